@@ -2,6 +2,7 @@ package dev.sm.internal.routing.servlet;
 
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -11,6 +12,8 @@ import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.internal.routing.forward.UnverifiableException;
 import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
 import org.apache.catalina.connector.Connector;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
@@ -19,6 +22,8 @@ import org.apache.coyote.ActionCode;
 import org.apache.coyote.ContinueResponseTiming;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
 import org.apache.tomcat.util.http.MimeHeaders;
+import org.apache.tomcat.util.net.SSLSupport;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.StringUtils;
 
@@ -97,8 +102,10 @@ public final class OriginalClientValve extends ValveBase {
 		request.setRemoteHost(client.host());
 		request.setAttribute(ServletProxiedRequest.FORWARDED, true);
 		certify(request, client);
+		// the TLS session of the instance between, which all its clients share
+		request.removeAttribute(SSLSupport.SESSION_ID_KEY);
+		coyote.getAttributes().remove(SSLSupport.SESSION_ID_KEY);
 		if (!request.isRequestedSessionIdFromCookie() && !request.isRequestedSessionIdFromURL()) {
-			// the TLS session of the instance between, which all its clients share
 			request.setRequestedSessionSSL(false);
 			request.setRequestedSessionId(null);
 		}
@@ -130,6 +137,11 @@ public final class OriginalClientValve extends ValveBase {
 		catch (GeneralSecurityException ex) {
 			throw new ServletException(ex);
 		}
+		if (client.certificates().isEmpty() && request.getConnector().getSecure()) {
+			// without the attribute, Tomcat's own login asks the connection again
+			request.setAttribute(ServletProxiedRequest.CERTIFICATES, new X509Certificate[0]);
+			request.setRequest(new WithoutCertificate(request.getRequest()));
+		}
 	}
 
 	private boolean exceedsLimits(Request request) {
@@ -143,6 +155,21 @@ public final class OriginalClientValve extends ValveBase {
 		// HTTP/2 has its own limit for the number
 		return limits != null && (length > limits.bytes
 				|| (headers.size() > limits.count && request.getProtocol().startsWith("HTTP/1")));
+	}
+
+	/** Request that shows no chain of certificates instead of an empty one. */
+	private static final class WithoutCertificate extends HttpServletRequestWrapper {
+
+		private WithoutCertificate(HttpServletRequest request) {
+			super(request);
+		}
+
+		@Override
+		public @Nullable Object getAttribute(String name) {
+			Object value = super.getAttribute(name);
+			return (value instanceof X509Certificate[] chain && chain.length == 0) ? null : value;
+		}
+
 	}
 
 	private record Limits(int bytes, int count) {

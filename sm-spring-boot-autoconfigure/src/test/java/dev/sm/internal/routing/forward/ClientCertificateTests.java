@@ -4,8 +4,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.WebSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 
 import dev.sm.fixture.SelfSignedCertificate;
 import org.awaitility.Awaitility;
@@ -33,6 +35,8 @@ class ClientCertificateTests {
 				"sm.routing.forward.ssl.bundle=instances",
 				"server.servlet.session.tracking-modes=" + (server.equals("jetty") ? "cookie" : "ssl"),
 				"server.forward-headers-strategy=" + (server.equals("webflux") ? "none" : "native"),
+				"sm.routing.forward.routes.sockets.path=/socket/{id}", "sm.routing.forward.routes.sockets.key=path:id",
+				"sm.routing.forward.routes.sockets.shard-id=true", "test.certificate-login=" + server.equals("tomcat"),
 				"test.without-valve=" + server.equals("without-valve"),
 				bundle + "keystore.certificate=file:" + certificate.certificateFile(),
 				bundle + "keystore.private-key=file:" + certificate.keyFile(),
@@ -57,14 +61,39 @@ class ClientCertificateTests {
 						"X-Forwarded-Host", "shop.example", "X-Forwarded-Port", "81"))
 					.isEqualTo("203.0.113.7 http://shop.example:81" + path + " false");
 			}
+			else {
+				assertThat(echo(client, first, "/socket/" + second.handler().added.iterator().next()))
+					.isEqualTo("at p2hello");
+			}
 			if (server.equals("tomcat")) {
 				String shard = second.handler().added.iterator().next();
+				assertThat(get(client, first, "/login/" + shard)).doesNotContain("CN=");
+				assertThat(get(certified, first, "/login/" + shard)).isEqualTo("CN=127.0.0.1 null");
 				HttpClient stranger = HttpClient.newBuilder().sslContext(certificate.clientContext()).build();
 				assertThat(get(client, first, "/session/" + shard)).startsWith("p2 ")
 					.as("the session of another client")
 					.isNotEqualTo(get(stranger, first, "/session/" + shard));
 			}
 		}
+	}
+
+	/** https://github.com/icing/mod_tls/issues/8 */
+	private static String echo(HttpClient client, RoutedApplication at, String path) throws Exception {
+		StringBuffer heard = new StringBuffer();
+		WebSocket socket = client.newWebSocketBuilder()
+			.buildAsync(URI.create(at.url().replace("http:", "wss:") + path), new WebSocket.Listener() {
+				@Override
+				public CompletionStage<?> onText(WebSocket socket, CharSequence text, boolean last) {
+					heard.append(text);
+					return WebSocket.Listener.super.onText(socket, text, last);
+				}
+			})
+			.get();
+		Awaitility.await().until(() -> !heard.isEmpty());
+		socket.sendText("hello", true);
+		Awaitility.await().until(() -> heard.toString().endsWith("hello"));
+		socket.abort();
+		return heard.toString();
 	}
 
 	private static String get(HttpClient client, RoutedApplication at, String path, String... headers)

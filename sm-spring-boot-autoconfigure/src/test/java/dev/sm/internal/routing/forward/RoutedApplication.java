@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
+import java.security.Principal;
 import java.security.cert.X509Certificate;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
@@ -35,6 +36,9 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.apache.catalina.Context;
 import org.apache.catalina.Pipeline;
+import org.apache.catalina.authenticator.SSLAuthenticator;
+import org.apache.catalina.realm.GenericPrincipal;
+import org.apache.catalina.realm.NullRealm;
 
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -152,6 +156,21 @@ final class RoutedApplication implements AutoCloseable {
 		@Bean
 		BodyWatch bodyWatch() {
 			return new BodyWatch();
+		}
+
+		/** Tomcat's own login, which accepts each certificate. */
+		@Bean
+		@ConditionalOnProperty("test.certificate-login")
+		WebServerFactoryCustomizer<TomcatServletWebServerFactory> certificateLogin() {
+			return (factory) -> factory.addContextCustomizers((context) -> {
+				context.getPipeline().addValve(new SSLAuthenticator());
+				context.setRealm(new NullRealm() {
+					@Override
+					protected Principal getPrincipal(String name) {
+						return new GenericPrincipal(name);
+					}
+				});
+			});
 		}
 
 		/** As in containers that have no valves. */
@@ -319,6 +338,14 @@ final class RoutedApplication implements AutoCloseable {
 			Object chain = request.getAttribute("jakarta.servlet.request.X509Certificate");
 			return this.self + " "
 					+ ((chain != null) ? ((X509Certificate[]) chain)[0].getSubjectX500Principal() : "none");
+		}
+
+		@GetMapping("/login/{id}")
+		String login(@ShardKey(shardId = true) @PathVariable String id, HttpServletRequest request,
+				HttpServletResponse response) throws Exception {
+			return request.authenticate(response)
+					? request.getRemoteUser() + " " + request.getAttribute("jakarta.servlet.request.ssl_session_id")
+					: null;
 		}
 
 		@GetMapping("/client/{id}")
