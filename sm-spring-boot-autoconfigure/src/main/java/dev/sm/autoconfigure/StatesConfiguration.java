@@ -13,6 +13,7 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.operations.diagnostics.SslBundleCheck;
 import dev.sm.internal.ownership.lifecycle.ParticipantAddress;
+import dev.sm.internal.routing.forward.BundleContext;
 import dev.sm.internal.routing.servlet.EarlyFilterRegistration;
 import dev.sm.internal.schema.Schema;
 import dev.sm.internal.state.DatabaseStates;
@@ -107,9 +108,8 @@ class StatesConfiguration {
 			.connectTimeout(forward.connectTimeout());
 		String bundle = forward.ssl().bundle();
 		if (StringUtils.hasText(bundle)) {
-			builder.sslContext(SslBundleCheck.requireBundle("sm.routing.forward.ssl.bundle", bundle, sslBundles)
-				.getBundle(bundle)
-				.createSslContext());
+			builder.sslContext(BundleContext
+				.of(SslBundleCheck.requireBundle("sm.routing.forward.ssl.bundle", bundle, sslBundles), bundle));
 		}
 		return builder.build();
 	}

@@ -24,6 +24,7 @@ import dev.sm.internal.routing.RoutingChanges;
 import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.routing.ShardKeys;
 import dev.sm.internal.routing.ShutdownGracePeriod;
+import dev.sm.internal.routing.forward.BundleContext;
 import dev.sm.internal.routing.forward.ForwardSettings;
 import dev.sm.internal.routing.forward.Forwarder;
 import dev.sm.internal.routing.forward.ForwardingHeaderReader;
@@ -160,11 +161,9 @@ class ForwardingConfiguration {
 
 	private @Nullable SSLContext tls(ObjectProvider<SslBundles> sslBundles) {
 		String bundle = this.properties.ssl().bundle();
-		return StringUtils.hasText(bundle)
-				? SslBundleCheck.requireBundle("sm.routing.forward.ssl.bundle", bundle, sslBundles.getIfAvailable())
-					.getBundle(bundle)
-					.createSslContext()
-				: null;
+		return StringUtils.hasText(bundle) ? BundleContext.of(
+				SslBundleCheck.requireBundle("sm.routing.forward.ssl.bundle", bundle, sslBundles.getIfAvailable()),
+				bundle) : null;
 	}
 
 	/**

@@ -20,9 +20,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.test.util.TestSocketUtils;
+import org.springframework.util.StringUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -58,12 +60,32 @@ class TrustedOwnerTests {
 	}
 
 	@Test
-	void anOwnerThatIsNotTrustedIsSentNothing() throws Exception {
+	void anOwnerThatIsNotTrustedIsSentNothing(CapturedOutput output) throws Exception {
 		start("sm.routing.forward.ssl.bundle=");
-		RoutedApplication wrong = this.instances.get(this.instances.get(0).handler().added.contains("0") ? 1 : 0);
-		HttpResponse<String> response = post(wrong);
+		HttpResponse<String> response = post(notOwner());
 		assertThat(response.statusCode()).isEqualTo(503);
 		assertThat(response.body()).contains("did not respond");
+		assertThat(output).containsOnlyOnce("is not trusted");
+	}
+
+	/**
+	 * https://github.com/RafPe/kube-oidc-proxy/issues/91 and
+	 * https://github.com/spring-cloud/spring-cloud-gateway/pull/2905
+	 */
+	@Test
+	void newConnectionsUseTheBundleAsItIsNowWithItsOptions(CapturedOutput output) throws Exception {
+		start("sm.routing.forward.ssl.bundle=old", "spring.ssl.bundle.pem.old.options.enabled-protocols=TLSv1.2",
+				"spring.ssl.bundle.pem.instances.options.enabled-protocols=TLSv1.3");
+		RoutedApplication first = notOwner();
+		assertThat(post(first).statusCode()).isEqualTo(503);
+		assertThat(output).contains("has refused the TLS connection");
+		DefaultSslBundleRegistry bundles = first.bean(DefaultSslBundleRegistry.class);
+		bundles.updateBundle("old", bundles.getBundle("instances"));
+		assertThat(post(first).statusCode()).isEqualTo(201);
+	}
+
+	private RoutedApplication notOwner() {
+		return this.instances.get(this.instances.get(0).handler().added.contains("0") ? 1 : 0);
 	}
 
 	@Test
@@ -112,13 +134,14 @@ class TrustedOwnerTests {
 				BodyHandlers.ofString());
 	}
 
-	private void start(String property) throws Exception {
+	private void start(String... more) throws Exception {
 		SelfSignedCertificate certificate = SelfSignedCertificate.create(this.directory);
 		String bundle = "spring.ssl.bundle.pem.instances.";
-		String[] properties = { "server.ssl.bundle=instances", property, "sm.routing.forward.owner-wait=2s",
+		String[] properties = { "server.ssl.bundle=instances", "sm.routing.forward.owner-wait=2s",
 				bundle + "keystore.certificate=file:" + certificate.certificateFile(),
 				bundle + "keystore.private-key=file:" + certificate.keyFile(),
 				bundle + "truststore.certificate=file:" + certificate.certificateFile() };
+		properties = StringUtils.concatenateStringArrays(properties, more);
 		String prefix = "/trusted-" + System.nanoTime();
 		this.instances.add(RoutedApplication.start(prefix, "p1", properties));
 		this.instances.add(RoutedApplication.start(prefix, "p2", properties));
