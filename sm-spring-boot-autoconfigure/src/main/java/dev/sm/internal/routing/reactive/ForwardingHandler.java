@@ -67,6 +67,11 @@ public final class ForwardingHandler implements HttpHandler {
 
 	@Override
 	public Mono<Void> handle(ServerHttpRequest request, ServerHttpResponse response) {
+		Mono<Void> handled = verifyAndRoute(request, response);
+		return isNetty(response) ? NettyRequests.thenRead(handled, request) : handled;
+	}
+
+	private Mono<Void> verifyAndRoute(ServerHttpRequest request, ServerHttpResponse response) {
 		String signature = request.getHeaders().getFirst(ForwardingInfo.HEADER);
 		if (signature == null) {
 			int status = (this.limit != null && isNetty(response)) ? this.limit.refusal(request) : 0;

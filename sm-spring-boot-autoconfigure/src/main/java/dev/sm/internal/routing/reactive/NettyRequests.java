@@ -3,6 +3,7 @@ package dev.sm.internal.routing.reactive;
 import java.util.regex.Pattern;
 
 import io.netty.channel.Channel;
+import reactor.core.publisher.Mono;
 import reactor.netty.Connection;
 import reactor.netty.http.server.HttpServerRequest;
 
@@ -33,6 +34,16 @@ final class NettyRequests {
 
 	static Channel channel(ServerHttpRequest request) {
 		return connection(request).channel();
+	}
+
+	/**
+	 * Reads the next request after a response. Reactor Netty 1.3.7 forgets that if a
+	 * request had to wait for the end of the one before, and is then answered at once:
+	 * https://github.com/reactor/reactor-netty/issues/4361
+	 */
+	static Mono<Void> thenRead(Mono<Void> response, ServerHttpRequest request) {
+		Channel channel = channel(request);
+		return response.doFinally((signal) -> channel.read());
 	}
 
 	/**

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 import reactor.netty.http.server.HttpServerResponse;
 
 import org.springframework.http.HttpHeaders;
@@ -79,7 +81,9 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 
 	/** Returns the response, which ends when the client has received it. */
 	Mono<Void> result() {
-		return this.result.asMono().flatMap(Function.identity()).doOnCancel(() -> {
+		// another thread would end this request while the event loop starts the next
+		Scheduler loop = Schedulers.fromExecutor(NettyRequests.channel(this.request).eventLoop());
+		return this.result.asMono().publishOn(loop).flatMap(Function.identity()).doOnCancel(() -> {
 			this.clientLeft = true;
 			refused(new IOException("the client has gone"));
 		});

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Scanner;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
@@ -199,6 +200,24 @@ abstract class KindsOfRequestContract {
 	private static String handshake(String path, String connection) {
 		return "GET " + path + " HTTP/1.1\r\nHost: a\r\nConnection: " + connection + "\r\nUpgrade: websocket\r\n"
 				+ "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
+	}
+
+	/** https://github.com/reactor/reactor-netty/issues/4361 */
+	@Test
+	void aConnectionIsReadAgainAfterARequestThatWaitedForAForwardedOne() throws Exception {
+		String request = "GET /shard/%s HTTP/1.1\r\nHost: a\r\n%s\r\n";
+		try (Socket socket = new Socket("127.0.0.1", URI.create(this.other.url()).getPort())) {
+			socket.setSoTimeout(20_000);
+			socket.getOutputStream()
+				.write((request.formatted(this.shards.get(0), "") + request.formatted("none", ""))
+					.getBytes(StandardCharsets.ISO_8859_1));
+			Scanner responses = new Scanner(socket.getInputStream(), StandardCharsets.ISO_8859_1);
+			assertThat(responses.findWithinHorizon(TargetResolver.UNKNOWN, 0)).isNotNull();
+			socket.getOutputStream()
+				.write(request.formatted(this.shards.get(0), "Connection: close\r\n")
+					.getBytes(StandardCharsets.ISO_8859_1));
+			assertThat(responses.findWithinHorizon("HTTP/1.1 200", 0)).isNotNull();
+		}
 	}
 
 	@Test
