@@ -33,6 +33,11 @@ class KeyedStatesConfiguration {
 	@Bean
 	KeyShards smKeyShards(ShardingRuntime runtime, OwnedServices services, ObjectProvider<ShardRouter> router) {
 		return new KeyShards(runtime.manager(this.service), SingletonSupplier.of(router::getObject), () -> {
+			if (settings(services).ownership() != OwnershipMode.EXCLUSIVE) {
+				throw new StartFailureException(
+						"A KeyedState needs one owner for each key, and 'sm.shards.ownership' allows two.",
+						"Remove 'sm.shards.ownership'.", null);
+			}
 			if (settings(services).count() == 0) {
 				throw new StartFailureException(
 						"A KeyedState needs fixed shards, and the service '" + this.service + "' has none.",
@@ -46,11 +51,6 @@ class KeyedStatesConfiguration {
 	@Bean
 	MemoryStates smMemoryStates(OwnedServices services, ShardStates states) {
 		return new MemoryStates(() -> {
-			if (settings(services).ownership() != OwnershipMode.EXCLUSIVE) {
-				throw new StartFailureException(
-						"A KeyedState in memory needs one owner for each key, and 'sm.shards.ownership' allows two.",
-						"Remove 'sm.shards.ownership'.", null);
-			}
 			if (services.programs().containsKey(this.service)) {
 				throw new StartFailureException(
 						"A KeyedState in memory cannot move with shards that 'sm.shards.program.url' handles.",
@@ -62,11 +62,18 @@ class KeyedStatesConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	KeyedStates keyedStates(KeyShards shards, MemoryStates memory) {
+	KeyedStates keyedStates(KeyShards shards, MemoryStates memory, ObjectProvider<DefaultKeyedStates.Durable> durable) {
 		return new DefaultKeyedStates(shards, memory, new DefaultKeyedStates.Durable() {
 			@Override
 			public <V> KeyedState<V> create(String name, Class<V> type) {
-				throw new UnsupportedOperationException("durable states are not available");
+				return durable.getIfAvailable(() -> {
+					throw new StartFailureException(
+							"The durable state '" + name + "' needs a DataSource, its transaction manager and sm's own "
+									+ "FencedTransactions. The application lacks one of them.",
+							"Add spring-boot-starter-jdbc and the driver of your database, and set "
+									+ "'spring.datasource.url'. Declare no FencedTransactions bean. Or use inMemory.",
+							null);
+				}).create(name, type);
 			}
 		});
 	}

@@ -6,10 +6,12 @@ import java.util.Set;
 import javax.sql.DataSource;
 
 import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.internal.handler.fence.DurableStates;
 import dev.sm.internal.handler.fence.JdbcFencedTransactions;
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.schema.Schema;
+import dev.sm.internal.state.keyed.KeyShards;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.transaction.FencedTransactions;
@@ -57,6 +59,14 @@ public final class SmTransactionAutoConfiguration {
 		}
 		return new JdbcFencedTransactions(managers.stream().toList(), preferred, schema,
 				properties.shards().handlerTimeout().dividedBy(2));
+	}
+
+	/** Lazy, so that its table is created only if a durable state is declared. */
+	@Bean
+	@Lazy
+	@ConditionalOnBean({ JdbcFencedTransactions.class, KeyShards.class })
+	DurableStates smDurableStates(JdbcFencedTransactions fence, Schema schema, KeyShards shards) {
+		return new DurableStates(fence, schema, shards::require, Runtime.getRuntime().maxMemory() / 8);
 	}
 
 	/** Writes each new epoch to the table before the shard is added. */

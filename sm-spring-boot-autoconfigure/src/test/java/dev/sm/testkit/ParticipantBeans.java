@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
 import dev.sm.internal.handler.ShardHandlers;
+import dev.sm.internal.handler.fence.DurableStates;
 import dev.sm.internal.handler.fence.JdbcFencedTransactions;
 import dev.sm.internal.job.JobMethod;
 import dev.sm.internal.job.JobMethods;
@@ -26,6 +28,7 @@ import dev.sm.internal.state.keyed.MemoryStates;
 import dev.sm.job.Jobs;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
+import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import dev.sm.transaction.FencedTransactions;
 
@@ -34,11 +37,14 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.Assert;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The application context of one simulated participant, and its handler.
  */
 final class ParticipantBeans implements AutoCloseable {
+
+	private static final long DURABLE_BYTES = 16 * 1024 * 1024;
 
 	private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
 
@@ -80,7 +86,8 @@ final class ParticipantBeans implements AutoCloseable {
 		});
 		MemoryStates memory = new MemoryStates(() -> cluster.states().repository().use(service));
 		this.context.registerBean("smMemoryStates", MemoryStates.class, () -> memory);
-		this.context.registerBean("keyedStates", KeyedStates.class, () -> new DefaultKeyedStates(keys, memory, null));
+		this.context.registerBean("keyedStates", KeyedStates.class,
+				() -> new DefaultKeyedStates(keys, memory, durable(cluster, keys)));
 		this.context.register(classes.toArray(Class<?>[]::new));
 		this.context.refresh();
 		VirtualScheduler scheduler = new VirtualScheduler(cluster.site().time(), cluster.clock(),
@@ -115,6 +122,20 @@ final class ParticipantBeans implements AutoCloseable {
 		return (dataSource != null && manager != null)
 				? new JdbcFencedTransactions(List.of(manager), manager, new Schema("SM_", true), Duration.ofSeconds(10))
 				: cluster.transactions();
+	}
+
+	/** In the test's database if it brings one, else in the cluster's memory. */
+	private DefaultKeyedStates.Durable durable(SimulatedCluster cluster, KeyShards keys) {
+		Supplier<DefaultKeyedStates.Durable> states = SingletonSupplier
+			.of(() -> (this.context.getBean(FencedTransactions.class) instanceof JdbcFencedTransactions fence)
+					? new DurableStates(fence, new Schema("SM_", true), keys::require, DURABLE_BYTES)
+					: new SimulatedDurableStates(cluster.durableValues(), keys));
+		return new DefaultKeyedStates.Durable() {
+			@Override
+			public <V> KeyedState<V> create(String name, Class<V> type) {
+				return states.get().create(name, type);
+			}
+		};
 	}
 
 	private ShardCallback raisingEpochs(ShardCallback callback) {

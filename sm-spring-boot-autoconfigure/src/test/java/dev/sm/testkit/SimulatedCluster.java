@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -77,6 +78,8 @@ public final class SimulatedCluster implements AutoCloseable {
 	private final Map<String, Integer> lives = new HashMap<>();
 
 	private final SimulatedTransactions transactions = new SimulatedTransactions();
+
+	private final Map<List<String>, byte[]> durableValues = new ConcurrentHashMap<>();
 
 	/** One for all participants, so that none has to ask another. */
 	private final ShardStates states = new ShardStates(() -> {
@@ -375,6 +378,10 @@ public final class SimulatedCluster implements AutoCloseable {
 
 	ShardStates states() {
 		return this.states;
+	}
+
+	Map<List<String>, byte[]> durableValues() {
+		return this.durableValues;
 	}
 
 	SimulatedTransactions transactions() {

@@ -166,6 +166,9 @@ public record Schema(String prefix, @Nullable Boolean create) {
 		/** The table of the state store. */
 		STATE("state", "the table 'sm_shard_state' for the state of shards", "sm_shard_state"),
 
+		/** The table of durable keyed states. */
+		KEYED("state/keyed", "the table 'sm_keyed_state' for durable states", "sm_keyed_state"),
+
 		/** The tables of a cache node. */
 		NODE("storage/jdbc", "the tables 'sm_entry', ... of a cache node",
 				"sm_entry, sm_staged, sm_moved, sm_record, sm_fence, sm_writer_lease");

@@ -1,6 +1,7 @@
 package dev.sm.internal.handler.fence;
 
 import java.lang.reflect.UndeclaredThrowableException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
@@ -162,7 +163,21 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 		}
 	}
 
-	private Open own(Shard shard) {
+	/** The database of the default manager, if there is one and it has a home. */
+	@Nullable DataSource homeDataSource() {
+		return (this.home != null) ? this.dataSource : null;
+	}
+
+	boolean isRaisedAtHome(Shard shard) {
+		return this.home != null && this.home.isRaised(shard);
+	}
+
+	/** Whether this thread has a transaction in the database of the default manager. */
+	boolean isInOwnTransaction() {
+		return this.open.current().stream().anyMatch((transaction) -> transaction.dataSource() == this.dataSource);
+	}
+
+	Open own(Shard shard) {
 		for (Open transaction : this.open.current()) {
 			if (transaction.dataSource() == this.dataSource) {
 				return transaction;
@@ -199,7 +214,7 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 		}
 	}
 
-	private static boolean isLazy(DataSource dataSource) {
+	static boolean isLazy(DataSource dataSource) {
 		try {
 			return dataSource.isWrapperFor(LazyConnectionDataSourceProxy.class);
 		}
@@ -209,11 +224,16 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 	}
 
 	private boolean isRaised(@Nullable DataSource dataSource, Shard shard) {
-		return this.staysHome && dataSource == this.dataSource && this.home != null && this.home.isRaised(shard);
+		return this.staysHome && dataSource == this.dataSource && isRaisedAtHome(shard);
 	}
 
 	private void raise(Open transaction, Shard shard) {
-		require(shard, () -> this.epochs.raiseIfLower(transaction.connection(), Row.of(shard), this.timeout));
+		requireLatestOwner(transaction.connection(), shard);
+	}
+
+	/** Raises the epoch if it is lower, and throws if it is higher. */
+	void requireLatestOwner(Connection connection, Shard shard) {
+		require(shard, () -> this.epochs.raiseIfLower(connection, Row.of(shard), this.timeout));
 	}
 
 	private void check(Open transaction) {

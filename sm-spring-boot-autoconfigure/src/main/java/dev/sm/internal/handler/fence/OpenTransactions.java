@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 import javax.sql.DataSource;
@@ -31,6 +32,9 @@ final class OpenTransactions {
 	@SuppressWarnings("ThreadLocalUsage") // one for each application, and removed after
 											// use
 	private final ThreadLocal<List<Open>> open = new ThreadLocal<>();
+
+	/** The transactions with writes whose commit is on its way to the database. */
+	private final Map<TransactionExecution, Open> committing = new ConcurrentHashMap<>();
 
 	private final Consumer<Open> check;
 
@@ -77,10 +81,15 @@ final class OpenTransactions {
 	 *
 	 * @param shards the shards that it commits for, and whether the epoch of each was
 	 * raised in its database
+	 * @param writes the changes that wait for its end
 	 * @param beganInterrupted whether its thread was interrupted already at its begin
 	 */
 	record Open(TransactionStatus status, DataSource dataSource, ConnectionHolder holder, Map<Shard, Boolean> shards,
-			boolean beganInterrupted) {
+			List<Write> writes, boolean beganInterrupted) {
+
+		private void ended(Outcome outcome) {
+			this.writes.forEach((write) -> write.ended(outcome));
+		}
 
 		Connection connection() {
 			return this.holder.getConnection();
@@ -90,6 +99,26 @@ final class OpenTransactions {
 			return !this.status.isCompleted()
 					&& TransactionSynchronizationManager.getResource(this.dataSource) == this.holder;
 		}
+
+	}
+
+	/** Change in a transaction that has a part in memory. */
+	interface Write {
+
+		/** Runs after the last statement of the application, and throws to roll back. */
+		void beforeCommit();
+
+		/** Runs once. */
+		void ended(Outcome outcome);
+
+	}
+
+	enum Outcome {
+
+		COMMITTED, ROLLED_BACK,
+
+		/** The commit failed here. The database may have done it, or may still do it. */
+		UNKNOWN
 
 	}
 
@@ -111,7 +140,7 @@ final class OpenTransactions {
 					all = new ArrayList<>(2);
 					OpenTransactions.this.open.set(all);
 				}
-				all.add(new Open(status, this.dataSource, holder, new LinkedHashMap<>(),
+				all.add(new Open(status, this.dataSource, holder, new LinkedHashMap<>(), new ArrayList<>(),
 						Thread.currentThread().isInterrupted()));
 			}
 		}
@@ -123,6 +152,10 @@ final class OpenTransactions {
 				return;
 			}
 			try {
+				if (!ended.writes().isEmpty()) {
+					OpenTransactions.this.committing.put(transaction, ended);
+					ended.writes().forEach(Write::beforeCommit);
+				}
 				OpenTransactions.this.check.accept(ended);
 			}
 			catch (TransactionException ex) {
@@ -132,13 +165,29 @@ final class OpenTransactions {
 		}
 
 		@Override
+		public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+			Open ended = OpenTransactions.this.committing.remove(transaction);
+			if (ended != null) {
+				ended.ended((failure == null) ? Outcome.COMMITTED : Outcome.UNKNOWN);
+			}
+		}
+
+		@Override
 		public void beforeRollback(TransactionExecution transaction) {
-			end(transaction);
+			Open ended = end(transaction);
+			if (ended != null) {
+				ended.ended(Outcome.ROLLED_BACK);
+			}
 		}
 
 		@Override
 		public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
-			end(transaction);
+			beforeRollback(transaction);
+			// Spring also reports a rollback after a commit that got no answer
+			Open ended = OpenTransactions.this.committing.remove(transaction);
+			if (ended != null) {
+				ended.ended(Outcome.UNKNOWN);
+			}
 		}
 
 	}

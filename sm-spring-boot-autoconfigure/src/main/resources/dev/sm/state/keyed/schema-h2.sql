@@ -1,0 +1,12 @@
+-- The values of durable keyed states. A key is found by its SHA-256, so it may have any
+-- length, and no collation applies. Keys are UTF-8, and most values are JSON.
+
+create table if not exists sm_keyed_state (
+	service varchar(200) not null,
+	state varchar(100) not null,
+	key_hash varchar(64) not null,
+	entry_key varbinary not null,
+	entry_value varbinary,
+	version bigint not null,
+	primary key (service, state, key_hash)
+);

@@ -1,0 +1,127 @@
+package dev.sm.internal.handler.fence;
+
+import java.time.Duration;
+import java.util.List;
+
+import javax.sql.DataSource;
+
+import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
+import dev.sm.shard.ShardNotHeldException;
+import dev.sm.state.KeyedState;
+import dev.sm.state.KeyedStates;
+import dev.sm.testkit.SimulatedCluster;
+import dev.sm.testkit.SimulatedParticipant;
+import dev.sm.testkit.SmTest;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+/** A durable state in an application without a handler, and in its tests. */
+class DurableApplicationTests {
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmTransactionAutoConfiguration.class))
+		.withPropertyValues("spring.application.name=visits", "sm.coordination.type=local")
+		.withUserConfiguration(Visits.class);
+
+	@Test
+	void outlivesTheApplicationAndItsNumberOfShards() {
+		for (int shards : List.of(1, 2)) {
+			this.runner.withUserConfiguration(Database.class)
+				.withPropertyValues("sm.shards.count=" + shards)
+				.run((context) -> {
+					int visits = await().atMost(Duration.ofMinutes(1))
+						.ignoreException(ShardNotHeldException.class)
+						.until(() -> context.getBean(Visits.class).add("ada"), (any) -> true);
+					assertThat(visits).isEqualTo(shards);
+					assertThat(new JdbcTemplate(context.getBean(DataSource.class))
+						.queryForList("select 1 from sm_keyed_state where service = 'visits'")).hasSize(1);
+				});
+		}
+	}
+
+	@Test
+	void failsTheStartWithoutADatabase() {
+		this.runner
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("'visits' needs a DataSource"));
+	}
+
+	private static void survivesACrash(SimulatedCluster cluster) {
+		SimulatedParticipant first = cluster.ownerOfKey("ada");
+		first.bean(Visits.class).add("ada");
+		first.pause();
+		cluster.advance(Duration.ofMinutes(1));
+		cluster.settle();
+		SimulatedParticipant second = cluster.ownerOfKey("ada");
+		assertThat(second.bean(Visits.class).add("ada")).isEqualTo(2);
+		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> first.bean(Visits.class).add("ada"));
+		first.unpause();
+		second.kill();
+		cluster.settle();
+		assertThat(cluster.ownerOfKey("ada").bean(Visits.class).add("ada")).isEqualTo(3);
+	}
+
+	@Nested
+	@SmTest(value = Visits.class, participants = 2)
+	class SimulationWithoutADatabase {
+
+		@Test
+		void keepsTheValues(SimulatedCluster cluster) {
+			survivesACrash(cluster);
+		}
+
+	}
+
+	@Nested
+	@SmTest(value = { Visits.class, Database.class }, participants = 2)
+	class SimulationWithADatabase {
+
+		@Test
+		void usesIt(SimulatedCluster cluster) {
+			survivesACrash(cluster);
+			assertThat(new JdbcTemplate(cluster.ownerOfKey("ada").bean(DataSource.class))
+				.queryForList("select 1 from sm_keyed_state where service = 'test'")).hasSize(1);
+		}
+
+	}
+
+	static class Visits {
+
+		private final KeyedState<Integer> visits;
+
+		Visits(KeyedStates states) {
+			this.visits = states.durable("visits", int.class);
+		}
+
+		int add(String name) {
+			return this.visits.update(name, (old) -> (old != null) ? old + 1 : 1);
+		}
+
+	}
+
+	static class Database {
+
+		@Bean
+		DataSource dataSource() {
+			return new DriverManagerDataSource("jdbc:h2:mem:durable-visits;DB_CLOSE_DELAY=-1");
+		}
+
+		@Bean
+		JdbcTransactionManager transactionManager(DataSource dataSource) {
+			return new JdbcTransactionManager(dataSource);
+		}
+
+	}
+
+}

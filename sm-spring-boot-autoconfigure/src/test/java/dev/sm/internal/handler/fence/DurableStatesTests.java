@@ -1,0 +1,406 @@
+package dev.sm.internal.handler.fence;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Phaser;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.fixture.DatabaseServerFixture;
+import dev.sm.internal.schema.Schema;
+import dev.sm.shard.ShardNotHeldException;
+import dev.sm.state.KeyedState;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
+
+/** Durable states on each database, with shards that the test gives and takes. */
+class DurableStatesTests {
+
+	private static final Schema SCHEMA = new Schema("DURABLE_", true);
+
+	private final ExecutorService threads = Executors.newCachedThreadPool();
+
+	private final HikariDataSource pool = new HikariDataSource();
+
+	private final AtomicInteger statements = new AtomicInteger();
+
+	/** Whether the answer to the next commit gets lost. */
+	private final AtomicBoolean loseAnswer = new AtomicBoolean();
+
+	private final DataSource dataSource = new Observed();
+
+	private final JdbcTemplate jdbc = new JdbcTemplate(this.dataSource);
+
+	private Owner owner;
+
+	private KeyedState<String> texts;
+
+	private TransactionTemplate transactions;
+
+	@AfterEach
+	void close() {
+		this.threads.shutdownNow();
+		this.pool.close();
+	}
+
+	@Test
+	void onH2() throws Exception {
+		this.pool.setJdbcUrl("jdbc:h2:mem:durable;LOCK_TIMEOUT=30000;IGNORECASE=TRUE");
+		keepsItsPromises();
+	}
+
+	@Tag("full")
+	@ParameterizedTest
+	@ValueSource(strings = { "postgresql", "mariadb", "mysql" })
+	void onAServer(String product) throws Exception {
+		DatabaseServerFixture server = switch (product) {
+			case "postgresql" -> DatabaseServerFixture.postgreSql();
+			case "mariadb" -> DatabaseServerFixture.mariaDb();
+			default -> DatabaseServerFixture.mySql();
+		};
+		this.pool.setJdbcUrl(server.url());
+		this.pool.setUsername(server.username());
+		this.pool.setPassword(server.password());
+		this.pool.setAutoCommit(!product.equals("mysql"));
+		keepsItsPromises();
+		updateIsOneStatementThatNeverOverwritesAnotherWriter();
+	}
+
+	@Test
+	void unusedValuesAreUnloaded() {
+		this.pool.setJdbcUrl("jdbc:h2:mem:unloaded");
+		KeyedState<String> texts = new Owner(1, 20_000).texts;
+		assertThat(texts.get("k0")).isNull();
+		String value = "x".repeat(1000);
+		for (int key = 0; key < 10; key++) {
+			texts.update("k" + key, (none) -> value);
+			assertThat(fromMemory(() -> texts.get("k0"))).isEqualTo(value);
+		}
+		this.statements.set(0);
+		assertThat(texts.get("k1")).isEqualTo(value);
+		assertThat(this.statements).hasValue(1);
+	}
+
+	@Test
+	void dataSourceThatRoutesIsRefused() {
+		this.pool.setJdbcUrl("jdbc:h2:mem:routed");
+		AbstractRoutingDataSource routing = new AbstractRoutingDataSource() {
+			@Override
+			protected Object determineCurrentLookupKey() {
+				return "tenant";
+			}
+		};
+		routing.setTargetDataSources(Map.of("tenant", this.pool));
+		routing.afterPropertiesSet();
+		JdbcFencedTransactions fence = new JdbcFencedTransactions(List.of(new JdbcTransactionManager(routing)), null,
+				SCHEMA, Duration.ofSeconds(30));
+		assertThatIllegalStateException()
+			.isThrownBy(() -> new DurableStates(fence, SCHEMA, (key) -> new OwnedShard("0", 1), 1000))
+			.withMessageContaining("put the tenant into the key");
+	}
+
+	private void keepsItsPromises() throws Exception {
+		this.pool.setMaximumPoolSize(3);
+		this.owner = new Owner(1, 1 << 24);
+		this.texts = this.owner.texts;
+		this.transactions = this.owner.transactions;
+		keysDifferWhenTheirCharactersDiffer();
+		failedChangeLeavesNothing();
+		othersSeeAnUpdateAfterTheCommit();
+		rollbacksAndSavepointsUndoIt();
+		oldSnapshotIsNotKept();
+		commitWithoutAnAnswerIsLookedUp();
+		changesOfAKeyRunOneAtATime();
+		keysInOppositeOrderDoNotHang();
+		formerOwnerWritesNothingAndForgets();
+	}
+
+	private void keysDifferWhenTheirCharactersDiffer() {
+		List<String> keys = List.of("a", "A", "a ", "\u00e4", "a\u0308", "", "a\0", "\ud83d\ude00", "\ud83d", "?",
+				"k".repeat(70_000), "k".repeat(70_001));
+		keys.forEach((key) -> this.texts.update(key, (none) -> none + "-" + keys.indexOf(key)));
+		this.texts.update("empty", (none) -> "");
+		this.texts.update("removed", (none) -> "soon");
+		assertThat(this.texts.update("removed", (old) -> null)).isNull();
+		Owner other = new Owner(1, 1 << 24);
+		for (String key : keys) {
+			assertThat(fromMemory(() -> this.texts.get(key))).isEqualTo("null-" + keys.indexOf(key))
+				.isEqualTo(other.texts.get(key));
+		}
+		assertThat(other.texts.get("empty")).isEmpty();
+		assertThat(other.texts.get("removed")).isNull();
+		assertThat(fromMemory(() -> other.texts.get("removed"))).isNull();
+		assertThat(other.states.create("TEXTS", String.class).get("a")).isNull();
+	}
+
+	private void failedChangeLeavesNothing() {
+		KeyedState<Items> lists = this.owner.states.create("lists", Items.class);
+		lists.update("list", (none) -> new Items(new ArrayList<>(List.of("first"))));
+		assertThatIllegalStateException().isThrownBy(() -> lists.update("list", (old) -> {
+			old.items().add("second");
+			return lists.update("list", (same) -> same);
+		})).withMessageContaining("its own key");
+		assertThat(lists.get("list").items()).containsExactly("first");
+		this.transactions.executeWithoutResult((status) -> {
+			assertThatExceptionOfType(NumberFormatException.class)
+				.isThrownBy(() -> this.texts.update("failed", (none) -> "" + Integer.parseInt(none)));
+			this.texts.update("outer", (none) -> this.texts.update("inner", (neither) -> "both"));
+		});
+		assertThat(List.of(this.texts.get("outer"), this.texts.get("inner"))).containsOnly("both");
+		assertThat(this.jdbc.queryForList("select state from durable_keyed_state where entry_value is null")).isEmpty();
+		TransactionTemplate readOnly = new TransactionTemplate(this.transactions.getTransactionManager());
+		readOnly.setReadOnly(true);
+		assertThatExceptionOfType(IllegalTransactionStateException.class)
+			.isThrownBy(() -> readOnly.execute((status) -> this.texts.update("outer", (old) -> "no")));
+	}
+
+	private void othersSeeAnUpdateAfterTheCommit() {
+		append("seen", "a");
+		List<String> seen = new ArrayList<>();
+		this.transactions.executeWithoutResult((status) -> {
+			TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+				@Override
+				public void afterCommit() {
+					seen.add(elsewhere(() -> DurableStatesTests.this.texts.get("seen")));
+				}
+			});
+			append("seen", "b");
+			append("seen", "c");
+			seen.add(this.texts.get("seen"));
+			seen.add(elsewhere(() -> this.texts.get("seen")));
+		});
+		assertThat(seen).containsExactly("abc", "a", "abc");
+		assertThat(fromMemory(() -> this.texts.get("seen"))).isEqualTo("abc");
+	}
+
+	private void rollbacksAndSavepointsUndoIt() {
+		append("undone", "a");
+		this.transactions.executeWithoutResult((status) -> {
+			append("undone", "b");
+			status.setRollbackOnly();
+		});
+		assertThat(this.texts.get("undone")).isEqualTo("a");
+		this.transactions.executeWithoutResult((status) -> {
+			append("undone", "c");
+			this.jdbc.execute((ConnectionCallback<Object>) (connection) -> {
+				Savepoint unknownToSpring = connection.setSavepoint();
+				append("undone", "d");
+				this.texts.update("seen", (old) -> null);
+				connection.rollback(unknownToSpring);
+				return null;
+			});
+		});
+		assertThat(this.texts.get("undone")).isEqualTo("ac");
+		assertThat(this.texts.get("seen")).isEqualTo("abc");
+	}
+
+	private void oldSnapshotIsNotKept() {
+		append("snapshot", "a");
+		Owner cold = new Owner(1, 1 << 24);
+		cold.texts.get("other");
+		cold.transactions.setIsolationLevel(Connection.TRANSACTION_REPEATABLE_READ);
+		cold.transactions.executeWithoutResult((status) -> {
+			this.jdbc.queryForList("select version from durable_keyed_state");
+			elsewhere(() -> append("snapshot", "b"));
+			cold.texts.get("snapshot");
+		});
+		assertThat(cold.texts.get("snapshot")).isEqualTo("ab");
+	}
+
+	private void commitWithoutAnAnswerIsLookedUp() {
+		append("doubt", "a");
+		this.loseAnswer.set(true);
+		assertThatRuntimeException().isThrownBy(() -> this.transactions.execute((status) -> append("doubt", "b")));
+		assertThat(this.texts.get("doubt")).isEqualTo("ab");
+		assertThat(fromMemory(() -> this.texts.get("doubt"))).isEqualTo("ab");
+	}
+
+	/** With more threads than connections, and changes that use the database. */
+	private void changesOfAKeyRunOneAtATime() throws Exception {
+		KeyedState<Integer> counters = this.owner.states.create("counters", Integer.class);
+		AtomicInteger calls = new AtomicInteger();
+		Supplier<Integer> increment = () -> counters.update("hot", (old) -> {
+			assertThat((old != null) ? old : 0).isEqualTo(calls.getAndIncrement());
+			return this.jdbc.queryForObject("select " + calls.get(), Integer.class);
+		});
+		for (Future<Object> done : this.threads
+			.invokeAll(IntStream.range(0, 8).mapToObj((thread) -> Executors.callable(() -> {
+				for (int i = 0; i < 25; i++) {
+					int written = (thread % 2 == 0) ? increment.get()
+							: this.transactions.execute((status) -> increment.get());
+					assertThat(counters.get("hot")).isGreaterThanOrEqualTo(written);
+				}
+			})).toList())) {
+			done.get();
+		}
+		assertThat(counters.get("hot")).isEqualTo(200);
+	}
+
+	private void keysInOppositeOrderDoNotHang() throws Exception {
+		append("x", "-");
+		append("y", "-");
+		Phaser both = new Phaser(2);
+		List<Callable<Boolean>> transfers = new ArrayList<>();
+		for (List<String> keys : List.of(List.of("x", "y"), List.of("y", "x"))) {
+			transfers.add(() -> {
+				try {
+					return this.transactions.execute((status) -> {
+						append(keys.get(0), keys.get(0));
+						both.arriveAndAwaitAdvance();
+						return append(keys.get(1), keys.get(0)) != null;
+					});
+				}
+				catch (DataAccessException ex) {
+					return false;
+				}
+			});
+		}
+		List<Future<Boolean>> done = this.threads.invokeAll(transfers);
+		assertThat(List.of(done.get(0).get(), done.get(1).get())).contains(false);
+		assertThat(this.texts.get("x")).isEqualTo(this.texts.get("y"));
+	}
+
+	private void formerOwnerWritesNothingAndForgets() {
+		append("moved", "a");
+		Owner next = new Owner(2, 1 << 24);
+		assertThat(next.texts.get("moved")).isEqualTo("a");
+		// the former owner was paused, and still believes that it holds the shard
+		for (Runnable late : List.<Runnable>of(() -> append("moved", "late"), () -> append("new", "late"),
+				() -> this.texts.update("a", (old) -> null),
+				() -> this.transactions.execute((status) -> append("undone", "late")))) {
+			assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(late::run);
+		}
+		assertThat(next.texts.get("new")).isNull();
+		assertThat(next.texts.get("a")).isNotNull();
+		assertThat(next.texts.get("undone")).isEqualTo("ac");
+		next.texts.update("seen", (old) -> old + "d");
+		this.owner.shard.owned().set(false);
+		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> this.texts.get("seen"));
+		this.owner.shard = new OwnedShard("0", 3);
+		assertThat(this.texts.get("seen")).isEqualTo("abcd");
+		assertThat(append("moved", "b")).isEqualTo("ab");
+	}
+
+	private void updateIsOneStatementThatNeverOverwritesAnotherWriter() {
+		this.statements.set(0);
+		append("moved", "c");
+		assertThat(this.statements).hasValue(1);
+		assertThat(this.texts.get("new")).isNull();
+		KeyedState<String> intruder = new Owner(3, 1 << 24).texts;
+		for (String key : List.of("moved", "new")) {
+			intruder.update(key, (old) -> "other");
+			assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(() -> append(key, "!"));
+			assertThat(append(key, "!")).isEqualTo("other!");
+		}
+	}
+
+	private String append(String key, String text) {
+		return this.texts.update(key, (old) -> (old != null) ? old + text : text);
+	}
+
+	private String fromMemory(Supplier<String> read) {
+		this.statements.set(0);
+		String value = read.get();
+		assertThat(this.statements).hasValue(0);
+		return value;
+	}
+
+	private String elsewhere(Supplier<String> work) {
+		return CompletableFuture.supplyAsync(work, this.threads).join();
+	}
+
+	record Items(List<String> items) {
+
+	}
+
+	/** Instance that has one shard for all keys. */
+	private final class Owner {
+
+		final TransactionTemplate transactions;
+
+		final DurableStates states;
+
+		final KeyedState<String> texts;
+
+		volatile OwnedShard shard;
+
+		Owner(long epoch, long capacity) {
+			JdbcTransactionManager manager = new JdbcTransactionManager(DurableStatesTests.this.dataSource);
+			this.shard = new OwnedShard("0", epoch);
+			this.transactions = new TransactionTemplate(manager);
+			this.states = new DurableStates(
+					new JdbcFencedTransactions(List.of(manager), null, SCHEMA, Duration.ofSeconds(30)), SCHEMA,
+					(key) -> this.shard, capacity);
+			this.texts = this.states.create("texts", String.class);
+		}
+
+	}
+
+	private final class Observed extends DelegatingDataSource {
+
+		Observed() {
+			super(DurableStatesTests.this.pool);
+		}
+
+		@Override
+		public Connection getConnection() throws SQLException {
+			Connection target = super.getConnection();
+			return (Connection) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { Connection.class },
+					(proxy, method, arguments) -> {
+						if (method.getName().equals("prepareStatement")) {
+							DurableStatesTests.this.statements.incrementAndGet();
+						}
+						Object result;
+						try {
+							result = method.invoke(target, arguments);
+						}
+						catch (InvocationTargetException ex) {
+							throw ex.getCause();
+						}
+						if (method.getName().equals("commit") && DurableStatesTests.this.loseAnswer.getAndSet(false)) {
+							throw new SQLException("no answer", "08006");
+						}
+						return result;
+					});
+		}
+
+	}
+
+}

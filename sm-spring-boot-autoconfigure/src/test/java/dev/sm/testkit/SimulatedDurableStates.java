@@ -1,0 +1,50 @@
+package dev.sm.testkit;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+import dev.sm.internal.state.StateValues;
+import dev.sm.internal.state.keyed.DefaultKeyedStates;
+import dev.sm.internal.state.keyed.KeyLocks;
+import dev.sm.internal.state.keyed.KeyShards;
+import dev.sm.shard.Shard;
+import dev.sm.state.KeyedState;
+
+/**
+ * Durable states of one participant in a test without a database.
+ *
+ * @param values what all participants have written, by state and key
+ */
+record SimulatedDurableStates(Map<List<String>, byte[]> values,
+		KeyShards shards) implements DefaultKeyedStates.Durable {
+
+	@Override
+	public <V> KeyedState<V> create(String name, Class<V> type) {
+		return new KeyedState<>() {
+
+			@Override
+			public V get(String key) {
+				shards().require(key).requireHeld();
+				byte[] bytes = values().get(List.of(name, key));
+				return (bytes != null) ? type.cast(StateValues.decode(bytes, type)) : null;
+			}
+
+			@Override
+			@SuppressWarnings("try")
+			public V update(String key, UnaryOperator<V> change) {
+				Shard shard = shards().require(key);
+				try (KeyLocks.Lock lock = shards().locks().lock(name, key, Duration.ofSeconds(30))) {
+					V value = change.apply(get(key));
+					shard.requireHeld();
+					values().compute(List.of(name, key),
+							(same, old) -> (value != null) ? StateValues.encode(value, type) : null);
+					return value;
+				}
+			}
+
+		};
+	}
+
+}
