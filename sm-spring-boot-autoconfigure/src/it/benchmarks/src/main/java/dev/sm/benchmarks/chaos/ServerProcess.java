@@ -80,11 +80,13 @@ public final class ServerProcess implements AutoCloseable {
 		}
 	}
 
-	void pause() {
+	/** As {@code kill -STOP}. */
+	public void pause() {
 		signal("-STOP");
 	}
 
-	void resume() {
+	/** As {@code kill -CONT}. */
+	public void resume() {
 		signal("-CONT");
 	}
 

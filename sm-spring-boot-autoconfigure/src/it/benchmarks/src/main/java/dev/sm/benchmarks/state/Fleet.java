@@ -9,17 +9,34 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
+import dev.sm.benchmarks.chaos.Waits;
+
 /**
  * All instances as clients see them: behind a load balancer that sends each request once,
  * to any instance that is ready. Thread-safe.
  *
  * @param instances the instances
  * @param http the client
+ * @param timeout the longest time for an answer
  */
-record Fleet(List<Instance> instances, HttpClient http) {
+record Fleet(List<Instance> instances, HttpClient http, Duration timeout) {
 
-	/** The longest time for an answer. */
-	static final Duration TIMEOUT = Duration.ofSeconds(90);
+	Fleet(List<Instance> instances, Duration timeout) {
+		this(instances, HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).executor(Runnable::run).build(),
+				timeout);
+	}
+
+	/** Starts all instances that do not run, and waits until all are ready. */
+	void start(int shards) {
+		this.instances.stream().filter((instance) -> !instance.running()).forEach((instance) -> instance.start(shards));
+		for (Instance instance : this.instances) {
+			Waits.until(instance + " is ready", Duration.ofMinutes(3), () -> isReady(instance) || !instance.running());
+			if (!instance.running()) {
+				throw new IllegalStateException(instance + " has ended");
+			}
+			instance.ready = true;
+		}
+	}
 
 	/**
 	 * Sends a request.
@@ -37,7 +54,7 @@ record Fleet(List<Instance> instances, HttpClient http) {
 	}
 
 	byte[] send(Instance instance, String path, byte[] body) throws IOException {
-		HttpRequest.Builder request = HttpRequest.newBuilder(instance.address().resolve(path)).timeout(TIMEOUT);
+		HttpRequest.Builder request = HttpRequest.newBuilder(instance.address().resolve(path)).timeout(this.timeout);
 		if (body.length > 0) {
 			request.header("Content-Type", "application/octet-stream")
 				.PUT(HttpRequest.BodyPublishers.ofByteArray(body));
@@ -66,12 +83,14 @@ record Fleet(List<Instance> instances, HttpClient http) {
 		}
 	}
 
-	boolean isReady(Instance instance) {
+	private boolean isReady(Instance instance) {
 		try {
 			send(instance, "/actuator/health/readiness", new byte[0]);
 			return true;
 		}
 		catch (IOException ex) {
+			// each try takes time from the process that starts
+			Waits.sleep(100);
 			return false;
 		}
 	}

@@ -11,9 +11,10 @@ import java.util.regex.Pattern;
 
 import dev.sm.benchmarks.chaos.Ports;
 import dev.sm.benchmarks.chaos.ServerProcess;
+import dev.sm.benchmarks.chaos.Waits;
 
 /**
- * A process of {@link RecordApplication}, and what a load balancer knows of it.
+ * A process of an application, and what a load balancer knows of it.
  */
 final class Instance implements AutoCloseable {
 
@@ -32,32 +33,36 @@ final class Instance implements AutoCloseable {
 	/** Whether clients send requests to it. */
 	volatile boolean ready;
 
-	Instance(String id, Options options, Path directory, String store, String etcd) {
+	/**
+	 * @param launch the options of the JVM, the main class, and its arguments
+	 */
+	Instance(String id, Path directory, List<String> launch) {
 		this.id = id;
 		this.process = new ServerProcess(id, directory);
 		this.command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-Xmx" + options.heap() + "m", "-XX:+UseG1GC", "-Xlog:gc", "-Xshare:auto"));
-		if (options.jvm().equals("quick")) {
-			this.command.add("-XX:TieredStopAtLevel=1");
-		}
-		if (!options.buffers().isEmpty()) {
-			this.command.add("-Djava.io.tmpdir=" + options.buffers());
-		}
-		this.command.addAll(List.of("-cp", System.getProperty("java.class.path"), RecordApplication.class.getName(),
-				"--server.address=127.0.0.1", "--server.port=" + this.port, "--server.shutdown=graceful",
-				"--spring.application.name=records", "--spring.cloud.consul.enabled=false",
+				"-Xshare:auto", "-cp", System.getProperty("java.class.path")));
+		this.command.addAll(launch);
+		this.command.addAll(List.of("--server.address=127.0.0.1", "--server.port=" + this.port,
+				"--server.shutdown=graceful", "--spring.cloud.consul.enabled=false",
 				// the machine may be much too slow, which is not what is tested
 				"--sm.shards.handler-timeout=60s", "--spring.lifecycle.timeout-per-shutdown-phase=90s",
 				"--sm.routing.forward.owner-wait=60s", "--sm.routing.forward.timeout=90s",
-				"--management.endpoint.health.probes.enabled=true", "--sm.participant.id=" + id,
-				"--sm.coordination.type=etcd", "--sm.coordination.etcd.endpoints[0]=" + etcd,
-				"--records.handoff=" + options.handoff(), "--sm.shards.count=" + options.shards(),
-				"--sm.shards.state-store=" + store, "--sm.shards.snapshot-interval=" + options.snapshots() + "s"));
+				"--management.endpoint.health.probes.enabled=true", "--sm.participant.id=" + id));
 	}
 
-	void start() {
+	void start(int shards) {
 		this.memory = 0;
-		this.process.start(this.command);
+		List<String> command = new ArrayList<>(this.command);
+		command.add("--sm.shards.count=" + shards);
+		this.process.start(command);
+	}
+
+	/** Freezes the process for some time. */
+	void pause(long millis) {
+		this.ready = false;
+		this.process.pause();
+		Waits.sleep(millis);
+		this.process.resume();
 	}
 
 	/** Ends the process in good order, after the last request was sent to it. */

@@ -19,10 +19,9 @@ import java.util.TreeMap;
  * @param buffers the directory for the temporary files of instances, or an empty string
  * @param jvm how instances compile: quick (soon, and little) or full
  * @param store the state store, or an empty string for a new directory
- * @param handoff what moves at the drop: the changes, or the whole state
  */
 record Options(List<String> scenarios, int megabytes, int shards, int instances, int heap, int restarts, int rate,
-		int snapshots, String buffers, String jvm, String store, String handoff) {
+		int snapshots, String buffers, String jvm, String store) {
 
 	/** The size of a record. */
 	static final int RECORD = 16 * 1024;
@@ -30,7 +29,6 @@ record Options(List<String> scenarios, int megabytes, int shards, int instances,
 	static Options parse(String[] args) {
 		Map<String, String> values = new TreeMap<>(Map.of("megabytes", "1024", "shards", "64", "instances", "3", "heap",
 				"1400", "restarts", "10", "rate", "320", "snapshots", "0", "jvm", "full", "buffers", "", "store", ""));
-		values.put("handoff", "changes");
 		List<String> scenarios = new ArrayList<>();
 		for (String arg : args) {
 			String[] parts = arg.split("=", 2);
@@ -45,11 +43,27 @@ record Options(List<String> scenarios, int megabytes, int shards, int instances,
 		return new Options(scenarios, number(values, "megabytes"), number(values, "shards"),
 				number(values, "instances"), number(values, "heap"), number(values, "restarts"), number(values, "rate"),
 				number(values, "snapshots"), values.getOrDefault("buffers", ""), values.getOrDefault("jvm", ""),
-				values.getOrDefault("store", ""), values.getOrDefault("handoff", ""));
+				values.getOrDefault("store", ""));
 	}
 
 	private static int number(Map<String, String> values, String name) {
 		return Integer.parseInt(values.getOrDefault(name, ""));
+	}
+
+	/** The options of the JVM, the main class, and the arguments of an instance. */
+	List<String> launch(String store, String etcd) {
+		List<String> launch = new ArrayList<>(List.of("-Xmx" + this.heap + "m", "-XX:+UseG1GC", "-Xlog:gc"));
+		if (this.jvm.equals("quick")) {
+			launch.add("-XX:TieredStopAtLevel=1");
+		}
+		if (!this.buffers.isEmpty()) {
+			launch.add("-Djava.io.tmpdir=" + this.buffers);
+		}
+		launch.addAll(List.of(RecordApplication.class.getName(), "--spring.application.name=records",
+				"--sm.coordination.type=etcd", "--sm.coordination.etcd.endpoints[0]=" + etcd,
+				"--records.per-shard=" + records(), "--sm.shards.state-store=" + store,
+				"--sm.shards.snapshot-interval=" + this.snapshots + "s"));
+		return launch;
 	}
 
 	/** The number of records in a shard. */

@@ -10,7 +10,7 @@ import org.springframework.context.annotation.Import;
  */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
-@Import({ Records.class, Records.Whole.class, Records.Changes.class, RecordController.class })
+@Import({ Records.class, RecordController.class })
 class RecordApplication {
 
 	public static void main(String[] args) {

@@ -29,7 +29,7 @@ class RecordController {
 	/** A record; nothing if it is missing. */
 	@GetMapping("/shards/{shard}/{record}")
 	byte[] get(@ShardKey(shardId = true) @PathVariable String shard, @PathVariable int record) {
-		return this.records.of(shard).getOrDefault(record, new byte[0]);
+		return this.records.get(shard, record);
 	}
 
 	@PutMapping("/shards/{shard}/{record}")

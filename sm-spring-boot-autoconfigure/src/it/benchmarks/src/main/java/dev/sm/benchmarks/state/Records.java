@@ -7,71 +7,77 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
-import dev.sm.handler.OnShardAdd;
-import dev.sm.handler.OnShardDrop;
-import dev.sm.handler.OnShardPrepare;
-import dev.sm.handler.OnShardSnapshot;
-import dev.sm.handler.ShardHandler;
-import dev.sm.shard.ShardNotHeldException;
-import org.jspecify.annotations.Nullable;
+import dev.sm.manager.ShardManager;
+import dev.sm.routing.ShardRouter;
+import dev.sm.shard.Shard;
+import dev.sm.state.KeyedState;
+import dev.sm.state.KeyedStates;
 
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The records of an instance, which are in its memory only.
  */
 class Records {
 
-	private final Map<String, Map<Integer, byte[]>> shards = new ConcurrentHashMap<>();
+	private final KeyedState<byte[]> records;
 
-	private final Map<String, Map<Integer, byte[]>> changes = new ConcurrentHashMap<>();
+	private final ShardManager manager;
 
-	void load(String shard, @Nullable InputStream state) throws IOException {
-		this.shards.put(shard, (state != null) ? read(state) : new ConcurrentHashMap<>());
+	/** The keys of each shard, so that a client can ask one shard only. */
+	private final SingletonSupplier<Map<String, List<String>>> keys;
+
+	Records(KeyedStates states, ShardManager manager, ShardRouter router, @Value("${records.per-shard}") int perShard) {
+		this.records = states.inMemory("records", byte[].class);
+		this.manager = manager;
+		this.keys = SingletonSupplier.of(() -> findKeys(router, perShard));
 	}
 
-	void add(String shard) {
-		this.changes.put(shard, new ConcurrentHashMap<>());
+	private static Map<String, List<String>> findKeys(ShardRouter router, int perShard) {
+		Map<String, List<String>> keys = new HashMap<>();
+		for (int key = 0, missing = router.fixedShards().orElseThrow() * perShard; missing > 0; key++) {
+			List<String> found = keys.computeIfAbsent(router.shardFor("r" + key), (id) -> new ArrayList<>());
+			if (found.size() < perShard) {
+				found.add("r" + key);
+				missing--;
+			}
+		}
+		return keys;
+	}
+
+	/** A record; nothing if it is missing. */
+	byte[] get(String shard, int record) {
+		return Objects.requireNonNullElse(this.records.get(keys(shard).get(record)), new byte[0]);
 	}
 
 	void put(String shard, Map<Integer, byte[]> records) {
-		Map<Integer, byte[]> all = of(shard);
-		synchronized (all) {
-			all.putAll(records);
-			this.changes.getOrDefault(shard, all).putAll(records);
-		}
-	}
-
-	Map<Integer, byte[]> snapshot(String shard) {
-		Map<Integer, byte[]> all = of(shard);
-		synchronized (all) {
-			add(shard);
-			return Map.copyOf(all);
-		}
-	}
-
-	/** Removes a shard, and returns its changes since the latest snapshot. */
-	Map<Integer, byte[]> drop(String shard) {
-		this.shards.remove(shard);
-		Map<Integer, byte[]> changed = this.changes.remove(shard);
-		return (changed != null) ? changed : Map.of();
+		records.forEach((record, content) -> this.records.update(keys(shard).get(record), (old) -> content));
 	}
 
 	Map<Integer, byte[]> of(String shard) {
-		Map<Integer, byte[]> records = this.shards.get(shard);
-		if (records == null) {
-			throw new ShardNotHeldException("records", shard, 0);
+		Map<Integer, byte[]> all = new HashMap<>();
+		for (int record = 0; record < keys(shard).size(); record++) {
+			all.put(record, get(shard, record));
 		}
-		return records;
+		return all;
+	}
+
+	private List<String> keys(String shard) {
+		return this.keys.obtain().getOrDefault(shard, List.of());
 	}
 
 	Set<String> shards() {
-		return new TreeSet<>(this.changes.keySet());
+		return this.manager.held().stream().map(Shard::id).collect(Collectors.toSet());
 	}
 
 	static Map<Integer, byte[]> read(InputStream source) throws IOException {
@@ -96,57 +102,6 @@ class Records {
 			out.write(record.getValue());
 		}
 		out.flush();
-	}
-
-	/** Handler that moves all records at the drop. */
-	@ShardHandler
-	@ConditionalOnProperty(name = "records.handoff", havingValue = "whole")
-	record Whole(Records records) {
-
-		@OnShardAdd
-		void add(String shard, @Nullable InputStream state) throws IOException {
-			this.records.load(shard, state);
-			this.records.add(shard);
-		}
-
-		@OnShardSnapshot
-		void snapshot(String shard, OutputStream state) throws IOException {
-			write(this.records.snapshot(shard), state);
-		}
-
-		@OnShardDrop
-		void drop(String shard) {
-			this.records.drop(shard);
-		}
-
-	}
-
-	/** Handler that moves a snapshot first, and only the changes at the drop. */
-	@ShardHandler
-	@ConditionalOnProperty(name = "records.handoff", havingValue = "changes")
-	record Changes(Records records) {
-
-		@OnShardPrepare
-		void prepare(String shard, @Nullable InputStream snapshot) throws IOException {
-			this.records.load(shard, snapshot);
-		}
-
-		@OnShardAdd
-		void add(String shard, @Nullable InputStream changes) throws IOException {
-			this.records.of(shard).putAll((changes != null) ? read(changes) : Map.of());
-			this.records.add(shard);
-		}
-
-		@OnShardSnapshot
-		void snapshot(String shard, OutputStream state) throws IOException {
-			write(this.records.snapshot(shard), state);
-		}
-
-		@OnShardDrop
-		void drop(String shard, OutputStream changes) throws IOException {
-			write(this.records.drop(shard), changes);
-		}
-
 	}
 
 }

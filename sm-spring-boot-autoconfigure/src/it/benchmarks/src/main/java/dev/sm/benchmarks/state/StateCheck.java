@@ -2,7 +2,6 @@ package dev.sm.benchmarks.state;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,8 +63,8 @@ public final class StateCheck implements AutoCloseable {
 				url, "--advertise-client-urls", url, "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
 				"--initial-cluster", "default=" + peer, "--log-level", "warn"));
 		this.fleet = new Fleet(IntStream.range(0, options.instances())
-			.mapToObj((id) -> new Instance("i" + id, options, this.directory, this.store.toString(), url))
-			.toList(), HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build());
+			.mapToObj((id) -> new Instance("i" + id, this.directory, options.launch(this.store.toString(), url)))
+			.toList(), Duration.ofSeconds(90));
 		this.clients = IntStream.range(0, options.shards())
 			.mapToObj((shard) -> new ShardClient(shard, options.records(), this.fleet))
 			.toList();
@@ -181,14 +180,7 @@ public final class StateCheck implements AutoCloseable {
 	/** Starts all instances that do not run, and waits until shards are spread evenly. */
 	private void start() {
 		List<Instance> instances = this.fleet.instances();
-		instances.stream().filter((instance) -> !instance.running()).forEach(Instance::start);
-		for (Instance instance : instances) {
-			Waits.until(instance + " is ready", TIMEOUT, () -> this.fleet.isReady(instance) || !instance.running());
-			if (!instance.running()) {
-				throw new IllegalStateException(instance + " has ended");
-			}
-			instance.ready = true;
-		}
+		this.fleet.start(this.options.shards());
 		int most = (int) Math.ceil(1.1 * this.options.shards() / instances.size());
 		Waits.until("shards are spread evenly", TIMEOUT, () -> {
 			List<Integer> shares = instances.stream().map(this.fleet::shards).toList();
