@@ -48,13 +48,14 @@ final class StateClient {
 		if (response.statusCode() == NOT_FOUND) {
 			return false;
 		}
-		if (response.statusCode() != OK || response.body().length == 0) {
+		byte[] piece = (response.statusCode() == OK) ? reference.secret().unsealPiece(response.body(), from) : null;
+		if (piece == null) {
 			throw new IOException(reference.source() + " responded with status " + response.statusCode() + " and "
-					+ response.body().length + " bytes");
+					+ response.body().length + " bytes that are not the next piece of the state");
 		}
 		// the owner may have appended changes to a snapshot since
-		int wanted = (int) Math.min(response.body().length, reference.length() - from);
-		target.write(reference.secret().crypt(response.body(), from), 0, wanted);
+		int wanted = (int) Math.min(piece.length, reference.length() - from);
+		target.write(piece, 0, wanted);
 		return true;
 	}
 

@@ -51,7 +51,7 @@ record StateRequests(ShardStates states) {
 			return new Response(400, new byte[0]);
 		}
 		try (InputStream state = outgoing.state().open(from)) {
-			return new Response(200, outgoing.secret().crypt(state.readNBytes(MAX_RESPONSE_BYTES), from));
+			return new Response(200, outgoing.secret().sealPiece(state.readNBytes(MAX_RESPONSE_BYTES), from));
 		}
 	}
 

@@ -143,7 +143,7 @@ class ShardStatesTests {
 		byte[] state = new byte[100_000];
 		byte[] handed = this.last.handOver(SHARD, buffer(state));
 		String name = StateReference.decode(Handed.decode(handed, 0).content()).secret().name();
-		assertThat(ask("GET", name).body()).hasSize(state.length).isNotEqualTo(state);
+		assertThat(ask("GET", name).body()).hasSizeGreaterThan(state.length).isNotEqualTo(state);
 		assertThat(ask("DELETE", name).statusCode()).isEqualTo(400);
 		assertThat(ask("DELETE", name + "." + name).statusCode()).isEqualTo(400);
 		assertThat(read(this.next.take(SHARD, handed))).isEqualTo(state);
