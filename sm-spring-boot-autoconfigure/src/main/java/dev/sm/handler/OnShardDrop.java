@@ -17,7 +17,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@code UUID}, or nothing, and must not be private. It may hand the state of the shard,
  * of any size, to {@link OnShardAdd} on the next owner: it returns a {@code byte[]}, a
  * {@code String} or a value, or writes to an {@link java.io.OutputStream} that it takes
- * after the shard.
+ * after the shard. If a value cannot reach the next owner unchanged, {@link OnShardAdd}
+ * gets it back on this instance, and sm tries again later.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
+import dev.sm.internal.ownership.HandoffBlockedException;
 import dev.sm.internal.ownership.HandoffSupport;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.state.ShardStates;
@@ -63,7 +64,7 @@ final class BeanShardCallback implements ShardCallback {
 	/** Opens no port for a handler whose state may never need one. */
 	@Override
 	public HandoffSupport handoffSupport() {
-		boolean offers = hasSnapshots() || (this.stateMethods.leavesState() && this.states.offers().isListening());
+		boolean offers = this.stateMethods.values().offerTrials(this.service) || hasSnapshots() || (this.stateMethods.leavesState() && this.states.offers().isListening());
 		return new HandoffSupport(this.stateMethods.takesState() || this.methods.containsKey(HandlerEvent.PREPARE),
 				offers ? this.states.offers().open(this.service, this::offer) : null);
 	}
@@ -86,6 +87,11 @@ final class BeanShardCallback implements ShardCallback {
 
 	@Override
 	public void add(Shard shard, byte @Nullable [] state) throws Exception {
+		if (this.stateMethods.values().isRefused(shard)) {
+			this.resources.start(shard, this.stateMethods.values().takeBack(shard));
+			begin(shard);
+			return;
+		}
 		// an add that has returned after its timeout is repeated without a drop
 		end(shard, this.added.remove(shard.id()));
 		Object returned = this.stateMethods.add(shard, state);
@@ -122,7 +128,7 @@ final class BeanShardCallback implements ShardCallback {
 		AddedShard added = this.added.remove(shard.id());
 		byte[] unused = this.states.passOn(shard);
 		if (added != null && unused == null) {
-			return this.stateMethods.release(shard, end(shard, added));
+			return release(shard, added);
 		}
 		try {
 			StateBuffer offered = (added != null) ? end(shard, added) : null;
@@ -138,6 +144,17 @@ final class BeanShardCallback implements ShardCallback {
 			logger.warn("The handler failed to drop shard '{}', which it has not added", shard.id(), ex);
 		}
 		return unused;
+	}
+
+	private byte @Nullable [] release(Shard shard, AddedShard added) throws Exception {
+		try {
+			return this.stateMethods.release(shard, end(shard, added));
+		}
+		catch (HandoffBlockedException ex) {
+			// its state is still here, even if no add follows
+			this.added.put(shard.id(), new AddedShard(null));
+			throw ex;
+		}
 	}
 
 	/** Stops everything, and returns the snapshot that a next owner may have. */

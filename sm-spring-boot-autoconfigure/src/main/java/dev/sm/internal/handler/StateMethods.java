@@ -39,11 +39,18 @@ final class StateMethods {
 
 	private final KeyedPart keyed;
 
+	private final HandlerValues values;
+
 	StateMethods(HandlerMethods methods, ShardStates states, KeyedPart keyed) {
 		this.keyed = keyed;
 		this.methods = methods.byEvent();
 		this.leavesState = methods.leaveState();
 		this.states = states;
+		this.values = new HandlerValues(this.methods, states);
+	}
+
+	HandlerValues values() {
+		return this.values;
 	}
 
 	boolean leavesState() {
@@ -124,6 +131,7 @@ final class StateMethods {
 	 * Drops a shard that was added.
 	 * @param offered the latest snapshot of its entries, if a next owner may have it
 	 * @return the bytes for the next owner, or {@code null}
+	 * @throws HandoffBlockedException if the handler's value cannot move
 	 */
 	byte @Nullable [] release(Shard shard, @Nullable StateBuffer offered) throws Exception {
 		KeyedEntries entries = this.keyed.entries(shard);
@@ -131,9 +139,10 @@ final class StateMethods {
 			drop(shard);
 			return null;
 		}
+		ShardSnapshots.Writer handler = dropOrRefuse(shard, entries, offered);
 		StateBuffer state = (offered != null) ? offered : new StateBuffer();
 		try {
-			StateParts parts = StateParts.afterSnapshot(state).afterHandler(dropBeside(entries, shard, state));
+			StateParts parts = StateParts.afterSnapshot(state).afterHandler(dropBeside(entries, shard, handler, state));
 			if (!parts.hasHandler() && entries.isEmpty()) {
 				this.states.withdraw(state);
 				return this.states.handOver(shard, null);
@@ -157,15 +166,31 @@ final class StateMethods {
 		}
 	}
 
+	/** Returns the writer of the handler's state. A value is checked before anything ends. */
+	private ShardSnapshots.Writer dropOrRefuse(Shard shard, KeyedEntries entries, @Nullable StateBuffer offered)
+			throws HandoffBlockedException {
+		try {
+			ShardSnapshots.Writer value = this.values.drop(shard);
+			return (value != null) ? value : (target) -> writeAndDrop(shard, target);
+		}
+		catch (HandoffBlockedException ex) {
+			if (offered != null) {
+				this.states.withdraw(offered);
+				entries.forgetSnapshot();
+			}
+			throw ex;
+		}
+	}
+
 	/**
 	 * Calls the handler, and then ends all updates. A failure of the handler does not
 	 * take the entries with it.
 	 * @return whether the handler has left a state
 	 */
-	private boolean dropBeside(KeyedEntries entries, Shard shard, StateBuffer state) throws Exception {
+	private boolean dropBeside(KeyedEntries entries, Shard shard, ShardSnapshots.Writer handler, StateBuffer state) throws Exception {
 		long before = state.length();
 		try {
-			return writeAndDrop(shard, state) || state.length() > before;
+			return handler.write(state) || state.length() > before;
 		}
 		catch (Exception ex) {
 			entries.close();
@@ -185,7 +210,7 @@ final class StateMethods {
 		}
 	}
 
-	private boolean writeAndDrop(Shard shard, StateBuffer state) throws Exception {
+	private boolean writeAndDrop(Shard shard, OutputStream state) throws Exception {
 		HandlerMethod drop = this.methods.get(HandlerEvent.DROP);
 		if (drop != null && drop.leavesState()) {
 			return write(HandlerEvent.DROP, shard, state);
@@ -224,23 +249,9 @@ final class StateMethods {
 		HandlerMethod method = this.methods.get(event);
 		Object returned = (method != null) ? method.invoke(shard, target) : null;
 		if (method != null && returned != null) {
-			target.write(encode(returned, method.returnType()));
+			target.write(this.values.encode(returned, method));
 		}
 		return returned != null;
-	}
-
-	private byte[] encode(Object value, Type declared) {
-		Type taken = takenValue();
-		if (taken != null) {
-			return StateValues.encode(value, declared, taken);
-		}
-		return StateValues.encode(value, StateValues.isValue(value.getClass()) ? declared : value.getClass());
-	}
-
-	/** The type that the add method takes, unless that is text, bytes or a stream. */
-	private @Nullable Type takenValue() {
-		Type type = stateType(HandlerEvent.ADD);
-		return (type != null && type != InputStream.class && StateValues.isValue(type)) ? type : null;
 	}
 
 	private @Nullable Object read(HandlerEvent event, Shard shard, @Nullable InputStream state) throws Exception {

@@ -3,9 +3,9 @@ package dev.sm.internal.ownership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exception of {@link ShardCallback#prepare} for a shard whose state cannot be handed
- * over. The shard stays with its owner, and sm prepares it again later. It still moves if
- * its owner fails or shuts down.
+ * Exception of {@link ShardCallback#prepare} or {@link ShardCallback#drop} for a shard
+ * whose state cannot be handed over. The shard stays with its owner, and sm tries again
+ * later. It still moves if its owner fails or shuts down.
  */
 @SuppressWarnings("serial")
 public final class HandoffBlockedException extends Exception {

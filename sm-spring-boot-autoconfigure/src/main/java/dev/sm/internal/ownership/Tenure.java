@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the state machine knows about the ownership of a {@link Shard} that it passes to a
@@ -19,6 +20,11 @@ public interface Tenure {
 
 	/** Whether the shard was removed from its service, so that it has no next owner. */
 	boolean isRemoved();
+
+	/** The drop that is in progress, or {@code null} if it cannot be refused. */
+	default @Nullable PlannedDrop plannedDrop() {
+		return null;
+	}
 
 	/** The {@link #acceptance()} of any shard. */
 	static CompletionStage<?> accepted(Shard shard) {

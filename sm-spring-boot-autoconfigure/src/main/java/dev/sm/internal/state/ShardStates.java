@@ -138,6 +138,10 @@ public final class ShardStates {
 		return this.witness.isConfirmed(reference.sessionId()) || reference.since().isAfter(this.witness.joinedAt());
 	}
 
+	@Nullable String session() {
+		return this.session.get();
+	}
+
 	@Nullable URI source() {
 		return this.source.get();
 	}

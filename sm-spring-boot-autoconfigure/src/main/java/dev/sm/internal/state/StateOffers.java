@@ -38,9 +38,16 @@ public final class StateOffers {
 
 	private volatile boolean listening;
 
+	private final ValueTrials trials;
+
 	StateOffers(ShardStates states, StateClient client) {
 		this.states = states;
 		this.client = client;
+		this.trials = new ValueTrials(states, client);
+	}
+
+	public ValueTrials trials() {
+		return this.trials;
 	}
 
 	/**
@@ -85,7 +92,9 @@ public final class StateOffers {
 			return null;
 		}
 		String[] source = published.split(" ", 2);
-		String request = download + "\n" + shard.service() + "\n" + shard.id() + "\n";
+		String own = published(shard.service());
+		String asker = (own != null) ? " " + this.states.session() + " " + own : "";
+		String request = download + asker + "\n" + shard.service() + "\n" + shard.id() + "\n";
 		try {
 			String response = this.client.exchange(URI.create(source[0]), new StateSecret(source[1]), request);
 			if (!response.startsWith(READY + request)) {
@@ -127,9 +136,16 @@ public final class StateOffers {
 			byte[] kept = this.states.offerKept(fields[1], fields[2].substring(0, fields[2].length() - 1));
 			return this.secret.seal(READY + request + Base64.getEncoder().encodeToString(kept));
 		}
+		if (fields[0].equals(ValueTrials.TRIAL)) {
+			return this.secret.seal(request + this.trials.read(fields[1], fields[2]));
+		}
+		String shardId = fields[2].substring(0, fields[2].length() - 1);
+		String[] asker = fields[0].split(" ", 3);
+		if (asker.length == 3) {
+			this.trials.preparedBy(fields[1], shardId, asker[1], asker[2]);
+		}
 		try {
-			byte[] reference = owner.offer(fields[2].substring(0, fields[2].length() - 1),
-					Boolean.parseBoolean(fields[0]));
+			byte[] reference = owner.offer(shardId, Boolean.parseBoolean(asker[0]));
 			return this.secret.seal(READY + request + new String(reference, StandardCharsets.UTF_8));
 		}
 		catch (Exception ex) {

@@ -3,7 +3,9 @@ package dev.sm.internal.ownership.participant;
 import java.util.Locale;
 import java.util.Objects;
 
+import dev.sm.internal.ownership.PlannedDrop;
 import dev.sm.internal.ownership.document.AssignmentDocument;
+import dev.sm.internal.ownership.document.NextOwner;
 import dev.sm.internal.ownership.document.StatusDocument;
 import dev.sm.internal.ownership.document.StatusDocument.Stage;
 import dev.sm.internal.ownership.state.NextDeadline;
@@ -22,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * often the add was tried. If it cannot add a shard, or does not return, the participant
  * quarantines the shard: it no longer holds it, and waits until the controller takes it
  * away. A planned drop of a busy shard waits until the shard has quiesced, without a
- * timeout.
+ * timeout. If the handler refuses that drop, the shard is added again, counts as busy, and
+ * is dropped later.
  */
 final class LocalShard {
 
@@ -49,6 +52,8 @@ final class LocalShard {
 	private boolean dropAcknowledged;
 
 	private Quiescence quiescence = Quiescence.NOT_ASKED;
+
+	private RefusedDrops refused = RefusedDrops.NONE;
 
 	private final IncomingHandoffState incomingState = new IncomingHandoffState();
 
@@ -127,7 +132,8 @@ final class LocalShard {
 
 	private boolean stays(OwnedShard current) {
 		return this.desired != null && orders(AssignmentDocument.Mark.OWN) && this.desired.epoch() == current.epoch()
-				&& (current.owned() || this.failed) && this.quiescence == Quiescence.NOT_ASKED;
+				&& (current.owned() || this.failed) && this.quiescence == Quiescence.NOT_ASKED
+&& this.refused.step() == RefusedDrops.Step.DROP;
 	}
 
 	/** Whether a drop is planned, so that there is time to wait for the shard's work. */
@@ -166,7 +172,7 @@ final class LocalShard {
 	}
 
 	private void drop(long now) {
-		if (isDeferred()) {
+		if (isDeferred() || staysAfterRefusal(now)) {
 			return;
 		}
 		if (this.addCalled && this.shard != null) {
@@ -175,6 +181,40 @@ final class LocalShard {
 		else if (!orders(AssignmentDocument.Mark.DROP) || knowsState(now)) {
 			endOwnership(null);
 			advance(now);
+		}
+	}
+
+	private boolean staysAfterRefusal(long now) {
+		if (this.refused.step() == RefusedDrops.Step.DROP) {
+			return false;
+		}
+		if (this.shard == null || !mayRefuse() || (isStaying() && now - this.refused.retryAt() >= 0)) {
+			this.refused = this.refused.then(RefusedDrops.Step.DROP);
+			return false;
+		}
+		if (!isStaying()) {
+			this.refused = this.refused.then(RefusedDrops.Step.STAY);
+			invoke(Call.ADD, this.shard, now);
+		}
+		return true;
+	}
+
+	private boolean isStaying() {
+		return this.refused.step() == RefusedDrops.Step.STAY;
+	}
+
+	/** To stay would only delay a shutdown. */
+	private boolean mayRefuse() {
+		return mayWait() && !this.dropAcknowledged && !this.localShards.isShuttingDown();
+	}
+
+	private void dropDone(ServiceEvent.InvocationDone result, long now) {
+		if (result.blocked()) {
+			this.refused = this.refused.oneMore(now);
+			this.quiescence = Quiescence.NOT_ASKED;
+		}
+		else {
+			endOwnership(result.state());
 		}
 	}
 
@@ -195,6 +235,7 @@ final class LocalShard {
 		this.addCalled = false;
 		this.failed = false;
 		this.dropAcknowledged = false;
+		this.refused = RefusedDrops.NONE;
 		this.quiescence = Quiescence.NOT_ASKED;
 		this.preparation = Preparation.NONE;
 		this.waitingSince = null;
@@ -216,6 +257,9 @@ final class LocalShard {
 	private void invoke(Call call, OwnedShard shard, long now) {
 		byte[] state = (call == Call.ADD) ? this.incomingState.bytes() : null;
 		boolean deferrable = call == Call.DROP && this.quiescence == Quiescence.NOT_ASKED && mayWait();
+		NextOwner next = (this.desired != null) ? this.desired.nextOwner() : null;
+		shard.plannedDrop(
+				(call == Call.DROP && mayRefuse()) ? new PlannedDrop((next != null) ? next.sessionId() : null) : null);
 		this.running = new RunningCall(this.localShards.invoke(this, call, shard, state, deferrable), call,
 				now + this.localShards.settings().timeout());
 	}
@@ -236,7 +280,7 @@ final class LocalShard {
 			case PREPARE -> this.preparation = result.blocked() ? Preparation.blockedAt(now) : Preparation.DONE;
 			case DISCARD -> this.preparation = Preparation.NONE;
 			case ADD -> addDone((error == null && done.interrupted) ? "it did not return in time" : error, now);
-			case DROP -> endOwnership(result.state());
+			case DROP -> dropDone(result, now);
 			case KEEP -> throw new IllegalStateException("a shard never makes this call");
 		}
 		if (error != null && done.call != Call.ADD && !result.blocked()) {
@@ -365,7 +409,7 @@ final class LocalShard {
 
 	private Stage stage(boolean leaving) {
 		if (leaving) {
-			return isDeferred() ? Stage.BUSY : Stage.DROPPING;
+			return (isDeferred() || isStaying()) ? Stage.BUSY : Stage.DROPPING;
 		}
 		return this.failed ? Stage.FAILED : this.added ? Stage.HELD : Stage.ADDING;
 	}
@@ -435,6 +479,9 @@ final class LocalShard {
 			if (this.waitingSince != null) {
 				wakeUp.at(this.waitingSince + this.localShards.settings().timeout());
 			}
+		}
+		else if (isStaying()) {
+			wakeUp.at(this.refused.retryAt());
 		}
 		else if (this.shard != null && this.addCalled && !this.added && !this.failed) {
 			wakeUp.at(this.retryAt);

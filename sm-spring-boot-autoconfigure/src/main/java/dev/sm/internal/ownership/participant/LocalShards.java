@@ -94,6 +94,8 @@ public final class LocalShards {
 
 	private boolean waitsForBusyShards = true;
 
+	private boolean shuttingDown;
+
 	private long changes;
 
 	private long urgentChanges;
@@ -197,6 +199,14 @@ public final class LocalShards {
 						+ "'. To wait longer, raise 'spring.lifecycle.timeout-per-shutdown-phase'");
 			}
 		}
+	}
+
+	void shutDown() {
+		this.shuttingDown = true;
+	}
+
+	boolean isShuttingDown() {
+		return this.shuttingDown;
 	}
 
 	boolean waitsForBusyShards() {

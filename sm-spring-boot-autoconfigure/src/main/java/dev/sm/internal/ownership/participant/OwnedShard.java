@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.internal.ownership.PlannedDrop;
 import dev.sm.internal.ownership.Tenure;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,8 @@ final class OwnedShard implements Shard, Tenure {
 	private volatile boolean owned;
 
 	private volatile boolean removed;
+
+	private volatile @Nullable PlannedDrop plannedDrop;
 
 	private final CompletableFuture<Boolean> acceptance = new CompletableFuture<>();
 
@@ -92,6 +95,15 @@ final class OwnedShard implements Shard, Tenure {
 
 	void removed(boolean removed) {
 		this.removed = removed;
+	}
+
+	@Override
+	public @Nullable PlannedDrop plannedDrop() {
+		return (held() && !this.removed) ? this.plannedDrop : null;
+	}
+
+	void plannedDrop(@Nullable PlannedDrop plannedDrop) {
+		this.plannedDrop = plannedDrop;
 	}
 
 	boolean owned() {

@@ -148,6 +148,9 @@ public final class ParticipantStateMachine {
 
 	public void advance(boolean draining, long now) {
 		this.registrar.advance(this.released ? null : this.session, draining, now);
+		if (draining || this.released) {
+			this.localShards.shutDown();
+		}
 		applyDocument();
 		this.state.resumes().forEach((shard, revision) -> resume(shard, revision, now));
 		this.localShards.advance(now);

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.internal.ownership.HandoffBlockedException;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +94,14 @@ final class AddedShards {
 
 	byte @Nullable [] drop(Shard shard) throws Exception {
 		Added entry = this.added.remove(shard.id());
-		return (entry != null) ? entry.await() : null;
+		try {
+			return (entry != null) ? entry.await() : null;
+		}
+		catch (HandoffBlockedException ex) {
+			// another drop follows, even if the session ends before the shard is added again
+			this.added.put(shard.id(), new Added(shard));
+			throw ex;
+		}
 	}
 
 	/** Shard with its only drop, whichever side starts it. */

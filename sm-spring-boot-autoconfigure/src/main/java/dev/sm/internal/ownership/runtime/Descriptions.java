@@ -176,7 +176,9 @@ final class Descriptions {
 		double load = (held == null || held.load().isEmpty()) ? 0 : held.load().value();
 		String reason = (quarantined != null) ? quarantined : reason(shard);
 		if (held != null && held.stage() == StatusDocument.Stage.BUSY) {
-			reason = "waits for the end of a run on '" + owner + "'" + (reason.isEmpty() ? "" : "; " + reason);
+			Versioned<Registration> registration = this.state.registrations().get(owner);
+			boolean hasState = registration != null && registration.value().stateSource() != null;
+			reason = "waits for the end of a run on '" + owner + "'" + (hasState ? ", or until its state can move" : "") + (reason.isEmpty() ? "" : "; " + reason);
 		}
 		return new ShardInfo(shard, owner, item.epoch(), shardState, load, List.copyOf(standbys), reason);
 	}

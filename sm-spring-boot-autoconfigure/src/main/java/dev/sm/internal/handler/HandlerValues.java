@@ -1,0 +1,176 @@
+package dev.sm.internal.handler;
+
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+
+import dev.sm.internal.ownership.HandoffBlockedException;
+import dev.sm.internal.ownership.PlannedDrop;
+import dev.sm.internal.ownership.Tenure;
+import dev.sm.internal.state.ShardStates;
+import dev.sm.internal.state.StateValues;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values that a handler returns and takes. sm sees the last one only when the handler
+ * has dropped the shard. If it cannot reach the next owner unchanged, the handler gets it
+ * back, and the shard stays. Thread-safe for different shards.
+ */
+final class HandlerValues {
+
+	private final Map<HandlerEvent, HandlerMethod> methods;
+
+	private final ShardStates states;
+
+	/** The type that the add method takes, unless that is text, bytes or a stream. */
+	private final @Nullable Type taken;
+
+	/** The values of refused drops that the handler has not taken back yet. */
+	private final Map<String, Object> refused = new ConcurrentHashMap<>();
+
+	HandlerValues(Map<HandlerEvent, HandlerMethod> methods, ShardStates states) {
+		this.methods = methods;
+		this.states = states;
+		HandlerMethod add = methods.get(HandlerEvent.ADD);
+		Type type = (add != null) ? add.stateType() : null;
+		this.taken = (type != null && type != InputStream.class && StateValues.isValue(type)) ? type : null;
+	}
+
+	/** Starts to try the values of other owners, and returns whether the handler takes any. */
+	boolean offerTrials(String service) {
+		Type type = this.taken;
+		if (type != null) {
+			this.states.offers().trials().readWith(service, (bytes) -> StateValues.decode(bytes, type));
+		}
+		return type != null;
+	}
+
+	/** Returns the bytes of what a method has returned. */
+	byte[] encode(Object value, HandlerMethod method) {
+		Type declared = method.returnType();
+		return (this.taken != null) ? StateValues.encode(value, declared, this.taken)
+				: StateValues.encode(value, StateValues.isValue(value.getClass()) ? declared : value.getClass());
+	}
+
+	/**
+	 * Lets the handler drop a shard.
+	 * @return a writer of its value, which throws what the handler has thrown; or
+	 * {@code null}, without a call, if the handler does not return and take values
+	 * @throws HandoffBlockedException if the handler must {@link #takeBack} the value
+	 */
+	ShardSnapshots.@Nullable Writer drop(Shard shard) throws HandoffBlockedException {
+		HandlerMethod drop = this.methods.get(HandlerEvent.DROP);
+		HandlerMethod source = (drop != null && drop.leavesState()) ? drop : this.methods.get(HandlerEvent.SNAPSHOT);
+		if (this.taken == null || source == null || !source.returnsValue()) {
+			return null;
+		}
+		Object value;
+		try {
+			value = this.refused.containsKey(shard.id()) ? this.refused.remove(shard.id()) : call(shard, source, drop);
+		}
+		catch (Exception ex) {
+			return failing(ex);
+		}
+		return (value != null) ? check(shard, value, source) : (target) -> false;
+	}
+
+	private static @Nullable Object call(Shard shard, HandlerMethod source, @Nullable HandlerMethod drop)
+			throws Exception {
+		try {
+			return source.invoke(shard, OutputStream.nullOutputStream());
+		}
+		finally {
+			if (drop != null && !drop.leavesState()) {
+				drop.invoke(shard, null);
+			}
+		}
+	}
+
+	private ShardSnapshots.Writer check(Shard shard, Object value, HandlerMethod source)
+			throws HandoffBlockedException {
+		byte[] bytes;
+		try {
+			bytes = encode(value, source);
+		}
+		catch (IllegalArgumentException ex) {
+			refuseIfPlanned(shard, value, ex.getMessage() + ". A shutdown would lose the state");
+			// unlike the handler's own exceptions, this one has none of its data
+			this.states.report().lost(shard, String.valueOf(ex.getMessage()));
+			return failing(ex);
+		}
+		PlannedDrop planned = plannedDrop(shard);
+		String objection = (planned != null) ? this.states.offers().trials().objection(shard, planned, bytes) : null;
+		if (objection != null) {
+			refuseIfPlanned(shard, value, objection);
+		}
+		return (target) -> {
+			target.write(bytes);
+			return true;
+		};
+	}
+
+	private void refuseIfPlanned(Shard shard, Object value, String reason) throws HandoffBlockedException {
+		if (plannedDrop(shard) != null) {
+			this.refused.put(shard.id(), value);
+			this.states.report().blocked(shard, reason, null);
+			throw new HandoffBlockedException(reason, null);
+		}
+	}
+
+	private static @Nullable PlannedDrop plannedDrop(Shard shard) {
+		return (shard instanceof Tenure tenure) ? tenure.plannedDrop() : null;
+	}
+
+	private static ShardSnapshots.Writer failing(Exception failure) {
+		return (target) -> {
+			throw failure;
+		};
+	}
+
+	/** Whether the last drop of a shard was refused, and no add has followed. */
+	boolean isRefused(Shard shard) {
+		return this.refused.containsKey(shard.id());
+	}
+
+	/** Adds a shard with the value of its refused drop, and returns the handler's result. */
+	@Nullable Object takeBack(Shard shard) throws Exception {
+		HandlerMethod add = Objects.requireNonNull(this.methods.get(HandlerEvent.ADD));
+		Object value = Objects.requireNonNull(this.refused.get(shard.id()));
+		Object result = add.invoke(shard, detached(value, add.method().getParameterTypes()[1]));
+		this.refused.remove(shard.id());
+		return result;
+	}
+
+	/**
+	 * Copies a map or a collection. The add method may clear the very one that the drop
+	 * has returned, or take another class.
+	 */
+	private static Object detached(Object value, Class<?> type) {
+		if (value instanceof Map<?, ?> entries) {
+			if (type.isAssignableFrom(LinkedHashMap.class)) {
+				return new LinkedHashMap<>(entries);
+			}
+			if (type.isAssignableFrom(ConcurrentHashMap.class)) {
+				return new ConcurrentHashMap<>(entries);
+			}
+		}
+		if (value instanceof Collection<?> elements) {
+			if (type.isAssignableFrom(ArrayList.class)) {
+				return new ArrayList<>(elements);
+			}
+			if (type.isAssignableFrom(LinkedHashSet.class)) {
+				return new LinkedHashSet<>(elements);
+			}
+		}
+		return value;
+	}
+
+}
