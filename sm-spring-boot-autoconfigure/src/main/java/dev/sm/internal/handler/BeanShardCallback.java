@@ -64,7 +64,8 @@ final class BeanShardCallback implements ShardCallback {
 	/** Opens no port for a handler whose state may never need one. */
 	@Override
 	public HandoffSupport handoffSupport() {
-		boolean offers = this.stateMethods.values().offerTrials(this.service) || hasSnapshots() || (this.stateMethods.leavesState() && this.states.offers().isListening());
+		boolean offers = this.stateMethods.values().offerTrials(this.service) || hasSnapshots()
+				|| (this.stateMethods.leavesState() && this.states.offers().isListening());
 		return new HandoffSupport(this.stateMethods.takesState() || this.methods.containsKey(HandlerEvent.PREPARE),
 				offers ? this.states.offers().open(this.service, this::offer) : null);
 	}

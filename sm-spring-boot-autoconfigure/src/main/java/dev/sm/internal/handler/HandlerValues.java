@@ -44,7 +44,10 @@ final class HandlerValues {
 		this.taken = (type != null && type != InputStream.class && StateValues.isValue(type)) ? type : null;
 	}
 
-	/** Starts to try the values of other owners, and returns whether the handler takes any. */
+	/**
+	 * Starts to try the values of other owners, and returns whether the handler takes
+	 * any.
+	 */
 	boolean offerTrials(String service) {
 		Type type = this.taken;
 		if (type != null) {
@@ -140,7 +143,9 @@ final class HandlerValues {
 		return this.refused.containsKey(shard.id());
 	}
 
-	/** Adds a shard with the value of its refused drop, and returns the handler's result. */
+	/**
+	 * Adds a shard with the value of its refused drop, and returns the handler's result.
+	 */
 	@Nullable Object takeBack(Shard shard) throws Exception {
 		HandlerMethod add = Objects.requireNonNull(this.methods.get(HandlerEvent.ADD));
 		Object value = Objects.requireNonNull(this.refused.get(shard.id()));

@@ -166,7 +166,9 @@ final class StateMethods {
 		}
 	}
 
-	/** Returns the writer of the handler's state. A value is checked before anything ends. */
+	/**
+	 * Returns the writer of the handler's state. A value is checked before anything ends.
+	 */
 	private ShardSnapshots.Writer dropOrRefuse(Shard shard, KeyedEntries entries, @Nullable StateBuffer offered)
 			throws HandoffBlockedException {
 		try {
@@ -187,7 +189,8 @@ final class StateMethods {
 	 * take the entries with it.
 	 * @return whether the handler has left a state
 	 */
-	private boolean dropBeside(KeyedEntries entries, Shard shard, ShardSnapshots.Writer handler, StateBuffer state) throws Exception {
+	private boolean dropBeside(KeyedEntries entries, Shard shard, ShardSnapshots.Writer handler, StateBuffer state)
+			throws Exception {
 		long before = state.length();
 		try {
 			return handler.write(state) || state.length() > before;

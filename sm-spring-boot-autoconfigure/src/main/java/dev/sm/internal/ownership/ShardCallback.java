@@ -84,8 +84,8 @@ public interface ShardCallback {
 	 * if no participant can take the shard.
 	 * @param shard the shard, possibly no longer held
 	 * @return at most {@link #MAX_STATE_BYTES} for the next owner, or {@code null}
-	 * @throws HandoffBlockedException to refuse a {@linkplain Tenure#plannedDrop() planned
-	 * drop}; the same shard is added again, and dropped later
+	 * @throws HandoffBlockedException to refuse a {@linkplain Tenure#plannedDrop()
+	 * planned drop}; the same shard is added again, and dropped later
 	 * @throws Exception if dropping failed; the shard counts as dropped all the same
 	 */
 	default byte @Nullable [] drop(Shard shard) throws Exception {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * often the add was tried. If it cannot add a shard, or does not return, the participant
  * quarantines the shard: it no longer holds it, and waits until the controller takes it
  * away. A planned drop of a busy shard waits until the shard has quiesced, without a
- * timeout. If the handler refuses that drop, the shard is added again, counts as busy, and
- * is dropped later.
+ * timeout. If the handler refuses that drop, the shard is added again, counts as busy,
+ * and is dropped later.
  */
 final class LocalShard {
 
@@ -133,7 +133,7 @@ final class LocalShard {
 	private boolean stays(OwnedShard current) {
 		return this.desired != null && orders(AssignmentDocument.Mark.OWN) && this.desired.epoch() == current.epoch()
 				&& (current.owned() || this.failed) && this.quiescence == Quiescence.NOT_ASKED
-&& this.refused.step() == RefusedDrops.Step.DROP;
+				&& this.refused.step() == RefusedDrops.Step.DROP;
 	}
 
 	/** Whether a drop is planned, so that there is time to wait for the shard's work. */

@@ -98,7 +98,8 @@ final class AddedShards {
 			return (entry != null) ? entry.await() : null;
 		}
 		catch (HandoffBlockedException ex) {
-			// another drop follows, even if the session ends before the shard is added again
+			// another drop follows, even if the session ends before the shard is added
+			// again
 			this.added.put(shard.id(), new Added(shard));
 			throw ex;
 		}
