@@ -14,6 +14,7 @@ import dev.sm.internal.ownership.OwnedWithoutHandler;
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.state.ShardStates;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +63,8 @@ final class ShardCallbacks {
 	/** Returns whether there is any, so that this instance may own shards. */
 	boolean registerWith(ShardingRuntime runtime) {
 		ShardHandlers handlers = ShardHandlers.of(this.beanFactory, this.defaultService, this.snapshots, this.states);
+		this.beanFactory.getBeanProvider(ServedShards.class)
+			.ifAvailable((served) -> served.stateful(handlers.stateful()));
 		Map<String, ShardCallback> callbacks = new TreeMap<>(handlers.callbacks());
 		this.programs.forEach((service, url) -> {
 			ShardCallback program = new ProgramCallback(url);

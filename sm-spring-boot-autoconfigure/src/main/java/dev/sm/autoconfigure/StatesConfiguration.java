@@ -78,8 +78,8 @@ class StatesConfiguration {
 	}
 
 	/**
-	 * Lazy and of a general type, so that its HTTP library loads only without a web
-	 * server.
+	 * Lazy and of a general type, so that its HTTP library loads only without an embedded
+	 * web server.
 	 */
 	@Bean(SERVER)
 	@Lazy
@@ -93,7 +93,9 @@ class StatesConfiguration {
 
 	/** The URL at which this instance serves states, once it has an address. */
 	static Supplier<@Nullable URI> source(@Nullable URI address, ApplicationContext context) {
-		if (!usesWebServer(address, context)) {
+		// a container closes its ports before it stops a WAR, which then hands over its
+		// shards
+		if (!usesWebServer(address, context) || !context.getEnvironment().containsProperty("local.server.port")) {
 			return context.getBean(SERVER, StateServer.class);
 		}
 		String path = context.getEnvironment().getProperty("server.servlet.context-path", "");

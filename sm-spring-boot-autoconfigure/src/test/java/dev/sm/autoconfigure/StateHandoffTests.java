@@ -19,6 +19,9 @@ import dev.sm.handler.ShardHandler;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
+import org.apache.catalina.Context;
+import org.apache.catalina.LifecycleException;
+import org.apache.catalina.startup.Tomcat;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -31,10 +34,12 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.tomcat.autoconfigure.servlet.TomcatServletWebServerAutoConfiguration;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.boot.web.servlet.support.SpringBootServletInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.web.context.support.WebApplicationContextUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -79,6 +84,39 @@ class StateHandoffTests {
 				Awaitility.await().atMost(Duration.ofSeconds(40)).until(() -> memory(second).size() == count);
 				assertThat(memory(second).values().stream().filter(String::isEmpty).count()).as("lost states").isZero();
 			}
+		}
+	}
+
+	@Test
+	@Tag("full")
+	void warKeepsLargeStatesWhenItsContainerStops(@TempDir Path directory) throws LifecycleException {
+		Tomcat tomcat = new Tomcat();
+		tomcat.setBaseDir(directory.toString());
+		tomcat.setPort(0);
+		tomcat.getConnector().setProperty("address", "127.0.0.1");
+		Context war = tomcat.addContext("/shop", null);
+		war.setParentClassLoader(getClass().getClassLoader());
+		war.addServletContainerInitializer((classes, servlets) -> new SpringBootServletInitializer() {
+
+			@Override
+			protected SpringApplicationBuilder configure(SpringApplicationBuilder builder) {
+				return withProperties(builder.sources(Web.class), "a", true)
+					.properties("sm.participant.address=http://127.0.0.1:" + tomcat.getConnector().getLocalPort());
+			}
+
+		}.onStartup(servlets), null);
+		try {
+			tomcat.start();
+			fill((ConfigurableApplicationContext) WebApplicationContextUtils
+				.getRequiredWebApplicationContext(war.getServletContext()));
+			try (ConfigurableApplicationContext second = start("b", true)) {
+				tomcat.stop();
+				assertThat(all(second).values()).allMatch((state) -> state.length() == SIZE);
+			}
+		}
+		finally {
+			tomcat.stop();
+			tomcat.destroy();
 		}
 	}
 
@@ -140,15 +178,19 @@ class StateHandoffTests {
 	}
 
 	private ConfigurableApplicationContext start(String id, boolean web, String... more) {
-		ConfigurableApplicationContext context = new SpringApplicationBuilder(web ? Web.class : Worker.class)
-			.web(web ? WebApplicationType.SERVLET : WebApplicationType.NONE)
-			.properties("server.port=0", "server.address=127.0.0.1", "spring.application.name=memory",
-					"spring.main.banner-mode=off", "sm.shards.count=" + SHARDS, "sm.participant.id=" + id,
-					"sm.coordination.prefix=" + this.prefix, "sm.routing.forward.routes.all.path=/**",
-					"sm.routing.forward.routes.all.key=path", "server.servlet.context-path=" + (web ? "/shop" : ""))
+		ConfigurableApplicationContext context = withProperties(
+				new SpringApplicationBuilder(web ? Web.class : Worker.class), id, web)
 			.run(more);
 		Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> !memory(context).isEmpty());
 		return context;
+	}
+
+	private SpringApplicationBuilder withProperties(SpringApplicationBuilder builder, String id, boolean web) {
+		return builder.web(web ? WebApplicationType.SERVLET : WebApplicationType.NONE)
+			.properties("server.port=0", "server.address=127.0.0.1", "spring.application.name=memory",
+					"spring.main.banner-mode=off", "sm.shards.count=" + SHARDS, "sm.participant.id=" + id,
+					"sm.coordination.prefix=" + this.prefix, "sm.routing.forward.routes.all.path=/**",
+					"sm.routing.forward.routes.all.key=path", "server.servlet.context-path=" + (web ? "/shop" : ""));
 	}
 
 	@ShardHandler

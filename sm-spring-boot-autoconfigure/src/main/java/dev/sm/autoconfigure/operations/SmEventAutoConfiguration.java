@@ -17,6 +17,7 @@ import dev.sm.internal.operations.event.PublishedOperatorLog;
 import dev.sm.internal.operations.event.Timeline;
 import dev.sm.internal.operations.observation.ObservedHandoffs;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.state.ShardStates;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -52,8 +53,10 @@ public final class SmEventAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	Timeline smTimeline() {
-		return new Timeline(System::currentTimeMillis);
+	Timeline smTimeline(ShardStates states) {
+		Timeline timeline = new Timeline(System::currentTimeMillis);
+		states.report().whenLost(timeline::stateLost);
+		return timeline;
 	}
 
 	/** Never lazy, because nothing injects it. */

@@ -103,9 +103,9 @@ public final class SmWebRoutingAutoConfiguration {
 	@Bean
 	EarlyFilterRegistration<ForwardingFilter> forwardingFilter(ObjectProvider<KeyFinder> keys,
 			ObjectProvider<Forwarder> forwarder, OpenStreams streams, ForwardingHeaderReader reader,
-			OwnerRoutingStep step) {
+			ServedShards served, OwnerRoutingStep step) {
 		ForwardingFilter filter = new ForwardingFilter(keys::getObject, SingletonSupplier.of(forwarder::getObject),
-				reader, streams, step::requested);
+				reader, served, streams, step::requested);
 		// only the filter for states of shards comes before
 		EarlyFilterRegistration<ForwardingFilter> registration = new EarlyFilterRegistration<>(filter, 1);
 		registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);

@@ -28,7 +28,10 @@ public final class ShardHandlers {
 
 	private final Map<String, ShardCallback> callbacks;
 
-	private ShardHandlers(Map<String, ShardCallback> callbacks) {
+	private final Set<String> stateful;
+
+	private ShardHandlers(Map<String, ShardCallback> callbacks, Set<String> stateful) {
+		this.stateful = Set.copyOf(stateful);
 		this.callbacks = Collections.unmodifiableMap(callbacks);
 	}
 
@@ -47,6 +50,7 @@ public final class ShardHandlers {
 		ShardHandlerBeans beans = new ShardHandlerBeans(beanFactory);
 		Map<String, ShardCallback> callbacks = new TreeMap<>();
 		MemoryStates memory = beanFactory.getBeanProvider(MemoryStates.class).getIfAvailable();
+		Set<String> stateful = new TreeSet<>();
 		Set<String> names = beans.names();
 		beans.refuseStrayMethods(names);
 		for (String name : names) {
@@ -63,9 +67,10 @@ public final class ShardHandlers {
 			}
 			if (methods.leaveState()) {
 				states.repository().use(service);
+				stateful.add(service);
 			}
 		}
-		return new ShardHandlers(callbacks);
+		return new ShardHandlers(callbacks, stateful);
 	}
 
 	/**
@@ -106,6 +111,11 @@ public final class ShardHandlers {
 	/** Returns the services that have a handler. */
 	public Set<String> services() {
 		return this.callbacks.keySet();
+	}
+
+	/** Returns the services whose handlers hand over state of their own. */
+	public Set<String> stateful() {
+		return this.stateful;
 	}
 
 	public Map<String, ShardCallback> callbacks() {

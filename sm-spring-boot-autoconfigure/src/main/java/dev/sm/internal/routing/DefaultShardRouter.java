@@ -1,7 +1,6 @@
 package dev.sm.internal.routing;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,7 +9,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.sm.continuum.Continuum;
-import dev.sm.continuum.ContinuumSpec;
+import dev.sm.internal.ownership.CountedShard;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardOwner;
@@ -148,24 +147,14 @@ public final class DefaultShardRouter implements ShardRouter {
 	}
 
 	/**
-	 * Mapping of keys to fixed shards. It must not change between versions, because
-	 * another mapping would send every key elsewhere.
+	 * Mapping of keys to fixed shards.
 	 *
 	 * @param continuum maps keys to shards, or {@code null} if there are none
 	 */
 	private record FixedShards(int count, @Nullable Continuum continuum) {
 
-		private static final String ALGORITHM = "jump";
-
 		static FixedShards of(int count) {
-			if (count == 0) {
-				return new FixedShards(0, null);
-			}
-			Map<String, Integer> shards = new LinkedHashMap<>();
-			for (int shard = 0; shard < count; shard++) {
-				shards.put(Integer.toString(shard), 1);
-			}
-			return new FixedShards(count, Continuum.of(new ContinuumSpec(ALGORITHM, shards, null, null)));
+			return new FixedShards(count, (count > 0) ? CountedShard.mapping(count) : null);
 		}
 
 	}

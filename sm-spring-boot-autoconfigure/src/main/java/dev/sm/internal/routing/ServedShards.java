@@ -2,6 +2,7 @@ package dev.sm.internal.routing;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -20,9 +21,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServedShards implements ShardCallInterceptor {
 
+	private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
+
 	private final Map<Id, Served> served = new ConcurrentHashMap<>();
 
 	private final List<Consumer<Shard>> leaving = new CopyOnWriteArrayList<>();
+
+	private volatile Set<String> stateful = Set.of();
 
 	private final RoutingChanges changes;
 
@@ -50,6 +55,27 @@ public final class ServedShards implements ShardCallInterceptor {
 	 */
 	public void whenLeaving(Consumer<Shard> listener) {
 		this.leaving.add(listener);
+	}
+
+	/**
+	 * Sets the services whose handlers hand over state. A request that outlasts the drop
+	 * may change what the next owner never gets.
+	 */
+	public void stateful(Set<String> services) {
+		this.stateful = Set.copyOf(services);
+	}
+
+	/** Whether a request with this method may be {@linkplain #isLate late}. */
+	public boolean mayBeLate(String method) {
+		return !this.stateful.isEmpty() && !SAFE_METHODS.contains(method);
+	}
+
+	/**
+	 * Whether a request for a shard must not succeed any longer, because the state of the
+	 * shard has left without its changes.
+	 */
+	public boolean isLate(Shard shard) {
+		return this.stateful.contains(shard.service()) && held(shard.service(), shard.id()) != shard;
 	}
 
 	/** Lets the requests for a shard finish before it is dropped. */

@@ -161,6 +161,8 @@ public final class ShardStates {
 		String survival = this.repository.describe();
 		if (survival != null) {
 			details.put("states", survival);
+		}
+		if (survival != null || this.report.hasFaults()) {
 			details.putAll(this.report.details());
 		}
 		return details;

@@ -1,10 +1,14 @@
 package dev.sm.internal.state;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +17,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Report on the state of shards for the log and the health endpoint: its size, what
- * cannot be handed over, and what was lost. Thread-safe.
+ * Report on the state of shards for the log, the health endpoint, the meters and the
+ * console: its size, what cannot be handed over, and what was lost. Thread-safe.
  */
 public final class StateReport {
 
@@ -22,11 +26,23 @@ public final class StateReport {
 
 	private static final int MAX_LISTED = 20;
 
+	/** How long a loss changes the status of the health indicator. */
+	private static final Duration RECENT = Duration.ofMinutes(15);
+
 	private final Map<String, Long> sizes = new ConcurrentHashMap<>();
 
 	private final Map<String, String> blocked = new ConcurrentSkipListMap<>();
 
 	private final Map<String, String> lost = new ConcurrentSkipListMap<>();
+
+	/** The epoch at which each shard last lost its state. */
+	private final Map<String, Long> lostEpochs = new ConcurrentHashMap<>();
+
+	private final Map<String, Long> losses = new ConcurrentHashMap<>();
+
+	private final List<BiConsumer<Shard, String>> listeners = new CopyOnWriteArrayList<>();
+
+	private volatile Instant lastLoss = Instant.MIN;
 
 	/** Notes the size of a state that could be written or read. */
 	public void measured(Shard shard, long bytes) {
@@ -48,10 +64,46 @@ public final class StateReport {
 		return this.blocked.containsKey(name(shard));
 	}
 
-	/** Notes that a state is lost. It stays in the report until this instance stops. */
+	/**
+	 * Reports that a state, or its latest changes, are lost. That counts once for each
+	 * ownership, and stays in the report until this instance stops.
+	 * @param reason a clause without the application's data, because many can read it
+	 */
 	public void lost(Shard shard, String reason) {
+		Long before = this.lostEpochs.put(name(shard), shard.epoch());
+		if (before != null && before == shard.epoch()) {
+			return;
+		}
 		this.lost.put(name(shard), reason);
+		this.losses.merge(shard.service(), 1L, Long::sum);
+		this.lastLoss = Instant.now();
 		logger.error("The state of shard '{}' of service '{}' is lost: {}", shard.id(), shard.service(), reason);
+		this.listeners.forEach((listener) -> listener.accept(shard, reason));
+	}
+
+	/** Adds a listener that gets each loss with its reason. It must not block. */
+	public void whenLost(BiConsumer<Shard, String> listener) {
+		this.listeners.add(listener);
+	}
+
+	/** How often a shard of a service has lost state since the start. */
+	public long losses(String service) {
+		return this.losses.getOrDefault(service, 0L);
+	}
+
+	/** Whether state was lost in the last 15 minutes. */
+	public boolean hasRecentLoss() {
+		return this.lastLoss.isAfter(Instant.now().minus(RECENT));
+	}
+
+	/** The number of shards of a service whose state cannot be handed over. */
+	public long blocked(String service) {
+		return this.blocked.keySet().stream().filter((name) -> name.startsWith(service + "/")).count();
+	}
+
+	/** Whether anything is lost or blocked. */
+	boolean hasFaults() {
+		return !this.lost.isEmpty() || !this.blocked.isEmpty();
 	}
 
 	/** Forgets the size of a state, and why it could not be handed over. */

@@ -22,7 +22,7 @@ public record TimelineEntry(long number, Kind kind, long at, long until, Level l
 
 		PARTICIPANT(Level.INFO), DRAIN(Level.INFO), LOSS(Level.WARN), ELECTION(Level.INFO), MOVES(Level.INFO),
 		NOT_SERVED(Level.WARN), STORE_DOWN(Level.ERROR), NODE_DOWN(Level.WARN), MIGRATION(Level.INFO),
-		OPERATOR(Level.INFO);
+		OPERATOR(Level.INFO), STATE_LOST(Level.ERROR);
 
 		final Level level;
 
@@ -32,7 +32,10 @@ public record TimelineEntry(long number, Kind kind, long at, long until, Level l
 
 	}
 
-	/** {@code WARN} if some shards or keys are not served, {@code ERROR} if none is. */
+	/**
+	 * {@code WARN} if some shards or keys are not served, {@code ERROR} if none is, or
+	 * state is lost.
+	 */
 	public enum Level {
 
 		INFO, WARN, ERROR

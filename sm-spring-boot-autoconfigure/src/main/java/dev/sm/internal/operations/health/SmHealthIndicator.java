@@ -20,7 +20,9 @@ import org.springframework.boot.health.contributor.Health;
 /**
  * Health indicator for coordination and ownership. It is {@code DOWN} while this instance
  * has no session, because it cannot hold shards then. A shard in quarantine is shown, but
- * does not make the instance unhealthy, because it affects only itself. Thread-safe.
+ * does not make the instance unhealthy, because it affects only itself. After a loss of
+ * state, it is {@code STATE_LOST} for a while. Spring Boot ignores that in the overall
+ * status, as it should: to restart the instance would lose more. Thread-safe.
  */
 public class SmHealthIndicator extends AbstractHealthIndicator {
 
@@ -43,7 +45,7 @@ public class SmHealthIndicator extends AbstractHealthIndicator {
 	@Override
 	protected void doHealthCheck(Health.Builder builder) {
 		MembershipStatus status = this.runtime.status();
-		builder.status(status.valid() ? "UP" : "DOWN");
+		builder.status(!status.valid() ? "DOWN" : this.states.report().hasRecentLoss() ? "STATE_LOST" : "UP");
 		builder.withDetail("coordination", this.store.type());
 		if (this.store.local()) {
 			builder.withDetail("warning",

@@ -115,7 +115,7 @@ public final class ControllerStateMachine {
 		this.out = out;
 		this.rules = rules;
 		this.planning = new PlanRequestFactory(service, state);
-		this.count = new ShardCountAgreement(state, rules, service.count());
+		this.count = new ShardCountAgreement(state, rules, out, service.count());
 		this.recoveryGrace = new RecoveryGracePeriod(state, service.recoveryGrace().toNanos());
 		this.election = new Election(state.keys().controller());
 		this.orphans = new OrphanedRegistrations(state, rules);

@@ -6,6 +6,7 @@ import java.util.Set;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.ownership.document.HandoffStateDocument;
 import dev.sm.internal.ownership.document.ServiceKeys;
+import dev.sm.internal.ownership.document.ShardCount;
 import dev.sm.internal.ownership.document.Versioned;
 import dev.sm.internal.ownership.state.SafetyInvariants;
 import dev.sm.internal.ownership.state.ServiceState;
@@ -43,10 +44,12 @@ final class StaleKeyCleanup {
 				transaction.delete(this.state.keys().resume(shard));
 			}
 		});
+		ShardCount count = this.state.count();
 		for (Map.Entry<String, Versioned<HandoffStateDocument>> left : this.state.states().entrySet()) {
 			String shard = left.getKey();
 			boolean wanted = this.shards.contains(shard) || this.state.frozen().contains(shard)
-					|| this.state.specs().containsKey(shard) || this.state.index().shards().contains(shard);
+					|| this.state.specs().containsKey(shard) || this.state.index().shards().contains(shard)
+					|| (count != null && count.drops(shard));
 			if (!wanted && transaction.size() < MAX_AT_ONCE) {
 				transaction.ifUnchanged(this.state.keys().state(shard), left.getValue().revision())
 					.delete(this.state.keys().state(shard));

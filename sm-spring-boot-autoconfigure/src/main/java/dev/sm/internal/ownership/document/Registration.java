@@ -37,6 +37,8 @@ public record Registration(String sessionId, @Nullable String address, String zo
 
 	private static final String COUNT = "count";
 
+	private static final String KEEPS = "keeps";
+
 	/** The session of a registration that a foreign client has overwritten. */
 	public static final String UNKNOWN = "";
 
@@ -78,6 +80,9 @@ public record Registration(String sessionId, @Nullable String address, String zo
 				+ (this.handoff.equals(HandoffSupport.DEFAULT) ? ""
 						: "\n" + TabSeparatedFormat.line(HANDOFF, this.handoff.prepares(),
 								TabSeparatedFormat.optional(this.handoff.stateSource())))
+				+ ((this.handoff.keeps() == HandoffSupport.Keeps.NOTHING) ? ""
+						: "\n" + TabSeparatedFormat.line(KEEPS, this.handoff.keeps().name(),
+								this.handoff.storedCount()))
 				+ this.offered.shards()
 					.stream()
 					.map((id) -> "\n" + TabSeparatedFormat.line(OFFERS, id)
@@ -102,6 +107,9 @@ public record Registration(String sessionId, @Nullable String address, String zo
 				case COUNT -> count = Integer.valueOf(line.get(1));
 				case HANDOFF ->
 					handoff = new HandoffSupport(!line.get(1).equals("false"), TabSeparatedFormat.present(line.get(2)));
+				case KEEPS -> handoff = new HandoffSupport(handoff.prepares(), handoff.stateSource(),
+						line.get(1).equals("KEYED") ? HandoffSupport.Keeps.KEYED : HandoffSupport.Keeps.WHOLE,
+						new ShardCount(Integer.parseInt(line.get(2)), null).count());
 				case OFFERS -> offered.add(ShardSpec.of(line.get(1)).id());
 				case LAST_RESORT -> lastResort.add(line.get(1));
 				default -> {

@@ -100,6 +100,15 @@ public record ServiceKeys(String root) {
 		return Keys.child(this.root + "/states", encode(shardId));
 	}
 
+	/** The states that shards have left under the former number of fixed shards. */
+	public String formerStates() {
+		return this.root + "/former";
+	}
+
+	public String formerState(String shardId) {
+		return Keys.child(formerStates(), encode(shardId));
+	}
+
 	public String report() {
 		return this.root + "/report";
 	}

@@ -1,5 +1,7 @@
 package dev.sm.internal.ownership.participant;
 
+import dev.sm.internal.ownership.CountedShard;
+import dev.sm.internal.ownership.document.ShardCount;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
@@ -14,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Shard at one epoch as this participant received it. Once {@linkplain #release()
  * released}, it is never held again. Thread-safe.
  */
-final class OwnedShard implements Shard, Tenure {
+final class OwnedShard implements CountedShard, Tenure {
+
+	private static final ShardCount NOT_FIXED = new ShardCount(0, null);
 
 	private final String service;
 
@@ -29,6 +33,8 @@ final class OwnedShard implements Shard, Tenure {
 	private volatile @Nullable String task;
 
 	private volatile boolean owned;
+
+	private volatile ShardCount fixed = NOT_FIXED;
 
 	private volatile boolean removed;
 
@@ -104,6 +110,29 @@ final class OwnedShard implements Shard, Tenure {
 
 	void plannedDrop(@Nullable PlannedDrop plannedDrop) {
 		this.plannedDrop = plannedDrop;
+	}
+
+	@Override
+	public int count() {
+		return this.fixed.count();
+	}
+
+	@Override
+	public int generation() {
+		return this.fixed.generation();
+	}
+
+	@Override
+	public int formerCount() {
+		return this.fixed.former();
+	}
+
+	/** Sets the number of fixed shards, before the shard is used. */
+	OwnedShard under(ShardCount count) {
+		if (ShardCount.isFixed(this.id, count.count())) {
+			this.fixed = count;
+		}
+		return this;
 	}
 
 	boolean owned() {

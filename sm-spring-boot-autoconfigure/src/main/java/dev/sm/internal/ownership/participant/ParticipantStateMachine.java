@@ -16,6 +16,7 @@ import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.NextOwner;
+import dev.sm.internal.ownership.document.ShardCount;
 import dev.sm.internal.ownership.document.ShardMap;
 import dev.sm.internal.ownership.document.StatusDocument;
 import dev.sm.internal.ownership.document.Versioned;
@@ -100,7 +101,8 @@ public final class ParticipantStateMachine {
 		ShardSpec spec = this.state.specs().get(shard);
 		boolean bounded = this.service.ownership() == OwnershipMode.EXCLUSIVE && this.rules.endsWithSession();
 		return new OwnedShard(this.service.service(), shard, (spec != null) ? spec.task() : null, epoch, this.clock,
-				bounded ? this.session : null);
+				bounded ? this.session : null)
+			.under(Objects.requireNonNullElseGet(this.state.count(), () -> new ShardCount(this.service.count(), null)));
 	}
 
 	public void announce(HandoffSupport handoff) {

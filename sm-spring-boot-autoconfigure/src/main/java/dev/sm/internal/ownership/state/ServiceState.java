@@ -51,6 +51,8 @@ public final class ServiceState implements ServiceDocuments {
 
 	private final Map<String, Versioned<HandoffStateDocument>> states = new TreeMap<>();
 
+	private final Set<String> formerStates = new TreeSet<>();
+
 	private final Map<String, Long> resumes = new TreeMap<>();
 
 	private final Map<String, String> corrupt = new TreeMap<>();
@@ -107,6 +109,14 @@ public final class ServiceState implements ServiceDocuments {
 				}
 			}
 			case "specs", "moves", "resumes", "states" -> shardKey(path, entry);
+			case "former" -> {
+				if (entry != null) {
+					this.formerStates.add(key);
+				}
+				else {
+					this.formerStates.remove(key);
+				}
+			}
 			case "drains" -> drain(name, entry != null);
 			case "count" -> count(entry);
 			case "controller" -> this.controller = entry;
@@ -354,6 +364,11 @@ public final class ServiceState implements ServiceDocuments {
 	/** The shards whose quarantine should end, with the revision of each request. */
 	public Map<String, Long> resumes() {
 		return this.resumes;
+	}
+
+	/** The keys of the states that were left under the former number of fixed shards. */
+	public Set<String> formerStates() {
+		return this.formerStates;
 	}
 
 	/** The handoff states that owners have left for the next ones, by shard. */

@@ -79,6 +79,12 @@ public final class OwnerCheck implements AutoCloseable {
 						+ "gets it, in the path, the query, a header or a cookie, and not in a form");
 	}
 
+	/** Whether the state of the shard has left while the handler ran. */
+	public boolean isLate() {
+		Shard shard = this.shard;
+		return shard != null && this.served.isLate(shard);
+	}
+
 	/** Returns the argument for a parameter of type {@link Shard}, after the check. */
 	public @Nullable Shard shard(MethodParameter parameter) {
 		Shard shard = this.shard;

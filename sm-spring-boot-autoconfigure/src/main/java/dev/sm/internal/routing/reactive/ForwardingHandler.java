@@ -15,6 +15,7 @@ import dev.sm.internal.routing.forward.KeyRoute;
 import dev.sm.internal.routing.forward.OpenStreams;
 import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.internal.routing.forward.UnverifiableException;
+import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -137,7 +138,7 @@ public final class ForwardingHandler implements HttpHandler {
 
 		private Mono<Void> route(Optional<KeyRoute.Found> found) {
 			if (found.isEmpty()) {
-				return serve(null, Mono::empty);
+				return serve(null, null, Mono::empty);
 			}
 			Forwarder forwarder = ForwardingHandler.this.forwarder.get();
 			TargetResolver.Target target = forwarder.targets().target(found.get());
@@ -149,7 +150,8 @@ public final class ForwardingHandler implements HttpHandler {
 			decision.headers().forEach(this.response.getHeaders()::set);
 			ServedShards.RequestPermit permit = decision.permit();
 			return switch (decision.action()) {
-				case SERVE -> (permit != null) ? serve(target, permit) : serve(target, () -> forwardAfterLoss(target));
+				case SERVE ->
+					(permit != null) ? serve(target, permit) : serve(target, null, () -> forwardAfterLoss(target));
 				case FORWARD -> forward(target);
 				case REFUSE -> ReactiveProxiedRequest.refuse(this.response, decision.status(), decision.reason());
 			};
@@ -166,7 +168,7 @@ public final class ForwardingHandler implements HttpHandler {
 				}
 			};
 			ForwardingHandler.this.streams.add(permit.shard(), leave);
-			return serve(target, () -> {
+			return serve(target, permit.shard(), () -> {
 				permit.close();
 				return forwardAfterLoss(target);
 			}).takeUntilOther(left.asMono()).doFinally((signal) -> {
@@ -182,13 +184,14 @@ public final class ForwardingHandler implements HttpHandler {
 			});
 		}
 
-		private Mono<Void> serve(TargetResolver.@Nullable Target target, Supplier<Mono<Void>> forwardAfterLoss) {
+		private Mono<Void> serve(TargetResolver.@Nullable Target target, @Nullable Shard shard,
+				Supplier<Mono<Void>> forwardAfterLoss) {
 			if (this.arrival != null) {
 				this.arrival.accept();
 			}
 			return Mono.defer(() -> ForwardingHandler.this.next.handle(this.request, this.response))
 				.contextWrite((context) -> context.put(LocalRequest.class,
-						new LocalRequest(this.originalPath, target, forwardAfterLoss)));
+						new LocalRequest(this.originalPath, target, shard, forwardAfterLoss)));
 		}
 
 		private Mono<Void> forward(TargetResolver.Target target) {

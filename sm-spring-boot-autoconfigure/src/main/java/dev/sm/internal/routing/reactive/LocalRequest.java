@@ -3,6 +3,7 @@ package dev.sm.internal.routing.reactive;
 import java.util.function.Supplier;
 
 import dev.sm.internal.routing.forward.TargetResolver;
+import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -11,10 +12,11 @@ import reactor.core.publisher.Mono;
  *
  * @param target the shard that it is served for, or {@code null} if it had no key when it
  * arrived
+ * @param shard that shard, if this instance owns it
  * @param forwardAfterLoss sends the request to the next owner, because this instance has
  * lost the shard before it did anything
  */
-record LocalRequest(String originalPath, TargetResolver.@Nullable Target target,
+record LocalRequest(String originalPath, TargetResolver.@Nullable Target target, @Nullable Shard shard,
 		Supplier<Mono<Void>> forwardAfterLoss) {
 
 }

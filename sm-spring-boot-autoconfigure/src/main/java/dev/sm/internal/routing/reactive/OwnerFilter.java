@@ -8,10 +8,15 @@ import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.routing.forward.OwnerCheck;
 import dev.sm.internal.routing.forward.ShardHeaders;
 import dev.sm.internal.routing.forward.TargetResolver;
+import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 import org.springframework.core.Ordered;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.HttpStatusCode;
+import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.WebFilter;
 import org.springframework.web.server.WebFilterChain;
@@ -70,6 +75,10 @@ public final class OwnerFilter implements WebFilter, Ordered {
 				exchange.getRequest().getHeaders().getFirst(ShardHeaders.READ));
 		exchange.getAttributes().put(OwnerCheck.ATTRIBUTE, check);
 		exchange.getAttributes().put(ORIGINAL_PATH, local.originalPath());
+		if (this.served.mayBeLate(exchange.getRequest().getMethod().name())) {
+			ServerHttpResponse response = exchange.getResponse();
+			response.beforeCommit(() -> Mono.fromRunnable(() -> failIfLate(response, check, local.shard())));
+		}
 		return this.keys.get()
 			.findConfigured(exchange, local.originalPath())
 			.doOnNext(check::check)
@@ -83,6 +92,13 @@ public final class OwnerFilter implements WebFilter, Ordered {
 						: Mono.error(ex);
 			})
 			.doFinally((signal) -> check.close());
+	}
+
+	private void failIfLate(ServerHttpResponse response, OwnerCheck check, @Nullable Shard routed) {
+		HttpStatusCode status = response.getStatusCode();
+		if (((routed != null) ? this.served.isLate(routed) : check.isLate()) && (status == null || !status.isError())) {
+			response.setStatusCode(HttpStatus.BAD_GATEWAY);
+		}
 	}
 
 }

@@ -14,6 +14,7 @@ import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.internal.routing.forward.KeyRoute;
 import dev.sm.internal.routing.forward.OpenStreams;
+import dev.sm.internal.routing.forward.OwnerCheck;
 import dev.sm.internal.routing.forward.ShardHeaders;
 import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.internal.routing.forward.UnverifiableException;
@@ -56,6 +57,8 @@ public final class ForwardingFilter implements Filter {
 
 	private final ForwardingHeaderReader reader;
 
+	private final ServedShards served;
+
 	private final OpenStreams streams;
 
 	private final BiConsumer<HttpServletRequest, HttpServletResponse> beforeForward;
@@ -68,10 +71,12 @@ public final class ForwardingFilter implements Filter {
 	 * @param beforeForward may add headers to the response of a forwarded request
 	 */
 	public ForwardingFilter(Supplier<KeyFinder> keys, Supplier<Forwarder> forwarder, ForwardingHeaderReader reader,
-			OpenStreams streams, BiConsumer<HttpServletRequest, HttpServletResponse> beforeForward) {
+			ServedShards served, OpenStreams streams,
+			BiConsumer<HttpServletRequest, HttpServletResponse> beforeForward) {
 		this.keys = keys;
 		this.forwarder = forwarder;
 		this.reader = reader;
+		this.served = served;
 		this.streams = streams;
 		this.beforeForward = beforeForward;
 	}
@@ -90,6 +95,7 @@ public final class ForwardingFilter implements Filter {
 		}
 		if (request.getDispatcherType() != DispatcherType.REQUEST) {
 			chain.doFilter(request, response);
+			failIfLate(request);
 			return;
 		}
 		String signature = request.getHeader(ForwardingInfo.HEADER);
@@ -117,7 +123,9 @@ public final class ForwardingFilter implements Filter {
 		request.setAttribute(ServletView.ORIGINAL_PATH, request.getRequestURI());
 		if (found == null) {
 			accept(request, arrival);
-			chain.doFilter(request, response);
+			// the key may still be found, in a form
+			chain.doFilter(request, watched(request, response, null));
+			failIfLate(request);
 			return;
 		}
 		TargetResolver.Target target = this.forwarder.get().targets().target(found);
@@ -130,7 +138,8 @@ public final class ForwardingFilter implements Filter {
 			boolean chunked = arrival != null && request.getProtocol().equals("HTTP/1.1")
 					&& request.getHeader("Upgrade") == null
 					&& ServletContainer.of(request.getServletContext()) == ServletContainer.TOMCAT;
-			serve(request, chunked ? new ChunkedResponse(response) : response, chain, decision.permit());
+			serve(request, watched(request, chunked ? new ChunkedResponse(response) : response, decision.permit()),
+					chain, decision.permit());
 			if (request.getAttribute(LOST) == null || response.isCommitted()) {
 				return;
 			}
@@ -144,6 +153,25 @@ public final class ForwardingFilter implements Filter {
 		else {
 			decision.headers().forEach(response::setHeader);
 			Refusal.send(response, decision.status(), decision.reason());
+		}
+	}
+
+	private HttpServletResponse watched(HttpServletRequest request, HttpServletResponse response,
+			ServedShards.@Nullable RequestPermit permit) {
+		if (!this.served.mayBeLate(request.getMethod())) {
+			return response;
+		}
+		LateResponse watched = new LateResponse(response, () -> (permit != null) ? this.served.isLate(permit.shard())
+				: request.getAttribute(OwnerCheck.ATTRIBUTE) instanceof OwnerCheck check && check.isLate());
+		request.setAttribute(LateResponse.ATTRIBUTE, watched);
+		return watched;
+	}
+
+	/** The container sends a response without a body by itself, after the filters. */
+	private static void failIfLate(HttpServletRequest request) {
+		if (request.getAttribute(LateResponse.ATTRIBUTE) instanceof LateResponse response
+				&& !request.isAsyncStarted()) {
+			response.check();
 		}
 	}
 
@@ -176,6 +204,7 @@ public final class ForwardingFilter implements Filter {
 			else {
 				chain.doFilter(request, response);
 			}
+			failIfLate(request);
 		}
 		finally {
 			if (request.isAsyncStarted()) {

@@ -7,6 +7,8 @@ import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.ownership.RecordingShardManager;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.state.ShardStates;
+import dev.sm.internal.state.StateReport;
 import dev.sm.manager.ShardState;
 import org.junit.jupiter.api.Test;
 
@@ -75,7 +77,9 @@ class SmHealthIndicatorTests {
 		given(runtime.participantId()).willReturn("p1");
 		given(runtime.status()).willAnswer((call) -> this.status);
 		given(runtime.managers()).willReturn(Map.of("orders", this.orders));
-		return new SmHealthIndicator(this.store, runtime, mock()).health();
+		ShardStates states = mock();
+		given(states.report()).willReturn(new StateReport());
+		return new SmHealthIndicator(this.store, runtime, states).health();
 	}
 
 }

@@ -71,6 +71,28 @@ class ShardCountAgreementTests {
 	}
 
 	@Test
+	void statesAreLeftByAllOldShardsAndStayUntilAllNewOnesAreHeld() {
+		ScriptedCluster keyed = new ScriptedCluster(TestSettings.service("orders", 4));
+		ScriptedCluster.Member first = keyed.startKeyed("old", 4);
+		ScriptedCluster.Member next = keyed.startKeyed("new", 8);
+		keyed.pass(Duration.ofSeconds(1));
+		String last = "ADD " + first.heldShards().get(0);
+		next.holdBack(last);
+		next.holdBack("ADD 7");
+		keyed.endSession(first.crash());
+		keyed.pass(Duration.ofMillis(500));
+		assertThat(next.machine().describe().fixedShards()).isEqualTo(
+				new FixedShards(4, "'new' configured with 8. The number changes when all fixed shards are served"));
+		next.letReturn(last);
+		keyed.pass(Duration.ofMillis(500));
+		assertThat(next.heldShards()).hasSize(8);
+		assertThat(keyed.keys("former")).hasSize(4);
+		next.letReturn("ADD 7");
+		keyed.pass(Duration.ofMillis(500));
+		assertThat(keyed.keys("former")).isEmpty();
+	}
+
+	@Test
 	void shardThatWasAddedIsNotTouched() {
 		this.cluster.write("specs/s9", UserRequests.spec(ShardSpec.builder("s9").pin("new").build()));
 		this.cluster.pass(Duration.ofSeconds(5));

@@ -23,6 +23,7 @@ import dev.sm.internal.coordination.session.SessionAction;
 import dev.sm.internal.coordination.session.SessionEvent;
 import dev.sm.internal.coordination.session.SessionStateMachine;
 import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.internal.ownership.HandoffSupport;
 import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.ServiceKeys;
@@ -73,6 +74,14 @@ public final class ScriptedCluster {
 	/** Starts an instance that is configured with another number of fixed shards. */
 	public Member start(String id, int count) {
 		return start(id, TestSettings.service(this.settings.service(), count), false);
+	}
+
+	/** Starts an instance whose shards have keyed state. */
+	public Member startKeyed(String id, int count) {
+		Member member = new Member(id, TestSettings.service(this.settings.service(), count));
+		member.machine.announce(new HandoffSupport(true, null, HandoffSupport.Keeps.KEYED, 0));
+		member.leaveStates();
+		return start(member, true);
 	}
 
 	/** Starts an instance that offers shards. */
