@@ -7,6 +7,7 @@ import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.keyed.DefaultKeyedStates;
 import dev.sm.internal.state.keyed.KeyShards;
+import dev.sm.internal.state.keyed.KeyedEntries;
 import dev.sm.internal.state.keyed.MemoryStates;
 import dev.sm.manager.OwnershipMode;
 import dev.sm.routing.ShardRouter;
@@ -50,6 +51,7 @@ class KeyedStatesConfiguration {
 
 	@Bean
 	MemoryStates smMemoryStates(OwnedServices services, ShardStates states) {
+		states.former().splitWith(KeyedEntries::split);
 		return new MemoryStates(() -> {
 			if (services.programs().containsKey(this.service)) {
 				throw new StartFailureException(

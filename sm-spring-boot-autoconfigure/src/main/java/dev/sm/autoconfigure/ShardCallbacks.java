@@ -10,12 +10,14 @@ import dev.sm.internal.handler.DuplicateShardHandlerException;
 import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.handler.program.ProgramCallback;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.ownership.CountedShard;
 import dev.sm.internal.ownership.OwnedWithoutHandler;
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.state.ShardStates;
+import dev.sm.shard.Shard;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +69,8 @@ final class ShardCallbacks {
 			.ifAvailable((served) -> served.stateful(handlers.stateful()));
 		Map<String, ShardCallback> callbacks = new TreeMap<>(handlers.callbacks());
 		this.programs.forEach((service, url) -> {
-			ShardCallback program = new ProgramCallback(url);
+			ShardCallback program = ShardCallInterceptor.beforeAdd(this::reportFormerState)
+				.around(new ProgramCallback(url));
 			ShardCallback handler = callbacks.put(service, program);
 			if (handler != null) {
 				throw new DuplicateShardHandlerException(service, List.of(handler.toString(), program.toString()));
@@ -100,6 +103,14 @@ final class ShardCallbacks {
 		});
 		runtime.registerOnDemand(this.defaultService, intercepted(keyed));
 		return runtime.mayOwn();
+	}
+
+	/** Only its drops show whether a program has state, and then it is too late. */
+	private void reportFormerState(Shard shard) {
+		if (shard instanceof CountedShard counted && counted.formerCount() > 0) {
+			this.states.report()
+				.lost(shard, "the number of shards has changed, and a program's state cannot be split by key");
+		}
 	}
 
 	private ShardCallback intercepted(ShardCallback callback) {

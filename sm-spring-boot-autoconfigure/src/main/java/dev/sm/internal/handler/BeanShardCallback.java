@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 
 import dev.sm.internal.ownership.HandoffBlockedException;
 import dev.sm.internal.ownership.HandoffSupport;
+import dev.sm.internal.ownership.HandoffSupport.Keeps;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateBuffer;
@@ -66,8 +67,11 @@ final class BeanShardCallback implements ShardCallback {
 	public HandoffSupport handoffSupport() {
 		boolean offers = this.stateMethods.values().offerTrials(this.service) || hasSnapshots()
 				|| (this.stateMethods.leavesState() && this.states.offers().isListening());
+		boolean whole = this.stateMethods.leavesOwnState();
+		int stored = (whole || this.keyed.isPossible()) ? this.states.repository().count(this.service) : 0;
+		Keeps keeps = whole ? Keeps.WHOLE : (this.keyed.isUsed() || stored > 0) ? Keeps.KEYED : Keeps.NOTHING;
 		return new HandoffSupport(this.stateMethods.takesState() || this.methods.containsKey(HandlerEvent.PREPARE),
-				offers ? this.states.offers().open(this.service, this::offer) : null);
+				offers ? this.states.offers().open(this.service, this::offer) : null, keeps, stored);
 	}
 
 	private byte[] offer(String shardId, boolean download) throws Exception {

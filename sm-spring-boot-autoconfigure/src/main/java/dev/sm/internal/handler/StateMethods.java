@@ -57,6 +57,11 @@ final class StateMethods {
 		return this.leavesState || this.keyed.isUsed();
 	}
 
+	/** Whether the handler leaves state of its own, beside the keyed entries. */
+	boolean leavesOwnState() {
+		return this.leavesState;
+	}
+
 	boolean takesState() {
 		return stateType(HandlerEvent.ADD) != null || this.keyed.isUsed();
 	}

@@ -149,8 +149,13 @@ final class KeptStates {
 	private void checkOwner(Kept entry) {
 		if (entry.asking.compareAndSet(false, true)) {
 			this.owners.get().check(entry.shard, entry.owner).whenComplete((last, failure) -> {
-				entry.asking.set(false);
 				supersede(entry.shard, last);
+				this.owners.get().isOutdated(entry.shard).whenComplete((outdated, unknown) -> {
+					entry.asking.set(false);
+					if (Boolean.TRUE.equals(outdated) && this.kept.remove(ShardStates.key(entry.shard), entry)) {
+						delete(entry);
+					}
+				});
 			});
 		}
 	}

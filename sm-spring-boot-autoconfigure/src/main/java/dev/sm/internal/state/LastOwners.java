@@ -10,10 +10,12 @@ import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.ownership.CountedShard;
 import dev.sm.internal.ownership.document.CorruptDocumentException;
 import dev.sm.internal.ownership.document.HandoffStateDocument;
 import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.internal.ownership.document.ServiceKeys;
+import dev.sm.internal.ownership.document.ShardCount;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +73,8 @@ record LastOwners(@Nullable CoordinationStore store, String prefix) {
 	 * the shard had no owner for a while, or its next owner failed.
 	 */
 	byte @Nullable [] handed(Shard shard) throws IOException, InterruptedException {
-		Entry entry = await(read(ServiceKeys.of(this.prefix, shard.service()).state(shard.id())));
+		ServiceKeys keys = ServiceKeys.of(this.prefix, shard.service());
+		Entry entry = await(read(OtherShard.isFormer(shard) ? keys.formerState(shard.id()) : keys.state(shard.id())));
 		try {
 			return (entry != null) ? HandoffStateDocument.decode(entry.value()).state() : null;
 		}
@@ -80,9 +83,24 @@ record LastOwners(@Nullable CoordinationStore store, String prefix) {
 		}
 	}
 
+	/**
+	 * Reads without blocking whether the number of fixed shards has changed since a
+	 * shard, and all new ones have their states.
+	 */
+	CompletionStage<Boolean> isOutdated(Shard shard) {
+		if (!(shard instanceof CountedShard counted) || counted.count() == 0) {
+			return CompletableFuture.completedFuture(false);
+		}
+		return Futures.map(read(ServiceKeys.of(this.prefix, shard.service()).count()), (entry) -> {
+			ShardCount count = (entry != null) ? ShardCount.decode(entry.value()) : null;
+			return count != null && count.generation() > counted.generation() + ((count.former() > 0) ? 1 : 0);
+		});
+	}
+
 	/** Apart from the keys of the service, which other instances watch. */
 	private String key(Shard shard) {
-		return Keys.child(Keys.child(Keys.child(this.prefix, ".states"), shard.service()), PortableName.of(shard.id()));
+		return Keys.child(Keys.child(Keys.child(this.prefix, ".states"), shard.service()),
+				PortableName.of(ShardStates.name(shard)));
 	}
 
 	private CompletionStage<@Nullable Entry> read(String key) {

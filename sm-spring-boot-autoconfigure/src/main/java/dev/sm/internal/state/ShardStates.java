@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.concurrent.DaemonThreads;
 import dev.sm.internal.coordination.SessionWitness;
+import dev.sm.internal.ownership.CountedShard;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.Tenure;
 import dev.sm.internal.state.StateCopy.Version;
@@ -62,6 +63,8 @@ public final class ShardStates {
 
 	private final StateSearch search;
 
+	private final FormerStates former;
+
 	private volatile LastOwners owners = LastOwners.NONE;
 
 	/** The session in which this instance last added a shard. */
@@ -88,6 +91,7 @@ public final class ShardStates {
 		this.offers = new StateOffers(this, this.client);
 		this.kept = new KeptStates(repository, this.report, () -> this.owners, this.background, this::withdraw);
 		this.search = new StateSearch(this, this.kept);
+		this.former = new FormerStates(this, this.search);
 		this.background.setKeepAliveTime(5, TimeUnit.SECONDS);
 		this.background.allowCoreThreadTimeOut(true);
 	}
@@ -106,7 +110,21 @@ public final class ShardStates {
 	}
 
 	static List<String> key(Shard shard) {
-		return List.of(shard.service(), shard.id());
+		return List.of(shard.service(), name(shard));
+	}
+
+	/** Under another number of fixed shards, the same id is another shard. */
+	static String name(Shard shard) {
+		return (shard instanceof CountedShard counted && counted.generation() != 0)
+				? shard.id() + "\0" + counted.generation() : shard.id();
+	}
+
+	public FormerStates former() {
+		return this.former;
+	}
+
+	boolean isStopped() {
+		return this.stopped;
 	}
 
 	public StateRepository repository() {
@@ -212,7 +230,7 @@ public final class ShardStates {
 	/** Lets a later shard of the same name start anew. */
 	private boolean erase(Shard shard) {
 		try {
-			this.repository.save(shard, StateCopy.leftAt(shard.epoch(), null));
+			this.repository.erase(shard);
 			this.owners.set(shard, null);
 			return true;
 		}
@@ -270,7 +288,7 @@ public final class ShardStates {
 	public @Nullable StateBuffer take(Shard shard, byte @Nullable [] handed) throws IOException, InterruptedException {
 		Incoming known = this.incoming.get(key(shard));
 		if (known == null || known.epoch() != shard.epoch()) {
-			StateSearch.Result found = this.search.find(shard, handed);
+			StateSearch.Result found = this.former.inherit(shard, this.search.find(shard, handed));
 			this.outgoing.values().removeIf((each) -> each.state() == found.copy().state());
 			discard(this.incoming.put(key(shard), new Incoming(shard.epoch(), found, false)));
 			return found.copy().state();
@@ -280,7 +298,8 @@ public final class ShardStates {
 
 	/** Whether a shard may have a state although none was handed over. */
 	public boolean mayHave(Shard shard) {
-		return this.repository.hasStore() || this.kept.get(shard) != null;
+		return this.repository.hasStore() || this.kept.get(shard) != null
+				|| (shard instanceof CountedShard counted && counted.formerCount() > 0);
 	}
 
 	/**

@@ -117,7 +117,7 @@ public final class StateOffers {
 	 */
 	@Nullable Handed askForKept(Shard shard, LastOwner owner, Duration timeout) throws IOException, InterruptedException {
 		String[] source = owner.source().split(" ", 2);
-		String request = KEPT + "\n" + shard.service() + "\n" + shard.id() + "\n";
+		String request = KEPT + "\n" + shard.service() + "\n" + ShardStates.name(shard) + "\n";
 		String response = this.client.exchange(URI.create(source[0]), new StateSecret(source[1]), request, timeout);
 		String kept = response.startsWith(READY + request) ? response.substring((READY + request).length()) : "";
 		return kept.isEmpty() ? null : Handed.decode(Base64.getDecoder().decode(kept), owner.epoch());

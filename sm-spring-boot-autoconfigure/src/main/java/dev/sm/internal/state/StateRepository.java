@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -16,11 +17,14 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import dev.sm.internal.ownership.CountedShard;
 import dev.sm.internal.state.StateCopy.Version;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Access to the states that outlive all instances, if a state store is configured.
@@ -46,7 +50,7 @@ public final class StateRepository {
 	 */
 	private static final int MAX_READS = 3;
 
-	private final Supplier<? extends @Nullable StateStore> store;
+	private final Supplier<@Nullable CountedStates> store;
 
 	private final Duration snapshotInterval;
 
@@ -60,7 +64,10 @@ public final class StateRepository {
 	 * @param snapshotInterval how often the states of owned shards are saved; zero: never
 	 */
 	public StateRepository(Supplier<? extends @Nullable StateStore> store, Duration snapshotInterval) {
-		this.store = store;
+		this.store = SingletonSupplier.<@Nullable CountedStates>of(() -> {
+			StateStore plain = store.get();
+			return (plain != null) ? new CountedStates(plain) : null;
+		});
 		this.snapshotInterval = snapshotInterval;
 	}
 
@@ -99,6 +106,33 @@ public final class StateRepository {
 		catch (IOException ex) {
 			return false;
 		}
+	}
+
+	/** Whether the state store has any state of a shard. */
+	boolean has(Shard shard) throws IOException {
+		return header(shard) != null;
+	}
+
+	/** Replaces the stored state of a shard by none. */
+	void erase(Shard shard) throws IOException {
+		save(shard, StateCopy.leftAt(shard.epoch(), null));
+	}
+
+	/** The number of fixed shards of the stored states of a service, or 0. */
+	public int count(String service) {
+		CountedStates store = this.store.get();
+		try {
+			return (store != null) ? store.count(service) : 0;
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException("'sm.shards.state-store' cannot be read: " + ex.getMessage(), ex);
+		}
+	}
+
+	/** The number of fixed shards of the stored states before those of a shard, or 0. */
+	int formerCount(CountedShard shard) throws IOException {
+		CountedStates store = this.store.get();
+		return (store != null) ? store.formerCount(shard) : 0;
 	}
 
 	private @Nullable Header header(Shard shard) throws IOException {

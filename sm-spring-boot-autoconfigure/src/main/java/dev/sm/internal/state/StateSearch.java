@@ -169,7 +169,8 @@ final class StateSearch {
 		}
 
 		private void lookHere() {
-			if (consider(StateSearch.this.kept.get(this.shard))) {
+			// other instances need a former state too, so it is read as they read it
+			if (!OtherShard.isFormer(this.shard) && consider(StateSearch.this.kept.get(this.shard))) {
 				this.borrowed = true;
 			}
 		}

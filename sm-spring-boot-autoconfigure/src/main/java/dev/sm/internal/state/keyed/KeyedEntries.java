@@ -127,17 +127,12 @@ public final class KeyedEntries {
 
 	/**
 	 * Appends the entries of a shard's state to the states of other shards.
-	 * @param targets returns the new state for a key; {@linkplain #finish finish} each
+	 * @param targets returns the new state for a key
 	 */
 	public static void split(StateBuffer state, Function<String, ? extends OutputStream> targets) throws IOException {
 		StateParts parts = StateParts.of(state);
 		read(new SequenceInputStream(parts.snapshot(), parts.changes()),
 				(id, value) -> write(id, value, targets.apply(id.key())));
-	}
-
-	/** Completes a state that has only what {@link #split} has appended, if anything. */
-	public static void finish(StateBuffer state) throws IOException {
-		StateParts.afterSnapshot(state).finish();
 	}
 
 	private static void write(Id id, byte @Nullable [] value, OutputStream target) throws IOException {

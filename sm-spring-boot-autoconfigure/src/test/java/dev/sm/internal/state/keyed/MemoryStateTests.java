@@ -139,7 +139,7 @@ class MemoryStateTests {
 
 		StateBuffer kept = new StateBuffer();
 		KeyedEntries.split(state, (key) -> key.equals("c") ? OutputStream.nullOutputStream() : kept);
-		KeyedEntries.finish(kept);
+		StateParts.afterSnapshot(kept).finish();
 		KeyedEntries read = new KeyedEntries();
 		read.read(StateParts.of(kept).snapshot());
 		assertThat(read.get("s", "a")).isNull();
