@@ -5,8 +5,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 import dev.sm.internal.coordination.session.SessionValidity;
-import dev.sm.internal.ownership.PlannedDrop;
 import dev.sm.internal.ownership.CountedShard;
+import dev.sm.internal.ownership.PlannedDrop;
 import dev.sm.internal.ownership.Tenure;
 import dev.sm.internal.ownership.document.ShardCount;
 import dev.sm.shard.Shard;
