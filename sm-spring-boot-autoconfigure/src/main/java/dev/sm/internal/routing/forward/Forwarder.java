@@ -172,6 +172,7 @@ public final class Forwarder implements AutoCloseable {
 			.setHttpProcessor(HttpProcessorBuilder.create().build())
 			.setHttp1Config(HTTP)
 			.setCharCodingConfig(CODING)
+			.setIOSessionDecorator(PausableSession::of)
 			.setPoolConcurrencyPolicy(PoolConcurrencyPolicy.LAX)
 			.setDefaultMaxPerRoute(MAX_CONNECTIONS)
 			.setTlsStrategy((tls != null) ? new BasicClientTlsStrategy(tls) : null)
