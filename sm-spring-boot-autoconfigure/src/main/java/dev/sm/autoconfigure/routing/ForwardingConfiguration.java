@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
@@ -20,6 +22,7 @@ import dev.sm.internal.ownership.OwnedWithoutHandler;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.lifecycle.CreatedBeans;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.routing.Directory;
 import dev.sm.internal.routing.RoutingChanges;
 import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.routing.ShardKeys;
@@ -37,7 +40,7 @@ import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.internal.routing.forward.TargetResolver.Presence;
 import dev.sm.internal.routing.key.RequestKey;
 import dev.sm.manager.ParticipantState;
-import dev.sm.manager.ServiceDescription.ShardInfo;
+import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 import io.micrometer.observation.ObservationRegistry;
@@ -66,6 +69,8 @@ class ForwardingConfiguration {
 	private final String service;
 
 	private final RoutingChanges changes = new RoutingChanges();
+
+	private final Map<String, Directory> directories = new ConcurrentHashMap<>();
 
 	ForwardingConfiguration(SmProperties properties, Environment environment) {
 		this.properties = properties.routing().forward();
@@ -117,9 +122,11 @@ class ForwardingConfiguration {
 				(service, participant) -> presence(manager.forService(service), participant));
 	}
 
-	private static boolean exists(ShardManager manager, String shard) {
-		List<ShardInfo> known = manager.describe().shards();
-		return known.isEmpty() || known.stream().anyMatch((each) -> each.id().equals(shard));
+	private boolean exists(ShardManager manager, String shard) {
+		ServiceDescription now = manager.describe();
+		return this.directories
+			.compute(manager.service(), (name, last) -> (last != null && last.isOf(now)) ? last : new Directory(now))
+			.mayHave(shard);
 	}
 
 	private static Presence presence(ShardManager manager, String participant) {

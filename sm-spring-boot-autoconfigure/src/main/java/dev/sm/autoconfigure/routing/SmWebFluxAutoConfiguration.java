@@ -12,7 +12,6 @@ import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.KeyRoutes;
 import dev.sm.internal.routing.forward.OpenStreams;
 import dev.sm.internal.routing.forward.ShutdownNotice;
-import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.internal.routing.reactive.ForwardingHandler;
 import dev.sm.internal.routing.reactive.HeaderLimit;
 import dev.sm.internal.routing.reactive.OwnerFilter;
@@ -44,6 +43,7 @@ import org.springframework.http.server.reactive.HttpHandlerDecoratorFactory;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.util.function.SingletonSupplier;
+import org.springframework.web.filter.reactive.HiddenHttpMethodFilter;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.reactive.DispatcherHandler;
 import org.springframework.web.reactive.HandlerMapping;
@@ -109,9 +109,10 @@ public final class SmWebFluxAutoConfiguration {
 	@Bean
 	@Lazy
 	ReactiveKeyFinder reactiveKeyFinder(SmProperties properties, ApplicationContext context, KeyRoutes routes,
-			ObjectProvider<HandlerMapping> mappings) {
+			ObjectProvider<HandlerMapping> mappings, ObjectProvider<HiddenHttpMethodFilter> hiddenMethods) {
 		return new ReactiveKeyFinder(context, routes, mappings.orderedStream().toList(),
-				ForwardingConfiguration.routes(properties.routing().forward()));
+				ForwardingConfiguration.routes(properties.routing().forward()),
+				hiddenMethods.stream().findAny().isPresent());
 	}
 
 	/** Before the filters, and before forwarded headers change the request. */
@@ -122,15 +123,15 @@ public final class SmWebFluxAutoConfiguration {
 			ObjectProvider<HeaderLimit> limit, ShutdownNotice notice) {
 		return (next) -> (next instanceof HttpWebHandlerAdapter adapter && adapter.getApplicationContext() != context)
 				// the port for management has a context of its own
-				? next
+				? ForwardingHandler.forClientsOnly(next, forwarder::getObject)
 				: new ForwardingHandler(next, keys::getObject, SingletonSupplier.of(forwarder::getObject), reader,
 						limit.getIfAvailable(), streams, (request, response) -> note(notice, request, response));
 	}
 
 	@Bean
-	OwnerFilter ownerFilter(ObjectProvider<ReactiveKeyFinder> keys, ObjectProvider<TargetResolver> targets,
+	OwnerFilter ownerFilter(ObjectProvider<ReactiveKeyFinder> keys, ObjectProvider<Forwarder> forwarder,
 			ServedShards served, ShutdownNotice notice) {
-		return new OwnerFilter(keys::getObject, SingletonSupplier.of(targets::getObject), served,
+		return new OwnerFilter(keys::getObject, SingletonSupplier.of(forwarder::getObject), served,
 				(exchange) -> exchange.getResponse().beforeCommit(() -> Mono.fromRunnable(() -> {
 					if (!isEndpoint(exchange)) {
 						note(notice, exchange.getRequest(), exchange.getResponse());

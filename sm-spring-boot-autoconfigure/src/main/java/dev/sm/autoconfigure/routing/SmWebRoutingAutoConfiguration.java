@@ -12,7 +12,6 @@ import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.KeyRoutes;
 import dev.sm.internal.routing.forward.OpenStreams;
 import dev.sm.internal.routing.forward.ShutdownNotice;
-import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.internal.routing.servlet.EarlyFilterRegistration;
 import dev.sm.internal.routing.servlet.ForwardingFilter;
 import dev.sm.internal.routing.servlet.KeyArgumentResolver;
@@ -113,10 +112,10 @@ public final class SmWebRoutingAutoConfiguration {
 	}
 
 	@Bean
-	OwnerRoutingStep ownerRoutingStep(ObjectProvider<KeyFinder> keys, ObjectProvider<TargetResolver> targets,
-			ServedShards served, ShutdownNotice notice) {
-		return new OwnerRoutingStep(
-				new OwnerInterceptor(keys::getObject, SingletonSupplier.of(targets::getObject), served), notice);
+	OwnerRoutingStep ownerRoutingStep(ObjectProvider<KeyFinder> keys, ObjectProvider<Forwarder> forwarder,
+			ShutdownNotice notice) {
+		return new OwnerRoutingStep(new OwnerInterceptor(keys::getObject, SingletonSupplier.of(forwarder::getObject)),
+				notice);
 	}
 
 	/**

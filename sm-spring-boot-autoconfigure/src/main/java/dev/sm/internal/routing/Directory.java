@@ -13,10 +13,10 @@ import dev.sm.manager.ServiceDescription.ShardInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Directory of the participants and their addresses in one description of a service.
+ * Directory of the participants and the shards in one description of a service.
  * Immutable.
  */
-final class Directory {
+public final class Directory {
 
 	private final ServiceDescription description;
 
@@ -24,21 +24,24 @@ final class Directory {
 
 	private final Map<String, List<String>> standbys = new HashMap<>();
 
-	Directory(ServiceDescription description) {
+	public Directory(ServiceDescription description) {
 		this.description = description;
 		for (ParticipantInfo participant : description.participants()) {
 			this.addresses.put(participant.id(), parse(participant.address()));
 		}
 		for (ShardInfo shard : description.shards()) {
-			if (!shard.standbys().isEmpty()) {
-				this.standbys.put(shard.id(), shard.standbys());
-			}
+			this.standbys.put(shard.id(), shard.standbys());
 		}
 	}
 
 	@SuppressWarnings("ReferenceEquality") // equals would compare every shard
-	boolean isOf(ServiceDescription description) {
+	public boolean isOf(ServiceDescription description) {
 		return this.description == description;
+	}
+
+	/** Whether a shard exists, or none is known yet. */
+	public boolean mayHave(String shardId) {
+		return this.standbys.isEmpty() || this.standbys.containsKey(shardId);
 	}
 
 	boolean isLive(String participantId) {

@@ -2,9 +2,9 @@ package dev.sm.routing.client;
 
 import java.net.URI;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 
+import org.apache.hc.core5.http.Method;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.http.HttpHeaders;
@@ -24,10 +24,6 @@ public final class ShardRequest {
 
 	/** Whether a standby may serve the request: {@code true} or {@code false}. */
 	public static final String STANDBY = "sm.shard.standby";
-
-	/** Not PUT and DELETE: one of their two executions could undo a later request. */
-	private static final Set<HttpMethod> SAFE = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS,
-			HttpMethod.TRACE);
 
 	private ShardRequest() {
 	}
@@ -77,10 +73,11 @@ public final class ShardRequest {
 
 	/**
 	 * Whether a request may be repeated although it may have been executed: because of
-	 * its method or its idempotency key.
+	 * its method or its idempotency key. PUT and DELETE are not safe: one of their two
+	 * executions could undo a later request.
 	 */
 	static boolean isRepeatable(HttpMethod method, HttpHeaders headers) {
-		return SAFE.contains(method) || headers.containsHeader("Idempotency-Key");
+		return Method.isSafe(method.name()) || headers.containsHeader("Idempotency-Key");
 	}
 
 	/** Returns the URI of the request at another address. */

@@ -55,7 +55,7 @@ public @interface ShardKey {
 	 * The header that contains the idempotency key, by which the method recognizes a
 	 * request that it has already served. If it is set, a request whose response was lost
 	 * is sent once more, unless its body was streamed, with a generated key if it had
-	 * none. Otherwise, this only happens for GET, HEAD, OPTIONS and TRACE. The next owner
+	 * none. Otherwise, this only happens for safe methods, such as GET. The next owner
 	 * must recognize the key too.
 	 * @return the name of the header, or an empty string
 	 */

@@ -6,6 +6,7 @@ import dev.sm.internal.routing.reactive.OwnerFilter;
 import dev.sm.internal.routing.reactive.ReactiveKeyFinder;
 import dev.sm.routing.web.ShardKey;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -15,12 +16,17 @@ import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.boot.webflux.autoconfigure.HttpHandlerAutoConfiguration;
 import org.springframework.boot.webflux.autoconfigure.WebFluxAutoConfiguration;
 import org.springframework.core.Ordered;
+import org.springframework.http.HttpStatus;
 import org.springframework.http.server.reactive.HttpHandler;
+import org.springframework.http.server.reactive.HttpHandlerDecoratorFactory;
+import org.springframework.mock.http.server.reactive.MockServerHttpRequest;
+import org.springframework.mock.http.server.reactive.MockServerHttpResponse;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.filter.CharacterEncodingFilter;
 import org.springframework.web.filter.OncePerRequestFilter;
+import org.springframework.web.server.adapter.HttpWebHandlerAdapter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,6 +56,12 @@ class WebFluxTests {
 				// created with the first request
 				assertThat(context.getBean(ReactiveKeyFinder.class)).isNotNull();
 				assertThat(context.getBean(Forwarder.class)).isNotNull();
+				// as the port for management, whose handler has another context
+				HttpHandler management = context.getBean(HttpHandlerDecoratorFactory.class)
+					.apply(new HttpWebHandlerAdapter((exchange) -> Mono.empty()));
+				MockServerHttpResponse response = new MockServerHttpResponse();
+				management.handle(MockServerHttpRequest.get("/").header("Sm-Hop", "any").build(), response).block();
+				assertThat(response.getStatusCode()).isEqualTo(HttpStatus.FORBIDDEN);
 			});
 	}
 

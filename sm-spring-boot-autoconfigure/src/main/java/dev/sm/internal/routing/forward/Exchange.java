@@ -207,7 +207,7 @@ final class Exchange
 			body.send();
 			return;
 		}
-		body = this.forwarded.body(channel, (cause) -> abort(new BrokenRequestException(cause)));
+		body = this.forwarded.body(channel, this::abort);
 		this.requestBody = body;
 		body.start();
 	}
@@ -315,16 +315,6 @@ final class Exchange
 	@Override
 	public void releaseResources() {
 		// all resources are released at the end of the exchange
-	}
-
-	/** Thrown when the client did not send its body correctly. */
-	@SuppressWarnings("serial")
-	static final class BrokenRequestException extends IOException {
-
-		private BrokenRequestException(Throwable cause) {
-			super(cause);
-		}
-
 	}
 
 }

@@ -3,7 +3,6 @@ package dev.sm.internal.routing.forward;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,6 +13,7 @@ import dev.sm.routing.ShardOwner;
 import org.apache.hc.core5.http.EntityDetails;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.HttpResponse;
+import org.apache.hc.core5.http.Method;
 import org.apache.hc.core5.http.nio.DataStreamChannel;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,9 +33,6 @@ final class ForwardedRequest {
 	private static final Logger logger = LoggerFactory.getLogger(ForwardedRequest.class);
 
 	private static final ThrottledLogger refusals = new ThrottledLogger(logger);
-
-	/** Not PUT and DELETE: one of their two executions could undo a later request. */
-	private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
 
 	private static final int BAD_REQUEST = 400;
 
@@ -88,10 +85,6 @@ final class ForwardedRequest {
 		this.observation = forwarder.observe(proxied);
 		String name = target.route().idempotencyKey();
 		this.added = name.isEmpty() ? Map.of() : Map.of(name, UUID.randomUUID().toString());
-	}
-
-	static boolean isSafe(String method) {
-		return SAFE.contains(method);
 	}
 
 	/** Whether it asks for a WebSocket. Any other request loses its {@code Upgrade}. */
@@ -199,7 +192,7 @@ final class ForwardedRequest {
 
 	/** Refuses a request whose last attempt was not executed. */
 	private void giveUp(String reason) {
-		if (this.repeated && !isSafe(this.proxied.method())) {
+		if (this.repeated && !Method.isSafe(this.proxied.method())) {
 			refuse(Forwarder.BAD_GATEWAY, reason + Forwarder.MAY_HAVE_RUN);
 		}
 		else {
@@ -208,7 +201,7 @@ final class ForwardedRequest {
 	}
 
 	/** Called when the owner has asked for the body. */
-	RequestBody body(DataStreamChannel channel, Consumer<Throwable> broken) throws IOException {
+	RequestBody body(DataStreamChannel channel, Consumer<Exception> broken) throws IOException {
 		byte[] whole = this.body;
 		if (whole != null) {
 			return new RequestBody(whole, channel, broken);
@@ -247,6 +240,11 @@ final class ForwardedRequest {
 			complete();
 			return;
 		}
+		if (cause instanceof RequestBody.BrokenException && !exchange.isResponseStarted()) {
+			// not broken off: Tomcat reports its own, unsent refusal as committed
+			refuse(BAD_REQUEST, INTERRUPTED);
+			return;
+		}
 		if (this.proxied.isCommitted()) {
 			breakOff(cause);
 			return;
@@ -258,7 +256,7 @@ final class ForwardedRequest {
 		if (owner.address() != null) {
 			TlsMistakes.log(owner.address(), cause);
 		}
-		String suffix = isSafe(this.proxied.method()) ? "" : Forwarder.MAY_HAVE_RUN;
+		String suffix = Method.isSafe(this.proxied.method()) ? "" : Forwarder.MAY_HAVE_RUN;
 		if (exchange.unverified() != null) {
 			String reason = "the owner of shard " + owner.shardId() + " has refused the header " + ForwardingInfo.HEADER
 					+ ": " + exchange.unverified();
@@ -273,7 +271,7 @@ final class ForwardedRequest {
 		else if (!exchange.isSent()) {
 			tryLater(owner, "the owner of shard " + owner.shardId() + " did not respond");
 		}
-		else if (cause instanceof Exchange.BrokenRequestException) {
+		else if (cause instanceof RequestBody.BrokenException) {
 			refuse(BAD_REQUEST, INTERRUPTED);
 		}
 		else if (cause instanceof HttpException) {

@@ -26,6 +26,7 @@ import org.apache.hc.core5.http.EntityDetails;
 import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.HttpRequest;
 import org.apache.hc.core5.http.HttpStatus;
+import org.apache.hc.core5.http.Method;
 import org.apache.hc.core5.http.config.CharCodingConfig;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.impl.BasicEntityDetails;
@@ -190,6 +191,10 @@ public final class Forwarder implements AutoCloseable {
 		return thread;
 	}
 
+	ServedShards served() {
+		return this.served;
+	}
+
 	WaitingRequests waiting() {
 		return this.waiting;
 	}
@@ -252,7 +257,7 @@ public final class Forwarder implements AutoCloseable {
 	public ForwardingDecision decideAfterLoss(String method, TargetResolver.Target target, @Nullable Arrival arrival,
 			boolean hasBody) {
 		String reason = "shard " + target.shardId() + " was lost while the request was served";
-		if (!ForwardedRequest.isSafe(method)) {
+		if (!Method.isSafe(method)) {
 			return refuse(method, statusAfterLoss(method), reason + MAY_HAVE_RUN, Map.of());
 		}
 		if (hasBody || isServedHere(target) || !this.settings.enabled()) {
@@ -266,7 +271,7 @@ public final class Forwarder implements AutoCloseable {
 	 * a repetition.
 	 */
 	public static int statusAfterLoss(String method) {
-		return ForwardedRequest.isSafe(method) ? UNAVAILABLE : BAD_GATEWAY;
+		return Method.isSafe(method) ? UNAVAILABLE : BAD_GATEWAY;
 	}
 
 	/** Not counted, because no client receives it. */

@@ -25,9 +25,9 @@ public final class OwnerCheck implements AutoCloseable {
 
 	private final Queue<ServedShards.RequestPermit> permits = new ConcurrentLinkedQueue<>();
 
-	private final Supplier<TargetResolver> targets;
+	private final Supplier<Forwarder> forwarder;
 
-	private final ServedShards served;
+	private final String method;
 
 	private final TargetResolver.@Nullable Target routed;
 
@@ -40,10 +40,10 @@ public final class OwnerCheck implements AutoCloseable {
 	 * @param routed the shard that the request was routed to, or {@code null}
 	 * @param read the value of {@link ShardHeaders#READ}, or {@code null}
 	 */
-	public OwnerCheck(Supplier<TargetResolver> targets, ServedShards served, TargetResolver.@Nullable Target routed,
+	public OwnerCheck(Supplier<Forwarder> forwarder, String method, TargetResolver.@Nullable Target routed,
 			@Nullable String read) {
-		this.targets = targets;
-		this.served = served;
+		this.forwarder = forwarder;
+		this.method = method;
 		this.routed = routed;
 		this.read = read;
 	}
@@ -58,23 +58,24 @@ public final class OwnerCheck implements AutoCloseable {
 		if (found == null) {
 			return;
 		}
-		TargetResolver targets = this.targets.get();
+		TargetResolver targets = this.forwarder.get().targets();
+		ServedShards served = this.forwarder.get().served();
 		TargetResolver.Target target = targets.target(found);
 		String id = target.shardId();
 		boolean routed = this.routed != null && this.routed.isSame(target);
-		ServedShards.RequestPermit permit = routed ? null : this.served.enter(target.service(), id);
+		ServedShards.RequestPermit permit = routed ? null : served.enter(target.service(), id);
 		if (permit != null) {
 			this.permits.add(permit);
 		}
-		this.shard = (routed || permit != null) ? this.served.held(target.service(), id) : null;
+		this.shard = (routed || permit != null) ? served.held(target.service(), id) : null;
 		if (this.shard != null || targets.isStandby(target, this.read)) {
 			return;
 		}
 		if (routed) {
 			throw new ShardNotHeldException(target.service(), id, 0);
 		}
-		throw targets.isUnknown(target) ? new RefusedException(HttpStatus.NOT_FOUND, TargetResolver.UNKNOWN)
-				: new RefusedException(HttpStatus.MISDIRECTED_REQUEST, "this instance does not serve shard " + id
+		throw targets.isUnknown(target) ? refuse(HttpStatus.NOT_FOUND, TargetResolver.UNKNOWN)
+				: refuse(HttpStatus.MISDIRECTED_REQUEST, "this instance does not serve shard " + id
 						+ ", and found the key too late to forward the request; send the key once, as the method "
 						+ "gets it, in the path, the query, a header or a cookie, and not in a form");
 	}
@@ -82,17 +83,22 @@ public final class OwnerCheck implements AutoCloseable {
 	/** Whether the state of the shard has left while the handler ran. */
 	public boolean isLate() {
 		Shard shard = this.shard;
-		return shard != null && this.served.isLate(shard);
+		return shard != null && this.forwarder.get().served().isLate(shard);
 	}
 
 	/** Returns the argument for a parameter of type {@link Shard}, after the check. */
 	public @Nullable Shard shard(MethodParameter parameter) {
 		Shard shard = this.shard;
 		if (shard == null && !parameter.isOptional()) {
-			throw new RefusedException(HttpStatus.BAD_REQUEST,
+			throw refuse(HttpStatus.BAD_REQUEST,
 					"the method needs a shard, but no @ShardKey or route finds a key in the request");
 		}
 		return shard;
+	}
+
+	private RefusedException refuse(HttpStatus status, String reason) {
+		this.forwarder.get().countRefusal(this.method, status.value());
+		return new RefusedException(status, reason);
 	}
 
 	@Override

@@ -20,7 +20,7 @@ final class RequestBody {
 
 	private final DataStreamChannel out;
 
-	private final Consumer<Throwable> failed;
+	private final Consumer<Exception> failed;
 
 	private final AtomicInteger turns = new AtomicInteger();
 
@@ -33,7 +33,7 @@ final class RequestBody {
 	private volatile boolean over;
 
 	/** Creates a body that the client is still sending. */
-	RequestBody(ProxiedRequest.Source in, int bufferSize, DataStreamChannel out, Consumer<Throwable> failed) {
+	RequestBody(ProxiedRequest.Source in, int bufferSize, DataStreamChannel out, Consumer<Exception> failed) {
 		this.in = in;
 		this.out = out;
 		this.failed = failed;
@@ -41,7 +41,7 @@ final class RequestBody {
 	}
 
 	/** Creates a body that was read before. */
-	RequestBody(byte[] body, DataStreamChannel out, Consumer<Throwable> failed) {
+	RequestBody(byte[] body, DataStreamChannel out, Consumer<Exception> failed) {
 		this.in = null;
 		this.out = out;
 		this.failed = failed;
@@ -51,7 +51,7 @@ final class RequestBody {
 
 	void start() {
 		if (this.in != null) {
-			this.in.start(this::send, this::fail);
+			this.in.start(this::send, (cause) -> fail(new BrokenException(cause)));
 		}
 		else {
 			send();
@@ -76,7 +76,7 @@ final class RequestBody {
 		}
 	}
 
-	private void fail(Throwable failure) {
+	private void fail(Exception failure) {
 		if (!this.over) {
 			this.over = true;
 			this.failed.accept(failure);
@@ -115,7 +115,7 @@ final class RequestBody {
 				this.out.endStream((this.in != null) ? this.in.trailers() : null);
 			}
 			else {
-				int read = (this.in != null) ? this.in.read(this.buffer.array()) : -1;
+				int read = read();
 				if (read == 0) {
 					return;
 				}
@@ -123,6 +123,25 @@ final class RequestBody {
 				this.complete = read < 0;
 			}
 		}
+	}
+
+	private int read() throws BrokenException {
+		try {
+			return (this.in != null) ? this.in.read(this.buffer.array()) : -1;
+		}
+		catch (IOException | RuntimeException ex) {
+			throw new BrokenException(ex);
+		}
+	}
+
+	/** Thrown when the client did not send its body correctly. */
+	@SuppressWarnings("serial")
+	static final class BrokenException extends IOException {
+
+		private BrokenException(Throwable cause) {
+			super(cause);
+		}
+
 	}
 
 }

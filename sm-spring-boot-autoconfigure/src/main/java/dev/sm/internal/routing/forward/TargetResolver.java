@@ -39,11 +39,6 @@ public record TargetResolver(String participantId, String service, ShardRouter r
 		return target.route.shardId() && target.owner().isEmpty() && !this.shards.test(target.service, target.key);
 	}
 
-	/** Whether an owner is expected, so that a request should wait for it. */
-	boolean isExpected(Target target) {
-		return target.owner().isPresent() || this.shards.test(target.service, target.shardId());
-	}
-
 	/**
 	 * Whether this participant may serve a request as a standby.
 	 * @param read the value of {@link ShardHeaders#READ}, or {@code null}

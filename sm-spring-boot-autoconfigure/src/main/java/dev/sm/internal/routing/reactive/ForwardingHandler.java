@@ -98,6 +98,21 @@ public final class ForwardingHandler implements HttpHandler {
 		}
 	}
 
+	/**
+	 * Returns a handler for a port that serves no keys. It refuses forwarded requests,
+	 * because the instance that sends one would pass for its client.
+	 */
+	public static HttpHandler forClientsOnly(HttpHandler next, Supplier<Forwarder> forwarder) {
+		return (request, response) -> {
+			if (!request.getHeaders().containsHeader(ForwardingInfo.HEADER)) {
+				return next.handle(request, response);
+			}
+			forwarder.get().countRefusal(request.getMethod().name(), UnverifiableException.STATUS);
+			return ReactiveProxiedRequest.refuse(response, UnverifiableException.STATUS, "the port for management "
+					+ "accepts no forwarded requests; 'sm.participant.address' must name the application's port");
+		};
+	}
+
 	/** Tests have no server, and applications without keys may have any. */
 	private static boolean isNetty(ServerHttpResponse response) {
 		return response.bufferFactory() instanceof NettyDataBufferFactory;

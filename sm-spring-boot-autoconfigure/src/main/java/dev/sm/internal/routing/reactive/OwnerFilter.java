@@ -5,9 +5,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import dev.sm.internal.routing.ServedShards;
+import dev.sm.internal.routing.forward.Forwarder;
 import dev.sm.internal.routing.forward.OwnerCheck;
 import dev.sm.internal.routing.forward.ShardHeaders;
-import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ public final class OwnerFilter implements WebFilter, Ordered {
 
 	private final Supplier<ReactiveKeyFinder> keys;
 
-	private final Supplier<TargetResolver> targets;
+	private final Supplier<Forwarder> forwarder;
 
 	private final ServedShards served;
 
@@ -41,13 +41,12 @@ public final class OwnerFilter implements WebFilter, Ordered {
 
 	/**
 	 * Creates the filter.
-	 * @param targets supplies the owners, for requests with a key
-	 * @param served the shards that this instance serves
+	 * @param forwarder supplies the forwarder, created for the first request with a key
 	 */
-	public OwnerFilter(Supplier<ReactiveKeyFinder> keys, Supplier<TargetResolver> targets, ServedShards served,
+	public OwnerFilter(Supplier<ReactiveKeyFinder> keys, Supplier<Forwarder> forwarder, ServedShards served,
 			Consumer<ServerWebExchange> before) {
 		this.keys = keys;
-		this.targets = targets;
+		this.forwarder = forwarder;
 		this.served = served;
 		this.before = before;
 	}
@@ -71,7 +70,7 @@ public final class OwnerFilter implements WebFilter, Ordered {
 	}
 
 	private Mono<Void> serve(ServerWebExchange exchange, WebFilterChain chain, LocalRequest local) {
-		OwnerCheck check = new OwnerCheck(this.targets, this.served, local.target(),
+		OwnerCheck check = new OwnerCheck(this.forwarder, exchange.getRequest().getMethod().name(), local.target(),
 				exchange.getRequest().getHeaders().getFirst(ShardHeaders.READ));
 		exchange.getAttributes().put(OwnerCheck.ATTRIBUTE, check);
 		exchange.getAttributes().put(ORIGINAL_PATH, local.originalPath());

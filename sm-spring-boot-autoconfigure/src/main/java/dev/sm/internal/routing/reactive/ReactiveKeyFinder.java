@@ -14,7 +14,9 @@ import reactor.core.publisher.Mono;
 
 import org.springframework.context.ApplicationContext;
 import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatusCode;
+import org.springframework.http.MediaType;
 import org.springframework.http.codec.ServerCodecConfigurer;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpResponse;
@@ -45,15 +47,17 @@ public final class ReactiveKeyFinder {
 	/**
 	 * Creates a finder.
 	 * @param mappings the mappings of Spring WebFlux in their order
+	 * @param hiddenMethods whether the form parameter {@code _method} overrides the HTTP
+	 * method
 	 */
 	public ReactiveKeyFinder(ApplicationContext context, KeyRoutes annotated, List<HandlerMapping> mappings,
-			List<PathRoute> configured) {
+			List<PathRoute> configured, boolean hiddenMethods) {
 		this.annotated = annotated;
 		this.configured = List.copyOf(configured);
 		this.mappings = annotated.needed(mappings, ReactiveKeyFinder::methods)
 			.stream()
 			.map((mapping) -> (mapping instanceof RequestMappingInfoHandlerMapping methods)
-					? new MethodLookup(methods, context, annotated) : mapping)
+					? new MethodLookup(methods, context, annotated, hiddenMethods) : mapping)
 			.toList();
 	}
 
@@ -136,7 +140,18 @@ public final class ReactiveKeyFinder {
 	 */
 	private static final class MethodLookup extends RequestMappingInfoHandlerMapping {
 
-		MethodLookup(RequestMappingInfoHandlerMapping original, ApplicationContext context, KeyRoutes routes) {
+		private static final String FOUND = MethodLookup.class.getName() + ".FOUND";
+
+		private final KeyRoutes routes;
+
+		/** The HTTP methods that a form may stand for. */
+		private final List<HttpMethod> hidden;
+
+		MethodLookup(RequestMappingInfoHandlerMapping original, ApplicationContext context, KeyRoutes routes,
+				boolean hiddenMethods) {
+			this.routes = routes;
+			this.hidden = hiddenMethods ? List.of(HttpMethod.PUT, HttpMethod.PATCH, HttpMethod.DELETE) : List.of();
+			setApiVersionStrategy(original.getApiVersionStrategy());
 			setApplicationContext(context);
 			original.getHandlerMethods().forEach((mapping, method) -> {
 				registerMapping(mapping, method.getBean(), method.getMethod());
@@ -147,12 +162,35 @@ public final class ReactiveKeyFinder {
 
 		@Override
 		public Mono<Object> getHandler(ServerWebExchange exchange) {
-			try {
-				return Mono.justOrEmpty(lookupHandlerMethod(exchange));
-			}
-			catch (Exception ex) {
-				return Mono.error(ex);
-			}
+			return super.getHandler(exchange).then(Mono.fromSupplier(() -> exchange.getAttribute(FOUND)));
+		}
+
+		/** Returns nothing, so that Spring only resolves the API version before. */
+		@Override
+		public Mono<HandlerMethod> getHandlerInternal(ServerWebExchange exchange) {
+			return lookUp(exchange)
+				.onErrorResume((ex) -> isForm(exchange.getRequest()),
+						(ex) -> byForm(exchange).switchIfEmpty(Mono.error(ex)))
+				.doOnNext((method) -> exchange.getAttributes().put(FOUND, method))
+				.ignoreElement();
+		}
+
+		private Mono<HandlerMethod> lookUp(ServerWebExchange exchange) {
+			return Mono.fromCallable(() -> lookupHandlerMethod(exchange));
+		}
+
+		private static boolean isForm(ServerHttpRequest request) {
+			return request.getMethod().equals(HttpMethod.POST)
+					&& MediaType.APPLICATION_FORM_URLENCODED.isCompatibleWith(request.getHeaders().getContentType());
+		}
+
+		/** The form is not read, but may name the HTTP method that is missing. */
+		private Mono<HandlerMethod> byForm(ServerWebExchange exchange) {
+			return Flux.fromIterable(this.hidden)
+				.concatMap((method) -> lookUp(exchange.mutate().request((request) -> request.method(method)).build())
+					.onErrorComplete(), 0)
+				.filter((method) -> this.routes.of(method) != null)
+				.next();
 		}
 
 		@Override

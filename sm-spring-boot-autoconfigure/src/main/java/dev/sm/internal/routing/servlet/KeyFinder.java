@@ -200,12 +200,15 @@ public final class KeyFinder {
 	/** Copy of a handler mapping that finds methods without their controllers. */
 	private static final class MethodLookup extends RequestMappingInfoHandlerMapping {
 
+		private static final String FOUND = MethodLookup.class.getName() + ".FOUND";
+
 		/** Mappings with a key that a form may select, without their conditions on it. */
 		private final List<Map.Entry<RequestMappingInfo, HandlerMethod>> byForm = new ArrayList<>();
 
 		private MethodLookup(RequestMappingInfoHandlerMapping original, ApplicationContext context, KeyRoutes routes,
 				boolean hiddenMethods) {
 			setPatternParser(original.getPatternParser());
+			setApiVersionStrategy(original.getApiVersionStrategy());
 			setApplicationContext(context);
 			original.getHandlerMethods().forEach((mapping, method) -> {
 				registerMapping(mapping, method.getBean(), method.getMethod());
@@ -219,7 +222,19 @@ public final class KeyFinder {
 			});
 		}
 
-		private @Nullable HandlerMethod find(LookupRequest request) throws Exception {
+		private @Nullable Object find(LookupRequest request) throws Exception {
+			getHandler(request);
+			return request.getAttribute(FOUND);
+		}
+
+		/** Returns nothing, so that Spring only resolves the API version before. */
+		@Override
+		protected @Nullable HandlerMethod getHandlerInternal(HttpServletRequest request) throws Exception {
+			request.setAttribute(FOUND, lookUp((LookupRequest) request));
+			return null;
+		}
+
+		private @Nullable HandlerMethod lookUp(LookupRequest request) throws Exception {
 			String path = initLookupPath(request);
 			try {
 				return lookupHandlerMethod(path, request);

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.routing.forward.Forwarder;
 import dev.sm.internal.routing.forward.OwnerCheck;
 import dev.sm.internal.routing.forward.ShardHeaders;
@@ -39,19 +38,15 @@ public final class OwnerInterceptor implements HandlerInterceptor, HandlerExcept
 
 	private final Supplier<KeyFinder> keys;
 
-	private final Supplier<TargetResolver> targets;
-
-	private final ServedShards served;
+	private final Supplier<Forwarder> forwarder;
 
 	/**
 	 * Creates the interceptor.
-	 * @param targets supplies the owners, for requests with a key
-	 * @param served the shards that this instance serves
+	 * @param forwarder supplies the forwarder, created for the first request with a key
 	 */
-	public OwnerInterceptor(Supplier<KeyFinder> keys, Supplier<TargetResolver> targets, ServedShards served) {
+	public OwnerInterceptor(Supplier<KeyFinder> keys, Supplier<Forwarder> forwarder) {
 		this.keys = keys;
-		this.targets = targets;
-		this.served = served;
+		this.forwarder = forwarder;
 	}
 
 	@Override
@@ -62,7 +57,8 @@ public final class OwnerInterceptor implements HandlerInterceptor, HandlerExcept
 			return true;
 		}
 		TargetResolver.Target routed = (TargetResolver.Target) request.getAttribute(ForwardingFilter.TARGET);
-		OwnerCheck check = new OwnerCheck(this.targets, this.served, routed, request.getHeader(ShardHeaders.READ));
+		OwnerCheck check = new OwnerCheck(this.forwarder, request.getMethod(), routed,
+				request.getHeader(ShardHeaders.READ));
 		request.setAttribute(OwnerCheck.ATTRIBUTE, check);
 		// each forward and include has callbacks of its own
 		RequestContextHolder.currentRequestAttributes().registerDestructionCallback(OwnerCheck.ATTRIBUTE, () -> {
@@ -97,7 +93,9 @@ public final class OwnerInterceptor implements HandlerInterceptor, HandlerExcept
 				request.setAttribute(ForwardingFilter.LOST, true);
 			}
 			else {
-				Refusal.send(response, Forwarder.statusAfterLoss(request.getMethod()), String.valueOf(ex.getMessage()));
+				int status = Forwarder.statusAfterLoss(request.getMethod());
+				this.forwarder.get().countRefusal(request.getMethod(), status);
+				Refusal.send(response, status, String.valueOf(ex.getMessage()));
 			}
 			return new ModelAndView();
 		}

@@ -318,6 +318,14 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		});
 	}
 
+	/** After a failed read, Tomcat closes the connection without what it has buffered. */
+	private void sendBadRequest() throws IOException {
+		if (this.container == ServletContainer.TOMCAT && this.stream == null
+				&& this.response.getStatus() == HttpServletResponse.SC_BAD_REQUEST) {
+			this.response.getOutputStream().close();
+		}
+	}
+
 	private void unlessGone(ThrowingConsumer<AsyncContext> action) {
 		AsyncContext context = this.context;
 		try {
@@ -461,6 +469,7 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		@Override
 		public void onError(Throwable failure) {
 			this.failed.accept(failure);
+			unlessGone((context) -> sendBadRequest());
 		}
 
 	}
