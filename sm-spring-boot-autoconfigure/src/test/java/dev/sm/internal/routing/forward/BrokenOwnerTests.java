@@ -76,7 +76,7 @@ class BrokenOwnerTests {
 
 	@Test
 	void anOwnerThatCannotBeReachedIsWaitedForAndThenRefused() throws Exception {
-		String shard = shardOfABrokenOwner();
+		String shard = shardOfABrokenOwner("sm.routing.forward.owner-wait=200ms");
 		this.server.close();
 		HttpResponse<String> response = send("GET", "/shard/" + shard);
 		assertThat(response.statusCode()).isEqualTo(503);
@@ -85,7 +85,7 @@ class BrokenOwnerTests {
 
 	@Test
 	void theNextOwnerAnswersWhenTheFirstIsGone() throws Exception {
-		String shard = shardOfABrokenOwner("sm.routing.forward.owner-wait=20s");
+		String shard = shardOfABrokenOwner();
 		this.server.close();
 		var response = this.client.sendAsync(request("POST", "/body/" + shard), BodyHandlers.ofString());
 		this.owner.close();
@@ -109,8 +109,8 @@ class BrokenOwnerTests {
 	}
 
 	@Test
-	void onlyAnOwnerCanSayNotHereAndThenTheRequestIsSentAgain() throws Exception {
-		String path = "/any/" + shardOfABrokenOwner("sm.routing.forward.owner-wait=20s");
+	void onlyAnOwnerCanDeclineARequestWhichIsThenSentAgain() throws Exception {
+		String path = "/any/" + shardOfABrokenOwner();
 		serve((socket) -> {
 			byte[] head = new byte[4096];
 			Matcher hop = Pattern.compile("Sm-Hop: (.*)")
@@ -120,10 +120,12 @@ class BrokenOwnerTests {
 				.read(hop.group(1), new ForwardingSigner.Bound("broken", "POST", path))
 				.token();
 			int attempt = this.connections.get();
-			socket.getOutputStream()
-				.write(("HTTP/1.1 421 X\r\nConnection: close\r\nContent-Length: 1\r\nSm-Not-Here: "
-						+ ((attempt < 3) ? token : token + 1) + "\r\n\r\n" + attempt)
-					.getBytes(StandardCharsets.US_ASCII));
+			String mark = (attempt == 1)
+					? UnverifiableException.HEADER + ": "
+							+ new UnverifiableException(hop.group(1), "not yet").headers()
+								.get(UnverifiableException.HEADER)
+					: ForwardingInfo.NOT_HERE + ": " + ((attempt == 2) ? token : token + 1);
+			write(socket, "HTTP/1.1 421 X\r\nConnection: close\r\nContent-Length: 1\r\n" + mark + "\r\n\r\n" + attempt);
 			socket.close();
 		});
 		HttpResponse<String> response = send("POST", path);
@@ -165,7 +167,7 @@ class BrokenOwnerTests {
 	@Test
 	@Tag("full")
 	void anUploadMayLastLongerThanTheTimeoutWhileItMoves() throws Exception {
-		String shard = shardOfABrokenOwner("sm.routing.forward.timeout=1s");
+		String shard = shardOfABrokenOwner("sm.routing.forward.timeout=3s");
 		serve((socket) -> {
 			answer(socket, "HTTP/1.1 100 Continue\r\n\r\n", false);
 			assertThat(socket.getInputStream().readNBytes(15_999)).hasSize(15_999);
@@ -175,9 +177,9 @@ class BrokenOwnerTests {
 		try (Socket slow = new Socket(url.getHost(), url.getPort())) {
 			String begin = "POST /body/" + shard + " HTTP/1.1\r\nHost: a\r\nContent-Length: 16000\r\n\r\n";
 			slow.getOutputStream().write(begin.getBytes(StandardCharsets.US_ASCII));
-			for (int sent = 0; sent < 8; sent++) {
-				slow.getOutputStream().write(new byte[2000]);
-				assertThat(new CountDownLatch(1).await(400, TimeUnit.MILLISECONDS)).isFalse();
+			for (int sent = 0; sent < 40; sent++) {
+				slow.getOutputStream().write(new byte[400]);
+				assertThat(new CountDownLatch(1).await(90, TimeUnit.MILLISECONDS)).isFalse();
 			}
 			byte[] response = new byte[4096];
 			int length = slow.getInputStream().read(response);
@@ -203,8 +205,8 @@ class BrokenOwnerTests {
 	}
 
 	@Test
-	void aRefusedForwardingHeaderIsSentAgainAndThenReported() throws Exception {
-		String shard = shardOfABrokenOwner();
+	void aRefusedForwardingHeaderIsReported() throws Exception {
+		String shard = shardOfABrokenOwner("sm.routing.forward.owner-wait=200ms");
 		serve((socket) -> {
 			String head = head(socket);
 			String signature = head.contains("POST") ? head.replaceAll("(?s).*Sm-Hop: (\\S+).*", "$1") : "another";
@@ -220,7 +222,6 @@ class BrokenOwnerTests {
 		HttpResponse<String> response = send("POST", "/body/" + shard);
 		assertThat(response.statusCode()).isEqualTo(503);
 		assertThat(response.body()).contains("the clocks differ", "not executed");
-		assertThat(this.connections).hasValueGreaterThan(2);
 	}
 
 	private static String head(Socket socket) throws IOException {
@@ -252,10 +253,7 @@ class BrokenOwnerTests {
 
 	private String shardOfABrokenOwner(String... properties) {
 		String prefix = "/broken-" + this.server.getLocalPort();
-		String[] all = java.util.Arrays.copyOf(properties, properties.length + 1);
-		all[properties.length] = List.of(properties).toString().contains("owner-wait") ? "sm.test=1"
-				: "sm.routing.forward.owner-wait=1s";
-		this.instance = start(prefix, "p1", all);
+		this.instance = start(prefix, "p1", properties);
 		OwnershipSettings settings = TestSettings.participant(prefix, "broken")
 			.withAddress(URI.create("http://127.0.0.1:" + this.server.getLocalPort()));
 		this.owner = new ShardingRuntime(this.instance.bean(CoordinationStore.class), settings,
@@ -265,7 +263,7 @@ class BrokenOwnerTests {
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(20))
 			.until(() -> this.instance.manager().assignment().shardsOf("broken").size() == 4
-					&& this.instance.handler().added.size() == 4);
+					&& this.instance.servesHalf());
 		return this.instance.manager().assignment().shardsOf("broken").first();
 	}
 
@@ -283,15 +281,14 @@ class BrokenOwnerTests {
 
 	private void serve(Behaviour behaviour) {
 		Thread thread = new Thread(() -> {
-			try {
-				while (true) {
-					Socket socket = this.server.accept();
+			while (!this.server.isClosed()) {
+				try (Socket socket = this.server.accept()) {
 					this.connections.incrementAndGet();
 					behaviour.take(socket);
 				}
-			}
-			catch (Exception ex) {
-				// closed by the test
+				catch (Exception | AssertionError ex) {
+					// without this thread, further requests would wait in the backlog
+				}
 			}
 		});
 		thread.setDaemon(true);

@@ -45,9 +45,7 @@ class ClientCertificateTests {
 		HttpClient client = HttpClient.newBuilder().sslContext(certificate.clientContext()).build();
 		try (RoutedApplication first = start(server, prefix, "p1", properties);
 				RoutedApplication second = start(server, prefix, "p2", properties)) {
-			Awaitility.await()
-				.atMost(Duration.ofSeconds(30))
-				.until(() -> first.handler().added.size() == 4 && second.handler().added.size() == 4);
+			RoutedApplication.awaitSpread(first, second);
 			HttpClient certified = HttpClient.newBuilder()
 				.sslContext(first.bean(SslBundles.class).getBundle("instances").createSslContext())
 				.build();

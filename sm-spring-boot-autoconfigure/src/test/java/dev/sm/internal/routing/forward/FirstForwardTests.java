@@ -24,9 +24,7 @@ class FirstForwardTests {
 	void theFirstForwardedRequestMayHaveWaitedForItsOwner() throws Exception {
 		try (RoutedApplication from = RoutedApplication.start("/first-forward", "p1");
 				RoutedApplication to = RoutedApplication.start("/first-forward", "p2")) {
-			Awaitility.await()
-				.atMost(Duration.ofSeconds(20))
-				.until(() -> from.handler().added.size() == 4 && to.handler().added.size() == 4);
+			RoutedApplication.awaitSpread(from, to);
 			String shard = from.handler().added.iterator().next();
 			CountDownLatch mayAdd = new CountDownLatch(1);
 			to.handler().mayAdd = mayAdd;

@@ -39,10 +39,7 @@ class ForwardObservationTests {
 		try (RoutedApplication first = RoutedApplication.start("/observed", "p1",
 				"sm.routing.forward.owner-wait=200ms");
 				RoutedApplication second = RoutedApplication.start("/observed", "p2")) {
-			Awaitility.await()
-				.atMost(Duration.ofSeconds(20))
-				.until(() -> first.handler().added.size() == 4 && second.handler().added.size() == 4
-						&& first.manager().assignment().owners().equals(second.manager().assignment().owners()));
+			RoutedApplication.awaitSpread(first, second);
 			RecordedObservations recorded = new RecordedObservations();
 			ObservationRegistry registry = first.bean(ObservationRegistry.class);
 			registry.observationConfig().observationHandler(new Tracer()).observationHandler(recorded);
@@ -60,6 +57,11 @@ class ForwardObservationTests {
 			});
 			attempts(first, recorded, registry);
 			String shard = second.handler().added.iterator().next();
+			// the key is found too late
+			client.send(HttpRequest.newBuilder(URI.create(first.url() + "/named"))
+				.header("Content-Type", "application/x-www-form-urlencoded")
+				.POST(HttpRequest.BodyPublishers.ofString("id=" + shard))
+				.build(), BodyHandlers.discarding());
 			second.stopWebServer();
 			client.send(HttpRequest.newBuilder(URI.create(first.url() + "/any/" + shard)).build(),
 					BodyHandlers.discarding());
@@ -67,7 +69,7 @@ class ForwardObservationTests {
 			assertThat(recorded.named("sm.forward.request"))
 				.extracting((context) -> context.getLowCardinalityKeyValue("status").getValue() + " by "
 						+ context.getLowCardinalityKeyValue("responder").getValue())
-				.containsOnly("200 by owner", "503 by forwarder");
+				.containsOnly("200 by owner", "421 by forwarder", "503 by forwarder");
 		}
 	}
 

@@ -24,6 +24,7 @@ import dev.sm.shard.ShardSpec;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -52,13 +53,18 @@ class ForwardingTests {
 
 	@BeforeAll
 	void start() {
-		String[] properties = { "sm.routing.forward.owner-wait=5s", "sm.routing.forward.expose-owner=true",
-				"sm.routing.forward.routes.configured.path=/configured/{shard}",
+		String[] properties = { "sm.routing.forward.owner-wait=5s", "sm.routing.forward.drain-timeout=15s",
+				"sm.routing.forward.expose-owner=true", "sm.routing.forward.routes.configured.path=/configured/{shard}",
 				"sm.routing.forward.routes.configured.key=path:shard",
 				"sm.routing.forward.routes.configured.shard-id=true" };
 		this.first = start("/forwarding", "p1", properties);
 		this.second = start("/forwarding", "p2", properties);
-		awaitSpread();
+	}
+
+	/** After a test has moved a shard, another one moves the other way. */
+	@BeforeEach
+	void awaitSpread() {
+		RoutedApplication.awaitSpread(this.first, this.second);
 	}
 
 	@AfterAll
@@ -198,7 +204,6 @@ class ForwardingTests {
 		finally {
 			mayAdd.countDown();
 		}
-		awaitSettled();
 	}
 
 	@Test
@@ -223,7 +228,6 @@ class ForwardingTests {
 			mayLeave.countDown();
 			from.controller().mayLeave = new CountDownLatch(0);
 		}
-		awaitSettled();
 	}
 
 	@Test
@@ -266,28 +270,6 @@ class ForwardingTests {
 
 	private void move(String shard, RoutedApplication to) {
 		this.first.manager().move(shard, id(to));
-	}
-
-	/** Every shard is served where all believe it is. */
-	private void awaitSettled() {
-		Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> {
-			for (int shard = 0; shard < 8; shard++) {
-				String id = Integer.toString(shard);
-				String known = this.first.manager().assignment().owners().get(id).participantId();
-				String other = this.second.manager().assignment().owners().get(id).participantId();
-				if (!known.equals(other) || !instance(known).handler().added.contains(id)) {
-					return false;
-				}
-			}
-			return true;
-		});
-	}
-
-	private void awaitSpread() {
-		Awaitility.await()
-			.atMost(Duration.ofSeconds(20))
-			.until(() -> this.first.handler().added.size() == 4 && this.second.handler().added.size() == 4);
-		awaitSettled();
 	}
 
 	private String ownerFor(String key) {

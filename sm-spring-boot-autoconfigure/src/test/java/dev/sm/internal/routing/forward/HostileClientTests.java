@@ -4,11 +4,9 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
 import dev.sm.routing.ShardRouter;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -39,11 +37,9 @@ class HostileClientTests {
 
 	@BeforeAll
 	void start() {
-		this.first = start("/hostile", "p1", "sm.routing.forward.owner-wait=5s");
-		this.second = start("/hostile", "p2", "sm.routing.forward.owner-wait=5s");
-		Awaitility.await()
-			.atMost(Duration.ofSeconds(20))
-			.until(() -> this.first.handler().added.size() == 4 && this.second.handler().added.size() == 4);
+		this.first = start("/hostile", "p1");
+		this.second = start("/hostile", "p2");
+		RoutedApplication.awaitSpread(this.first, this.second);
 	}
 
 	@AfterAll

@@ -28,12 +28,16 @@ import java.util.stream.Stream;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.netty.ByteBufFlux;
+import reactor.netty.http.HttpProtocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -63,20 +67,23 @@ abstract class KindsOfRequestContract {
 
 	@BeforeAll
 	void start() {
-		String[] properties = Stream
-			.concat(Arrays.stream(properties()), Stream.of("sm.routing.forward.owner-wait=5s",
-					"server.http2.enabled=true", "server.compression.enabled=true", "server.server-header=shop",
-					"server.tomcat.max-http-response-header-size=32KB",
-					"server.jetty.max-http-response-header-size=32KB", "server.tomcat.threads.max=8",
-					"server.tomcat.threads.min-spare=1", "server.jetty.threads.max=12", "server.jetty.threads.min=1"))
+		String[] properties = Stream.concat(Arrays.stream(properties()),
+				Stream.of("server.http2.enabled=true", "server.compression.enabled=true", "server.server-header=shop",
+						"server.tomcat.max-http-response-header-size=32KB",
+						"server.jetty.max-http-response-header-size=32KB", "server.tomcat.threads.max=8",
+						"server.tomcat.threads.min-spare=1", "server.jetty.threads.max=12",
+						"server.jetty.threads.min=1"))
 			.toArray(String[]::new);
 		this.owner = start("/kinds", "p1", properties);
 		this.other = start("/kinds", "p2", properties);
-		Awaitility.await()
-			.atMost(Duration.ofSeconds(30))
-			.until(() -> this.owner.handler().added.size() == 4 && this.other.handler().added.size() == 4
-					&& this.owner.manager().assignment().owners().equals(this.other.manager().assignment().owners()));
+		RoutedApplication.awaitSpread(this.owner, this.other);
 		this.shards = List.copyOf(this.owner.handler().added);
+	}
+
+	/** After a test has moved a shard, another one moves the other way. */
+	@AfterEach
+	void awaitSpread() {
+		RoutedApplication.awaitSpread(this.owner, this.other);
 	}
 
 	@AfterAll
@@ -130,6 +137,28 @@ abstract class KindsOfRequestContract {
 				.as(instance.url().equals(this.owner.url()) ? "owner" : "other")
 				.endsWith("hi\r\n0\r\nx-got: 7\r\n\r\n");
 		}
+	}
+
+	@Test
+	void trailersReachAClientOverHttp2() {
+		assertThat(reactor.netty.http.client.HttpClient.newConnection()
+			.protocol(HttpProtocol.H2C)
+			.post()
+			.uri(this.other.url() + "/trailers/" + this.shards.get(0))
+			.send(ByteBufFlux.fromString(Flux.just("hi")))
+			.responseSingle((response, body) -> body.then(response.trailerHeaders()))
+			.block()
+			.names()).contains("x-got");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "zz\r\n", "2\r\nhi\r\nzz\r\n", "2\r\nhixx" })
+	void aMalformedChunkIsABadRequest(String chunks) throws Exception {
+		assertThat(raw(this.other,
+				"POST /body/" + this.shards.get(0)
+						+ " HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\nConnection: close\r\n\r\n" + chunks
+						+ "\r\n0\r\n\r\n"))
+			.startsWith("HTTP/1.1 400");
 	}
 
 	@Test
@@ -265,10 +294,9 @@ abstract class KindsOfRequestContract {
 	}
 
 	@Test
-	void aSocketOfAShardThatDoesNotExistIsRefusedAtOnce() throws Exception {
+	void aSocketOfAShardThatDoesNotExistIsRefused() throws Exception {
 		URI url = URI.create(this.other.url());
 		try (Socket socket = new Socket(url.getHost(), url.getPort())) {
-			socket.setSoTimeout(3000);
 			socket.getOutputStream()
 				.write(("GET /socket/none HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
 						+ "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n")

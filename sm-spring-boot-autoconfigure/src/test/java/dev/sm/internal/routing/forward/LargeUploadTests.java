@@ -8,7 +8,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
@@ -42,12 +41,7 @@ class LargeUploadTests {
 		String prefix = "/upload-" + webFlux;
 		try (RoutedApplication first = start(webFlux, prefix, "p1");
 				RoutedApplication second = start(webFlux, prefix, "p2")) {
-			Awaitility.await()
-				.atMost(Duration.ofSeconds(30))
-				.until(() -> List.of(first, second)
-					.stream()
-					.allMatch((each) -> each.handler().added.size() == 4
-							&& each.manager().assignment().shardsOf("p2").size() == 4));
+			RoutedApplication.awaitSpread(first, second);
 			CountDownLatch mayRead = new CountDownLatch(1);
 			second.controller().mayLeave = mayRead;
 			CompletableFuture<HttpResponse<String>> response = HttpClient.newHttpClient()

@@ -4,7 +4,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -55,10 +54,7 @@ class LingerTests {
 		String prefix = "/linger-" + System.nanoTime();
 		this.first = start(prefix, "p1", LINGER, EXPOSE_OWNER);
 		this.second = start(prefix, "p2", LINGER, EXPOSE_OWNER);
-		Awaitility.await()
-			.atMost(Duration.ofSeconds(20))
-			.until(() -> this.first.handler().added.size() == 4 && this.second.handler().added.size() == 4
-					&& this.first.manager().assignment().owners().equals(this.second.manager().assignment().owners()));
+		RoutedApplication.awaitSpread(this.first, this.second);
 	}
 
 	@AfterEach
@@ -89,7 +85,10 @@ class LingerTests {
 	@Test
 	void forwardsAndSaysThatItLeavesUntilNobodyAsks() throws Exception {
 		HttpClient client = HttpClient.newHttpClient();
-		// loads the client, which must ask again within a second from here on
+		// loads the clients, because a pause of a second ends the grace period
+		client.send(HttpRequest
+			.newBuilder(URI.create(this.first.url() + "/shard/" + this.second.handler().added.iterator().next()))
+			.build(), HttpResponse.BodyHandlers.discarding());
 		HttpResponse<String> response = get(client);
 		CompletableFuture<Void> stopped = CompletableFuture.runAsync(this.first::close, this.executor);
 		while (this.second.manager().held().size() < 8 || response.headers().firstValue("Sm-Leaving").isEmpty()) {

@@ -10,8 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-import dev.sm.routing.ShardRouter;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -41,19 +39,13 @@ class OwnMvcForwardingTests {
 
 	@BeforeAll
 	static void start() {
-		String[] properties = { "spring.main.sources=" + OwnMvc.class.getName(), "sm.routing.forward.owner-wait=5s",
+		String[] properties = { "spring.main.sources=" + OwnMvc.class.getName(),
 				"sm.routing.forward.routes.configured.path=/configured/{shard}",
 				"sm.routing.forward.routes.configured.key=path:shard",
 				"sm.routing.forward.routes.configured.shard-id=true" };
 		first = RoutedApplication.start("/own-mvc", "p1", properties);
 		second = RoutedApplication.start("/own-mvc", "p2", properties);
-		Awaitility.await()
-			.atMost(Duration.ofSeconds(30))
-			.until(() -> first.manager().held().size() == 4 && second.manager().held().size() == 4
-					&& List.of(first, second)
-						.stream()
-						.allMatch((instance) -> List.of("p1", "p2")
-							.contains(instance.bean(ShardRouter.class).ownerOf("0").orElseThrow().participantId())));
+		RoutedApplication.awaitSpread(first, second);
 	}
 
 	@AfterAll

@@ -4,11 +4,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 
 import dev.sm.proxy.PlantedProxy;
 import dev.sm.shard.Shard;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,9 +25,7 @@ class ProxiedForwardingTests {
 		try (PlantedProxy proxy = PlantedProxy.plant();
 				RoutedApplication first = RoutedApplication.start("/proxied", "p1");
 				RoutedApplication second = RoutedApplication.start("/proxied", "p2")) {
-			Awaitility.await()
-				.atMost(Duration.ofSeconds(30))
-				.until(() -> first.manager().held().size() == 4 && second.manager().held().size() == 4);
+			RoutedApplication.awaitSpread(first, second);
 			for (Shard shard : second.manager().held()) {
 				HttpRequest request = HttpRequest.newBuilder(URI.create(first.url() + "/shard/" + shard.id())).build();
 				assertThat(this.client.send(request, BodyHandlers.ofString()).body()).isEqualTo("p2");

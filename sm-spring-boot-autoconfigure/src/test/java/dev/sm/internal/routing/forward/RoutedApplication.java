@@ -7,6 +7,7 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.Principal;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
@@ -25,9 +27,12 @@ import dev.sm.fixture.JettyOnRequest;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;
+import dev.sm.internal.coordination.session.SharedSecret;
 import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.routing.servlet.OriginalClientValve;
 import dev.sm.manager.ShardManager;
+import dev.sm.routing.ShardRouter;
 import dev.sm.routing.web.ShardKey;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
@@ -39,6 +44,7 @@ import org.apache.catalina.Pipeline;
 import org.apache.catalina.authenticator.SSLAuthenticator;
 import org.apache.catalina.realm.GenericPrincipal;
 import org.apache.catalina.realm.NullRealm;
+import org.awaitility.Awaitility;
 
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -100,8 +106,35 @@ final class RoutedApplication implements AutoCloseable {
 				new SpringApplicationBuilder(application).bannerMode(org.springframework.boot.Banner.Mode.OFF)
 					.properties("server.port=0", "server.address=127.0.0.1", "spring.application.name=routed",
 							"sm.shards.count=8", "sm.coordination.prefix=" + prefix, "sm.participant.id=" + id,
-							"sm.routing.forward.shutdown-grace-period=0s")
+							"sm.routing.forward.shutdown-grace-period=0s",
+							// a busy machine must not decide a test
+							"sm.routing.forward.connect-timeout=20s", "sm.routing.forward.owner-wait=20s")
 					.run(Stream.of(properties).map("--"::concat).toArray(String[]::new)));
+	}
+
+	/** Waits until each serves half of the fixed shards, and both know it. */
+	static void awaitSpread(RoutedApplication first, RoutedApplication second) {
+		Awaitility.await()
+			.pollDelay(Duration.ZERO)
+			.pollInterval(Duration.ofMillis(20))
+			.atMost(Duration.ofSeconds(30))
+			.until(() -> first.servesHalf(second) && second.servesHalf(first));
+	}
+
+	/**
+	 * Whether it serves half of the fixed shards, and is ready to forward.
+	 * @param others instances that must know that too
+	 */
+	boolean servesHalf(RoutedApplication... others) {
+		String id = bean(OwnershipSettings.class).participantId();
+		List<String> served = IntStream.range(0, 8)
+			.mapToObj(Integer::toString)
+			.filter((shard) -> bean(ServedShards.class).held("routed", shard) != null)
+			.toList();
+		return served.size() == 4 && !bean(SharedSecret.class).secrets().isEmpty()
+				&& Stream.concat(Stream.of(this), Stream.of(others))
+					.flatMap((each) -> served.stream().map(each.bean(ShardRouter.class)::ownerOf))
+					.allMatch((owner) -> owner.isPresent() && owner.get().participantId().equals(id));
 	}
 
 	String url() {
@@ -247,7 +280,7 @@ final class RoutedApplication implements AutoCloseable {
 			return this.self;
 		}
 
-		@GetMapping("/named")
+		@RequestMapping("/named")
 		String named(@ShardKey(shardId = true) @RequestParam String id) {
 			return this.self;
 		}

@@ -1,14 +1,12 @@
 package dev.sm.internal.routing.forward;
 
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 
 import dev.sm.routing.client.Owners;
 import dev.sm.routing.client.ShardExchangeFilter;
 import dev.sm.routing.client.ShardRequest;
 import dev.sm.routing.client.ShardRequestInterceptor;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,10 +41,7 @@ class ShardClientTests {
 		String prefix = "/clients-" + System.nanoTime();
 		this.first = RoutedApplication.start(prefix, "p1", "sm.routing.forward.expose-owner=true");
 		this.second = RoutedApplication.start(prefix, "p2", "sm.routing.forward.expose-owner=true");
-		Awaitility.await()
-			.atMost(Duration.ofSeconds(20))
-			.until(() -> this.first.handler().added.size() == 4 && this.second.handler().added.size() == 4
-					&& this.first.manager().assignment().owners().equals(this.second.manager().assignment().owners()));
+		RoutedApplication.awaitSpread(this.first, this.second);
 	}
 
 	@AfterEach

@@ -8,6 +8,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 
+import dev.sm.internal.coordination.session.SharedSecret;
+import dev.sm.internal.routing.ServedShards;
 import dev.sm.routing.ShardOwner;
 import dev.sm.routing.ShardRouter;
 import dev.sm.routing.client.ShardExchangeFilter;
@@ -53,11 +55,14 @@ class StandbyReadTests {
 			.stream()
 			.map((id) -> RoutedApplication.start(prefix, id, "sm.routing.forward.owner-wait=1s"))
 			.toList();
-		this.instances.get(0).manager().add(ShardSpec.builder("copied").standbys(1).build());
+		this.instances.get(0).manager().add(ShardSpec.builder("copied").standbys(1).pin("p1").build());
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(30))
-			.until(() -> this.instances.stream().allMatch((each) -> owners(each).size() == 2)
-					&& this.instances.stream().anyMatch((each) -> each.handler().added.contains("copied")));
+			.until(() -> this.instances.stream()
+				.map(StandbyReadTests::owners)
+				.allMatch((owners) -> owners.size() == 2 && owners.equals(owners(this.instances.get(0))))
+					&& this.instances.stream().noneMatch((each) -> each.bean(SharedSecret.class).secrets().isEmpty())
+					&& this.instances.get(0).bean(ServedShards.class).held("routed", "copied") != null);
 		List<ShardOwner> owners = owners(this.instances.get(0));
 		this.owner = instance(owners.get(0).participantId());
 		this.standby = instance(owners.get(1).participantId());

@@ -7,12 +7,10 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 import dev.sm.fixture.SelfSignedCertificate;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -124,11 +122,8 @@ class TrustedOwnerTests {
 		}
 		RoutedApplication misnamed = RoutedApplication.start(prefix, "p1", properties.toArray(String[]::new));
 		this.instances.add(misnamed);
-		Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> misnamed.handler().added.size() == 4);
+		RoutedApplication.awaitSpread(misnamed, other);
 		String shard = misnamed.handler().added.iterator().next();
-		Awaitility.await()
-			.atMost(Duration.ofSeconds(30))
-			.until(() -> other.manager().assignment().owners().get(shard).participantId().equals("p1"));
 		URI uri = URI.create(other.url() + "/body/" + shard);
 		return this.http.send(HttpRequest.newBuilder(uri).POST(BodyPublishers.ofString("x")).build(),
 				BodyHandlers.ofString());
@@ -146,9 +141,7 @@ class TrustedOwnerTests {
 		this.instances.add(RoutedApplication.start(prefix, "p1", properties));
 		this.instances.add(RoutedApplication.start(prefix, "p2", properties));
 		this.http = HttpClient.newBuilder().sslContext(certificate.clientContext()).build();
-		Awaitility.await()
-			.atMost(Duration.ofSeconds(30))
-			.until(() -> this.instances.stream().allMatch((each) -> each.handler().added.size() == 4));
+		RoutedApplication.awaitSpread(this.instances.get(0), this.instances.get(1));
 	}
 
 	private HttpResponse<String> post(RoutedApplication instance) throws Exception {

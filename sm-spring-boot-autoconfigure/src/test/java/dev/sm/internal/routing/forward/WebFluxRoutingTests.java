@@ -9,11 +9,18 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 
+import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.routing.ShardRouter;
+import dev.sm.routing.web.ShardKey;
 import dev.sm.shard.ShardSpec;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RestController;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,16 +31,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(60)
 class WebFluxRoutingTests {
 
+	private static final String[] LOOKUP = { "spring.main.sources=" + Selected.class.getName(),
+			"spring.mvc.apiversion.use.header=X-Version", "spring.webflux.apiversion.use.header=X-Version",
+			"spring.mvc.apiversion.default=1", "spring.webflux.apiversion.default=1",
+			"spring.mvc.hiddenmethod.filter.enabled=true", "spring.webflux.hiddenmethod.filter.enabled=true" };
+
 	private final HttpClient client = HttpClient.newHttpClient();
 
 	@Test
 	void theOwnerAnswersWhereverTheKeyIs() throws Exception {
-		try (RoutedApplication first = WebFluxApplication.start("/webflux-routing", "p1");
-				RoutedApplication second = RoutedApplication.start("/webflux-routing", "p2")) {
-			Awaitility.await()
-				.atMost(Duration.ofSeconds(20))
-				.until(() -> first.handler().added.size() == 4 && second.handler().added.size() == 4
-						&& first.manager().assignment().owners().equals(second.manager().assignment().owners()));
+		try (RoutedApplication first = WebFluxApplication.start("/webflux-routing", "p1", LOOKUP);
+				RoutedApplication second = RoutedApplication.start("/webflux-routing", "p2", LOOKUP)) {
+			RoutedApplication.awaitSpread(first, second);
 			for (String key : List.of("a", "b", "c", "d", "e", "f")) {
 				String owner = first.bean(ShardRouter.class).ownerFor(key).orElseThrow().participantId();
 				for (RoutedApplication instance : List.of(first, second)) {
@@ -41,6 +50,13 @@ class WebFluxRoutingTests {
 					assertThat(send(instance, "/param?key=" + key)).isEqualTo(owner);
 					assertThat(send(instance, "/header", "X-Key", key)).isEqualTo(owner);
 					assertThat(send(instance, "/cookie", "Cookie", "key=" + key)).isEqualTo(owner);
+					assertThat(send(instance, "/selected/" + key + "/other")).isEqualTo(owner);
+					assertThat(send(instance, "/selected/other/" + key, "X-Version", "2")).isEqualTo(owner);
+					HttpRequest form = HttpRequest.newBuilder(URI.create(instance.url() + "/selected/" + key))
+						.header("Content-Type", "application/x-www-form-urlencoded")
+						.POST(BodyPublishers.ofString("_method=delete"))
+						.build();
+					assertThat(this.client.send(form, BodyHandlers.ofString()).body()).isEqualTo(owner);
 				}
 			}
 			for (RoutedApplication instance : List.of(first, second)) {
@@ -80,6 +96,33 @@ class WebFluxRoutingTests {
 		return this.client
 			.send(((headers.length > 0) ? request.headers(headers) : request).build(), BodyHandlers.ofString())
 			.body();
+	}
+
+	/** Methods that the API version or the parameter {@code _method} selects. */
+	@RestController
+	static class Selected {
+
+		private final String self;
+
+		Selected(OwnershipSettings settings) {
+			this.self = settings.participantId();
+		}
+
+		@GetMapping(path = "/selected/{a}/{b}", version = "1")
+		String first(@ShardKey @PathVariable String a) {
+			return this.self;
+		}
+
+		@GetMapping(path = "/selected/{a}/{b}", version = "2")
+		String second(@ShardKey @PathVariable String b) {
+			return this.self;
+		}
+
+		@DeleteMapping("/selected/{key}")
+		String delete(@ShardKey @PathVariable String key) {
+			return this.self;
+		}
+
 	}
 
 }

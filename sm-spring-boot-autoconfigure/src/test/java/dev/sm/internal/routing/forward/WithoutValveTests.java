@@ -4,10 +4,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 
 import dev.sm.routing.ShardRouter;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,12 +17,10 @@ class WithoutValveTests {
 
 	@Test
 	void whatAClientSaysUnderTheNameOfInstancesNeverReachesTheOwner() throws Exception {
-		String[] settings = { "test.without-valve=true", "sm.routing.forward.owner-wait=5s" };
+		String[] settings = { "test.without-valve=true" };
 		try (RoutedApplication first = RoutedApplication.start("/without-valve", "p1", settings);
 				RoutedApplication second = RoutedApplication.start("/without-valve", "p2", settings)) {
-			Awaitility.await()
-				.atMost(Duration.ofSeconds(20))
-				.until(() -> first.handler().added.size() == 4 && second.handler().added.size() == 4);
+			RoutedApplication.awaitSpread(first, second);
 			ShardRouter router = first.bean(ShardRouter.class);
 			int key = 0;
 			while (!router.ownerFor("k" + key).orElseThrow().participantId().equals("p2")) {
