@@ -52,7 +52,7 @@ class KeyedStatesConfiguration {
 	@Bean
 	MemoryStates smMemoryStates(OwnedServices services, ShardStates states) {
 		states.former().splitWith(KeyedEntries::split);
-		return new MemoryStates(() -> {
+		MemoryStates memory = new MemoryStates(() -> {
 			if (services.programs().containsKey(this.service)) {
 				throw new StartFailureException(
 						"A KeyedState in memory cannot move with shards that 'sm.shards.program.url' handles.",
@@ -60,6 +60,8 @@ class KeyedStatesConfiguration {
 			}
 			states.repository().use(this.service);
 		});
+		memory.whenUsedLate(states::own);
+		return memory;
 	}
 
 	@Bean

@@ -70,6 +70,7 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 	/** Looks for handlers only now, because they may inject the manager or the router. */
 	@Override
 	public void afterSingletonsInstantiated() {
+		KeyedStateBeans.create(this.context.getBeanFactory());
 		this.mayOwn = this.callbacks.registerWith(this.runtime);
 		Environment environment = this.context.getEnvironment();
 		boolean named = StringUtils.hasText(this.properties.service())
@@ -86,8 +87,7 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 	public void start() {
 		super.start();
 		URI address = ParticipantAddress.of(this.properties.participant().address(), this.context.getEnvironment());
-		// reports an invalid state store during the start
-		this.states.repository().hasStore();
+		this.states.repository().start();
 		this.states.serveAt(StatesConfiguration.source(address, this.context));
 		this.states.recordOwnersIn(this.runtime.store(), this.runtime.prefix());
 		this.states.trust(this.runtime.witness(), () -> this.runtime.status().sessionId());

@@ -1,5 +1,10 @@
 package dev.sm.autoconfigure;
 
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import dev.sm.manager.ShardState;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -39,6 +44,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Keyed state in memory between real applications with one shard. */
 @Timeout(120)
+@ExtendWith(OutputCaptureExtension.class)
 class MemoryStateHandoffTests {
 
 	private static final String LARGE = "x".repeat(600_000);
@@ -100,6 +106,20 @@ class MemoryStateHandoffTests {
 	}
 
 	@Test
+	void aCrashIsReportedAlthoughTheStateWasDeclaredLateAndTheNextOwnerHasNone(CapturedOutput output) {
+		ConfigurableApplicationContext first = start("a", List.of(Preparing.class));
+		await().until(() -> first.getBean(ShardManager.class)
+			.describe()
+			.shards()
+			.stream()
+			.anyMatch((shard) -> shard.state() == ShardState.HELD));
+		notes(first).update("a", (none) -> "1");
+		start("b", List.of(Preparing.class));
+		first.getBean(ShardingRuntime.class).close();
+		await().untilAsserted(() -> assertThat(output).contains("its last owner failed"));
+	}
+
+	@Test
 	void onlyInstancesGetASnapshot() throws Exception {
 		URI states = owner().getBean(StateServer.class).get();
 		for (String token : List.of("x", "00", "00".repeat(60))) {
@@ -116,7 +136,7 @@ class MemoryStateHandoffTests {
 	void whatCannotWorkFailsTheStart() {
 		assertThatThrownBy(() -> start("a", List.of(Notes.class), "--sm.shards.ownership=affinity"))
 			.hasStackTraceContaining("needs one owner for each key");
-		assertThatThrownBy(() -> start("a", List.of(Notes.class, Named.class)))
+		assertThatThrownBy(() -> start("a", List.of(Notes.class, Named.class), "--spring.main.lazy-initialization=true"))
 			.hasStackTraceContaining("needs fixed shards");
 	}
 

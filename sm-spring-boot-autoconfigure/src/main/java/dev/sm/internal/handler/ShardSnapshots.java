@@ -97,7 +97,7 @@ final class ShardSnapshots {
 	private void save() throws Exception {
 		StateBuffer state = writeToBuffer();
 		try {
-			this.states.repository().put(this.shard, state);
+			this.states.repository().put(this.shard, StateParts.of(state).isEmpty() ? null : state);
 		}
 		catch (IOException | RuntimeException ex) {
 			logger.warn("Could not save a snapshot of shard '{}' of service '{}'. Retrying later", this.shard.id(),

@@ -97,6 +97,17 @@ record LastOwners(@Nullable CoordinationStore store, String prefix) {
 		});
 	}
 
+	/** Finds out whether any shard of a service has a last owner. Never fails. */
+	CompletableFuture<Boolean> any(String service) {
+		CoordinationStore store = this.store;
+		if (store == null) {
+			return CompletableFuture.completedFuture(false);
+		}
+		return Futures.send(() -> store.list(Keys.child(Keys.child(this.prefix, ".states"), service)))
+			.handle((found, ex) -> ex == null && !found.entries().isEmpty())
+			.toCompletableFuture();
+	}
+
 	/** Apart from the keys of the service, which other instances watch. */
 	private String key(Shard shard) {
 		return Keys.child(Keys.child(Keys.child(this.prefix, ".states"), shard.service()),

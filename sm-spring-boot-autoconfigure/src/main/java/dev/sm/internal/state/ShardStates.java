@@ -1,5 +1,7 @@
 package dev.sm.internal.state;
 
+import java.util.concurrent.CompletableFuture;
+import dev.sm.internal.concurrent.Futures;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -58,6 +60,8 @@ public final class ShardStates {
 
 	private final ScheduledThreadPoolExecutor background = new ScheduledThreadPoolExecutor(2,
 			DaemonThreads.named("sm-states"));
+
+	private final Map<String, Recorded> recorded = new ConcurrentHashMap<>();
 
 	private final KeptStates kept;
 
@@ -299,7 +303,16 @@ public final class ShardStates {
 	/** Whether a shard may have a state although none was handed over. */
 	public boolean mayHave(Shard shard) {
 		return this.repository.hasStore() || this.kept.get(shard) != null
-				|| (shard instanceof CountedShard counted && counted.formerCount() > 0);
+				|| (shard instanceof CountedShard counted && counted.formerCount() > 0) || isRecorded(shard.service());
+	}
+
+	/** One request serves the adds of a moment, because most services have no state. */
+	private boolean isRecorded(String service) {
+		CompletableFuture<Boolean> any = this.recorded.compute(service,
+				(name, known) -> (known != null && known.until().isAfter(Instant.now())) ? known
+						: new Recorded(this.owners.any(name), Instant.now().plus(RETRY_DELAY)))
+			.any();
+		return Futures.await(any, Duration.ofSeconds(1)) && any.getNow(false);
 	}
 
 	/**
@@ -357,6 +370,10 @@ public final class ShardStates {
 		if (found.loss() != null && !before.recorded()) {
 			this.report.lost(shard, found.loss());
 		}
+		if (!leavesState && found.copy().state() == null && (found.last() != null || found.loss() != null)) {
+			// no drop will replace an older state
+			this.repository.save(shard, StateCopy.leftAt(shard.epoch() - 1, null));
+		}
 		if (leavesState) {
 			record(shard, found.last() == null && found.copy().epoch() == 0 && found.loss() == null);
 		}
@@ -376,8 +393,17 @@ public final class ShardStates {
 	}
 
 	/** Notes that a shard that was added without a state will leave one after all. */
-	public void own(Shard shard) throws IOException, InterruptedException {
-		record(shard, false);
+	public void own(Shard shard) {
+		try {
+			record(shard, false);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		catch (IOException ex) {
+			logger.warn("Could not record that shard '{}' has state, so a crash would not show as a loss: {}",
+					shard.id(), ex.toString());
+		}
 	}
 
 	private void record(Shard shard, boolean first) throws IOException, InterruptedException {
@@ -513,6 +539,11 @@ public final class ShardStates {
 		this.stopped = true;
 		this.kept.close(budget);
 		this.outgoing.keySet().forEach(this::forget);
+	}
+
+	/** Whether any shard of a service has a last owner. */
+	private record Recorded(CompletableFuture<Boolean> any, Instant until) {
+
 	}
 
 	/**

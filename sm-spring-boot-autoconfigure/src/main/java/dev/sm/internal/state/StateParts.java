@@ -76,6 +76,11 @@ public record StateParts(StateBuffer state, long snapshotEnd, String snapshotChe
 			.array());
 	}
 
+	/** Whether there is neither a state of the handler nor a keyed record. */
+	public boolean isEmpty() {
+		return !this.hasHandler && this.snapshotEnd == 0 && this.changesEnd == this.handlerEnd;
+	}
+
 	public InputStream snapshot() {
 		return this.state.open(0, this.snapshotEnd);
 	}

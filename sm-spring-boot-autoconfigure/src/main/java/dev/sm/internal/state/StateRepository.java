@@ -1,5 +1,7 @@
 package dev.sm.internal.state;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -57,7 +59,7 @@ public final class StateRepository {
 	/** The store orders the writes of different epochs, and these locks all others. */
 	private final Map<List<String>, Lock> locks = new ConcurrentHashMap<>();
 
-	private volatile boolean used;
+	private final Set<String> services = new ConcurrentSkipListSet<>();
 
 	/**
 	 * @param store supplies the state store, or {@code null}
@@ -75,12 +77,16 @@ public final class StateRepository {
 		return this.snapshotInterval;
 	}
 
-	/** Notes that the handler of a service uses states. */
+	/** Notes that a service has state. Opens no store, whose table may not exist yet. */
 	public void use(String service) {
-		this.used = true;
+		this.services.add(service);
+	}
+
+	/** Opens the state store, so that an invalid one fails the start. */
+	public void start() {
 		if (!hasStore()) {
-			logger.info("The state of the shards of service '{}' is lost when its last instance stops. "
-					+ "Set 'sm.shards.state-store' to keep them.", service);
+			this.services.forEach((service) -> logger.info("The state of the shards of service '{}' is lost when its last instance stops. "
+					+ "Set 'sm.shards.state-store' to keep them.", service));
 		}
 	}
 
@@ -89,7 +95,7 @@ public final class StateRepository {
 	 * if no handler uses states.
 	 */
 	@Nullable String describe() {
-		return !this.used ? null : hasStore() ? "kept in 'sm.shards.state-store' when all instances stop"
+		return this.services.isEmpty() ? null : hasStore() ? "kept in 'sm.shards.state-store' when all instances stop"
 				: "lost when all instances stop: 'sm.shards.state-store' is not set";
 	}
 

@@ -1,5 +1,6 @@
 package dev.sm.internal.state.keyed;
 
+import java.util.function.Consumer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +22,9 @@ public final class MemoryStates {
 
 	private volatile boolean used;
 
+	private volatile Consumer<Shard> lateUse = (shard) -> {
+	};
+
 	/**
 	 * @param use called before the first state is declared; throws if states cannot work
 	 */
@@ -28,10 +32,16 @@ public final class MemoryStates {
 		this.use = use;
 	}
 
+	/** Sets who learns of the shards that were added before the first declaration. */
+	public void whenUsedLate(Consumer<Shard> listener) {
+		this.lateUse = listener;
+	}
+
 	synchronized void use() {
 		if (!this.used) {
 			this.use.run();
 			this.used = true;
+			this.shards.values().stream().filter(Added::open).map(Added::shard).forEach(this.lateUse);
 		}
 	}
 
