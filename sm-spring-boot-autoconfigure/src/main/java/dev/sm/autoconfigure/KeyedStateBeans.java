@@ -40,9 +40,9 @@ final class KeyedStateBeans {
 
 	private static boolean injectsStates(Class<?> type) {
 		try {
-			return ApplicationClasses.mayBeOne(type)
-					&& (Stream.of(type.getDeclaredConstructors()).anyMatch(KeyedStateBeans::takesStates)
-							|| Stream.of(type.getDeclaredFields()).map(Field::getType).anyMatch(KeyedStates.class::equals));
+			return ApplicationClasses.mayBeOne(type) && (Stream.of(type.getDeclaredConstructors())
+				.anyMatch(KeyedStateBeans::takesStates)
+					|| Stream.of(type.getDeclaredFields()).map(Field::getType).anyMatch(KeyedStates.class::equals));
 		}
 		catch (NoClassDefFoundError ex) {
 			// a lazy bean may name a library that is missing

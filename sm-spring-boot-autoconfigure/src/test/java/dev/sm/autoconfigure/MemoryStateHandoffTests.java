@@ -1,10 +1,5 @@
 package dev.sm.autoconfigure;
 
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
-import dev.sm.manager.ShardState;
-import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,9 +14,11 @@ import java.util.UUID;
 import dev.sm.handler.OnShardPrepare;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateServer;
 import dev.sm.manager.ShardManager;
+import dev.sm.manager.ShardState;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
@@ -31,11 +28,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
@@ -136,7 +136,8 @@ class MemoryStateHandoffTests {
 	void whatCannotWorkFailsTheStart() {
 		assertThatThrownBy(() -> start("a", List.of(Notes.class), "--sm.shards.ownership=affinity"))
 			.hasStackTraceContaining("needs one owner for each key");
-		assertThatThrownBy(() -> start("a", List.of(Notes.class, Named.class), "--spring.main.lazy-initialization=true"))
+		assertThatThrownBy(
+				() -> start("a", List.of(Notes.class, Named.class), "--spring.main.lazy-initialization=true"))
 			.hasStackTraceContaining("needs fixed shards");
 	}
 

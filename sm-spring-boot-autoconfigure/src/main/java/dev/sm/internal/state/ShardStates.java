@@ -1,7 +1,5 @@
 package dev.sm.internal.state;
 
-import java.util.concurrent.CompletableFuture;
-import dev.sm.internal.concurrent.Futures;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -11,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +17,7 @@ import java.util.function.Supplier;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.coordination.SessionWitness;
 import dev.sm.internal.ownership.CountedShard;
 import dev.sm.internal.ownership.ShardCallback;
@@ -308,9 +308,9 @@ public final class ShardStates {
 
 	/** One request serves the adds of a moment, because most services have no state. */
 	private boolean isRecorded(String service) {
-		CompletableFuture<Boolean> any = this.recorded.compute(service,
-				(name, known) -> (known != null && known.until().isAfter(Instant.now())) ? known
-						: new Recorded(this.owners.any(name), Instant.now().plus(RETRY_DELAY)))
+		CompletableFuture<Boolean> any = this.recorded
+			.compute(service, (name, known) -> (known != null && known.until().isAfter(Instant.now())) ? known
+					: new Recorded(this.owners.any(name), Instant.now().plus(RETRY_DELAY)))
 			.any();
 		return Futures.await(any, Duration.ofSeconds(1)) && any.getNow(false);
 	}

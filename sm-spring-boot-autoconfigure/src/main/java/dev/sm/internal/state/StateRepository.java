@@ -1,7 +1,5 @@
 package dev.sm.internal.state;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,7 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -85,8 +85,9 @@ public final class StateRepository {
 	/** Opens the state store, so that an invalid one fails the start. */
 	public void start() {
 		if (!hasStore()) {
-			this.services.forEach((service) -> logger.info("The state of the shards of service '{}' is lost when its last instance stops. "
-					+ "Set 'sm.shards.state-store' to keep them.", service));
+			this.services.forEach((service) -> logger
+				.info("The state of the shards of service '{}' is lost when its last instance stops. "
+						+ "Set 'sm.shards.state-store' to keep them.", service));
 		}
 	}
 

@@ -1,9 +1,9 @@
 package dev.sm.internal.state.keyed;
 
-import java.util.function.Consumer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.ownership.Tenure;
