@@ -81,6 +81,17 @@ class ShardCountStateTests {
 	}
 
 	@Test
+	void keyedStateThatIsDeclaredAfterTheStartFollowsItsKeysToo() {
+		start(Stateless.class, 4);
+		awaitShards(4);
+		write(0);
+		start(Stateless.class, 9);
+		stopOldest();
+		awaitShards(9);
+		check(0);
+	}
+
+	@Test
 	void keyedStateFollowsItsKeysFromTheStateStore(@TempDir Path directory) {
 		this.store = directory.toString();
 		start(Notes.class, 4);
@@ -152,7 +163,7 @@ class ShardCountStateTests {
 	private void atOwner(Consumer<KeyedState<String>> action) {
 		await().until(() -> this.running.stream().anyMatch((context) -> {
 			try {
-				action.accept(context.getBean(Notes.class).notes);
+				action.accept(context.getBean(KeyedStates.class).inMemory("notes", String.class));
 				return true;
 			}
 			catch (ShardNotHeldException ex) {
@@ -201,11 +212,14 @@ class ShardCountStateTests {
 
 	static class Notes {
 
-		final KeyedState<String> notes;
-
 		Notes(KeyedStates states) {
-			this.notes = states.inMemory("notes", String.class);
+			states.inMemory("notes", String.class);
 		}
+
+	}
+
+	@ShardHandler
+	static class Stateless {
 
 	}
 
