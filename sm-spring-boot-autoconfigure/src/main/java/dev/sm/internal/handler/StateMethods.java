@@ -223,11 +223,27 @@ final class StateMethods {
 		if (drop != null && drop.leavesState()) {
 			return write(HandlerEvent.DROP, shard, state);
 		}
+		boolean written = false;
 		try {
-			return snapshot(shard, state);
+			boolean returned = snapshot(shard, state);
+			written = this.methods.containsKey(HandlerEvent.SNAPSHOT);
+			return returned;
 		}
 		finally {
+			dropAfterSnapshot(shard, state, written);
+		}
+	}
+
+	/** A snapshot that is complete goes to the next owner, whatever the drop does. */
+	private void dropAfterSnapshot(Shard shard, OutputStream state, boolean written) throws Exception {
+		try {
 			write(HandlerEvent.DROP, shard, state);
+		}
+		catch (Exception ex) {
+			if (!written) {
+				throw ex;
+			}
+			logger.warn("The handler failed to drop shard '{}' of service '{}'", shard.id(), shard.service(), ex);
 		}
 	}
 

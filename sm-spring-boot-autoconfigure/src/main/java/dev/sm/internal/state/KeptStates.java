@@ -67,17 +67,16 @@ final class KeptStates {
 	 * Keeps a state.
 	 * @param owner this instance as the owner that left it
 	 * @param awaited whether it has a next owner; otherwise it goes to the state store
+	 * @return whether it has no next owner, and nothing is left to save
 	 */
-	void put(Shard shard, StateCopy copy, LastOwner owner, boolean awaited) {
+	boolean put(Shard shard, StateCopy copy, LastOwner owner, boolean awaited) {
 		Kept entry = new Kept(shard, copy, owner, awaited);
 		Kept before = this.kept.put(ShardStates.key(shard), entry);
 		if (before != null && before.copy.state() != copy.state()) {
 			delete(before);
 		}
-		if (!awaited) {
-			save(entry);
-		}
 		checkLater();
+		return !awaited && save(entry);
 	}
 
 	@Nullable StateCopy get(Shard shard) {

@@ -496,9 +496,11 @@ public final class ShardStates {
 	public void keep(Shard shard, byte[] handed) throws IOException, InterruptedException {
 		Handed state = Handed.decode(handed, shard.epoch());
 		StateCopy known = this.kept.get(shard);
-		StateCopy copy = (known != null && known.isCompleteAt(state.epoch())) ? known : read(shard, state, false);
-		if (copy != null) {
-			this.kept.put(shard, copy, self(shard, copy.epoch(), false), false);
+		boolean here = known != null && known.isCompleteAt(state.epoch());
+		boolean elsewhere = !here && state.kind() == Handed.Kind.REFERENCE;
+		StateCopy copy = here ? known : (elsewhere && !this.repository.hasStore()) ? null : read(shard, state, false);
+		if (copy != null && this.kept.put(shard, copy, self(shard, copy.epoch(), false), false) && elsewhere) {
+			confirm(state);
 		}
 	}
 
