@@ -45,9 +45,11 @@ final class KeyedTable {
 
 	private final int timeout;
 
+	private final int fencedTimeout;
+
 	/**
 	 * @param product the name of the database product
-	 * @param timeout the longest time for a statement, in seconds
+	 * @param timeout the longest wait for a lock, in seconds
 	 */
 	KeyedTable(Schema schema, String product, int timeout) {
 		String table = schema.named("sm_keyed_state");
@@ -66,14 +68,20 @@ final class KeyedTable {
 		this.selectVersion = "select version from " + table + ROW;
 		this.update = "update " + table + " set entry_value = ?, version = ?" + ROW;
 		this.delete = "delete from " + table + ROW;
+		// PostgreSQL's driver wakes a thread for each timeout, so the server keeps this
+		// one
+		boolean postgreSql = product.equals("PostgreSQL");
 		String fence = " from " + schema.named("sm_shard_epoch") + " where service = ? and shard = ? and epoch = ?"
-				+ (product.equals("PostgreSQL") ? " for share" : " lock in share mode");
+				+ (postgreSql ? " and set_config('lock_timeout', '" + timeout + "s', true) is not null for share"
+						: " lock in share mode");
 		String unchanged = " and version = ? and exists (select 1" + fence + ")";
 		this.fencedInsert = "insert" + into + ", entry_value) select ?, ?, ?, ?, ?, ?" + fence;
 		this.fencedUpdate = this.update + unchanged;
 		this.fencedDelete = this.delete + unchanged;
 		this.h2 = product.equals("H2");
-		this.timeout = timeout;
+		// H2 limits waits by itself, and would keep a timeout for the connection
+		this.timeout = this.h2 ? 0 : timeout;
+		this.fencedTimeout = postgreSql ? 0 : timeout;
 	}
 
 	static long newVersion() {
@@ -103,7 +111,7 @@ final class KeyedTable {
 	 * to do so: a missing one cannot be locked, and no snapshot hides an own write.
 	 */
 	Stored lock(Connection connection, RowKey key) throws SQLException {
-		execute(connection, this.lock, key.service(), key.state(), key.hash(), key.bytes(), newVersion());
+		execute(connection, this.timeout, this.lock, key.service(), key.state(), key.hash(), key.bytes(), newVersion());
 		return read(connection, key);
 	}
 
@@ -111,10 +119,10 @@ final class KeyedTable {
 	void write(Connection connection, RowKey key, Stored next) throws SQLException {
 		byte[] value = next.value();
 		if (value != null) {
-			execute(connection, this.update, value, next.version(), key.service(), key.state(), key.hash());
+			execute(connection, 0, this.update, value, next.version(), key.service(), key.state(), key.hash());
 		}
 		else {
-			execute(connection, this.delete, key.service(), key.state(), key.hash());
+			execute(connection, 0, this.delete, key.service(), key.state(), key.hash());
 		}
 	}
 
@@ -132,16 +140,16 @@ final class KeyedTable {
 		EpochTable.Row fence = EpochTable.Row.of(shard);
 		byte[] value = next.value();
 		if (value == null) {
-			return version == 0 || execute(connection, this.fencedDelete, key.service(), key.state(), key.hash(),
-					version, fence.service(), fence.shard(), fence.epoch());
+			return version == 0 || execute(connection, this.fencedTimeout, this.fencedDelete, key.service(),
+					key.state(), key.hash(), version, fence.service(), fence.shard(), fence.epoch());
 		}
 		if (version != 0) {
-			return execute(connection, this.fencedUpdate, value, next.version(), key.service(), key.state(), key.hash(),
-					version, fence.service(), fence.shard(), fence.epoch());
+			return execute(connection, this.fencedTimeout, this.fencedUpdate, value, next.version(), key.service(),
+					key.state(), key.hash(), version, fence.service(), fence.shard(), fence.epoch());
 		}
 		try {
-			return execute(connection, this.fencedInsert, key.service(), key.state(), key.hash(), key.bytes(),
-					next.version(), value, fence.service(), fence.shard(), fence.epoch());
+			return execute(connection, this.fencedTimeout, this.fencedInsert, key.service(), key.state(), key.hash(),
+					key.bytes(), next.version(), value, fence.service(), fence.shard(), fence.epoch());
 		}
 		catch (SQLException ex) {
 			// a duplicate key
@@ -152,11 +160,11 @@ final class KeyedTable {
 		}
 	}
 
-	private boolean execute(Connection connection, String sql, Object... arguments) throws SQLException {
+	private static boolean execute(Connection connection, int timeout, String sql, Object... arguments)
+			throws SQLException {
 		try (PreparedStatement statement = connection.prepareStatement(sql)) {
-			// H2 limits waits by itself, and would keep the timeout for the connection
-			if (!this.h2) {
-				statement.setQueryTimeout(this.timeout);
+			if (timeout > 0) {
+				statement.setQueryTimeout(timeout);
 			}
 			bind(statement, arguments);
 			return statement.executeUpdate() > 0;

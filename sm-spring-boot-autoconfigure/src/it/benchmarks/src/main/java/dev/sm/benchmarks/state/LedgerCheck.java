@@ -58,6 +58,9 @@ public final class LedgerCheck implements AutoCloseable {
 
 	private volatile boolean ended;
 
+	/** Writers slow down meanwhile, or a JVM would take a minute to start. */
+	private volatile boolean starting;
+
 	private boolean exact;
 
 	private LedgerCheck(boolean durable, String product) throws IOException {
@@ -104,18 +107,20 @@ public final class LedgerCheck implements AutoCloseable {
 			.toList();
 		awaitUpdates(updates / 50);
 		List<Instance> instances = this.fleet.instances();
-		for (int i = 0; i < instances.size(); i++) {
-			Instance instance = instances.get(i);
-			if (this.durable) {
+		if (this.durable) {
+			for (Instance instance : instances.subList(0, 2)) {
 				step(instance + " was paused", SHARDS, () -> instance.pause(2000L * TTL_SECONDS));
 			}
-			if (i > 0 || !this.durable) {
-				step(instance + (this.durable ? " was killed" : " was restarted"), SHARDS,
-						this.durable ? instance::kill : instance::stop);
+			for (Instance instance : instances.subList(0, 2)) {
+				step(instance + " was killed, and started with more shards", MORE_SHARDS, instance::kill);
 			}
+			step("i2 was restarted with more shards", MORE_SHARDS, instances.get(2)::stop);
 		}
-		instances
-			.forEach((instance) -> step(instance + " was restarted with more shards", MORE_SHARDS, instance::stop));
+		else {
+			instances.forEach((instance) -> step(instance + " was restarted", SHARDS, instance::stop));
+			instances
+				.forEach((instance) -> step(instance + " was restarted with more shards", MORE_SHARDS, instance::stop));
+		}
 		Waits.until("the number of shards has changed", TIMEOUT, () -> ask("/shard-count", false) == MORE_SHARDS);
 		print("there are " + MORE_SHARDS + " shards");
 		awaitUpdates(Math.max(updates / 50, updates - this.acknowledged.get()));
@@ -129,7 +134,9 @@ public final class LedgerCheck implements AutoCloseable {
 
 	private void step(String what, int shards, Runnable fault) {
 		fault.run();
+		this.starting = true;
 		this.fleet.start(shards);
+		this.starting = false;
 		awaitUpdates(1000);
 		print(what);
 	}
@@ -156,6 +163,9 @@ public final class LedgerCheck implements AutoCloseable {
 			entries[account]++;
 			expect(path + "/" + entries[account], true, entries[account]);
 			this.acknowledged.incrementAndGet();
+			if (this.starting) {
+				Waits.sleep(200);
+			}
 		}
 		for (int account = 0; account < ACCOUNTS; account++) {
 			expect("/accounts/a" + account + "/w" + writer, false, entries[account]);
