@@ -106,6 +106,7 @@ class MemoryStateHandoffTests {
 	}
 
 	@Test
+	@Tag("full")
 	void aCrashIsReportedAlthoughTheStateWasDeclaredLateAndTheNextOwnerHasNone(CapturedOutput output) {
 		ConfigurableApplicationContext first = start("a", List.of(Preparing.class));
 		await().until(() -> first.getBean(ShardManager.class)
