@@ -28,7 +28,8 @@ public interface KeyedState<V> {
 	 * thread of its caller and at most once. If the change throws an exception, the value
 	 * stays as it was, and the caller gets that exception.
 	 * <p>
-	 * A change may update other keys. Each of those updates counts on its own.
+	 * A change may update other keys. To commit durable ones together, use a transaction.
+	 * Otherwise they may or may not stay if the change then fails.
 	 * @param key the key
 	 * @param change gets the current value, or {@code null} if there is none, and returns
 	 * the new one, or {@code null} to remove it

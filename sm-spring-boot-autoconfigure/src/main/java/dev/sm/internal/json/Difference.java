@@ -28,7 +28,7 @@ import org.springframework.util.ReflectionUtils;
  */
 final class Difference {
 
-	private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+	static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
 
 		@Override
 		protected List<Field> computeValue(Class<?> type) {

@@ -38,6 +38,12 @@ final class Subtypes extends DefaultTypeResolverBuilder {
 		super(new Validator(), DefaultTyping.JAVA_LANG_OBJECT, JsonTypeInfo.As.WRAPPER_ARRAY);
 	}
 
+	/** Jackson asks this for a {@code Set}, which gets no name. */
+	@Override
+	public Subtypes withDefaultImpl(Class<?> defaultImpl) {
+		return this;
+	}
+
 	@Override
 	public boolean useForType(JavaType type) {
 		Class<?> raw = type.getRawClass();

@@ -3,6 +3,7 @@ package dev.sm.internal.state;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 
+import dev.sm.internal.json.Immutables;
 import dev.sm.internal.json.StateJson;
 
 import org.springframework.util.ClassUtils;
@@ -68,6 +69,11 @@ public final class StateValues {
 		if (flaw != null) {
 			throw new IllegalStateException(usedBy + " cannot keep a " + type.getTypeName() + " as state: " + flaw);
 		}
+	}
+
+	/** Whether it is certain that nobody can change a value. */
+	public static boolean isImmutable(Object value) {
+		return Immutables.isImmutable(value);
 	}
 
 	/** Whether sm converts a type, so that it is neither text nor bytes. */

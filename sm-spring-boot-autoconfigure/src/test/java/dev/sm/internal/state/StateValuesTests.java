@@ -59,6 +59,8 @@ class StateValuesTests {
 				new Index(Map.of(new Card("a"), 1, new Card("b"), 2), Map.of(new Id("x"), new Id("y")),
 						Map.of(new Cash(1), 1), new EnumMap<>(Map.of(DayOfWeek.MONDAY, 1L)),
 						EnumSet.of(DayOfWeek.FRIDAY), ZoneId.of("Europe/Paris"), Double.NaN),
+				// https://github.com/hazelcast/hazelcast/issues/25545
+				new Sets(Set.of("a", "b", "c"), Map.of(1L, Set.of(new Cash(1), new Card("1"))), Set.of(1, 1L, "1")),
 				new Nothing());
 	}
 
@@ -204,6 +206,10 @@ class StateValuesTests {
 	}
 
 	record StockTwo(@JsonAlias("article") String name, int amount, int reserved, boolean sold) {
+	}
+
+	record Sets(Set<String> tags, Map<Long, Set<Payment>> payments, Set<Object> any) {
+
 	}
 
 	record Parts(SortedSet<String> sorted, Collection<String> any, Account account) {

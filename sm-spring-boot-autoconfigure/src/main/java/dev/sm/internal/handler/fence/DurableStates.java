@@ -33,14 +33,12 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DataRetrievalFailureException;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.UncategorizedSQLException;
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
 import org.springframework.transaction.IllegalTransactionStateException;
-import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Keyed states in the application's database. An update takes one of two ways:
@@ -66,9 +64,6 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 	private final KeyedTable table;
 
 	private final LoadedValues memory;
-
-	/** Binds a connection to the thread, so that a change needs no second one. */
-	private final TransactionTemplate oneConnection;
 
 	/** Where updates wait before they take a connection, so that a hot key needs one. */
 	private final KeyLocks queues = new KeyLocks();
@@ -106,8 +101,6 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 		this.owners = owners;
 		this.dataSource = dataSource;
 		this.memory = new LoadedValues(capacity);
-		this.oneConnection = new TransactionTemplate(new DataSourceTransactionManager(dataSource));
-		this.oneConnection.setPropagationBehavior(TransactionDefinition.PROPAGATION_SUPPORTS);
 	}
 
 	private static boolean routes(DataSource dataSource) {
@@ -170,7 +163,7 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 				value = value(loaded);
 			}
 			else if (this.memory.isInDoubt(this.id) && !this.memory.isBeingWritten(this.id) && !isInTransaction()) {
-				value = value(this.fence.call(this.shard, this::settle));
+				value = value(settleOrLoad());
 			}
 			else {
 				value = value(load());
@@ -195,6 +188,16 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 			finally {
 				this.memory.endRead(read, keep);
 				DataSourceUtils.releaseConnection(connection, this.dataSource);
+			}
+		}
+
+		/** A database that refuses writes can still be read. The doubt then stays. */
+		private Loaded settleOrLoad() {
+			try {
+				return this.fence.call(this.shard, this::settle);
+			}
+			catch (DataAccessException ex) {
+				return load();
 			}
 		}
 
@@ -246,16 +249,17 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 				this.fence.join(this.shard);
 				return updateInTransaction(change, true);
 			}
-			Set<Object> resources = TransactionSynchronizationManager.getResourceMap().keySet();
-			if (isInTransaction() || !resources.stream().allMatch(DataSource.class::isInstance)) {
-				// an open EntityManager may have a connection, which only its manager
-				// finds
+			if (isInTransaction()) {
 				return updateInNewTransaction(change);
 			}
-			try (KeyLocks.Lock queue = resources.isEmpty() ? lock(DurableStates.this.queues) : null) {
-				Optional<Loaded> written = (this.table.canReplace() && isOnlyWriter())
-						? DurableStates.this.oneConnection.execute((status) -> updateAtOnce(change)) : Optional.empty();
-				return written.isPresent() ? value(written.get()) : updateInNewTransaction(change);
+			// a thread with a connection or an EntityManager must not wait for one
+			// without
+			boolean hasNothing = TransactionSynchronizationManager.getResourceMap().isEmpty();
+			try (KeyLocks.Lock queue = hasNothing ? lock(DurableStates.this.queues) : null) {
+				// JPA would need a second connection if the change used it
+				Optional<Updated<V>> updated = (this.table.canReplace() && this.fence.isPlainJdbc() && isOnlyWriter())
+						? updateAtOnce(change) : Optional.empty();
+				return updated.isPresent() ? updated.get().value() : updateInNewTransaction(change);
 			}
 		}
 
@@ -264,8 +268,15 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 		 * without the lock of its row
 		 */
 		@SuppressWarnings("try")
-		private Optional<Loaded> updateAtOnce(UnaryOperator<@Nullable V> change) {
+		private Optional<Updated<V>> updateAtOnce(UnaryOperator<@Nullable V> change) {
 			Connection connection = DataSourceUtils.getConnection(this.dataSource);
+			boolean lent = !TransactionSynchronizationManager.hasResource(this.dataSource);
+			if (lent) {
+				// The change uses it too, also for transactions. Otherwise all
+				// connections
+				// of the pool could wait for a second one.
+				TransactionSynchronizationManager.bindResource(this.dataSource, new ConnectionHolder(connection));
+			}
 			try (KeyLocks.Lock claim = lock(DurableStates.this.claims)) {
 				if (this.memory.isBeingWritten(this.id) || this.memory.isInDoubt(this.id)) {
 					return Optional.empty();
@@ -285,11 +296,14 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 				throw translate(ex);
 			}
 			finally {
+				if (lent) {
+					TransactionSynchronizationManager.unbindResource(this.dataSource);
+				}
 				DataSourceUtils.releaseConnection(connection, this.dataSource);
 			}
 		}
 
-		private Loaded replace(Connection connection, UnaryOperator<@Nullable V> change) throws SQLException {
+		private Updated<V> replace(Connection connection, UnaryOperator<@Nullable V> change) throws SQLException {
 			RowKey key = key();
 			Access write = this.memory.beginWrite(this.id);
 			Outcome outcome = Outcome.ROLLED_BACK;
@@ -304,7 +318,7 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 				if (this.table.replace(connection, key, current.version(), next, this.shard)) {
 					outcome = Outcome.COMMITTED;
 					written = loaded(next, value);
-					return written;
+					return new Updated<>(value);
 				}
 				outcome = Outcome.ROLLED_BACK;
 			}
@@ -407,7 +421,13 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 
 		@SuppressWarnings("unchecked") // not cast(), because the class may be primitive
 		private @Nullable V value(Loaded loaded) {
-			return (V) loaded.value();
+			return (V) ((loaded.value() instanceof byte[] bytes) ? StateValues.decode(own(bytes), this.type)
+					: loaded.value());
+		}
+
+		/** A value of bytes is its own encoding. */
+		private byte[] own(byte[] bytes) {
+			return (this.type == byte[].class) ? bytes.clone() : bytes;
 		}
 
 		private Stored encode(@Nullable V value) {
@@ -428,7 +448,11 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 
 		private Loaded loaded(Stored stored, @Nullable Object value) {
 			byte[] bytes = stored.value();
-			return new Loaded(this.shard, value, stored.version(), (bytes != null) ? bytes.length : 0);
+			if (bytes == null || value == null) {
+				return new Loaded(this.shard, null, stored.version(), 0);
+			}
+			return new Loaded(this.shard, StateValues.isImmutable(value) ? value : own(bytes), stored.version(),
+					bytes.length);
 		}
 
 		private DataAccessException translate(SQLException ex) {
@@ -482,6 +506,9 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 
 		}
 
+	}
+
+	private record Updated<V>(@Nullable V value) {
 	}
 
 	private record Running(ValueId id, Thread thread) {

@@ -63,6 +63,8 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 	/** Whether every transaction of the default manager goes to the home database. */
 	private final boolean staysHome;
 
+	private final boolean plainJdbc;
+
 	/**
 	 * Creates fenced transactions.
 	 * @param managers the application's transaction managers
@@ -94,6 +96,8 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 		// any wrapper or subclass may route, and so may Hibernate
 		this.staysHome = manager instanceof DataSourceTransactionManager && dataSource != null
 				&& dataSource.getClass().getName().equals("com.zaxxer.hikari.HikariDataSource");
+		this.plainJdbc = usable.stream()
+			.allMatch((each) -> each instanceof DataSourceTransactionManager || dataSource(each) != dataSource);
 		usable.forEach((each) -> this.open.listenTo((ConfigurableTransactionManager) each,
 				Objects.requireNonNull(dataSource(each))));
 	}
@@ -166,6 +170,11 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 	/** The database of the default manager, if there is one and it has a home. */
 	@Nullable DataSource homeDataSource() {
 		return (this.home != null) ? this.dataSource : null;
+	}
+
+	/** Whether a transaction at home can begin on a connection that its thread has. */
+	boolean isPlainJdbc() {
+		return this.plainJdbc;
 	}
 
 	boolean isRaisedAtHome(Shard shard) {

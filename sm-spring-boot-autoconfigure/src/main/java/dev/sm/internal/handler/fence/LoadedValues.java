@@ -106,7 +106,6 @@ final class LoadedValues {
 			put(write.id, written);
 		}
 		else {
-			// also because a change that failed may have altered the object
 			unload(write.id);
 		}
 		leave(write);
@@ -144,7 +143,7 @@ final class LoadedValues {
 	/**
 	 * What a key has in the database.
 	 *
-	 * @param value {@code null} if it has no value
+	 * @param value {@code null} if it has no value; its bytes if a caller could change it
 	 * @param version the version of its row; 0 if it has none
 	 * @param bytes the size of the value there
 	 */

@@ -64,6 +64,8 @@ class DurableStatesTests {
 	/** Whether the answer to the next commit gets lost. */
 	private final AtomicBoolean loseAnswer = new AtomicBoolean();
 
+	private final AtomicBoolean refuseWrites = new AtomicBoolean();
+
 	private final DataSource dataSource = new Observed();
 
 	private final JdbcTemplate jdbc = new JdbcTemplate(this.dataSource);
@@ -143,10 +145,13 @@ class DurableStatesTests {
 		this.transactions = this.owner.transactions;
 		keysDifferWhenTheirCharactersDiffer();
 		failedChangeLeavesNothing();
+		callersCannotAlterAValue();
+		transactionInAChangeNeedsNoSecondConnection();
 		othersSeeAnUpdateAfterTheCommit();
 		rollbacksAndSavepointsUndoIt();
 		oldSnapshotIsNotKept();
 		commitWithoutAnAnswerIsLookedUp();
+		valueInDoubtIsReadWhileWritesFail();
 		changesOfAKeyRunOneAtATime();
 		keysInOppositeOrderDoNotHang();
 		formerOwnerWritesNothingAndForgets();
@@ -189,6 +194,33 @@ class DurableStatesTests {
 		readOnly.setReadOnly(true);
 		assertThatExceptionOfType(IllegalTransactionStateException.class)
 			.isThrownBy(() -> readOnly.execute((status) -> this.texts.update("outer", (old) -> "no")));
+	}
+
+	// https://github.com/hazelcast/hazelcast/issues/3093
+	private void callersCannotAlterAValue() {
+		KeyedState<Items> lists = this.owner.states.create("lists", Items.class);
+		Items written = lists.update("own", (none) -> new Items(new ArrayList<>(List.of("first"))));
+		written.items().add("by the writer");
+		lists.get("own").items().add("by a reader");
+		lists.update("own", (old) -> {
+			old.items().add("second");
+			assertThat(elsewhere(() -> lists.get("own").items().toString())).isEqualTo("[first]");
+			return old;
+		});
+		assertThat(fromMemory(() -> lists.get("own").items().toString())).isEqualTo("[first, second]");
+		assertThat(lists.update("own", (old) -> new Items(List.of("immutable")))).isSameAs(lists.get("own"));
+		KeyedState<byte[]> bytes = this.owner.states.create("bytes", byte[].class);
+		bytes.update("own", (none) -> new byte[] { 1 })[0] = 2;
+		bytes.get("own")[0] = 3;
+		assertThat(bytes.get("own")).containsExactly(1);
+	}
+
+	private void transactionInAChangeNeedsNoSecondConnection() {
+		this.texts.update("caller", (none) -> this.transactions.execute((status) -> {
+			assertThat(this.pool.getHikariPoolMXBean().getActiveConnections()).isOne();
+			return append("called", "a");
+		}));
+		assertThat(List.of(this.texts.get("caller"), this.texts.get("called"))).containsOnly("a");
 	}
 
 	private void othersSeeAnUpdateAfterTheCommit() {
@@ -250,6 +282,16 @@ class DurableStatesTests {
 		assertThatRuntimeException().isThrownBy(() -> this.transactions.execute((status) -> append("doubt", "b")));
 		assertThat(this.texts.get("doubt")).isEqualTo("ab");
 		assertThat(fromMemory(() -> this.texts.get("doubt"))).isEqualTo("ab");
+	}
+
+	// https://github.com/dotnet/orleans/pull/10375
+	private void valueInDoubtIsReadWhileWritesFail() {
+		this.loseAnswer.set(true);
+		assertThatRuntimeException().isThrownBy(() -> this.transactions.execute((status) -> append("full", "a")));
+		this.refuseWrites.set(true);
+		assertThat(this.texts.get("full")).isEqualTo("a");
+		this.refuseWrites.set(false);
+		assertThat(append("full", "b")).isEqualTo("ab");
 	}
 
 	/** With more threads than connections, and changes that use the database. */
@@ -386,6 +428,10 @@ class DurableStatesTests {
 					(proxy, method, arguments) -> {
 						if (method.getName().equals("prepareStatement")) {
 							DurableStatesTests.this.statements.incrementAndGet();
+							if (DurableStatesTests.this.refuseWrites.get()
+									&& !arguments[0].toString().startsWith("select")) {
+								throw new SQLException("the disk is full", "53100");
+							}
 						}
 						Object result;
 						try {
