@@ -44,7 +44,10 @@ public class DurableBenchmark {
 
 	private static final String SELECT = "select balance, entries from account where id = ?";
 
-	private static final int WARM_TURNS = 8;
+	/** Calls, not seconds: the JIT compiler counts calls. */
+	private static final int WARM_CALLS = 60_000;
+
+	private static final int WARM_TURNS = 4;
 
 	private static final int TURNS = 9;
 
@@ -64,6 +67,9 @@ public class DurableBenchmark {
 					"--spring.cloud.consul.enabled=false", "--spring.main.banner-mode=off",
 					"--logging.level.root=warn")) {
 				Map<String, Consumer<String>> ways = ways(context);
+				ways.values()
+					.forEach((way) -> IntStream.range(0, WARM_CALLS)
+						.forEach((call) -> way.accept(KEYS.get(call % KEYS.size()))));
 				for (int threads : Stream.of(args).map(Integer::valueOf).toList()) {
 					measure(ways, threads);
 				}
