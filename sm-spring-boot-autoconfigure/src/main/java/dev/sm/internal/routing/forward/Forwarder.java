@@ -168,9 +168,11 @@ public final class Forwarder implements AutoCloseable {
 	}
 
 	private static HttpAsyncRequester client(@Nullable SSLContext tls) {
+		EarlyResponses early = new EarlyResponses();
 		return AsyncRequesterBootstrap.bootstrap()
 			// all headers come from the original request
-			.setHttpProcessor(HttpProcessorBuilder.create().build())
+			.setHttpProcessor(HttpProcessorBuilder.create().add(early).build())
+			.setStreamListener(early)
 			.setHttp1Config(HTTP)
 			.setCharCodingConfig(CODING)
 			.setIOSessionDecorator(PausableSession::of)

@@ -42,6 +42,8 @@ final class ReactiveOriginalClientRequest extends ServerHttpRequestDecorator {
 				+ ((own.getRawQuery() != null) ? "?" + own.getRawQuery() : ""));
 		NettyRequests.of(request).requestHeaders().remove(ForwardingInfo.HEADER);
 		this.headers = HttpHeaders.copyOf(request.getHeaders());
+		// with a base path, the request already has a copy of Netty's headers
+		this.headers.remove(ForwardingInfo.HEADER);
 		StringUtils.commaDelimitedListToSet(client.added()).forEach(this.headers::remove);
 		if (!client.connection().isEmpty()) {
 			this.headers.set(HttpHeaders.CONNECTION, client.connection());

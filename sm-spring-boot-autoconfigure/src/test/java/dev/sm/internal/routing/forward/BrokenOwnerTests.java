@@ -224,6 +224,26 @@ class BrokenOwnerTests {
 		assertThat(response.body()).contains("the clocks differ", "not executed");
 	}
 
+	/** See https://github.com/unjs/httpxy/pull/170. */
+	@Test
+	void anEarlyResponseDoesNotEndTheUpload() throws Exception {
+		String shard = shardOfABrokenOwner();
+		serve((socket) -> {
+			head(socket);
+			write(socket, "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 303 See Other\r\nTransfer-Encoding: chunked\r\n\r\n");
+			// the chunks also end with an empty line
+			String echo = head(socket).replaceAll("\\s", "");
+			write(socket, Integer.toHexString(echo.length()) + "\r\n" + echo + "\r\n0\r\n\r\n");
+		});
+		URI url = URI.create(this.instance.url());
+		try (Socket client = new Socket(url.getHost(), url.getPort())) {
+			write(client, "POST /body/" + shard + " HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n");
+			assertThat(head(client)).startsWith("HTTP/1.1 303").doesNotContain(":status");
+			write(client, "4\r\nrest\r\n0\r\n\r\n");
+			assertThat(head(client)).contains("1x4rest0");
+		}
+	}
+
 	private static String head(Socket socket) throws IOException {
 		StringBuilder head = new StringBuilder();
 		for (int next = 0; next >= 0 && head.indexOf("\r\n\r\n") < 0; head.append((char) next)) {
