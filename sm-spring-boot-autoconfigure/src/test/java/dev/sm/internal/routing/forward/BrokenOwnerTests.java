@@ -237,7 +237,8 @@ class BrokenOwnerTests {
 		});
 		URI url = URI.create(this.instance.url());
 		try (Socket client = new Socket(url.getHost(), url.getPort())) {
-			write(client, "POST /body/" + shard + " HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n");
+			write(client,
+					"POST /body/" + shard + " HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n");
 			assertThat(head(client)).startsWith("HTTP/1.1 303").doesNotContain(":status");
 			write(client, "4\r\nrest\r\n0\r\n\r\n");
 			assertThat(head(client)).contains("1x4rest0");
