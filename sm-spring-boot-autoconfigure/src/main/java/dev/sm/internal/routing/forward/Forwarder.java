@@ -167,7 +167,7 @@ public final class Forwarder implements AutoCloseable {
 		return client;
 	}
 
-	private static HttpAsyncRequester client(@Nullable SSLContext tls) {
+	static HttpAsyncRequester client(@Nullable SSLContext tls) {
 		EarlyResponses early = new EarlyResponses();
 		return AsyncRequesterBootstrap.bootstrap()
 			// all headers come from the original request
@@ -175,7 +175,7 @@ public final class Forwarder implements AutoCloseable {
 			.setStreamListener(early)
 			.setHttp1Config(HTTP)
 			.setCharCodingConfig(CODING)
-			.setIOSessionDecorator(PausableSession::of)
+			.setIOSessionDecorator(OwnerSession::new)
 			.setPoolConcurrencyPolicy(PoolConcurrencyPolicy.LAX)
 			.setDefaultMaxPerRoute(MAX_CONNECTIONS)
 			.setTlsStrategy((tls != null) ? new BasicClientTlsStrategy(tls) : null)

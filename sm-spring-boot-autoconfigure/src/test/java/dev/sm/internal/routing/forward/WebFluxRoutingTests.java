@@ -14,6 +14,7 @@ import dev.sm.routing.ShardRouter;
 import dev.sm.routing.web.ShardKey;
 import dev.sm.shard.ShardSpec;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -88,6 +89,20 @@ class WebFluxRoutingTests {
 			for (RoutedApplication instance : List.of(first, second)) {
 				assertThat(send(instance, "/named-cookie", "Cookie", "id=a%20b")).isEqualTo("a%20b at p2");
 			}
+		}
+	}
+
+	/** https://github.com/spring-cloud/spring-cloud-gateway/issues/1759 */
+	@Test
+	@Tag("full")
+	void aControllerUnderABasePathDoesNotSeeTheForwardingHeader() throws Exception {
+		String base = "spring.webflux.base-path=/app";
+		try (RoutedApplication first = WebFluxApplication.start("/webflux-base", "p1", base);
+				RoutedApplication second = WebFluxApplication.start("/webflux-base", "p2", base)) {
+			RoutedApplication.awaitSpread(first, second);
+			assertThat(send(first, "/app/seen/" + second.handler().added.iterator().next()))
+				.contains("\"at\":\"p2\"", "header host")
+				.doesNotContainIgnoringCase(ForwardingInfo.HEADER);
 		}
 	}
 
