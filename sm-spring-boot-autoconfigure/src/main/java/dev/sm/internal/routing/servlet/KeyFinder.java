@@ -29,6 +29,7 @@ import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.mvc.method.RequestMappingInfo;
 import org.springframework.web.servlet.mvc.method.RequestMappingInfoHandlerMapping;
 import org.springframework.web.util.ServletRequestPathUtils;
+import org.springframework.web.util.UrlPathHelper;
 
 /**
  * Finder of the key of a request before any filter has processed it. It searches the
@@ -162,7 +163,9 @@ public final class KeyFinder {
 	/** Returns the segments of a path, still escaped, without dots and double slashes. */
 	private static List<String> resolve(String path) {
 		Deque<String> segments = new ArrayDeque<>();
-		for (PathContainer.Element element : PathContainer.parsePath(path).elements()) {
+		// the container does not decode what follows ';', so a broken escape gets here
+		String plain = UrlPathHelper.defaultInstance.removeSemicolonContent(path);
+		for (PathContainer.Element element : PathContainer.parsePath(plain).elements()) {
 			if (element instanceof PathContainer.PathSegment segment) {
 				String name = segment.valueToMatch();
 				if (name.equals("..")) {
@@ -173,7 +176,7 @@ public final class KeyFinder {
 				}
 			}
 		}
-		if (path.endsWith("/")) {
+		if (plain.endsWith("/")) {
 			segments.add("");
 		}
 		return List.copyOf(segments);

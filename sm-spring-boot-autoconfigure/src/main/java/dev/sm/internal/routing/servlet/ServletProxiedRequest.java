@@ -67,6 +67,9 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	/** Tomcat and Jetty put a write of this size into their buffers, and do not block. */
 	private static final int SMALL_BODY = 4096;
 
+	/** Jetty renames {@code Content-Length} to this when it decompresses a body. */
+	private static final String COMPRESSED_LENGTH = "X-Content-Length";
+
 	private static final Set<String> UPLOADS = Set.of("POST", "PUT", "PATCH");
 
 	private static final Logger logger = LoggerFactory.getLogger(ServletProxiedRequest.class);
@@ -162,8 +165,9 @@ final class ServletProxiedRequest implements ProxiedRequest {
 
 	/** Whether a request has a body that the client is still sending. */
 	static boolean hasBody(HttpServletRequest request) {
-		return request.getContentLengthLong() > 0 || request.getHeader("Transfer-Encoding") != null
-				|| (request.getContentLengthLong() < 0 && request.getProtocol().startsWith("HTTP/2"));
+		long length = request.getContentLengthLong();
+		return length > 0 || request.getHeader("Transfer-Encoding") != null || (length < 0
+				&& (request.getProtocol().startsWith("HTTP/2") || request.getHeader(COMPRESSED_LENGTH) != null));
 	}
 
 	@Override
@@ -201,6 +205,10 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		requireClient();
 		Body begun = this.body;
 		return (begun != null) ? begun : new Body(this.request.getInputStream());
+	}
+
+	private boolean isChunked() {
+		return this.headers.stream().anyMatch((header) -> header.getName().equalsIgnoreCase("Transfer-Encoding"));
 	}
 
 	private void requireClient() throws IOException {
@@ -457,7 +465,14 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		@Override
 		public void onDataAvailable() {
 			this.readable = true;
-			this.ready.run();
+			if (ServletProxiedRequest.this.container == ServletContainer.TOMCAT && isChunked()) {
+				// If this thread reads the last chunk, Tomcat starts to wait for the next
+				// request, and closes the connection at its timeout.
+				unlessGone((context) -> context.start(this.ready));
+			}
+			else {
+				this.ready.run();
+			}
 		}
 
 		@Override

@@ -1,14 +1,17 @@
 package dev.sm.internal.routing.forward;
 
+import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,12 +79,35 @@ class KindsOfRequestTests extends KindsOfRequestContract {
 		}
 	}
 
-	/** See https://github.com/envoyproxy/envoy/issues/6435. */
+	/** Jetty decompresses it, and hides its length. */
+	@Test
+	void aCompressedBodyArrives() throws Exception {
+		ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+		try (GZIPOutputStream gzip = new GZIPOutputStream(bytes)) {
+			gzip.write("text".getBytes(StandardCharsets.UTF_8));
+		}
+		List<String> echoes = new ArrayList<>();
+		for (RoutedApplication instance : List.of(this.owner, this.other)) {
+			echoes.add(
+					client
+						.send(request(instance, "/trailers/" + this.shards.get(0)).header("Content-Encoding", "gzip")
+							.POST(BodyPublishers.ofByteArray(bytes.toByteArray()))
+							.build(), BodyHandlers.ofString())
+						.body());
+		}
+		assertThat(echoes.get(1)).isNotEmpty().isEqualTo(echoes.get(0));
+	}
+
+	/**
+	 * See https://github.com/envoyproxy/envoy/issues/6435 and
+	 * https://github.com/quarkusio/quarkus/pull/53930.
+	 */
 	@Test
 	void aRouteReadsThePathAsTheContainerDoes() throws Exception {
 		String shard = this.shards.get(0);
 		String others = this.other.handler().added.iterator().next();
-		for (String path : List.of("/plain/", "/x/../plain/", "/plain/./", "/plain/" + others + "/../")) {
+		for (String path : List.of("/plain/", "/x/../plain/", "/plain/./", "/plain;a=%zz/",
+				"/plain/" + others + "/../")) {
 			assertThat(raw(this.other, "GET " + path + shard + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"))
 				.as(path)
 				.contains("p1/" + shard);
