@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * A real instance beside an owner that is no web server, or a bad one.
@@ -242,6 +243,30 @@ class BrokenOwnerTests {
 			assertThat(head(client)).startsWith("HTTP/1.1 303").doesNotContain(":status");
 			write(client, "4\r\nrest\r\n0\r\n\r\n");
 			assertThat(head(client)).contains("1x4rest0");
+		}
+	}
+
+	/** See https://github.com/cloud-in-a-bottle/cloud-in-a-bottle/pull/211. */
+	@Test
+	@Tag("full")
+	void theResponseToAChunkedUploadMayComeAfterTheTimeoutOfConnections() throws Exception {
+		assumeTrue(getClass() == BrokenOwnerTests.class, "the timeout is Tomcat's");
+		String shard = shardOfABrokenOwner("server.tomcat.connection-timeout=1s");
+		URI url = URI.create(this.instance.url());
+		serve((socket) -> {
+			head(socket);
+			write(socket, "HTTP/1.1 100 Continue\r\n\r\n");
+			head(socket);
+			// ends at the timeout of a younger connection
+			try (Socket idle = new Socket(url.getHost(), url.getPort())) {
+				idle.getInputStream().readAllBytes();
+			}
+			write(socket, "HTTP/1.1 204 No Content\r\n\r\n");
+		});
+		try (Socket client = new Socket(url.getHost(), url.getPort())) {
+			write(client, "POST /body/" + shard
+					+ " HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n");
+			assertThat(head(client)).startsWith("HTTP/1.1 204");
 		}
 	}
 
