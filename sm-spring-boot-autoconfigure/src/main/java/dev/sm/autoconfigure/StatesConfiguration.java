@@ -1,6 +1,7 @@
 package dev.sm.autoconfigure;
 
 import java.io.File;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
@@ -71,7 +72,14 @@ class StatesConfiguration {
 			return new DatabaseStates(dataSource, beans.getBean(Schema.class));
 		}
 		if (place.contains("/") || place.contains(File.separator)) {
-			return new DirectoryStates(Path.of(place.replaceFirst("^file:(//)?", "")));
+			try {
+				return new DirectoryStates(Path.of(place.replaceFirst("^file:(//)?", ""))).prepare();
+			}
+			catch (IOException ex) {
+				throw new InvalidPropertyException(STORE,
+						"'" + STORE + "' is '" + place + "', and that directory cannot be written: " + ex,
+						"Let the application write to it, or name another one that all instances share.");
+			}
 		}
 		throw InvalidPropertyException.of(STORE, place,
 				"'database', or a directory such as '/var/lib/states'. A cache pool cannot keep state, because it may evict keys");

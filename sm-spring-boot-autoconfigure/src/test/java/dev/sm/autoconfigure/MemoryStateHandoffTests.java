@@ -4,6 +4,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
+import dev.sm.handler.OnShardAdd;
+import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.OnShardPrepare;
+import dev.sm.handler.OnShardSnapshot;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -19,17 +23,21 @@ import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateServer;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardState;
+import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -120,6 +128,19 @@ class MemoryStateHandoffTests {
 		await().untilAsserted(() -> assertThat(output).contains("its last owner failed"));
 	}
 
+	// https://github.com/dotnet/orleans/issues/6857
+	@ParameterizedTest
+	@ValueSource(classes = { FailingDrop.class, FailingDropWithSnapshot.class })
+	void aFailingDropTakesNoStateWithIt(Class<?> handler) {
+		ConfigurableApplicationContext first = start("a", List.of(Notes.class, handler));
+		await().until(() -> notes(first).update("large", (none) -> LARGE) != null);
+		ConfigurableApplicationContext next = start("b", List.of(Notes.class, handler));
+		first.close();
+		awaitLarge(next);
+		assertThat(details(next)).containsEntry("lostStates", List.of());
+		next.getBeanProvider(FailingDropWithSnapshot.class).ifAvailable((bean) -> assertThat(bean.owners).isEqualTo(2));
+	}
+
 	@Test
 	void onlyInstancesGetASnapshot() throws Exception {
 		URI states = owner().getBean(StateServer.class).get();
@@ -134,7 +155,11 @@ class MemoryStateHandoffTests {
 	}
 
 	@Test
-	void whatCannotWorkFailsTheStart() {
+	void whatCannotWorkFailsTheStart(@TempDir Path directory) throws Exception {
+		// https://github.com/akkadotnet/akka.net/issues/3665
+		Path file = Files.createFile(directory.resolve("file"));
+		assertThatThrownBy(() -> start("a", List.of(Notes.class), "--sm.shards.state-store=" + file))
+			.hasStackTraceContaining("that directory cannot be written");
 		assertThatThrownBy(() -> start("a", List.of(Notes.class), "--sm.shards.ownership=affinity"))
 			.hasStackTraceContaining("needs one owner for each key");
 		assertThatThrownBy(
@@ -199,6 +224,33 @@ class MemoryStateHandoffTests {
 		@OnShardPrepare
 		void prepare() {
 			this.action.run();
+		}
+
+	}
+
+	@ShardHandler
+	static class FailingDrop {
+
+		@OnShardDrop
+		void drop() {
+			throw new NoClassDefFoundError("Closer");
+		}
+
+	}
+
+	@ShardHandler
+	static class FailingDropWithSnapshot extends FailingDrop {
+
+		volatile int owners;
+
+		@OnShardAdd
+		void add(Shard shard, @Nullable Integer before) {
+			this.owners = (before != null) ? before + 1 : 1;
+		}
+
+		@OnShardSnapshot
+		Integer snapshot() {
+			return this.owners;
 		}
 
 	}

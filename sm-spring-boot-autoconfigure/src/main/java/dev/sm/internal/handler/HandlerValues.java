@@ -18,6 +18,8 @@ import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateValues;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The values that a handler returns and takes. sm sees the last one only when the handler
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * back, and the shard stays. Thread-safe for different shards.
  */
 final class HandlerValues {
+
+	private static final Logger logger = LoggerFactory.getLogger(ShardStates.class);
 
 	private final Map<HandlerEvent, HandlerMethod> methods;
 
@@ -82,6 +86,11 @@ final class HandlerValues {
 		catch (Exception ex) {
 			return failing(ex);
 		}
+		catch (Error ex) {
+			return (target) -> {
+				throw ex;
+			};
+		}
 		return (value != null) ? check(shard, value, source) : (target) -> false;
 	}
 
@@ -92,8 +101,18 @@ final class HandlerValues {
 		}
 		finally {
 			if (drop != null && !drop.leavesState()) {
-				drop.invoke(shard, null);
+				dropAfterSnapshot(shard, drop);
 			}
+		}
+	}
+
+	/** The snapshot goes to the next owner, whatever the drop does. */
+	private static void dropAfterSnapshot(Shard shard, HandlerMethod drop) {
+		try {
+			drop.invoke(shard, null);
+		}
+		catch (Exception | Error ex) {
+			logger.warn("The handler failed to drop shard '{}' of service '{}'", shard.id(), shard.service(), ex);
 		}
 	}
 

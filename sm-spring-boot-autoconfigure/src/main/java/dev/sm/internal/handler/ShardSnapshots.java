@@ -17,6 +17,7 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import org.springframework.scheduling.TaskScheduler;
 
@@ -73,20 +74,12 @@ final class ShardSnapshots {
 				: scheduler.scheduleWithFixedDelay(() -> run(true), interval);
 	}
 
-	private synchronized void run(boolean save) {
+	private void run(boolean save) {
 		try {
-			// an add that does not count may have loaded only a part
-			if (!isActive() || !Tenure.isAccepted(this.shard)) {
-				return;
-			}
-			if (!isOffered()) {
-				withdraw();
-			}
-			if (save && !this.idle.getAsBoolean()) {
-				save();
-			}
-			else if (!isOffered()) {
-				check();
+			StateBuffer state = take(save);
+			if (state != null) {
+				// without the lock, so that a handoff does not wait for the state store
+				save(state);
 			}
 		}
 		catch (Exception ex) {
@@ -94,14 +87,33 @@ final class ShardSnapshots {
 		}
 	}
 
-	private void save() throws Exception {
-		StateBuffer state = writeToBuffer();
+	/** Returns a snapshot if there is one to save. */
+	private synchronized @Nullable StateBuffer take(boolean save) throws Exception {
+		// an add that does not count may have loaded only a part
+		if (!isActive() || !Tenure.isAccepted(this.shard)) {
+			return null;
+		}
+		if (!isOffered()) {
+			withdraw();
+		}
+		if (save && !this.idle.getAsBoolean()) {
+			return writeToBuffer();
+		}
+		if (!isOffered()) {
+			check();
+		}
+		return null;
+	}
+
+	private void save(StateBuffer state) {
 		try {
 			this.states.repository().put(this.shard, StateParts.of(state).isEmpty() ? null : state);
 		}
 		catch (IOException | RuntimeException ex) {
-			logger.warn("Could not save a snapshot of shard '{}' of service '{}'. Retrying later", this.shard.id(),
-					this.shard.service(), ex);
+			logger.atLevel(this.shard.held() ? Level.WARN : Level.DEBUG)
+				.setCause(ex)
+				.log("Could not save a snapshot of shard '{}' of service '{}'. Retrying later", this.shard.id(),
+						this.shard.service());
 		}
 		finally {
 			state.delete();

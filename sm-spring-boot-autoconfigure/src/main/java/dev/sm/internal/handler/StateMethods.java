@@ -104,7 +104,7 @@ final class StateMethods {
 			}
 			return result;
 		}
-		catch (Exception ex) {
+		catch (Exception | Error ex) {
 			this.keyed.remove(shard);
 			if (state != null) {
 				rescue(shard, ex);
@@ -117,7 +117,7 @@ final class StateMethods {
 	}
 
 	/** Saves a state that could not be added, because all instances may fail alike. */
-	private void rescue(Shard shard, Exception failure) {
+	private void rescue(Shard shard, Throwable failure) {
 		this.states.report()
 			.blocked(shard,
 					"@OnShardAdd fails with " + failure.getClass().getSimpleName()
@@ -161,7 +161,7 @@ final class StateMethods {
 			parts.finish();
 			return this.states.handOver(shard, state);
 		}
-		catch (Exception ex) {
+		catch (Exception | Error ex) {
 			this.states.withdraw(state);
 			this.states.report().lost(shard, "writing it failed with " + ex.getClass().getSimpleName());
 			throw ex;
@@ -200,7 +200,7 @@ final class StateMethods {
 		try {
 			return handler.write(state) || state.length() > before;
 		}
-		catch (Exception ex) {
+		catch (Exception | Error ex) {
 			entries.close();
 			if (entries.isEmpty() && this.leavesState) {
 				throw ex;
@@ -239,7 +239,7 @@ final class StateMethods {
 		try {
 			write(HandlerEvent.DROP, shard, state);
 		}
-		catch (Exception ex) {
+		catch (Exception | Error ex) {
 			if (!written) {
 				throw ex;
 			}

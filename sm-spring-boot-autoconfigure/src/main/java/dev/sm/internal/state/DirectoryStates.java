@@ -22,6 +22,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record DirectoryStates(Path directory) implements StateStore {
 
+	/** Creates the directory, and checks that it can be written. */
+	public DirectoryStates prepare() throws IOException {
+		Files.delete(Files.createTempFile(Files.createDirectories(this.directory), ".check-", null));
+		return this;
+	}
+
 	@Override
 	public void put(Shard shard, InputStream state) throws IOException {
 		Path shardDirectory = Files.createDirectories(shardDirectory(shard));
@@ -54,7 +60,7 @@ public record DirectoryStates(Path directory) implements StateStore {
 		Path shardDirectory = shardDirectory(shard);
 		List<Path> all = Files.isDirectory(shardDirectory) ? byEpoch(shardDirectory) : List.of();
 		Path last = all.stream().filter(DirectoryStates::isWhole).reduce((first, second) -> second).orElse(null);
-		return (last != null && Files.size(last) > 0) ? Files.newInputStream(last) : null;
+		return (last != null) ? Files.newInputStream(last) : null;
 	}
 
 	private Path shardDirectory(Shard shard) {

@@ -227,9 +227,11 @@ public final class FormerStates {
 				if (part != null && copy != null) {
 					part.open(0).transferTo(copy);
 				}
-				return new StateSearch.Result(StateCopy.leftAt(this.newestEpoch, copy), found.last(), null,
-						(found.loss() != null) ? "its last owner failed. The shard starts with an earlier state"
-								: loss(Integer.parseInt(shard.id())));
+				String loss = (found.loss() != null) ? "its last owner failed. The shard starts with an earlier state"
+						: loss(Integer.parseInt(shard.id()));
+				// a failed add must not pass on an incomplete part as a complete one
+				StateCopy.Version version = new StateCopy.Version(this.newestEpoch, loss == null);
+				return new StateSearch.Result(new StateCopy(version, copy), found.last(), null, loss);
 			}
 		}
 

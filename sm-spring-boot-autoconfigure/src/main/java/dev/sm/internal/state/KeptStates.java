@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import dev.sm.internal.concurrent.Futures;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -196,6 +197,9 @@ final class KeptStates {
 			if (!quiet) {
 				awaitTaken(deadline);
 			}
+			while (!this.repository.hasStore() && Instant.now().isBefore(deadline) && mayBeAskedFor()) {
+				Thread.sleep(ShardStates.RETRY_DELAY.toMillis());
+			}
 			for (Kept entry : this.kept.values()) {
 				if (entry.copy.state() == null && !this.repository.hasStore() && release(entry.shard, entry.copy)
 						&& !forgetOwner(entry.shard)) {
@@ -212,6 +216,20 @@ final class KeptStates {
 				delete(entry);
 			}
 		});
+	}
+
+	/**
+	 * Whether a next owner may yet ask for a state that came too late for the handoff.
+	 */
+	private boolean mayBeAskedFor() {
+		Instant since = Instant.now().minus(QUIET_PERIOD);
+		return this.kept.values()
+			.stream()
+			.filter((entry) -> entry.copy.state() != null && entry.copy.state().lastRead().isAfter(since))
+			.map((entry) -> entry.shard.service())
+			.distinct()
+			.map(this.owners.get()::anyParticipant)
+			.anyMatch((any) -> Futures.await(any, Duration.ofSeconds(1)) && any.getNow(false));
 	}
 
 	/** The next owner need not miss a state that never was. */

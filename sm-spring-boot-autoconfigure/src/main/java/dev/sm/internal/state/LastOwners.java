@@ -99,11 +99,20 @@ record LastOwners(@Nullable CoordinationStore store, String prefix) {
 
 	/** Finds out whether any shard of a service has a last owner. Never fails. */
 	CompletableFuture<Boolean> any(String service) {
+		return exists(Keys.child(Keys.child(this.prefix, ".states"), service));
+	}
+
+	/** Finds out whether any instance may still own shards of a service. Never fails. */
+	CompletableFuture<Boolean> anyParticipant(String service) {
+		return exists(ServiceKeys.of(this.prefix, service).participants());
+	}
+
+	private CompletableFuture<Boolean> exists(String prefix) {
 		CoordinationStore store = this.store;
 		if (store == null) {
 			return CompletableFuture.completedFuture(false);
 		}
-		return Futures.send(() -> store.list(Keys.child(Keys.child(this.prefix, ".states"), service)))
+		return Futures.send(() -> store.list(prefix))
 			.handle((found, ex) -> ex == null && !found.entries().isEmpty())
 			.toCompletableFuture();
 	}

@@ -33,7 +33,7 @@ final class StatePieces implements Enumeration<InputStream> {
 	 */
 	static @Nullable InputStream open(IntFunction<byte @Nullable []> pieces) {
 		StatePieces all = new StatePieces(pieces);
-		return (all.next != null && all.next.length > 0) ? new SequenceInputStream(all) : null;
+		return (all.next != null) ? new SequenceInputStream(all) : null;
 	}
 
 	@Override

@@ -202,7 +202,7 @@ public final class StateRepository {
 		write(shard, copy, false);
 	}
 
-	private void write(Shard shard, StateCopy copy, boolean always) throws IOException {
+	private void write(Shard shard, StateCopy copy, boolean snapshot) throws IOException {
 		StateStore store = this.store.get();
 		if (store == null) {
 			return;
@@ -210,8 +210,10 @@ public final class StateRepository {
 		Lock lock = this.locks.computeIfAbsent(ShardStates.key(shard), (key) -> new ReentrantLock());
 		lock.lock();
 		try {
-			Header stored = always ? null : header(shard);
-			if (stored == null || copy.version().isNewerThan(stored.version())) {
+			Header stored = header(shard);
+			// a snapshot may arrive after the state that its owner has left
+			if (stored == null || (snapshot ? !stored.version().equals(new Version(copy.epoch(), true))
+					: copy.version().isNewerThan(stored.version()))) {
 				StateBuffer state = copy.state();
 				InputStream header = new Header(copy.version(), (state != null) ? state.checksum() : NO_STATE).open();
 				store.put(shard, (state != null) ? new SequenceInputStream(header, state.open(0)) : header);

@@ -12,8 +12,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
+import dev.sm.coordination.Transaction;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.ownership.Tenure;
+import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.shard.Shard;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.util.FileSystemUtils;
 
@@ -163,20 +167,50 @@ class StateCopiesTests {
 		assertThat(a.losses()).singleElement().asString().contains("earlier state");
 	}
 
-	@Test
-	void damagedStateIsALoss() throws Exception {
+	// https://github.com/akka/akka-core/issues/21842
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 50_000 })
+	void damagedStateIsALoss(int length) throws Exception {
 		this.store = new DirectoryStates(this.directory);
 		Instance a = new Instance();
 		a.add(null);
 		a.expire(LARGE);
 		try (Stream<Path> files = Files.walk(this.directory)) {
 			Path file = files.filter(Files::isRegularFile).findAny().orElseThrow();
-			Files.writeString(file, Files.readString(file).substring(0, 50_000));
+			Files.writeString(file, Files.readString(file).substring(0, length));
 		}
 		this.prefix = "/restart";
 		Instance b = new Instance();
 		assertThat(b.add(null)).isNull();
 		assertThat(b.losses()).singleElement().asString().contains("damaged");
+	}
+
+	@Test
+	void lateSnapshotDoesNotReplaceTheLastState() throws Exception {
+		this.store = new DirectoryStates(this.directory);
+		Instance a = new Instance();
+		a.add(null);
+		a.expire("last");
+		a.states.repository().put(a.shard, buffer("snapshot"));
+		a.crash();
+		assertThat(new Instance().add(null)).isEqualTo("last");
+	}
+
+	// https://github.com/akka/akka-core/issues/23751
+	@Test
+	void stopWaitsUntilTheNextOwnerHasAStateThatCameLate() throws Exception {
+		String next = ServiceKeys.of(this.prefix, "orders").participant("b");
+		this.coordination.commit(Transaction.builder().put(next, "b").build()).toCompletableFuture().get();
+		Instance a = new Instance();
+		Instance b = new Instance();
+		a.add(null);
+		a.expire("late");
+		Thread stop = new Thread(() -> a.states.awaitTaken(Duration.ofSeconds(30)));
+		stop.start();
+		Awaitility.await().until(() -> !stop.isAlive() || stop.getState() == Thread.State.TIMED_WAITING);
+		assertThat(b.add(null)).isEqualTo("late");
+		stop.join();
+		assertThat(a.losses()).isEmpty();
 	}
 
 	@Test

@@ -69,8 +69,9 @@ class StateStoresTests {
 		// an owner whose session was over before
 		assertThatIOException().isThrownBy(() -> put(store, 6, large)).withMessageContaining("epoch");
 		assertThat(read(store)).containsExactly(2);
+		// what is left of a damaged state must not look like none
 		put(store, 8, new byte[0]);
-		assertThat(store.get(shard(9))).isNull();
+		assertThat(read(store)).isEmpty();
 		keepsAllIdsApart(store);
 		keepsAllServicesApart(store);
 	}
