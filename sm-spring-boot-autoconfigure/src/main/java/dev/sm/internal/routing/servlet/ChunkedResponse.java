@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpServletResponseWrapper;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Response to a forwarded request in Tomcat, whose body has a length or chunks. With
@@ -16,6 +17,25 @@ final class ChunkedResponse extends HttpServletResponseWrapper {
 
 	ChunkedResponse(HttpServletResponse response) {
 		super(response);
+	}
+
+	@Override
+	public void setHeader(String name, @Nullable String value) {
+		if (!asksForChunks(name, value)) {
+			super.setHeader(name, value);
+		}
+	}
+
+	@Override
+	public void addHeader(String name, @Nullable String value) {
+		if (!asksForChunks(name, value)) {
+			super.addHeader(name, value);
+		}
+	}
+
+	/** Tomcat would add the same header again, and HttpCore refuses two. */
+	private static boolean asksForChunks(String name, @Nullable String value) {
+		return "Transfer-Encoding".equalsIgnoreCase(name) && "chunked".equalsIgnoreCase(value);
 	}
 
 	@Override

@@ -271,6 +271,13 @@ class KindsApplication {
 			response.getOutputStream().write(body);
 		}
 
+		@GetMapping("/chunked/{id}")
+		void chunked(@ShardKey(shardId = true) @PathVariable String id, HttpServletResponse response)
+				throws IOException {
+			response.addHeader("Transfer-Encoding", "chunked");
+			response.getWriter().append(this.self).flush();
+		}
+
 		@CrossOrigin("http://shop.example")
 		@GetMapping("/cors/{id}")
 		String cors(@ShardKey(shardId = true) @PathVariable String id) {

@@ -79,6 +79,12 @@ class KindsOfRequestTests extends KindsOfRequestContract {
 		}
 	}
 
+	/** See https://github.com/kubernetes/ingress-nginx/issues/11162. */
+	@Test
+	void aMethodMaySetTransferEncoding() throws Exception {
+		assertThat(get(this.other, "/chunked/" + this.shards.get(0)).body()).isEqualTo("p1");
+	}
+
 	/** Jetty decompresses it, and hides its length. */
 	@Test
 	void aCompressedBodyArrives() throws Exception {
