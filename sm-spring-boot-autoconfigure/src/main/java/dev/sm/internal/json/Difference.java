@@ -16,9 +16,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.PriorityBlockingQueue;
+import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -75,11 +77,23 @@ final class Difference {
 			return Objects.deepEquals(value, copy) ? null : " changes";
 		}
 		if (Fingerprint.isOfJdk(value.getClass())) {
-			// some, such as AtomicLong, have no equals of their own
-			return (value.equals(copy) || (value.hashCode() == System.identityHashCode(value)
-					&& Fingerprint.of(value) == Fingerprint.of(copy))) ? null : " changes";
+			return (value.equals(copy) || looksEqual(value, copy)) ? null : " changes";
 		}
 		return inFields(value, copy);
+	}
+
+	/**
+	 * Some classes of the JDK, such as AtomicLong, have no equals of their own. Their
+	 * text must then show their content, which that of a Random does not.
+	 */
+	private static boolean looksEqual(Object value, Object copy) {
+		if (value instanceof Pattern pattern && pattern.flags() != ((Pattern) copy).flags()) {
+			return false;
+		}
+		boolean shown = value.getClass() == Object.class
+				|| !ObjectUtils.identityToString(value).equals(value.toString());
+		return shown && value.hashCode() == System.identityHashCode(value)
+				&& Fingerprint.of(value) == Fingerprint.of(copy);
 	}
 
 	@SuppressWarnings("ReferenceEquality") // an object may be inside itself

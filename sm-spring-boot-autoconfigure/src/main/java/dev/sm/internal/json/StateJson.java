@@ -3,6 +3,7 @@ package dev.sm.internal.json;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -50,7 +51,10 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleKeyDeserializers;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.type.TypeFactory;
 
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ConcurrentReferenceHashMap;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -62,20 +66,46 @@ public final class StateJson {
 	private static final String FIX = ". Use records, or classes with a constructor without parameters. "
 			+ "Declare the exact type of each part, or an interface. Make fields that are no state transient";
 
-	private static final JsonMapper MAPPER = ExactMappers.builder(factory())
-		.annotationIntrospector(new FieldsOnly())
-		.changeDefaultVisibility((visibility) -> visibility.withGetterVisibility(Visibility.NONE)
-			.withIsGetterVisibility(Visibility.NONE)
-			.withSetterVisibility(Visibility.NONE)
-			.withCreatorVisibility(Visibility.ANY))
-		.setDefaultTyping(new Subtypes())
-		.addModule(
-				new SimpleModule("keys").setSerializerModifier(new KeyWriters()).setKeyDeserializers(new KeyReaders()))
-		// another release may have more fields, but must not round one
-		.disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-		.build();
+	/** A mapper finds subtypes by name, and DevTools loads a class more than once. */
+	private static final Map<ClassLoader, JsonMapper> MAPPERS = new ConcurrentReferenceHashMap<>();
 
 	private StateJson() {
+	}
+
+	private static JsonMapper mapper(Type type) {
+		return MAPPERS.computeIfAbsent(
+				loader((type instanceof Class<?> plain) ? plain : ResolvableType.forType(type).toClass()),
+				StateJson::newMapper);
+	}
+
+	/**
+	 * The loader of the thread, unless it is above that of the type, as in a common pool.
+	 */
+	private static ClassLoader loader(Class<?> type) {
+		ClassLoader own = Objects.requireNonNullElse(type.getClassLoader(), StateJson.class.getClassLoader());
+		ClassLoader current = Objects.requireNonNullElse(Thread.currentThread().getContextClassLoader(), own);
+		for (ClassLoader each = current; each != null; each = each.getParent()) {
+			if (each.equals(own)) {
+				return current;
+			}
+		}
+		return own;
+	}
+
+	private static JsonMapper newMapper(ClassLoader loader) {
+		return ExactMappers.builder(factory())
+			.typeFactory(TypeFactory.createDefaultInstance().withClassLoader(loader))
+			.annotationIntrospector(new FieldsOnly())
+			.changeDefaultVisibility((visibility) -> visibility.withGetterVisibility(Visibility.NONE)
+				.withIsGetterVisibility(Visibility.NONE)
+				.withSetterVisibility(Visibility.NONE)
+				.withCreatorVisibility(Visibility.ANY))
+			.setDefaultTyping(new Subtypes())
+			.addModule(new SimpleModule("keys").setSerializerModifier(new KeyWriters())
+				.setKeyDeserializers(new KeyReaders()))
+			// another release may have more fields, but must not round one
+			.disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+			.build();
 	}
 
 	/** Without the limits that protect a server from its clients. */
@@ -97,10 +127,11 @@ public final class StateJson {
 	 * @throws IllegalArgumentException if it does not come back equal
 	 */
 	public static byte[] write(Object value, Type writtenAs, Type readAs) {
+		JsonMapper mapper = mapper(readAs);
 		String difference;
 		try {
-			byte[] json = MAPPER.writerFor(MAPPER.constructType(writtenAs)).writeValueAsBytes(value);
-			difference = Difference.between(value, MAPPER.readValue(json, MAPPER.constructType(readAs)));
+			byte[] json = mapper.writerFor(mapper.constructType(writtenAs)).writeValueAsBytes(value);
+			difference = Difference.between(value, mapper.readValue(json, mapper.constructType(readAs)));
 			if (difference == null) {
 				return json;
 			}
@@ -117,9 +148,10 @@ public final class StateJson {
 	 * @throws IllegalArgumentException if the JSON does not fit the type
 	 */
 	public static Object read(byte[] json, Type type) {
+		JsonMapper mapper = mapper(type);
 		String problem = " is null";
 		try {
-			Object value = MAPPER.readValue(json, MAPPER.constructType(type));
+			Object value = mapper.readValue(json, mapper.constructType(type));
 			if (value != null) {
 				return value;
 			}
@@ -134,9 +166,10 @@ public final class StateJson {
 
 	/** Returns why no value of a type can be read and what to do, or {@code null}. */
 	public static @Nullable String flaw(Type type) {
-		for (JavaType part = MAPPER.constructType(type); part != null; part = part.getContentType()) {
+		JsonMapper mapper = mapper(type);
+		for (JavaType part = mapper.constructType(type); part != null; part = part.getContentType()) {
 			try {
-				MAPPER.readValue("{}", part);
+				mapper.readValue("{}", part);
 			}
 			catch (JacksonException ex) {
 				// any other failure is about this text, and not about the type
@@ -209,7 +242,7 @@ public final class StateJson {
 
 				@Override
 				public void serialize(Object key, JsonGenerator json, SerializationContext context) {
-					json.writeName(MAPPER.writerFor(type).writeValueAsString(key));
+					json.writeName(mapper(type.getRawClass()).writerFor(type).writeValueAsString(key));
 				}
 
 			};
@@ -227,7 +260,7 @@ public final class StateJson {
 
 				@Override
 				public Object deserializeKey(String key, DeserializationContext context) {
-					return MAPPER.readValue(key, type);
+					return mapper(type.getRawClass()).readValue(key, type);
 				}
 
 			};

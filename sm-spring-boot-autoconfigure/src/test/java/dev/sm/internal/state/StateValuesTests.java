@@ -1,6 +1,7 @@
 package dev.sm.internal.state;
 
 import java.io.InputStream;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -20,12 +21,14 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -40,6 +43,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import org.springframework.beans.BeanUtils;
+import org.springframework.core.OverridingClassLoader;
 import org.springframework.core.ParameterizedTypeReference;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -92,6 +97,35 @@ class StateValuesTests {
 		assertThat(copy(account, Account.class)).usingRecursiveComparison().isEqualTo(account);
 		assertThat(((Price) copy(new Price(5), Price.class)).cents).isEqualTo(5);
 		assertThat(((Range) copy(new Range(1, 2), Range.class)).to).isEqualTo(2);
+	}
+
+	@Test
+	void objectOfTheJdkThatWouldLoseAHiddenPartIsRefused() {
+		assertThat(((Rule) copy(new Rule(Pattern.compile("a"), null), Rule.class)).pattern()).hasToString("a");
+		for (Rule rule : List.of(new Rule(Pattern.compile("a", Pattern.CASE_INSENSITIVE), null),
+				new Rule(null, new Random(1)))) {
+			assertThatIllegalArgumentException().isThrownBy(() -> copy(rule, Rule.class))
+				.withMessageContaining(" changes");
+		}
+	}
+
+	// https://github.com/hazelcast/hazelcast/issues/26361
+	// https://github.com/hazelcast/hazelcast/issues/723
+	@Test
+	void classesThatAreLoadedAnewAreNotMixedUp() throws Exception {
+		for (int restart = 0; restart < 2; restart++) {
+			ClassLoader loader = new OverridingClassLoader(getClass().getClassLoader()) {
+
+				@Override
+				protected boolean isEligibleForOverriding(String name) {
+					return name.startsWith(StateValuesTests.class.getName());
+				}
+
+			};
+			Constructor<?> box = loader.loadClass(Box.class.getName()).getDeclaredConstructor(Object.class);
+			Object value = BeanUtils.instantiateClass(box, BeanUtils.instantiateClass(box, "a"));
+			assertThat(copy(value, value.getClass())).isEqualTo(value);
+		}
 	}
 
 	@Test
@@ -255,6 +289,9 @@ class StateValuesTests {
 			this.cents = amount;
 		}
 
+	}
+
+	record Rule(Pattern pattern, Random random) {
 	}
 
 	static final class Range {

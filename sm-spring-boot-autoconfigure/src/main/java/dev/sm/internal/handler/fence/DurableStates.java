@@ -345,12 +345,11 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 				throw new IllegalTransactionStateException("State '" + this.id.state()
 						+ "' cannot be updated in a read-only transaction. Remove 'readOnly', or update it outside");
 			}
-			if (transaction.holder().hasTimeout()) {
-				// throws if it is over
-				transaction.holder().getTimeToLiveInMillis();
-			}
+			// throws if the time is over
+			int secondsLeft = transaction.holder().hasTimeout() ? transaction.holder().getTimeToLiveInSeconds()
+					: Integer.MAX_VALUE;
 			try (KeyLocks.Lock claim = lock(DurableStates.this.claims)) {
-				Pending pending = new Pending(transaction.connection(), joined);
+				Pending pending = new Pending(transaction.connection(), joined, secondsLeft);
 				transaction.writes().add(pending);
 				this.memory.unload(this.id);
 				return pending;
@@ -472,15 +471,18 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 
 			private final boolean joined;
 
+			private final int secondsLeft;
+
 			private @Nullable Loaded written;
 
-			Pending(Connection connection, boolean joined) {
+			Pending(Connection connection, boolean joined, int secondsLeft) {
 				this.connection = connection;
 				this.joined = joined;
+				this.secondsLeft = secondsLeft;
 			}
 
 			Stored lock() throws SQLException {
-				Stored current = Entry.this.table.lock(this.connection, this.key);
+				Stored current = Entry.this.table.lock(this.connection, this.key, this.secondsLeft);
 				Entry.this.memory.locked(this.write);
 				return current;
 			}

@@ -109,9 +109,11 @@ final class KeyedTable {
 	/**
 	 * Locks the row of a key until the transaction ends, and reads it. It writes the row
 	 * to do so: a missing one cannot be locked, and no snapshot hides an own write.
+	 * @param secondsLeft the time until the transaction times out
 	 */
-	Stored lock(Connection connection, RowKey key) throws SQLException {
-		execute(connection, this.timeout, this.lock, key.service(), key.state(), key.hash(), key.bytes(), newVersion());
+	Stored lock(Connection connection, RowKey key, int secondsLeft) throws SQLException {
+		execute(connection, Math.min(this.timeout, secondsLeft), this.lock, key.service(), key.state(), key.hash(),
+				key.bytes(), newVersion());
 		return read(connection, key);
 	}
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -102,7 +103,21 @@ class DurableStatesTests {
 		this.pool.setPassword(server.password());
 		this.pool.setAutoCommit(!product.equals("mysql"));
 		keepsItsPromises();
+		timeoutOfATransactionEndsItsWaitForAKey();
 		updateIsOneStatementThatNeverOverwritesAnotherWriter();
+	}
+
+	// https://github.com/hazelcast/hazelcast/issues/441
+	private void timeoutOfATransactionEndsItsWaitForAKey() {
+		TransactionTemplate brief = new TransactionTemplate(this.transactions.getTransactionManager());
+		brief.setTimeout(1);
+		this.transactions.executeWithoutResult((status) -> {
+			this.texts.update("busy", (none) -> "first");
+			assertThat(this.threads.submit(() -> brief.execute((other) -> this.texts.update("busy", (old) -> "late"))))
+				.failsWithin(Duration.ofSeconds(20))
+				.withThrowableOfType(ExecutionException.class);
+		});
+		assertThat(this.texts.get("busy")).isEqualTo("first");
 	}
 
 	@Test
