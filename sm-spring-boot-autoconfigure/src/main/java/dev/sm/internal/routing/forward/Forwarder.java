@@ -33,6 +33,7 @@ import org.apache.hc.core5.http.impl.BasicEntityDetails;
 import org.apache.hc.core5.http.impl.bootstrap.AsyncRequesterBootstrap;
 import org.apache.hc.core5.http.impl.bootstrap.HttpAsyncRequester;
 import org.apache.hc.core5.http.nio.ssl.BasicClientTlsStrategy;
+import org.apache.hc.core5.http.protocol.HttpContext;
 import org.apache.hc.core5.http.protocol.HttpProcessorBuilder;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.pool.PoolConcurrencyPolicy;
@@ -171,7 +172,7 @@ public final class Forwarder implements AutoCloseable {
 		EarlyResponses early = new EarlyResponses();
 		return AsyncRequesterBootstrap.bootstrap()
 			// all headers come from the original request
-			.setHttpProcessor(HttpProcessorBuilder.create().add(early).build())
+			.setHttpProcessor(HttpProcessorBuilder.create().add(Forwarder::closeIfAmbiguous).add(early).build())
 			.setStreamListener(early)
 			.setHttp1Config(HTTP)
 			.setCharCodingConfig(CODING)
@@ -180,6 +181,20 @@ public final class Forwarder implements AutoCloseable {
 			.setDefaultMaxPerRoute(MAX_CONNECTIONS)
 			.setTlsStrategy((tls != null) ? new BasicClientTlsStrategy(tls) : null)
 			.create();
+	}
+
+	/**
+	 * Ends the connection after a request whose end, or whose response's end, the owner
+	 * may see elsewhere than HttpCore. The rest would become a part of the next client's
+	 * exchange. HttpCore expects no body for {@code head} and {@code CONNECT}, and Netty
+	 * expects one after the keys of an early draft of WebSocket.
+	 */
+	private static void closeIfAmbiguous(HttpRequest request, @Nullable EntityDetails entity, HttpContext context) {
+		String method = request.getMethod();
+		if ((Method.HEAD.isSame(method) && !method.equals("HEAD")) || Method.CONNECT.isSame(method)
+				|| request.containsHeader("Sec-WebSocket-Key1")) {
+			request.addHeader("Connection", "close");
+		}
 	}
 
 	public TargetResolver targets() {

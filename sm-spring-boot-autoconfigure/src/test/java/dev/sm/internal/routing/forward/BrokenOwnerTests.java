@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,7 +15,9 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
@@ -280,6 +283,33 @@ class BrokenOwnerTests {
 
 	private static void write(Socket socket, String text) throws IOException {
 		socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
+	}
+
+	// https://github.com/hahwul/gori/issues/1214
+	// https://github.com/netty/netty/issues/667
+	@Test
+	void aConnectionEndsAfterARequestWhoseEndIsAmbiguous() throws Exception {
+		String target = " /any/" + shardOfABrokenOwner() + " HTTP/1.1\r\nHost: a\r\n";
+		BlockingQueue<Integer> afterResponse = new LinkedBlockingQueue<>();
+		serve((socket) -> {
+			head(socket);
+			write(socket, "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n");
+			try (socket) {
+				afterResponse.add(socket.getInputStream().read());
+			}
+			catch (SocketException reset) {
+				afterResponse.add(-1);
+			}
+		});
+		URI url = URI.create(this.instance.url());
+		for (String request : List.of("head" + target,
+				"GET" + target + "Sec-WebSocket-Key1: 1\r\nSec-WebSocket-Key2: 2\r\nContent-Length: 0\r\n")) {
+			try (Socket client = new Socket(url.getHost(), url.getPort())) {
+				write(client, request + "\r\n");
+				assertThat(head(client)).startsWith("HTTP/1.1 200");
+				assertThat(afterResponse.poll(20, TimeUnit.SECONDS)).as(request).isEqualTo(-1);
+			}
+		}
 	}
 
 	@Test
