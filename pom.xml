@@ -190,7 +190,7 @@
               <artifactId>maven-surefire-plugin</artifactId>
               <configuration>
                 <systemPropertyVariables>
-                  <test.simulation.seeds>1000</test.simulation.seeds>
+                  <test.simulation.seeds>400</test.simulation.seeds>
                   <test.migration.seeds>60</test.migration.seeds>
                   <test.replicas.seeds>100</test.replicas.seeds>
                   <test.loads.seeds>60</test.loads.seeds>

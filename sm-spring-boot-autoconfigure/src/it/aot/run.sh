@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Does what docs/aot.md says with the sample: processes it ahead of time, starts it so, then with a class archive,
 # then, where the JVM has one, with an AOT cache: run.sh [FOLDER]. Fails where an instance does not own all its shards.
-# Needs a JDK, Maven, curl, and the port 18080. JAVA_HOME says which JVM, as it does for Maven. It builds in a copy, so
-# that nothing of it is left where others build.
+# Needs a JDK, Maven, curl, the port 18080, and sm in the local Maven repository. JAVA_HOME says which JVM, as it does
+# for Maven. It builds in a copy, so that nothing of it is left where others build.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../../../.." && pwd)
 work=${1:-$(mktemp -d)}
@@ -43,7 +43,7 @@ start() {
 
 echo "1. processed ahead of time"
 (cd "$root" && tar --exclude=.git --exclude=sm-spring-boot-autoconfigure/src/it/benchmarks/target -cf - .) | tar -xf - -C "$work/source"
-(cd "$work/source" && mvn -B -ntp -q -Paot -pl sample-app -am -DskipTests package)
+(cd "$work/source" && mvn -B -ntp -q -Paot -pl sample-app -DskipTests package)
 mv "$work/source/sample-app/target/sample-app.jar" "$work/processed.jar"
 rm -rf "$work/source"
 start processed -Dspring.aot.enabled=true -jar processed.jar

@@ -18,6 +18,8 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[3]
 JAVA = os.path.join(os.environ["JAVA_HOME"], "bin", "") if "JAVA_HOME" in os.environ else ""
 LOG = "LOG %level %logger : %msg%n%ex"
+# these processes end before the optimizing compiler pays
+QUICK = "-XX:TieredStopAtLevel=1"
 
 
 def free_port():
@@ -70,13 +72,13 @@ def run(work, application, kind, environment):
     folder = work / f"{application.stem}-{kind}"
     libraries = (folder / "libraries").read_text()
     classes = folder / "classes"
-    subprocess.run([JAVA + "javac", "-parameters", "-proc:none", "-nowarn", "-cp", libraries, "-d", classes,
+    subprocess.run([JAVA + "javac", "-J" + QUICK, "-parameters", "-proc:none", "-nowarn", "-cp", libraries, "-d", classes,
                     HERE / "Report.java", application], check=True)
     properties = header(application, "properties") + ["logging.pattern.console=" + LOG, "spring.main.banner-mode=off"]
     (classes / "application.properties").write_text("\n".join(properties))
     begin = time.monotonic()
-    done = subprocess.run([JAVA + "java", "-cp", f"{classes}:{libraries}", "ordinary." + application.stem], cwd=folder, text=True,
-                          env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=60)
+    done = subprocess.run([JAVA + "java", QUICK, "-cp", f"{classes}:{libraries}", "ordinary." + application.stem], cwd=folder,
+                          text=True, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=180)
     took = time.monotonic() - begin
     lines = normal(done.stdout)
     if done.returncode or not any(line.startswith("DOES") for line in lines):

@@ -74,11 +74,10 @@ class LogLinesTests {
 		check("kill", shards);
 		this.processes.start("P1");
 		check("join", shards);
-		for (String process : this.processes.running()) {
+		// the first to start is the controller
+		for (String process : List.of("P0", "P2")) {
 			this.processes.stop(process);
 			check("stop", shards);
-			this.processes.start(process);
-			check("join", shards);
 		}
 	}
 

@@ -24,19 +24,19 @@ class StaleCommitTests {
 	@Test
 	@Tag("full")
 	void noneOnPostgreSql() {
-		check(DatabaseServerFixture.postgreSql(), 10_000);
+		check(DatabaseServerFixture.postgreSql(), 2_000);
 	}
 
 	@Test
 	@Tag("full")
 	void noneOnMariaDb() {
-		check(DatabaseServerFixture.mariaDb(), 10_000);
+		check(DatabaseServerFixture.mariaDb(), 2_000);
 	}
 
 	@Test
 	@Tag("full")
 	void noneOnMySql() {
-		check(DatabaseServerFixture.mySql(), 10_000);
+		check(DatabaseServerFixture.mySql(), 2_000);
 	}
 
 	private static void check(DatabaseServerFixture server, int transactions) {

@@ -1,6 +1,7 @@
 package dev.sm.internal.ownership.state;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,11 +30,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("full")
 class PlantedFaultTests {
 
+	private static final Logger logger = LoggerFactory.getLogger(PlantedFaultTests.class);
+
 	/**
 	 * The rarest faults show in about one of 1,000 seeds, and each change of the protocol
 	 * changes which. The search ends at the first one.
 	 */
 	private static final int MAX_SEEDS = 20_000;
+
+	/**
+	 * Where the search for a rare fault begins: the seed that showed it last. After a
+	 * change of the protocol the search goes on from there, and logs the new seed.
+	 */
+	private static final Map<String, Long> FIRST_SEEDS = Map.of("entry deleted instead of drop", 213L,
+			"passed on by an order that was changed", 271L, "next owner's epoch used twice", 86L,
+			"given to a next owner that prepares no longer", 2080L, "what any owner left is handed on", 1636L,
+			"epoch from the documents that exist", 407L, "chunks are not compared with their document", 215L,
+			"part of a status is taken for the whole", 624L, "a store that has lost sessions is used at once", 863L);
 
 	/** Where one rule covers for another, it is safe without that one. */
 	@ParameterizedTest
@@ -62,10 +77,11 @@ class PlantedFaultTests {
 	 */
 	@ParameterizedTest
 	@MethodSource
-	void isCaught(SimulatedMachines machines, String guarantees) {
-		for (long seed = 1; seed <= MAX_SEEDS; seed++) {
+	void isCaught(SimulatedMachines machines, String guarantees, long first) {
+		for (long seed = first; seed < first + MAX_SEEDS; seed++) {
 			String violation = OwnershipSimulation.run(seed, machines).violation();
 			if (violation != null && violation.matches("(?s)(" + guarantees + "): .*")) {
+				logger.info("The search from seed {} ended at seed {}", first, seed);
 				return;
 			}
 		}
@@ -124,7 +140,7 @@ class PlantedFaultTests {
 	}
 
 	private static Arguments fault(String name, SimulatedMachines machines, String guarantees) {
-		return Arguments.of(Named.of(name, machines), guarantees);
+		return Arguments.of(Named.of(name, machines), guarantees, FIRST_SEEDS.getOrDefault(name, 1L));
 	}
 
 	/** With the margin that is just enough when renewals count from their sending. */
