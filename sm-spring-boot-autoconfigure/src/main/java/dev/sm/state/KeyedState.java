@@ -43,4 +43,15 @@ public interface KeyedState<V> {
 	 */
 	@Nullable V update(String key, UnaryOperator<@Nullable V> change);
 
+	/**
+	 * Removes the value of a key, if it has one. This is an {@link #update update} that
+	 * does not read the value, so it also removes one that this release cannot read.
+	 * @param key the key
+	 * @throws ShardNotHeldException if this instance does not own the key; nothing was
+	 * changed
+	 * @throws IllegalStateException if a change removes its own key, or if the key stays
+	 * busy with an update; nothing was changed
+	 */
+	void remove(String key);
+
 }

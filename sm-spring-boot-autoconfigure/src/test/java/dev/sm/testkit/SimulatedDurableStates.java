@@ -3,6 +3,7 @@ package dev.sm.testkit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 import dev.sm.internal.state.StateValues;
@@ -32,11 +33,20 @@ record SimulatedDurableStates(Map<List<String>, byte[]> values,
 			}
 
 			@Override
-			@SuppressWarnings("try")
 			public V update(String key, UnaryOperator<V> change) {
+				return write(key, () -> change.apply(get(key)));
+			}
+
+			@Override
+			public void remove(String key) {
+				write(key, () -> null);
+			}
+
+			@SuppressWarnings("try")
+			private V write(String key, Supplier<V> next) {
 				Shard shard = shards().require(key);
 				try (KeyLocks.Lock lock = shards().locks().lock(name, key, Duration.ofSeconds(30))) {
-					V value = change.apply(get(key));
+					V value = next.get();
 					shard.requireHeld();
 					values().compute(List.of(name, key),
 							(same, old) -> (value != null) ? StateValues.encode(value, type) : null);

@@ -27,7 +27,9 @@ import com.fasterxml.jackson.annotation.JsonView;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
@@ -41,6 +43,7 @@ import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.annotation.JsonNaming;
+import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.introspect.Annotated;
@@ -103,9 +106,20 @@ public final class StateJson {
 			.setDefaultTyping(new Subtypes())
 			.addModule(new SimpleModule("keys").setSerializerModifier(new KeyWriters())
 				.setKeyDeserializers(new KeyReaders()))
+			.addModule(new SimpleModule("conversions").setDeserializerModifier(new Conversions(StateJson::text)))
+			.enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
 			// another release may have more fields, but must not round one
 			.disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
 			.build();
+	}
+
+	/** The text of a value that is stored as one token, without quotes and escapes. */
+	private static String text(Object value) {
+		JsonMapper mapper = mapper(value.getClass());
+		try (JsonParser json = mapper.createParser(mapper.writeValueAsString(value))) {
+			json.nextToken();
+			return json.getString();
+		}
 	}
 
 	/** Without the limits that protect a server from its clients. */
@@ -117,6 +131,8 @@ public final class StateJson {
 				.maxNumberLength(Integer.MAX_VALUE)
 				.build())
 			.disable(TokenStreamFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+			// the same digits on every JDK
+			.enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
 			// an escape also keeps half a surrogate pair
 			.disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
 			.build();
@@ -131,8 +147,15 @@ public final class StateJson {
 		String difference;
 		try {
 			byte[] json = mapper.writerFor(mapper.constructType(writtenAs)).writeValueAsBytes(value);
-			difference = Difference.between(value, mapper.readValue(json, mapper.constructType(readAs)));
+			Object copy = mapper.readValue(json, mapper.constructType(readAs));
+			difference = Difference.between(value, copy);
 			if (difference == null) {
+				Class<?> shared = MutableObjects.duplicated(value, copy);
+				if (shared != null) {
+					throw new IllegalArgumentException("a " + readAs.getTypeName() + " would not come back equal: one "
+							+ shared.getTypeName() + " is in it twice, and would come back as two objects. "
+							+ "Refer to it by an id, copy it, or make it a record");
+				}
 				return json;
 			}
 		}
@@ -160,8 +183,8 @@ public final class StateJson {
 			problem = describe(ex);
 		}
 		throw new IllegalArgumentException("a state cannot be read as " + type.getTypeName() + ": value" + problem
-				+ ". A release may add and remove fields, but must accept null for a new one, and keep the types of "
-				+ "the others, the names of subtypes, and the constants of enums");
+				+ ". A release may add and remove fields, but must accept null for a new one, and keep or widen the "
+				+ "types of the others, and keep the names of subtypes and the constants of enums");
 	}
 
 	/** Returns why no value of a type can be read and what to do, or {@code null}. */

@@ -29,6 +29,23 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
+import java.net.URI;
+import java.sql.Timestamp;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.Month;
+import java.time.OffsetDateTime;
+import java.time.Year;
+import java.time.YearMonth;
+import java.util.Arrays;
+import java.util.Date;
+import java.util.Locale;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.ser.std.ToStringSerializer;
+import org.springframework.core.ResolvableType;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -138,6 +155,91 @@ class StateValuesTests {
 	}
 
 	@Test
+	void typeMayChangeIfTheValueSurvives() {
+		assertThat(convert(2, long.class)).isEqualTo(2L);
+		assertThat(convert(2, double.class)).isEqualTo(2.0);
+		assertThat(convert(2, String.class)).isEqualTo("2");
+		assertThat(convert(0.1f, double.class)).isEqualTo(0.1);
+		assertThat(convert(0.1, BigDecimal.class)).isEqualTo(new BigDecimal("0.1"));
+		assertThat(convert(new BigDecimal("1.50"), double.class)).isEqualTo(1.5);
+		assertThat(convert(DayOfWeek.MONDAY, String.class)).isEqualTo("MONDAY");
+		assertThat(convert(new Date(0), Instant.class)).isEqualTo(Instant.EPOCH);
+		assertThat(convert(new int[] { 1, 2 }, long[].class)).isEqualTo(new long[] { 1, 2 });
+		assertThat(decode("[\"b\",\"a\"]", generic(TreeSet.class, String.class))).isEqualTo(Set.of("a", "b"));
+		assertThat(decode("{\"1\":2}", generic(Map.class, Long.class, Long.class))).isEqualTo(Map.of(1L, 2L));
+	}
+
+	@Test
+	void valueThatAnotherTypeWouldChangeIsNotRead() {
+		BigDecimal exact = new BigDecimal("12345678901234567.89");
+		Object[][] changes = { { exact, double.class }, { exact, Object.class }, { exact, Number.class },
+				{ Long.MAX_VALUE - 1, Double.class }, { Math.PI, float.class }, { 1e300, Float.class },
+				{ 1L << 40, int.class }, { 200, byte.class }, { 2, boolean.class }, { 2, DayOfWeek.class },
+				{ "2", DayOfWeek.class }, { 65, char.class }, { 2, Instant.class }, { 2, ZonedDateTime.class },
+				{ 2, Duration.class }, { "007", int.class }, { "", Integer.class }, { "", UUID.class },
+				{ LocalDateTime.parse("2026-01-01T10:00"), LocalDate.class }, { Instant.ofEpochSecond(0, 1), Date.class },
+				{ OffsetDateTime.parse("2026-01-01T10:00+02:00"), Instant.class },
+				{ new double[] { Math.PI }, float[].class }, { new int[] { 2 }, boolean[].class },
+				{ new Integer[] { null }, int[].class },
+				{ new String[] { "a", "a" }, generic(Set.class, String.class) },
+				{ new BigDecimal[] { exact }, generic(List.class, Double.class) },
+				{ exact, generic(Optional.class, Double.class) } };
+		for (Object[] change : changes) {
+			assertThatIllegalArgumentException().as(Arrays.deepToString(change))
+				.isThrownBy(() -> convert(change[0], (Type) change[1]))
+				.withMessageContaining("cannot be read as")
+				.withMessageNotContaining("1234567");
+		}
+		assertThatIllegalArgumentException().isThrownBy(() -> decode("{\"amount\":null}", StockOne.class))
+			.withMessageContaining("value.amount");
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> decode("{\"01\":2}", generic(Map.class, Long.class, Long.class)));
+		// two keys that differed only in a field that is gone
+		assertThatIllegalArgumentException().isThrownBy(() -> StateValues.decode(
+				StateValues.encode(Map.of(new Card("a"), 1, new Card("b"), 2),
+						generic(Map.class, Card.class, Integer.class)),
+				generic(Map.class, Nothing.class, Integer.class)));
+	}
+
+	@Test
+	void sameTypeIsAlwaysRead() {
+		for (Object value : List.of(2e23, 1e23, -0.0, Double.MIN_VALUE, Float.NEGATIVE_INFINITY, 1.0e10f, 'c', (byte) -1,
+				new BigDecimal("1E+3"), Month.MARCH, Year.of(2026), YearMonth.of(2026, 1), Duration.ofMillis(1500),
+				LocalDateTime.parse("2026-01-01T10:00"), OffsetDateTime.parse("2026-01-01T10:00+02:00"), new Date(1),
+				new Timestamp(1), Locale.GERMANY, Locale.ROOT, URI.create(""), OptionalInt.of(1), new char[] { 'a' },
+				new double[100], new long[0], new byte[][] { { 1 } })) {
+			assertThat(convert(value, value.getClass())).isEqualTo(value);
+		}
+		for (Object key : List.of(2e23, new Date(1), Instant.EPOCH, UUID.randomUUID(), Locale.GERMANY, 'c', true)) {
+			assertThat(copy(Map.of(key, 1), generic(Map.class, key.getClass(), Integer.class))).isEqualTo(Map.of(key, 1));
+		}
+		Order order = new Order(Long.MAX_VALUE, Set.of("a", "b"), Map.of("a", 0.1, "b", 2e23));
+		assertThat(copy(order, Order.class)).isEqualTo(order);
+		// Jackson buffers what comes before the name of the subtype
+		assertThat(decode("{\"id\":1,\"tags\":[\"a\"],\"rates\":{\"a\":0.1,\"b\":1},\"kind\":\"order\"}", Order.class))
+			.isEqualTo(new Order(1, Set.of("a"), Map.of("a", 0.1, "b", 1.0)));
+	}
+
+	@Test
+	void mutableObjectThatIsInAValueTwiceIsRefused() {
+		Account account = new Account();
+		AtomicLong counter = new AtomicLong();
+		Parts parts = new Parts(new TreeSet<>(), List.of(), account);
+		for (Object value : List.of(new Account[] { account, account }, new Parts[] { parts, parts },
+				new AtomicLong[] { counter, counter })) {
+			assertThatIllegalArgumentException().isThrownBy(() -> copy(value, value.getClass()))
+				.withMessageContaining("is in it twice");
+		}
+		for (Object shared : List.of("a", new Card("1"), DayOfWeek.MONDAY, List.of(1), new Date(0),
+				new ArrayList<>(List.of(1)))) {
+			Box box = new Box(List.of(shared, shared));
+			assertThat(copy(box, Box.class)).isEqualTo(box);
+		}
+		Range range = new Range(1, 2);
+		assertThat((Range[]) copy(new Range[] { range, range }, Range[].class)).hasSize(2);
+	}
+
+	@Test
 	void refusalNamesThePartAndNoContent() {
 		SortedSet<String> reversed = new TreeSet<>(Comparator.reverseOrder());
 		reversed.add("secret");
@@ -186,11 +288,32 @@ class StateValuesTests {
 		return StateValues.decode(StateValues.encode(value, type), type);
 	}
 
+	/** Reads a field that an earlier release has written with the type of its value. */
+	private static Object convert(Object value, Type type) {
+		byte[] stored = StateValues.encode(new Field<>(value), generic(Field.class, value.getClass()));
+		return ((Field<?>) StateValues.decode(stored, generic(Field.class, type))).content();
+	}
+
+	private static Type generic(Class<?> type, Type... arguments) {
+		return ResolvableType
+			.forClassWithGenerics(type, Stream.of(arguments).map(ResolvableType::forType).toArray(ResolvableType[]::new))
+			.getType();
+	}
+
 	private static Object decode(String json, Type type) {
 		return StateValues.decode(json.getBytes(StandardCharsets.UTF_8), type);
 	}
 
 	record Box(Object content) {
+	}
+
+	record Field<T>(T content) {
+	}
+
+	@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
+	@JsonTypeName("order")
+	record Order(@JsonSerialize(using = ToStringSerializer.class) long id, Set<String> tags,
+			Map<String, Double> rates) {
 	}
 
 	record Nothing() {

@@ -118,12 +118,17 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 
 			@Override
 			public @Nullable V get(String key) {
-				return new Entry<>(new ValueId(name, key), type).get();
+				return new Entry<>(new ValueId(name, key), type, true).get();
 			}
 
 			@Override
 			public @Nullable V update(String key, UnaryOperator<@Nullable V> change) {
-				return new Entry<>(new ValueId(name, key), type).update(change);
+				return new Entry<>(new ValueId(name, key), type, true).update(change);
+			}
+
+			@Override
+			public void remove(String key) {
+				new Entry<>(new ValueId(name, key), type, false).update((unread) -> null);
 			}
 
 		};
@@ -150,7 +155,11 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 
 		private final Shard shard;
 
-		Entry(ValueId id, Class<V> type) {
+		/** Whether the call needs the stored value. A removal does not. */
+		private final boolean reads;
+
+		Entry(ValueId id, Class<V> type, boolean reads) {
+			this.reads = reads;
 			this.id = id;
 			this.type = type;
 			this.shard = DurableStates.this.owners.apply(id.key());
@@ -437,7 +446,7 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 		private Loaded decode(Stored stored) {
 			byte[] bytes = stored.value();
 			try {
-				return loaded(stored, (bytes != null) ? StateValues.decode(bytes, this.type) : null);
+				return loaded(stored, (bytes != null && this.reads) ? StateValues.decode(bytes, this.type) : null);
 			}
 			catch (IllegalArgumentException ex) {
 				throw new DataRetrievalFailureException("A value of state '" + this.id.state() + "' (key_hash "

@@ -1,6 +1,7 @@
 package dev.sm.internal.state.keyed;
 
 import java.time.Duration;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 import dev.sm.internal.state.StateValues;
@@ -37,14 +38,23 @@ final class MemoryState<V> implements KeyedState<V> {
 	}
 
 	@Override
-	@SuppressWarnings("try")
 	public @Nullable V update(String key, UnaryOperator<@Nullable V> change) {
+		return write(key, (added) -> change.apply(read(added, key)));
+	}
+
+	@Override
+	public void remove(String key) {
+		write(key, (added) -> null);
+	}
+
+	@SuppressWarnings("try")
+	private @Nullable V write(String key, Function<MemoryStates.Added, @Nullable V> next) {
 		try (KeyLocks.Lock lock = this.shards.locks().lock(this.name, key, LOCK_TIMEOUT)) {
 			MemoryStates.Added added = find(key);
 			if (!added.isWritable()) {
 				throw notHeld(added);
 			}
-			V value = change.apply(read(added, key));
+			V value = next.apply(added);
 			byte[] bytes = (value != null) ? own(StateValues.encode(value, this.type)) : null;
 			if (!added.entries().put(this.name, key, bytes, () -> serves(added, key))) {
 				throw notHeld(added);

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DataRetrievalFailureException;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -160,6 +161,7 @@ class DurableStatesTests {
 		this.transactions = this.owner.transactions;
 		keysDifferWhenTheirCharactersDiffer();
 		failedChangeLeavesNothing();
+		valueThatCannotBeReadStaysUntilItIsRemoved();
 		callersCannotAlterAValue();
 		transactionInAChangeNeedsNoSecondConnection();
 		othersSeeAnUpdateAfterTheCommit();
@@ -209,6 +211,29 @@ class DurableStatesTests {
 		readOnly.setReadOnly(true);
 		assertThatExceptionOfType(IllegalTransactionStateException.class)
 			.isThrownBy(() -> readOnly.execute((status) -> this.texts.update("outer", (old) -> "no")));
+	}
+
+	// https://github.com/dotnet/orleans/issues/2452
+	private void valueThatCannotBeReadStaysUntilItIsRemoved() {
+		KeyedState<Integer> before = new Owner(1, 0).states.create("flags", Integer.class);
+		KeyedState<Boolean> flags = this.owner.states.create("flags", Boolean.class);
+		List.of("a", "b").forEach((key) -> before.update(key, (none) -> 2));
+		assertThatExceptionOfType(DataRetrievalFailureException.class).isThrownBy(() -> flags.get("a"));
+		assertThatExceptionOfType(DataRetrievalFailureException.class)
+			.isThrownBy(() -> flags.update("a", (old) -> true));
+		this.transactions.executeWithoutResult((status) -> {
+			flags.remove("a");
+			status.setRollbackOnly();
+		});
+		assertThat(before.get("a")).isEqualTo(2);
+		assertThatExceptionOfType(DataRetrievalFailureException.class).isThrownBy(() -> flags.get("a"));
+		flags.remove("a");
+		this.transactions.executeWithoutResult((status) -> flags.remove("b"));
+		flags.remove("absent");
+		for (String key : List.of("a", "b", "absent")) {
+			assertThat(flags.get(key)).isNull();
+			assertThat(before.get(key)).isNull();
+		}
 	}
 
 	// https://github.com/hazelcast/hazelcast/issues/3093

@@ -80,6 +80,19 @@ class MemoryStateTests {
 		assertThat(boxes.update("b", (none) -> boxes.update("a", (box) -> box))).isEqualTo(first);
 	}
 
+	// https://github.com/dotnet/orleans/issues/2452
+	@Test
+	void aValueThatCannotBeReadStaysUntilItIsRemoved(SimulatedCluster cluster) {
+		states(cluster, "p1").inMemory("flags", Integer.class).update("a", (none) -> 2);
+		handOver(cluster, "p1", "p2");
+		KeyedState<Boolean> flags = states(cluster, "p2").inMemory("flags", Boolean.class);
+		assertThatIllegalArgumentException().isThrownBy(() -> flags.update("a", (old) -> true));
+		assertThatIllegalArgumentException().isThrownBy(() -> flags.get("a"));
+		flags.remove("a");
+		assertThat(flags.get("a")).isNull();
+		assertThatThrownBy(() -> counts(cluster, "p1").remove("a")).isInstanceOf(ShardNotHeldException.class);
+	}
+
 	@Test
 	void updatesOfAKeyRunOneAtATime(SimulatedCluster cluster) {
 		KeyedState<Integer> counts = counts(cluster, "p1");
