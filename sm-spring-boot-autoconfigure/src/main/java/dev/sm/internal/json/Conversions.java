@@ -2,6 +2,7 @@ package dev.sm.internal.json;
 
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
+import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
@@ -95,8 +96,8 @@ final class Conversions extends ValueDeserializerModifier {
 		if (value == null) {
 			return false;
 		}
-		// the text of a zoned time changes with the JDK's rules for its zone
-		if (stored.equals(value.toString()) || (value instanceof ZonedDateTime && !number)) {
+		// the texts of these depend on the JDK's rules for zones, and on the disk
+		if (stored.equals(value.toString()) || (!number && (value instanceof ZonedDateTime || value instanceof Path))) {
 			return true;
 		}
 		String written = this.writer.apply(value);

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import dev.sm.coordination.Transaction;
+import dev.sm.internal.coordination.SessionWitness;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.ownership.Tenure;
 import dev.sm.internal.ownership.document.ServiceKeys;
@@ -93,6 +94,27 @@ class StateCopiesTests {
 		assertThat(a.add(null)).isEqualTo(LARGE);
 		assertThat(a.losses()).isEmpty();
 		assertThat(b.losses()).isEmpty();
+	}
+
+	// https://github.com/hazelcast/hazelcast/issues/25347
+	@Test
+	void newcomerThatMayNotAskTheLastOwnerReportsTheLoss() throws Exception {
+		Instance a = new Instance();
+		a.add(null);
+		a.expire("kept");
+		Instance b = new Instance();
+		b.states.trust(new SessionWitness() {
+
+			@Override
+			public boolean isConfirmed(String sessionId) {
+				return false;
+			}
+
+		}, () -> "newcomer");
+		assertThat(b.add(null)).isNull();
+		assertThat(b.losses()).singleElement().asString().contains("without a state");
+		assertThat(b.states.report().losses("orders")).isOne();
+		assertThat(b.states.report().hasRecentLoss()).isTrue();
 	}
 
 	@Test

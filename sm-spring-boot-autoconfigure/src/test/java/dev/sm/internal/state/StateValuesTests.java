@@ -4,23 +4,36 @@ import java.io.InputStream;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.sql.Timestamp;
 import java.time.DayOfWeek;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.Month;
+import java.time.OffsetDateTime;
+import java.time.Year;
+import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedSet;
@@ -29,23 +42,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
-import java.net.URI;
-import java.sql.Timestamp;
-import java.time.Duration;
-import java.time.LocalDate;
-import java.time.Month;
-import java.time.OffsetDateTime;
-import java.time.Year;
-import java.time.YearMonth;
-import java.util.Arrays;
-import java.util.Date;
-import java.util.Locale;
-import java.util.OptionalInt;
 import java.util.stream.Stream;
-import com.fasterxml.jackson.annotation.JsonTypeName;
-import tools.jackson.databind.annotation.JsonSerialize;
-import tools.jackson.databind.ser.std.ToStringSerializer;
-import org.springframework.core.ResolvableType;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -55,14 +52,18 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.ser.std.ToStringSerializer;
 
 import org.springframework.beans.BeanUtils;
 import org.springframework.core.OverridingClassLoader;
 import org.springframework.core.ParameterizedTypeReference;
+import org.springframework.core.ResolvableType;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -177,7 +178,8 @@ class StateValuesTests {
 				{ 1L << 40, int.class }, { 200, byte.class }, { 2, boolean.class }, { 2, DayOfWeek.class },
 				{ "2", DayOfWeek.class }, { 65, char.class }, { 2, Instant.class }, { 2, ZonedDateTime.class },
 				{ 2, Duration.class }, { "007", int.class }, { "", Integer.class }, { "", UUID.class },
-				{ LocalDateTime.parse("2026-01-01T10:00"), LocalDate.class }, { Instant.ofEpochSecond(0, 1), Date.class },
+				{ LocalDateTime.parse("2026-01-01T10:00"), LocalDate.class },
+				{ Instant.ofEpochSecond(0, 1), Date.class },
 				{ OffsetDateTime.parse("2026-01-01T10:00+02:00"), Instant.class },
 				{ new double[] { Math.PI }, float[].class }, { new int[] { 2 }, boolean[].class },
 				{ new Integer[] { null }, int[].class },
@@ -203,16 +205,21 @@ class StateValuesTests {
 
 	@Test
 	void sameTypeIsAlwaysRead() {
-		for (Object value : List.of(2e23, 1e23, -0.0, Double.MIN_VALUE, Float.NEGATIVE_INFINITY, 1.0e10f, 'c', (byte) -1,
-				new BigDecimal("1E+3"), Month.MARCH, Year.of(2026), YearMonth.of(2026, 1), Duration.ofMillis(1500),
-				LocalDateTime.parse("2026-01-01T10:00"), OffsetDateTime.parse("2026-01-01T10:00+02:00"), new Date(1),
-				new Timestamp(1), Locale.GERMANY, Locale.ROOT, URI.create(""), OptionalInt.of(1), new char[] { 'a' },
-				new double[100], new long[0], new byte[][] { { 1 } })) {
+		for (Object value : List.of(2e23, 1e23, -0.0, Double.MIN_VALUE, Float.NEGATIVE_INFINITY, 1.0e10f, 'c',
+				(byte) -1, new BigDecimal("1E+3"), Month.MARCH, Year.of(2026), YearMonth.of(2026, 1),
+				Duration.ofMillis(1500), LocalDateTime.parse("2026-01-01T10:00"),
+				OffsetDateTime.parse("2026-01-01T10:00+02:00"), new Date(1), new Timestamp(1), Locale.GERMANY,
+				Locale.ROOT, URI.create(""), OptionalInt.of(1), new char[] { 'a' }, new double[100],
+				new BigInteger("1".repeat(2000)), new long[0], new byte[][] { { 1 } })) {
 			assertThat(convert(value, value.getClass())).isEqualTo(value);
 		}
 		for (Object key : List.of(2e23, new Date(1), Instant.EPOCH, UUID.randomUUID(), Locale.GERMANY, 'c', true)) {
-			assertThat(copy(Map.of(key, 1), generic(Map.class, key.getClass(), Integer.class))).isEqualTo(Map.of(key, 1));
+			assertThat(copy(Map.of(key, 1), generic(Map.class, key.getClass(), Integer.class)))
+				.isEqualTo(Map.of(key, 1));
 		}
+		Tree leaf = new Tree(Map.of(), Set.of());
+		Tree tree = new Tree(Map.of("a", leaf), Set.of(leaf));
+		assertThat(copy(tree, Tree.class)).isEqualTo(tree);
 		Order order = new Order(Long.MAX_VALUE, Set.of("a", "b"), Map.of("a", 0.1, "b", 2e23));
 		assertThat(copy(order, Order.class)).isEqualTo(order);
 		// Jackson buffers what comes before the name of the subtype
@@ -296,7 +303,8 @@ class StateValuesTests {
 
 	private static Type generic(Class<?> type, Type... arguments) {
 		return ResolvableType
-			.forClassWithGenerics(type, Stream.of(arguments).map(ResolvableType::forType).toArray(ResolvableType[]::new))
+			.forClassWithGenerics(type,
+					Stream.of(arguments).map(ResolvableType::forType).toArray(ResolvableType[]::new))
 			.getType();
 	}
 
@@ -314,6 +322,9 @@ class StateValuesTests {
 	@JsonTypeName("order")
 	record Order(@JsonSerialize(using = ToStringSerializer.class) long id, Set<String> tags,
 			Map<String, Double> rates) {
+	}
+
+	record Tree(Map<String, Tree> named, Set<Tree> others) {
 	}
 
 	record Nothing() {

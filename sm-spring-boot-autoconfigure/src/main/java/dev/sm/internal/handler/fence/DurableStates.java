@@ -28,6 +28,8 @@ import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedState;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DataRetrievalFailureException;
@@ -52,6 +54,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Thread-safe.
  */
 public final class DurableStates implements DefaultKeyedStates.Durable {
+
+	private static final Logger logger = LoggerFactory.getLogger(DurableStates.class);
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -336,6 +340,9 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 			}
 			// throws if there is a later owner, and restores a fence that is missing
 			this.fence.requireLatestOwner(connection, this.shard);
+			logger.error("A value of state '{}' (key_hash {}) was changed in the database by someone else, so this "
+					+ "instance may have served an older one. It now reads it again. The table was changed by hand, "
+					+ "or a former owner wrote late while the number of shards changed", this.id.state(), key.hash());
 			throw new OptimisticLockingFailureException("A value of state '" + this.id.state()
 					+ "' was changed in the database by someone else. This update changed nothing; try it again");
 		}
