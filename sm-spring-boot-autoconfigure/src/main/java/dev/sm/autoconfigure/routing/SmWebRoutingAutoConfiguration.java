@@ -14,6 +14,7 @@ import dev.sm.internal.routing.forward.OpenStreams;
 import dev.sm.internal.routing.forward.ShutdownNotice;
 import dev.sm.internal.routing.servlet.EarlyFilterRegistration;
 import dev.sm.internal.routing.servlet.ForwardingFilter;
+import dev.sm.internal.routing.servlet.JettyTunnel;
 import dev.sm.internal.routing.servlet.KeyArgumentResolver;
 import dev.sm.internal.routing.servlet.KeyFinder;
 import dev.sm.internal.routing.servlet.OriginalClientCustomizer;
@@ -161,9 +162,13 @@ public final class SmWebRoutingAutoConfiguration {
 		 */
 		@Bean
 		WebServerFactoryCustomizer<JettyServletWebServerFactory> originalClientJettyCustomizer(
-				ForwardingHeaderReader reader) {
-			return (factory) -> factory
-				.addServerCustomizers((server) -> OriginalClientCustomizer.install(server, reader));
+				ForwardingHeaderReader reader, SmProperties properties) {
+			return (factory) -> factory.addServerCustomizers((server) -> {
+				OriginalClientCustomizer.install(server, reader);
+				if (!properties.routing().forward().routes().isEmpty()) {
+					JettyTunnel.requireHttp1(server);
+				}
+			});
 		}
 
 	}

@@ -118,6 +118,12 @@ final class Exchange
 		return (body != null) ? body.sent() : 0;
 	}
 
+	/** Whether the owner has all of the body that the client has sent so far. */
+	boolean awaitsClient() {
+		RequestBody body = this.requestBody;
+		return body != null && body.awaitsClient();
+	}
+
 	/** Aborts the attempt. */
 	void abort(Exception cause) {
 		if (finish(false)) {
@@ -135,7 +141,9 @@ final class Exchange
 			return false;
 		}
 		RequestBody sent = this.requestBody;
-		boolean whole = this.entity == null || (sent != null && sent.isOver());
+		// the owner would take the next request for the rest of a body that is too short
+		boolean whole = this.entity == null
+				|| (sent != null && sent.isOver() && sent.sent() >= this.entity.getContentLength());
 		if (sent != null) {
 			sent.stop();
 		}

@@ -16,6 +16,7 @@ import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.HttpRequest;
 import org.apache.hc.core5.http.HttpResponse;
+import org.apache.hc.core5.http.HttpStatus;
 import org.apache.hc.core5.http.message.BasicHttpRequest;
 
 import org.springframework.util.StringUtils;
@@ -109,6 +110,10 @@ public final class ForwardedHeaders {
 			String name = header.getName().toLowerCase(Locale.ROOT);
 			if (name.equals("content-length")) {
 				length = Long.parseLong(header.getValue());
+			}
+			else if (name.equals("upgrade") && ownerResponse.getCode() == HttpStatus.SC_UPGRADE_REQUIRED) {
+				// it names the protocol that the client must ask for
+				action.accept(header.getName(), header.getValue());
 			}
 			else if (!HOP_BY_HOP.contains(name) && !header.getName().equalsIgnoreCase(ShardHeaders.LEAVING)) {
 				action.accept(header.getName(), header.getValue());

@@ -246,7 +246,7 @@ final class ForwardedRequest {
 			return;
 		}
 		if (this.proxied.isCommitted()) {
-			breakOff(cause);
+			breakOff(owner, cause);
 			return;
 		}
 		this.status = 0;
@@ -305,9 +305,9 @@ final class ForwardedRequest {
 		next();
 	}
 
-	/** Aborts the response. Clients of an event stream reconnect when it ends. */
-	private void breakOff(Exception cause) {
-		if (this.proxied.isEventStream()) {
+	/** Aborts the response. For an event stream, a move of its shard is a regular end. */
+	private void breakOff(ShardOwner owner, Exception cause) {
+		if (this.proxied.isEventStream() && this.forwarder.isMoving(this.target, owner)) {
 			complete();
 		}
 		else if (this.over.compareAndSet(false, true)) {

@@ -322,6 +322,13 @@ public final class Forwarder implements AutoCloseable {
 			.orElse(null);
 	}
 
+	/** Whether a shard has left its owner, or the owner or this instance stops. */
+	boolean isMoving(TargetResolver.Target target, ShardOwner owner) {
+		TargetResolver.Presence presence = this.targets.presence().apply(target.service(), owner.participantId());
+		return this.leaving || presence != TargetResolver.Presence.LIVE
+				|| target.owner().filter((known) -> known.epoch() == owner.epoch()).isEmpty();
+	}
+
 	/**
 	 * Signs a request for its owner. Returns {@code null} while no secret is available.
 	 */
@@ -500,7 +507,8 @@ public final class Forwarder implements AutoCloseable {
 		}
 
 		private void check(Exchange exchange, long now) {
-			if (exchange.sent() != this.sent) {
+			// how long a client may pause is up to the web servers
+			if (exchange.sent() != this.sent || exchange.awaitsClient()) {
 				this.sent = exchange.sent();
 				this.lastProgressAt = now;
 			}

@@ -30,6 +30,8 @@ final class RequestBody {
 
 	private boolean complete;
 
+	private volatile boolean drained;
+
 	private volatile boolean over;
 
 	/** Creates a body that the client is still sending. */
@@ -38,6 +40,7 @@ final class RequestBody {
 		this.out = out;
 		this.failed = failed;
 		this.buffer = ByteBuffer.allocate(bufferSize).limit(0);
+		this.drained = true;
 	}
 
 	/** Creates a body that was read before. */
@@ -61,6 +64,11 @@ final class RequestBody {
 	/** Returns the number of bytes that were sent. */
 	long sent() {
 		return this.sent;
+	}
+
+	/** Whether all that has arrived was sent, and the client has more to send. */
+	boolean awaitsClient() {
+		return this.drained && !this.over;
 	}
 
 	/** Whether the whole body was sent. */
@@ -116,6 +124,7 @@ final class RequestBody {
 			}
 			else {
 				int read = read();
+				this.drained = read == 0;
 				if (read == 0) {
 					return;
 				}

@@ -86,6 +86,7 @@ public final class ForwardingHandler implements HttpHandler {
 		try {
 			ForwardingInfo forwarding = this.reader.read(signature, request.getMethod().name(),
 					NettyRequests.uri(request));
+			ResponseFraming.enforce(request);
 			ReactiveOriginalClientRequest original = new ReactiveOriginalClientRequest(request, forwarding.client());
 			return new Call(original, response, new Arrival(forwarding, original::accept)).route();
 		}

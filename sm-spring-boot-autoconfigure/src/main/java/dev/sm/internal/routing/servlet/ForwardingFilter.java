@@ -221,11 +221,14 @@ public final class ForwardingFilter implements Filter {
 		this.beforeForward.accept(request, response);
 		ServletContainer container = ServletContainer.of(request.getServletContext());
 		ServletProxiedRequest proxied = new ServletProxiedRequest(request, response, container);
-		if (!container.forwardsSockets() && !ServletProxiedRequest.hasBody(request)
-				&& ForwardedHeaders.isHandshake(proxied)) {
+		boolean connect = request.getMethod().equals("CONNECT");
+		if (connect || (!container.forwardsSockets() && !ServletProxiedRequest.hasBody(request)
+				&& ForwardedHeaders.isHandshake(proxied))) {
 			this.forwarder.get().countRefusal(request.getMethod(), ShardHeaders.MISDIRECTED);
-			Refusal.send(response, ShardHeaders.MISDIRECTED, "shard " + target.shardId()
-					+ " is owned by another instance, and a WAR in Jetty cannot forward WebSockets; embed Jetty");
+			Refusal.send(response, ShardHeaders.MISDIRECTED,
+					"shard " + target.shardId() + " is owned by another instance, and "
+							+ (connect ? "sm does not forward CONNECT; open WebSockets with HTTP/1.1"
+									: "a WAR in Jetty cannot forward WebSockets; embed Jetty"));
 			return;
 		}
 		Forwarder forwarder = this.forwarder.get();

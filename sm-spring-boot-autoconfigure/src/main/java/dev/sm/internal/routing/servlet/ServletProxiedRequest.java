@@ -61,6 +61,9 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	 */
 	static final String FORWARDED = "org.apache.tomcat.request.forwarded";
 
+	/** Attribute that tells Tomcat whether a request may outlast its thread. */
+	private static final String ASYNC_SUPPORTED = "org.apache.catalina.ASYNC_SUPPORTED";
+
 	/** The bytes of a request's head besides its method, its URI and its headers. */
 	static final int REQUEST_OVERHEAD = 14;
 
@@ -122,6 +125,10 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	 * @param forward called with whether the request has no body
 	 */
 	void start(Consumer<Boolean> forward) throws IOException {
+		if (this.container == ServletContainer.TOMCAT && !this.request.isAsyncSupported()) {
+			// a valve forbids it by default; at the owner, that valve sees the response
+			this.request.setAttribute(ASYNC_SUPPORTED, true);
+		}
 		AsyncContext context = this.request.startAsync(this.request, this.response);
 		context.setTimeout(0);
 		context.addListener(new Departure());

@@ -30,12 +30,19 @@ import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.simulation.TestSettings;
 import dev.sm.shard.Shard;
+import jakarta.servlet.ServletException;
+import org.apache.catalina.connector.Request;
+import org.apache.catalina.connector.Response;
+import org.apache.catalina.valves.ValveBase;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+
+import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -170,7 +177,7 @@ class BrokenOwnerTests {
 
 	@Test
 	@Tag("full")
-	void anUploadMayLastLongerThanTheTimeoutWhileItMoves() throws Exception {
+	void aClientMayPauseItsUploadForLongerThanTheTimeout() throws Exception {
 		String shard = shardOfABrokenOwner("sm.routing.forward.timeout=3s");
 		serve((socket) -> {
 			answer(socket, "HTTP/1.1 100 Continue\r\n\r\n", false);
@@ -181,10 +188,9 @@ class BrokenOwnerTests {
 		try (Socket slow = new Socket(url.getHost(), url.getPort())) {
 			String begin = "POST /body/" + shard + " HTTP/1.1\r\nHost: a\r\nContent-Length: 16000\r\n\r\n";
 			slow.getOutputStream().write(begin.getBytes(StandardCharsets.US_ASCII));
-			for (int sent = 0; sent < 40; sent++) {
-				slow.getOutputStream().write(new byte[400]);
-				assertThat(new CountDownLatch(1).await(90, TimeUnit.MILLISECONDS)).isFalse();
-			}
+			slow.getOutputStream().write(new byte[8000]);
+			assertThat(new CountDownLatch(1).await(3600, TimeUnit.MILLISECONDS)).isFalse();
+			slow.getOutputStream().write(new byte[8000]);
 			byte[] response = new byte[4096];
 			int length = slow.getInputStream().read(response);
 			assertThat(new String(response, 0, length, StandardCharsets.US_ASCII)).startsWith("HTTP/1.1 200");
@@ -204,8 +210,14 @@ class BrokenOwnerTests {
 	void anAnswerThatBreaksLaterIsNotPassedOffAsComplete() throws Exception {
 		String shard = shardOfABrokenOwner();
 		String body = "x".repeat(100_000);
-		serve((socket) -> answer(socket, "HTTP/1.1 200 OK\r\nContent-Length: 900000\r\n\r\n" + body));
+		serve((socket) -> write(socket,
+				head(socket).contains("?events")
+						? "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nTransfer-Encoding: chunked\r\n\r\n"
+								+ "3\r\n:\n\n\r\n"
+						: "HTTP/1.1 200 OK\r\nContent-Length: 900000\r\n\r\n" + body));
 		assertThatIOException().isThrownBy(() -> send("GET", "/shard/" + shard));
+		// https://github.com/api7/aisix/pull/198
+		assertThatIOException().isThrownBy(() -> send("GET", "/shard/" + shard + "?events"));
 	}
 
 	@Test
@@ -313,6 +325,17 @@ class BrokenOwnerTests {
 	}
 
 	@Test
+	void aValveWithoutAsyncSupportDoesNotStopForwarding() throws Exception {
+		assumeTrue(getClass() == BrokenOwnerTests.class, "valves are Tomcat's");
+		String shard = shardOfABrokenOwner("spring.main.sources=" + BlockingValve.class.getName());
+		serve((socket) -> answer(socket, "HTTP/1.1 426 X\r\nUpgrade: websocket\r\nContent-Length: 2\r\n\r\nok"));
+		HttpResponse<String> response = send("GET", "/shard/" + shard);
+		assertThat(response.body()).isEqualTo("ok");
+		assertThat(response.headers().allValues("Upgrade")).as("belongs to status 426").containsExactly("websocket");
+		assertThat(this.instance.bean(BlockingValve.class).requests).hasValue(1);
+	}
+
+	@Test
 	void garbageIsABadGateway() throws Exception {
 		String shard = shardOfABrokenOwner();
 		serve((socket) -> answer(socket, "no http at all\r\n\r\n"));
@@ -380,6 +403,26 @@ class BrokenOwnerTests {
 			.timeout(Duration.ofSeconds(30))
 			.method(method, BodyPublishers.noBody())
 			.build();
+	}
+
+	/** Adds a valve with Tomcat's default, which is no async support. */
+	static class BlockingValve implements WebServerFactoryCustomizer<TomcatServletWebServerFactory> {
+
+		private final AtomicInteger requests = new AtomicInteger();
+
+		@Override
+		public void customize(TomcatServletWebServerFactory factory) {
+			factory.addContextValves(new ValveBase() {
+
+				@Override
+				public void invoke(Request request, Response response) throws IOException, ServletException {
+					BlockingValve.this.requests.incrementAndGet();
+					getNext().invoke(request, response);
+				}
+
+			});
+		}
+
 	}
 
 	/** What the owner does with a connection. */

@@ -226,7 +226,7 @@ abstract class KindsOfRequestContract {
 		}
 	}
 
-	private static String handshake(String path, String connection) {
+	static String handshake(String path, String connection) {
 		return "GET " + path + " HTTP/1.1\r\nHost: a\r\nConnection: " + connection + "\r\nUpgrade: websocket\r\n"
 				+ "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
 	}

@@ -232,6 +232,17 @@ class WebFluxApplication {
 			return response.writeWith(Flux.just(buffer("x".repeat(size))));
 		}
 
+		/** Writes "abcdef", whatever its status and length are. */
+		@GetMapping("/misframed/{id}")
+		Mono<Void> misframed(@ShardKey(shardId = true) @PathVariable String id, @RequestParam int status,
+				@RequestParam long length, @RequestParam boolean whole, ServerHttpResponse response) {
+			response.setRawStatusCode(status);
+			if (length >= 0) {
+				response.getHeaders().setContentLength(length);
+			}
+			return response.writeWith(whole ? Mono.just(buffer("abcdef")) : Flux.just(buffer("abcd"), buffer("ef")));
+		}
+
 		@RequestMapping("/trailers/{id}")
 		Mono<Void> trailers(@ShardKey(shardId = true) @PathVariable String id, ServerHttpRequest request,
 				ServerHttpResponse response) {

@@ -11,12 +11,16 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Scanner;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.routing.ShardRouter;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.netty.ByteBufFlux;
@@ -94,6 +98,47 @@ class WebFluxKindsTests extends KindsOfRequestContract {
 			.during(Duration.ofMillis(500))
 			.until(() -> Collections.frequency(uploads, "begun") == Collections.frequency(uploads, "ended"));
 		assertThat(uploads).containsOnly("begun", "ended");
+	}
+
+	/**
+	 * https://github.com/ledgetech/lua-resty-http/issues/137 and
+	 * https://github.com/Kaliumhexacyanoferrat/GenHTTP/issues/90
+	 */
+	@ParameterizedTest
+	@CsvSource({ "200,3,abc", "200,5,abcde", "200,0,''", "204,-1,''", "304,-1,''", "304,6,''" })
+	void anInstanceGetsNoMoreThanTheHeadOfAResponseSays(int status, int length, String body) throws Exception {
+		String shard = this.shards.get(0);
+		for (boolean whole : List.of(true, false)) {
+			String uri = "/misframed/%s?status=%d&length=%d&whole=%s".formatted(shard, status, length, whole);
+			try (Socket socket = new Socket("127.0.0.1", URI.create(this.owner.url()).getPort())) {
+				socket.setSoTimeout(30_000);
+				socket.getOutputStream()
+					.write((forwarded(uri) + forwarded("/shard/" + shard)).getBytes(StandardCharsets.ISO_8859_1));
+				String responses = new Scanner(socket.getInputStream(), StandardCharsets.ISO_8859_1)
+					.findWithinHorizon("(?s)^.*?\r\n\r\np1", 0);
+				assertThat(responses).as(uri).startsWith("HTTP/1.1 " + status);
+				assertThat(body(responses)).as(uri).startsWith("\r\n\r\n" + body + "HTTP/1.1 200");
+			}
+		}
+	}
+
+	@Test
+	void aResponseThatIsShorterThanItsLengthIsBroken() throws Exception {
+		for (boolean whole : List.of(true, false)) {
+			assertThat(get(this.other, "/misframed/" + this.shards.get(0) + "?status=200&length=7&whole=" + whole)
+				.statusCode()).isEqualTo(502);
+		}
+	}
+
+	/** Returns a request as the other instance would send it. */
+	private String forwarded(String uri) {
+		long epoch = this.owner.bean(ShardRouter.class).ownerOf(this.shards.get(0)).orElseThrow().epoch();
+		ClientView client = new ClientView("http", "a", 80, "10.0.0.1", "10.0.0.1", 1, List.of(), "", "");
+		return "GET " + uri + " HTTP/1.1\r\nHost: a\r\nSm-Hop: "
+				+ this.other.bean(ForwardingSigner.class)
+					.write(new ForwardingInfo(ThreadLocalRandom.current().nextLong(), epoch, Long.MAX_VALUE, client),
+							new ForwardingSigner.Bound("p1", "GET", uri))
+				+ "\r\n\r\n";
 	}
 
 	@Test
