@@ -52,6 +52,8 @@ public interface KeyedState<V> {
 	 * @throws IllegalStateException if a change removes its own key, or if the key stays
 	 * busy with an update; nothing was changed
 	 */
-	void remove(String key);
+	default void remove(String key) {
+		update(key, (value) -> null);
+	}
 
 }
