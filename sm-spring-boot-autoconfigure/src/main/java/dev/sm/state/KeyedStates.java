@@ -6,7 +6,8 @@ package dev.sm.state;
  * a mistake fails the start.
  * <p>
  * A name has 1 to 100 letters, digits, dots, hyphens and underscores. It identifies the
- * values on all instances and in all releases. Declaring it again returns the same state.
+ * values on all instances and in all releases, as long as its kind stays: a state in
+ * memory and a durable one share no values. Declaring it again returns the same state.
  * Values are written as JSON, with Jackson 3. Their fields may come and go between
  * releases. Thread-safe.
  */

@@ -4,6 +4,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
@@ -141,6 +143,36 @@ class MemoryStateHandoffTests {
 		next.getBeanProvider(FailingDropWithSnapshot.class).ifAvailable((bean) -> assertThat(bean.owners).isEqualTo(2));
 	}
 
+	// https://github.com/apache/flink/pull/1150
+	@Test
+	void aSnapshotKeepsTheStateThatAHandlerStartedWith(@TempDir Path directory) throws Exception {
+		String store = "--sm.shards.state-store=" + directory;
+		ConfigurableApplicationContext first = start("a", List.of(Notes.class, Position.class), store);
+		await().until(() -> notes(first).update("a", (none) -> "1") != null);
+		first.close();
+		ConfigurableApplicationContext next = start("b", List.of(Notes.class, Position.class), store,
+				"--sm.shards.snapshot-interval=100ms");
+		await().until(() -> notes(next).update("a", (one) -> "a later note") != null);
+		await().ignoreExceptions().untilAsserted(() -> {
+			try (Stream<Path> files = Files.walk(directory)) {
+				assertThat(files.filter(Files::isRegularFile))
+					.anySatisfy((file) -> assertThat(file).content(StandardCharsets.ISO_8859_1)
+						.contains("a later note", Position.STATE));
+			}
+		});
+	}
+
+	// https://github.com/apache/flink/pull/23208
+	@Test
+	void aReleaseThatTakesNoStateOfAHandlerReportsItsLoss() {
+		ConfigurableApplicationContext first = start("a", List.of(Notes.class, Position.class));
+		await().until(() -> notes(first).update("large", (none) -> LARGE) != null);
+		ConfigurableApplicationContext next = start("b", List.of(Notes.class));
+		first.close();
+		awaitLarge(next);
+		assertThat(details(next).get("lostStates").toString()).contains("this release takes none");
+	}
+
 	@Test
 	void onlyInstancesGetASnapshot() throws Exception {
 		URI states = owner().getBean(StateServer.class).get();
@@ -251,6 +283,22 @@ class MemoryStateHandoffTests {
 		@OnShardSnapshot
 		Integer snapshot() {
 			return this.owners;
+		}
+
+	}
+
+	@ShardHandler
+	static class Position {
+
+		static final String STATE = "position 5";
+
+		@OnShardAdd
+		void add(Shard shard, @Nullable String state) {
+		}
+
+		@OnShardDrop
+		String drop() {
+			return STATE;
 		}
 
 	}

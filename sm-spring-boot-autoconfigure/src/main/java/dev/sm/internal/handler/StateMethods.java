@@ -37,6 +37,12 @@ final class StateMethods {
 	/** The shards that were prepared, and not added or dropped since. */
 	private final Set<String> prepared = ConcurrentHashMap.newKeySet();
 
+	/**
+	 * The states that a handler without a snapshot method has started with. They are its
+	 * part of the snapshots, which would otherwise replace them in the state store.
+	 */
+	private final Map<String, StateBuffer> started = new ConcurrentHashMap<>();
+
 	private final KeyedPart keyed;
 
 	private final HandlerValues values;
@@ -97,6 +103,7 @@ final class StateMethods {
 		try {
 			StateParts parts = (state != null) ? StateParts.of(state) : null;
 			this.keyed.add(shard, parts);
+			noteStart(shard, (parts != null) ? parts.handler() : null);
 			Object result = read(HandlerEvent.ADD, shard, (parts != null) ? parts.handler() : null);
 			this.keyed.open(shard);
 			if (takesState()) {
@@ -113,6 +120,27 @@ final class StateMethods {
 		}
 		finally {
 			this.prepared.remove(shard.id());
+		}
+	}
+
+	private void noteStart(Shard shard, @Nullable InputStream state) throws IOException {
+		forgetStart(shard);
+		if (state == null) {
+			return;
+		}
+		if (!this.leavesState && stateType(HandlerEvent.ADD) == null) {
+			this.states.report().lost(shard, "its last owner left a handler's state, and this release takes none");
+		}
+		else if (this.leavesState && !this.methods.containsKey(HandlerEvent.SNAPSHOT) && this.keyed.isPossible()
+				&& !this.states.repository().snapshotInterval().isZero()) {
+			state.transferTo(this.started.computeIfAbsent(shard.id(), (id) -> new StateBuffer()));
+		}
+	}
+
+	private void forgetStart(Shard shard) {
+		StateBuffer state = this.started.remove(shard.id());
+		if (state != null) {
+			state.delete();
 		}
 	}
 
@@ -145,6 +173,7 @@ final class StateMethods {
 			return null;
 		}
 		ShardSnapshots.Writer handler = dropOrRefuse(shard, entries, offered);
+		forgetStart(shard);
 		StateBuffer state = (offered != null) ? offered : new StateBuffer();
 		try {
 			StateParts parts = StateParts.afterSnapshot(state).afterHandler(dropBeside(entries, shard, handler, state));
@@ -259,12 +288,18 @@ final class StateMethods {
 
 	/** Forgets what was downloaded or loaded for a shard. */
 	void discard(Shard shard) {
+		forgetStart(shard);
 		this.keyed.remove(shard);
 		this.states.forgetIncoming(shard);
 	}
 
 	/** Writes the handler's snapshot, and returns whether it returned a value. */
 	boolean snapshot(Shard shard, OutputStream target) throws Exception {
+		StateBuffer start = this.started.get(shard.id());
+		if (start != null) {
+			start.open(0).transferTo(target);
+			return true;
+		}
 		return write(HandlerEvent.SNAPSHOT, shard, target);
 	}
 
