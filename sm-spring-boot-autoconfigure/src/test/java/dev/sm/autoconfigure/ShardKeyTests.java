@@ -1,5 +1,6 @@
 package dev.sm.autoconfigure;
 
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -20,6 +21,7 @@ import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 import dev.sm.routing.web.ShardKey;
 import dev.sm.shard.Shard;
+import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +34,7 @@ import org.springframework.beans.propertyeditors.StringTrimmerEditor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.boot.webmvc.autoconfigure.WebMvcAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -40,6 +43,7 @@ import org.springframework.web.bind.annotation.CookieValue;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.InitBinder;
+import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -71,20 +75,22 @@ class ShardKeyTests {
 				await().until(() -> manager.held().size() == 2
 						&& !manager.forService("pumps").assignment().owners().isEmpty());
 			}
-			for (int key = 1; key < 8; key++) {
+			for (int key = 1; key < 6; key++) {
 				for (String path : List.of("/long/00%d", "/long/0x%d", "/long/+%d;a=b", "/method/00%d",
-						"/optional?key=0%d", "/text?key%%5B%%5D=%d")) {
+						"/optional?key=0%d", "/text?key%%5B%%5D=%d", "/optional?key=%d&key=9", "/segment/00%d",
+						"/routed/path/00%d/x", "/routed/param?key=0%d&key=9", "/routed/plain?key=0%d")) {
 					assertThat(ask(first, path.formatted(key), null)).as(path).isEqualTo("200 owner of " + key);
 				}
 				// only the method's binder knows that this is the same key
 				assertRefusedOrOwned(List.of(first, second), "/text?key=%20" + key, null, "" + key);
-				assertRefusedOrOwned(List.of(first, second), "/optional?key=" + key + "&key=9", null, null);
+				checkAttributes(first, second, key);
 				if (application == ServletApplication.class) {
 					checkServlets(first, second, key);
 				}
 			}
 			assertThat(ask(first, "/optional", null)).isEqualTo("200 no key");
 			assertThat(ask(first, "/long/x", null)).startsWith("400");
+			assertThat(ask(first, "/routed/plain?key=x", null)).startsWith("400");
 			assertThat(ask(first, "/cookie", null)).isEqualTo("200 owner of 5");
 			for (ApplicationContext instance : List.of(first, second)) {
 				assertThat(ask(instance, "/pumps/north", null)).isEqualTo("200 north");
@@ -93,7 +99,26 @@ class ShardKeyTests {
 		}
 	}
 
+	/** See https://github.com/observatorium/api/pull/595. */
+	private static void checkAttributes(ApplicationContext first, ApplicationContext second, int key) throws Exception {
+		for (String path : List.of("/attribute?key=", "/routed/attribute?key=", "/routed/path/")) {
+			assertThat(ask(first, path + key, "text=a")).as(path).isEqualTo("200 owner of " + key);
+			for (String form : List.of("key=9", "Key=9", "!key=9")) {
+				assertThat(ask(first, path + key, form)).as(path + form).matches("(400|421) .*|200 owner of .*");
+			}
+		}
+		assertRefusedOrOwned(List.of(first, second), "/routed/path/0" + key, "", "" + key);
+		assertRefusedOrOwned(List.of(first, second), "/routed/path/9?key=" + key, "", "" + key);
+		assertRefusedOrOwned(List.of(first, second), "/routed/text?key=%20" + key, null, "" + key);
+		assertThat(ask(first, "/attribute", "key=" + key)).matches("(400|421) .*form.*|200 owner of .*");
+		assertThat(ask(first, "/attribute?key=9&key=" + key, "")).startsWith("400").contains("send it once");
+	}
+
 	private static void checkServlets(ApplicationContext first, ApplicationContext second, int key) throws Exception {
+		assertThat(ask(first, "/routed/servlet?key=" + key, "key=9")).isEqualTo("200 owner of " + key);
+		assertThat(ask(first, "/routed/servlet?key%5B%5D=9", "key=" + key)).startsWith("400").contains("in the query");
+		// https://github.com/envoyproxy/envoy/issues/26345
+		assertThat(ask(first, "/routed/servlet?key=9&key=" + key, null)).startsWith("400").contains("send it once");
 		assertThat(ask(first, "/save/" + key, "save=1")).isEqualTo("200 owner of " + key);
 		assertThat(ask(first, "/delete/" + key, "_method=DELETE")).isEqualTo("200 owner of " + key);
 		assertRefusedOrOwned(List.of(first), "/form?key=a", "key=" + key, "a," + key);
@@ -108,8 +133,7 @@ class ShardKeyTests {
 	private static void assertRefusedOrOwned(List<ApplicationContext> instances, String path, String form, String key)
 			throws Exception {
 		for (ApplicationContext instance : instances) {
-			assertThat(ask(instance, path, form)).as(path)
-				.matches("421 .*|200 owner of " + ((key != null) ? key : ".*"));
+			assertThat(ask(instance, path, form)).as(path).matches("421 .*|200 owner of " + key);
 		}
 	}
 
@@ -117,7 +141,7 @@ class ShardKeyTests {
 	void aMisplacedKeyFailsTheStart() {
 		Map.of(Body.class, "cannot be in the body", NoController.class, "no request mapping", NoMapping.class,
 				"no request mapping", Twice.class, "2 times", Many.class, "one value", Misspelled.class,
-				"path variable 'user'", OtherService.class, "service 'other'")
+				"path variable 'user'", OtherService.class, "service 'other'", NoSegment.class, "segment 3")
 			.forEach((type, message) -> new WebApplicationContextRunner()
 				.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmWebRoutingAutoConfiguration.class,
 						WebMvcAutoConfiguration.class))
@@ -129,17 +153,22 @@ class ShardKeyTests {
 	private ConfigurableApplicationContext start(Class<?> application) {
 		boolean servlet = application == ServletApplication.class;
 		return new SpringApplicationBuilder(application, Keys.class, Pumps.class)
-			.sources(servlet ? new Class<?>[] { Servlets.class } : new Class<?>[0])
+			.sources(servlet ? new Class<?>[] { Servlets.class, Plain.class } : new Class<?>[0])
 			.properties(this.name, "server.port=0", "server.address=127.0.0.1", "server.shutdown=immediate",
 					"sm.shards.count=4", "sm.routing.forward.shutdown-grace-period=0s", "spring.main.banner-mode=off",
-					"spring.mvc.hiddenmethod.filter.enabled=true",
-					"spring.main.web-application-type=" + (servlet ? "servlet" : "reactive"))
-			.run();
+					"spring.mvc.hiddenmethod.filter.enabled=true", "server.servlet.context-path=/app",
+					"spring.webflux.base-path=/app", "test.name=key")
+			// in this order, so that the first route finds no key for some paths
+			.run("--sm.routing.forward.routes.a.path=/routed/**", "--sm.routing.forward.routes.a.key=header:X-None",
+					"--sm.routing.forward.routes.b.path=/routed/path/{id}/**",
+					"--sm.routing.forward.routes.b.key=path:id", "--sm.routing.forward.routes.c.path=/routed/*",
+					"--sm.routing.forward.routes.c.key=param:key",
+					"--spring.main.web-application-type=" + (servlet ? "servlet" : "reactive"));
 	}
 
 	private static String ask(ApplicationContext context, String path, String form) throws Exception {
-		HttpRequest.Builder request = HttpRequest.newBuilder(
-				URI.create("http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port") + path));
+		HttpRequest.Builder request = HttpRequest.newBuilder(URI
+			.create("http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port") + "/app" + path));
 		if (form != null) {
 			request.header("Content-Type", "application/x-www-form-urlencoded").POST(BodyPublishers.ofString(form));
 		}
@@ -178,12 +207,49 @@ class ShardKeyTests {
 		}
 
 		@GetMapping("/optional")
-		String optional(@ShardKey @RequestParam Optional<Long> key) {
+		String optional(@ShardKey @RequestParam("${test.name}") Optional<Long> key) {
 			return key.map(this::ran).orElse("no key");
 		}
 
 		@GetMapping("/text")
 		String text(@ShardKey @RequestParam String key) {
+			return ran(key);
+		}
+
+		@GetMapping("/segment/{key}")
+		@ShardKey("path:2")
+		String segment(@PathVariable long key) {
+			return ran(key);
+		}
+
+		@PostMapping("/attribute")
+		@ShardKey("param:${test.name}")
+		String attribute(@ModelAttribute Form form) {
+			return ran(form.key);
+		}
+
+		@PostMapping({ "/routed/attribute", "/routed/path/{key}" })
+		String routedAttribute(Form form) {
+			return ran(form.key);
+		}
+
+		@GetMapping("/routed/path/{key}/x")
+		String routedPath(Shard shard, @PathVariable long key) {
+			return number(shard, key);
+		}
+
+		@GetMapping("/routed/param")
+		String routedParam(@RequestParam long key) {
+			return ran(key);
+		}
+
+		@GetMapping("/routed/plain")
+		String routedPlain(long key) {
+			return ran(key);
+		}
+
+		@GetMapping("/routed/text")
+		String routedText(@RequestParam String key) {
 			return ran(key);
 		}
 
@@ -226,6 +292,33 @@ class ShardKeyTests {
 		@GetMapping("/dispatch")
 		void dispatch(@RequestParam int to, HttpServletRequest request, HttpServletResponse response) {
 			request.startAsync().dispatch("/long/" + to);
+		}
+
+	}
+
+	public static class Form {
+
+		private long key;
+
+		public void setKey(long key) {
+			this.key = key;
+		}
+
+	}
+
+	static class Plain extends ServletRegistrationBean<HttpServlet> {
+
+		Plain(Keys keys) {
+			super(new HttpServlet() {
+
+				private static final long serialVersionUID = 1;
+
+				@Override
+				protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
+					response.getWriter().print(keys.ran(request.getParameter("key")));
+				}
+
+			}, "/routed/servlet");
 		}
 
 	}
@@ -287,6 +380,16 @@ class ShardKeyTests {
 
 		@GetMapping("/{users}")
 		void get(@ShardKey @PathVariable String user) {
+		}
+
+	}
+
+	@RestController
+	static class NoSegment {
+
+		@GetMapping("/a/{b}")
+		@ShardKey("path:3")
+		void get() {
 		}
 
 	}

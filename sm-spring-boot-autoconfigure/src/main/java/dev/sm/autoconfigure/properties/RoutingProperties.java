@@ -1,10 +1,12 @@
 package dev.sm.autoconfigure.properties;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
+import dev.sm.internal.routing.key.KeyPlace;
 import dev.sm.internal.routing.key.RequestKey;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,8 @@ public record RoutingProperties(@DefaultValue Map<String, Service> services, @De
 
 	private static void checkRouted(String prefix, Service service) {
 		checkKey(prefix + "key", service.key());
+		PropertyChecks.require(!KeyPlace.of(service.key()).isVariable(), prefix + "key", service.key(),
+				"a numbered segment such as 'path:2', because a client knows no path variables");
 		PropertyChecks.notNegative(prefix + "keep-instances", service.keepInstances());
 		Double maxLoad = service.maxLoad();
 		PropertyChecks.require(maxLoad == null || (maxLoad > 1 && maxLoad <= 1000), prefix + "max-load", maxLoad,
@@ -48,6 +52,13 @@ public record RoutingProperties(@DefaultValue Map<String, Service> services, @De
 		PropertyChecks.require(route.key() != null, prefix + "key", null,
 				"the source of the key, such as 'path:id' or 'header:X-Tenant'");
 		checkKey(prefix + "key", String.valueOf(route.key()));
+		try {
+			KeyPlace.of(String.valueOf(route.key())).check(List.of(String.valueOf(path)));
+		}
+		catch (IllegalArgumentException ex) {
+			throw new InvalidPropertyException(prefix + "key", "'" + prefix + "key' " + ex.getMessage() + ".",
+					"Change '" + prefix + "key' or '" + prefix + "path'.");
+		}
 	}
 
 	private static void checkKey(String key, String value) {

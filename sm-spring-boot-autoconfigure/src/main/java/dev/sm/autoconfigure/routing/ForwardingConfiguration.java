@@ -38,6 +38,7 @@ import dev.sm.internal.routing.forward.PathRoute;
 import dev.sm.internal.routing.forward.ShutdownNotice;
 import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.internal.routing.forward.TargetResolver.Presence;
+import dev.sm.internal.routing.key.KeyPlace;
 import dev.sm.internal.routing.key.RequestKey;
 import dev.sm.manager.ParticipantState;
 import dev.sm.manager.ServiceDescription;
@@ -210,7 +211,7 @@ class ForwardingConfiguration {
 		List<PathRoute> routes = new ArrayList<>();
 		properties.routes().forEach((name, route) -> {
 			KeyRoute keyRoute = new KeyRoute(route.service(), RequestKey.parse(String.valueOf(route.key())),
-					route.shardId(), false, route.idempotencyKey());
+					route.shardId(), false, route.idempotencyKey(), KeyPlace.of(String.valueOf(route.key())));
 			try {
 				routes.add(PathRoute.of(String.valueOf(route.path()), keyRoute));
 			}

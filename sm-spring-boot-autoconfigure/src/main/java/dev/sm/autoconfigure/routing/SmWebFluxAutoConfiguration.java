@@ -65,15 +65,17 @@ public final class SmWebFluxAutoConfiguration {
 
 	@Bean
 	@Lazy
-	KeyRoutes smKeyRoutes(ConfigurableListableBeanFactory beans) {
-		return new KeyRoutes(beans, "webFluxConversionService");
+	KeyRoutes smKeyRoutes(ConfigurableListableBeanFactory beans, SmProperties properties) {
+		return new KeyRoutes(beans, "webFluxConversionService",
+				ForwardingConfiguration.routes(properties.routing().forward()));
 	}
 
-	/** Fails the start if an annotation is invalid. */
+	/** Fails the start if an annotation or a route is invalid. */
 	@Bean
-	SmartInitializingSingleton smKeyCheck(ShardKeys keys, ObjectProvider<ReactiveKeyFinder> finder) {
+	SmartInitializingSingleton smKeyCheck(ShardKeys keys, ObjectProvider<KeyRoutes> routes,
+			ObjectProvider<ReactiveKeyFinder> finder) {
 		return () -> {
-			if (!keys.services().isEmpty()) {
+			if (routes.getObject().hasConfigured() || !keys.services().isEmpty()) {
 				finder.getObject();
 			}
 		};
@@ -108,10 +110,9 @@ public final class SmWebFluxAutoConfiguration {
 	/** Lazy, because all handler mappings exist when the first request arrives. */
 	@Bean
 	@Lazy
-	ReactiveKeyFinder reactiveKeyFinder(SmProperties properties, ApplicationContext context, KeyRoutes routes,
+	ReactiveKeyFinder reactiveKeyFinder(ApplicationContext context, KeyRoutes routes,
 			ObjectProvider<HandlerMapping> mappings, ObjectProvider<HiddenHttpMethodFilter> hiddenMethods) {
 		return new ReactiveKeyFinder(context, routes, mappings.orderedStream().toList(),
-				ForwardingConfiguration.routes(properties.routing().forward()),
 				hiddenMethods.stream().findAny().isPresent());
 	}
 

@@ -64,8 +64,9 @@ public final class SmWebRoutingAutoConfiguration {
 
 	@Bean
 	@Lazy
-	KeyRoutes smKeyRoutes(ConfigurableListableBeanFactory beans) {
-		return new KeyRoutes(beans, "mvcConversionService");
+	KeyRoutes smKeyRoutes(ConfigurableListableBeanFactory beans, SmProperties properties) {
+		return new KeyRoutes(beans, "mvcConversionService",
+				ForwardingConfiguration.routes(properties.routing().forward()));
 	}
 
 	@Bean
@@ -93,10 +94,9 @@ public final class SmWebRoutingAutoConfiguration {
 	/** Lazy, because all handler mappings exist when the first request arrives. */
 	@Bean
 	@Lazy
-	KeyFinder keyFinder(SmProperties properties, ApplicationContext context, KeyRoutes routes,
-			ObjectProvider<HandlerMapping> mappings, ObjectProvider<HiddenHttpMethodFilter> hiddenMethods) {
+	KeyFinder keyFinder(ApplicationContext context, KeyRoutes routes, ObjectProvider<HandlerMapping> mappings,
+			ObjectProvider<HiddenHttpMethodFilter> hiddenMethods) {
 		return new KeyFinder(context, routes, mappings.orderedStream().toList(),
-				ForwardingConfiguration.routes(properties.routing().forward()),
 				hiddenMethods.stream().findAny().isPresent());
 	}
 

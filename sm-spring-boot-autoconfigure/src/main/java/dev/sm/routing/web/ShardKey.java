@@ -46,7 +46,8 @@ public @interface ShardKey {
 	boolean shardId() default false;
 
 	/**
-	 * Whether standbys may serve requests that permit it.
+	 * Whether standbys may serve requests that permit it, if their method is safe, such
+	 * as GET.
 	 * @return whether they may
 	 */
 	boolean standbys() default false;
@@ -54,9 +55,9 @@ public @interface ShardKey {
 	/**
 	 * The header that contains the idempotency key, by which the method recognizes a
 	 * request that it has already served. If it is set, a request whose response was lost
-	 * is sent once more, unless its body was streamed, with a generated key if it had
-	 * none. Otherwise, this only happens for safe methods, such as GET. The next owner
-	 * must recognize the key too.
+	 * is sent once more, unless its body was streamed. A request without the header gets
+	 * a generated key. Otherwise, this only happens for safe methods, such as GET. The
+	 * next owner must recognize the key too.
 	 * @return the name of the header, or an empty string
 	 */
 	String idempotencyKey() default "";

@@ -255,7 +255,7 @@ public final class Forwarder implements AutoCloseable {
 		if (this.targets.isUnknown(target)) {
 			return refuse(method, HttpStatus.SC_NOT_FOUND, TargetResolver.UNKNOWN, Map.of());
 		}
-		if (this.targets.isStandby(target, header.apply(ShardHeaders.READ))) {
+		if (this.targets.isStandby(target, method, header.apply(ShardHeaders.READ))) {
 			return ForwardingDecision.serve(null, Map.of());
 		}
 		return this.settings.enabled() ? ForwardingDecision.FORWARD

@@ -1,13 +1,17 @@
 package dev.sm.internal.routing.forward;
 
+import java.lang.reflect.Field;
 import java.util.Objects;
+import java.util.function.Function;
 
+import dev.sm.internal.routing.key.KeyPlace;
 import dev.sm.internal.routing.key.RequestKey;
 import dev.sm.internal.routing.key.RequestView;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.MethodParameter;
 import org.springframework.util.ObjectUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Route from the requests of a controller method to their owner. Immutable.
@@ -18,13 +22,29 @@ import org.springframework.util.ObjectUtils;
  * @param shardId whether the key is the id of a shard
  * @param standbys whether standbys may serve requests that permit it
  * @param idempotencyKey the name of the header with the idempotency key, or {@code ""}
- * @param parameter the parameter of the method whose argument is the key, or {@code null}
+ * @param place where the key is in a request
+ * @param parameter the parameter of the method whose argument has the key, or
+ * {@code null}
+ * @param field the field of that argument with the key, or {@code null} if the argument
+ * is the key
  */
 public record KeyRoute(String service, RequestKey key, boolean shardId, boolean standbys, String idempotencyKey,
-		@Nullable MethodParameter parameter) {
+		KeyPlace place, @Nullable MethodParameter parameter, @Nullable Field field) {
 
-	public KeyRoute(String service, RequestKey key, boolean shardId, boolean standbys, String idempotencyKey) {
-		this(service, key, shardId, standbys, idempotencyKey, null);
+	public KeyRoute(String service, RequestKey key, boolean shardId, boolean standbys, String idempotencyKey,
+			KeyPlace place) {
+		this(service, key, shardId, standbys, idempotencyKey, place, null, null);
+	}
+
+	/** Returns this route for a method that gets the key. */
+	KeyRoute to(RequestKey key, MethodParameter parameter, @Nullable Field field) {
+		return new KeyRoute(this.service, key, this.shardId, this.standbys, this.idempotencyKey, this.place, parameter,
+				field);
+	}
+
+	/** Whether an argument of the method is the key. */
+	public boolean isArgument() {
+		return this.parameter != null && this.field == null;
 	}
 
 	/** Returns the key that an argument stands for, or {@code null} if it is absent. */
@@ -45,6 +65,25 @@ public record KeyRoute(String service, RequestKey key, boolean shardId, boolean 
 	public @Nullable Found found(@Nullable Object argument) {
 		String key = keyOf(argument);
 		return (key != null) ? new Found(this, key) : null;
+	}
+
+	/** Returns the key in the field of a model attribute, or {@code null}. */
+	public @Nullable Found foundInField(@Nullable Object attribute) {
+		if (this.field == null || !this.field.getDeclaringClass().isInstance(attribute)) {
+			return null;
+		}
+		Object value = ReflectionUtils.getField(this.field, attribute);
+		// nothing was bound to it
+		return (this.field.getType().isPrimitive() && value instanceof Number number && number.doubleValue() == 0)
+				? null : found(value);
+	}
+
+	/**
+	 * Whether sm adds an idempotency key to a request.
+	 * @param header returns the value of a header of the request
+	 */
+	public boolean addsIdempotencyKey(Function<String, @Nullable String> header) {
+		return !this.idempotencyKey.isEmpty() && header.apply(this.idempotencyKey) == null;
 	}
 
 	/** Key of a request, with its route. */

@@ -1,38 +1,51 @@
 package dev.sm.internal.routing.forward;
 
 import java.lang.annotation.Annotation;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 
+import dev.sm.internal.routing.key.KeyPlace;
 import dev.sm.internal.routing.key.RequestKey;
+import dev.sm.internal.routing.key.RequestView;
+import dev.sm.internal.routing.key.UnclearKeyException;
 import dev.sm.routing.web.ShardKey;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
+import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.MethodParameter;
+import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.convert.ConversionException;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.core.convert.support.DefaultConversionService;
+import org.springframework.http.server.PathContainer;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 import org.springframework.web.bind.annotation.CookieValue;
+import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestParam;
@@ -40,24 +53,34 @@ import org.springframework.web.bind.annotation.ValueConstants;
 import org.springframework.web.method.HandlerMethod;
 
 /**
- * Cache of the routes that {@link ShardKey} defines on controller methods. Thread-safe.
+ * Routes of an application: those that {@link ShardKey} defines on controller methods,
+ * and the configured ones. Thread-safe.
  */
 public final class KeyRoutes {
 
 	private static final Map<Class<? extends Annotation>, String> PLACES = Map.of(PathVariable.class, "path",
 			RequestParam.class, "param", RequestHeader.class, "header", CookieValue.class, "cookie");
 
+	private static final Logger logger = LoggerFactory.getLogger(KeyRoutes.class);
+
 	private final Map<Handler, Optional<KeyRoute>> routes = new ConcurrentHashMap<>();
+
+	private final Map<Binding, KeyRoute> bound = new ConcurrentHashMap<>();
+
+	private final Set<KeyPlace> warned = ConcurrentHashMap.newKeySet();
+
+	private final List<PathRoute> configured;
 
 	private final ConfigurableBeanFactory beans;
 
 	private final ConversionService conversion;
 
 	/**
-	 * Creates an empty cache.
+	 * Creates the routes.
 	 * @param conversion the name of the bean that converts the arguments of controllers
 	 */
-	public KeyRoutes(ConfigurableBeanFactory beans, String conversion) {
+	public KeyRoutes(ConfigurableBeanFactory beans, String conversion, List<PathRoute> configured) {
+		this.configured = List.copyOf(configured);
 		this.beans = beans;
 		this.conversion = beans.containsBean(conversion) ? beans.getBean(conversion, ConversionService.class)
 				: DefaultConversionService.getSharedInstance();
@@ -80,12 +103,109 @@ public final class KeyRoutes {
 			.orElse(null);
 	}
 
-	/** Whether a parameter is the key of a method that was passed to this cache. */
-	public boolean isKey(MethodParameter parameter) {
-		return this.routes.values()
-			.stream()
-			.flatMap(Optional::stream)
-			.anyMatch((route) -> parameter.equals(route.parameter()));
+	/** Whether there are configured routes. */
+	public boolean hasConfigured() {
+		return !this.configured.isEmpty();
+	}
+
+	/**
+	 * Finds the route of a request: that of its method's annotation, or else the first
+	 * configured one that matches the path and finds a key.
+	 * @param path the path within the application, or {@code null} if it is unknown
+	 * @param views returns a view of the request with some path variables
+	 * @return the route, or {@code null} if none applies
+	 */
+	public @Nullable Match match(Mapped mapped, @Nullable PathContainer path,
+			Function<Map<String, ?>, RequestView> views) {
+		KeyRoute annotated = of(mapped.handler());
+		if (annotated != null) {
+			return new Match(bind(annotated, null, mapped), views.apply(mapped.variables()), false);
+		}
+		Match first = null;
+		for (PathRoute each : this.configured) {
+			Map<String, String> variables = (path != null) ? each.match(path) : null;
+			if (variables == null) {
+				continue;
+			}
+			KeyRoute route = bind(each.route(), each.pattern().getPatternString(), mapped);
+			Match match = new Match(route, views.apply(route.isArgument() ? mapped.variables() : variables), true);
+			if (match.mayHaveKey()) {
+				return match;
+			}
+			first = (first != null) ? first : match;
+		}
+		// a preflight request has neither cookies nor headers of the application
+		if (first != null && !first.request().method().equals("OPTIONS") && this.warned.add(first.route().place())) {
+			logger.warn("A request matches a route of 'sm.routing.forward.routes', but has no key in '{}'. "
+					+ "Any instance serves such requests", first.route().place());
+		}
+		return first;
+	}
+
+	/**
+	 * Returns a route for the parameter through which a method gets its key, if any.
+	 * @param own the pattern of a configured route, or {@code null}
+	 */
+	private KeyRoute bind(KeyRoute route, @Nullable String own, Mapped mapped) {
+		if (route.parameter() != null || route.place().name().isEmpty()
+				|| !(mapped.handler() instanceof HandlerMethod method)) {
+			return route;
+		}
+		String pattern = Objects.toString(mapped.pattern(), "");
+		return this.bound.computeIfAbsent(
+				new Binding(route, new Handler(method.getBeanType(), method.getMethod()), pattern),
+				(absent) -> bind(route, route.place().in((own != null) ? own : pattern, pattern), method));
+	}
+
+	private KeyRoute bind(KeyRoute route, KeyPlace place, HandlerMethod method) {
+		for (MethodParameter parameter : method.getMethodParameters()) {
+			KeyPlace source = place(parameter);
+			if (source == null && isPlain(parameter) && isSimple(parameter.getParameterType())) {
+				source = new KeyPlace("param", String.valueOf(parameter.getParameterName()));
+			}
+			// not an entity that a converter loads, whose toString() is no key
+			if (source != null && source.isSame(place)
+					&& isSimple(parameter.nestedIfOptional().getNestedParameterType())) {
+				return route.to(asGiven(RequestKey.parse(place.toString()), parameter), parameter, null);
+			}
+		}
+		for (MethodParameter parameter : method.getMethodParameters()) {
+			Class<?> attribute = attributeType(parameter).toClass();
+			// Spring binds no cookies to fields
+			Field field = (isPlain(parameter) && !place.kind().equals("cookie")
+					&& !attribute.getName().matches("(java|jakarta|org\\.springframework)\\..*"))
+							? ReflectionUtils.findField(attribute, place.name()) : null;
+			if (field != null && !Modifier.isStatic(field.getModifiers()) && isSimple(field.getType())
+					&& field.trySetAccessible()) {
+				return route.to(route.key(), parameter, field);
+			}
+		}
+		return route;
+	}
+
+	/** Returns the type of a model attribute, without a reactive type around it. */
+	public static ResolvableType attributeType(MethodParameter parameter) {
+		ResolvableType type = ResolvableType.forMethodParameter(parameter);
+		return (ReactiveAdapterRegistry.getSharedInstance().getAdapter(type.toClass()) != null) ? type.getGeneric()
+				: type;
+	}
+
+	/** Whether a parameter may have a key, under any route. */
+	public boolean mayBeKey(MethodParameter parameter) {
+		return (hasConfigured() || this.routes.values().stream().anyMatch(Optional::isPresent))
+				&& (source(parameter).isPresent() || isPlain(parameter));
+	}
+
+	/** Whether Spring binds a parameter by its name, or those of its fields. */
+	private static boolean isPlain(MethodParameter parameter) {
+		return parameter.hasParameterAnnotation(ModelAttribute.class)
+				|| Arrays.stream(parameter.getParameterAnnotations())
+					.allMatch((each) -> each.annotationType().getName().matches(".*\\.(validation\\..*|Nullable)"));
+	}
+
+	private static boolean isSimple(Class<?> type) {
+		// the text of a Date depends on the time zone
+		return BeanUtils.isSimpleValueType(type) && !Date.class.isAssignableFrom(type);
 	}
 
 	/**
@@ -98,15 +218,11 @@ public final class KeyRoutes {
 		if (route == null) {
 			return;
 		}
-		ShardKey onMethod = method.getMethodAnnotation(ShardKey.class);
-		String place = (onMethod != null) ? onMethod.value()
-				: String.valueOf(place(Objects.requireNonNull(route.parameter())));
-		if (place.matches("path:\\D.*")) {
-			String name = place.substring("path:".length()).strip();
-			if (patterns.stream().noneMatch(Pattern.compile("\\{\\*?" + Pattern.quote(name) + "[:}]").asPredicate())) {
-				throw invalid(method, "names the path variable '" + name + "', but the path is " + patterns
-						+ ". Use the name that the path has");
-			}
+		try {
+			route.place().check(patterns);
+		}
+		catch (IllegalArgumentException ex) {
+			throw invalid(method, String.valueOf(ex.getMessage()));
 		}
 		for (MethodParameter parameter : method.getMethodParameters()) {
 			if (route.standbys() && parameter.getParameterType() == Shard.class && !parameter.isOptional()) {
@@ -123,7 +239,9 @@ public final class KeyRoutes {
 	 */
 	public <M> List<M> needed(List<M> mappings, Function<M, Collection<HandlerMethod>> methods) {
 		int needed = mappings.size();
-		while (needed > 0 && methods.apply(mappings.get(needed - 1)).stream().allMatch((each) -> of(each) == null)) {
+		while (needed > 0 && methods.apply(mappings.get(needed - 1))
+			.stream()
+			.noneMatch((each) -> hasConfigured() || of(each) != null)) {
 			needed--;
 		}
 		return List.copyOf(mappings.subList(0, needed));
@@ -133,10 +251,11 @@ public final class KeyRoutes {
 		List<KeyRoute> found = new ArrayList<>();
 		ShardKey onMethod = method.getMethodAnnotation(ShardKey.class);
 		if (onMethod != null) {
+			String text = resolve(onMethod.value());
 			// a parameter with the same value decides how it is spelled
-			found.add(route(method, onMethod, onMethod.value(),
+			found.add(route(method, onMethod, text,
 					Arrays.stream(method.getMethodParameters())
-						.filter((each) -> isAt(each, onMethod.value()) && isOneValue(each))
+						.filter((each) -> isAt(each, KeyPlace.of(text)) && isOneValue(each))
 						.findFirst()
 						.orElse(null)));
 		}
@@ -145,7 +264,7 @@ public final class KeyRoutes {
 			if (key == null) {
 				continue;
 			}
-			String place = place(parameter);
+			KeyPlace place = place(parameter);
 			if (place == null || !key.value().isEmpty()) {
 				throw invalid(method, "must be on a @PathVariable, @RequestParam, @RequestHeader or @CookieValue, "
 						+ "and have no value there. The key cannot be in the body");
@@ -154,7 +273,7 @@ public final class KeyRoutes {
 				throw invalid(method, "is on a " + parameter.getGenericParameterType().getTypeName()
 						+ ". A key is one value, whose toString() is the same on every instance, such as a String");
 			}
-			found.add(route(method, key, place, parameter));
+			found.add(route(method, key, place.toString(), parameter));
 		}
 		if (found.size() > 1) {
 			throw invalid(method, "occurs " + found.size() + " times. A request has one owner, so keep one");
@@ -171,7 +290,11 @@ public final class KeyRoutes {
 			throw invalid(method, "does not say where the key is: " + ex.getMessage());
 		}
 		return new KeyRoute(key.service(), (parameter != null) ? asGiven(sent, parameter) : sent, key.shardId(),
-				key.standbys(), key.idempotencyKey(), parameter);
+				key.standbys(), resolve(key.idempotencyKey()), KeyPlace.of(place), parameter, null);
+	}
+
+	private String resolve(String placeholders) {
+		return Objects.requireNonNullElse(this.beans.resolveEmbeddedValue(placeholders), "");
 	}
 
 	/**
@@ -186,8 +309,16 @@ public final class KeyRoutes {
 		TypeDescriptor from = TypeDescriptor.valueOf(String.class);
 		TypeDescriptor to = new TypeDescriptor(parameter);
 		boolean converts = this.conversion.canConvert(from, to);
+		boolean joins = parameter.nestedIfOptional().getNestedParameterType() == String.class;
 		return (request) -> {
-			String text = sent.of(request);
+			String text;
+			try {
+				text = sent.of(request);
+			}
+			catch (UnclearKeyException ex) {
+				// Spring gives a String all values, and other types the first one
+				text = ex.values().isEmpty() ? null : joins ? String.join(",", ex.values()) : ex.values().get(0);
+			}
 			String given = (missing != null && !StringUtils.hasLength(text)) ? missing : text;
 			try {
 				return (converts && given != null) ? KeyRoute.keyOf(this.conversion.convert(given, from, to)) : given;
@@ -210,16 +341,18 @@ public final class KeyRoutes {
 				|| ClassUtils.getMethod(type, "toString").getDeclaringClass() != Object.class);
 	}
 
-	private static boolean isAt(MethodParameter parameter, String place) {
-		return place.startsWith("header:") ? place.equalsIgnoreCase(place(parameter)) : place.equals(place(parameter));
+	private boolean isAt(MethodParameter parameter, KeyPlace place) {
+		KeyPlace source = place(parameter);
+		return source != null && source.isSame(place);
 	}
 
-	private static @Nullable String place(MethodParameter parameter) {
+	private @Nullable KeyPlace place(MethodParameter parameter) {
 		parameter.initParameterNameDiscovery(new DefaultParameterNameDiscoverer());
-		return source(parameter)
-			.map((source) -> PLACES.get(source.getType()) + ":"
-					+ (source.getString("name").isEmpty() ? parameter.getParameterName() : source.getString("name")))
-			.orElse(null);
+		return source(parameter).map((source) -> {
+			String name = source.getString("name");
+			return new KeyPlace(Objects.requireNonNull(PLACES.get(source.getType())), String.valueOf(name.isEmpty()
+					? parameter.getParameterName() : new EmbeddedValueResolver(this.beans).resolveStringValue(name)));
+		}).orElse(null);
 	}
 
 	/** Returns the annotation that says where a value is, also that of an interface. */
@@ -232,6 +365,50 @@ public final class KeyRoutes {
 
 	private static IllegalStateException invalid(HandlerMethod method, String problem) {
 		return new IllegalStateException("@ShardKey of " + method + " " + problem);
+	}
+
+	/**
+	 * Result of Spring's handler mapping.
+	 *
+	 * @param pattern the pattern that has matched, with its text as {@code toString()}
+	 * @param variables the variables of that pattern
+	 */
+	public record Mapped(@Nullable Object handler, @Nullable Object pattern, Map<String, ?> variables) {
+
+		/** For a request that Spring does not map. */
+		public static final Mapped NONE = new Mapped(null, null, Map.of());
+
+	}
+
+	/**
+	 * Route that applies to a request.
+	 *
+	 * @param configured whether it comes from the configuration
+	 */
+	public record Match(KeyRoute route, RequestView request, boolean configured) {
+
+		/**
+		 * Returns the key, or {@code null} if there is none.
+		 * @throws UnclearKeyException if the handler may read another one
+		 */
+		public KeyRoute.@Nullable Found find() {
+			return this.route.find(this.request);
+		}
+
+		private boolean mayHaveKey() {
+			try {
+				return find() != null;
+			}
+			catch (UnclearKeyException ex) {
+				return true;
+			}
+		}
+
+	}
+
+	/** A route at one pattern of a method. */
+	private record Binding(KeyRoute route, Handler handler, String pattern) {
+
 	}
 
 	/** A method of a type of controller. */

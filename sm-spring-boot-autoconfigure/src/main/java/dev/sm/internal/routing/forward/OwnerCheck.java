@@ -5,6 +5,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 
 import dev.sm.internal.routing.ServedShards;
+import dev.sm.internal.routing.key.UnclearKeyException;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,8 @@ public final class OwnerCheck implements AutoCloseable {
 
 	private volatile @Nullable Shard shard;
 
+	private volatile @Nullable KeyRoute route;
+
 	/**
 	 * Creates a check.
 	 * @param routed the shard that the request was routed to, or {@code null}
@@ -46,6 +49,28 @@ public final class OwnerCheck implements AutoCloseable {
 		this.method = method;
 		this.routed = routed;
 		this.read = read;
+	}
+
+	/**
+	 * Checks the key in the request, unless only an annotated argument counts.
+	 * @param match the route of the request, or {@code null} if it has none
+	 */
+	public void checkRequest(KeyRoutes.@Nullable Match match) {
+		this.route = (match != null) ? match.route() : null;
+		if (match == null || (!match.configured() && match.route().isArgument())) {
+			return;
+		}
+		try {
+			check(match.find());
+		}
+		catch (UnclearKeyException ex) {
+			throw refuse(HttpStatus.BAD_REQUEST, String.valueOf(ex.getMessage()));
+		}
+	}
+
+	/** Returns the route that the request was checked for, or {@code null}. */
+	public @Nullable KeyRoute route() {
+		return this.route;
 	}
 
 	/**
@@ -68,7 +93,7 @@ public final class OwnerCheck implements AutoCloseable {
 			this.permits.add(permit);
 		}
 		this.shard = (routed || permit != null) ? served.held(target.service(), id) : null;
-		if (this.shard != null || targets.isStandby(target, this.read)) {
+		if (this.shard != null || targets.isStandby(target, this.method, this.read)) {
 			return;
 		}
 		if (routed) {

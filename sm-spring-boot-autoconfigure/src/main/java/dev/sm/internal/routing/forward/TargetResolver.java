@@ -7,6 +7,7 @@ import java.util.function.BiPredicate;
 
 import dev.sm.routing.ShardOwner;
 import dev.sm.routing.ShardRouter;
+import org.apache.hc.core5.http.Method;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +30,8 @@ public record TargetResolver(String participantId, String service, ShardRouter r
 		ShardRouter router = route.service().isEmpty() ? this.router : this.router.forService(name);
 		// without fixed shards, a key can only be the id of a shard
 		boolean named = !route.shardId() && router.fixedShards().orElse(this.counts.getOrDefault(name, 0)) == 0;
-		return new Target(named
-				? new KeyRoute(route.service(), route.key(), true, route.standbys(), route.idempotencyKey()) : route,
-				name, router, found.key());
+		return new Target(named ? new KeyRoute(route.service(), route.key(), true, route.standbys(),
+				route.idempotencyKey(), route.place()) : route, name, router, found.key());
 	}
 
 	/** Whether the shards are known, and the target is none of them. */
@@ -40,11 +40,12 @@ public record TargetResolver(String participantId, String service, ShardRouter r
 	}
 
 	/**
-	 * Whether this participant may serve a request as a standby.
+	 * Whether this participant may serve a request as a standby, which only answers
+	 * reads.
 	 * @param read the value of {@link ShardHeaders#READ}, or {@code null}
 	 */
-	public boolean isStandby(Target target, @Nullable String read) {
-		return target.route.standbys() && ShardHeaders.READ_STANDBY.equals(read)
+	public boolean isStandby(Target target, String method, @Nullable String read) {
+		return target.route.standbys() && ShardHeaders.READ_STANDBY.equals(read) && Method.isSafe(method)
 				&& target.router.ownersOf(target.shardId())
 					.stream()
 					.anyMatch((owner) -> owner.role() == ShardOwner.Role.STANDBY

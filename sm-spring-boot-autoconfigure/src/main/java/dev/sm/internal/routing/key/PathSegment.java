@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Key in one segment of the path, decoded.
  *
- * @param number the position of the segment, from 1
+ * @param number the position of the segment within the application, from 1
  */
 record PathSegment(int number) implements RequestKey {
 
 	@Override
 	public @Nullable String of(RequestView request) {
-		String[] segments = request.path().split("/", -1);
+		String[] segments = request.applicationPath().split("/", -1);
 		return (this.number < segments.length && !segments[this.number].isEmpty()) ? decode(segments[this.number])
 				: null;
 	}

@@ -1,7 +1,5 @@
 package dev.sm.internal.routing.key;
 
-import java.util.Locale;
-
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.expression.BeanResolver;
@@ -19,6 +17,7 @@ public interface RequestKey {
 	/**
 	 * Extracts the key from a request.
 	 * @return its key, or {@code null} if it has none
+	 * @throws UnclearKeyException if a handler may read another one
 	 */
 	@Nullable String of(RequestView request);
 
@@ -39,18 +38,20 @@ public interface RequestKey {
 		if (text.startsWith("#{") && text.endsWith("}")) {
 			return ExpressionKey.parse(text.substring(2, text.length() - 1), beans);
 		}
-		int colon = text.indexOf(':');
-		String kind = ((colon < 0) ? text : text.substring(0, colon)).toLowerCase(Locale.ROOT);
-		String name = (colon < 0) ? "" : text.substring(colon + 1).strip();
-		if (kind.equals("path") && colon < 0) {
+		KeyPlace place = KeyPlace.of(text);
+		String name = place.name();
+		if (text.equalsIgnoreCase("path")) {
 			return (request) -> PathSegment.decode(request.path());
 		}
 		if (name.isEmpty()) {
 			throw invalid(text);
 		}
-		return switch (kind) {
-			case "path" -> name.matches("[1-9][0-9]?") ? new PathSegment(Integer.parseInt(name))
-					: (request) -> request.variable(name);
+		if (place.isSegment() && !name.matches("[1-9][0-9]?")) {
+			throw new IllegalArgumentException("'" + text + "' must name a segment from 1 to 99");
+		}
+		return switch (place.kind()) {
+			case "path" ->
+				place.isSegment() ? new PathSegment(Integer.parseInt(name)) : (request) -> request.variable(name);
 			case "header" -> (request) -> request.header(name);
 			case "cookie" -> (request) -> request.cookieValue(name);
 			case "param" -> (request) -> param(request, name);

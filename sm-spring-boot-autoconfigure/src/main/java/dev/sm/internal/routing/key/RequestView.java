@@ -21,16 +21,25 @@ public interface RequestView {
 	String path();
 
 	/**
-	 * Returns the value of a header: on the client the first one, on the server all of
-	 * them, separated by commas.
+	 * Returns the part of the path that patterns match. On the server, it has no context
+	 * path.
+	 * @return the path, escaped
+	 */
+	default String applicationPath() {
+		return path();
+	}
+
+	/**
+	 * Returns the value of a header. If there are several, the client takes the first
+	 * one, and the server throws an {@link UnclearKeyException}.
 	 * @param name the name of the header, case-insensitive
 	 * @return the value, or {@code null} if there is none
 	 */
 	@Nullable String header(String name);
 
 	/**
-	 * Returns the value of a query parameter: on the client the first one, on the server
-	 * all of them, separated by commas. A request is routed without those of its form.
+	 * Returns the value of a query parameter. Several are treated as those of a header. A
+	 * request is routed without those of its form.
 	 * @return the decoded value, or {@code null} if there is none
 	 */
 	@Nullable String param(String name);

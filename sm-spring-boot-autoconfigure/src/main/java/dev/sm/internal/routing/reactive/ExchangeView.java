@@ -1,24 +1,50 @@
 package dev.sm.internal.routing.reactive;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 
+import dev.sm.internal.routing.forward.KeyRoutes;
 import dev.sm.internal.routing.key.RequestView;
+import dev.sm.internal.routing.key.UnclearKeyException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.http.HttpCookie;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.MediaType;
+import org.springframework.http.server.RequestPath;
 import org.springframework.http.server.reactive.ServerHttpRequest;
+import org.springframework.web.reactive.HandlerMapping;
+import org.springframework.web.server.ServerWebExchange;
 
 /**
  * View of a received request, as Spring WebFlux presents it to a controller method.
- * Repeated values are joined with commas, and parameters do not include those of a form.
+ * Parameters do not include those of a form.
  *
  * @param originalPath the original path, before a filter has changed it
  * @param variables the variables of the matching pattern
+ * @param unreadForm whether the handler may read parameters from a form, unchecked
  */
-record ExchangeView(ServerHttpRequest request, String originalPath, Map<String, ?> variables) implements RequestView {
+record ExchangeView(ServerHttpRequest request, RequestPath originalPath, Map<String, ?> variables,
+		boolean unreadForm) implements RequestView {
+
+	/**
+	 * Finds the route of a request that Spring WebFlux has mapped to a handler.
+	 */
+	static KeyRoutes.@Nullable Match match(KeyRoutes routes, ServerWebExchange exchange, @Nullable Object handler,
+			RequestPath originalPath) {
+		ServerHttpRequest request = exchange.getRequest();
+		String type = String.valueOf(request.getHeaders().getFirst(HttpHeaders.CONTENT_TYPE))
+			.strip()
+			.toLowerCase(Locale.ROOT);
+		boolean form = type.startsWith(MediaType.APPLICATION_FORM_URLENCODED_VALUE) || type.startsWith("multipart/");
+		return routes.match(
+				new KeyRoutes.Mapped(handler, exchange.getAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE),
+						exchange.getAttributeOrDefault(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE, Map.of())),
+				request.getPath().pathWithinApplication(),
+				(variables) -> new ExchangeView(request, originalPath, variables, form));
+	}
 
 	@Override
 	public String method() {
@@ -27,17 +53,24 @@ record ExchangeView(ServerHttpRequest request, String originalPath, Map<String, 
 
 	@Override
 	public String path() {
-		return this.originalPath.replaceAll(";[^/]*", "");
+		return this.originalPath.value().replaceAll(";[^/]*", "");
+	}
+
+	@Override
+	public String applicationPath() {
+		return this.originalPath.pathWithinApplication().value().replaceAll(";[^/]*", "");
 	}
 
 	@Override
 	public @Nullable String header(String name) {
-		return joined(this.request.getHeaders().get(name));
+		return UnclearKeyException.only(name, texts(this.request.getHeaders().get(name)), false);
 	}
 
 	@Override
 	public @Nullable String param(String name) {
-		return joined(this.request.getQueryParams().get(name));
+		Map<String, List<String>> query = this.request.getQueryParams();
+		return UnclearKeyException.only(name, texts(query.get(name)),
+				this.unreadForm && !query.containsKey(name + "[]"));
 	}
 
 	@Override
@@ -57,9 +90,8 @@ record ExchangeView(ServerHttpRequest request, String originalPath, Map<String, 
 		return Objects.toString(this.variables.get(name), null);
 	}
 
-	private static @Nullable String joined(@Nullable List<@Nullable String> values) {
-		return (values == null || values.isEmpty()) ? null
-				: values.stream().map((value) -> Objects.toString(value, "")).collect(Collectors.joining(","));
+	private static List<String> texts(@Nullable List<@Nullable String> values) {
+		return (values != null) ? values.stream().map((value) -> Objects.toString(value, "")).toList() : List.of();
 	}
 
 }

@@ -2,6 +2,7 @@ package dev.sm.internal.routing.reactive;
 
 import java.security.GeneralSecurityException;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -22,6 +23,7 @@ import reactor.core.publisher.Sinks;
 
 import org.springframework.core.io.buffer.NettyDataBufferFactory;
 import org.springframework.http.MediaType;
+import org.springframework.http.server.RequestPath;
 import org.springframework.http.server.reactive.HttpHandler;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpResponse;
@@ -133,20 +135,20 @@ public final class ForwardingHandler implements HttpHandler {
 
 		private final @Nullable Arrival arrival;
 
-		private final String originalPath;
+		private final RequestPath originalPath;
 
 		private Call(ServerHttpRequest request, ServerHttpResponse response, @Nullable Arrival arrival) {
 			this.request = request;
 			this.response = response;
 			this.arrival = arrival;
-			this.originalPath = request.getURI().getRawPath();
+			this.originalPath = request.getPath();
 		}
 
 		private Mono<Void> route() {
 			return ForwardingHandler.this.keys.get()
 				.find(this.request, this.response, this.originalPath)
-				// an expression has refused the request, and does so again before a
-				// controller handles it
+				// the key is unclear, or an expression has refused it; that happens again
+				// before a handler runs
 				.onErrorComplete()
 				.singleOptional()
 				.flatMap(this::route);
@@ -205,7 +207,13 @@ public final class ForwardingHandler implements HttpHandler {
 			if (this.arrival != null) {
 				this.arrival.accept();
 			}
-			return Mono.defer(() -> ForwardingHandler.this.next.handle(this.request, this.response))
+			ServerHttpRequest complete = (target != null
+					&& target.route().addsIdempotencyKey(this.request.getHeaders()::getFirst))
+							? this.request.mutate()
+								.header(target.route().idempotencyKey(), UUID.randomUUID().toString())
+								.build()
+							: this.request;
+			return Mono.defer(() -> ForwardingHandler.this.next.handle(complete, this.response))
 				.contextWrite((context) -> context.put(LocalRequest.class,
 						new LocalRequest(this.originalPath, target, shard, forwardAfterLoss)));
 		}

@@ -7,6 +7,8 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
+import org.springframework.http.server.RequestPath;
+
 /**
  * Request that this instance serves, in the context of its subscriber.
  *
@@ -16,7 +18,7 @@ import reactor.core.publisher.Mono;
  * @param forwardAfterLoss sends the request to the next owner, because this instance has
  * lost the shard before it did anything
  */
-record LocalRequest(String originalPath, TargetResolver.@Nullable Target target, @Nullable Shard shard,
+record LocalRequest(RequestPath originalPath, TargetResolver.@Nullable Target target, @Nullable Shard shard,
 		Supplier<Mono<Void>> forwardAfterLoss) {
 
 }

@@ -79,8 +79,8 @@ public final class OwnerFilter implements WebFilter, Ordered {
 			response.beforeCommit(() -> Mono.fromRunnable(() -> failIfLate(response, check, local.shard())));
 		}
 		return this.keys.get()
-			.findConfigured(exchange, local.originalPath())
-			.doOnNext(check::check)
+			.matchConfigured(exchange, local.originalPath())
+			.doOnNext(check::checkRequest)
 			.then(Mono.defer(() -> chain.filter(exchange)))
 			.onErrorResume((ex) -> !exchange.getResponse().isCommitted(), (ex) -> {
 				if (ex instanceof OwnerCheck.RefusedException refused) {

@@ -3,11 +3,9 @@ package dev.sm.internal.routing.reactive;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 
 import dev.sm.internal.routing.forward.KeyRoute;
 import dev.sm.internal.routing.forward.KeyRoutes;
-import dev.sm.internal.routing.forward.PathRoute;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -18,6 +16,7 @@ import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.MediaType;
 import org.springframework.http.codec.ServerCodecConfigurer;
+import org.springframework.http.server.RequestPath;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.http.server.reactive.ServerHttpResponseDecorator;
@@ -38,9 +37,7 @@ public final class ReactiveKeyFinder {
 
 	private final List<HandlerMapping> mappings;
 
-	private final KeyRoutes annotated;
-
-	private final List<PathRoute> configured;
+	private final KeyRoutes routes;
 
 	private final ServerCodecConfigurer codecs = ServerCodecConfigurer.create();
 
@@ -50,14 +47,13 @@ public final class ReactiveKeyFinder {
 	 * @param hiddenMethods whether the form parameter {@code _method} overrides the HTTP
 	 * method
 	 */
-	public ReactiveKeyFinder(ApplicationContext context, KeyRoutes annotated, List<HandlerMapping> mappings,
-			List<PathRoute> configured, boolean hiddenMethods) {
-		this.annotated = annotated;
-		this.configured = List.copyOf(configured);
-		this.mappings = annotated.needed(mappings, ReactiveKeyFinder::methods)
+	public ReactiveKeyFinder(ApplicationContext context, KeyRoutes routes, List<HandlerMapping> mappings,
+			boolean hiddenMethods) {
+		this.routes = routes;
+		this.mappings = routes.needed(mappings, ReactiveKeyFinder::methods)
 			.stream()
 			.map((mapping) -> (mapping instanceof RequestMappingInfoHandlerMapping methods)
-					? new MethodLookup(methods, context, annotated, hiddenMethods) : mapping)
+					? new MethodLookup(methods, context, routes, hiddenMethods) : mapping)
 			.toList();
 	}
 
@@ -71,8 +67,20 @@ public final class ReactiveKeyFinder {
 	 * @param originalPath the original path, before a filter has changed it
 	 * @return the key and its route; empty if any instance may serve the request
 	 */
-	Mono<KeyRoute.Found> find(ServerHttpRequest request, ServerHttpResponse response, String originalPath) {
-		if (this.mappings.isEmpty() && this.configured.isEmpty()) {
+	Mono<KeyRoute.Found> find(ServerHttpRequest request, ServerHttpResponse response, RequestPath originalPath) {
+		return match(request, response, originalPath).mapNotNull(KeyRoutes.Match::find);
+	}
+
+	/** Finds the route of a request if it is a configured one. */
+	Mono<KeyRoutes.Match> matchConfigured(ServerWebExchange exchange, RequestPath originalPath) {
+		return this.routes.hasConfigured()
+				? match(exchange.getRequest(), exchange.getResponse(), originalPath).filter(KeyRoutes.Match::configured)
+				: Mono.empty();
+	}
+
+	private Mono<KeyRoutes.Match> match(ServerHttpRequest request, ServerHttpResponse response,
+			RequestPath originalPath) {
+		if (this.mappings.isEmpty() && !this.routes.hasConfigured()) {
 			return Mono.empty();
 		}
 		ServerWebExchange exchange = new DefaultServerWebExchange(request, new DiscardingResponse(response),
@@ -83,30 +91,8 @@ public final class ReactiveKeyFinder {
 			// Spring WebFlux responds with the reason
 			.onErrorComplete()
 			.singleOptional()
-			.flatMap((handler) -> Mono.justOrEmpty(find(exchange, handler.orElse(null), originalPath)));
-	}
-
-	/** Finds the key of a request if a configured route applies to it. */
-	Mono<KeyRoute.Found> findConfigured(ServerWebExchange exchange, String originalPath) {
-		return this.configured.isEmpty() ? Mono.empty()
-				: find(exchange.getRequest(), exchange.getResponse(), originalPath)
-					.filter((found) -> this.configured.stream().anyMatch((path) -> path.route().equals(found.route())));
-	}
-
-	private KeyRoute.@Nullable Found find(ServerWebExchange exchange, @Nullable Object handler, String originalPath) {
-		ServerHttpRequest request = exchange.getRequest();
-		KeyRoute route = this.annotated.of(handler);
-		if (route != null) {
-			return route.find(new ExchangeView(request, originalPath,
-					exchange.getAttributeOrDefault(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE, Map.of())));
-		}
-		for (PathRoute path : this.configured) {
-			Map<String, String> variables = path.match(request.getPath().pathWithinApplication());
-			if (variables != null) {
-				return path.route().find(new ExchangeView(request, originalPath, variables));
-			}
-		}
-		return null;
+			.flatMap((handler) -> Mono
+				.justOrEmpty(ExchangeView.match(this.routes, exchange, handler.orElse(null), originalPath)));
 	}
 
 	/** Response that ignores what a mapping writes during the lookup. */

@@ -1,7 +1,6 @@
 package dev.sm.internal.routing.reactive;
 
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 
 import dev.sm.internal.routing.forward.KeyRoute;
@@ -12,11 +11,13 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.core.Conventions;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ModelAttribute;
+import org.springframework.web.bind.support.WebExchangeDataBinder;
 import org.springframework.web.reactive.BindingContext;
 import org.springframework.web.reactive.HandlerMapping;
 import org.springframework.web.reactive.result.method.HandlerMethodArgumentResolver;
@@ -44,7 +45,8 @@ public final class ReactiveKeyResolver implements HandlerMethodArgumentResolver 
 		this.others = List.of(new PathVariableMethodArgumentResolver(beans, types),
 				new RequestParamMethodArgumentResolver(beans, types, false),
 				new RequestHeaderMethodArgumentResolver(beans, types),
-				new CookieValueMethodArgumentResolver(beans, types));
+				new CookieValueMethodArgumentResolver(beans, types),
+				new RequestParamMethodArgumentResolver(beans, types, true));
 	}
 
 	@Override
@@ -60,24 +62,46 @@ public final class ReactiveKeyResolver implements HandlerMethodArgumentResolver 
 	}
 
 	private Mono<Void> check(BindingContext binders, ServerWebExchange exchange) {
-		KeyRoute route = this.routes.get().of(exchange.getAttribute(HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE));
-		if (route == null) {
+		Object handler = exchange.getAttribute(HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE);
+		if (this.routes.get().of(handler) == null
+				&& !(this.routes.get().hasConfigured() && exchange.getAttribute(OwnerCheck.ATTRIBUTE) != null)) {
 			return Mono.empty();
 		}
-		MethodParameter key = route.parameter();
-		if (key == null) {
-			checkOf(exchange).check(route
-				.find(new ExchangeView(exchange.getRequest(), exchange.getRequiredAttribute(OwnerFilter.ORIGINAL_PATH),
-						exchange.getAttributeOrDefault(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE, Map.of()))));
+		OwnerCheck check = checkOf(exchange);
+		check.checkRequest(ExchangeView.match(this.routes.get(), exchange, handler,
+				exchange.getRequiredAttribute(OwnerFilter.ORIGINAL_PATH)));
+		KeyRoute route = check.route();
+		MethodParameter key = (route != null) ? route.parameter() : null;
+		if (route == null || key == null) {
 			return Mono.empty();
+		}
+		if (!route.isArgument()) {
+			return bind(key, binders, exchange).doOnNext((attribute) -> check.check(route.foundInField(attribute)))
+				.then();
 		}
 		return this.others.stream()
 			.filter((resolver) -> resolver.supportsParameter(key))
 			.findFirst()
 			.orElseThrow()
 			.resolveArgument(key, binders, exchange)
-			.doOnNext((value) -> checkOf(exchange).check(route.found(value)))
+			.doOnNext((value) -> check.check(route.found(value)))
 			.then();
+	}
+
+	/** Binds a model attribute as Spring will, but keeps it out of the model. */
+	private static Mono<Object> bind(MethodParameter parameter, BindingContext binders, ServerWebExchange exchange) {
+		ModelAttribute named = parameter.getParameterAnnotation(ModelAttribute.class);
+		String name = (named != null && !named.value().isEmpty()) ? named.value()
+				: Conventions.getVariableNameForParameter(parameter);
+		return Mono.defer(() -> {
+			WebExchangeDataBinder binder = binders.createDataBinder(exchange, null, name,
+					KeyRoutes.attributeType(parameter));
+			return binder.construct(exchange)
+				.then(Mono.defer(() -> binder.bind(exchange)))
+				.then(Mono.fromSupplier(binder::getTarget));
+		})
+			// Spring reports it, if the parameter is a model attribute at all
+			.onErrorComplete();
 	}
 
 	private static OwnerCheck checkOf(ServerWebExchange exchange) {

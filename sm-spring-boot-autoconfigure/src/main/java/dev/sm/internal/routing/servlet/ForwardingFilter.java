@@ -1,6 +1,7 @@
 package dev.sm.internal.routing.servlet;
 
 import java.io.IOException;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -18,6 +19,7 @@ import dev.sm.internal.routing.forward.OwnerCheck;
 import dev.sm.internal.routing.forward.ShardHeaders;
 import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.internal.routing.forward.UnverifiableException;
+import dev.sm.internal.routing.key.UnclearKeyException;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
 import jakarta.servlet.DispatcherType;
@@ -119,7 +121,17 @@ public final class ForwardingFilter implements Filter {
 		if (arrival != null) {
 			checkSession(request);
 		}
-		KeyRoute.Found found = this.keys.get().find(new LookupRequest(request));
+		LookupRequest lookup = new LookupRequest(request);
+		KeyRoute.Found found;
+		try {
+			found = this.keys.get().find(lookup);
+		}
+		catch (UnclearKeyException ex) {
+			this.forwarder.get().countRefusal(request.getMethod(), HttpServletResponse.SC_BAD_REQUEST);
+			Refusal.send(response, HttpServletResponse.SC_BAD_REQUEST, String.valueOf(ex.getMessage()));
+			return;
+		}
+		request.setAttribute(ServletView.APPLICATION_PATH, ServletView.of(lookup).applicationPath());
 		request.setAttribute(ServletView.ORIGINAL_PATH, request.getRequestURI());
 		if (found == null) {
 			accept(request, arrival);
@@ -138,7 +150,10 @@ public final class ForwardingFilter implements Filter {
 			boolean chunked = arrival != null && request.getProtocol().equals("HTTP/1.1")
 					&& request.getHeader("Upgrade") == null
 					&& ServletContainer.of(request.getServletContext()) == ServletContainer.TOMCAT;
-			serve(request, watched(request, chunked ? new ChunkedResponse(response) : response, decision.permit()),
+			HttpServletRequest complete = target.route().addsIdempotencyKey(request::getHeader)
+					? new AddedHeaderRequest(request, target.route().idempotencyKey(), UUID.randomUUID().toString())
+					: request;
+			serve(complete, watched(request, chunked ? new ChunkedResponse(response) : response, decision.permit()),
 					chain, decision.permit());
 			if (request.getAttribute(LOST) == null || response.isCommitted()) {
 				return;

@@ -13,10 +13,10 @@ import org.springframework.core.MethodParameter;
 import org.springframework.web.bind.support.WebDataBinderFactory;
 import org.springframework.web.context.request.NativeWebRequest;
 import org.springframework.web.context.request.RequestAttributes;
+import org.springframework.web.method.annotation.ModelAttributeMethodProcessor;
 import org.springframework.web.method.support.HandlerMethodArgumentResolver;
 import org.springframework.web.method.support.HandlerMethodArgumentResolverComposite;
 import org.springframework.web.method.support.ModelAndViewContainer;
-import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerAdapter;
 
 /**
@@ -44,23 +44,38 @@ public final class KeyArgumentResolver implements HandlerMethodArgumentResolver 
 
 	@Override
 	public boolean supportsParameter(MethodParameter parameter) {
-		return parameter.getParameterType() == Shard.class || this.routes.isKey(parameter);
+		return parameter.getParameterType() == Shard.class
+				|| (this.routes.mayBeKey(parameter) && this.others.supportsParameter(parameter));
 	}
 
 	@Override
 	public @Nullable Object resolveArgument(MethodParameter parameter, @Nullable ModelAndViewContainer model,
 			NativeWebRequest request, @Nullable WebDataBinderFactory binders) throws Exception {
-		OwnerCheck check = (OwnerCheck) Objects
-			.requireNonNull(request.getAttribute(OwnerCheck.ATTRIBUTE, RequestAttributes.SCOPE_REQUEST));
-		KeyRoute route = this.routes
-			.of(request.getAttribute(HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE, RequestAttributes.SCOPE_REQUEST));
-		Object key = null;
-		// also for the shard, which may be the earlier parameter
-		if (route != null && route.parameter() != null) {
-			key = this.others.resolveArgument(route.parameter(), model, request, binders);
-			check.check(route.found(key));
+		OwnerCheck check = (OwnerCheck) request.getAttribute(OwnerCheck.ATTRIBUTE, RequestAttributes.SCOPE_REQUEST);
+		KeyRoute route = (check != null) ? check.route() : null;
+		MethodParameter key = (route != null) ? route.parameter() : null;
+		if (parameter.getParameterType() == Shard.class) {
+			// the shard may be the earlier parameter
+			if (route != null && key != null && route.isArgument()) {
+				resolveArgument(key, model, request, binders);
+			}
+			return Objects.requireNonNull(check).shard(parameter);
 		}
-		return (parameter.getParameterType() == Shard.class) ? check.shard(parameter) : key;
+		Object argument = this.others.resolveArgument(parameter, model, request, binders);
+		if (check != null && route != null && parameter.equals(key)) {
+			check.check(route.isArgument() ? route.found(argument)
+					: isModelAttribute(parameter) ? route.foundInField(argument) : null);
+		}
+		return argument;
+	}
+
+	/** Another resolver may supply an object with such a field, such as the user. */
+	private boolean isModelAttribute(MethodParameter parameter) {
+		return this.others.getResolvers()
+			.stream()
+			.filter((resolver) -> resolver.supportsParameter(parameter))
+			.findFirst()
+			.orElse(null) instanceof ModelAttributeMethodProcessor;
 	}
 
 }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 import dev.sm.internal.routing.forward.KeyRoute;
 import dev.sm.internal.routing.forward.KeyRoutes;
-import dev.sm.internal.routing.forward.PathRoute;
+import dev.sm.internal.routing.key.UnclearKeyException;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletMapping;
 import jakarta.servlet.http.HttpServletRequest;
@@ -42,9 +42,7 @@ public final class KeyFinder {
 
 	private final List<HandlerMapping> mappings;
 
-	private final KeyRoutes annotated;
-
-	private final List<PathRoute> configured;
+	private final KeyRoutes routes;
 
 	/**
 	 * Creates a finder.
@@ -52,14 +50,13 @@ public final class KeyFinder {
 	 * @param hiddenMethods whether the form parameter {@code _method} overrides the HTTP
 	 * method
 	 */
-	public KeyFinder(ApplicationContext context, KeyRoutes annotated, List<HandlerMapping> mappings,
-			List<PathRoute> configured, boolean hiddenMethods) {
-		this.annotated = annotated;
-		this.configured = List.copyOf(configured);
-		this.mappings = annotated.needed(mappings, KeyFinder::methods)
+	public KeyFinder(ApplicationContext context, KeyRoutes routes, List<HandlerMapping> mappings,
+			boolean hiddenMethods) {
+		this.routes = routes;
+		this.mappings = routes.needed(mappings, KeyFinder::methods)
 			.stream()
 			.map((mapping) -> (mapping instanceof RequestMappingInfoHandlerMapping methods)
-					? new MethodLookup(methods, context, annotated, hiddenMethods) : mapping)
+					? new MethodLookup(methods, context, routes, hiddenMethods) : mapping)
 			.toList();
 	}
 
@@ -72,15 +69,17 @@ public final class KeyFinder {
 	 * Finds the key of a request.
 	 * @return the key and its route, or {@code null} if any instance may serve the
 	 * request
+	 * @throws UnclearKeyException if its handler may read another key
 	 */
 	KeyRoute.@Nullable Found find(LookupRequest request) {
 		try {
-			KeyRoute route = parse(request) ? annotated(request) : null;
-			if (route != null) {
-				return route.find(ServletView.of(request));
-			}
-			KeyRoute.Found found = this.configured.isEmpty() ? null : inContainer(request);
-			return (found != null) ? found : configured(request);
+			Object handler = parse(request) ? handler(request) : null;
+			KeyRoute.Found found = (this.routes.hasConfigured() && this.routes.of(handler) == null)
+					? inContainer(request) : null;
+			return (found != null) ? found : keyOf(match(request, handler));
+		}
+		catch (UnclearKeyException ex) {
+			throw ex;
 		}
 		catch (RuntimeException ex) {
 			// Spring MVC evaluates the expression again, and its handlers report the
@@ -89,20 +88,26 @@ public final class KeyFinder {
 		}
 	}
 
+	private static KeyRoute.@Nullable Found keyOf(KeyRoutes.@Nullable Match match) {
+		return (match != null) ? match.find() : null;
+	}
+
 	/**
-	 * Finds the key of a request that a handler is about to serve.
-	 * @return the key and its route, or {@code null} if there is none, or it is an
-	 * argument
+	 * Finds the route of a request that Spring MVC has mapped to a handler.
+	 * @return the route, or {@code null} if there is none
 	 */
-	KeyRoute.@Nullable Found find(HttpServletRequest request, Object handler) {
-		KeyRoute route = this.annotated.of(handler);
-		return (route == null) ? configured(request)
-				: (route.parameter() == null) ? route.find(ServletView.of(request)) : null;
+	KeyRoutes.@Nullable Match match(HttpServletRequest request, @Nullable Object handler) {
+		return this.routes.match(
+				new KeyRoutes.Mapped(handler, request.getAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE),
+						ServletView.of(request).variables()),
+				ServletRequestPathUtils.hasParsedRequestPath(request)
+						? ServletRequestPathUtils.getParsedRequestPath(request).pathWithinApplication() : null,
+				(variables) -> new ServletView(request, variables, false));
 	}
 
 	/** Whether a handler's key is a request parameter that is only in the form. */
 	boolean isInForm(HttpServletRequest request, Object handler) {
-		KeyRoute route = this.annotated.of(handler);
+		KeyRoute route = this.routes.of(handler);
 		return route != null && route.parameter() != null
 				&& route.parameter().hasParameterAnnotation(RequestParam.class) && new LookupRequest(request).hasForm()
 				&& route.find(ServletView.of(request)) != null;
@@ -119,28 +124,11 @@ public final class KeyFinder {
 		}
 	}
 
-	/** Finds a configured key in the path as Spring MVC reads it. */
-	private KeyRoute.@Nullable Found configured(HttpServletRequest request) {
-		return ServletRequestPathUtils.hasParsedRequestPath(request)
-				? configured(request, ServletRequestPathUtils.getParsedRequestPath(request).pathWithinApplication())
-				: null;
-	}
-
-	private KeyRoute.@Nullable Found configured(HttpServletRequest request, PathContainer path) {
-		for (PathRoute each : this.configured) {
-			Map<String, String> variables = each.match(path);
-			if (variables != null) {
-				return each.route().find(new ServletView(request, variables));
-			}
-		}
-		return null;
-	}
-
 	/**
 	 * Finds a configured key in the path as other servlets and WebSocket endpoints get
 	 * it. Nothing checks their key again, so routing must agree with the container.
 	 */
-	private KeyRoute.@Nullable Found inContainer(HttpServletRequest request) {
+	private KeyRoute.@Nullable Found inContainer(LookupRequest request) {
 		HttpServletMapping servlet = request.getHttpServletMapping();
 		boolean mvc = DISPATCHER_SERVLET.equals(servlet.getServletName());
 		if (mvc && request.getHeader("Upgrade") == null) {
@@ -152,11 +140,14 @@ public final class KeyFinder {
 		List<String> segments = resolve(request.getRequestURI());
 		// an expression and a numbered segment read the same path
 		request.setAttribute(ServletView.ORIGINAL_PATH, "/" + String.join("/", segments));
-		KeyRoute.Found found = configured(request,
-				PathContainer.parsePath(segments.stream()
-					.skip(StringUtils.countOccurrencesOf(prefix, "/"))
-					.collect(Collectors.joining("/", "/", ""))));
+		String path = segments.stream()
+			.skip(StringUtils.countOccurrencesOf(prefix, "/"))
+			.collect(Collectors.joining("/", "/", ""));
+		request.setAttribute(ServletView.APPLICATION_PATH, path);
+		KeyRoute.Found found = keyOf(this.routes.match(KeyRoutes.Mapped.NONE, PathContainer.parsePath(path),
+				(variables) -> new ServletView(request, variables, !mvc && request.hasForm())));
 		request.removeAttribute(ServletView.ORIGINAL_PATH);
+		request.removeAttribute(ServletView.APPLICATION_PATH);
 		return found;
 	}
 
@@ -182,7 +173,7 @@ public final class KeyFinder {
 		return List.copyOf(segments);
 	}
 
-	private @Nullable KeyRoute annotated(LookupRequest request) {
+	private @Nullable Object handler(LookupRequest request) {
 		for (HandlerMapping mapping : this.mappings) {
 			Object handler;
 			try {
@@ -194,7 +185,7 @@ public final class KeyFinder {
 				return null;
 			}
 			if (handler != null) {
-				return this.annotated.of(handler);
+				return handler;
 			}
 		}
 		return null;

@@ -70,7 +70,7 @@ public final class OwnerInterceptor implements HandlerInterceptor, HandlerExcept
 				check.close();
 			}
 		}, RequestAttributes.SCOPE_REQUEST);
-		check.check(this.keys.get().find(request, handler));
+		check.checkRequest(this.keys.get().match(request, handler));
 		if (routed == null && this.keys.get().isInForm(request, handler) && !this.warned.getAndSet(true)) {
 			logger.warn("A request for {} has its key only in a form. Other instances cannot forward it, and answer "
 					+ "with status 421. Put the key into the path or the query of the form's action", handler);

@@ -257,15 +257,16 @@ class ForwardingTests {
 	}
 
 	@Test
-	void aForwardedRequestGetsAnIdempotencyKeyIfItHasNone() throws Exception {
+	void aRequestGetsAnIdempotencyKeyIfItHasNone() throws Exception {
 		RoutedApplication wrong = wrong("0");
 		HttpResponse<String> own = send(
 				request(wrong, "/once/0").header("Idempotency-Key", "mine").POST(BodyPublishers.noBody()));
 		HttpResponse<String> made = send(request(wrong, "/once/0").POST(BodyPublishers.noBody()));
-		assertThat(List.of(own.body(), made.body())).containsOnly(owner("0"));
+		HttpResponse<String> direct = send(request(instance(owner("0")), "/once/0").POST(BodyPublishers.noBody()));
+		assertThat(List.of(own.body(), made.body(), direct.body())).containsOnly(owner("0"));
 		List<String> keys = instance(owner("0")).controller().idempotencyKeys;
 		assertThat(keys.get(0)).isEqualTo("mine");
-		assertThat(keys.get(1)).hasSizeGreaterThan(20);
+		assertThat(keys.subList(1, 3)).doesNotHaveDuplicates().allMatch((key) -> key.length() > 20);
 	}
 
 	private void move(String shard, RoutedApplication to) {

@@ -337,7 +337,7 @@ final class RoutedApplication implements AutoCloseable {
 			return this.self;
 		}
 
-		@GetMapping("/standby/{id}")
+		@RequestMapping("/standby/{id}")
 		String standby(@ShardKey(shardId = true, standbys = true) @PathVariable String id) {
 			return this.self;
 		}

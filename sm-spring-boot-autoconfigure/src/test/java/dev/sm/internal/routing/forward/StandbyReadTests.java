@@ -87,6 +87,12 @@ class StandbyReadTests {
 	void nobodyElseAnswersInPlaceOfTheOwner() throws Exception {
 		assertThat(get(this.standby, "standby", "Sm-Read", "owner")).isEqualTo(id(this.owner));
 		assertThat(get(this.standby, "shard", "Sm-Read", "standby")).isEqualTo(id(this.owner));
+		// https://github.com/hashicorp/vault/issues/24288
+		HttpRequest write = HttpRequest.newBuilder(URI.create(this.standby.url() + "/standby/copied"))
+			.header("Sm-Read", "standby")
+			.DELETE()
+			.build();
+		assertThat(this.http.send(write, BodyHandlers.ofString()).body()).isEqualTo(id(this.owner));
 	}
 
 	@Test

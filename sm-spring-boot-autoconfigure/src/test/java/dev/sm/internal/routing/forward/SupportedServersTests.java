@@ -62,6 +62,14 @@ class SupportedServersTests {
 			.run((context) -> assertThat(context).getFailure().hasMessageContaining("Spring MVC on "));
 	}
 
+	@Test
+	void aRouteNeedsAKeyThatItsPathHas() {
+		Map.of("path:user", "path variable 'user'", "path:3", "segment 3")
+			.forEach((key, message) -> runner(new MockServletContext())
+				.withPropertyValues(PATH, "sm.routing.forward.routes.a.key=" + key)
+				.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(message)));
+	}
+
 	private static WebApplicationContextRunner runner(ServletContext servletContext) {
 		return new WebApplicationContextRunner(() -> {
 			AnnotationConfigServletWebApplicationContext context = new AnnotationConfigServletWebApplicationContext();

@@ -30,9 +30,18 @@ class RequestKeyTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "", "user", "header", "header:", "session:id", "#{", "#{1 +}", "#{1e}" })
+	@ValueSource(strings = { "", "user", "header", "header:", "session:id", "path:0", "path:-1", "path:100", "#{",
+			"#{1 +}", "#{1e}" })
 	void refusesWhatIsNoKey(String text) {
 		assertThatIllegalArgumentException().isThrownBy(() -> RequestKey.parse(text)).withMessageContaining(text);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "path:2, /a/**, /a/{b}/{c}, path:b", "path:id, /a/{id}/**, /a/{b:\\d{2}}/{id}, path:b",
+			"path:id, /a/{id}/**, /a/b/{id}, ''", "path:id, /a/{id}, /a/{id}.json, path:id",
+			"path:id, /a/{id}, /a/{b:x}-{c}, ''", "path:2, /**, /**/{b}, ''", "param:id, /a, /a, param:id" })
+	void aPlaceIsFoundInAnotherPattern(String place, String own, String other, String found) {
+		assertThat(KeyPlace.of(place).in(own, other)).hasToString(found);
 	}
 
 	@Test
