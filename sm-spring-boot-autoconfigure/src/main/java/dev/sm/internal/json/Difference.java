@@ -15,6 +15,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.regex.Pattern;
 
@@ -62,6 +63,11 @@ final class Difference {
 		if (value instanceof Collection<?> all && copy instanceof Collection<?> other
 				&& (value instanceof Set) == (copy instanceof Set)) {
 			return inContainer(value, copy, inElements(all, other));
+		}
+		if (value instanceof Map.Entry<?, ?> entry && copy instanceof Map.Entry<?, ?> other
+				&& Fingerprint.isOfJdk(value.getClass())) {
+			return inElements(Arrays.asList(entry.getKey(), entry.getValue()),
+					Arrays.asList(other.getKey(), other.getValue()));
 		}
 		return (value.getClass() == copy.getClass()) ? inContent(value, copy) : becomes(value, copy);
 	}
@@ -115,6 +121,10 @@ final class Difference {
 		if (isSorted(copy) && comparator(value) != null && comparator(copy) == null) {
 			return " loses its comparator";
 		}
+		if (value instanceof BlockingQueue<?> queue && copy instanceof BlockingQueue<?> other
+				&& capacity(queue) != capacity(other)) {
+			return " loses its capacity";
+		}
 		if (inElements != null || value.getClass() != copy.getClass()) {
 			return inElements;
 		}
@@ -160,6 +170,10 @@ final class Difference {
 
 	private static boolean isReordered(Object value, Object copy) {
 		return Fingerprint.of(value) == Fingerprint.of(copy);
+	}
+
+	private static long capacity(BlockingQueue<?> queue) {
+		return Math.min((long) queue.size() + queue.remainingCapacity(), Integer.MAX_VALUE);
 	}
 
 	private static boolean isSorted(Object value) {

@@ -40,6 +40,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -225,6 +227,24 @@ class StateValuesTests {
 		// Jackson buffers what comes before the name of the subtype
 		assertThat(decode("{\"id\":1,\"tags\":[\"a\"],\"rates\":{\"a\":0.1,\"b\":1},\"kind\":\"order\"}", Order.class))
 			.isEqualTo(new Order(1, Set.of("a"), Map.of("a", 0.1, "b", 1.0)));
+	}
+
+	// https://github.com/hazelcast/hazelcast/issues/15179
+	@Test
+	void entryOfAMapIsAValue() {
+		assertThat(copy(Map.entry("a", 1L), generic(Map.Entry.class, String.class, Long.class)))
+			.isEqualTo(Map.entry("a", 1L));
+	}
+
+	// https://github.com/hazelcast/hazelcast/pull/15371
+	@Test
+	void queueThatWouldLoseItsCapacityIsRefused() {
+		for (Object queue : List.of(new LinkedBlockingQueue<>(3), new ArrayBlockingQueue<>(3, false, List.of("a")))) {
+			assertThatIllegalArgumentException().isThrownBy(() -> copy(queue, generic(queue.getClass(), String.class)))
+				.withMessageContaining("loses its capacity");
+		}
+		assertThat(copy(new LinkedBlockingQueue<>(List.of("a")), generic(LinkedBlockingQueue.class, String.class)))
+			.hasToString("[a]");
 	}
 
 	@Test
