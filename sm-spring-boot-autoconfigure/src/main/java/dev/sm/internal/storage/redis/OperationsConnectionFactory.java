@@ -1,9 +1,11 @@
 package dev.sm.internal.storage.redis;
 
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -33,6 +35,9 @@ final class OperationsConnectionFactory extends NodeConnectionFactory {
 	private final Supplier<CompletionStage<?>> recovery;
 
 	private volatile @Nullable CompletableFuture<NodeConnection> shared;
+
+	/** The operations that wait for a connection. */
+	private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
 
 	private volatile long usedAt;
 
@@ -88,13 +93,37 @@ final class OperationsConnectionFactory extends NodeConnectionFactory {
 		CompletableFuture<NodeConnection> usable = tested().exceptionallyCompose((lost) -> tested())
 			.exceptionallyCompose((down) -> this.recovery.get().thenCompose((up) -> tested()));
 		try {
-			NodeConnection connection = usable.isDone() ? usable.join()
-					: usable.orTimeout(getTimeout(), TimeUnit.MILLISECONDS).join();
+			NodeConnection connection = usable.isDone() ? usable.join() : await(usable);
 			return (StatefulRedisConnection<byte[], byte[]>) connection.lettuce();
 		}
 		catch (CompletionException ex) {
 			throw new RedisConnectionFailureException("Unable to connect to Redis", Futures.unwrap(ex));
 		}
+	}
+
+	@SuppressWarnings("CollectionUndefinedEquality") // by identity
+	private NodeConnection await(CompletableFuture<NodeConnection> usable) {
+		this.waiting.add(usable);
+		try {
+			if (!isRunning()) {
+				failWaiting();
+			}
+			return usable.orTimeout(getTimeout(), TimeUnit.MILLISECONDS).join();
+		}
+		finally {
+			this.waiting.remove(usable);
+		}
+	}
+
+	@Override
+	public void destroy() {
+		super.destroy();
+		// an attempt to connect never ends if its event loop ends first
+		failWaiting();
+	}
+
+	private void failWaiting() {
+		this.waiting.forEach((each) -> each.completeExceptionally(new IllegalStateException("the node is closed")));
 	}
 
 	private CompletableFuture<NodeConnection> tested() {
