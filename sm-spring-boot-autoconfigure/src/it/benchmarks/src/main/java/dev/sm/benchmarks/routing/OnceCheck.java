@@ -157,7 +157,8 @@ final class OnceCheck {
 				Application.class, this.without, "--spring.application.name=once", "--sm.shards.count=24",
 				"--sm.coordination.type=redis", "--spring.data.redis.host=127.0.0.1",
 				"--spring.data.redis.port=" + this.redis, "--sm.coordination.session-ttl=" + TTL_SECONDS + "s",
-				"--once.executions=" + this.executions);
+				// shorter than a takeover, so that some requests get "not executed"
+				"--sm.routing.forward.owner-wait=1s", "--once.executions=" + this.executions);
 		this.running.add(instance);
 		this.ready.add(instance);
 		return instance;
@@ -221,7 +222,8 @@ final class OnceCheck {
 		long lost = count(200, runs, false);
 		System.out.printf("%,d requests: %d ran twice, %d ran although \"not executed\", %d got 200 but did not run%n",
 				this.answers.size(), twice, refused, lost);
-		return twice + refused + lost == 0 && count(200, runs, true) > this.answers.size() / 2;
+		return twice + refused + lost == 0 && count(200, runs, true) > this.answers.size() / 2
+				&& count(503, runs, false) > 0;
 	}
 
 	private long count(int status, Map<Integer, Integer> runs, boolean ran) {
