@@ -9,6 +9,7 @@ import dev.sm.internal.state.keyed.DefaultKeyedStates;
 import dev.sm.internal.state.keyed.KeyShards;
 import dev.sm.internal.state.keyed.KeyedEntries;
 import dev.sm.internal.state.keyed.MemoryStates;
+import dev.sm.internal.state.keyed.StateKinds;
 import dev.sm.manager.OwnershipMode;
 import dev.sm.routing.ShardRouter;
 import dev.sm.state.KeyedState;
@@ -65,9 +66,15 @@ class KeyedStatesConfiguration {
 	}
 
 	@Bean
+	StateKinds smStateKinds(ShardingRuntime runtime, ShardStates states) {
+		return new StateKinds(runtime.store(), runtime.prefix(), this.service, states.report());
+	}
+
+	@Bean
 	@ConditionalOnMissingBean
-	KeyedStates keyedStates(KeyShards shards, MemoryStates memory, ObjectProvider<DefaultKeyedStates.Durable> durable) {
-		return new DefaultKeyedStates(shards, memory, new DefaultKeyedStates.Durable() {
+	KeyedStates keyedStates(KeyShards shards, MemoryStates memory, StateKinds kinds,
+			ObjectProvider<DefaultKeyedStates.Durable> durable) {
+		return new DefaultKeyedStates(shards, memory, kinds::declared, new DefaultKeyedStates.Durable() {
 			@Override
 			public <V> KeyedState<V> create(String name, Class<V> type) {
 				return durable.getIfAvailable(() -> {

@@ -17,10 +17,13 @@ import java.util.stream.Stream;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;
+import dev.sm.internal.ownership.CountedShard;
+import dev.sm.internal.ownership.RetiredShards;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
+import dev.sm.shard.ShardSpec;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import org.awaitility.Awaitility;
@@ -76,6 +79,11 @@ class ShardCountStateTests {
 			}
 			awaitShards(count);
 			check(round++);
+			this.running.forEach((each) -> assertThat(each.getBean(ShardManager.class).held()).allSatisfy((shard) -> {
+				RetiredShards retired = ((CountedShard) shard).retired();
+				assertThat(retired.count()).isEqualTo((count == 9) ? 4 : 9);
+				assertThat(retired.lastEpoch()).isPositive().isLessThan(shard.epoch());
+			}));
 			write(round);
 		}
 	}
@@ -126,6 +134,19 @@ class ShardCountStateTests {
 		start(Whole.class, 3);
 		checkRefused();
 		stopAll();
+	}
+
+	@Test
+	void shardThatIsRemovedAndAddedAtOnceStartsAnew() {
+		start(Whole.class, 0);
+		ShardManager manager = this.running.get(0).getBean(ShardManager.class);
+		Map<String, String> states = this.running.get(0).getBean(Whole.class).states;
+		for (int round = 0; round < 5; round++) {
+			manager.add(ShardSpec.of("feed"));
+			await().until(() -> states.replace("feed", "", "old"));
+			manager.remove("feed");
+			assertThat(states).isEmpty();
+		}
 	}
 
 	private void checkRefused() {

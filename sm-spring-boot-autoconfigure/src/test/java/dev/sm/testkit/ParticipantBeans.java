@@ -87,7 +87,8 @@ final class ParticipantBeans implements AutoCloseable {
 		MemoryStates memory = new MemoryStates(() -> cluster.states().repository().use(service));
 		this.context.registerBean("smMemoryStates", MemoryStates.class, () -> memory);
 		this.context.registerBean("keyedStates", KeyedStates.class,
-				() -> new DefaultKeyedStates(keys, memory, durable(cluster, keys)));
+				() -> new DefaultKeyedStates(keys, memory, (name, kind) -> {
+				}, durable(cluster, keys)));
 		this.context.register(classes.toArray(Class<?>[]::new));
 		this.context.refresh();
 		VirtualScheduler scheduler = new VirtualScheduler(cluster.site().time(), cluster.clock(),
@@ -110,7 +111,7 @@ final class ParticipantBeans implements AutoCloseable {
 			throw new IllegalArgumentException("one of " + classes + " must be a @ShardHandler of service '" + service
 					+ "', or have a job or a keyed state (there are handlers of " + callbacks.keySet() + ")");
 		}
-		this.callback = raisingEpochs(keys.around(callbacks.getOrDefault(service, withoutHandler)));
+		this.callback = raisingEpochs(callbacks.getOrDefault(service, withoutHandler));
 		this.singleJobs = (singleJobs != null) ? raisingEpochs(singleJobs) : null;
 	}
 

@@ -29,7 +29,7 @@ record SimulatedDurableStates(Map<List<String>, byte[]> values,
 			public V get(String key) {
 				shards().require(key).requireHeld();
 				byte[] bytes = values().get(List.of(name, key));
-				return (bytes != null) ? type.cast(StateValues.decode(bytes, type)) : null;
+				return (bytes != null) ? type.cast(StateValues.decodeEntry(bytes, type)) : null;
 			}
 
 			@Override
@@ -49,7 +49,7 @@ record SimulatedDurableStates(Map<List<String>, byte[]> values,
 					V value = next.get();
 					shard.requireHeld();
 					values().compute(List.of(name, key),
-							(same, old) -> (value != null) ? StateValues.encode(value, type) : null);
+							(same, old) -> (value != null) ? StateValues.encodeEntry(value, type) : null);
 					return value;
 				}
 			}

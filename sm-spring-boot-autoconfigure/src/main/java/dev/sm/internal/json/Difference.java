@@ -1,23 +1,28 @@
 package dev.sm.internal.json;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Properties;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -118,21 +123,50 @@ final class Difference {
 
 	/** Compares what a container has besides its elements. */
 	private @Nullable String inContainer(Object value, Object copy, @Nullable String inElements) {
-		if (isSorted(copy) && comparator(value) != null && comparator(copy) == null) {
+		if (comparator(value) != null && comparator(copy) == null) {
 			return " loses its comparator";
 		}
 		if (value instanceof BlockingQueue<?> queue && copy instanceof BlockingQueue<?> other
 				&& capacity(queue) != capacity(other)) {
 			return " loses its capacity";
 		}
-		if (inElements != null || value.getClass() != copy.getClass()) {
+		if (value instanceof Properties properties
+				&& !properties.keySet().containsAll(properties.stringPropertyNames())) {
+			return " loses its defaults";
+		}
+		if (ordersByAccess(value)) {
+			return " loses its order by access";
+		}
+		if (inElements != null) {
 			return inElements;
 		}
-		// a class of the application that extends a collection may add fields
-		Class<?> parent = value.getClass().getSuperclass();
-		boolean extended = !Fingerprint.isOfJdk(value.getClass()) && parent != null && Fingerprint.isOfJdk(parent)
-				&& parent != Object.class && !parent.getSimpleName().startsWith("Abstract");
-		return extended ? inFields(value, copy) : null;
+		if (value.getClass() == copy.getClass()) {
+			return Fingerprint.isOfJdk(value.getClass()) ? null : inFields(value, copy);
+		}
+		return ((value instanceof Queue && isSorted(value)) || hasOwnRules(value.getClass())) ? becomes(value, copy)
+				: null;
+	}
+
+	/** Only a trial shows it. */
+	@SuppressWarnings("unchecked")
+	private static boolean ordersByAccess(Object value) {
+		if (value.getClass() != LinkedHashMap.class) {
+			return false;
+		}
+		Map<Object, Object> trial = (Map<Object, Object>) ((LinkedHashMap<?, ?>) value).clone();
+		trial.clear();
+		List.of(1, 2, 1).forEach((key) -> trial.put(key, key));
+		return trial.keySet().iterator().next().equals(2);
+	}
+
+	/** Whether a class adds fields or methods to a complete collection of the JDK. */
+	private static boolean hasOwnRules(Class<?> type) {
+		boolean adds = !FIELDS.get(type).isEmpty();
+		Class<?> base = type;
+		for (; !Fingerprint.isOfJdk(base); base = base.getSuperclass()) {
+			adds = adds || Stream.of(base.getDeclaredMethods()).anyMatch((method) -> !method.isSynthetic());
+		}
+		return adds && base != Object.class && !Modifier.isAbstract(base.getModifiers());
 	}
 
 	private @Nullable String inElements(Collection<?> all, Collection<?> copy) {

@@ -25,6 +25,11 @@ public interface CountedShard extends Shard {
 	/** How often the number had changed, as far as the coordination store knows. */
 	int generation();
 
+	/** The shards that had the keys of this one under the number before. */
+	default RetiredShards retired() {
+		return RetiredShards.NONE;
+	}
+
 	/**
 	 * Returns the mapping of keys to fixed shards. It must not change between versions,
 	 * because another mapping would send every key elsewhere.

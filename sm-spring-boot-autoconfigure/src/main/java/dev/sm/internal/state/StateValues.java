@@ -1,7 +1,10 @@
 package dev.sm.internal.state;
 
 import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 import dev.sm.internal.json.Immutables;
 import dev.sm.internal.json.StateJson;
@@ -13,6 +16,11 @@ import org.springframework.util.ClassUtils;
  * and other values are JSON. Only these need Jackson. Thread-safe.
  */
 public final class StateValues {
+
+	/** The first byte of an entry that is a text. No JSON begins with it. */
+	private static final byte TEXT = 1;
+
+	private static final byte BYTES = 2;
 
 	private StateValues() {
 	}
@@ -49,8 +57,45 @@ public final class StateValues {
 	 * @throws IllegalArgumentException if they cannot be read as this type
 	 */
 	public static Object decode(byte[] bytes, Type type) {
-		return isValue(type) ? StateJson.read(bytes, type)
-				: (type == String.class) ? new String(bytes, StandardCharsets.UTF_8) : bytes;
+		return isValue(type) ? StateJson.read(bytes, type) : (type == String.class) ? text(bytes) : bytes;
+	}
+
+	private static String text(byte[] bytes) {
+		try {
+			return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+		}
+		catch (CharacterCodingException ex) {
+			throw new IllegalArgumentException("a state cannot be read as a text: its bytes are not UTF-8", ex);
+		}
+	}
+
+	/**
+	 * Returns the bytes of a key's value, which tell a later release how it was encoded.
+	 * @throws IllegalArgumentException if the value would not come back equal
+	 */
+	public static byte[] encodeEntry(Object value, Class<?> type) {
+		byte[] bytes = encode(value, type);
+		return isValue(type) ? bytes
+				: ByteBuffer.allocate(1 + bytes.length).put((type == String.class) ? TEXT : BYTES).put(bytes).array();
+	}
+
+	/**
+	 * Returns a key's value, which shares nothing with the entry.
+	 * @throws IllegalArgumentException if it cannot be read as this type
+	 */
+	public static Object decodeEntry(byte[] entry, Class<?> type) {
+		boolean json = entry.length == 0 || (entry[0] != TEXT && entry[0] != BYTES);
+		if (json && type != byte[].class) {
+			return StateJson.read(entry, type);
+		}
+		if (!json && !isValue(type)) {
+			return decode(Arrays.copyOfRange(entry, 1, entry.length), type);
+		}
+		if (!json && entry[0] == TEXT) {
+			return StateJson.read(StateJson.write(decodeEntry(entry, String.class), String.class, String.class), type);
+		}
+		throw new IllegalArgumentException("a state cannot be read as " + type.getTypeName() + ": it was written as "
+				+ (json ? "JSON" : "bytes") + ". Keep its class, or give it another name");
 	}
 
 	/**

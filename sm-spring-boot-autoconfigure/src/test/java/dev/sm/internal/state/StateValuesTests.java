@@ -29,11 +29,15 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.PriorityQueue;
+import java.util.Properties;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedSet;
@@ -311,6 +315,47 @@ class StateValuesTests {
 			.forEach((type) -> StateValues.require(type, "a test"));
 	}
 
+	@Test
+	@SuppressWarnings("serial")
+	void collectionThatWouldBehaveDifferentlyIsRefused() {
+		Properties defaults = new Properties();
+		defaults.put("a", "b");
+		Map<String, String> bounded = new LinkedHashMap<>() {
+			@Override
+			protected boolean removeEldestEntry(Map.Entry<String, String> eldest) {
+				return size() > 2;
+			}
+		};
+		for (Object map : List.of(new TreeMap<>(String.CASE_INSENSITIVE_ORDER), new Properties(defaults),
+				new LinkedHashMap<>(4, 1, true), bounded)) {
+			assertThatIllegalArgumentException()
+				.isThrownBy(() -> copy(map, generic(Map.class, String.class, String.class)));
+		}
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> copy(new PriorityQueue<>(List.of(3, 1, 2)), generic(Queue.class, Integer.class)));
+		GiftBasket gift = new GiftBasket();
+		gift.owner = "ada";
+		assertThatIllegalArgumentException().isThrownBy(() -> copy(gift, GiftBasket.class))
+			.withMessageContaining("value.owner");
+	}
+
+	@Test
+	void dayIsStoredWithoutATimeZone() {
+		assertThat(StateValues.encode(java.sql.Date.valueOf("2024-03-01"), java.sql.Date.class)).asString()
+			.isEqualTo("\"2024-03-01\"");
+	}
+
+	@Test
+	void entryKnowsHowItWasEncoded() {
+		byte[] day = StateValues.encodeEntry(DayOfWeek.MONDAY, DayOfWeek.class);
+		assertThat(StateValues.decodeEntry(day, String.class)).isEqualTo("MONDAY");
+		assertThat(StateValues.decodeEntry(StateValues.encodeEntry("MONDAY", String.class), DayOfWeek.class))
+			.isEqualTo(DayOfWeek.MONDAY);
+		assertThatIllegalArgumentException().isThrownBy(() -> StateValues.decodeEntry(day, byte[].class));
+		assertThatIllegalArgumentException().isThrownBy(
+				() -> StateValues.decodeEntry(StateValues.encodeEntry(new byte[] { -1 }, byte[].class), String.class));
+	}
+
 	private static Object copy(Object value, Type type) {
 		return StateValues.decode(StateValues.encode(value, type), type);
 	}
@@ -431,6 +476,11 @@ class StateValuesTests {
 	static class Basket extends ArrayList<String> {
 
 		String owner = "";
+
+	}
+
+	@SuppressWarnings("serial")
+	static class GiftBasket extends Basket {
 
 	}
 

@@ -67,6 +67,8 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 
 	private final KeyedTable table;
 
+	private final int defaultIsolation;
+
 	private final LoadedValues memory;
 
 	/** Where updates wait before they take a connection, so that a hot key needs one. */
@@ -97,6 +99,7 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 			this.table = new KeyedTable(schema, connection.getMetaData().getDatabaseProductName(),
 					(int) TIMEOUT.toSeconds());
 			schema.prepare(connection, Schema.Script.KEYED);
+			this.defaultIsolation = connection.getTransactionIsolation();
 		}
 		catch (SQLException ex) {
 			throw new IllegalStateException("The database for durable states failed: " + ex.getMessage(), ex);
@@ -142,6 +145,16 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 		return TransactionSynchronizationManager.isActualTransactionActive() || this.fence.isInOwnTransaction();
 	}
 
+	/**
+	 * Whether this thread's transaction must not see the latest values, which memory has.
+	 */
+	private boolean readsSnapshot() {
+		return TransactionSynchronizationManager.isActualTransactionActive()
+				&& Objects.requireNonNullElse(TransactionSynchronizationManager.getCurrentTransactionIsolationLevel(),
+						this.defaultIsolation) > Connection.TRANSACTION_READ_COMMITTED
+				&& this.fence.isInOwnTransaction();
+	}
+
 	/** One call for one key, under one ownership. */
 	private final class Entry<V> {
 
@@ -170,7 +183,7 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 		}
 
 		@Nullable V get() {
-			Loaded loaded = this.memory.get(this.id, this.shard);
+			Loaded loaded = readsSnapshot() ? null : this.memory.get(this.id, this.shard);
 			V value;
 			if (loaded != null) {
 				value = value(loaded);
@@ -338,11 +351,12 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 			finally {
 				this.memory.endWrite(write, outcome, written);
 			}
+			this.shard.requireHeld();
 			// throws if there is a later owner, and restores a fence that is missing
 			this.fence.requireLatestOwner(connection, this.shard);
 			logger.error("A value of state '{}' (key_hash {}) was changed in the database by someone else, so this "
-					+ "instance may have served an older one. It now reads it again. The table was changed by hand, "
-					+ "or a former owner wrote late while the number of shards changed", this.id.state(), key.hash());
+					+ "instance may have served an older one. It now reads it again. Change the table by hand "
+					+ "only while no instance runs", this.id.state(), key.hash());
 			throw new OptimisticLockingFailureException("A value of state '" + this.id.state()
 					+ "' was changed in the database by someone else. This update changed nothing; try it again");
 		}
@@ -436,24 +450,19 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 
 		@SuppressWarnings("unchecked") // not cast(), because the class may be primitive
 		private @Nullable V value(Loaded loaded) {
-			return (V) ((loaded.value() instanceof byte[] bytes) ? StateValues.decode(own(bytes), this.type)
+			return (V) ((loaded.value() instanceof byte[] bytes) ? StateValues.decodeEntry(bytes, this.type)
 					: loaded.value());
 		}
 
-		/** A value of bytes is its own encoding. */
-		private byte[] own(byte[] bytes) {
-			return (this.type == byte[].class) ? bytes.clone() : bytes;
-		}
-
 		private Stored encode(@Nullable V value) {
-			return (value != null) ? new Stored(KeyedTable.newVersion(), StateValues.encode(value, this.type))
+			return (value != null) ? new Stored(KeyedTable.newVersion(), StateValues.encodeEntry(value, this.type))
 					: new Stored(0, null);
 		}
 
 		private Loaded decode(Stored stored) {
 			byte[] bytes = stored.value();
 			try {
-				return loaded(stored, (bytes != null && this.reads) ? StateValues.decode(bytes, this.type) : null);
+				return loaded(stored, (bytes != null && this.reads) ? StateValues.decodeEntry(bytes, this.type) : null);
 			}
 			catch (IllegalArgumentException ex) {
 				throw new DataRetrievalFailureException("A value of state '" + this.id.state() + "' (key_hash "
@@ -466,7 +475,7 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 			if (bytes == null || value == null) {
 				return new Loaded(this.shard, null, stored.version(), 0);
 			}
-			return new Loaded(this.shard, StateValues.isImmutable(value) ? value : own(bytes), stored.version(),
+			return new Loaded(this.shard, StateValues.isImmutable(value) ? value : bytes, stored.version(),
 					bytes.length);
 		}
 

@@ -2,6 +2,7 @@ package dev.sm.internal.handler.fence;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +15,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
 import dev.sm.internal.handler.fence.EpochTable.Row;
+import dev.sm.internal.ownership.CountedShard;
+import dev.sm.internal.ownership.RetiredShards;
 import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.Shard;
@@ -64,6 +68,8 @@ final class HomeDatabase {
 	private final Map<Shard, Boolean> raised = new ConcurrentHashMap<>();
 
 	private final Map<String, AtomicInteger> addsUntilSweep = new ConcurrentHashMap<>();
+
+	private final Map<String, RetiredShards> fenced = new ConcurrentHashMap<>();
 
 	private final Lock batch = new ReentrantLock();
 
@@ -114,6 +120,7 @@ final class HomeDatabase {
 	 * @param held the shards that this participant has received, added or not
 	 */
 	void raise(Shard shard, Supplier<? extends Collection<Shard>> held) {
+		fence(shard.service(), retired(shard));
 		if (!this.raised.containsKey(shard)) {
 			this.batch.lock();
 			try {
@@ -129,6 +136,26 @@ final class HomeDatabase {
 			write((connection) -> this.epochs.raise(connection, List.of(Row.of(shard)), this.timeout));
 			this.raised.put(shard, true);
 		}
+	}
+
+	/** After the number of shards has changed, any former shard may have had a key. */
+	private void fence(String service, RetiredShards retired) {
+		if (isFenced(service, retired)) {
+			return;
+		}
+		Set<String> ids = IntStream.range(0, retired.count())
+			.mapToObj((id) -> PortableName.of(Integer.toString(id)))
+			.collect(Collectors.toSet());
+		List<Row> rows = new ArrayList<>();
+		write((connection) -> this.epochs.list(connection, PortableName.of(service))
+			.stream()
+			.filter((row) -> ids.contains(row.shard()) && row.epoch() <= retired.lastEpoch())
+			.forEach((row) -> rows.add(new Row(row.service(), row.shard(), retired.lastEpoch() + 1))));
+		for (int from = 0; from < rows.size(); from += MAX_BATCH_ROWS) {
+			List<Row> part = rows.subList(from, Math.min(from + MAX_BATCH_ROWS, rows.size()));
+			write((connection) -> this.epochs.raise(connection, part, this.timeout));
+		}
+		this.fenced.put(service, retired);
 	}
 
 	private void raiseTogether(Shard first, Collection<Shard> held) {
@@ -150,7 +177,15 @@ final class HomeDatabase {
 	}
 
 	boolean isRaised(Shard shard) {
-		return this.raised.getOrDefault(shard, false);
+		return this.raised.getOrDefault(shard, false) && isFenced(shard.service(), retired(shard));
+	}
+
+	private boolean isFenced(String service, RetiredShards retired) {
+		return retired.count() == 0 || retired.equals(this.fenced.get(service));
+	}
+
+	private static RetiredShards retired(Shard shard) {
+		return (shard instanceof CountedShard counted) ? counted.retired() : RetiredShards.NONE;
 	}
 
 	/**

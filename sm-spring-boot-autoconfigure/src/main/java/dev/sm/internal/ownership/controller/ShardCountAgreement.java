@@ -3,6 +3,7 @@ package dev.sm.internal.ownership.controller;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -10,6 +11,7 @@ import java.util.stream.Stream;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.ownership.HandoffSupport;
 import dev.sm.internal.ownership.HandoffSupport.Keeps;
+import dev.sm.internal.ownership.RetiredShards;
 import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.HandoffStateDocument;
 import dev.sm.internal.ownership.document.ShardCount;
@@ -104,15 +106,17 @@ final class ShardCountAgreement {
 		}
 		if (known.next() != null) {
 			boolean hasState = !this.state.formerStates().isEmpty() || keeps(Keeps.KEYED) || keeps(Keeps.WHOLE);
-			return isDropped(known)
-					? new ShardCount(known.next(), null, hasState ? known.count() : 0, known.generation() + 1) : known;
+			return isDropped(known) ? new ShardCount(known.next(), null, hasState ? known.count() : 0,
+					known.generation() + 1,
+					new RetiredShards(known.count(), Objects.requireNonNullElse(this.rules.lastEpoch(this.state), 0L)))
+					: known;
 		}
 		if (known.former() > 0) {
-			return isHeld(known) ? new ShardCount(known.count(), null, 0, known.generation()) : known;
+			return isHeld(known) ? new ShardCount(known.count(), null, 0, known.generation(), known.retired()) : known;
 		}
 		Integer configured = configured();
 		return (configured != null && configured != known.count() && mayChange(known, configured))
-				? new ShardCount(known.count(), configured, 0, known.generation()) : known;
+				? new ShardCount(known.count(), configured, 0, known.generation(), known.retired()) : known;
 	}
 
 	private boolean mayChange(ShardCount known, int configured) {

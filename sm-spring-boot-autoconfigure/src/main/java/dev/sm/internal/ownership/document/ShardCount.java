@@ -2,6 +2,7 @@ package dev.sm.internal.ownership.document;
 
 import java.util.List;
 
+import dev.sm.internal.ownership.RetiredShards;
 import dev.sm.internal.ownership.ServiceSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -14,13 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @param former the number before, until all shards have been added with their parts of
  * the states in {@code former/{shard}}; otherwise 0
  * @param generation how often the number has changed
+ * @param retired the shards before the last change
  */
-public record ShardCount(int count, @Nullable Integer next, int former, int generation) {
+public record ShardCount(int count, @Nullable Integer next, int former, int generation, RetiredShards retired) {
 
 	private static final String GENERATION = "generation";
 
 	public ShardCount(int count, @Nullable Integer next) {
-		this(count, next, 0, 0);
+		this(count, next, 0, 0, RetiredShards.NONE);
 	}
 
 	public ShardCount {
@@ -74,8 +76,8 @@ public record ShardCount(int count, @Nullable Integer next, int former, int gene
 	public String encode() {
 		String text = (this.next != null) ? TabSeparatedFormat.line(TabSeparatedFormat.VERSION, this.count, this.next)
 				: TabSeparatedFormat.line(TabSeparatedFormat.VERSION, this.count);
-		return (this.generation == 0) ? text
-				: text + "\n" + TabSeparatedFormat.line(GENERATION, this.generation, this.former);
+		return (this.generation == 0) ? text : text + "\n" + TabSeparatedFormat.line(GENERATION, this.generation,
+				this.former, this.retired.count(), this.retired.lastEpoch());
 	}
 
 	public static ShardCount decode(String text) {
@@ -85,7 +87,10 @@ public record ShardCount(int count, @Nullable Integer next, int former, int gene
 					: List.of(GENERATION, "0", "0");
 			return new ShardCount(Integer.parseInt(fields.get(1)),
 					(fields.size() > 2) ? Integer.valueOf(fields.get(2)) : null, Integer.parseInt(changes.get(2)),
-					Integer.parseInt(changes.get(1)));
+					Integer.parseInt(changes.get(1)),
+					(changes.size() > 4)
+							? new RetiredShards(Integer.parseInt(changes.get(3)), Long.parseLong(changes.get(4)))
+							: RetiredShards.NONE);
 		});
 	}
 

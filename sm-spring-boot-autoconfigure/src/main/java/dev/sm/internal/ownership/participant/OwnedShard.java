@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 import dev.sm.internal.coordination.session.SessionValidity;
 import dev.sm.internal.ownership.CountedShard;
 import dev.sm.internal.ownership.PlannedDrop;
+import dev.sm.internal.ownership.RetiredShards;
 import dev.sm.internal.ownership.Tenure;
 import dev.sm.internal.ownership.document.ShardCount;
 import dev.sm.shard.Shard;
@@ -125,6 +126,11 @@ final class OwnedShard implements CountedShard, Tenure {
 	@Override
 	public int formerCount() {
 		return this.fixed.former();
+	}
+
+	@Override
+	public RetiredShards retired() {
+		return this.fixed.retired();
 	}
 
 	/** Sets the number of fixed shards, before the shard is used. */

@@ -1,5 +1,6 @@
 package dev.sm.internal.ownership.runtime;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -8,11 +9,14 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import dev.sm.internal.ownership.HandoffSupport.Keeps;
 import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.document.Registration;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardManagerException;
@@ -26,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  * to the store.
  */
 final class DefaultShardManager implements ShardManager {
+
+	private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(10);
+
+	private static final Duration REMOVAL_POLL_INTERVAL = Duration.ofMillis(10);
 
 	private final String service;
 
@@ -134,6 +142,16 @@ final class DefaultShardManager implements ShardManager {
 	@Override
 	public void remove(String shardId) {
 		this.userRequests.remove(shardId);
+		// An owner deletes the state only if it sees the removal. An add would hide it.
+		long deadline = System.nanoTime() + REMOVAL_TIMEOUT.toNanos();
+		while (hasState(shardId) && System.nanoTime() - deadline < 0 && !Thread.currentThread().isInterrupted()) {
+			LockSupport.parkNanos(REMOVAL_POLL_INTERVAL.toNanos());
+		}
+	}
+
+	private boolean hasState(String shardId) {
+		Registration owner = fullSnapshot().owner(shardId);
+		return owner != null && owner.handoff().keeps() == Keeps.WHOLE;
 	}
 
 	@Override

@@ -2,6 +2,7 @@ package dev.sm.internal.state.keyed;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -26,7 +27,14 @@ public final class DefaultKeyedStates implements KeyedStates {
 
 	private final Durable durable;
 
-	public DefaultKeyedStates(KeyShards shards, MemoryStates memory, Durable durable) {
+	private final BiConsumer<String, String> listener;
+
+	/**
+	 * @param listener gets the name and the kind of each new state
+	 */
+	public DefaultKeyedStates(KeyShards shards, MemoryStates memory, BiConsumer<String, String> listener,
+			Durable durable) {
+		this.listener = listener;
 		this.shards = shards;
 		this.memory = memory;
 		this.durable = durable;
@@ -57,7 +65,10 @@ public final class DefaultKeyedStates implements KeyedStates {
 		// outside the lock, because it may create beans
 		Declared created = new Declared(call, factory.get());
 		synchronized (this.declared) {
-			Declared first = this.declared.computeIfAbsent(name, (absent) -> created);
+			Declared first = this.declared.computeIfAbsent(name, (absent) -> {
+				this.listener.accept(name, kind);
+				return created;
+			});
 			if (!first.call().equals(call)) {
 				throw new IllegalArgumentException("The keyed state '" + name + "' is declared as " + first.call()
 						+ " and as " + call + ". Give one of them another name");

@@ -20,8 +20,8 @@ public final class KeyLocks {
 
 	private final Map<Id, Turns> keys = new ConcurrentHashMap<>();
 
-	/** What each thread waits for. Guarded by itself. */
-	private final Map<Thread, Turns> waiting = new HashMap<>();
+	/** What each thread waits for, in any kind of state. Guarded by itself. */
+	private static final Map<Thread, Turns> waiting = new HashMap<>();
 
 	/**
 	 * Waits until no other update has a key.
@@ -64,8 +64,8 @@ public final class KeyLocks {
 			throw new IllegalStateException("Interrupted while waiting for a key of state '" + state + "'", ex);
 		}
 		finally {
-			synchronized (this.waiting) {
-				this.waiting.remove(Thread.currentThread());
+			synchronized (waiting) {
+				waiting.remove(Thread.currentThread());
 			}
 		}
 	}
@@ -73,9 +73,9 @@ public final class KeyLocks {
 	/** Notes that this thread waits, unless that would close a circle. */
 	private void announce(String state, Turns wanted) {
 		Thread self = Thread.currentThread();
-		synchronized (this.waiting) {
+		synchronized (waiting) {
 			Turns turns = wanted;
-			for (int steps = 0; turns != null && steps <= this.waiting.size(); steps++) {
+			for (int steps = 0; turns != null && steps <= waiting.size(); steps++) {
 				Thread holder = turns.holder;
 				if (self.equals(holder)) {
 					throw new IllegalStateException((steps == 0)
@@ -83,9 +83,9 @@ public final class KeyLocks {
 							: "Updates of state '" + state
 									+ "' wait for each other's keys. Update several keys always in the same order");
 				}
-				turns = this.waiting.get(holder);
+				turns = waiting.get(holder);
 			}
-			this.waiting.put(self, wanted);
+			waiting.put(self, wanted);
 		}
 	}
 

@@ -1,16 +1,11 @@
 package dev.sm.internal.state.keyed;
 
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.Assert;
 
@@ -18,15 +13,13 @@ import org.springframework.util.Assert;
  * The fixed shards of the application's own service, as keyed states see them.
  * Thread-safe.
  */
-public final class KeyShards implements ShardCallInterceptor {
+public final class KeyShards {
 
 	private final ShardManager manager;
 
 	private final Supplier<ShardRouter> router;
 
 	private final KeyLocks locks = new KeyLocks();
-
-	private final List<Consumer<Shard>> dropListeners = new CopyOnWriteArrayList<>();
 
 	private final Runnable check;
 
@@ -62,27 +55,10 @@ public final class KeyShards implements ShardCallInterceptor {
 		return this.manager.held(id).orElseThrow(() -> new ShardNotHeldException(service(), id, 0));
 	}
 
-	/** Adds a listener that is called after the handler has dropped a shard. */
-	public void whenDropped(Consumer<Shard> listener) {
-		this.dropListeners.add(listener);
-	}
-
 	/** Lets this instance own shards, also without a handler. */
 	void use() {
 		this.check.run();
 		this.manager.participate();
-	}
-
-	@Override
-	public byte @Nullable [] intercept(Event event, Shard shard, Call call) throws Exception {
-		try {
-			return call.proceed();
-		}
-		finally {
-			if (event == Event.DROP && shard.service().equals(service())) {
-				this.dropListeners.forEach((listener) -> listener.accept(shard));
-			}
-		}
 	}
 
 }

@@ -55,7 +55,7 @@ final class MemoryState<V> implements KeyedState<V> {
 				throw notHeld(added);
 			}
 			V value = next.apply(added);
-			byte[] bytes = (value != null) ? own(StateValues.encode(value, this.type)) : null;
+			byte[] bytes = (value != null) ? StateValues.encodeEntry(value, this.type) : null;
 			if (!added.entries().put(this.name, key, bytes, () -> serves(added, key))) {
 				throw notHeld(added);
 			}
@@ -78,12 +78,7 @@ final class MemoryState<V> implements KeyedState<V> {
 		if (!added.isReadable()) {
 			throw notHeld(added);
 		}
-		return (bytes != null) ? this.type.cast(StateValues.decode(own(bytes), this.type)) : null;
-	}
-
-	/** A value of bytes is its own encoding, and its caller could change it. */
-	private byte[] own(byte[] bytes) {
-		return (this.type == byte[].class) ? bytes.clone() : bytes;
+		return (bytes != null) ? this.type.cast(StateValues.decodeEntry(bytes, this.type)) : null;
 	}
 
 	/** The number of shards may have changed since the update began. */

@@ -7,6 +7,9 @@ import javax.sql.DataSource;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
+import dev.sm.internal.ownership.Tenure;
+import dev.sm.internal.state.ShardStates;
+import dev.sm.manager.ShardManager;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
@@ -55,6 +58,20 @@ class DurableApplicationTests {
 	void failsTheStartWithoutADatabase() {
 		this.runner
 			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("'visits' needs a DataSource"));
+	}
+
+	@Test
+	void changeOfTheKindIsReportedAsALoss() {
+		ApplicationContextRunner release = this.runner.withUserConfiguration(Database.class)
+			.withPropertyValues("sm.shards.count=1", "sm.coordination.prefix=/kinds", "sm.coordination.type=jdbc");
+		release.withUserConfiguration(DurableNotes.class).run((first) -> {
+			await().until(() -> first.getBean(ShardManager.class).held().stream().anyMatch(Tenure::isAccepted));
+			assertThat(first.getBean(ShardStates.class).report().hasRecentLoss()).isFalse();
+		});
+		release.withUserConfiguration(MemoryNotes.class)
+			.run((second) -> await().untilAsserted(
+					() -> assertThat(second.getBean(ShardStates.class).details().get("lostStates")).asString()
+						.contains("'notes' was durable and is now inMemory")));
 	}
 
 	private static void survivesACrash(SimulatedCluster cluster) {
@@ -106,6 +123,22 @@ class DurableApplicationTests {
 
 		int add(String name) {
 			return this.visits.update(name, (old) -> (old != null) ? old + 1 : 1);
+		}
+
+	}
+
+	static class DurableNotes {
+
+		DurableNotes(KeyedStates states) {
+			states.durable("notes", String.class);
+		}
+
+	}
+
+	static class MemoryNotes {
+
+		MemoryNotes(KeyedStates states) {
+			states.inMemory("notes", String.class);
 		}
 
 	}

@@ -25,6 +25,7 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.fixture.DatabaseServerFixture;
+import dev.sm.internal.ownership.RetiredShards;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedState;
@@ -104,8 +105,32 @@ class DurableStatesTests {
 		this.pool.setPassword(server.password());
 		this.pool.setAutoCommit(!product.equals("mysql"));
 		keepsItsPromises();
+		repeatableReadSeesOneSnapshot();
 		timeoutOfATransactionEndsItsWaitForAKey();
 		updateIsOneStatementThatNeverOverwritesAnotherWriter();
+		ownerUnderAnotherNumberOfShardsFencesTheFormerOne();
+	}
+
+	// https://github.com/hazelcast/hazelcast/issues/4414
+	private void repeatableReadSeesOneSnapshot() {
+		TransactionTemplate repeatable = new TransactionTemplate(this.transactions.getTransactionManager());
+		repeatable.setIsolationLevel(TransactionTemplate.ISOLATION_REPEATABLE_READ);
+		append("stable", "a");
+		repeatable.executeWithoutResult((status) -> {
+			assertThat(this.texts.get("stable")).isEqualTo("a");
+			elsewhere(() -> append("stable", "b"));
+			assertThat(this.texts.get("stable")).isEqualTo("a");
+		});
+		assertThat(this.texts.get("stable")).isEqualTo("ab");
+	}
+
+	private void ownerUnderAnotherNumberOfShardsFencesTheFormerOne() {
+		append("split", "a");
+		Owner next = new Owner(4, 1 << 24);
+		next.shard = new OwnedShard("1", 4, new AtomicBoolean(true), new RetiredShards(1, 3));
+		assertThat(next.texts.get("split")).isEqualTo("a");
+		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> append("split", "late"));
+		assertThat(next.texts.update("split", (old) -> old + "b")).isEqualTo("ab");
 	}
 
 	// https://github.com/hazelcast/hazelcast/issues/441

@@ -2,14 +2,30 @@ package dev.sm.internal.handler.fence;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import dev.sm.shard.Shard;
+import dev.sm.internal.ownership.CountedShard;
+import dev.sm.internal.ownership.RetiredShards;
 import org.jspecify.annotations.Nullable;
 
 /** A shard that a test gives and takes. */
-record OwnedShard(String id, long epoch, AtomicBoolean owned) implements Shard {
+record OwnedShard(String id, long epoch, AtomicBoolean owned, RetiredShards retired) implements CountedShard {
 
 	OwnedShard(String id, long epoch) {
-		this(id, epoch, new AtomicBoolean(true));
+		this(id, epoch, new AtomicBoolean(true), RetiredShards.NONE);
+	}
+
+	@Override
+	public int count() {
+		return 1;
+	}
+
+	@Override
+	public int formerCount() {
+		return 0;
+	}
+
+	@Override
+	public int generation() {
+		return 0;
 	}
 
 	@Override
