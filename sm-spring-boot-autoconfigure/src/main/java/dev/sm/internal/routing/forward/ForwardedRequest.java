@@ -36,7 +36,7 @@ final class ForwardedRequest {
 
 	private static final int BAD_REQUEST = 400;
 
-	private static final String INTERRUPTED = "the body of the request was interrupted";
+	static final String INTERRUPTED = "the body of the request was interrupted";
 
 	private static final int GATEWAY_TIMEOUT = 504;
 

@@ -187,11 +187,12 @@ public final class Forwarder implements AutoCloseable {
 	 * Ends the connection after a request whose end, or whose response's end, the owner
 	 * may see elsewhere than HttpCore. The rest would become a part of the next client's
 	 * exchange. HttpCore expects no body for {@code head} and {@code CONNECT}, and Netty
-	 * expects one after the keys of an early draft of WebSocket.
+	 * expects one after the keys of an early draft of WebSocket. The response to a
+	 * {@code HEAD} ends while its method may go on, as an event stream does.
 	 */
 	private static void closeIfAmbiguous(HttpRequest request, @Nullable EntityDetails entity, HttpContext context) {
 		String method = request.getMethod();
-		if ((Method.HEAD.isSame(method) && !method.equals("HEAD")) || Method.CONNECT.isSame(method)
+		if (Method.HEAD.isSame(method) || Method.CONNECT.isSame(method)
 				|| request.containsHeader("Sec-WebSocket-Key1")) {
 			request.addHeader("Connection", "close");
 		}
@@ -359,6 +360,12 @@ public final class Forwarder implements AutoCloseable {
 		new ForwardedRequest(this, proxied, target, body).start();
 	}
 
+	/** Refuses a request whose body broke before it could be forwarded. */
+	public void refuseBrokenBody(ProxiedRequest proxied) {
+		observe(proxied).refused(HttpStatus.SC_BAD_REQUEST);
+		proxied.refuse(HttpStatus.SC_BAD_REQUEST, ForwardedRequest.INTERRUPTED);
+	}
+
 	/** Sends a request to an owner. */
 	boolean send(ForwardedRequest forwarded, ShardOwner owner) {
 		long token = this.tokens.nextLong();
@@ -377,13 +384,18 @@ public final class Forwarder implements AutoCloseable {
 		}
 		Exchange exchange = new Exchange(forwarded, owner, token, request, entity(forwarded, request));
 		this.flights.put(exchange, new Flight(forwarded.target(), owner, observation));
-		if (IP_ADDRESS.matcher(host.getHostName()).matches()) {
+		if (isIpAddress(host.getHostName())) {
 			connect(exchange, host, handshake);
 		}
 		else {
 			this.lookups.execute(() -> connect(exchange, host, handshake));
 		}
 		return true;
+	}
+
+	/** Whether a host needs no lookup. */
+	public static boolean isIpAddress(String host) {
+		return IP_ADDRESS.matcher(host).matches();
 	}
 
 	private void connect(Exchange exchange, HttpHost host, boolean handshake) {

@@ -247,7 +247,8 @@ public final class ForwardingFilter implements Filter {
 			return;
 		}
 		Forwarder forwarder = this.forwarder.get();
-		proxied.start((empty) -> forwarder.forward(proxied, target, empty ? new byte[0] : null));
+		proxied.start((empty) -> forwarder.forward(proxied, target, empty ? new byte[0] : null),
+				() -> forwarder.refuseBrokenBody(proxied));
 	}
 
 	/** Asynchronous request that keeps its shard until it completes. */

@@ -1,5 +1,6 @@
 package dev.sm.internal.routing.servlet;
 
+import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.util.Objects;
 
 import dev.sm.internal.routing.forward.Arrival;
 import dev.sm.internal.routing.forward.ClientView;
+import dev.sm.internal.routing.forward.Forwarder;
 import dev.sm.internal.routing.forward.ForwardingHeaderReader;
 import dev.sm.internal.routing.forward.ForwardingInfo;
 import dev.sm.internal.routing.forward.UnverifiableException;
@@ -25,10 +27,13 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.HttpURI;
 import org.eclipse.jetty.http.MetaData;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.EndPoint.SslSessionData;
 import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpStream;
+import org.eclipse.jetty.server.ProxyConnectionFactory.ProxyEndPoint;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
@@ -37,6 +42,7 @@ import org.eclipse.jetty.util.HostPort;
 import org.eclipse.jetty.util.URIUtil;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
 /**
@@ -197,6 +203,12 @@ public final class OriginalClientCustomizer implements HttpConfiguration.Customi
 				}
 
 				@Override
+				public Connection getConnection() {
+					return headers.contains(HttpHeader.UPGRADE) ? ofClient(super.getConnection(), client)
+							: super.getConnection();
+				}
+
+				@Override
 				public boolean isSecure() {
 					return client.scheme().equals("https");
 				}
@@ -205,6 +217,20 @@ public final class OriginalClientCustomizer implements HttpConfiguration.Customi
 			// not the TLS session of the instance between, which all its clients share
 			X509Certificate[] chain = client.chain();
 			this.tls = (chain != null) ? SslSessionData.from(null, null, "", chain) : null;
+		}
+
+		/** A WebSocket takes over the end point, and asks that for its client. */
+		private static Connection ofClient(Connection connection, ClientView client) {
+			EndPoint own = connection.getEndPoint();
+			int port = Math.max(client.remotePort(), 0);
+			// a name, which a proxy may have sent, must not be looked up
+			EndPoint original = new ProxyEndPoint(own, own.getLocalSocketAddress(),
+					Forwarder.isIpAddress(client.address()) ? new InetSocketAddress(client.address(), port)
+							: InetSocketAddress.createUnresolved(client.address(), port));
+			return (Connection) Proxy.newProxyInstance(Connection.class.getClassLoader(),
+					new Class<?>[] { Connection.class },
+					(proxy, method, arguments) -> method.getName().equals("getEndPoint") ? original
+							: ReflectionUtils.invokeMethod(method, connection, arguments));
 		}
 
 		@Override

@@ -99,6 +99,8 @@ final class ServletProxiedRequest implements ProxiedRequest {
 
 	private volatile @Nullable ResponseBody stream;
 
+	private volatile boolean notModified;
+
 	private volatile boolean clientLeft;
 
 	/** Copies the head, because the container reuses a request whose client has left. */
@@ -123,8 +125,9 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	/**
 	 * Lets the request outlast its thread.
 	 * @param forward called with whether the request has no body
+	 * @param broken called instead if the body fails before that is known
 	 */
-	void start(Consumer<Boolean> forward) throws IOException {
+	void start(Consumer<Boolean> forward, Runnable broken) throws IOException {
 		if (this.container == ServletContainer.TOMCAT && !this.request.isAsyncSupported()) {
 			// a valve forbids it by default; at the owner, that valve sees the response
 			this.request.setAttribute(ASYNC_SUPPORTED, true);
@@ -145,7 +148,11 @@ final class ServletProxiedRequest implements ProxiedRequest {
 			if (known.compareAndSet(false, true)) {
 				forward.accept(!body.readable);
 			}
-		}, (failure) -> complete());
+		}, (failure) -> {
+			if (known.compareAndSet(false, true)) {
+				broken.run();
+			}
+		});
 	}
 
 	/** Returns the arrival of a request that another instance has forwarded. */
@@ -228,6 +235,7 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	public @Nullable Sink startResponse(HttpResponse ownerResponse, boolean body, Watcher watcher) throws IOException {
 		requireClient();
 		long length = copyHead(ownerResponse);
+		this.notModified = ownerResponse.getCode() == HttpServletResponse.SC_NOT_MODIFIED;
 		if (body && length >= 0 && length <= SMALL_BODY) {
 			return new SmallResponse(watcher);
 		}
@@ -307,7 +315,7 @@ final class ServletProxiedRequest implements ProxiedRequest {
 
 	@Override
 	public void complete() {
-		if (!this.method.equals("HEAD")) {
+		if (!this.method.equals("HEAD") && !this.notModified) {
 			unlessGone(AsyncContext::complete);
 			return;
 		}

@@ -55,6 +55,17 @@ class JettyKindsOfRequestTests extends KindsOfRequestTests {
 		}
 	}
 
+	@Test
+	void aSocketKnowsItsClient() throws Exception {
+		try (Socket socket = connect()) {
+			socket.getOutputStream()
+				.write(handshake("/socket/" + this.shards.get(0), "Upgrade").getBytes(StandardCharsets.ISO_8859_1));
+			new Scanner(socket.getInputStream(), StandardCharsets.ISO_8859_1).findWithinHorizon("at p1", 0);
+			assertThat(this.owner.bean(KindsApplication.JettyEcho.class).client)
+				.isEqualTo(socket.getLocalSocketAddress());
+		}
+	}
+
 	private Socket connect() throws IOException {
 		Socket socket = new Socket("127.0.0.1", URI.create(this.other.url()).getPort());
 		socket.setSoTimeout(30_000);

@@ -2,6 +2,7 @@ package dev.sm.internal.routing.forward;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -151,6 +152,8 @@ class KindsApplication {
 
 		private final String self;
 
+		volatile SocketAddress client;
+
 		JettyEcho(OwnershipSettings settings) {
 			this.self = settings.participantId();
 		}
@@ -171,6 +174,7 @@ class KindsApplication {
 
 			@Override
 			public void onOpen(CoreSession session, Callback callback) {
+				JettyEcho.this.client = session.getRemoteAddress();
 				this.session = session;
 				callback.succeeded();
 				session.sendFrame(new Frame(OpCode.TEXT, "at " + JettyEcho.this.self), Callback.NOOP, false);
@@ -204,6 +208,8 @@ class KindsApplication {
 	/** Answers with what it sees. */
 	@RestController
 	static class Kinds {
+
+		final SseEmitter endless = new SseEmitter(0L);
 
 		final List<SseEmitter> emitters = new CopyOnWriteArrayList<>();
 
@@ -269,6 +275,19 @@ class KindsApplication {
 			String sum = String.join(",", request.getTrailerFields().values());
 			response.setTrailerFields(() -> Map.of("x-got", sum));
 			response.getOutputStream().write(body);
+		}
+
+		@GetMapping("/endless/{id}")
+		SseEmitter endless(@ShardKey(shardId = true) @PathVariable String id) throws IOException {
+			this.endless.send("first");
+			return this.endless;
+		}
+
+		@RequestMapping("/unchanged/{id}")
+		void unchanged(@ShardKey(shardId = true) @PathVariable String id, HttpServletResponse response)
+				throws IOException {
+			response.setStatus(304);
+			response.flushBuffer();
 		}
 
 		@GetMapping("/chunked/{id}")

@@ -158,6 +158,36 @@ class KindsOfRequestTests extends KindsOfRequestContract {
 		assertThat(kinds.ended.await(20, TimeUnit.SECONDS)).isTrue();
 	}
 
+	@Test
+	void aHeadOnAnEventStreamDelaysNoOtherRequest() throws Exception {
+		String shard = this.shards.get(0);
+		try {
+			assertThat(raw(this.other, "HEAD /endless/" + shard + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"))
+				.startsWith("HTTP/1.1 200");
+			assertThat(post(this.other, "/form?id=" + shard, "text=a")).isEqualTo("p1 " + shard + " a");
+		}
+		finally {
+			this.owner.bean(KindsApplication.Kinds.class).endless.complete();
+		}
+	}
+
+	/** See https://github.com/envoyproxy/envoy/pull/16545. */
+	@Test
+	void notModifiedGainsNoLength() throws Exception {
+		assertThat(raw(this.other,
+				"GET /unchanged/" + this.shards.get(0) + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"))
+			.startsWith("HTTP/1.1 304")
+			.doesNotContain("Content-Length");
+	}
+
+	@Test
+	void aBodyThatBreaksBeforeItsFirstByteIsNoSuccess() throws Exception {
+		assertThat(raw(this.other,
+				"DELETE /unchanged/" + this.shards.get(0)
+						+ " HTTP/1.1\r\nHost: a\r\nConnection: close\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n"))
+			.matches("(?s)|HTTP/1.1 400.*");
+	}
+
 	private static String post(RoutedApplication instance, String path, String form) throws Exception {
 		return client
 			.send(request(instance, path).header("Content-Type", "application/x-www-form-urlencoded")
