@@ -22,6 +22,7 @@ import java.util.SortedSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -115,6 +116,7 @@ final class Difference {
 		for (Field field : FIELDS.get(value.getClass())) {
 			String found = find(ReflectionUtils.getField(field, value), ReflectionUtils.getField(field, copy));
 			if (found != null) {
+				this.compared.remove(value);
 				return "." + field.getName() + found;
 			}
 		}
@@ -192,7 +194,7 @@ final class Difference {
 			Map.Entry<?, ?> other = others.next();
 			String found = find(entry.getKey(), other.getKey());
 			if (found != null) {
-				return isReordered(map, copy) ? null : " changes a key or a value";
+				return isReordered(pairs(map), pairs(copy)) ? null : " changes a key or a value";
 			}
 			found = find(entry.getValue(), other.getValue());
 			if (found != null) {
@@ -202,8 +204,18 @@ final class Difference {
 		return null;
 	}
 
-	private static boolean isReordered(Object value, Object copy) {
-		return Fingerprint.of(value) == Fingerprint.of(copy);
+	/** Finds the copy of each element among those with the same fingerprint. */
+	private boolean isReordered(Collection<?> all, Collection<?> copy) {
+		Map<Long, List<Object>> copies = copy.stream()
+			.collect(Collectors.groupingBy(Fingerprint::of, Collectors.<Object>toList()));
+		return all.stream()
+			.allMatch((element) -> copies.getOrDefault(Fingerprint.of(element), List.of())
+				.stream()
+				.anyMatch((other) -> find(element, other) == null));
+	}
+
+	private static List<?> pairs(Map<?, ?> map) {
+		return map.entrySet().stream().map((entry) -> Arrays.asList(entry.getKey(), entry.getValue())).toList();
 	}
 
 	private static long capacity(BlockingQueue<?> queue) {

@@ -227,8 +227,8 @@ public final class FormerStates {
 				if (part != null && copy != null) {
 					part.open(0).transferTo(copy);
 				}
-				String loss = (found.loss() != null) ? "its last owner failed. The shard starts with an earlier state"
-						: loss(Integer.parseInt(shard.id()));
+				String loss = (found.loss() == null) ? loss(Integer.parseInt(shard.id())) : (copy != null)
+						? found.loss().replace(StateSearch.EMPTY_START, StateSearch.EARLIER_START) : found.loss();
 				// a failed add must not pass on an incomplete part as a complete one
 				StateCopy.Version version = new StateCopy.Version(this.newestEpoch, loss == null);
 				return new StateSearch.Result(new StateCopy(version, copy), found.last(), null, loss);

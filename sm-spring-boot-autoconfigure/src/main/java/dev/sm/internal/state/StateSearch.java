@@ -23,6 +23,10 @@ final class StateSearch {
 	/** The time after which an owner is awaited anew. */
 	private static final Duration MEMORY = Duration.ofMinutes(1);
 
+	static final String EARLIER_START = ". The shard starts with an earlier state";
+
+	static final String EMPTY_START = ". The shard starts without a state";
+
 	private final ShardStates states;
 
 	private final KeptStates kept;
@@ -243,8 +247,7 @@ final class StateSearch {
 		private String loss() {
 			return (this.damaged ? "it is damaged in 'sm.shards.state-store'"
 					: "its last owner failed, or stopped without handing it over")
-					+ ((this.best.state() != null) ? ". The shard starts with an earlier state"
-							: ". The shard starts without a state");
+					+ ((this.best.state() != null) ? EARLIER_START : EMPTY_START);
 		}
 
 	}

@@ -333,6 +333,8 @@ class StateValuesTests {
 		}
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> copy(new PriorityQueue<>(List.of(3, 1, 2)), generic(Queue.class, Integer.class)));
+		assertThatIllegalArgumentException().isThrownBy(() -> copy(Set.of(new TreeSet<>(String.CASE_INSENSITIVE_ORDER)),
+				generic(Set.class, generic(Set.class, String.class))));
 		GiftBasket gift = new GiftBasket();
 		gift.owner = "ada";
 		assertThatIllegalArgumentException().isThrownBy(() -> copy(gift, GiftBasket.class))
