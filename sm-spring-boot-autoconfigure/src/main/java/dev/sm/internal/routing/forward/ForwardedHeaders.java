@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,7 +31,14 @@ public final class ForwardedHeaders {
 	private static final Set<String> HOP_BY_HOP = Set.of("connection", "keep-alive", "proxy-connection",
 			"transfer-encoding", "upgrade", "http2-settings", "expect", "content-length");
 
+	private static final Pattern SEPARATOR = Pattern.compile("[\\x00-\\x20]");
+
 	private ForwardedHeaders() {
+	}
+
+	/** Escapes what HTTP/2 can carry, and would end the request line of HTTP/1.1. */
+	public static String escape(String uri) {
+		return SEPARATOR.matcher(uri).replaceAll((found) -> "%%%02X".formatted((int) found.group().charAt(0)));
 	}
 
 	/** Whether a request without a body asks for a WebSocket. */

@@ -2,6 +2,7 @@ package dev.sm.internal.routing.reactive;
 
 import java.util.regex.Pattern;
 
+import dev.sm.internal.routing.forward.ForwardedHeaders;
 import io.netty.channel.Channel;
 import reactor.core.publisher.Mono;
 import reactor.netty.Connection;
@@ -16,8 +17,6 @@ import org.springframework.http.server.reactive.ServerHttpRequestDecorator;
 final class NettyRequests {
 
 	private static final Pattern ORIGIN = Pattern.compile("^[^/?#]*://[^/?#]*/?");
-
-	private static final Pattern SEPARATOR = Pattern.compile("[\\x00-\\x20]");
 
 	private NettyRequests() {
 	}
@@ -51,9 +50,7 @@ final class NettyRequests {
 	 * a forwarded prefix, which the owner would add again.
 	 */
 	static String uri(ServerHttpRequest request) {
-		String uri = ORIGIN.matcher(of(request).uri()).replaceFirst("/");
-		// HTTP/2 can carry what would end the request line of HTTP/1.1
-		return SEPARATOR.matcher(uri).replaceAll((found) -> "%%%02X".formatted((int) found.group().charAt(0)));
+		return ForwardedHeaders.escape(ORIGIN.matcher(of(request).uri()).replaceFirst("/"));
 	}
 
 }

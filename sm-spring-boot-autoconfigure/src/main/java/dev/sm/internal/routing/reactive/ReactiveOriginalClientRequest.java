@@ -35,7 +35,7 @@ final class ReactiveOriginalClientRequest extends ServerHttpRequestDecorator {
 
 	ReactiveOriginalClientRequest(ServerHttpRequest request, ClientView client) throws GeneralSecurityException {
 		super(request);
-		int usual = client.scheme().equals("https") ? 443 : 80;
+		int usual = (client.scheme().equalsIgnoreCase("https") || client.scheme().equalsIgnoreCase("wss")) ? 443 : 80;
 		String port = (client.port() != usual && client.port() > 0) ? ":" + client.port() : "";
 		URI own = request.getURI();
 		this.uri = URI.create(client.scheme() + "://" + client.server() + port + own.getRawPath()

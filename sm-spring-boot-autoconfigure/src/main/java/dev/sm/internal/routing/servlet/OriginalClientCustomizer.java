@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 
 import dev.sm.internal.routing.forward.Arrival;
 import dev.sm.internal.routing.forward.ClientView;
@@ -28,6 +29,7 @@ import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.HttpURI;
 import org.eclipse.jetty.http.MetaData;
 import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.EndPoint.SslSessionData;
 import org.eclipse.jetty.server.ConnectionMetaData;
@@ -109,6 +111,9 @@ public final class OriginalClientCustomizer implements HttpConfiguration.Customi
 				// needs the response, so the filter calls askForBody
 			}));
 			request.addHttpStreamWrapper(Chunked::new);
+			long length = request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING) ? Long.MAX_VALUE
+					: request.getLength();
+			request.addHttpStreamWrapper((stream) -> new AnnouncedClose(stream, length));
 			return new Original(request, forwarding.client());
 		}
 		catch (UnverifiableException ex) {
@@ -159,6 +164,41 @@ public final class OriginalClientCustomizer implements HttpConfiguration.Customi
 				// the chance of trailers makes Jetty use chunks
 				response = new MetaData.Response(response.getStatus(), response.getReason(), response.getHttpVersion(),
 						response.getHttpFields(), -1, () -> null);
+			}
+			super.send(request, response, last, content, callback);
+		}
+
+	}
+
+	/**
+	 * Announces the end of the connection if the response starts before the body was
+	 * read. Jetty may close it without a word, when it has the next client's request.
+	 */
+	private static final class AnnouncedClose extends HttpStream.Wrapper {
+
+		private final AtomicLong unread;
+
+		private AnnouncedClose(HttpStream stream, long length) {
+			super(stream);
+			this.unread = new AtomicLong(length);
+		}
+
+		@Override
+		public Content.@Nullable Chunk read() {
+			Content.Chunk chunk = super.read();
+			if (chunk != null) {
+				this.unread.updateAndGet((left) -> chunk.isLast() ? 0 : left - chunk.remaining());
+			}
+			return chunk;
+		}
+
+		@Override
+		public void send(MetaData.Request request, MetaData.@Nullable Response response, boolean last,
+				ByteBuffer content, Callback callback) {
+			if (response != null && response.getStatus() >= HttpStatus.OK_200 && this.unread.get() > 0) {
+				response = new MetaData.Response(response.getStatus(), response.getReason(), response.getHttpVersion(),
+						HttpFields.build(response.getHttpFields()).put(HttpFields.CONNECTION_CLOSE),
+						response.getContentLength(), response.getTrailersSupplier());
 			}
 			super.send(request, response, last, content, callback);
 		}

@@ -167,7 +167,8 @@ final class ServletProxiedRequest implements ProxiedRequest {
 
 	/** Returns a character for each byte: Jetty decodes what a client did not escape. */
 	static String uri(@Nullable String path, @Nullable String query) {
-		return new String((path + ((query != null) ? "?" + query : "")).getBytes(StandardCharsets.UTF_8),
+		return new String(
+				ForwardedHeaders.escape(path + ((query != null) ? "?" + query : "")).getBytes(StandardCharsets.UTF_8),
 				StandardCharsets.ISO_8859_1);
 	}
 

@@ -4,6 +4,8 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -63,6 +65,17 @@ class JettyKindsOfRequestTests extends KindsOfRequestTests {
 			new Scanner(socket.getInputStream(), StandardCharsets.ISO_8859_1).findWithinHorizon("at p1", 0);
 			assertThat(this.owner.bean(KindsApplication.JettyEcho.class).client)
 				.isEqualTo(socket.getLocalSocketAddress());
+		}
+	}
+
+	@Test
+	void anUploadThatIsNotReadFailsNoOtherRequest() throws Exception {
+		String start = "POST /unchanged/" + this.shards.get(0) + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n";
+		for (int round = 0; round < 200; round++) {
+			client.sendAsync(request(this.other, "/unchanged/" + this.shards.get(0))
+				.POST(BodyPublishers.ofByteArray(new byte[20_000]))
+				.build(), BodyHandlers.discarding());
+			assertThat(raw(this.other, start + "Content-Length: 0\r\n\r\n")).startsWith("HTTP/1.1 304");
 		}
 	}
 
