@@ -212,7 +212,7 @@ final class Exchange
 		check();
 		RequestBody body = this.requestBody;
 		if (body != null) {
-			body.send();
+			body.resume();
 			return;
 		}
 		body = this.forwarded.body(channel, this::abort);

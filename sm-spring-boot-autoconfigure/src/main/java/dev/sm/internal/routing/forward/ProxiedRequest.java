@@ -79,6 +79,11 @@ public interface ProxiedRequest {
 	/** Body that a client sends. */
 	interface Source {
 
+		/** Runs a task where it may read. */
+		default void execute(Runnable reader) {
+			reader.run();
+		}
+
 		/**
 		 * Starts to receive the body.
 		 * @param ready called when there may be something to read, and at the end

@@ -91,8 +91,18 @@ final class RequestBody {
 		}
 	}
 
+	/** Called when the owner accepts data again. */
+	void resume() {
+		if (this.in != null) {
+			this.in.execute(this::send);
+		}
+		else {
+			send();
+		}
+	}
+
 	/** Only one thread sends at a time; others leave their data to it. */
-	void send() {
+	private void send() {
 		if (this.turns.getAndIncrement() != 0) {
 			return;
 		}

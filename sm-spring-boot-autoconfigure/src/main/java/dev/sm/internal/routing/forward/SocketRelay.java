@@ -32,6 +32,8 @@ public final class SocketRelay implements IOEventHandler {
 	/** If the client leaves during the upgrade, a web server may never join. */
 	private static final Timeout JOIN_TIMEOUT = Timeout.ofSeconds(30);
 
+	private static final Timeout CLOSE_TIMEOUT = Timeout.ofSeconds(30);
+
 	private final IOSession owner;
 
 	private final HttpResponse response;
@@ -48,6 +50,8 @@ public final class SocketRelay implements IOEventHandler {
 	private boolean paused;
 
 	private volatile @Nullable Client client;
+
+	private volatile boolean closing;
 
 	private volatile boolean over;
 
@@ -159,10 +163,12 @@ public final class SocketRelay implements IOEventHandler {
 		return this.over;
 	}
 
-	/** Called when the client has disconnected. */
+	/** Called when the client has disconnected. The owner still gets all that it sent. */
 	public void close() {
 		this.over = true;
-		this.owner.close(CloseMode.IMMEDIATE);
+		this.closing = true;
+		this.owner.setSocketTimeout(CLOSE_TIMEOUT);
+		this.owner.setEvent(SelectionKey.OP_READ | SelectionKey.OP_WRITE);
 	}
 
 	@Override
@@ -190,7 +196,10 @@ public final class SocketRelay implements IOEventHandler {
 		synchronized (this.unsent) {
 			if (toOwner(ByteBuffer.allocate(0))) {
 				session.clearEvent(SelectionKey.OP_WRITE);
-				if (this.paused) {
+				if (this.closing) {
+					session.close(CloseMode.GRACEFUL);
+				}
+				else if (this.paused) {
 					this.paused = false;
 					Objects.requireNonNull(this.client).resume();
 				}
@@ -200,7 +209,8 @@ public final class SocketRelay implements IOEventHandler {
 
 	@Override
 	public void timeout(IOSession session, Timeout timeout) {
-		close();
+		this.over = true;
+		session.close(CloseMode.IMMEDIATE);
 	}
 
 	@Override

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.sm.internal.routing.forward.Arrival;
@@ -109,7 +110,12 @@ public final class OriginalClientValve extends ValveBase {
 			request.setRequestedSessionSSL(false);
 			request.setRequestedSessionId(null);
 		}
-		StringUtils.commaDelimitedListToSet(client.added()).forEach(coyote.getMimeHeaders()::removeHeader);
+		Set<String> added = StringUtils.commaDelimitedListToSet(client.added());
+		if (StringUtils.startsWithIgnoreCase(request.getContentType(), "application/x-www-form-urlencoded")) {
+			// over HTTP/1.1, Tomcat ignores a form that has neither this nor a length
+			added.remove("Transfer-Encoding");
+		}
+		added.forEach(coyote.getMimeHeaders()::removeHeader);
 		if (!client.connection().isEmpty()) {
 			// Tomcat has already read it for this connection
 			coyote.getMimeHeaders().setValue("Connection").setString(client.connection());

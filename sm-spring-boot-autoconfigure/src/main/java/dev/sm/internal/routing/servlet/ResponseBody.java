@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 
 	private final ServletOutputStream out;
+
+	private final Executor writer;
 
 	private final ProxiedRequest.Watcher watcher;
 
@@ -47,8 +50,9 @@ final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 	 * @param out the output stream of the client
 	 * @param beforeTrailers called at the end, if there are trailers
 	 */
-	ResponseBody(ServletOutputStream out, ProxiedRequest.Watcher watcher,
+	ResponseBody(ServletOutputStream out, Executor writer, ProxiedRequest.Watcher watcher,
 			Consumer<Map<String, String>> beforeTrailers) {
+		this.writer = writer;
 		this.out = out;
 		this.beforeTrailers = beforeTrailers;
 		this.watcher = watcher;
@@ -105,9 +109,12 @@ final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 
 	/** Only one thread writes at a time; others leave their data to it. */
 	private void write() {
-		if (this.turns.getAndIncrement() != 0) {
-			return;
+		if (this.turns.getAndIncrement() == 0) {
+			this.writer.execute(this::takeTurns);
 		}
+	}
+
+	private void takeTurns() {
 		int turns = 1;
 		while (turns != 0) {
 			try {

@@ -87,6 +87,8 @@ final class ServletProxiedRequest implements ProxiedRequest {
 
 	private final String uri;
 
+	private final boolean blocks;
+
 	private final long length;
 
 	private final List<Header> headers = new ArrayList<>();
@@ -109,6 +111,7 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		this.response = response;
 		this.container = container;
 		this.method = request.getMethod();
+		this.blocks = container == ServletContainer.TOMCAT && request.getProtocol().startsWith("HTTP/2");
 		this.uri = uri(request);
 		this.length = request.getContentLengthLong();
 		for (String name : Collections.list(request.getHeaderNames())) {
@@ -222,6 +225,20 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		return (begun != null) ? begun : new Body(this.request.getInputStream());
 	}
 
+	/**
+	 * Reads or writes a body. With HTTP/2, Tomcat blocks despite the listeners while the
+	 * client's socket is full. That must not stop the threads that all forwarded requests
+	 * share.
+	 */
+	private void transfer(Runnable task) {
+		if (this.blocks) {
+			unlessGone((context) -> context.start(task));
+		}
+		else {
+			task.run();
+		}
+	}
+
 	private boolean isChunked() {
 		return this.headers.stream().anyMatch((header) -> header.getName().equalsIgnoreCase("Transfer-Encoding"));
 	}
@@ -249,7 +266,7 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		boolean http2 = this.request.getProtocol().startsWith("HTTP/2");
 		// Tomcat would send empty trailers over HTTP/2, which some clients refuse
 		boolean late = http2 && this.container == ServletContainer.TOMCAT;
-		ResponseBody stream = new ResponseBody(this.response.getOutputStream(), watcher, (trailers) -> {
+		ResponseBody stream = new ResponseBody(this.response.getOutputStream(), this::transfer, watcher, (trailers) -> {
 			if (late) {
 				this.response.setTrailerFields(() -> trailers);
 			}
@@ -441,7 +458,7 @@ final class ServletProxiedRequest implements ProxiedRequest {
 			this.failed = failed;
 			if (this.readable) {
 				// it was started before
-				ready.run();
+				transfer(ready);
 			}
 			else if (this.in.isFinished()) {
 				onAllDataRead();
@@ -449,6 +466,11 @@ final class ServletProxiedRequest implements ProxiedRequest {
 			else {
 				this.in.setReadListener(this);
 			}
+		}
+
+		@Override
+		public void execute(Runnable reader) {
+			transfer(reader);
 		}
 
 		@Override

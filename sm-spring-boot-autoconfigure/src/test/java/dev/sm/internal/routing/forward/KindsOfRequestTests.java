@@ -16,6 +16,9 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.netty.ByteBufFlux;
+import reactor.netty.http.HttpProtocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -186,6 +189,20 @@ class KindsOfRequestTests extends KindsOfRequestContract {
 				"DELETE /unchanged/" + this.shards.get(0)
 						+ " HTTP/1.1\r\nHost: a\r\nConnection: close\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n"))
 			.matches("(?s)|HTTP/1.1 400.*");
+	}
+
+	@Test
+	void aFormOverHttp2NeedsNoLength() {
+		assertThat(reactor.netty.http.client.HttpClient.newConnection()
+			.protocol(HttpProtocol.H2C)
+			.headers((headers) -> headers.set("Content-Type", "application/x-www-form-urlencoded"))
+			.post()
+			.uri(this.other.url() + "/form?id=" + this.shards.get(0))
+			.send(ByteBufFlux.fromString(Flux.just("text=", "tea")))
+			.responseContent()
+			.aggregate()
+			.asString()
+			.block()).endsWith(" tea");
 	}
 
 	private static String post(RoutedApplication instance, String path, String form) throws Exception {
