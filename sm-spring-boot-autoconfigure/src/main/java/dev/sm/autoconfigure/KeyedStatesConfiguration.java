@@ -2,7 +2,6 @@ package dev.sm.autoconfigure;
 
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
-import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.keyed.DefaultKeyedStates;
@@ -35,12 +34,12 @@ class KeyedStatesConfiguration {
 	@Bean
 	KeyShards smKeyShards(ShardingRuntime runtime, OwnedServices services, ObjectProvider<ShardRouter> router) {
 		return new KeyShards(runtime.manager(this.service), SingletonSupplier.of(router::getObject), () -> {
-			if (settings(services).ownership() != OwnershipMode.EXCLUSIVE) {
+			if (services.settings(this.service).ownership() != OwnershipMode.EXCLUSIVE) {
 				throw new StartFailureException(
 						"A KeyedState needs one owner for each key, and 'sm.shards.ownership' allows two.",
 						"Remove 'sm.shards.ownership'.", null);
 			}
-			if (settings(services).count() == 0) {
+			if (services.settings(this.service).count() == 0) {
 				throw new StartFailureException(
 						"A KeyedState needs fixed shards, and the service '" + this.service + "' has none.",
 						"Set 'sm.shards.count' above 0, and give a handler with @ShardIds a service of its own: "
@@ -87,14 +86,6 @@ class KeyedStatesConfiguration {
 				}).create(name, type);
 			}
 		});
-	}
-
-	private ServiceSettings settings(OwnedServices services) {
-		return services.settings()
-			.stream()
-			.filter((each) -> each.service().equals(this.service))
-			.findFirst()
-			.orElseThrow();
 	}
 
 }

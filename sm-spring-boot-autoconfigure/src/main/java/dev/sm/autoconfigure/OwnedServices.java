@@ -119,4 +119,8 @@ record OwnedServices(List<ServiceSettings> settings, Map<String, Duration> refre
 				Keys.MAX_VALUE_BYTES, Objects.requireNonNullElse(service.maxRemoval(), shards.maxRemoval()));
 	}
 
+	ServiceSettings settings(String service) {
+		return settings().stream().filter((each) -> each.service().equals(service)).findFirst().orElseThrow();
+	}
+
 }

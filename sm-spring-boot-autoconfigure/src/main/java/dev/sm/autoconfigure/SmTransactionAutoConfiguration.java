@@ -8,6 +8,7 @@ import javax.sql.DataSource;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.handler.fence.DurableStates;
 import dev.sm.internal.handler.fence.JdbcFencedTransactions;
+import dev.sm.internal.ownership.HandoffBlockedException;
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.schema.Schema;
@@ -26,6 +27,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.NestedRuntimeException;
 import org.springframework.core.Ordered;
 import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -78,7 +80,13 @@ public final class SmTransactionAutoConfiguration {
 				Optional<ShardManager> manager = Optional.ofNullable(runtime.obtain().managers().get(shard.service()));
 				fence.sweep(shard.service(), (service) -> manager.flatMap(ShardManager::known)
 					.map((known) -> known.shards().stream().map(ShardInfo::id)));
-				fence.raise(shard, () -> manager.map(ShardManager::held).orElse(Set.of()));
+				try {
+					fence.raise(shard, () -> manager.map(ShardManager::held).orElse(Set.of()));
+				}
+				catch (NestedRuntimeException ex) {
+					throw new HandoffBlockedException("the database of its fence fails: " + ex.getMostSpecificCause(),
+							ex);
+				}
 			}
 		});
 	}

@@ -51,12 +51,15 @@ class StatesConfiguration {
 	private static final String FILTER = "shardStateFilter";
 
 	@Bean
-	ShardStates shardStates(SmProperties properties, ObjectProvider<SslBundles> sslBundles, ListableBeanFactory beans) {
+	ShardStates shardStates(SmProperties properties, ObjectProvider<SslBundles> sslBundles, OwnedServices services,
+			ListableBeanFactory beans) {
 		String place = properties.shards().stateStore();
-		return new ShardStates(() -> client(properties.routing().forward(), sslBundles.getIfAvailable()),
+		ShardStates states = new ShardStates(() -> client(properties.routing().forward(), sslBundles.getIfAvailable()),
 				new StateRepository(StringUtils.hasText(place)
 						? SingletonSupplier.of(() -> store(place, properties, beans)) : () -> null,
 						properties.shards().snapshotInterval()));
+		states.limitHandlers((service) -> services.settings(service).handlerTimeout());
+		return states;
 	}
 
 	private static StateStore store(String place, SmProperties properties, ListableBeanFactory beans) {

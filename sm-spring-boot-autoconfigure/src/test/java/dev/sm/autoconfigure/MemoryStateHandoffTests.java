@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import dev.sm.handler.OnShardAdd;
@@ -20,6 +22,8 @@ import dev.sm.handler.OnShardPrepare;
 import dev.sm.handler.OnShardSnapshot;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
+import dev.sm.internal.ownership.HandoffBlockedException;
+import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateServer;
@@ -199,6 +203,43 @@ class MemoryStateHandoffTests {
 			.hasStackTraceContaining("needs fixed shards");
 	}
 
+	// https://github.com/akkadotnet/akka.net/issues/7399
+	@Test
+	@Tag("full")
+	void stateWaitsWithTheNextOwnerWhileItsDatabaseIsAway() {
+		ConfigurableApplicationContext first = owner("--spring.lifecycle.timeout-per-shutdown-phase=3s");
+		ConfigurableApplicationContext next = start("b", List.of(Notes.class, Outage.class));
+		first.close();
+		// more than the attempts before a quarantine
+		await().until(() -> next.getBean(Outage.class).adds.get() > 4);
+		next.getBean(Outage.class).over = true;
+		awaitLarge(next);
+		assertThat(details(next)).containsEntry("lostStates", List.of());
+	}
+
+	@Test
+	@Tag("full")
+	void aSnapshotThatHangsCostsOnlyTheHandlersLatestState(@TempDir Path directory) {
+		String[] settings = { "--sm.shards.state-store=" + directory, "--sm.shards.snapshot-interval=100ms",
+				"--sm.shards.handler-timeout=3s" };
+		ConfigurableApplicationContext first = start("a", List.of(Notes.class, Hanging.class), settings);
+		Hanging hanging = first.getBean(Hanging.class);
+		hanging.snapshots.release(2);
+		try {
+			await().until(() -> details(first).get("blockedStates").toString().contains("TimeoutException"));
+			notes(first).update("large", (none) -> LARGE);
+			first.close();
+		}
+		finally {
+			hanging.snapshots.release();
+		}
+		ConfigurableApplicationContext next = start("b", List.of(Notes.class, Hanging.class), settings[0]);
+		next.getBean(Hanging.class).snapshots.release(100);
+		awaitLarge(next);
+		await().until(() -> "saved".equals(next.getBean(Hanging.class).state));
+		assertThat(details(next).get("lostStates").toString()).contains("its last snapshot");
+	}
+
 	private ConfigurableApplicationContext owner(String... arguments) {
 		ConfigurableApplicationContext context = start("a", List.of(Notes.class), arguments);
 		await().until(() -> notes(context).update("large", (none) -> LARGE) != null);
@@ -235,6 +276,43 @@ class MemoryStateHandoffTests {
 	@Configuration(proxyBeanMethods = false)
 	@ImportAutoConfiguration(SmAutoConfiguration.class)
 	static class Worker {
+
+	}
+
+	static class Outage implements ShardCallInterceptor {
+
+		final AtomicInteger adds = new AtomicInteger();
+
+		volatile boolean over;
+
+		@Override
+		public byte @Nullable [] intercept(Event event, Shard shard, Call call) throws Exception {
+			if (event == Event.ADD && !this.over) {
+				this.adds.incrementAndGet();
+				throw new HandoffBlockedException("the database is away", null);
+			}
+			return call.proceed();
+		}
+
+	}
+
+	@ShardHandler
+	static class Hanging {
+
+		final Semaphore snapshots = new Semaphore(0);
+
+		volatile @Nullable String state;
+
+		@OnShardAdd
+		void add(Shard shard, @Nullable String state) {
+			this.state = state;
+		}
+
+		@OnShardSnapshot
+		String snapshot() {
+			this.snapshots.acquireUninterruptibly();
+			return "saved";
+		}
 
 	}
 

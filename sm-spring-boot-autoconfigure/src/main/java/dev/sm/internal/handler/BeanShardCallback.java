@@ -1,5 +1,7 @@
 package dev.sm.internal.handler;
 
+import java.io.IOException;
+import java.sql.SQLException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -91,6 +93,23 @@ final class BeanShardCallback implements ShardCallback {
 	}
 
 	@Override
+	public void receive(Shard shard, byte @Nullable [] state) throws Exception {
+		try {
+			if (!this.stateMethods.values().isRefused(shard)) {
+				this.stateMethods.take(shard, state);
+			}
+		}
+		catch (IOException ex) {
+			for (Throwable cause = ex; cause != null; cause = cause.getCause()) {
+				if (cause instanceof SQLException) {
+					throw new HandoffBlockedException("the database of its state fails: " + cause.getMessage(), ex);
+				}
+			}
+			throw ex;
+		}
+	}
+
+	@Override
 	public void add(Shard shard, byte @Nullable [] state) throws Exception {
 		if (this.stateMethods.values().isRefused(shard)) {
 			this.resources.start(shard, this.stateMethods.values().takeBack(shard));
@@ -120,8 +139,9 @@ final class BeanShardCallback implements ShardCallback {
 		// a keyed state may be declared later
 		boolean saves = this.keyed.isPossible() && !this.states.repository().snapshotInterval().isZero();
 		ShardSnapshots snapshots = (hasSnapshots() || saves) ? new ShardSnapshots(shard,
-				(target) -> this.stateMethods.snapshot(shard, target), this.keyed.entries(shard),
-				() -> !hasSnapshots() && this.keyed.entries(shard).isEmpty(), this.states) : null;
+				(target) -> this.stateMethods.snapshotInTime(shard, target, this.scheduler.get()),
+				this.keyed.entries(shard), () -> !hasSnapshots() && this.keyed.entries(shard).isEmpty(), this.states)
+				: null;
 		this.added.put(shard.id(), new AddedShard(snapshots));
 		if (snapshots != null) {
 			snapshots.start(this.scheduler.get());

@@ -2,6 +2,7 @@ package dev.sm.internal.handler;
 
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,6 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.sm.internal.ownership.HandoffBlockedException;
@@ -20,6 +23,9 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * The values that a handler returns and takes. sm sees the last one only when the handler
@@ -178,6 +184,16 @@ final class HandlerValues {
 	 * has returned, or take another class.
 	 */
 	private static Object detached(Object value, Class<?> type) {
+		if (type.isInstance(value) && (value instanceof Map || value instanceof Collection)) {
+			// a clone keeps what may have caused the refusal, such as a comparator
+			Method clone = ClassUtils.getMethodIfAvailable(value.getClass(), "clone");
+			if (clone != null && clone.trySetAccessible()) {
+				return Objects.requireNonNull(ReflectionUtils.invokeMethod(clone, value));
+			}
+			if (value instanceof Queue) {
+				return value;
+			}
+		}
 		if (value instanceof Map<?, ?> entries) {
 			if (type.isAssignableFrom(LinkedHashMap.class)) {
 				return new LinkedHashMap<>(entries);
@@ -187,7 +203,7 @@ final class HandlerValues {
 			}
 		}
 		if (value instanceof Collection<?> elements) {
-			if (type.isAssignableFrom(ArrayList.class)) {
+			if (type.isAssignableFrom(ArrayList.class) && !(value instanceof Set && type.isInstance(value))) {
 				return new ArrayList<>(elements);
 			}
 			if (type.isAssignableFrom(LinkedHashSet.class)) {

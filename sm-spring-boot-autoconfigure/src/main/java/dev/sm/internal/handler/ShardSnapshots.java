@@ -163,7 +163,7 @@ final class ShardSnapshots {
 	private StateBuffer writeToBuffer() throws Exception {
 		StateBuffer state = new StateBuffer();
 		try {
-			StateParts parts = StateParts.afterSnapshot(state).afterHandler(write(state) || state.length() > 0);
+			StateParts parts = StateParts.afterSnapshot(state).afterHandler(write(state));
 			this.entries.write(state);
 			parts.finish();
 		}
@@ -216,7 +216,7 @@ final class ShardSnapshots {
 	/** Callback that takes one snapshot of the handler's own state. */
 	interface Writer {
 
-		/** Returns whether the handler has returned a value. */
+		/** Returns whether the handler has left a state. */
 		boolean write(OutputStream target) throws Exception;
 
 	}

@@ -8,6 +8,11 @@ import java.lang.reflect.Type;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 import dev.sm.internal.ownership.HandoffBlockedException;
 import dev.sm.internal.state.ShardStates;
@@ -20,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.scheduling.TaskScheduler;
+
 /**
  * Caller of the handler methods that take or leave state. It joins their state with the
  * keyed entries of the shard, and parts them again. Thread-safe for different shards.
@@ -27,6 +34,8 @@ import org.slf4j.LoggerFactory;
 final class StateMethods {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardStates.class);
+
+	private static final String KEYED_ONLY = "The keyed states are complete, and the handler starts with its last snapshot, if any";
 
 	private final Map<HandlerEvent, HandlerMethod> methods;
 
@@ -42,6 +51,9 @@ final class StateMethods {
 	 * part of the snapshots, which would otherwise replace them in the state store.
 	 */
 	private final Map<String, StateBuffer> started = new ConcurrentHashMap<>();
+
+	/** The shards whose snapshot method runs, perhaps beyond its timeout. */
+	private final Set<String> snapshotting = ConcurrentHashMap.newKeySet();
 
 	private final KeyedPart keyed;
 
@@ -96,13 +108,21 @@ final class StateMethods {
 		return this.prepared.contains(shard.id());
 	}
 
+	/** Returns the state for an add, which is fetched once for each epoch. */
+	@Nullable StateBuffer take(Shard shard, byte @Nullable [] handed) throws IOException, InterruptedException {
+		boolean wanted = takesState() || (this.keyed.isPossible() && (handed != null || this.states.mayHave(shard)));
+		return wanted ? this.states.take(shard, handed) : null;
+	}
+
 	/** Adds a shard, and returns the result of the handler. */
 	@Nullable Object add(Shard shard, byte @Nullable [] handed) throws Exception {
-		boolean carries = this.keyed.isPossible() && (handed != null || this.states.mayHave(shard));
-		StateBuffer state = (takesState() || carries) ? this.states.take(shard, handed) : null;
+		StateBuffer state = take(shard, handed);
 		try {
 			StateParts parts = (state != null) ? StateParts.of(state) : null;
 			this.keyed.add(shard, parts);
+			if (parts != null && parts.handlerFailed()) {
+				this.states.report().lost(shard, "the handler of its last owner failed. " + KEYED_ONLY);
+			}
 			noteStart(shard, (parts != null) ? parts.handler() : null);
 			Object result = read(HandlerEvent.ADD, shard, (parts != null) ? parts.handler() : null);
 			this.keyed.open(shard);
@@ -176,7 +196,11 @@ final class StateMethods {
 		forgetStart(shard);
 		StateBuffer state = (offered != null) ? offered : new StateBuffer();
 		try {
-			StateParts parts = StateParts.afterSnapshot(state).afterHandler(dropBeside(entries, shard, handler, state));
+			StateParts parts = dropBeside(entries, shard, handler, state);
+			if (parts == null) {
+				this.states.withdraw(state);
+				return this.states.handOver(shard, besideLastSnapshot(shard, entries));
+			}
 			if (!parts.hasHandler() && entries.isEmpty()) {
 				this.states.withdraw(state);
 				return this.states.handOver(shard, null);
@@ -206,6 +230,13 @@ final class StateMethods {
 	private ShardSnapshots.Writer dropOrRefuse(Shard shard, KeyedEntries entries, @Nullable StateBuffer offered)
 			throws HandoffBlockedException {
 		try {
+			HandlerMethod drop = this.methods.get(HandlerEvent.DROP);
+			if (this.snapshotting.contains(shard.id()) && (drop == null || !drop.leavesState())) {
+				return (target) -> {
+					write(HandlerEvent.DROP, shard, target);
+					throw new TimeoutException("an earlier snapshot has not returned");
+				};
+			}
 			ShardSnapshots.Writer value = this.values.drop(shard);
 			return (value != null) ? value : (target) -> writeAndDrop(shard, target);
 		}
@@ -221,13 +252,13 @@ final class StateMethods {
 	/**
 	 * Calls the handler, and then ends all updates. A failure of the handler does not
 	 * take the entries with it.
-	 * @return whether the handler has left a state
+	 * @return the parts so far, or {@code null} if the handler has lost its state
 	 */
-	private boolean dropBeside(KeyedEntries entries, Shard shard, ShardSnapshots.Writer handler, StateBuffer state)
-			throws Exception {
-		long before = state.length();
+	private @Nullable StateParts dropBeside(KeyedEntries entries, Shard shard, ShardSnapshots.Writer handler,
+			StateBuffer state) throws Exception {
+		StateParts parts = StateParts.afterSnapshot(state);
 		try {
-			return handler.write(state) || state.length() > before;
+			return parts.afterHandler(handler.write(state));
 		}
 		catch (Exception | Error ex) {
 			entries.close();
@@ -237,14 +268,24 @@ final class StateMethods {
 			logger.warn("The handler failed to drop shard '{}' of service '{}'", shard.id(), shard.service(), ex);
 			if (this.leavesState) {
 				this.states.report()
-					.lost(shard, "its handler failed with " + ex.getClass().getSimpleName()
-							+ ". Only the keyed states reach the next owner");
+					.lost(shard, "its handler failed with " + ex.getClass().getSimpleName() + ". " + KEYED_ONLY);
+				return null;
 			}
-			return false;
+			return parts;
 		}
 		finally {
 			this.keyed.remove(shard);
 		}
+	}
+
+	/** Without that snapshot, the new state would erase it in the state store. */
+	private StateBuffer besideLastSnapshot(Shard shard, KeyedEntries entries) throws IOException {
+		StateBuffer state = new StateBuffer();
+		StateParts parts = StateParts.afterSnapshot(state)
+			.afterFailure(this.states.repository().copyHandler(shard, state));
+		entries.write(state);
+		parts.finish();
+		return state;
 	}
 
 	private boolean writeAndDrop(Shard shard, OutputStream state) throws Exception {
@@ -293,8 +334,37 @@ final class StateMethods {
 		this.states.forgetIncoming(shard);
 	}
 
-	/** Writes the handler's snapshot, and returns whether it returned a value. */
-	boolean snapshot(Shard shard, OutputStream target) throws Exception {
+	/** Takes a snapshot on another thread, so that one that hangs stops no others. */
+	boolean snapshotInTime(Shard shard, OutputStream target, TaskScheduler scheduler) throws Exception {
+		// a simulation has no threads
+		if (!this.methods.containsKey(HandlerEvent.SNAPSHOT) || !(scheduler instanceof Executor threads)) {
+			return snapshot(shard, target);
+		}
+		FutureTask<Boolean> result = new FutureTask<>(() -> {
+			if (!this.snapshotting.add(shard.id())) {
+				throw new TimeoutException("an earlier snapshot has not returned");
+			}
+			try {
+				return snapshot(shard, target);
+			}
+			finally {
+				this.snapshotting.remove(shard.id());
+			}
+		});
+		threads.execute(result);
+		try {
+			return result.get(this.states.handlerTimeout(shard).toNanos(), TimeUnit.NANOSECONDS);
+		}
+		catch (ExecutionException ex) {
+			throw (ex.getCause() instanceof Exception cause) ? cause : ex;
+		}
+		finally {
+			result.cancel(true);
+		}
+	}
+
+	/** Writes the handler's snapshot, and returns whether it has left a state. */
+	private boolean snapshot(Shard shard, OutputStream target) throws Exception {
 		StateBuffer start = this.started.get(shard.id());
 		if (start != null) {
 			start.open(0).transferTo(target);
@@ -303,14 +373,14 @@ final class StateMethods {
 		return write(HandlerEvent.SNAPSHOT, shard, target);
 	}
 
-	/** Calls a method that leaves state, and returns whether it returned a value. */
+	/** Calls a method, and returns whether it has left a state, which may be empty. */
 	private boolean write(HandlerEvent event, Shard shard, OutputStream target) throws Exception {
 		HandlerMethod method = this.methods.get(event);
 		Object returned = (method != null) ? method.invoke(shard, target) : null;
 		if (method != null && returned != null) {
 			target.write(this.values.encode(returned, method));
 		}
-		return returned != null;
+		return returned != null || stateType(event) != null;
 	}
 
 	private @Nullable Object read(HandlerEvent event, Shard shard, @Nullable InputStream state) throws Exception {

@@ -22,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 record JobCallback(ShardCallback handler, JobDriver driver, Offer offered) implements ShardCallback {
 
 	@Override
+	public void receive(Shard shard, byte @Nullable [] state) throws Exception {
+		this.handler.receive(shard, state);
+	}
+
+	@Override
 	public void add(Shard shard, byte @Nullable [] state) throws Exception {
 		long ownedAt = this.driver.now();
 		this.handler.add(shard, state);

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Exception of {@link ShardCallback#prepare} or {@link ShardCallback#drop} for a shard
  * whose state cannot be handed over. The shard stays with its owner, and sm tries again
- * later. It still moves if its owner fails or shuts down.
+ * later. It still moves if its owner fails or shuts down. An add that throws it waits for
+ * a database, and is repeated without a quarantine.
  */
 @SuppressWarnings("serial")
 public final class HandoffBlockedException extends Exception {

@@ -33,6 +33,11 @@ record InterceptedCallback(ShardCallback delegate, ShardCallInterceptor intercep
 	}
 
 	@Override
+	public void receive(Shard shard, byte @Nullable [] state) throws Exception {
+		this.delegate.receive(shard, state);
+	}
+
+	@Override
 	public void add(Shard shard, byte @Nullable [] state) throws Exception {
 		this.interceptor.intercept(Event.ADD, shard, () -> {
 			this.delegate.add(shard, state);

@@ -1,7 +1,5 @@
 package dev.sm.internal.ownership;
 
-import java.util.function.Consumer;
-
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +29,7 @@ public interface ShardCallInterceptor {
 	 * Creates an interceptor that acts before each shard is added.
 	 * @param action the action; if it throws, the shard is not added
 	 */
-	static ShardCallInterceptor beforeAdd(Consumer<Shard> action) {
+	static ShardCallInterceptor beforeAdd(Action action) {
 		return (event, shard, call) -> {
 			if (event == Event.ADD) {
 				action.accept(shard);
@@ -54,6 +52,14 @@ public interface ShardCallInterceptor {
 
 		/** The prepared shard is no longer needed. */
 		DISCARD
+
+	}
+
+	/** What happens before an add. */
+	@FunctionalInterface
+	interface Action {
+
+		void accept(Shard shard) throws Exception;
 
 	}
 

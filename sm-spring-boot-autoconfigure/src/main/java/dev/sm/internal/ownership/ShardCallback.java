@@ -57,6 +57,14 @@ public interface ShardCallback {
 	}
 
 	/**
+	 * Fetches the state for an add, before any interceptor can fail that add. The last
+	 * owner may be about to stop.
+	 * @param state what the add gets
+	 */
+	default void receive(Shard shard, byte @Nullable [] state) throws Exception {
+	}
+
+	/**
 	 * Adds a shard, which this participant owns from now on.
 	 * @param state what {@link #drop(Shard)} returned on the last owner, or {@code null}
 	 * @throws Exception if it cannot be added; sm retries, then tries another

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import dev.sm.coordination.CoordinationStore;
@@ -74,6 +75,8 @@ public final class ShardStates {
 	/** The session in which this instance last added a shard. */
 	private volatile String ownerSession = "";
 
+	private volatile Function<String, Duration> handlerTimeouts = (service) -> Duration.ofMinutes(1);
+
 	private volatile boolean stopped;
 
 	private final StateDownloads downloads;
@@ -103,6 +106,15 @@ public final class ShardStates {
 	/** Records the last owner of each shard in a store, below a prefix. */
 	public void recordOwnersIn(CoordinationStore store, String prefix) {
 		this.owners = new LastOwners(store, prefix);
+	}
+
+	/** Sets how long the handler of each service may take for a snapshot. */
+	public void limitHandlers(Function<String, Duration> timeouts) {
+		this.handlerTimeouts = timeouts;
+	}
+
+	public Duration handlerTimeout(Shard shard) {
+		return this.handlerTimeouts.apply(shard.service());
 	}
 
 	LastOwners owners() {
@@ -216,8 +228,12 @@ public final class ShardStates {
 
 	private byte @Nullable [] handOver(Shard shard, StateCopy copy) throws IOException {
 		StateBuffer state = copy.state();
-		if (Tenure.isRemoved(shard) && erase(shard)) {
+		if (Tenure.isRemoved(shard)) {
 			withdraw(copy);
+			if (!erase(shard)) {
+				// saved as soon as possible, and given to a next owner that asks
+				this.kept.put(shard, StateCopy.leftAt(shard.epoch(), null), self(shard, shard.epoch(), false), false);
+			}
 			return null;
 		}
 		if (state != null && state.length() <= ShardCallback.MAX_STATE_BYTES - Handed.OVERHEAD) {
@@ -242,7 +258,8 @@ public final class ShardStates {
 			Thread.currentThread().interrupt();
 		}
 		catch (IOException | RuntimeException ex) {
-			logger.warn("Could not delete the state of the removed shard '{}': {}", shard.id(), ex.toString());
+			logger.warn("Could not delete the state of the removed shard '{}'. Retrying: {}", shard.id(),
+					ex.toString());
 		}
 		return false;
 	}

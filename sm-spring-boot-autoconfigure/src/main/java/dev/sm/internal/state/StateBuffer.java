@@ -133,6 +133,11 @@ public final class StateBuffer extends OutputStream {
 			private long at = from;
 
 			@Override
+			public int available() {
+				return (int) Math.min(Math.max(Math.min(to, length()) - this.at, 0), Integer.MAX_VALUE);
+			}
+
+			@Override
 			public int read() throws IOException {
 				byte[] one = new byte[1];
 				return (read(one, 0, 1) < 0) ? -1 : one[0] & 0xff;

@@ -18,9 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param hasHandler whether the bytes after the snapshot are a state of the handler
  * @param handlerEnd the position at which the changes begin
  * @param changesEnd the position at which they end
+ * @param handlerFailed whether the handler's latest state is lost
  */
 public record StateParts(StateBuffer state, long snapshotEnd, String snapshotChecksum, boolean hasHandler,
-		long handlerEnd, long changesEnd) {
+		long handlerEnd, long changesEnd, boolean handlerFailed) {
+
+	private static final int HAS_HANDLER = 1;
+
+	private static final int HANDLER_FAILED = 2;
 
 	private static final String MARK = "\u0000sm-keyed-state\u0000";
 
@@ -38,16 +43,17 @@ public record StateParts(StateBuffer state, long snapshotEnd, String snapshotChe
 			String text = new String(trailer, NUMBERS, TRAILER - NUMBERS, StandardCharsets.ISO_8859_1);
 			if (text.endsWith(MARK)) {
 				ByteBuffer numbers = ByteBuffer.wrap(trailer);
-				return new StateParts(state, numbers.getLong(), text.substring(0, CHECKSUM), numbers.get() != 0,
-						numbers.getLong(), end);
+				return new StateParts(state, numbers.getLong(), text.substring(0, CHECKSUM),
+						(numbers.get() & HAS_HANDLER) != 0, numbers.getLong(), end,
+						(trailer[Long.BYTES] & HANDLER_FAILED) != 0);
 			}
 		}
-		return new StateParts(state, 0, "", true, state.length(), state.length());
+		return new StateParts(state, 0, "", true, state.length(), state.length(), false);
 	}
 
 	/** Begins to write a state, and takes all its bytes so far as the snapshot. */
 	public static StateParts afterSnapshot(StateBuffer state) {
-		return new StateParts(state, state.length(), state.checksum(), false, state.length(), state.length());
+		return new StateParts(state, state.length(), state.checksum(), false, state.length(), state.length(), false);
 	}
 
 	/**
@@ -56,7 +62,17 @@ public record StateParts(StateBuffer state, long snapshotEnd, String snapshotChe
 	 */
 	public StateParts afterHandler(boolean valid) {
 		return new StateParts(this.state, this.snapshotEnd, this.snapshotChecksum, valid, this.state.length(),
-				this.state.length());
+				this.state.length(), false);
+	}
+
+	/**
+	 * Takes the bytes since the snapshot as an earlier state of a handler that has
+	 * failed.
+	 * @param valid whether there is such a state
+	 */
+	public StateParts afterFailure(boolean valid) {
+		return new StateParts(this.state, this.snapshotEnd, this.snapshotChecksum, valid, this.state.length(),
+				this.state.length(), true);
 	}
 
 	/**
@@ -70,7 +86,7 @@ public record StateParts(StateBuffer state, long snapshotEnd, String snapshotChe
 		}
 		this.state.write(ByteBuffer.allocate(TRAILER)
 			.putLong(this.snapshotEnd)
-			.put((byte) (this.hasHandler ? 1 : 0))
+			.put((byte) ((this.hasHandler ? HAS_HANDLER : 0) | (this.handlerFailed ? HANDLER_FAILED : 0)))
 			.putLong(this.handlerEnd)
 			.put((this.snapshotChecksum + MARK).getBytes(StandardCharsets.ISO_8859_1))
 			.array());

@@ -3,6 +3,7 @@ package dev.sm.internal.state;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -169,6 +171,30 @@ public final class StateRepository {
 			}
 		}
 		throw new DamagedStateException();
+	}
+
+	/**
+	 * Copies the handler's part of the stored state, and returns whether there was one.
+	 */
+	public boolean copyHandler(Shard shard, OutputStream target) {
+		StateBuffer stored = null;
+		try {
+			stored = Objects.requireNonNullElse(get(shard, StateCopy.INITIAL.version()), StateCopy.INITIAL).state();
+			InputStream handler = (stored != null) ? StateParts.of(stored).handler() : null;
+			if (handler != null) {
+				handler.transferTo(target);
+			}
+			return handler != null;
+		}
+		catch (IOException | RuntimeException ex) {
+			logger.warn("Could not read the last snapshot of shard '{}': {}", shard.id(), ex.toString());
+			return false;
+		}
+		finally {
+			if (stored != null) {
+				stored.delete();
+			}
+		}
 	}
 
 	private static @Nullable StateCopy read(Header header, InputStream source) throws IOException {

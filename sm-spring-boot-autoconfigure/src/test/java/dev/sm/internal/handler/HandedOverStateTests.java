@@ -95,6 +95,16 @@ class HandedOverStateTests {
 			.withMessageContaining("KeyedStates.inMemory");
 	}
 
+	// https://github.com/apache/flink/pull/23938
+	// https://github.com/apache/flink/pull/27276
+	@Test
+	void aStreamKnowsItsSizeAndMayBeEmpty() throws Exception {
+		ShardCallback callback = callback(new Emptied(this.calls));
+		callback.add(ShardHandlersTests.SHARD, STATE);
+		callback.add(ShardHandlersTests.SHARD, callback.drop(ShardHandlersTests.SHARD));
+		assertThat(this.calls).containsExactly("add 6", "add 0");
+	}
+
 	private static ShardCallback callback(Object handler) {
 		try (GenericApplicationContext context = new GenericApplicationContext()) {
 			context.getBeanFactory().registerSingleton("handler", handler);
@@ -106,6 +116,20 @@ class HandedOverStateTests {
 				throw new IllegalStateException("nothing is scheduled");
 			}, states).callbacks().get("orders");
 		}
+	}
+
+	@ShardHandler
+	record Emptied(List<String> calls) {
+
+		@OnShardAdd
+		void add(Shard shard, InputStream state) throws IOException {
+			this.calls.add("add " + state.available());
+		}
+
+		@OnShardDrop
+		void drop(Shard shard, OutputStream state) {
+		}
+
 	}
 
 	record Item(String name) {

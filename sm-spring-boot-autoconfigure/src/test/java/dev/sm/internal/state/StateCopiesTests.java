@@ -5,6 +5,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -279,6 +280,21 @@ class StateCopiesTests {
 		Instance b = new Instance();
 		assertThat(b.add(null)).isNull();
 		assertThat(b.losses()).hasSize(1);
+	}
+
+	@Test
+	void removedShardStartsAnewAlthoughTheStateStoreFailed() throws Exception {
+		Path place = this.directory.resolve("states");
+		this.store = new DirectoryStates(place);
+		Instance a = new Instance();
+		a.shard = new Owned(++this.epoch, true);
+		a.add(a.shard, null);
+		a.states.repository().put(a.shard, buffer("snapshot"));
+		Path away = Files.move(place, this.directory.resolve("away"));
+		Files.createFile(place);
+		assertThat(a.drop("last")).isNull();
+		Files.move(away, place, StandardCopyOption.REPLACE_EXISTING);
+		assertThat(new Instance().add(null)).isNull();
 	}
 
 	private static @Nullable StateBuffer buffer(@Nullable String text) throws IOException {

@@ -49,7 +49,7 @@ final class StaleKeyCleanup {
 			String shard = left.getKey();
 			boolean wanted = this.shards.contains(shard) || this.state.frozen().contains(shard)
 					|| this.state.specs().containsKey(shard) || this.state.index().shards().contains(shard)
-					|| (count != null && count.drops(shard));
+					|| (count != null && (count.drops(shard) || ShardCount.isFixed(shard, count.count())));
 			if (!wanted && transaction.size() < MAX_AT_ONCE) {
 				transaction.ifUnchanged(this.state.keys().state(shard), left.getValue().revision())
 					.delete(this.state.keys().state(shard));

@@ -59,6 +59,8 @@ final class LocalShard {
 
 	private int failures;
 
+	private int blockedAdds;
+
 	private long retryAt;
 
 	private @Nullable Long waitingSince;
@@ -108,6 +110,7 @@ final class LocalShard {
 			}
 			this.shard = this.localShards.own(this.id, this.desired.epoch());
 			this.failures = 0;
+			this.blockedAdds = 0;
 			this.failed = false;
 			this.added = false;
 			this.addCalled = false;
@@ -279,7 +282,8 @@ final class LocalShard {
 		switch (done.call) {
 			case PREPARE -> this.preparation = result.blocked() ? Preparation.blockedAt(now) : Preparation.DONE;
 			case DISCARD -> this.preparation = Preparation.NONE;
-			case ADD -> addDone((error == null && done.interrupted) ? "it did not return in time" : error, now);
+			case ADD -> addDone((error == null && done.interrupted) ? "it did not return in time" : error,
+					result.blocked(), now);
 			case DROP -> dropDone(result, now);
 			case KEEP -> throw new IllegalStateException("a shard never makes this call");
 		}
@@ -289,11 +293,12 @@ final class LocalShard {
 		}
 	}
 
-	private void addDone(@Nullable String error, long now) {
+	private void addDone(@Nullable String error, boolean blocked, long now) {
 		if (error == null) {
 			this.added = true;
 			this.everAdded = true;
 			this.failures = 0;
+			this.blockedAdds = 0;
 			this.localShards.succeeded(this.id);
 			if (this.shard != null) {
 				this.shard.accept();
@@ -301,6 +306,14 @@ final class LocalShard {
 			return;
 		}
 		if (this.shard == null || !stays(this.shard)) {
+			return;
+		}
+		if (blocked) {
+			// not the handler's fault, and a quarantine would outlast the outage
+			if (this.blockedAdds++ == 0) {
+				this.localShards.warn("shard '" + this.id + "' cannot be added yet. Retrying: " + error);
+			}
+			this.retryAt = now + this.localShards.settings().retryDelay(this.blockedAdds);
 			return;
 		}
 		this.failures++;

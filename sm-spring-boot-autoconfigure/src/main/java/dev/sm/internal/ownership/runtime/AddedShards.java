@@ -84,6 +84,7 @@ final class AddedShards {
 		}
 		if (entry.begin()) {
 			try {
+				this.callback.receive(shard, state);
 				this.callback.add(shard, state);
 			}
 			finally {
