@@ -124,6 +124,12 @@ final class Exchange
 		return body != null && body.awaitsClient();
 	}
 
+	/** Whether it has a streamed body that is not complete. */
+	boolean isUploading() {
+		RequestBody body = this.requestBody;
+		return this.forwarded.body() == null && (body == null || !body.isOver());
+	}
+
 	/** Aborts the attempt. */
 	void abort(Exception cause) {
 		if (finish(false)) {

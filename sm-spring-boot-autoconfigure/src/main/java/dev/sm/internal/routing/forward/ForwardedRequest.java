@@ -170,6 +170,9 @@ final class ForwardedRequest {
 				await(version, MAX_DELAY.toNanos(),
 						"shard " + this.target.shardId() + " currently has no owner with an address");
 			}
+			else if (this.body == null && !this.forwarder.hasRoomForUpload(owner)) {
+				giveUp("too many uploads are under way to the owner of shard " + this.target.shardId());
+			}
 			else if (!this.forwarder.send(this, owner)) {
 				await(version, MAX_DELAY.toNanos(), "this instance does not know the forwarding secret yet");
 			}

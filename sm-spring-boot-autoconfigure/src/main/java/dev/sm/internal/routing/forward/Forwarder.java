@@ -77,6 +77,11 @@ public final class Forwarder implements AutoCloseable {
 
 	private static final int MAX_CONNECTIONS = 65536;
 
+	/**
+	 * For each owner. One client can begin many over HTTP/2, and each takes a connection.
+	 */
+	private static final int MAX_UPLOADS = 1024;
+
 	private static final int BUFFER_SIZE = 16384;
 
 	/** The limit for the headers of responses, far above those of the web servers. */
@@ -364,6 +369,14 @@ public final class Forwarder implements AutoCloseable {
 	public void refuseBrokenBody(ProxiedRequest proxied) {
 		observe(proxied).refused(HttpStatus.SC_BAD_REQUEST);
 		proxied.refuse(HttpStatus.SC_BAD_REQUEST, ForwardedRequest.INTERRUPTED);
+	}
+
+	/** Whether an owner may get one more request with a streamed body. */
+	boolean hasRoomForUpload(ShardOwner owner) {
+		return this.flights.size() < MAX_UPLOADS || this.flights.keySet()
+			.stream()
+			.filter((each) -> each.isUploading() && each.owner().participantId().equals(owner.participantId()))
+			.count() < MAX_UPLOADS;
 	}
 
 	/** Sends a request to an owner. */
