@@ -1,14 +1,20 @@
 package dev.sm.internal.json;
 
+import java.io.Externalizable;
+import java.io.ObjectOutputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.nio.Buffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,8 +25,10 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.Spliterator;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,6 +55,17 @@ final class Difference {
 			return fields;
 		}
 
+	};
+
+	/** A class with a serial form of its own may keep its state in transient fields. */
+	private static final ClassValue<Boolean> HIDES_STATE = new ClassValue<>() {
+		@Override
+		protected Boolean computeValue(Class<?> type) {
+			List<Field> hidden = new ArrayList<>();
+			ReflectionUtils.doWithFields(type, hidden::add, (field) -> Modifier.isTransient(field.getModifiers()));
+			return !hidden.isEmpty() && (Externalizable.class.isAssignableFrom(type)
+					|| ReflectionUtils.findMethod(type, "writeObject", ObjectOutputStream.class) != null);
+		}
 	};
 
 	private final IdentityHashMap<Object, Object> compared = new IdentityHashMap<>(4);
@@ -82,6 +101,15 @@ final class Difference {
 		if (value instanceof Optional<?> optional) {
 			return find(optional.orElse(null), ((Optional<?>) copy).orElse(null));
 		}
+		if (value instanceof AtomicReference<?> reference && Fingerprint.isOfJdk(value.getClass())) {
+			return find(reference.get(), ((AtomicReference<?>) copy).get());
+		}
+		if (value instanceof Throwable failure && find(failure.getCause(), ((Throwable) copy).getCause()) != null) {
+			return " changes its cause";
+		}
+		if (value instanceof Buffer buffer && buffer.capacity() != ((Buffer) copy).capacity()) {
+			return " loses its position or its limit";
+		}
 		if (value instanceof Object[] elements) {
 			return inElements(Arrays.asList(elements), Arrays.asList((Object[]) copy));
 		}
@@ -90,6 +118,13 @@ final class Difference {
 		}
 		if (Fingerprint.isOfJdk(value.getClass())) {
 			return (value.equals(copy) || looksEqual(value, copy)) ? null : " changes";
+		}
+		Class<?> type = value.getClass();
+		if (!type.getModule().isOpen(type.getPackageName(), Difference.class.getModule())) {
+			return (value.equals(copy) && value.toString().equals(copy.toString())) ? null : " changes";
+		}
+		if (HIDES_STATE.get(type) && !value.equals(copy) && !value.toString().equals(copy.toString())) {
+			return " loses what " + type(value) + " keeps in transient fields";
 		}
 		return inFields(value, copy);
 	}
@@ -128,15 +163,18 @@ final class Difference {
 		if (comparator(value) != null && comparator(copy) == null) {
 			return " loses its comparator";
 		}
-		if (value instanceof BlockingQueue<?> queue && copy instanceof BlockingQueue<?> other
-				&& capacity(queue) != capacity(other)) {
+		if (capacity(value) != capacity(copy)) {
 			return " loses its capacity";
 		}
 		if (value instanceof Properties properties
 				&& !properties.keySet().containsAll(properties.stringPropertyNames())) {
 			return " loses its defaults";
 		}
-		if (ordersByAccess(value)) {
+		if ((value instanceof LinkedHashMap && copy.getClass() == HashMap.class)
+				|| (value instanceof LinkedHashSet && copy.getClass() == HashSet.class)) {
+			return " loses its order";
+		}
+		if (ordersByAccess(value) && !ordersByAccess(copy)) {
 			return " loses its order by access";
 		}
 		if (inElements != null) {
@@ -218,8 +256,9 @@ final class Difference {
 		return map.entrySet().stream().map((entry) -> Arrays.asList(entry.getKey(), entry.getValue())).toList();
 	}
 
-	private static long capacity(BlockingQueue<?> queue) {
-		return Math.min((long) queue.size() + queue.remainingCapacity(), Integer.MAX_VALUE);
+	private static long capacity(Object value) {
+		return (value instanceof BlockingQueue<?> queue)
+				? Math.min((long) queue.size() + queue.remainingCapacity(), Integer.MAX_VALUE) : Integer.MAX_VALUE;
 	}
 
 	private static boolean isSorted(Object value) {
@@ -233,6 +272,12 @@ final class Difference {
 		}
 		if (value instanceof SortedSet<?> set) {
 			return set.comparator();
+		}
+		// a wrapper, such as that of unmodifiableMap, passes this on
+		if (Fingerprint.isOfJdk(value.getClass())
+				&& ((value instanceof Map<?, ?> map) ? map.keySet() : value) instanceof Set<?> keys) {
+			Spliterator<?> order = keys.spliterator();
+			return order.hasCharacteristics(Spliterator.SORTED) ? order.getComparator() : null;
 		}
 		return (value instanceof PriorityQueue<?> queue) ? queue.comparator()
 				: (value instanceof PriorityBlockingQueue<?> queue) ? queue.comparator() : null;

@@ -32,7 +32,8 @@ public final class Fingerprint {
 
 	/** Whether a compiler or a library added a field, as Kotlin does for a lazy value. */
 	public static boolean isGenerated(@Nullable Member member) {
-		return member instanceof Field && member.getName().contains("$");
+		return member instanceof Field && !member.getDeclaringClass().isRecord()
+				&& (member.isSynthetic() || member.getName().lastIndexOf('$', member.getName().length() - 2) > 0);
 	}
 
 	private long hash(@Nullable Object value) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,10 @@ final class MutableObjects {
 			visit(map.keySet());
 			visit(map.values());
 		}
+		else if (value instanceof Map.Entry<?, ?> entry) {
+			visit(entry.getKey());
+			visit(entry.getValue());
+		}
 		else if (value instanceof Object[] elements) {
 			visit(Arrays.asList(elements));
 		}
@@ -72,6 +77,9 @@ final class MutableObjects {
 		boolean mutable = type.getPackageName().equals(AtomicLong.class.getPackageName());
 		if ((!mutable && Fingerprint.isOfJdk(type)) || !this.seen.add(value)) {
 			return;
+		}
+		if (value instanceof AtomicReference<?> reference) {
+			visit(reference.get());
 		}
 		for (Field field : Difference.FIELDS.get(type)) {
 			mutable = mutable || !Modifier.isFinal(field.getModifiers());

@@ -1,11 +1,15 @@
 package dev.sm.internal.state;
 
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.ObjectOutputStream;
+import java.io.Serializable;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.Timestamp;
 import java.time.DayOfWeek;
@@ -22,6 +26,7 @@ import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Date;
 import java.util.EnumMap;
@@ -47,8 +52,12 @@ import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+
+import javax.xml.datatype.DatatypeFactory;
+import javax.xml.datatype.XMLGregorianCalendar;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -90,7 +99,7 @@ class StateValuesTests {
 						EnumSet.of(DayOfWeek.FRIDAY), ZoneId.of("Europe/Paris"), Double.NaN),
 				// https://github.com/hazelcast/hazelcast/issues/25545
 				new Sets(Set.of("a", "b", "c"), Map.of(1L, Set.of(new Cash(1), new Card("1"))), Set.of(1, 1L, "1")),
-				new Nothing());
+				new Nothing(), new Dollars("a", 1));
 	}
 
 	@ParameterizedTest
@@ -327,7 +336,8 @@ class StateValuesTests {
 			}
 		};
 		for (Object map : List.of(new TreeMap<>(String.CASE_INSENSITIVE_ORDER), new Properties(defaults),
-				new LinkedHashMap<>(4, 1, true), bounded)) {
+				new LinkedHashMap<>(4, 1, true), bounded,
+				Collections.unmodifiableMap(new TreeMap<>(String.CASE_INSENSITIVE_ORDER)))) {
 			assertThatIllegalArgumentException()
 				.isThrownBy(() -> copy(map, generic(Map.class, String.class, String.class)));
 		}
@@ -335,10 +345,38 @@ class StateValuesTests {
 			.isThrownBy(() -> copy(new PriorityQueue<>(List.of(3, 1, 2)), generic(Queue.class, Integer.class)));
 		assertThatIllegalArgumentException().isThrownBy(() -> copy(Set.of(new TreeSet<>(String.CASE_INSENSITIVE_ORDER)),
 				generic(Set.class, generic(Set.class, String.class))));
+		assertThatIllegalArgumentException().isThrownBy(() -> copy(new ArrayBlockingQueue<>(2), Queue.class))
+			.withMessageContaining("loses its capacity");
+		assertThatIllegalArgumentException().isThrownBy(() -> copy(new LinkedHashMap<>(), HashMap.class))
+			.withMessageContaining("loses its order");
 		GiftBasket gift = new GiftBasket();
 		gift.owner = "ada";
 		assertThatIllegalArgumentException().isThrownBy(() -> copy(gift, GiftBasket.class))
 			.withMessageContaining("value.owner");
+	}
+
+	@Test
+	void stateThatFieldsAndEqualsDoNotShowIsNotLost() {
+		Packed packed = new Packed();
+		packed.content = 1;
+		Map.of(Packed.class, packed, ByteBuffer.class, ByteBuffer.allocate(8).putInt(1), Exception.class,
+				new Exception(new IOException()), XMLGregorianCalendar.class,
+				DatatypeFactory.newDefaultInstance().newXMLGregorianCalendar("2026-01-01T10:00:00+02:00"))
+			.forEach((type, value) -> assertThatIllegalArgumentException().as(type.getName())
+				.isThrownBy(() -> copy(value, type)));
+	}
+
+	@Test
+	void contentOfAReferenceIsCheckedAsAnyPart() {
+		Type type = generic(AtomicReference.class, Account.class);
+		Account account = new Account();
+		assertThat(copy(new AtomicReference<>(account), type)).isNotNull();
+		assertThatIllegalArgumentException().isThrownBy(() -> copy(new AtomicReference<>(new Savings()), type));
+		assertThatIllegalArgumentException()
+			.isThrownBy(
+					() -> copy(Map.entry("a", List.of(new AtomicReference<>(account), new AtomicReference<>(account))),
+							generic(Map.Entry.class, String.class, generic(List.class, type))))
+			.withMessageContaining("is in it twice");
 	}
 
 	@Test
@@ -392,6 +430,21 @@ class StateValuesTests {
 	}
 
 	record Tree(Map<String, Tree> named, Set<Tree> others) {
+	}
+
+	record Dollars(String $ref, int in$cents) {
+	}
+
+	/** As the multimaps of Guava. */
+	@SuppressWarnings("serial")
+	static class Packed implements Serializable {
+
+		transient int content;
+
+		private void writeObject(ObjectOutputStream target) throws IOException {
+			target.writeInt(this.content);
+		}
+
 	}
 
 	record Nothing() {
