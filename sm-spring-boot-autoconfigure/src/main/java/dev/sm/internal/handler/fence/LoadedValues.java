@@ -136,7 +136,13 @@ final class LoadedValues {
 		return (loaded != null) ? ENTRY_BYTES + 2L * id.key().length() + (long) EXPANSION * loaded.bytes() : 0;
 	}
 
-	record ValueId(String state, String key) {
+	/** Comparable, so that keys with equal hash codes cannot make a map slow. */
+	record ValueId(String state, String key) implements Comparable<ValueId> {
+
+		@Override
+		public int compareTo(ValueId other) {
+			return this.state.equals(other.state) ? this.key.compareTo(other.key) : this.state.compareTo(other.state);
+		}
 
 	}
 

@@ -181,7 +181,13 @@ public final class KeyedEntries {
 
 	}
 
-	private record Id(String state, String key) {
+	/** Comparable, so that keys with equal hash codes cannot make a map slow. */
+	private record Id(String state, String key) implements Comparable<Id> {
+
+		@Override
+		public int compareTo(Id other) {
+			return this.state.equals(other.state) ? this.key.compareTo(other.key) : this.state.compareTo(other.state);
+		}
 
 	}
 

@@ -162,6 +162,17 @@ class MemoryStateTests {
 		kept.delete();
 	}
 
+	@Test
+	@Timeout(20)
+	void keysWithEqualHashCodesStayFast() {
+		KeyedEntries entries = new KeyedEntries();
+		for (int bits = 1 << 17; bits < 1 << 18; bits++) {
+			entries.put("s", Integer.toBinaryString(bits).replace("0", "Aa").replace("1", "BB"), new byte[1],
+					() -> true);
+		}
+		assertThat(entries.bytes()).isEqualTo(1 << 17);
+	}
+
 	private static void handOver(SimulatedCluster cluster, String from, String to) {
 		cluster.start(to);
 		cluster.settle();
