@@ -59,6 +59,9 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+	/** How long a read waits for a write whose outcome is unknown. */
+	private static final int SETTLE_SECONDS = 1;
+
 	private final JdbcFencedTransactions fence;
 
 	private final Function<String, Shard> owners;
@@ -217,7 +220,10 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 			}
 		}
 
-		/** A database that refuses writes can still be read. The doubt then stays. */
+		/**
+		 * A row that is locked, or takes no writes, can still be read. The doubt then
+		 * stays.
+		 */
 		private Loaded settleOrLoad() {
 			try {
 				return this.fence.call(this.shard, this::settle);
@@ -231,10 +237,10 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 		private Loaded settle() {
 			Pending pending = begin(false);
 			try {
-				Stored current = pending.lock();
+				Stored current = pending.lock(SETTLE_SECONDS);
 				if (current.value() == null) {
 					current = encode(null);
-					this.table.write(pending.connection, pending.key, current);
+					pending.store(current);
 				}
 				pending.written = decode(current);
 				return pending.written;
@@ -388,9 +394,8 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 
 		private @Nullable V updateInTransaction(UnaryOperator<@Nullable V> change, boolean joined) {
 			Pending pending = begin(joined);
-			Connection connection = pending.connection;
 			try {
-				Stored current = pending.lock();
+				Stored current = pending.lock(pending.secondsLeft);
 				V value;
 				Stored next;
 				try {
@@ -399,11 +404,11 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 				}
 				catch (RuntimeException ex) {
 					if (joined && current.value() == null) {
-						removeEmptyRow(connection, pending.key, ex);
+						removeEmptyRow(pending, ex);
 					}
 					throw ex;
 				}
-				this.table.write(connection, pending.key, next);
+				pending.store(next);
 				// a snapshot cannot prove that a removal has outlived all savepoints
 				pending.written = (value != null || !joined) ? loaded(next, value) : null;
 				return value;
@@ -414,9 +419,9 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 		}
 
 		/** The application may catch the failure, and commit. */
-		private void removeEmptyRow(Connection connection, RowKey key, RuntimeException failure) {
+		private void removeEmptyRow(Pending pending, RuntimeException failure) {
 			try {
-				this.table.write(connection, key, encode(null));
+				pending.store(encode(null));
 			}
 			catch (SQLException ex) {
 				failure.addSuppressed(ex);
@@ -498,6 +503,8 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 
 			private final int secondsLeft;
 
+			private long lockedVersion;
+
 			private @Nullable Loaded written;
 
 			Pending(Connection connection, boolean joined, int secondsLeft) {
@@ -506,10 +513,15 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 				this.secondsLeft = secondsLeft;
 			}
 
-			Stored lock() throws SQLException {
-				Stored current = Entry.this.table.lock(this.connection, this.key, this.secondsLeft);
+			Stored lock(int seconds) throws SQLException {
+				Stored current = Entry.this.table.lock(this.connection, this.key, seconds);
+				this.lockedVersion = current.version();
 				Entry.this.memory.locked(this.write);
 				return current;
+			}
+
+			void store(Stored next) throws SQLException {
+				Entry.this.table.write(this.connection, this.key, this.lockedVersion, next);
 			}
 
 			/** Only the database knows of all returns to a savepoint. */

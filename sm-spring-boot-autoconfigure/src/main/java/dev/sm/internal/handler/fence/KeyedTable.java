@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -66,18 +67,18 @@ final class KeyedTable {
 		};
 		this.select = "select version, entry_value from " + table + ROW;
 		this.selectVersion = "select version from " + table + ROW;
-		this.update = "update " + table + " set entry_value = ?, version = ?" + ROW;
-		this.delete = "delete from " + table + ROW;
+		this.update = "update " + table + " set entry_value = ?, version = ?" + ROW + " and version = ?";
+		this.delete = "delete from " + table + ROW + " and version = ?";
 		// PostgreSQL's driver wakes a thread for each timeout, so the server keeps this
 		// one
 		boolean postgreSql = product.equals("PostgreSQL");
 		String fence = " from " + schema.named("sm_shard_epoch") + " where service = ? and shard = ? and epoch = ?"
 				+ (postgreSql ? " and set_config('lock_timeout', '" + timeout + "s', true) is not null for share"
 						: " lock in share mode");
-		String unchanged = " and version = ? and exists (select 1" + fence + ")";
+		String owned = " and exists (select 1" + fence + ")";
 		this.fencedInsert = "insert" + into + ", entry_value) select ?, ?, ?, ?, ?, ?" + fence;
-		this.fencedUpdate = this.update + unchanged;
-		this.fencedDelete = this.delete + unchanged;
+		this.fencedUpdate = this.update + owned;
+		this.fencedDelete = this.delete + owned;
 		this.h2 = product.equals("H2");
 		// H2 limits waits by itself, and would keep a timeout for the connection
 		this.timeout = this.h2 ? 0 : timeout;
@@ -117,14 +118,18 @@ final class KeyedTable {
 		return read(connection, key);
 	}
 
-	/** Writes or deletes a row that is locked. */
-	void write(Connection connection, RowKey key, Stored next) throws SQLException {
+	/**
+	 * Writes or deletes a row that is locked. After a deadlock, MySQL goes on in a new
+	 * transaction, which does not have the lock.
+	 * @param version the version that {@link #lock} gave the row
+	 */
+	void write(Connection connection, RowKey key, long version, Stored next) throws SQLException {
 		byte[] value = next.value();
-		if (value != null) {
-			execute(connection, 0, this.update, value, next.version(), key.service(), key.state(), key.hash());
-		}
-		else {
-			execute(connection, 0, this.delete, key.service(), key.state(), key.hash());
+		boolean written = (value != null) ? execute(connection, 0, this.update, value, next.version(), key.service(),
+				key.state(), key.hash(), version)
+				: execute(connection, 0, this.delete, key.service(), key.state(), key.hash(), version);
+		if (!written) {
+			throw new SQLTransactionRollbackException("the transaction was rolled back while the change ran", "40001");
 		}
 	}
 

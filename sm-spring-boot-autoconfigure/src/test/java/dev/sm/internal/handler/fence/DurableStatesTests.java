@@ -107,6 +107,7 @@ class DurableStatesTests {
 		keepsItsPromises();
 		repeatableReadSeesOneSnapshot();
 		timeoutOfATransactionEndsItsWaitForAKey();
+		valueInDoubtIsReadWhileItsRowIsLocked();
 		updateIsOneStatementThatNeverOverwritesAnotherWriter();
 		ownerUnderAnotherNumberOfShardsFencesTheFormerOne();
 	}
@@ -191,6 +192,7 @@ class DurableStatesTests {
 		transactionInAChangeNeedsNoSecondConnection();
 		othersSeeAnUpdateAfterTheCommit();
 		rollbacksAndSavepointsUndoIt();
+		changeThatSwallowsARollbackFails();
 		oldSnapshotIsNotKept();
 		commitWithoutAnAnswerIsLookedUp();
 		valueInDoubtIsReadWhileWritesFail();
@@ -326,6 +328,27 @@ class DurableStatesTests {
 		});
 		assertThat(this.texts.get("undone")).isEqualTo("ac");
 		assertThat(this.texts.get("seen")).isEqualTo("abc");
+	}
+
+	private void changeThatSwallowsARollbackFails() {
+		assertThatExceptionOfType(DataAccessException.class)
+			.isThrownBy(() -> this.transactions.execute((status) -> this.texts.update("victim", (none) -> {
+				// as MySQL does to the victim of a deadlock
+				this.jdbc.execute("rollback");
+				elsewhere(() -> append("victim", "other"));
+				return "stale";
+			})));
+		assertThat(this.texts.get("victim")).isEqualTo("other");
+	}
+
+	private void valueInDoubtIsReadWhileItsRowIsLocked() {
+		this.loseAnswer.set(true);
+		assertThatRuntimeException().isThrownBy(() -> this.transactions.execute((status) -> append("locked", "a")));
+		this.transactions.executeWithoutResult((status) -> {
+			this.jdbc.update("update durable_keyed_state set version = version");
+			assertThat(this.threads.submit(() -> this.texts.get("locked"))).succeedsWithin(Duration.ofSeconds(15))
+				.isEqualTo("a");
+		});
 	}
 
 	private void oldSnapshotIsNotKept() {
