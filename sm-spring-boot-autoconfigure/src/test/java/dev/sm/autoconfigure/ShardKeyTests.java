@@ -38,6 +38,7 @@ import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.boot.webmvc.autoconfigure.WebMvcAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.format.annotation.NumberFormat;
 import org.springframework.web.bind.WebDataBinder;
 import org.springframework.web.bind.annotation.CookieValue;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -78,7 +79,8 @@ class ShardKeyTests {
 			for (int key = 1; key < 6; key++) {
 				for (String path : List.of("/long/00%d", "/long/0x%d", "/long/+%d;a=b", "/method/00%d",
 						"/optional?key=0%d", "/text?key%%5B%%5D=%d", "/optional?key=%d&key=9", "/segment/00%d",
-						"/routed/path/00%d/x", "/routed/param?key=0%d&key=9", "/routed/plain?key=0%d")) {
+						"/routed/path/00%d/x", "/routed/param?key=0%d&key=9", "/routed/plain?key=0%d",
+						"/routed/described?key=0%d", "/typed/%d")) {
 					assertThat(ask(first, path.formatted(key), null)).as(path).isEqualTo("200 owner of " + key);
 				}
 				// only the method's binder knows that this is the same key
@@ -103,9 +105,12 @@ class ShardKeyTests {
 	private static void checkAttributes(ApplicationContext first, ApplicationContext second, int key) throws Exception {
 		for (String path : List.of("/attribute?key=", "/routed/attribute?key=", "/routed/path/")) {
 			assertThat(ask(first, path + key, "text=a")).as(path).isEqualTo("200 owner of " + key);
-			for (String form : List.of("key=9", "Key=9", "!key=9")) {
+			for (String form : List.of("key=9", "Key=9", "!key=9", "Key=0", "key=0")) {
 				assertThat(ask(first, path + key, form)).as(path + form).matches("(400|421) .*|200 owner of .*");
 			}
+		}
+		for (int other = 0; other < 9; other++) {
+			assertRefusedOrOwned(List.of(first), "/routed/path/" + key + "/shard", "key=" + other, "" + other);
 		}
 		assertRefusedOrOwned(List.of(first, second), "/routed/path/0" + key, "", "" + key);
 		assertRefusedOrOwned(List.of(first, second), "/routed/path/9?key=" + key, "", "" + key);
@@ -119,6 +124,9 @@ class ShardKeyTests {
 		assertThat(ask(first, "/routed/servlet?key%5B%5D=9", "key=" + key)).startsWith("400").contains("in the query");
 		// https://github.com/envoyproxy/envoy/issues/26345
 		assertThat(ask(first, "/routed/servlet?key=9&key=" + key, null)).startsWith("400").contains("send it once");
+		// the rest of the path is also that of a controller
+		assertThat(ask(first, "/own/long/9?key=" + key, null)).isEqualTo("200 owner of " + key);
+		assertRefusedOrOwned(List.of(first), "/routed/path/9/optional", "key=" + key, "" + key);
 		assertThat(ask(first, "/save/" + key, "save=1")).isEqualTo("200 owner of " + key);
 		assertThat(ask(first, "/delete/" + key, "_method=DELETE")).isEqualTo("200 owner of " + key);
 		assertRefusedOrOwned(List.of(first), "/form?key=a", "key=" + key, "a," + key);
@@ -162,7 +170,8 @@ class ShardKeyTests {
 			.run("--sm.routing.forward.routes.a.path=/routed/**", "--sm.routing.forward.routes.a.key=header:X-None",
 					"--sm.routing.forward.routes.b.path=/routed/path/{id}/**",
 					"--sm.routing.forward.routes.b.key=path:id", "--sm.routing.forward.routes.c.path=/routed/*",
-					"--sm.routing.forward.routes.c.key=param:key",
+					"--sm.routing.forward.routes.c.key=param:key", "--sm.routing.forward.routes.d.path=/own/**",
+					"--sm.routing.forward.routes.d.key=param:key",
 					"--spring.main.web-application-type=" + (servlet ? "servlet" : "reactive"));
 	}
 
@@ -248,6 +257,22 @@ class ShardKeyTests {
 			return ran(key);
 		}
 
+		@GetMapping("/routed/described")
+		String routedDescribed(@NumberFormat Optional<Long> key) {
+			return ran(key.orElseThrow());
+		}
+
+		@PostMapping("/routed/path/{key}/shard")
+		String shardOfAttribute(Shard shard, Form form) {
+			return number(shard, form.key);
+		}
+
+		@GetMapping("/typed/{key}")
+		@ShardKey("path:key")
+		String typed(@PathVariable Typed key) {
+			return ran(key.text());
+		}
+
 		@GetMapping("/routed/text")
 		String routedText(@RequestParam String key) {
 			return ran(key);
@@ -279,6 +304,11 @@ class ShardKeyTests {
 			return this.keys.ran(key);
 		}
 
+		@PostMapping("/routed/path/{key}/optional")
+		String optional(@ModelAttribute Optional<Form> form) {
+			return this.keys.ran(form.orElseThrow().key);
+		}
+
 		@DeleteMapping("/delete/{key}")
 		String delete(@ShardKey @PathVariable String key) {
 			return this.keys.ran(key);
@@ -294,6 +324,9 @@ class ShardKeyTests {
 			request.startAsync().dispatch("/long/" + to);
 		}
 
+	}
+
+	public record Typed(String text) {
 	}
 
 	public static class Form {
@@ -318,7 +351,7 @@ class ShardKeyTests {
 					response.getWriter().print(keys.ran(request.getParameter("key")));
 				}
 
-			}, "/routed/servlet");
+			}, "/routed/servlet", "/own/*");
 		}
 
 	}

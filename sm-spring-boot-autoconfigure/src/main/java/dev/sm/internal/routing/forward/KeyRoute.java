@@ -68,14 +68,12 @@ public record KeyRoute(String service, RequestKey key, boolean shardId, boolean 
 	}
 
 	/** Returns the key in the field of a model attribute, or {@code null}. */
-	public @Nullable Found foundInField(@Nullable Object attribute) {
+	public @Nullable Found foundInField(@Nullable Object argument) {
+		Object attribute = ObjectUtils.unwrapOptional(argument);
 		if (this.field == null || !this.field.getDeclaringClass().isInstance(attribute)) {
 			return null;
 		}
-		Object value = ReflectionUtils.getField(this.field, attribute);
-		// nothing was bound to it
-		return (this.field.getType().isPrimitive() && value instanceof Number number && number.doubleValue() == 0)
-				? null : found(value);
+		return found(ReflectionUtils.getField(this.field, attribute));
 	}
 
 	/**

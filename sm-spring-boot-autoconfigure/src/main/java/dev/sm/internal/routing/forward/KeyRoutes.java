@@ -160,7 +160,7 @@ public final class KeyRoutes {
 	private KeyRoute bind(KeyRoute route, KeyPlace place, HandlerMethod method) {
 		for (MethodParameter parameter : method.getMethodParameters()) {
 			KeyPlace source = place(parameter);
-			if (source == null && isPlain(parameter) && isSimple(parameter.getParameterType())) {
+			if (source == null && isPlain(parameter)) {
 				source = new KeyPlace("param", String.valueOf(parameter.getParameterName()));
 			}
 			// not an entity that a converter loads, whose toString() is no key
@@ -183,11 +183,12 @@ public final class KeyRoutes {
 		return route;
 	}
 
-	/** Returns the type of a model attribute, without a reactive type around it. */
+	/** Returns the type of a model attribute, without a wrapper around it. */
 	public static ResolvableType attributeType(MethodParameter parameter) {
 		ResolvableType type = ResolvableType.forMethodParameter(parameter);
-		return (ReactiveAdapterRegistry.getSharedInstance().getAdapter(type.toClass()) != null) ? type.getGeneric()
-				: type;
+		return (type.toClass() == Optional.class
+				|| ReactiveAdapterRegistry.getSharedInstance().getAdapter(type.toClass()) != null) ? type.getGeneric()
+						: type;
 	}
 
 	/** Whether a parameter may have a key, under any route. */
@@ -200,7 +201,9 @@ public final class KeyRoutes {
 	private static boolean isPlain(MethodParameter parameter) {
 		return parameter.hasParameterAnnotation(ModelAttribute.class)
 				|| Arrays.stream(parameter.getParameterAnnotations())
-					.allMatch((each) -> each.annotationType().getName().matches(".*\\.(validation\\..*|Nullable)"));
+					.allMatch((each) -> each.annotationType()
+						.getName()
+						.matches(".*\\.((validation|validator|format|swagger|springdoc)\\..*|Nullable|NonNull)"));
 	}
 
 	private static boolean isSimple(Class<?> type) {
@@ -251,13 +254,7 @@ public final class KeyRoutes {
 		List<KeyRoute> found = new ArrayList<>();
 		ShardKey onMethod = method.getMethodAnnotation(ShardKey.class);
 		if (onMethod != null) {
-			String text = resolve(onMethod.value());
-			// a parameter with the same value decides how it is spelled
-			found.add(route(method, onMethod, text,
-					Arrays.stream(method.getMethodParameters())
-						.filter((each) -> isAt(each, KeyPlace.of(text)) && isOneValue(each))
-						.findFirst()
-						.orElse(null)));
+			found.add(route(method, onMethod, resolve(onMethod.value()), null));
 		}
 		for (MethodParameter parameter : method.getMethodParameters()) {
 			ShardKey key = parameter.getParameterAnnotation(ShardKey.class);
@@ -339,11 +336,6 @@ public final class KeyRoutes {
 		boolean wrapped = type.getName().matches("(jakarta|org\\.springframework)\\..*(Cookie|Part|File|Headers)");
 		return !many && !wrapped && (Modifier.isAbstract(type.getModifiers())
 				|| ClassUtils.getMethod(type, "toString").getDeclaringClass() != Object.class);
-	}
-
-	private boolean isAt(MethodParameter parameter, KeyPlace place) {
-		KeyPlace source = place(parameter);
-		return source != null && source.isSame(place);
 	}
 
 	private @Nullable KeyPlace place(MethodParameter parameter) {

@@ -36,6 +36,9 @@ public final class OwnerCheck implements AutoCloseable {
 
 	private volatile @Nullable Shard shard;
 
+	/** The shard that the method already has as an argument. */
+	private volatile @Nullable Shard given;
+
 	private volatile @Nullable KeyRoute route;
 
 	/**
@@ -87,6 +90,10 @@ public final class OwnerCheck implements AutoCloseable {
 		ServedShards served = this.forwarder.get().served();
 		TargetResolver.Target target = targets.target(found);
 		String id = target.shardId();
+		Shard given = this.given;
+		if (given != null && !given.id().equals(id)) {
+			throw refuse(HttpStatus.MISDIRECTED_REQUEST, "the request has keys of two shards; send the key once");
+		}
 		boolean routed = this.routed != null && this.routed.isSame(target);
 		ServedShards.RequestPermit permit = routed ? null : served.enter(target.service(), id);
 		if (permit != null) {
@@ -118,6 +125,7 @@ public final class OwnerCheck implements AutoCloseable {
 			throw refuse(HttpStatus.BAD_REQUEST,
 					"the method needs a shard, but no @ShardKey or route finds a key in the request");
 		}
+		this.given = shard;
 		return shard;
 	}
 

@@ -8,23 +8,30 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
+import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.routing.forward.KeyRoute;
 import dev.sm.internal.routing.forward.KeyRoutes;
 import dev.sm.internal.routing.key.UnclearKeyException;
 import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRegistration;
 import jakarta.servlet.http.HttpServletMapping;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.MappingMatch;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import org.springframework.context.ApplicationContext;
 import org.springframework.http.server.PathContainer;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 import org.springframework.web.bind.annotation.RequestMethod;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.servlet.DispatcherServlet;
 import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.mvc.method.RequestMappingInfo;
 import org.springframework.web.servlet.mvc.method.RequestMappingInfoHandlerMapping;
@@ -39,6 +46,11 @@ import org.springframework.web.util.UrlPathHelper;
 public final class KeyFinder {
 
 	private static final String DISPATCHER_SERVLET = "dispatcherServlet";
+
+	private final ThrottledLogger failures = new ThrottledLogger(LoggerFactory.getLogger(KeyFinder.class));
+
+	/** Whether a servlet, by its name, is no {@link DispatcherServlet}. */
+	private final Map<String, Boolean> otherServlets = new ConcurrentHashMap<>();
 
 	private final List<HandlerMapping> mappings;
 
@@ -73,7 +85,11 @@ public final class KeyFinder {
 	 */
 	KeyRoute.@Nullable Found find(LookupRequest request) {
 		try {
-			Object handler = parse(request) ? handler(request) : null;
+			boolean parsed = parse(request);
+			if (isForOtherServlet(request)) {
+				return this.routes.hasConfigured() ? inContainer(request) : null;
+			}
+			Object handler = parsed ? handler(request) : null;
 			KeyRoute.Found found = (this.routes.hasConfigured() && this.routes.of(handler) == null)
 					? inContainer(request) : null;
 			return (found != null) ? found : keyOf(match(request, handler));
@@ -82,10 +98,21 @@ public final class KeyFinder {
 			throw ex;
 		}
 		catch (RuntimeException ex) {
-			// Spring MVC evaluates the expression again, and its handlers report the
-			// error
+			// not its message, which may have the key
+			this.failures.atLevel(Level.WARN, ex.getClass().getName())
+				.log("Could not read the key of a request: {}. A controller does not run such a request, "
+						+ "but other servlets and WebSockets do, on any instance", ex.getClass().getName());
 			return null;
 		}
+	}
+
+	private boolean isForOtherServlet(HttpServletRequest request) {
+		return this.otherServlets.computeIfAbsent(request.getHttpServletMapping().getServletName(), (name) -> {
+			ServletRegistration servlet = request.getServletContext().getServletRegistration(name);
+			String type = (servlet != null) ? servlet.getClassName() : null;
+			return type != null && ClassUtils.isPresent(type, null)
+					&& !DispatcherServlet.class.isAssignableFrom(ClassUtils.resolveClassName(type, null));
+		});
 	}
 
 	private static KeyRoute.@Nullable Found keyOf(KeyRoutes.@Nullable Match match) {
@@ -105,9 +132,8 @@ public final class KeyFinder {
 				(variables) -> new ServletView(request, variables, false));
 	}
 
-	/** Whether a handler's key is a request parameter that is only in the form. */
-	boolean isInForm(HttpServletRequest request, Object handler) {
-		KeyRoute route = this.routes.of(handler);
+	/** Whether a route's key is a request parameter that is only in the form. */
+	static boolean isInForm(HttpServletRequest request, @Nullable KeyRoute route) {
 		return route != null && route.parameter() != null
 				&& route.parameter().hasParameterAnnotation(RequestParam.class) && new LookupRequest(request).hasForm()
 				&& route.find(ServletView.of(request)) != null;

@@ -71,7 +71,7 @@ public final class OwnerInterceptor implements HandlerInterceptor, HandlerExcept
 			}
 		}, RequestAttributes.SCOPE_REQUEST);
 		check.checkRequest(this.keys.get().match(request, handler));
-		if (routed == null && this.keys.get().isInForm(request, handler) && !this.warned.getAndSet(true)) {
+		if (routed == null && KeyFinder.isInForm(request, check.route()) && !this.warned.getAndSet(true)) {
 			logger.warn("A request for {} has its key only in a form. Other instances cannot forward it, and answer "
 					+ "with status 421. Put the key into the path or the query of the form's action", handler);
 		}
