@@ -46,8 +46,7 @@ final class NettySockets {
 	}
 
 	/** Joins the connection of a request with a relay. The result never completes. */
-	static Mono<Void> join(SocketRelay relay, ServerHttpRequest request) {
-		ChannelPipeline pipeline = NettyRequests.channel(request).pipeline();
+	static Mono<Void> join(SocketRelay relay, ChannelPipeline pipeline) {
 		ChannelHandlerContext codec = pipeline.context(HttpServerCodec.class);
 		if (codec == null) {
 			relay.close();

@@ -16,6 +16,7 @@ import dev.sm.internal.routing.forward.ProxiedRequest;
 import dev.sm.internal.routing.forward.ShardHeaders;
 import dev.sm.internal.routing.forward.SocketRelay;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpResponse;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,8 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 
 	private final ServerHttpResponse response;
 
+	private final Channel channel;
+
 	private final @Nullable FluxBody body;
 
 	/** The response to write, once it is certain. */
@@ -70,6 +73,7 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 	ReactiveProxiedRequest(ServerHttpRequest request, ServerHttpResponse response) {
 		this.request = request;
 		this.response = response;
+		this.channel = NettyRequests.channel(request);
 		this.body = hasBody(request) ? new FluxBody(request) : null;
 	}
 
@@ -82,7 +86,7 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 	/** Returns the response, which ends when the client has received it. */
 	Mono<Void> result() {
 		// another thread would end this request while the event loop starts the next
-		Scheduler loop = Schedulers.fromExecutor(NettyRequests.channel(this.request).eventLoop());
+		Scheduler loop = Schedulers.fromExecutor(this.channel.eventLoop());
 		return this.result.asMono().publishOn(loop).flatMap(Function.identity()).doOnCancel(() -> {
 			this.clientLeft = true;
 			refused(new IOException("the client has gone"));
@@ -218,12 +222,10 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 
 	@Override
 	public void upgrade(SocketRelay relay) {
-		if (this.clientLeft) {
-			relay.close();
-		}
-		else if (this.committed.compareAndSet(false, true)) {
-			this.result.tryEmitValue(Mono.defer(() -> NettySockets.join(relay, this.request)));
-		}
+		this.committed.set(true);
+		// not deferred: if the client leaves now, nobody would close the relay
+		this.channel.eventLoop()
+			.execute(() -> this.result.tryEmitValue(NettySockets.join(relay, this.channel.pipeline())));
 	}
 
 	@Override
