@@ -82,7 +82,7 @@ public record RoutingProperties(@DefaultValue Map<String, Service> services, @De
 	 * respond.
 	 * @param connectTimeout Maximum time to connect to the owner.
 	 * @param drainTimeout Maximum time to wait for requests in flight before a shard is
-	 * dropped. Must be less than the handler timeout.
+	 * dropped. Limited to half of the shortest handler timeout.
 	 * @param shutdownGracePeriod Maximum time that a stopping instance still forwards
 	 * requests after the handoff of its shards, 0s or more. Ends early when requests stop
 	 * arriving, and with "spring.lifecycle.timeout-per-shutdown-phase".

@@ -80,20 +80,29 @@ class ForwardingConfiguration {
 
 	@Bean
 	OwnedWithoutHandler smServicesOfKeys(ShardKeys keys) {
-		return new OwnedWithoutHandler(keys.services());
+		Set<String> services = new HashSet<>(keys.services());
+		// a route that names a service may only forward to another application
+		if (this.properties.routes().values().stream().anyMatch((route) -> route.service().isEmpty())) {
+			services.add(this.service);
+		}
+		return new OwnedWithoutHandler(services);
 	}
 
 	@Bean
-	OpenStreams smOpenStreams() {
-		return new OpenStreams();
-	}
-
-	@Bean
-	ServedShards servedShards(OpenStreams streams) {
-		ServedShards served = new ServedShards(this.changes, System::nanoTime,
-				this.properties.drainTimeout().toNanos());
+	OpenStreams smOpenStreams(ServedShards served) {
+		OpenStreams streams = new OpenStreams(served::isStaying);
 		served.whenLeaving(streams);
-		return served;
+		return streams;
+	}
+
+	@Bean
+	ServedShards servedShards(SmProperties all) {
+		// the wait is a part of the drop, and must leave time for the handler
+		long drainTimeout = Stream.concat(Stream.of(all.shards().handlerTimeout()),
+				all.shards().services().values().stream().flatMap((each) -> Stream.ofNullable(each.handlerTimeout())))
+			.mapToLong((timeout) -> timeout.toNanos() / 2)
+			.reduce(this.properties.drainTimeout().toNanos(), Math::min);
+		return new ServedShards(this.changes, System::nanoTime, drainTimeout);
 	}
 
 	/** One for all services, because an application may forward to any of them. */
@@ -188,8 +197,14 @@ class ForwardingConfiguration {
 			secret.start();
 			runtime.addListener(this.changes::changed);
 			Set<String> services = new HashSet<>(keys.services());
-			this.properties.routes().values().forEach((route) -> services.add(route.service()));
-			services.retainAll(runtime.configuredCounts().keySet());
+			this.properties.routes().forEach((name, route) -> {
+				String service = route.service().isEmpty() ? this.service : route.service();
+				if (!runtime.services().contains(service)) {
+					throw InvalidPropertyException.of("sm.routing.forward.routes." + name + ".service", service,
+							"the application's own service, or one of 'sm.shards.services'");
+				}
+				services.add(service);
+			});
 			services.add(this.service);
 			// reads each whole service, so that no request blocks its thread for that
 			services.forEach((service) -> runtime.manager(service).describe());

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServedShards implements ShardCallInterceptor {
 
-	private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
+	private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS", "TRACE", "QUERY");
 
 	private final Map<Id, Served> served = new ConcurrentHashMap<>();
 
@@ -85,6 +85,9 @@ public final class ServedShards implements ShardCallInterceptor {
 			try {
 				dropping(shard);
 			}
+			catch (InterruptedException ex) {
+				// only the wait ends: a handler that added a shard must also drop it
+			}
 			catch (RuntimeException ex) {
 				call.proceed();
 				throw ex;
@@ -115,6 +118,12 @@ public final class ServedShards implements ShardCallInterceptor {
 	public @Nullable Shard held(String service, String shardId) {
 		Served served = this.served.get(new Id(service, shardId));
 		return (served != null && served.shard.held()) ? served.shard : null;
+	}
+
+	/** Whether a shard is served, and has not begun to leave. */
+	public boolean isStaying(Shard shard) {
+		Served served = this.served.get(Id.of(shard));
+		return served != null && served.shard == shard && !served.leaving;
 	}
 
 	private void added(Shard shard) {
@@ -163,7 +172,7 @@ public final class ServedShards implements ShardCallInterceptor {
 
 		private int inFlight;
 
-		private boolean leaving;
+		private volatile boolean leaving;
 
 		private Served(Shard shard) {
 			this.shard = shard;

@@ -85,6 +85,15 @@ class ServedShardsTests {
 		assertThat(this.handler.drops).isEqualTo(1);
 	}
 
+	@Test
+	void anInterruptEndsTheWaitButNotTheDrop() throws Exception {
+		this.followed.add(this.shard, null);
+		assertThat(this.served.enter("orders", "7")).isNotNull();
+		Thread.currentThread().interrupt();
+		this.followed.drop(this.shard);
+		assertThat(this.handler.drops).isEqualTo(1);
+	}
+
 	private CompletableFuture<Void> drop() {
 		return CompletableFuture.runAsync(() -> {
 			try {

@@ -1,10 +1,12 @@
 package dev.sm.internal.routing.forward;
 
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 import dev.sm.shard.Shard;
 
@@ -17,8 +19,22 @@ public final class OpenStreams implements Consumer<Shard> {
 
 	private final Map<Shard, Set<Runnable>> streams = new ConcurrentHashMap<>();
 
+	private final Predicate<Shard> served;
+
+	public OpenStreams(Predicate<Shard> served) {
+		this.served = served;
+	}
+
+	/** Adds a stream. It ends at once if its shard has begun to leave. */
 	public void add(Shard shard, Runnable end) {
-		this.streams.computeIfAbsent(shard, (key) -> ConcurrentHashMap.newKeySet()).add(end);
+		this.streams.compute(shard, (key, known) -> {
+			Set<Runnable> open = (known != null) ? known : new HashSet<>();
+			open.add(end);
+			return open;
+		});
+		if (!this.served.test(shard)) {
+			accept(shard);
+		}
 	}
 
 	/**

@@ -1,6 +1,7 @@
 package dev.sm.internal.routing.reactive;
 
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -18,10 +19,12 @@ import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.internal.routing.forward.UnverifiableException;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 import org.springframework.core.io.buffer.NettyDataBufferFactory;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.MediaType;
 import org.springframework.http.server.RequestPath;
 import org.springframework.http.server.reactive.HttpHandler;
@@ -34,6 +37,8 @@ import org.springframework.http.server.reactive.ServerHttpResponse;
  * and processing. Thread-safe.
  */
 public final class ForwardingHandler implements HttpHandler {
+
+	private static final Duration STREAM_CHECK_INTERVAL = Duration.ofMillis(250);
 
 	private final HttpHandler next;
 
@@ -137,6 +142,8 @@ public final class ForwardingHandler implements HttpHandler {
 
 		private final RequestPath originalPath;
 
+		private volatile boolean forwarded;
+
 		private Call(ServerHttpRequest request, ServerHttpResponse response, @Nullable Arrival arrival) {
 			this.request = request;
 			this.response = response;
@@ -178,18 +185,22 @@ public final class ForwardingHandler implements HttpHandler {
 		private Mono<Void> serve(TargetResolver.Target target, ServedShards.RequestPermit permit) {
 			Sinks.Empty<Void> left = Sinks.empty();
 			Runnable leave = () -> {
-				if (MediaType.TEXT_EVENT_STREAM.isCompatibleWith(this.response.getHeaders().getContentType())) {
-					left.tryEmitEmpty();
-				}
-				else if (isNetty(this.response)) {
+				left.tryEmitEmpty();
+				if (isNetty(this.response)) {
 					NettySockets.leave(this.request);
 				}
 			};
 			ForwardingHandler.this.streams.add(permit.shard(), leave);
+			// the response may become an event stream later, and has no callback for that
+			Flux<Long> ended = left.asMono()
+				.thenMany(Flux.interval(Duration.ZERO, STREAM_CHECK_INTERVAL))
+				.filter((tick) -> !this.forwarded
+						&& String.valueOf(this.response.getHeaders().getFirst(HttpHeaders.CONTENT_TYPE))
+							.startsWith(MediaType.TEXT_EVENT_STREAM_VALUE));
 			return serve(target, permit.shard(), () -> {
 				permit.close();
 				return forwardAfterLoss(target);
-			}).takeUntilOther(left.asMono()).doFinally((signal) -> {
+			}).takeUntilOther(ended.next()).doFinally((signal) -> {
 				Runnable remove = () -> ForwardingHandler.this.streams.remove(permit.shard(), leave);
 				// a WebSocket lasts longer than its request
 				if (!isNetty(this.response) || !NettySockets.whenClosed(this.request, remove)) {
@@ -219,6 +230,7 @@ public final class ForwardingHandler implements HttpHandler {
 		}
 
 		private Mono<Void> forward(TargetResolver.Target target) {
+			this.forwarded = true;
 			Forwarder forwarder = ForwardingHandler.this.forwarder.get();
 			ForwardingHandler.this.beforeForward.accept(this.request, this.response);
 			ReactiveProxiedRequest proxied = new ReactiveProxiedRequest(this.request, this.response);

@@ -95,7 +95,8 @@ public final class OwnerFilter implements WebFilter, Ordered {
 
 	private void failIfLate(ServerHttpResponse response, OwnerCheck check, @Nullable Shard routed) {
 		HttpStatusCode status = response.getStatusCode();
-		if (((routed != null) ? this.served.isLate(routed) : check.isLate()) && (status == null || !status.isError())) {
+		if (((routed != null && this.served.isLate(routed)) || check.isLate())
+				&& (status == null || !status.isError())) {
 			response.setStatusCode(HttpStatus.BAD_GATEWAY);
 		}
 	}

@@ -176,8 +176,8 @@ public final class ForwardingFilter implements Filter {
 		if (!this.served.mayBeLate(request.getMethod())) {
 			return response;
 		}
-		LateResponse watched = new LateResponse(response, () -> (permit != null) ? this.served.isLate(permit.shard())
-				: request.getAttribute(OwnerCheck.ATTRIBUTE) instanceof OwnerCheck check && check.isLate());
+		LateResponse watched = new LateResponse(response, () -> (permit != null && this.served.isLate(permit.shard()))
+				|| (request.getAttribute(OwnerCheck.ATTRIBUTE) instanceof OwnerCheck check && check.isLate()));
 		request.setAttribute(LateResponse.ATTRIBUTE, watched);
 		return watched;
 	}
@@ -223,7 +223,9 @@ public final class ForwardingFilter implements Filter {
 		}
 		finally {
 			if (request.isAsyncStarted()) {
-				request.getAsyncContext().addListener(new AsyncPermitHolder(permit, this.streams, request, response));
+				AsyncPermitHolder holder = new AsyncPermitHolder(permit, this.streams, request, response);
+				request.getAsyncContext().addListener(holder);
+				this.streams.add(permit.shard(), holder);
 			}
 			else {
 				permit.close();
@@ -268,7 +270,6 @@ public final class ForwardingFilter implements Filter {
 			this.streams = streams;
 			this.request = request;
 			this.response = response;
-			streams.add(permit.shard(), this);
 		}
 
 		/** Called when its shard leaves. */

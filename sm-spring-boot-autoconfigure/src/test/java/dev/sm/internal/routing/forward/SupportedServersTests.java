@@ -1,12 +1,15 @@
 package dev.sm.internal.routing.forward;
 
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.Map;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.routing.SmWebFluxAutoConfiguration;
 import dev.sm.autoconfigure.routing.SmWebRoutingAutoConfiguration;
 import dev.sm.fixture.JettyOnRequest;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.routing.ServedShards;
 import jakarta.servlet.ServletContext;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +71,25 @@ class SupportedServersTests {
 			.forEach((key, message) -> runner(new MockServletContext())
 				.withPropertyValues(PATH, "sm.routing.forward.routes.a.key=" + key)
 				.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(message)));
+	}
+
+	@Test
+	void aRouteNeedsAServiceOfTheApplication() {
+		runner(new MockServletContext()).withPropertyValues(PATH, KEY, "sm.routing.forward.routes.a.service=other")
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("routes.a.service"));
+	}
+
+	@Test
+	void aRouteNeedsNoHandler() {
+		runner(new MockServletContext()).withPropertyValues(PATH, KEY)
+			.run((context) -> assertThat(context.getBean(ShardingRuntime.class).mayOwn()).isTrue());
+	}
+
+	@Test
+	void requestsLeaveAHandlerTimeForItsDrop() {
+		runner(new MockServletContext()).withPropertyValues("sm.routing.forward.drain-timeout=1m")
+			.run((context) -> assertThat(context.getBean(ServedShards.class))
+				.hasFieldOrPropertyWithValue("drainTimeout", Duration.ofSeconds(10).toNanos()));
 	}
 
 	private static WebApplicationContextRunner runner(ServletContext servletContext) {

@@ -8,16 +8,26 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import dev.sm.internal.ownership.OwnershipSettings;
+import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.routing.ServedShards;
 import dev.sm.routing.ShardRouter;
 import dev.sm.routing.web.ShardKey;
+import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
+import org.springframework.http.ResponseEntity;
+import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -106,11 +116,48 @@ class WebFluxRoutingTests {
 		}
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	@Tag("full")
+	void anEventStreamEndsIfItBeginsAfterItsShardHasLeft(boolean reactive) throws Exception {
+		String[] properties = { "spring.main.sources=" + LateEvents.class.getName(),
+				"sm.routing.forward.drain-timeout=0s" };
+		try (RoutedApplication owner = reactive ? WebFluxApplication.start("/late-flux", "p1", properties)
+				: RoutedApplication.start("/late-mvc", "p1", properties)) {
+			ServedShards served = owner.bean(ServedShards.class);
+			Awaitility.await().until(() -> served.held("routed", "0") != null);
+			HttpRequest request = HttpRequest
+				.newBuilder(URI.create(owner.url() + (reactive ? "/late-flux/0" : "/late/0")))
+				.build();
+			assertThat(this.client.sendAsync(request, BodyHandlers.ofString()).get(10, TimeUnit.SECONDS).statusCode())
+				.isEqualTo(200);
+		}
+	}
+
 	private String send(RoutedApplication instance, String path, String... headers) throws Exception {
 		HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(instance.url() + path));
 		return this.client
 			.send(((headers.length > 0) ? request.headers(headers) : request).build(), BodyHandlers.ofString())
 			.body();
+	}
+
+	/** Loses its shard, and then begins an event stream. */
+	@RestController
+	record LateEvents(ServedShards served) {
+
+		@GetMapping("/late/{id}")
+		Flux<ServerSentEvent<String>> events(@ShardKey(shardId = true) @PathVariable String id, Shard shard)
+				throws Exception {
+			this.served.around(ShardCallback.NONE).drop(shard);
+			return Flux.never();
+		}
+
+		@GetMapping("/late-flux/{id}")
+		Mono<ResponseEntity<Flux<ServerSentEvent<String>>>> later(@ShardKey(shardId = true) @PathVariable String id,
+				Shard shard) throws Exception {
+			return Mono.just(ResponseEntity.ok(events(id, shard))).delayElement(Duration.ofMillis(50));
+		}
+
 	}
 
 	/** Methods that the API version or the parameter {@code _method} selects. */
