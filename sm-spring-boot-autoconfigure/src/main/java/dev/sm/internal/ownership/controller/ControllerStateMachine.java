@@ -139,6 +139,7 @@ public final class ControllerStateMachine {
 	public void end() {
 		this.session = null;
 		this.election.end();
+		this.count.sessionEnded();
 		forget();
 	}
 

@@ -47,6 +47,8 @@ final class ShardCountAgreement {
 	/** The number whose refusal was logged last. */
 	private int refused = -1;
 
+	private boolean lostSession;
+
 	/**
 	 * @param own the number that this instance is configured with
 	 */
@@ -55,6 +57,11 @@ final class ShardCountAgreement {
 		this.rules = rules;
 		this.out = out;
 		this.own = own;
+	}
+
+	/** Notes that running instances may keep the states of shards without an owner. */
+	void sessionEnded() {
+		this.lostSession = true;
 	}
 
 	/**
@@ -124,7 +131,7 @@ final class ShardCountAgreement {
 			return !keeps(Keeps.KEYED) || isHeld(known);
 		}
 		// after all instances have stopped without a state store, there is no state
-		if ((storedCount() == 0 || storedCount() == configured)
+		if (!this.lostSession && (storedCount() == 0 || storedCount() == configured)
 				&& fixed(known).allMatch((shard) -> owner(shard) == null)) {
 			return true;
 		}

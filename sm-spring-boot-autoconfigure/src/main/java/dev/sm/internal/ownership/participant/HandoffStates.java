@@ -72,32 +72,32 @@ final class HandoffStates {
 
 	/** Lets the handler save all states that are not in the store yet. */
 	void keepAll(String reason) {
-		this.outgoing.forEach((shard, entry) -> keep(shard, entry.epoch(), entry.state(), reason));
+		this.outgoing.forEach((shard, entry) -> keep(this.shards.apply(shard, entry.epoch()), entry.state(), reason));
 		this.outgoing.clear();
 	}
 
 	/**
 	 * Accepts the state of a shard that was dropped.
+	 * @param shard the shard as it was owned: the number of shards may have changed since
 	 * @param state the state for the next owner, or {@code null}
 	 * @param assign the current order in the assignment document
 	 * @param late whether the shard was handed over already
 	 */
-	void handOver(String shard, long epoch, byte @Nullable [] state, AssignmentDocument.@Nullable Item assign,
-			boolean late) {
+	void handOver(OwnedShard shard, byte @Nullable [] state, AssignmentDocument.@Nullable Item assign, boolean late) {
 		if (state == null) {
 			return;
 		}
 		if (late) {
-			keep(shard, epoch, state, "it was returned after the handoff");
+			keep(shard, state, "it was returned after the handoff");
 		}
 		else if (this.closed) {
-			keep(shard, epoch, state, NO_SUCCESSOR);
+			keep(shard, state, NO_SUCCESSOR);
 		}
-		else if (ordersDrop(assign, epoch)) {
-			this.outgoing.put(shard, new HandoffStateDocument(epoch, state));
+		else if (ordersDrop(assign, shard.epoch())) {
+			this.outgoing.put(shard.id(), new HandoffStateDocument(shard.epoch(), state));
 		}
 		else {
-			keep(shard, epoch, state, SESSION_EXPIRED);
+			keep(shard, state, SESSION_EXPIRED);
 		}
 	}
 
@@ -105,11 +105,10 @@ final class HandoffStates {
 	 * Lets the handler save a state that has no next owner, before the shard counts as
 	 * dropped.
 	 */
-	private void keep(String shard, long epoch, byte[] state, String reason) {
+	private void keep(OwnedShard dropped, byte[] state, String reason) {
 		long id = this.out.nextId();
-		OwnedShard dropped = this.shards.apply(shard, epoch);
 		dropped.release();
-		this.orphans.put(id, new Orphan(shard, epoch, reason));
+		this.orphans.put(id, new Orphan(dropped.id(), dropped.epoch(), reason));
 		this.out.add(new ServiceAction.Invoke(id, ServiceAction.Call.KEEP, dropped, state));
 	}
 

@@ -251,8 +251,7 @@ final class LocalShard {
 			// state.
 			// Pass that state on, or one failed add would lose it.
 			byte[] state = (returned == null && !this.everAdded) ? this.incomingState.bytes() : returned;
-			this.localShards.handoffStates()
-				.handOver(this.id, this.shard.epoch(), state, this.desired, this.dropAcknowledged);
+			this.localShards.handoffStates().handOver(this.shard, state, this.desired, this.dropAcknowledged);
 			this.incomingState.begin(0);
 		}
 	}

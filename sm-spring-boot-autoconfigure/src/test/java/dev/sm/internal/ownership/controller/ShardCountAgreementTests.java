@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 
+import dev.sm.internal.ownership.CountedShard;
+import dev.sm.internal.ownership.HandoffSupport.Keeps;
 import dev.sm.internal.ownership.document.UserRequests;
 import dev.sm.internal.ownership.state.ScriptedCluster;
 import dev.sm.internal.simulation.TestSettings;
@@ -103,6 +105,52 @@ class ShardCountAgreementTests {
 		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(this.fresh.heldShards()).hasSize(9).contains("s9");
 		assertThat(this.cluster.trace()).noneMatch((line) -> line.contains("s9"));
+	}
+
+	@Test
+	void numberStaysForTheStateOfAHandlerThroughALostSession() {
+		ScriptedCluster whole = new ScriptedCluster(TestSettings.service("orders", 4));
+		ScriptedCluster.Member first = whole.start("old", 4, Keeps.WHOLE);
+		ScriptedCluster.Member next = whole.start("new", 8, Keeps.WHOLE);
+		whole.pass(Duration.ofSeconds(1));
+		whole.endSession(first.crash());
+		String session = next.session().id();
+		next.cutOff(true);
+		whole.pass(Duration.ofSeconds(3));
+		whole.endSession(session);
+		next.cutOff(false);
+		next.openSession();
+		whole.pass(Duration.ofSeconds(10));
+		assertThat(next.heldShards()).isEqualTo(ids(4));
+	}
+
+	@Test
+	void stateOfALateDropIsKeptUnderItsOwnNumber() {
+		this.cluster.pass(Duration.ofSeconds(1));
+		String id = this.fresh.heldShards().get(0);
+		this.fresh.leaveStates();
+		this.fresh.holdBack("DROP " + id);
+		this.cluster.endSession(this.old.crash());
+		this.cluster.pass(Duration.ofSeconds(22));
+		assertThat(this.fresh.heldShards()).contains("7");
+		this.cluster.trace();
+		this.fresh.given().clear();
+		this.fresh.letReturn("DROP " + id);
+		assertThat(this.cluster.trace().get(0)).startsWith("new KEEP " + id);
+		assertThat(((CountedShard) this.fresh.given().get(0)).count()).isEqualTo(4);
+	}
+
+	@Test
+	void stateOfAFixedShardStaysWhileNoInstanceCanAddIt() {
+		this.cluster.pass(Duration.ofSeconds(1));
+		String id = this.fresh.heldShards().get(0);
+		this.fresh.leaveStates();
+		this.old.fail("ADD " + id);
+		this.fresh.stop(Duration.ofSeconds(5));
+		this.cluster.endSession(this.fresh.crash());
+		this.cluster.pass(Duration.ofSeconds(30));
+		assertThat(this.old.heldShards()).doesNotContain(id);
+		assertThat(this.cluster.keys("states")).containsExactly("states/" + id);
 	}
 
 	private static List<String> ids(int count) {

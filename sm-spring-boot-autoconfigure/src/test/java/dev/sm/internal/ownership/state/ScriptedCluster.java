@@ -78,8 +78,12 @@ public final class ScriptedCluster {
 
 	/** Starts an instance whose shards have keyed state. */
 	public Member startKeyed(String id, int count) {
+		return start(id, count, HandoffSupport.Keeps.KEYED);
+	}
+
+	public Member start(String id, int count, HandoffSupport.Keeps keeps) {
 		Member member = new Member(id, TestSettings.service(this.settings.service(), count));
-		member.machine.announce(new HandoffSupport(true, null, HandoffSupport.Keeps.KEYED, 0));
+		member.machine.announce(new HandoffSupport(true, null, keeps, 0));
 		member.leaveStates();
 		return start(member, true);
 	}
@@ -457,7 +461,7 @@ public final class ScriptedCluster {
 			return warnings;
 		}
 
-		List<Shard> given() {
+		public List<Shard> given() {
 			return this.given;
 		}
 
