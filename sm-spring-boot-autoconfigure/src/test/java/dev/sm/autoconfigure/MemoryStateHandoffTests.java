@@ -11,7 +11,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -31,6 +33,7 @@ import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardState;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
+import dev.sm.shard.ShardSpec;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import org.awaitility.Awaitility;
@@ -55,6 +58,7 @@ import org.springframework.context.annotation.Configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 /** Keyed state in memory between real applications with one shard. */
 @Timeout(120)
@@ -240,6 +244,37 @@ class MemoryStateHandoffTests {
 		assertThat(details(next).get("lostStates").toString()).contains("its last snapshot");
 	}
 
+	@Test
+	@Tag("full")
+	void aFailingDropBringsBackNeitherARemovedValueNorARemovedShard(@TempDir Path directory) {
+		String store = "--sm.shards.state-store=" + directory;
+		ConfigurableApplicationContext first = start("a", List.of(Notes.class, Position.class), store);
+		first.getBean(ShardManager.class).add(ShardSpec.of("feed"));
+		awaitHeld(first, 2);
+		notes(first).update("a", (none) -> "1");
+		first.close();
+		ConfigurableApplicationContext failing = start("b", List.of(Notes.class, Position.class), store);
+		failing.getBean(ShardManager.class).add(ShardSpec.of("feed"));
+		awaitHeld(failing, 2);
+		failing.getBean(Position.class).fails = true;
+		notes(failing).remove("a");
+		failing.getBean(ShardManager.class).remove("feed");
+		failing.close();
+		ConfigurableApplicationContext next = start("c", List.of(Notes.class, Position.class), store);
+		next.getBean(ShardManager.class).add(ShardSpec.of("feed"));
+		awaitHeld(next, 2);
+		assertAll(() -> assertThat(notes(next).get("a")).isNull(),
+				() -> assertThat(next.getBean(Position.class).withState).containsExactly("0"),
+				() -> assertThat(details(next).get("lostStates").toString()).contains("notes/0")
+					.doesNotContain("feed"));
+	}
+
+	private static void awaitHeld(ConfigurableApplicationContext context, int count) {
+		await().untilAsserted(() -> assertThat(context.getBean(ShardManager.class).describe().shards())
+			.filteredOn((shard) -> shard.state() == ShardState.HELD)
+			.hasSize(count));
+	}
+
 	private ConfigurableApplicationContext owner(String... arguments) {
 		ConfigurableApplicationContext context = start("a", List.of(Notes.class), arguments);
 		await().until(() -> notes(context).update("large", (none) -> LARGE) != null);
@@ -370,12 +405,22 @@ class MemoryStateHandoffTests {
 
 		static final String STATE = "position 5";
 
+		final Set<String> withState = ConcurrentHashMap.newKeySet();
+
+		volatile boolean fails;
+
 		@OnShardAdd
 		void add(Shard shard, @Nullable String state) {
+			if (state != null) {
+				this.withState.add(shard.id());
+			}
 		}
 
 		@OnShardDrop
 		String drop() {
+			if (this.fails) {
+				throw new IllegalStateException("planted");
+			}
 			return STATE;
 		}
 

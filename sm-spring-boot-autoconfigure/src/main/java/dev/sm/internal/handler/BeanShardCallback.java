@@ -162,7 +162,7 @@ final class BeanShardCallback implements ShardCallback {
 			}
 			this.stateMethods.drop(shard);
 		}
-		catch (Exception ex) {
+		catch (Exception | Error ex) {
 			if (unused == null) {
 				throw ex;
 			}

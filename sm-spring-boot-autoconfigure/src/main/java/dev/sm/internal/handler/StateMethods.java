@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import dev.sm.internal.ownership.HandoffBlockedException;
+import dev.sm.internal.ownership.Tenure;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateBuffer;
 import dev.sm.internal.state.StateParts;
@@ -262,11 +263,13 @@ final class StateMethods {
 		}
 		catch (Exception | Error ex) {
 			entries.close();
-			if (entries.isEmpty() && this.leavesState) {
+			boolean lost = this.leavesState && !Tenure.isRemoved(shard);
+			// no entries are a state too: the last snapshot may have removed ones
+			if (lost && entries.isEmpty() && !this.keyed.isUsed()) {
 				throw ex;
 			}
 			logger.warn("The handler failed to drop shard '{}' of service '{}'", shard.id(), shard.service(), ex);
-			if (this.leavesState) {
+			if (lost) {
 				this.states.report()
 					.lost(shard, "its handler failed with " + ex.getClass().getSimpleName() + ". " + KEYED_ONLY);
 				return null;
@@ -281,8 +284,17 @@ final class StateMethods {
 	/** Without that snapshot, the new state would erase it in the state store. */
 	private StateBuffer besideLastSnapshot(Shard shard, KeyedEntries entries) throws IOException {
 		StateBuffer state = new StateBuffer();
-		StateParts parts = StateParts.afterSnapshot(state)
-			.afterFailure(this.states.repository().copyHandler(shard, state));
+		StateParts parts = StateParts.afterSnapshot(state);
+		try {
+			parts = parts.afterFailure(this.states.repository().copyHandler(shard, state));
+		}
+		catch (IOException | RuntimeException ex) {
+			if (entries.isEmpty()) {
+				throw ex;
+			}
+			logger.warn("Could not read the last snapshot of shard '{}': {}", shard.id(), ex.toString());
+			parts = parts.afterFailure(false);
+		}
 		entries.write(state);
 		parts.finish();
 		return state;

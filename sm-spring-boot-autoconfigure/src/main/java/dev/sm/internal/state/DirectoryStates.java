@@ -58,7 +58,8 @@ public record DirectoryStates(Path directory) implements StateStore {
 	@Override
 	public @Nullable InputStream get(Shard shard) throws IOException {
 		Path shardDirectory = shardDirectory(shard);
-		List<Path> all = Files.isDirectory(shardDirectory) ? byEpoch(shardDirectory) : List.of();
+		// a directory that cannot be read may have a state
+		List<Path> all = Files.notExists(shardDirectory) ? List.of() : byEpoch(shardDirectory);
 		Path last = all.stream().filter(DirectoryStates::isWhole).reduce((first, second) -> second).orElse(null);
 		return (last != null) ? Files.newInputStream(last) : null;
 	}

@@ -46,6 +46,8 @@ public final class ShardStates {
 
 	static final Duration RETRY_DELAY = Duration.ofMillis(300);
 
+	private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(30);
+
 	private final StateClient client;
 
 	private final StateRepository repository;
@@ -397,14 +399,12 @@ public final class ShardStates {
 		else if (found.last() != null) {
 			this.owners.set(shard, null);
 		}
-		if (leavesState && found.last() == null) {
-			// the coordination store may forget this owner as well
-			saveStart(shard, found.copy());
-		}
+		// without a last owner, the coordination store may forget this one as well
+		boolean saved = !leavesState || (found.last() == null && saveStart(shard, found.copy()));
 		Tenure.accepted(shard).thenRun(() -> {
 			if (this.incoming.remove(key(shard), added)) {
 				this.kept.supersede(shard, new LastOwner(shard.epoch(), false, "", ""));
-				finish(shard, found, leavesState && found.last() != null);
+				finish(shard, found, !saved);
 			}
 		});
 	}
@@ -440,29 +440,37 @@ public final class ShardStates {
 			this.client.taken(found.source());
 		}
 		if (found.copy().state() != null || this.repository.hasStore()) {
-			this.background.execute(() -> {
-				if (save) {
-					saveStart(shard, found.copy());
-				}
-				found.copy().delete();
-			});
+			this.background.execute(
+					save ? () -> saveAndDelete(shard, found.copy(), RETRY_DELAY.toMillis()) : found.copy()::delete);
 		}
+	}
+
+	private void saveAndDelete(Shard shard, StateCopy start, long retryMillis) {
+		if (saveStart(shard, start) || !shard.held()) {
+			start.delete();
+			return;
+		}
+		long next = Math.min(2 * retryMillis, MAX_RETRY_DELAY.toMillis());
+		this.background.schedule(() -> saveAndDelete(shard, start, next), retryMillis, TimeUnit.MILLISECONDS);
 	}
 
 	/**
 	 * Saves the state that an owner starts with as its first snapshot. So a crash does
 	 * not bring back the state of an even earlier owner, and shows as a loss.
+	 * @return whether nothing is left to save
 	 */
-	private void saveStart(Shard shard, StateCopy copy) {
+	private boolean saveStart(Shard shard, StateCopy copy) {
 		try {
 			if (!this.stopped) {
 				this.repository.save(shard, new StateCopy(new Version(shard.epoch(), false), copy.state()));
 			}
+			return true;
 		}
 		catch (IOException | RuntimeException ex) {
 			logger.atLevel(shard.held() ? Level.WARN : Level.DEBUG)
 				.log("Could not save the state of shard '{}' in 'sm.shards.state-store': {}", shard.id(),
 						ex.toString());
+			return false;
 		}
 	}
 
@@ -494,7 +502,7 @@ public final class ShardStates {
 			return null;
 		}
 		StateCopy copy = state.found().copy();
-		if (state.recorded()) {
+		if (state.recorded() || Tenure.isRemoved(shard)) {
 			return handOver(shard, copy.state());
 		}
 		if (copy.version().last() && copy.epoch() > 0) {

@@ -64,6 +64,10 @@ public final class StateBuffer extends OutputStream {
 
 	@Override
 	public synchronized void write(byte[] bytes, int offset, int count) {
+		if (this.deleted) {
+			// a snapshot that goes on after its timeout must not fill the heap
+			return;
+		}
 		this.digest.update(bytes, offset, count);
 		int end = offset + count;
 		for (int at = offset; at < end;) {

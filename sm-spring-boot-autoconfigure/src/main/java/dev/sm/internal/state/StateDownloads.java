@@ -59,15 +59,17 @@ final class StateDownloads {
 		int refusals = (this.repository.hasStore() && this.report.isBlocked(shard)) ? MAX_REFUSALS_IF_BLOCKED
 				: MAX_REFUSALS;
 		int refused = 0;
-		while (state.length() < reference.length()) {
+		Instant heard = reference.since();
+		while (state.length() < reference.length() && !state.isDeleted()) {
 			try {
 				if (reference.source() == null || !this.client.read(reference, state)) {
 					return null;
 				}
+				heard = Instant.now();
 			}
 			catch (IOException ex) {
 				refused = (ex instanceof ConnectException) ? refused + 1 : 0;
-				if (refused == refusals || reference.since().plus(UNREACHABLE_TIMEOUT).isBefore(Instant.now())
+				if (refused == refusals || heard.plus(UNREACHABLE_TIMEOUT).isBefore(Instant.now())
 						|| this.repository.has(shard, reference.checksum())) {
 					return null;
 				}

@@ -80,7 +80,7 @@ public record StateParts(StateBuffer state, long snapshotEnd, String snapshotChe
 	 * is plainly the handler's.
 	 */
 	public void finish() throws IOException {
-		if (this.hasHandler && this.snapshotEnd == 0 && this.handlerEnd == this.state.length()
+		if (this.hasHandler && !this.handlerFailed && this.snapshotEnd == 0 && this.handlerEnd == this.state.length()
 				&& of(this.state).snapshotChecksum.isEmpty()) {
 			return;
 		}

@@ -176,7 +176,7 @@ public final class StateRepository {
 	/**
 	 * Copies the handler's part of the stored state, and returns whether there was one.
 	 */
-	public boolean copyHandler(Shard shard, OutputStream target) {
+	public boolean copyHandler(Shard shard, OutputStream target) throws IOException {
 		StateBuffer stored = null;
 		try {
 			stored = Objects.requireNonNullElse(get(shard, StateCopy.INITIAL.version()), StateCopy.INITIAL).state();
@@ -185,10 +185,6 @@ public final class StateRepository {
 				handler.transferTo(target);
 			}
 			return handler != null;
-		}
-		catch (IOException | RuntimeException ex) {
-			logger.warn("Could not read the last snapshot of shard '{}': {}", shard.id(), ex.toString());
-			return false;
 		}
 		finally {
 			if (stored != null) {

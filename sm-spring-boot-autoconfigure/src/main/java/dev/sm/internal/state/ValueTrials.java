@@ -78,7 +78,7 @@ public final class ValueTrials {
 	 * @return why it cannot, or {@code null} if it can or does not respond
 	 */
 	public @Nullable String objection(Shard shard, PlannedDrop drop, byte[] value) {
-		String latest = this.preparing.remove(ShardStates.key(shard));
+		String latest = this.preparing.remove(List.of(shard.service(), shard.id()));
 		String session = (drop.nextSession() != null) ? drop.nextSession() : latest;
 		String published = (session != null) ? this.sources.get(session) : null;
 		if (published == null) {

@@ -105,6 +105,14 @@ class HandedOverStateTests {
 		assertThat(this.calls).containsExactly("add 6", "add 0");
 	}
 
+	@Test
+	void stateIsPassedOnAlthoughAddAndDropThrowErrors() throws Exception {
+		ShardCallback callback = callback(new Broken());
+		assertThatExceptionOfType(NoClassDefFoundError.class)
+			.isThrownBy(() -> callback.add(ShardHandlersTests.SHARD, STATE));
+		assertThat(callback.drop(ShardHandlersTests.SHARD)).endsWith(STATE);
+	}
+
 	private static ShardCallback callback(Object handler) {
 		try (GenericApplicationContext context = new GenericApplicationContext()) {
 			context.getBeanFactory().registerSingleton("handler", handler);
@@ -128,6 +136,21 @@ class HandedOverStateTests {
 
 		@OnShardDrop
 		void drop(Shard shard, OutputStream state) {
+		}
+
+	}
+
+	@ShardHandler
+	record Broken() {
+
+		@OnShardAdd
+		void add(Shard shard, String state) {
+			throw new NoClassDefFoundError("Index");
+		}
+
+		@OnShardDrop
+		String drop() {
+			throw new NoClassDefFoundError("Index");
 		}
 
 	}

@@ -21,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.internal.coordination.SessionWitness;
+import dev.sm.internal.ownership.PlannedDrop;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.AwkwardIds;
@@ -112,10 +113,24 @@ class ShardStatesTests {
 		try (BreakingProxy proxy = new BreakingProxy(this.server.get().getPort(), 700_000)) {
 			this.last.serveAt(proxy::address);
 			byte[] state = bytes(3_000_000);
-			byte[] handed = this.last.handOver(SHARD, buffer(state));
-			assertThat(read(this.next.take(SHARD, handed))).isEqualTo(state);
+			StateReference fresh = StateReference.decode(this.last.offer(SHARD, buffer(state)));
+			StateReference old = new StateReference(fresh.source(), fresh.secret(), fresh.length(), fresh.checksum(),
+					fresh.since().minusSeconds(600), fresh.sessionId());
+			assertThat(read(this.next.download(SHARD, old))).isEqualTo(state);
 			assertThat(proxy.connections).hasValueGreaterThan(4);
 		}
+	}
+
+	@Test
+	void valueIsTriedAfterTheNumberOfShardsHasChanged() {
+		this.last.serveAt(this.server::get);
+		ValueTrials trials = this.last.offers().trials();
+		trials.readWith("orders", (value) -> {
+			throw new IllegalArgumentException("it is unreadable");
+		});
+		trials.preparedBy("orders", "7", "next", this.last.offers().open("orders", (id, download) -> new byte[0]));
+		assertThat(trials.objection(new OtherShard("orders", "7", 1, 8, 1, false), new PlannedDrop(null), new byte[1]))
+			.contains("it is unreadable");
 	}
 
 	@Test

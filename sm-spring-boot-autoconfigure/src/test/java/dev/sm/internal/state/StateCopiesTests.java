@@ -297,6 +297,24 @@ class StateCopiesTests {
 		assertThat(new Instance().add(null)).isNull();
 	}
 
+	@Test
+	void removedShardStartsAnewAlthoughItsAddFailed() throws Exception {
+		this.store = new DirectoryStates(this.directory);
+		Instance a = new Instance();
+		a.states.repository().put(new Owned(++this.epoch, false), buffer("snapshot"));
+		Owned removed = new Owned(++this.epoch, true);
+		a.states.take(removed, null);
+		a.states.passOn(removed);
+		assertThat(a.add(null)).isNull();
+	}
+
+	@Test
+	void directoryThatCannotBeReadIsNotEmpty() throws Exception {
+		Path broken = Files.createSymbolicLink(this.directory.resolve("loop"), Path.of("loop"));
+		this.store = new DirectoryStates(broken);
+		assertThatIOException().isThrownBy(() -> new Instance().add(null));
+	}
+
 	private static @Nullable StateBuffer buffer(@Nullable String text) throws IOException {
 		return (text != null) ? ShardStatesTests.buffer(text.getBytes(StandardCharsets.UTF_8)) : null;
 	}

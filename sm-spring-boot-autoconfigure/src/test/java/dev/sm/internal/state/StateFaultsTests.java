@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import com.sun.net.httpserver.HttpServer;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.Shard;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -182,6 +183,25 @@ class StateFaultsTests {
 		finally {
 			run("umount", directory.toString());
 		}
+	}
+
+	@Test
+	void stateThatAnOwnerStartsWithIsSavedWhenTheStoreIsBack() throws Exception {
+		ShardStates next = states(this.store);
+		byte[] handed = { 1 };
+		next.take(SHARD, handed);
+		this.store.failures.set(2);
+		next.taken(SHARD, handed, true);
+		Awaitility.await().until(() -> this.store.state != null);
+	}
+
+	/** A snapshot may go on after its timeout. */
+	@Test
+	void deletedStateTakesNoMoreBytes() throws Exception {
+		StateBuffer state = ShardStatesTests.buffer(STATE);
+		state.delete();
+		state.write(STATE);
+		assertThat(state.length()).isLessThanOrEqualTo(STATE.length);
 	}
 
 	private static int run(String... command) throws Exception {
