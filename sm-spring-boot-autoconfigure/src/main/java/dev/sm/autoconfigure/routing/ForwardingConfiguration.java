@@ -84,16 +84,15 @@ class ForwardingConfiguration {
 	}
 
 	@Bean
-	OpenStreams smOpenStreams() {
-		return new OpenStreams();
+	OpenStreams smOpenStreams(ServedShards served) {
+		OpenStreams streams = new OpenStreams(served);
+		served.whenLeaving(streams);
+		return streams;
 	}
 
 	@Bean
-	ServedShards servedShards(OpenStreams streams) {
-		ServedShards served = new ServedShards(this.changes, System::nanoTime,
-				this.properties.drainTimeout().toNanos());
-		served.whenLeaving(streams);
-		return served;
+	ServedShards servedShards() {
+		return new ServedShards(this.changes, System::nanoTime, this.properties.drainTimeout().toNanos());
 	}
 
 	/** One for all services, because an application may forward to any of them. */

@@ -1,11 +1,13 @@
 package dev.sm.internal.routing.forward;
 
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
+import dev.sm.internal.routing.ServedShards;
 import dev.sm.shard.Shard;
 
 /**
@@ -17,8 +19,26 @@ public final class OpenStreams implements Consumer<Shard> {
 
 	private final Map<Shard, Set<Runnable>> streams = new ConcurrentHashMap<>();
 
+	private final ServedShards served;
+
+	public OpenStreams(ServedShards served) {
+		this.served = served;
+	}
+
+	/**
+	 * Adds a stream, and ends it if its shard has begun to leave since its request came.
+	 */
 	public void add(Shard shard, Runnable end) {
-		this.streams.computeIfAbsent(shard, (key) -> ConcurrentHashMap.newKeySet()).add(end);
+		this.streams.compute(shard, (key, known) -> {
+			Set<Runnable> open = (known != null) ? known : new HashSet<>();
+			open.add(end);
+			return open;
+		});
+		try (ServedShards.RequestPermit permit = this.served.enter(shard.service(), shard.id())) {
+			if (permit == null || permit.shard().epoch() != shard.epoch()) {
+				accept(shard);
+			}
+		}
 	}
 
 	/**

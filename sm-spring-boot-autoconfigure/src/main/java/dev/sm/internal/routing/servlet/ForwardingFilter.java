@@ -288,6 +288,8 @@ public final class ForwardingFilter implements Filter {
 		@Override
 		public void onStartAsync(AsyncEvent event) {
 			event.getAsyncContext().addListener(this);
+			// it may have become an event stream only now
+			this.streams.add(this.permit.shard(), this);
 		}
 
 		@Override

@@ -1,7 +1,10 @@
 package dev.sm.internal.routing.servlet;
 
+import java.util.Objects;
+
 import dev.sm.internal.routing.forward.OpenStreams;
 import dev.sm.shard.Shard;
+import jakarta.servlet.http.WebConnection;
 import org.apache.tomcat.util.net.SocketEvent;
 import org.apache.tomcat.websocket.server.WsHttpUpgradeHandler;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +22,13 @@ public final class TomcatSocket extends WsHttpUpgradeHandler implements Runnable
 	void open(Shard shard, OpenStreams streams) {
 		this.shard = shard;
 		this.streams = streams;
-		streams.add(shard, this);
+	}
+
+	@Override
+	public void init(WebConnection connection) {
+		super.init(connection);
+		// only now can it be closed
+		Objects.requireNonNull(this.streams).add(Objects.requireNonNull(this.shard), this);
 	}
 
 	@Override
