@@ -130,13 +130,22 @@ final class ForwardedRequest {
 			return;
 		}
 		try {
-			new RequestBody(this.proxied.body(), (int) length, new SmallBody(this::start),
+			new RequestBody(this.proxied.body(), (int) length, new SmallBody(this::received),
 					(cause) -> refuse(BAD_REQUEST, INTERRUPTED))
 				.start();
 		}
 		catch (IOException | RuntimeException ex) {
 			logger.debug("Could not read the body of a request", ex);
 			refuse(BAD_REQUEST, INTERRUPTED);
+		}
+	}
+
+	private void received(byte[] body) {
+		if (body.length < this.proxied.length()) {
+			refuse(BAD_REQUEST, INTERRUPTED);
+		}
+		else {
+			start(body);
 		}
 	}
 

@@ -21,7 +21,9 @@ import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 import org.apache.coyote.ActionCode;
 import org.apache.coyote.ContinueResponseTiming;
+import org.apache.coyote.UpgradeProtocol;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
+import org.apache.coyote.http2.Http2Protocol;
 import org.apache.tomcat.util.http.MimeHeaders;
 import org.apache.tomcat.util.net.SSLSupport;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +74,11 @@ public final class OriginalClientValve extends ValveBase {
 			// the request is malformed, or was here before
 			getNext().invoke(request, response);
 			return;
+		}
+		for (UpgradeProtocol protocol : request.getConnector().findUpgradeProtocols()) {
+			if (protocol instanceof Http2Protocol http2 && "HTTP/2.0".equals(request.getProtocol())) {
+				request.setAttribute(ServletProxiedRequest.WRITE_TIMEOUT, http2.getStreamWriteTimeout());
+			}
 		}
 		String signature = request.getHeader(ForwardingInfo.HEADER);
 		if (signature != null) {

@@ -27,6 +27,8 @@ final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 
 	private final Executor writer;
 
+	private final Consumer<Boolean> waits;
+
 	private final ProxiedRequest.Watcher watcher;
 
 	private final Queue<byte[]> chunks = new ConcurrentLinkedQueue<>();
@@ -48,11 +50,13 @@ final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 	/**
 	 * Creates a body.
 	 * @param out the output stream of the client
+	 * @param waits called with whether the body waits for the client
 	 * @param beforeTrailers called at the end, if there are trailers
 	 */
-	ResponseBody(ServletOutputStream out, Executor writer, ProxiedRequest.Watcher watcher,
+	ResponseBody(ServletOutputStream out, Executor writer, Consumer<Boolean> waits, ProxiedRequest.Watcher watcher,
 			Consumer<Map<String, String>> beforeTrailers) {
 		this.writer = writer;
+		this.waits = waits;
 		this.out = out;
 		this.beforeTrailers = beforeTrailers;
 		this.watcher = watcher;
@@ -127,8 +131,14 @@ final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 		}
 	}
 
+	private boolean isReady() {
+		boolean ready = this.out.isReady();
+		this.waits.accept(!ready);
+		return ready;
+	}
+
 	private void writeAll() throws IOException {
-		while (!this.over && this.writable && this.out.isReady()) {
+		while (!this.over && this.writable && isReady()) {
 			boolean last = this.complete;
 			byte[] chunk = this.chunks.poll();
 			if (chunk != null) {

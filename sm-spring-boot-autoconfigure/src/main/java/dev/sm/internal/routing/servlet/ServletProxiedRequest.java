@@ -24,6 +24,7 @@ import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
 import jakarta.servlet.ReadListener;
+import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
@@ -52,6 +53,12 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	 * forwarded.
 	 */
 	static final String ARRIVAL = Arrival.class.getName();
+
+	/**
+	 * Attribute with the milliseconds that Tomcat waits for the window of an HTTP/2
+	 * client.
+	 */
+	static final String WRITE_TIMEOUT = ServletProxiedRequest.class.getName() + ".WRITE_TIMEOUT";
 
 	static final String CERTIFICATES = "jakarta.servlet.request.X509Certificate";
 
@@ -89,6 +96,10 @@ final class ServletProxiedRequest implements ProxiedRequest {
 
 	private final boolean blocks;
 
+	private final long writeTimeout;
+
+	private final long start = System.currentTimeMillis();
+
 	private final long length;
 
 	private final List<Header> headers = new ArrayList<>();
@@ -112,6 +123,7 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		this.container = container;
 		this.method = request.getMethod();
 		this.blocks = container == ServletContainer.TOMCAT && request.getProtocol().startsWith("HTTP/2");
+		this.writeTimeout = (request.getAttribute(WRITE_TIMEOUT) instanceof Long millis) ? millis : 0;
 		this.uri = uri(request);
 		this.length = request.getContentLengthLong();
 		for (String name : Collections.list(request.getHeaderNames())) {
@@ -149,7 +161,12 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		AtomicBoolean known = new AtomicBoolean();
 		body.start(() -> {
 			if (known.compareAndSet(false, true)) {
-				forward.accept(!body.readable);
+				if (isReset()) {
+					broken.run();
+				}
+				else {
+					forward.accept(!body.readable);
+				}
 			}
 		}, (failure) -> {
 			if (known.compareAndSet(false, true)) {
@@ -239,6 +256,23 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		}
 	}
 
+	/**
+	 * With HTTP/2, Tomcat reports a reset as the regular end of the body, and the error
+	 * later.
+	 */
+	private boolean isReset() {
+		return this.blocks && this.request.getAttribute(RequestDispatcher.ERROR_EXCEPTION) != null;
+	}
+
+	/** With HTTP/2, Tomcat applies its timeout only to writes without a listener. */
+	private void awaitClient(boolean waits) {
+		if (this.writeTimeout > 0) {
+			// Tomcat counts from the start of the request, by the time of day
+			unlessGone((context) -> context
+				.setTimeout(waits ? System.currentTimeMillis() - this.start + this.writeTimeout : 0));
+		}
+	}
+
 	private boolean isChunked() {
 		return this.headers.stream().anyMatch((header) -> header.getName().equalsIgnoreCase("Transfer-Encoding"));
 	}
@@ -266,11 +300,12 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		boolean http2 = this.request.getProtocol().startsWith("HTTP/2");
 		// Tomcat would send empty trailers over HTTP/2, which some clients refuse
 		boolean late = http2 && this.container == ServletContainer.TOMCAT;
-		ResponseBody stream = new ResponseBody(this.response.getOutputStream(), this::transfer, watcher, (trailers) -> {
-			if (late) {
-				this.response.setTrailerFields(() -> trailers);
-			}
-		});
+		ResponseBody stream = new ResponseBody(this.response.getOutputStream(), this::transfer, this::awaitClient,
+				watcher, (trailers) -> {
+					if (late) {
+						this.response.setTrailerFields(() -> trailers);
+					}
+				});
 		if (length < 0 && !late && (http2 || this.request.getProtocol().equals("HTTP/1.1"))) {
 			this.response.setTrailerFields(stream::trailers);
 		}
@@ -423,7 +458,9 @@ final class ServletProxiedRequest implements ProxiedRequest {
 
 		@Override
 		public void onTimeout(AsyncEvent event) {
-			// it has no timeout
+			if (ServletProxiedRequest.this.stream != null) {
+				breakOff(new IOException("the client accepts no more data"));
+			}
 		}
 
 		@Override
@@ -478,11 +515,20 @@ final class ServletProxiedRequest implements ProxiedRequest {
 			requireClient();
 			while (!this.complete && this.readable && this.in.isReady()) {
 				int read = this.in.read(buffer);
-				if (read != 0) {
+				if (read > 0) {
 					return read;
 				}
+				if (read < 0) {
+					this.complete = true;
+				}
 			}
-			return this.complete ? -1 : 0;
+			if (!this.complete) {
+				return 0;
+			}
+			if (isReset()) {
+				throw new IOException("the client has reset its request");
+			}
+			return -1;
 		}
 
 		@Override
