@@ -3,6 +3,7 @@ package dev.sm.internal.routing.forward;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,6 +30,12 @@ import org.jspecify.annotations.Nullable;
 final class Exchange
 		implements AsyncClientExchangeHandler, FutureCallback<AsyncClientEndpoint>, ProxiedRequest.Watcher {
 
+	/**
+	 * A longer body without a length is the last on its connection. If much of it stays
+	 * unread, Tomcat closes the connection without a word.
+	 */
+	private static final int MAX_SHARED_UPLOAD = 65536;
+
 	private final ForwardedRequest forwarded;
 
 	private final ShardOwner owner;
@@ -42,6 +49,9 @@ final class Exchange
 	private final AtomicBoolean over = new AtomicBoolean();
 
 	private final AtomicInteger room = new AtomicInteger();
+
+	/** Incomplete while the head of the owner's response is passed on. */
+	private volatile CompletableFuture<?> head = CompletableFuture.completedFuture(true);
 
 	private volatile @Nullable Future<?> connecting;
 
@@ -99,6 +109,10 @@ final class Exchange
 		return this.unverified;
 	}
 
+	boolean isOver() {
+		return this.over.get();
+	}
+
 	boolean hasClientLeft() {
 		return this.forwarded.proxied().hasClientLeft();
 	}
@@ -127,13 +141,15 @@ final class Exchange
 	/** Whether it has a streamed body that is not complete. */
 	boolean isUploading() {
 		RequestBody body = this.requestBody;
-		return this.forwarded.body() == null && (body == null || !body.isOver());
+		return !this.over.get() && this.forwarded.body() == null && (body == null || !body.isOver());
 	}
 
 	/** Aborts the attempt. */
 	void abort(Exception cause) {
 		if (finish(false)) {
-			this.forwarded.failed(this, cause);
+			// a refusal must not get the owner's status; a lock would deadlock with
+			// Tomcat's
+			this.head.thenRun(() -> this.forwarded.failed(this, cause));
 		}
 	}
 
@@ -148,8 +164,8 @@ final class Exchange
 		}
 		RequestBody sent = this.requestBody;
 		// the owner would take the next request for the rest of a body that is too short
-		boolean whole = this.entity == null
-				|| (sent != null && sent.isOver() && sent.sent() >= this.entity.getContentLength());
+		boolean clean = this.entity == null || (sent != null && sent.isOver() && ((this.entity.getContentLength() < 0)
+				? sent.sent() <= MAX_SHARED_UPLOAD : sent.sent() >= this.entity.getContentLength()));
 		if (sent != null) {
 			sent.stop();
 		}
@@ -160,7 +176,7 @@ final class Exchange
 				connecting.cancel(true);
 			}
 		}
-		else if (reuse && whole) {
+		else if (reuse && clean) {
 			endpoint.releaseAndReuse();
 		}
 		else {
@@ -234,7 +250,21 @@ final class Exchange
 	@Override
 	public void consumeResponse(HttpResponse response, @Nullable EntityDetails body, HttpContext context)
 			throws HttpException, IOException {
-		check();
+		CompletableFuture<Boolean> passed = new CompletableFuture<>();
+		this.head = passed;
+		try {
+			check();
+			passHead(response, body);
+		}
+		finally {
+			passed.complete(true);
+		}
+		if (body == null) {
+			streamEnd(null);
+		}
+	}
+
+	private void passHead(HttpResponse response, @Nullable EntityDetails body) throws HttpException, IOException {
 		TlsMistakes.check(response);
 		Header notHere = response.getFirstHeader(ForwardingInfo.NOT_HERE);
 		Header refusal = response.getFirstHeader(UnverifiableException.HEADER);
@@ -244,9 +274,6 @@ final class Exchange
 		if (!this.declined) {
 			this.responseBody = this.forwarded.startResponse(this, response, body);
 			this.responseStarted = true;
-		}
-		if (body == null) {
-			streamEnd(null);
 		}
 	}
 

@@ -73,8 +73,6 @@ public final class Forwarder implements AutoCloseable {
 
 	private static final Pattern IP_ADDRESS = Pattern.compile("[\\d.]+|.*:.*");
 
-	private static final int LOOKUP_THREADS = 4;
-
 	private static final int MAX_CONNECTIONS = 65536;
 
 	/**
@@ -116,9 +114,11 @@ public final class Forwarder implements AutoCloseable {
 
 	private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, Forwarder::thread);
 
-	/** For owners with a host name, whose lookup must block no event loop. */
-	private final ThreadPoolExecutor lookups = new ThreadPoolExecutor(LOOKUP_THREADS, LOOKUP_THREADS, 1,
-			TimeUnit.MINUTES, new LinkedBlockingQueue<>(), Forwarder::thread);
+	/**
+	 * A thread for each host name, whose lookup must block no event loop and no other
+	 * owner.
+	 */
+	private final Map<String, ThreadPoolExecutor> lookups = new ConcurrentHashMap<>();
 
 	private final WaitingRequests waiting;
 
@@ -401,7 +401,11 @@ public final class Forwarder implements AutoCloseable {
 			connect(exchange, host, handshake);
 		}
 		else {
-			this.lookups.execute(() -> connect(exchange, host, handshake));
+			this.lookups
+				.computeIfAbsent(host.getHostName(),
+						(name) -> new ThreadPoolExecutor(0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(),
+								Forwarder::thread))
+				.execute(() -> connect(exchange, host, handshake));
 		}
 		return true;
 	}
@@ -412,6 +416,9 @@ public final class Forwarder implements AutoCloseable {
 	}
 
 	private void connect(Exchange exchange, HttpHost host, boolean handshake) {
+		if (exchange.isOver()) {
+			return;
+		}
 		try {
 			if (handshake) {
 				exchange.connecting(http().requestSession(host, Timeout.DISABLED, new EndpointParameters(host, null),
@@ -472,6 +479,7 @@ public final class Forwarder implements AutoCloseable {
 		long now = System.nanoTime();
 		this.flights.forEach((exchange, flight) -> guarded(() -> flight.check(exchange, now)));
 		this.relays.forEach((relay, flight) -> guarded(() -> flight.check(relay)));
+		this.lookups.values().removeIf((lookup) -> lookup.getCompletedTaskCount() > 0 && lookup.getPoolSize() == 0);
 		guarded(() -> http().closeIdle(TimeValue.of(this.settings.idleTimeout())));
 	}
 
@@ -497,7 +505,7 @@ public final class Forwarder implements AutoCloseable {
 	@Override
 	public synchronized void close() {
 		this.timer.shutdownNow();
-		this.lookups.shutdownNow();
+		this.lookups.values().forEach(ThreadPoolExecutor::shutdownNow);
 		if (this.http != null) {
 			this.http.close(CloseMode.IMMEDIATE);
 		}
@@ -538,7 +546,7 @@ public final class Forwarder implements AutoCloseable {
 				this.lastProgressAt = now;
 			}
 			ForwardSettings settings = Forwarder.this.settings;
-			if (!exchange.isResponseStarted() && exchange.hasClientLeft()) {
+			if (exchange.hasClientLeft()) {
 				exchange.abort(new IOException("the client has gone"));
 			}
 			else if (isLost(exchange, now)) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
 
 import javax.net.ssl.SSLContext;
 
@@ -19,11 +20,13 @@ import org.apache.hc.core5.http.HttpRequest;
 import org.apache.hc.core5.http.HttpResponse;
 import org.apache.hc.core5.http.Message;
 import org.apache.hc.core5.http.impl.bootstrap.HttpAsyncRequester;
+import org.apache.hc.core5.http.message.BasicHttpResponse;
 import org.apache.hc.core5.http.nio.AsyncEntityProducer;
 import org.apache.hc.core5.http.nio.DataStreamChannel;
 import org.apache.hc.core5.http.nio.entity.StringAsyncEntityConsumer;
 import org.apache.hc.core5.http.nio.support.BasicRequestProducer;
 import org.apache.hc.core5.http.nio.support.BasicResponseConsumer;
+import org.apache.hc.core5.http.protocol.HttpCoreContext;
 import org.apache.hc.core5.http.support.BasicRequestBuilder;
 import org.apache.hc.core5.reactor.IOSession;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +45,8 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.willAnswer;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.verify;
 
 @Timeout(60)
 class OwnerSessionTests {
@@ -73,6 +78,22 @@ class OwnerSessionTests {
 		PemSslStoreDetails trusted = PemSslStoreDetails.forCertificate("file:" + certificate.certificateFile());
 		PemSslStoreDetails key = trusted.withPrivateKey("file:" + certificate.keyFile());
 		assertResponsesOutliveAReset(SslBundle.of(new PemSslStoreBundle(key, trusted)).createSslContext());
+	}
+
+	@Test
+	void aTimeoutDoesNotMixItsResponseWithTheOwners() throws Exception {
+		ForwardedRequest forwarded = mock();
+		Exchange exchange = new Exchange(forwarded, mock(), 1, BasicRequestBuilder.get("/").build(), null);
+		TimeoutException timeout = new TimeoutException();
+		given(forwarded.startResponse(any(), any(), any())).will((call) -> {
+			CompletableFuture.runAsync(() -> exchange.abort(timeout)).join();
+			verify(forwarded, never()).failed(any(), any());
+			return null;
+		});
+
+		exchange.consumeResponse(new BasicHttpResponse(200), null, HttpCoreContext.create());
+
+		verify(forwarded).failed(exchange, timeout);
 	}
 
 	private static void assertResponsesOutliveAReset(@Nullable SSLContext tls) throws Exception {
