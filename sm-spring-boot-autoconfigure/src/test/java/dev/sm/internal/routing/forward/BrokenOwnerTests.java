@@ -14,7 +14,10 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Scanner;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -28,12 +31,16 @@ import dev.sm.internal.handler.HandlerExecutors;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.simulation.TestSettings;
 import dev.sm.shard.Shard;
+import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.ServletException;
+import org.apache.catalina.connector.Connector;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
+import org.apache.coyote.http2.Http2Protocol;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,6 +50,7 @@ import org.junit.jupiter.api.Timeout;
 
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+import org.springframework.util.function.ThrowingConsumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -53,6 +61,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  */
 @Timeout(60)
 class BrokenOwnerTests {
+
+	private static final int HEADERS = 1;
+
+	private static final int RST_STREAM = 3;
+
+	private static final int WINDOW_UPDATE = 8;
+
+	private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
 
 	private final HttpClient client = HttpClient.newHttpClient();
 
@@ -336,6 +352,170 @@ class BrokenOwnerTests {
 	}
 
 	@Test
+	void aConnectionEndsAfterALargeUploadWithoutALength() throws Exception {
+		String shard = shardOfABrokenOwner();
+		try (Socket client = connect(
+				"POST /body/" + shard + " HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n");
+				Socket owner = accept("HTTP/1.1 100 Continue\r\n\r\n")) {
+			write(client, "10001\r\n" + "x".repeat(0x10001) + "\r\n0\r\n\r\n");
+			new Scanner(owner.getInputStream(), StandardCharsets.ISO_8859_1).findWithinHorizon("\r\n\r\n", 0);
+			write(owner, "HTTP/1.1 204 No Content\r\n\r\n");
+			assertThat(head(client)).startsWith("HTTP/1.1 204");
+			serve((next) -> answer(next, "HTTP/1.1 204 No Content\r\n\r\n"));
+			var response = this.client.sendAsync(request("POST", "/any/" + shard), BodyHandlers.discarding());
+
+			assertThat(owner.getInputStream().read()).isEqualTo(-1);
+			assertThat(response.get().statusCode()).isEqualTo(204);
+		}
+	}
+
+	@Test
+	void aSlowOwnerGetsTheLastMessagesOfASocket() throws Exception {
+		this.server.setReceiveBufferSize(4096);
+		try (Socket client = connect(KindsOfRequestContract.handshake("/any/" + shardOfABrokenOwner(), "Upgrade"));
+				Socket owner = accept("HTTP/1.1 101 X\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")) {
+			assertThat(head(client)).startsWith("HTTP/1.1 101");
+			client.getOutputStream().write(new byte[16_000]);
+			client.shutdownOutput();
+			client.getInputStream().readAllBytes();
+
+			assertThat(owner.getInputStream().readAllBytes()).hasSize(16_000);
+		}
+	}
+
+	@Test
+	@Tag("full")
+	void theUploadsToAnOwnerAreBounded() throws Exception {
+		assumeTrue(getClass() == BrokenOwnerTests.class, "the same for all servers");
+		String start = "POST /body/" + shardOfABrokenOwner() + " HTTP/1.1\r\nHost: a\r\nContent-Length: ";
+		List<Socket> sockets = new ArrayList<>();
+		try {
+			for (int upload = 0; upload < 1024; upload++) {
+				sockets.add(connect(start + "9000\r\n\r\n"));
+				sockets.add(this.server.accept());
+			}
+			serve((socket) -> answer(socket, "HTTP/1.1 204 No Content\r\n\r\n"));
+			try (Socket large = connect(start + "9000\r\n\r\n"); Socket small = connect(start + "0\r\n\r\n")) {
+				assertThat(head(large)).startsWith("HTTP/1.1 503");
+				assertThat(head(small)).startsWith("HTTP/1.1 204");
+			}
+		}
+		finally {
+			for (Socket socket : sockets) {
+				socket.close();
+			}
+		}
+	}
+
+	@Test
+	void aBodyThatItsClientHasResetIsNotForwardedAsComplete() throws Exception {
+		String path = pathOverTomcatsHttp2();
+		BlockingValve valve = this.instance.bean(BlockingValve.class);
+		serve((socket) -> answer(socket, "HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n"));
+		for (String length : List.of("", "\0\16content-length\1" + 5)) {
+			int before = valve.requests.get();
+			try (Socket client = connect(PREFACE)) {
+				valve.first = (request) -> {
+					write(client, frame(RST_STREAM, 0, 1, "\0\0\0\b"));
+					Awaitility.await().until(() -> request.getAttribute(RequestDispatcher.ERROR_EXCEPTION) != null);
+				};
+				write(client, frame(HEADERS, 4, 1, fields("DELETE", path) + length));
+				Awaitility.await().until(() -> valve.passed.get() > before);
+			}
+		}
+		valve.first = (request) -> {
+		};
+
+		assertThat(send("GET", path).statusCode()).isEqualTo(204);
+		assertThat(this.connections).hasValue(1);
+	}
+
+	@Test
+	@Tag("full")
+	void aClientThatOpensNoWindowIsGivenUp() throws Exception {
+		String path = pathOverTomcatsHttp2();
+		this.instance.bean(BlockingValve.class).http2().setStreamWriteTimeout(200);
+		try (Socket client = connect(PREFACE + frame(HEADERS, 5, 1, fields("GET", path)));
+				Socket owner = accept(
+						"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n14000\r\n" + "x".repeat(0x14000))) {
+			assertThat(owner.getInputStream().read()).isEqualTo(-1);
+			assertThat(new Scanner(client.getInputStream(), StandardCharsets.ISO_8859_1)
+				.findWithinHorizon(frame(RST_STREAM, 0, 1, "...."), 0)).isNotNull();
+		}
+	}
+
+	@Test
+	void aClientThatDoesNotReadBlocksNoSharedThread() throws Exception {
+		String path = pathOverTomcatsHttp2();
+		serve((socket) -> {
+			answer(socket, "HTTP/1.1 200 OK\r\n\r\n", false);
+			while (true) {
+				socket.getOutputStream().write(new byte[65536]);
+			}
+		});
+		try (Socket client = connect(PREFACE + frame(HEADERS, 5, 1, fields("GET", path)))) {
+			write(client, frame(WINDOW_UPDATE, 0, 0, "@\0\0\0") + frame(WINDOW_UPDATE, 0, 1, "@\0\0\0"));
+
+			List<String> writers = Awaitility.await()
+				.until(() -> Thread.getAllStackTraces()
+					.values()
+					.stream()
+					.map(Arrays::toString)
+					.filter((stack) -> stack.contains("ResponseBody.writeAll"))
+					.toList(), (stacks) -> !stacks.isEmpty());
+
+			assertThat(writers).noneMatch((stack) -> stack.contains("IOReactor"));
+		}
+	}
+
+	@Test
+	void anEventStreamThatOpensWhileItsShardLeavesEnds() throws Exception {
+		assumeTrue(getClass() != WebFluxBrokenOwnerTests.class, "the method blocks");
+		shardOfABrokenOwner();
+		String shard = this.instance.handler().added.iterator().next();
+		RoutedApplication.Common controller = this.instance.controller();
+		controller.mayLeave = new CountDownLatch(1);
+		this.instance.bean(ServedShards.class).whenLeaving((left) -> controller.mayLeave.countDown());
+		try (Socket client = connect("GET /silent/" + shard + " HTTP/1.0\r\n\r\n")) {
+			controller.entered.await();
+			this.instance.manager().move(shard, "broken");
+
+			assertThat(client.getInputStream().readAllBytes()).asString().contains("text/event-stream");
+		}
+	}
+
+	private String pathOverTomcatsHttp2() {
+		assumeTrue(getClass() == BrokenOwnerTests.class, "only Tomcat needs help with this");
+		return "/any/" + shardOfABrokenOwner("server.http2.enabled=true",
+				"spring.main.sources=" + BlockingValve.class.getName());
+	}
+
+	private static String frame(int type, int flags, int stream, String payload) {
+		return "\0\0%c%c%c\0\0\0%c%s".formatted(payload.length(), type, flags, stream, payload);
+	}
+
+	private static String fields(String method, String path) {
+		// the method, the scheme, the path and the authority, by their numbers in HPACK
+		return "\2%c%s\6\4http\4%c%s\1\1a".formatted(method.length(), method, path.length(), path);
+	}
+
+	private Socket connect(String request) throws IOException {
+		Socket client = new Socket("127.0.0.1", URI.create(this.instance.url()).getPort());
+		client.setSoTimeout(20_000);
+		write(client, request);
+		return client;
+	}
+
+	private Socket accept(String response) throws IOException {
+		this.server.setSoTimeout(20_000);
+		Socket owner = this.server.accept();
+		owner.setSoTimeout(20_000);
+		head(owner);
+		write(owner, response);
+		return owner;
+	}
+
+	@Test
 	void garbageIsABadGateway() throws Exception {
 		String shard = shardOfABrokenOwner();
 		serve((socket) -> answer(socket, "no http at all\r\n\r\n"));
@@ -410,14 +590,28 @@ class BrokenOwnerTests {
 
 		private final AtomicInteger requests = new AtomicInteger();
 
+		private final AtomicInteger passed = new AtomicInteger();
+
+		private volatile ThrowingConsumer<Request> first = (request) -> {
+		};
+
+		private volatile Connector connector;
+
+		Http2Protocol http2() {
+			return (Http2Protocol) this.connector.findUpgradeProtocols()[0];
+		}
+
 		@Override
 		public void customize(TomcatServletWebServerFactory factory) {
+			factory.addConnectorCustomizers((connector) -> this.connector = connector);
 			factory.addContextValves(new ValveBase() {
 
 				@Override
 				public void invoke(Request request, Response response) throws IOException, ServletException {
 					BlockingValve.this.requests.incrementAndGet();
+					BlockingValve.this.first.accept(request);
 					getNext().invoke(request, response);
+					BlockingValve.this.passed.incrementAndGet();
 				}
 
 			});

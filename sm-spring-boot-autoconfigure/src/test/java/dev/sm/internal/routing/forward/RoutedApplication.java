@@ -76,6 +76,7 @@ import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -409,6 +410,12 @@ final class RoutedApplication implements AutoCloseable {
 				.header("X-Many", "one", "two")
 				.header("Location", "/body/" + id + "?done")
 				.body(length + " " + HexFormat.of().formatHex(digest.getMessageDigest().digest()));
+		}
+
+		@GetMapping("/silent/{id}")
+		SseEmitter silent(@ShardKey(shardId = true) @PathVariable String id) throws InterruptedException {
+			shard(id);
+			return new SseEmitter(0L);
 		}
 
 		@GetMapping("/stream/{id}")
