@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
@@ -12,6 +13,7 @@ import org.apache.hc.core5.http.HttpResponse;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.reactor.IOEventHandler;
 import org.apache.hc.core5.reactor.IOSession;
+import org.apache.hc.core5.reactor.ProtocolIOSession;
 import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,8 @@ public final class SocketRelay implements IOEventHandler {
 	private volatile @Nullable Client client;
 
 	private volatile boolean closing;
+
+	private volatile long closeDeadline;
 
 	private volatile boolean over;
 
@@ -166,6 +170,7 @@ public final class SocketRelay implements IOEventHandler {
 	/** Called when the client has disconnected. The owner still gets all that it sent. */
 	public void close() {
 		this.over = true;
+		this.closeDeadline = System.nanoTime() + CLOSE_TIMEOUT.toNanoseconds();
 		this.closing = true;
 		this.owner.setSocketTimeout(CLOSE_TIMEOUT);
 		this.owner.setEvent(SelectionKey.OP_READ | SelectionKey.OP_WRITE);
@@ -180,7 +185,7 @@ public final class SocketRelay implements IOEventHandler {
 	public void inputReady(IOSession session, @Nullable ByteBuffer source) throws IOException {
 		ByteBuffer buffer = (source != null) ? source : ByteBuffer.allocate(BUFFER);
 		int read = (source != null) ? source.remaining() : session.read(buffer);
-		if (read < 0) {
+		if (read < 0 || (this.closing && System.nanoTime() - this.closeDeadline > 0)) {
 			end(SERVICE_RESTART);
 			session.close(CloseMode.GRACEFUL);
 		}
@@ -197,13 +202,25 @@ public final class SocketRelay implements IOEventHandler {
 			if (toOwner(ByteBuffer.allocate(0))) {
 				session.clearEvent(SelectionKey.OP_WRITE);
 				if (this.closing) {
-					session.close(CloseMode.GRACEFUL);
+					endOutput();
 				}
 				else if (this.paused) {
 					this.paused = false;
 					Objects.requireNonNull(this.client).resume();
 				}
 			}
+		}
+	}
+
+	/**
+	 * If the owner wrote to a closed socket, the reset would drop what it has not read.
+	 */
+	private void endOutput() throws IOException {
+		if (((ProtocolIOSession) this.owner).getTlsDetails() == null) {
+			((SocketChannel) this.owner.channel()).shutdownOutput();
+		}
+		else {
+			this.owner.close(CloseMode.GRACEFUL);
 		}
 	}
 

@@ -378,6 +378,7 @@ class BrokenOwnerTests {
 			client.getOutputStream().write(new byte[16_000]);
 			client.shutdownOutput();
 			client.getInputStream().readAllBytes();
+			write(owner, "reply");
 
 			assertThat(owner.getInputStream().readAllBytes()).hasSize(16_000);
 		}
@@ -534,7 +535,7 @@ class BrokenOwnerTests {
 		String prefix = "/broken-" + this.server.getLocalPort();
 		this.instance = start(prefix, "p1", properties);
 		OwnershipSettings settings = TestSettings.participant(prefix, "broken")
-			.withAddress(URI.create("http://127.0.0.1:" + this.server.getLocalPort()));
+			.withAddress(URI.create("http://localhost:" + this.server.getLocalPort()));
 		this.owner = new ShardingRuntime(this.instance.bean(CoordinationStore.class), settings,
 				List.of(TestSettings.service("routed", 8)), HandlerExecutors.create("broken-", false));
 		this.owner.register("routed", ShardCallback.NONE);
