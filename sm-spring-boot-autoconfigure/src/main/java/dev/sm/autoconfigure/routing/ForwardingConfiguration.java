@@ -46,6 +46,7 @@ import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -102,6 +103,11 @@ class ForwardingConfiguration {
 				all.shards().services().values().stream().flatMap((each) -> Stream.ofNullable(each.handlerTimeout())))
 			.mapToLong((timeout) -> timeout.toNanos() / 2)
 			.reduce(this.properties.drainTimeout().toNanos(), Math::min);
+		if (drainTimeout < this.properties.drainTimeout().toNanos()) {
+			LoggerFactory.getLogger(ServedShards.class)
+				.info("'sm.routing.forward.drain-timeout' is limited to {} ms, half of the shortest 'handler-timeout'",
+						drainTimeout / 1_000_000);
+		}
 		return new ServedShards(this.changes, System::nanoTime, drainTimeout);
 	}
 

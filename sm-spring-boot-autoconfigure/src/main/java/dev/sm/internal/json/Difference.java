@@ -68,6 +68,10 @@ final class Difference {
 		}
 	};
 
+	/** The collections of libraries that are no more than their elements. */
+	private static final Pattern PLAIN_COLLECTIONS = Pattern
+		.compile("kotlin\\.|org\\.hibernate\\.|com\\.google\\..*Immutable");
+
 	private final IdentityHashMap<Object, Object> compared = new IdentityHashMap<>(4);
 
 	private Difference() {
@@ -199,14 +203,13 @@ final class Difference {
 		return trial.keySet().iterator().next().equals(2);
 	}
 
-	/** Whether a class adds fields or methods to a complete collection of the JDK. */
+	/** Whether a class has fields or methods that a collection of the JDK lacks. */
 	private static boolean hasOwnRules(Class<?> type) {
 		boolean adds = !FIELDS.get(type).isEmpty();
-		Class<?> base = type;
-		for (; !Fingerprint.isOfJdk(base); base = base.getSuperclass()) {
+		for (Class<?> base = type; !Fingerprint.isOfJdk(base); base = base.getSuperclass()) {
 			adds = adds || Stream.of(base.getDeclaredMethods()).anyMatch((method) -> !method.isSynthetic());
 		}
-		return adds && base != Object.class && !Modifier.isAbstract(base.getModifiers());
+		return adds && !PLAIN_COLLECTIONS.matcher(type.getName()).lookingAt();
 	}
 
 	private @Nullable String inElements(Collection<?> all, Collection<?> copy) {

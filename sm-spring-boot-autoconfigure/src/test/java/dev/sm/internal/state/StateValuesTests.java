@@ -79,6 +79,7 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.core.OverridingClassLoader;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.LinkedCaseInsensitiveMap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -336,7 +337,7 @@ class StateValuesTests {
 			}
 		};
 		for (Object map : List.of(new TreeMap<>(String.CASE_INSENSITIVE_ORDER), new Properties(defaults),
-				new LinkedHashMap<>(4, 1, true), bounded,
+				new LinkedCaseInsensitiveMap<>(), new LinkedHashMap<>(4, 1, true), bounded,
 				Collections.unmodifiableMap(new TreeMap<>(String.CASE_INSENSITIVE_ORDER)))) {
 			assertThatIllegalArgumentException()
 				.isThrownBy(() -> copy(map, generic(Map.class, String.class, String.class)));
