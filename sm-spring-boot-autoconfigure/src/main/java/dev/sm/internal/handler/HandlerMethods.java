@@ -9,12 +9,18 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import dev.sm.internal.state.StateValues;
 
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.MethodIntrospector;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
@@ -52,7 +58,27 @@ final class HandlerMethods {
 			if (method != null && method.returnsValue() && !takesValue) {
 				require(method, method.returnType());
 			}
+			if (method != null && taken != null && takesValue
+					&& (method.returnsValue()
+							|| (method.leavesState() && ResolvableType.forType(taken).toClass() == Optional.class))
+					&& !mayBe(ResolvableType.forType(method.returnType()), ResolvableType.forType(taken))) {
+				throw invalid(method.method(),
+						"returns " + method.returnType().getTypeName() + ", and @OnShardAdd takes "
+								+ taken.getTypeName() + ". Declare the same type in both, and use null for no state");
+			}
 		}
+	}
+
+	/** Whether a value can be of both types. */
+	private static boolean mayBe(ResolvableType one, ResolvableType other) {
+		Class<?> first = one.toClass();
+		Class<?> second = other.toClass();
+		return (ClassUtils.isAssignable(first, second) || ClassUtils.isAssignable(second, first)
+				|| Stream.of(Map.class, Set.class, List.class)
+					.anyMatch((kind) -> kind.isAssignableFrom(first) && kind.isAssignableFrom(second)))
+				&& (one.getGenerics().length != other.getGenerics().length || one.hasUnresolvableGenerics()
+						|| IntStream.range(0, one.getGenerics().length)
+							.allMatch((i) -> mayBe(one.getGeneric(i), other.getGeneric(i))));
 	}
 
 	private void require(HandlerMethod method, Type state) {

@@ -6,13 +6,18 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.Spliterator;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 
 import dev.sm.internal.ownership.HandoffBlockedException;
 import dev.sm.internal.ownership.PlannedDrop;
@@ -24,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.core.ResolvableType;
+import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -69,8 +76,10 @@ final class HandlerValues {
 	/** Returns the bytes of what a method has returned. */
 	byte[] encode(Object value, HandlerMethod method) {
 		Type declared = method.returnType();
-		return (this.taken != null) ? StateValues.encode(value, declared, this.taken)
-				: StateValues.encode(value, StateValues.isValue(value.getClass()) ? declared : value.getClass());
+		Type read = Objects.requireNonNullElse(this.taken,
+				StateValues.isValue(value.getClass()) ? declared : value.getClass());
+		return StateValues.encode(value, ResolvableType.forType(read).toClass().isInstance(value) ? read : declared,
+				read);
 	}
 
 	/**
@@ -85,9 +94,19 @@ final class HandlerValues {
 		if (this.taken == null || source == null || !source.returnsValue()) {
 			return null;
 		}
+		// first, because the drop may clear what a snapshot has returned
+		ShardSnapshots.Writer writer = leave(shard, source);
+		if (drop != null && !drop.leavesState()) {
+			dropAfterSnapshot(shard, drop);
+		}
+		return writer;
+	}
+
+	private ShardSnapshots.Writer leave(Shard shard, HandlerMethod source) throws HandoffBlockedException {
 		Object value;
 		try {
-			value = this.refused.containsKey(shard.id()) ? this.refused.remove(shard.id()) : call(shard, source, drop);
+			value = this.refused.containsKey(shard.id()) ? this.refused.remove(shard.id())
+					: source.invoke(shard, OutputStream.nullOutputStream());
 		}
 		catch (Exception ex) {
 			return failing(ex);
@@ -98,18 +117,6 @@ final class HandlerValues {
 			};
 		}
 		return (value != null) ? check(shard, value, source) : (target) -> false;
-	}
-
-	private static @Nullable Object call(Shard shard, HandlerMethod source, @Nullable HandlerMethod drop)
-			throws Exception {
-		try {
-			return source.invoke(shard, OutputStream.nullOutputStream());
-		}
-		finally {
-			if (drop != null && !drop.leavesState()) {
-				dropAfterSnapshot(shard, drop);
-			}
-		}
 	}
 
 	/** The snapshot goes to the next owner, whatever the drop does. */
@@ -180,37 +187,45 @@ final class HandlerValues {
 	}
 
 	/**
-	 * Copies a map or a collection. The add method may clear the very one that the drop
-	 * has returned, or take another class.
+	 * Copies a map or a collection with its rules, which may have caused the refusal. The
+	 * add method may clear the very one that the drop has returned, or take another
+	 * class.
 	 */
+	@SuppressWarnings("unchecked")
 	private static Object detached(Object value, Class<?> type) {
-		if (type.isInstance(value) && (value instanceof Map || value instanceof Collection)) {
-			// a clone keeps what may have caused the refusal, such as a comparator
+		if (!(((value instanceof Map<?, ?> map) ? map.keySet() : value) instanceof Collection<?> keys)) {
+			return value;
+		}
+		if (type.isInstance(value)) {
 			Method clone = ClassUtils.getMethodIfAvailable(value.getClass(), "clone");
 			if (clone != null && clone.trySetAccessible()) {
 				return Objects.requireNonNull(ReflectionUtils.invokeMethod(clone, value));
 			}
-			if (value instanceof Queue) {
+			if (value instanceof Queue || !value.getClass().getName().startsWith("java.")) {
 				return value;
 			}
 		}
+		// also behind a wrapper, such as that of synchronizedMap
+		Spliterator<Object> order = ((Collection<Object>) keys).spliterator();
+		boolean sorted = order.hasCharacteristics(Spliterator.SORTED);
 		if (value instanceof Map<?, ?> entries) {
-			if (type.isAssignableFrom(LinkedHashMap.class)) {
-				return new LinkedHashMap<>(entries);
-			}
-			if (type.isAssignableFrom(ConcurrentHashMap.class)) {
-				return new ConcurrentHashMap<>(entries);
-			}
+			Map<Object, Object> copy = sorted
+					? Collections.synchronizedNavigableMap(new TreeMap<>(order.getComparator()))
+					: (value instanceof ConcurrentMap || ConcurrentMap.class.isAssignableFrom(type))
+							? new ConcurrentHashMap<>() : Collections.synchronizedMap(new LinkedHashMap<>());
+			copy.putAll(entries);
+			return as(type, copy);
 		}
-		if (value instanceof Collection<?> elements) {
-			if (type.isAssignableFrom(ArrayList.class) && !(value instanceof Set && type.isInstance(value))) {
-				return new ArrayList<>(elements);
-			}
-			if (type.isAssignableFrom(LinkedHashSet.class)) {
-				return new LinkedHashSet<>(elements);
-			}
-		}
-		return value;
+		Collection<Object> copy = sorted ? Collections.synchronizedNavigableSet(new TreeSet<>(order.getComparator()))
+				: (value instanceof Set) ? Collections.synchronizedSet(new LinkedHashSet<>())
+						: Collections.synchronizedList(new ArrayList<>());
+		copy.addAll(keys);
+		return as(type, copy);
+	}
+
+	private static Object as(Class<?> type, Object copy) {
+		return type.isInstance(copy) ? copy
+				: Objects.requireNonNull(DefaultConversionService.getSharedInstance().convert(copy, type));
 	}
 
 }

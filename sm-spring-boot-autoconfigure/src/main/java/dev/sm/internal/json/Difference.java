@@ -27,6 +27,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.Spliterator;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
@@ -34,6 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
@@ -71,6 +73,22 @@ final class Difference {
 	/** The collections of libraries that are no more than their elements. */
 	private static final Pattern PLAIN_COLLECTIONS = Pattern
 		.compile("kotlin\\.|org\\.hibernate\\.|com\\.google\\..*Immutable");
+
+	/** The constants of a class whose other objects nobody can create. */
+	private static final ClassValue<List<Object>> SINGLETONS = new ClassValue<>() {
+		@Override
+		protected List<Object> computeValue(Class<?> type) {
+			List<Object> constants = new ArrayList<>();
+			if (Stream.of(type.getDeclaredConstructors()).allMatch((each) -> Modifier.isPrivate(each.getModifiers()))) {
+				ReflectionUtils.doWithFields(type, (field) -> constants.add(field.get(null)),
+						(field) -> Modifier.isStatic(field.getModifiers()) && field.getType().isAssignableFrom(type)
+								&& field.trySetAccessible());
+			}
+			return constants;
+		}
+	};
+
+	private static final Set<Class<?>> warned = ConcurrentHashMap.newKeySet();
 
 	private final IdentityHashMap<Object, Object> compared = new IdentityHashMap<>(4);
 
@@ -130,6 +148,9 @@ final class Difference {
 		if (HIDES_STATE.get(type) && !value.equals(copy) && !value.toString().equals(copy.toString())) {
 			return " loses what " + type(value) + " keeps in transient fields";
 		}
+		if (SINGLETONS.get(type).contains(value) && !value.equals(copy)) {
+			return " is a constant, and would become a second " + type(value) + " (use an enum or a record)";
+		}
 		return inFields(value, copy);
 	}
 
@@ -164,7 +185,7 @@ final class Difference {
 
 	/** Compares what a container has besides its elements. */
 	private @Nullable String inContainer(Object value, Object copy, @Nullable String inElements) {
-		if (comparator(value) != null && comparator(copy) == null) {
+		if (!type(comparator(value)).equals(type(comparator(copy)))) {
 			return " loses its comparator";
 		}
 		if (capacity(value) != capacity(copy)) {
@@ -187,8 +208,21 @@ final class Difference {
 		if (value.getClass() == copy.getClass()) {
 			return Fingerprint.isOfJdk(value.getClass()) ? null : inFields(value, copy);
 		}
-		return ((value instanceof Queue && isSorted(value)) || hasOwnRules(value.getClass())) ? becomes(value, copy)
-				: null;
+		if ((value instanceof Queue && isSorted(value)) || hasOwnRules(value.getClass())) {
+			return becomes(value, copy);
+		}
+		if (((isSorted(value) && !isSorted(copy)) || (isThreadSafe(value) && !isThreadSafe(copy)))
+				&& warned.add(value.getClass())) {
+			LoggerFactory.getLogger(StateJson.class)
+				.warn("A {} in a state comes back as a {}, with the same elements. If it must stay {}, declare it so, or copy it when you get it",
+						type(value), type(copy), isSorted(value) ? "sorted" : "thread-safe");
+		}
+		return null;
+	}
+
+	private static boolean isThreadSafe(Object value) {
+		return type(value).startsWith("java.util.concurrent.")
+				|| type(value).startsWith("java.util.Collections$Synchronized");
 	}
 
 	/** Only a trial shows it. */

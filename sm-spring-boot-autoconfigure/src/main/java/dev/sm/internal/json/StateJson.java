@@ -4,6 +4,7 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
 import java.sql.Date;
 import java.sql.Time;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -42,10 +43,12 @@ import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.annotation.JsonNaming;
+import tools.jackson.databind.cfg.ConstructorDetector;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.deser.std.FromStringDeserializer;
@@ -108,6 +111,8 @@ public final class StateJson {
 				.withIsGetterVisibility(Visibility.NONE)
 				.withSetterVisibility(Visibility.NONE)
 				.withCreatorVisibility(Visibility.ANY))
+			// so that a new field keeps the value of its initializer
+			.constructorDetector(ConstructorDetector.DEFAULT.withAllowImplicitWithDefaultConstructor(false))
 			.setDefaultTyping(new Subtypes())
 			.addModule(new SimpleModule("keys").setSerializerModifier(new KeyWriters())
 				.setKeyDeserializers(new KeyReaders()))
@@ -167,6 +172,10 @@ public final class StateJson {
 			byte[] json = mapper.writerFor(mapper.constructType(writtenAs)).writeValueAsBytes(value);
 			Object copy = mapper.readValue(json, mapper.constructType(readAs));
 			difference = Difference.between(value, copy);
+			if (difference != null
+					&& changesMeanwhile(mapper.writerFor(mapper.constructType(writtenAs)), value, json)) {
+				return json;
+			}
 			if (difference == null) {
 				Class<?> shared = MutableObjects.duplicated(value, copy);
 				if (shared != null) {
@@ -220,6 +229,11 @@ public final class StateJson {
 			}
 		}
 		return null;
+	}
+
+	/** A concurrent map that is in use has no copy that is equal for long. */
+	private static boolean changesMeanwhile(ObjectWriter writer, Object value, byte[] json) {
+		return !Arrays.equals(json, writer.writeValueAsBytes(value));
 	}
 
 	private static String describe(JacksonException ex) {

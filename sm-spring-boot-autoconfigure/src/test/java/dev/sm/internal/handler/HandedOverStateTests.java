@@ -10,11 +10,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.OnShardPrepare;
+import dev.sm.handler.OnShardSnapshot;
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.state.ShardStates;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.scheduling.support.NoOpTaskScheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -113,6 +116,20 @@ class HandedOverStateTests {
 		assertThat(callback.drop(ShardHandlersTests.SHARD)).endsWith(STATE);
 	}
 
+	@Test
+	void aSnapshotIsWrittenBeforeTheDropAsTheTypeOfTheAdd() throws Exception {
+		ShardCallback callback = callback(new Clearing(this.calls, new ArrayList<>(List.of(new Item("a")))));
+		callback.add(ShardHandlersTests.SHARD, null);
+		callback.add(ShardHandlersTests.SHARD, callback.drop(ShardHandlersTests.SHARD));
+		assertThat(this.calls).containsExactly("add null", "add [Item[name=a]]");
+	}
+
+	@Test
+	void typesThatDoNotFitFailTheStart() {
+		assertThatExceptionOfType(InvalidShardHandlerException.class).isThrownBy(() -> callback(new Unfit()))
+			.withMessageContaining("Declare the same type");
+	}
+
 	private static ShardCallback callback(Object handler) {
 		try (GenericApplicationContext context = new GenericApplicationContext()) {
 			context.getBeanFactory().registerSingleton("handler", handler);
@@ -120,9 +137,7 @@ class HandedOverStateTests {
 			ShardStates states = new ShardStates(() -> {
 				throw new IllegalStateException("nobody else is there");
 			}, new StateRepository(() -> null, Duration.ZERO));
-			return ShardHandlers.of(context, "orders", () -> {
-				throw new IllegalStateException("nothing is scheduled");
-			}, states).callbacks().get("orders");
+			return ShardHandlers.of(context, "orders", NoOpTaskScheduler::new, states).callbacks().get("orders");
 		}
 	}
 
@@ -151,6 +166,40 @@ class HandedOverStateTests {
 		@OnShardDrop
 		String drop() {
 			throw new NoClassDefFoundError("Index");
+		}
+
+	}
+
+	@ShardHandler
+	record Clearing(List<String> calls, List<Item> items) {
+
+		@OnShardAdd
+		void add(Shard shard, @Nullable List<Record> state) {
+			this.calls.add("add " + state);
+		}
+
+		@OnShardSnapshot
+		List<Item> snapshot() {
+			return this.items;
+		}
+
+		@OnShardDrop
+		void drop() {
+			this.items.clear();
+		}
+
+	}
+
+	@ShardHandler
+	record Unfit() {
+
+		@OnShardAdd
+		void add(Shard shard, Optional<Item> state) {
+		}
+
+		@OnShardDrop
+		Item drop() {
+			return new Item("a");
 		}
 
 	}

@@ -397,6 +397,18 @@ class StateValuesTests {
 				() -> StateValues.decodeEntry(StateValues.encodeEntry(new byte[] { -1 }, byte[].class), String.class));
 	}
 
+	// https://github.com/akka/akka-core/issues/27283
+	@Test
+	void singletonIsRefused() {
+		assertThatIllegalArgumentException().isThrownBy(() -> copy(Closed.INSTANCE, Closed.class))
+			.withMessageContaining("is a constant");
+	}
+
+	@Test
+	void newFieldKeepsItsInitializer() {
+		assertThat(((Limits) decode("{\"min\":1}", Limits.class)).max).isEqualTo(5);
+	}
+
 	private static Object copy(Object value, Type type) {
 		return StateValues.decode(StateValues.encode(value, type), type);
 	}
@@ -537,6 +549,31 @@ class StateValuesTests {
 
 	@SuppressWarnings("serial")
 	static class GiftBasket extends Basket {
+
+	}
+
+	static final class Closed {
+
+		static final Closed INSTANCE = new Closed();
+
+		private Closed() {
+		}
+
+	}
+
+	public static class Limits {
+
+		int min;
+
+		int max = 5;
+
+		public Limits() {
+		}
+
+		public Limits(int min, int max) {
+			this.min = min;
+			this.max = max;
+		}
 
 	}
 
