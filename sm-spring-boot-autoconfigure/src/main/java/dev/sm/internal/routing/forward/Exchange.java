@@ -32,7 +32,8 @@ final class Exchange
 
 	/**
 	 * A longer body without a length is the last on its connection. If much of it stays
-	 * unread, Tomcat closes the connection without a word.
+	 * unread, Tomcat closes the connection without a word. So is one with trailers, which
+	 * Netty may refuse with a second response.
 	 */
 	private static final int MAX_SHARED_UPLOAD = 65536;
 
@@ -113,6 +114,10 @@ final class Exchange
 		return this.over.get();
 	}
 
+	ProxiedRequest proxied() {
+		return this.forwarded.proxied();
+	}
+
 	boolean hasClientLeft() {
 		return this.forwarded.proxied().hasClientLeft();
 	}
@@ -164,8 +169,9 @@ final class Exchange
 		}
 		RequestBody sent = this.requestBody;
 		// the owner would take the next request for the rest of a body that is too short
-		boolean clean = this.entity == null || (sent != null && sent.isOver() && ((this.entity.getContentLength() < 0)
-				? sent.sent() <= MAX_SHARED_UPLOAD : sent.sent() >= this.entity.getContentLength()));
+		boolean clean = this.entity == null || (sent != null && sent.isOver()
+				&& ((this.entity.getContentLength() < 0) ? (sent.sent() <= MAX_SHARED_UPLOAD && !sent.hasTrailers())
+						: sent.sent() >= this.entity.getContentLength()));
 		if (sent != null) {
 			sent.stop();
 		}

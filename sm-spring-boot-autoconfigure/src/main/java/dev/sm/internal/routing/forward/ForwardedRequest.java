@@ -7,12 +7,14 @@ import java.util.UUID;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.routing.ShardOwner;
 import org.apache.hc.core5.http.EntityDetails;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.HttpResponse;
+import org.apache.hc.core5.http.HttpStatus;
 import org.apache.hc.core5.http.Method;
 import org.apache.hc.core5.http.nio.DataStreamChannel;
 import org.jspecify.annotations.Nullable;
@@ -124,8 +126,12 @@ final class ForwardedRequest {
 
 	/** Starts to forward the request. */
 	void start() {
+		if (hasHeader("Transfer-Encoding", (codings) -> !codings.strip().equalsIgnoreCase("chunked"))) {
+			refuse(HttpStatus.SC_NOT_IMPLEMENTED, "only the transfer coding 'chunked' can be forwarded");
+			return;
+		}
 		long length = this.proxied.length();
-		if (this.body != null || length <= 0 || length > SmallBody.MAX_LENGTH || expectsContinue()) {
+		if (this.body != null || length <= 0 || length > SmallBody.MAX_LENGTH || hasHeader("Expect", (any) -> true)) {
 			start(this.body);
 			return;
 		}
@@ -149,10 +155,10 @@ final class ForwardedRequest {
 		}
 	}
 
-	private boolean expectsContinue() {
-		boolean[] expects = { false };
-		this.proxied.headers((name, value) -> expects[0] |= name.equalsIgnoreCase("Expect"));
-		return expects[0];
+	private boolean hasHeader(String wanted, Predicate<String> values) {
+		boolean[] found = { false };
+		this.proxied.headers((name, value) -> found[0] |= name.equalsIgnoreCase(wanted) && values.test(value));
+		return found[0];
 	}
 
 	private void start(byte @Nullable [] body) {
@@ -179,8 +185,9 @@ final class ForwardedRequest {
 				await(version, MAX_DELAY.toNanos(),
 						"shard " + this.target.shardId() + " currently has no owner with an address");
 			}
-			else if (this.body == null && !this.forwarder.hasRoomForUpload(owner)) {
-				giveUp("too many uploads are under way to the owner of shard " + this.target.shardId());
+			else if (this.body == null && !this.forwarder.hasRoomForUpload(this.proxied, owner)) {
+				await(version, MAX_DELAY.toNanos(),
+						"too many uploads are under way to the owner of shard " + this.target.shardId());
 			}
 			else if (!this.forwarder.send(this, owner)) {
 				await(version, MAX_DELAY.toNanos(), "this instance does not know the forwarding secret yet");

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -371,12 +372,20 @@ public final class Forwarder implements AutoCloseable {
 		proxied.refuse(HttpStatus.SC_BAD_REQUEST, ForwardedRequest.INTERRUPTED);
 	}
 
-	/** Whether an owner may get one more request with a streamed body. */
-	boolean hasRoomForUpload(ShardOwner owner) {
-		return this.flights.size() < MAX_UPLOADS || this.flights.keySet()
+	/**
+	 * Whether an owner may get a streamed body now. Each client's connection may have
+	 * one.
+	 */
+	boolean hasRoomForUpload(ProxiedRequest request, ShardOwner owner) {
+		if (this.flights.size() < Math.min(MAX_UPLOADS, request.maxUploads())) {
+			return true;
+		}
+		List<Exchange> uploads = this.flights.keySet()
 			.stream()
 			.filter((each) -> each.isUploading() && each.owner().participantId().equals(owner.participantId()))
-			.count() < MAX_UPLOADS;
+			.toList();
+		long own = uploads.stream().filter((each) -> each.proxied().connection().equals(request.connection())).count();
+		return own == 0 || (own < request.maxUploads() && uploads.size() < MAX_UPLOADS);
 	}
 
 	/** Sends a request to an owner. */

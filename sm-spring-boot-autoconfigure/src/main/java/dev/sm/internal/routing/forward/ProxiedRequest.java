@@ -35,6 +35,14 @@ public interface ProxiedRequest {
 	/** Returns the client as this instance sees it. */
 	ClientView client();
 
+	/** Identifies the client's connection, which has many requests with HTTP/2. */
+	Object connection();
+
+	/** Returns how many streamed bodies of that connection an owner may get at once. */
+	default int maxUploads() {
+		return Integer.MAX_VALUE;
+	}
+
 	/** Whether the client has disconnected, as far as the web server knows. */
 	boolean hasClientLeft();
 

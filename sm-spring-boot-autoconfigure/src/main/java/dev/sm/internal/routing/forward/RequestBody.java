@@ -2,9 +2,11 @@ package dev.sm.internal.routing.forward;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
+import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.nio.DataStreamChannel;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,8 @@ final class RequestBody {
 	private boolean complete;
 
 	private volatile boolean drained;
+
+	private volatile boolean hasTrailers;
 
 	private volatile boolean over;
 
@@ -69,6 +73,10 @@ final class RequestBody {
 	/** Whether all that has arrived was sent, and the client has more to send. */
 	boolean awaitsClient() {
 		return this.drained && !this.over;
+	}
+
+	boolean hasTrailers() {
+		return this.hasTrailers;
 	}
 
 	/** Whether the whole body was sent. */
@@ -129,8 +137,10 @@ final class RequestBody {
 				}
 			}
 			else if (this.complete) {
+				List<? extends Header> trailers = (this.in != null) ? this.in.trailers() : List.of();
+				this.hasTrailers = !trailers.isEmpty();
 				this.over = true;
-				this.out.endStream((this.in != null) ? this.in.trailers() : null);
+				this.out.endStream(trailers);
 			}
 			else {
 				int read = read();

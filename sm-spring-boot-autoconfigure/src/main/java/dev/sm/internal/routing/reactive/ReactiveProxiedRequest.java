@@ -17,6 +17,7 @@ import dev.sm.internal.routing.forward.ShardHeaders;
 import dev.sm.internal.routing.forward.SocketRelay;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.socket.DuplexChannel;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpResponse;
 import org.jspecify.annotations.Nullable;
@@ -218,6 +219,11 @@ final class ReactiveProxiedRequest implements ProxiedRequest, ProxiedRequest.Sin
 		this.trailers = trailers;
 		this.chunks.tryEmitComplete();
 		commit(this::whole);
+	}
+
+	@Override
+	public Object connection() {
+		return this.channel instanceof DuplexChannel ? this.channel : this.channel.parent();
 	}
 
 	@Override

@@ -6,8 +6,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -82,6 +86,12 @@ final class ServletProxiedRequest implements ProxiedRequest {
 
 	private static final Set<String> UPLOADS = Set.of("POST", "PUT", "PATCH");
 
+	/** How many requests of one HTTP/2 connection Tomcat runs at once, by default. */
+	private static final int MAX_STREAM_THREADS = 20;
+
+	/** The last transfer of each connection that blocks. One at a time takes a thread. */
+	private static final Map<String, CompletableFuture<?>> transfers = new ConcurrentHashMap<>();
+
 	private static final Logger logger = LoggerFactory.getLogger(ServletProxiedRequest.class);
 
 	private final HttpServletRequest request;
@@ -93,6 +103,8 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	private final String method;
 
 	private final String uri;
+
+	private final String connection;
 
 	private final boolean blocks;
 
@@ -122,6 +134,7 @@ final class ServletProxiedRequest implements ProxiedRequest {
 		this.response = response;
 		this.container = container;
 		this.method = request.getMethod();
+		this.connection = request.getServletConnection().getConnectionId();
 		this.blocks = container == ServletContainer.TOMCAT && request.getProtocol().startsWith("HTTP/2");
 		this.writeTimeout = (request.getAttribute(WRITE_TIMEOUT) instanceof Long millis) ? millis : 0;
 		this.uri = uri(request);
@@ -248,12 +261,25 @@ final class ServletProxiedRequest implements ProxiedRequest {
 	 * share.
 	 */
 	private void transfer(Runnable task) {
-		if (this.blocks) {
-			unlessGone((context) -> context.start(task));
-		}
-		else {
+		if (!this.blocks) {
 			task.run();
+			return;
 		}
+		CompletableFuture<Boolean> done = new CompletableFuture<>();
+		done.thenRun(() -> transfers.remove(this.connection, done));
+		Objects.requireNonNullElse(transfers.put(this.connection, done), CompletableFuture.completedFuture(true))
+			.thenRunAsync(task, (turn) -> Objects.requireNonNull(this.context).start(turn))
+			.whenComplete((result, gone) -> done.complete(true));
+	}
+
+	@Override
+	public Object connection() {
+		return this.connection;
+	}
+
+	@Override
+	public int maxUploads() {
+		return this.blocks ? MAX_STREAM_THREADS : Integer.MAX_VALUE;
 	}
 
 	/**

@@ -386,20 +386,21 @@ class BrokenOwnerTests {
 
 	@Test
 	@Tag("full")
-	void theUploadsToAnOwnerAreBounded() throws Exception {
-		assumeTrue(getClass() == BrokenOwnerTests.class, "the same for all servers");
-		String start = "POST /body/" + shardOfABrokenOwner() + " HTTP/1.1\r\nHost: a\r\nContent-Length: ";
+	void theUploadsOfOneConnectionAreBounded() throws Exception {
+		String path = pathOverTomcatsHttp2();
 		List<Socket> sockets = new ArrayList<>();
-		try {
-			for (int upload = 0; upload < 1024; upload++) {
-				sockets.add(connect(start + "9000\r\n\r\n"));
+		try (Socket client = connect(PREFACE)) {
+			for (int upload = 0; upload < 20; upload++) {
+				write(client, frame(HEADERS, 4, 2 * upload + 1, fields("POST", path)));
 				sockets.add(this.server.accept());
 			}
 			serve((socket) -> answer(socket, "HTTP/1.1 204 No Content\r\n\r\n"));
-			try (Socket large = connect(start + "9000\r\n\r\n"); Socket small = connect(start + "0\r\n\r\n")) {
-				assertThat(head(large)).startsWith("HTTP/1.1 503");
-				assertThat(head(small)).startsWith("HTTP/1.1 204");
+			write(client, frame(HEADERS, 4, 41, fields("POST", path)));
+			try (Socket other = connect("POST " + path + " HTTP/1.1\r\nHost: a\r\nContent-Length: 9000\r\n\r\n")) {
+				assertThat(head(other)).startsWith("HTTP/1.1 204");
 			}
+			assertThat(new Scanner(client.getInputStream(), StandardCharsets.ISO_8859_1)
+				.findWithinHorizon("too many uploads", 0)).isNotNull();
 		}
 		finally {
 			for (Socket socket : sockets) {

@@ -102,6 +102,13 @@ class HostileClientTests {
 		}
 	}
 
+	@Test
+	void aTransferCodingIsNotLostOnTheWay() throws IOException {
+		assertThat(raw("POST /body/" + this.second.handler().added.iterator().next()
+				+ " HTTP/1.1\r\nHost: a\r\nConnection: close\r\nTransfer-Encoding: gzip, chunked\r\n\r\n0\r\n\r\n"))
+			.startsWith("HTTP/1.1 501");
+	}
+
 	/** Otherwise a client could choose which instance executes. */
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', quoteCharacter = '"',
