@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
+import java.time.temporal.TemporalAccessor;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -97,7 +98,8 @@ final class Conversions extends ValueDeserializerModifier {
 			return false;
 		}
 		// the texts of these depend on the JDK's rules for zones, and on the disk
-		if (stored.equals(value.toString()) || (!number && (value instanceof ZonedDateTime || value instanceof Path))) {
+		if (stored.equals(value.toString())
+				|| (!number && ((value instanceof ZonedDateTime && stored.contains("T")) || value instanceof Path))) {
 			return true;
 		}
 		String written = this.writer.apply(value);
@@ -166,7 +168,7 @@ final class Conversions extends ValueDeserializerModifier {
 			// entries that have become equal are merged
 			int size = (value instanceof Map<?, ?> map) ? map.size()
 					: (value instanceof Collection<?> all) ? all.size() : Integer.MAX_VALUE;
-			return (token.isStructStart() && size < entries.getEntryCount())
+			return (token.isStructStart() && (size < entries.getEntryCount() || value instanceof TemporalAccessor))
 					? context.reportInputMismatch(this, CHANGES) : value;
 		}
 

@@ -126,7 +126,8 @@ final class Difference {
 		if (value instanceof AtomicReference<?> reference && Fingerprint.isOfJdk(value.getClass())) {
 			return find(reference.get(), ((AtomicReference<?>) copy).get());
 		}
-		if (value instanceof Throwable failure && find(failure.getCause(), ((Throwable) copy).getCause()) != null) {
+		if (value instanceof Throwable failure && (find(failure.getCause(), ((Throwable) copy).getCause()) != null
+				|| find(failure.getSuppressed(), ((Throwable) copy).getSuppressed()) != null)) {
 			return " changes its cause";
 		}
 		if (value instanceof Buffer buffer && buffer.capacity() != ((Buffer) copy).capacity()) {
@@ -208,7 +209,8 @@ final class Difference {
 		if (value.getClass() == copy.getClass()) {
 			return Fingerprint.isOfJdk(value.getClass()) ? null : inFields(value, copy);
 		}
-		if ((value instanceof Queue && isSorted(value)) || hasOwnRules(value.getClass())) {
+		if ((value instanceof Queue && (isSorted(value) || type(value).endsWith("LIFOQueue")))
+				|| hasOwnRules(value.getClass())) {
 			return becomes(value, copy);
 		}
 		if (((isSorted(value) && !isSorted(copy)) || (isThreadSafe(value) && !isThreadSafe(copy)))

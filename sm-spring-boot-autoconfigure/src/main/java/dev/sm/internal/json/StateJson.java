@@ -4,9 +4,9 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
 import java.sql.Date;
 import java.sql.Time;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -42,8 +42,8 @@ import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.KeyDeserializer;
-import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
@@ -51,6 +51,7 @@ import tools.jackson.databind.annotation.JsonNaming;
 import tools.jackson.databind.cfg.ConstructorDetector;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.cfg.MutableConfigOverride;
 import tools.jackson.databind.deser.std.FromStringDeserializer;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.introspect.Annotated;
@@ -113,6 +114,8 @@ public final class StateJson {
 				.withCreatorVisibility(Visibility.ANY))
 			// so that a new field keeps the value of its initializer
 			.constructorDetector(ConstructorDetector.DEFAULT.withAllowImplicitWithDefaultConstructor(false))
+			.withConfigOverride(Optional.class, StateJson::omitNull)
+			.withConfigOverride(JsonNode.class, StateJson::omitNull)
 			.setDefaultTyping(new Subtypes())
 			.addModule(new SimpleModule("keys").setSerializerModifier(new KeyWriters())
 				.setKeyDeserializers(new KeyReaders()))
@@ -124,6 +127,12 @@ public final class StateJson {
 			// another release may have more fields, but must not round one
 			.disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
 			.build();
+	}
+
+	/** A stored {@code null} would come back as the empty value. */
+	private static void omitNull(MutableConfigOverride type) {
+		type.setIncludeAsProperty(
+				JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS));
 	}
 
 	private static <T> SimpleModule asText(Class<T> type, Function<String, T> parser) {
@@ -172,10 +181,6 @@ public final class StateJson {
 			byte[] json = mapper.writerFor(mapper.constructType(writtenAs)).writeValueAsBytes(value);
 			Object copy = mapper.readValue(json, mapper.constructType(readAs));
 			difference = Difference.between(value, copy);
-			if (difference != null
-					&& changesMeanwhile(mapper.writerFor(mapper.constructType(writtenAs)), value, json)) {
-				return json;
-			}
 			if (difference == null) {
 				Class<?> shared = MutableObjects.duplicated(value, copy);
 				if (shared != null) {
@@ -189,8 +194,8 @@ public final class StateJson {
 		catch (JacksonException ex) {
 			difference = describe(ex);
 		}
-		throw new IllegalArgumentException(
-				"a " + readAs.getTypeName() + " would not come back equal: value" + difference + FIX);
+		throw new IllegalArgumentException("a " + readAs.getTypeName() + " would not come back equal: value"
+				+ difference + FIX + ". Copy what other threads change meanwhile");
 	}
 
 	/**
@@ -229,11 +234,6 @@ public final class StateJson {
 			}
 		}
 		return null;
-	}
-
-	/** A concurrent map that is in use has no copy that is equal for long. */
-	private static boolean changesMeanwhile(ObjectWriter writer, Object value, byte[] json) {
-		return !Arrays.equals(json, writer.writeValueAsBytes(value));
 	}
 
 	private static String describe(JacksonException ex) {

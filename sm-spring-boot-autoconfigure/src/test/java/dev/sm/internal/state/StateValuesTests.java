@@ -193,8 +193,9 @@ class StateValuesTests {
 				{ Long.MAX_VALUE - 1, Double.class }, { Math.PI, float.class }, { 1e300, Float.class },
 				{ 1L << 40, int.class }, { 200, byte.class }, { 2, boolean.class }, { 2, DayOfWeek.class },
 				{ "2", DayOfWeek.class }, { 65, char.class }, { 2, Instant.class }, { 2, ZonedDateTime.class },
-				{ 2, Duration.class }, { "007", int.class }, { "", Integer.class }, { "", UUID.class },
-				{ LocalDateTime.parse("2026-01-01T10:00"), LocalDate.class },
+				{ 2, Duration.class }, { "1700000000000", ZonedDateTime.class },
+				{ new int[] { 2020, 1, 2 }, LocalDate.class }, { "007", int.class }, { "", Integer.class },
+				{ "", UUID.class }, { LocalDateTime.parse("2026-01-01T10:00"), LocalDate.class },
 				{ Instant.ofEpochSecond(0, 1), Date.class },
 				{ OffsetDateTime.parse("2026-01-01T10:00+02:00"), Instant.class },
 				{ new double[] { Math.PI }, float[].class }, { new int[] { 2 }, boolean[].class },
@@ -409,6 +410,19 @@ class StateValuesTests {
 		assertThat(((Limits) decode("{\"min\":1}", Limits.class)).max).isEqualTo(5);
 	}
 
+	@Test
+	void valueWithANewOptionalCanBeWrittenAgain() {
+		assertThat(((Limits) copy(decode("{}", Limits.class), Limits.class)).note).isNull();
+	}
+
+	// https://github.com/akkadotnet/akka.net/issues/5300
+	@Test
+	void exceptionWhoseSuppressedOneWouldChangeIsRefused() {
+		RuntimeException failure = new RuntimeException("a");
+		failure.addSuppressed(new IllegalStateException("b"));
+		assertThatIllegalArgumentException().isThrownBy(() -> copy(failure, RuntimeException.class));
+	}
+
 	private static Object copy(Object value, Type type) {
 		return StateValues.decode(StateValues.encode(value, type), type);
 	}
@@ -562,6 +576,8 @@ class StateValuesTests {
 	}
 
 	public static class Limits {
+
+		Optional<String> note;
 
 		int min;
 

@@ -480,8 +480,9 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 			if (bytes == null || value == null) {
 				return new Loaded(this.shard, null, stored.version(), 0);
 			}
-			return new Loaded(this.shard, StateValues.isImmutable(value) ? value : bytes, stored.version(),
-					bytes.length);
+			return StateValues.isImmutable(value)
+					? new Loaded(this.shard, value, stored.version(), LoadedValues.heapOfObjects(bytes))
+					: new Loaded(this.shard, bytes, stored.version(), bytes.length);
 		}
 
 		private DataAccessException translate(SQLException ex) {

@@ -18,8 +18,8 @@ final class LoadedValues {
 
 	private static final int ENTRY_BYTES = 300;
 
-	/** Objects take more room than their JSON. */
-	private static final int EXPANSION = 4;
+	/** A short text with its array and its reference. */
+	private static final int OBJECT_BYTES = 56;
 
 	/** Stands for a key whose last write has an unknown outcome. */
 	private static final Loaded IN_DOUBT = new Loaded(null, null, 0, 0);
@@ -133,7 +133,16 @@ final class LoadedValues {
 	}
 
 	private static long weight(ValueId id, @Nullable Loaded loaded) {
-		return (loaded != null) ? ENTRY_BYTES + 2L * id.key().length() + (long) EXPANSION * loaded.bytes() : 0;
+		return (loaded != null) ? ENTRY_BYTES + 2L * id.key().length() + loaded.bytes() : 0;
+	}
+
+	/** Estimates the heap for the objects that some JSON stands for, in bytes. */
+	static long heapOfObjects(byte[] json) {
+		long heap = 2L * json.length;
+		for (byte each : json) {
+			heap += (each == ',' || each == ':' || each == '[') ? OBJECT_BYTES : 0;
+		}
+		return heap;
 	}
 
 	/** Comparable, so that keys with equal hash codes cannot make a map slow. */
@@ -151,9 +160,9 @@ final class LoadedValues {
 	 *
 	 * @param value {@code null} if it has no value; its bytes if a caller could change it
 	 * @param version the version of its row; 0 if it has none
-	 * @param bytes the size of the value there
+	 * @param bytes the heap that the value takes
 	 */
-	record Loaded(@Nullable Shard shard, @Nullable Object value, long version, int bytes) {
+	record Loaded(@Nullable Shard shard, @Nullable Object value, long version, long bytes) {
 
 	}
 
