@@ -1,6 +1,7 @@
 package dev.sm.internal.routing.servlet;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 
+	/** Stands for a flush among the chunks. */
+	private static final byte[] FLUSH = {};
+
 	private final ServletOutputStream out;
 
 	private final Executor writer;
@@ -43,6 +47,8 @@ final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 
 	private final Consumer<Map<String, String>> beforeTrailers;
 
+	private long missing;
+
 	private boolean unsent = true;
 
 	private volatile List<? extends Header> trailers = List.of();
@@ -62,13 +68,25 @@ final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 		this.watcher = watcher;
 	}
 
-	void start() {
+	/**
+	 * @param length the length if its last byte must be written alone, otherwise -1.
+	 * Tomcat ends the response at that byte.
+	 */
+	void start(long length) {
+		this.missing = length;
 		this.out.setWriteListener(this);
 	}
 
 	@Override
 	public void add(byte[] chunk) {
-		this.chunks.add(chunk);
+		this.missing -= chunk.length;
+		if (this.missing == 0 && chunk.length > 0) {
+			int last = chunk.length - 1;
+			this.chunks.addAll(List.of(Arrays.copyOf(chunk, last), FLUSH, new byte[] { chunk[last] }));
+		}
+		else {
+			this.chunks.add(chunk);
+		}
 		write();
 	}
 
@@ -141,19 +159,21 @@ final class ResponseBody implements WriteListener, ProxiedRequest.Sink {
 		while (!this.over && this.writable && isReady()) {
 			boolean last = this.complete;
 			byte[] chunk = this.chunks.poll();
-			if (chunk != null) {
+			if (chunk != null && chunk != FLUSH) {
 				this.out.write(chunk);
 				this.unsent = true;
 				this.watcher.written(chunk.length);
+			}
+			// first: over HTTP/2, Tomcat would forget what does not fit the window at the
+			// end
+			else if (this.unsent || chunk != null) {
+				this.out.flush();
+				this.unsent = false;
 			}
 			else if (last) {
 				Optional.ofNullable(trailers()).ifPresent(this.beforeTrailers);
 				this.over = true;
 				this.watcher.ended();
-			}
-			else if (this.unsent) {
-				this.out.flush();
-				this.unsent = false;
 			}
 			else {
 				return;

@@ -336,7 +336,7 @@ final class ServletProxiedRequest implements ProxiedRequest {
 			this.response.setTrailerFields(stream::trailers);
 		}
 		this.stream = stream;
-		stream.start();
+		stream.start(this.blocks ? length : -1);
 		return stream;
 	}
 

@@ -1,5 +1,6 @@
 package dev.sm.internal.routing.forward;
 
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -406,6 +407,28 @@ class BrokenOwnerTests {
 			for (Socket socket : sockets) {
 				socket.close();
 			}
+		}
+	}
+
+	@Test
+	void theEndOfADownloadWaitsForTheClientsWindow() throws Exception {
+		String path = pathOverTomcatsHttp2();
+		serve((socket) -> answer(socket, "HTTP/1.1 200 OK\r\nContent-Length: 66000\r\n\r\n" + "x".repeat(66_000)));
+		try (Socket client = connect(PREFACE)) {
+			client.setSoTimeout(15_000);
+			write(client, frame(HEADERS, 5, 1, fields("GET", path)));
+			DataInputStream frames = new DataInputStream(client.getInputStream());
+			int received = 0;
+			while (received < 66_000) {
+				int head = frames.readInt();
+				frames.skipNBytes(5L + (head >> 8));
+				boolean data = (head & 0xff) == 0;
+				received += data ? head >> 8 : 0;
+				if (data && received == 65_535) {
+					write(client, frame(WINDOW_UPDATE, 0, 0, "\0\1\0\0") + frame(WINDOW_UPDATE, 0, 1, "\0\1\0\0"));
+				}
+			}
+			assertThat(received).isEqualTo(66_000);
 		}
 	}
 
