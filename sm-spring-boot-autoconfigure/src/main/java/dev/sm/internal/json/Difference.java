@@ -1,7 +1,5 @@
 package dev.sm.internal.json;
 
-import java.io.Externalizable;
-import java.io.ObjectOutputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.Buffer;
@@ -65,8 +63,8 @@ final class Difference {
 		protected Boolean computeValue(Class<?> type) {
 			List<Field> hidden = new ArrayList<>();
 			ReflectionUtils.doWithFields(type, hidden::add, (field) -> Modifier.isTransient(field.getModifiers()));
-			return !hidden.isEmpty() && (Externalizable.class.isAssignableFrom(type)
-					|| ReflectionUtils.findMethod(type, "writeObject", ObjectOutputStream.class) != null);
+			return !hidden.isEmpty() && Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
+				.anyMatch((method) -> method.getName().matches("writeObject|writeExternal"));
 		}
 	};
 
