@@ -18,7 +18,7 @@ import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connection to an owner, which corrects HttpCore in two ways. Thread-safe.
+ * Connection to an owner, which corrects HttpCore in three ways. Thread-safe.
  * <p>
  * It gives no data while reading is paused. HttpCore reads a chunked body until the
  * socket is empty, even if the client has no room for more. So each slow client would
@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * It reports a failure only after all that the owner has sent. An owner that leaves an
  * upload unread resets the connection, and HttpCore would drop the response.
+ * <p>
+ * It goes on decrypting after a TLS key update. HttpCore stops there to answer it, and
+ * then waits for the socket, although it may have the whole response.
  */
 final class OwnerSession implements IOSession {
 
@@ -229,6 +232,9 @@ final class OwnerSession implements IOSession {
 					this.handler.inputReady(session, null);
 				}
 				throw ex;
+			}
+			if (isOpen() && (getEventMask() & SelectionKey.OP_READ) != 0) {
+				this.handler.inputReady(session, null);
 			}
 		}
 
