@@ -75,6 +75,11 @@ public final class PlantedProxy implements AutoCloseable {
 
 		@Override
 		public List<Proxy> select(URI uri) {
+			if (String.valueOf(uri.getHost()).startsWith("10.")) {
+				// an example's address, to which a client of an earlier test still
+				// connects
+				return List.of(Proxy.NO_PROXY);
+			}
 			PlantedProxy.this.asked.add(uri);
 			return List.of(new Proxy(Proxy.Type.HTTP, new InetSocketAddress(PlantedProxy.this.server.getInetAddress(),
 					PlantedProxy.this.server.getLocalPort())));

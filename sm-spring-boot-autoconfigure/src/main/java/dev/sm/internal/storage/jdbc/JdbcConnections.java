@@ -12,6 +12,7 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
+import com.zaxxer.hikari.pool.HikariPool;
 import dev.sm.internal.schema.Schema;
 import org.jspecify.annotations.Nullable;
 
@@ -152,6 +153,19 @@ final class JdbcConnections implements AutoCloseable {
 			}
 			finally {
 				inTime.complete(true);
+				shutDownIfClosed();
+			}
+		}
+
+		/** Hikari starts a pool on first use, and misses a close during that start. */
+		private void shutDownIfClosed() {
+			if (isClosed() && getHikariPoolMXBean() instanceof HikariPool started) {
+				try {
+					started.shutdown();
+				}
+				catch (InterruptedException ex) {
+					Thread.currentThread().interrupt();
+				}
 			}
 		}
 
