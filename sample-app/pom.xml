@@ -102,7 +102,7 @@
   </dependencies>
 
   <profiles>
-    <!-- docs/aot.md -->
+    <!-- docs/production.md -->
     <profile>
       <id>aot</id>
       <properties>

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Does what docs/aot.md says with the sample: processes it ahead of time, starts it so, then with a class archive,
+# Does what docs/production.md says with the sample: processes it ahead of time, starts it so, then with a class archive,
 # then, where the JVM has one, with an AOT cache: run.sh [FOLDER]. Fails where an instance does not own all its shards.
 # Needs a JDK, Maven, curl, the port 18080, and sm in the local Maven repository. JAVA_HOME says which JVM, as it does
 # for Maven. It builds in a copy, so that nothing of it is left where others build.
@@ -63,4 +63,4 @@ if "$java" -XX:AOTCacheOutput="$work/none.aot" -version >/dev/null 2>&1; then
 else
   echo "this JVM has none (Java 25 and newer do)"
 fi
-echo "as in docs/aot.md"
+echo "as in docs/production.md"

@@ -39,7 +39,7 @@ import org.springframework.web.client.RestClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Does what docs/migration.md says, step by step, with the bodies that stand there, and
+ * Does what docs/cache-nodes.md says, step by step, with the bodies that stand there, and
  * sees what it says that one sees: an application on four real servers.
  */
 @Tag("full")
@@ -145,7 +145,7 @@ class RunbookTests {
 
 	/** The numbered steps and the abort, by their words in bold. */
 	private static Map<String, String> steps() throws IOException {
-		String page = Files.readString(Path.of("../docs/migration.md"), StandardCharsets.UTF_8);
+		String page = Files.readString(Path.of("../docs/cache-nodes.md"), StandardCharsets.UTF_8);
 		String runbook = page.substring(page.indexOf("## Add a node"), page.indexOf("## Modes"));
 		Map<String, String> steps = new LinkedHashMap<>();
 		Matcher step = Pattern.compile("(?m)^(?:\\d\\. )?\\*\\*([^*]+)\\*\\*((?:.|\\n)*?)(?=^\\d\\. |^\\*\\*|^To |\\z)")

@@ -230,7 +230,7 @@ public final class InitialPhaseLoader {
 				throw new InvalidPoolException(settings.name(),
 						"places keys differently than its nodes expect: its continuum, hash, hash-tag, or a label or"
 								+ " index has changed. Restore the old configuration, or delete the record '"
-								+ names.encoded() + "' on all nodes. See docs/migration.md#keys-may-not-be-found");
+								+ names.encoded() + "' on all nodes. See docs/cache-nodes.md#keys-may-not-be-found");
 			}
 		}
 	}

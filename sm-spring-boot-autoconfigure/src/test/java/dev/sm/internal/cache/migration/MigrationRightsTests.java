@@ -40,7 +40,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("full")
 class MigrationRightsTests {
 
-	/** As docs/migration.md lists them. */
+	/** As docs/cache-nodes.md lists them. */
 	private static final String[] RIGHTS = { "~app:*", "~sm:*", "-@all", "+@read", "+@write", "+@scripting",
 			"+@connection", "+@transaction", "-@dangerous", "+time", "+restore", "+client|list", "+client|kill" };
 
