@@ -22,12 +22,6 @@ class CacheSnippets {
 		this.cache = cache;
 	}
 
-	// tag::load[]
-	User user(String id) {
-		return this.cache.getOrLoad("user:" + id, User.class, Duration.ofMinutes(10), () -> new User("Grace"));
-	}
-	// end::load[]
-
 	// tag::verbs[]
 	void verbs(Shard shard) {
 		this.cache.set("user:42", new User("Ada"), Duration.ofMinutes(10));
