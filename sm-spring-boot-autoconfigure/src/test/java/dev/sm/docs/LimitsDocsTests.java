@@ -24,7 +24,9 @@ class LimitsDocsTests {
 	@Test
 	void everyLimitHasItsTest() throws IOException {
 		String section = Files.readString(PAGE);
-		List<String> rows = section.lines().filter((line) -> line.startsWith("|")).skip(2).toList();
+		List<String> rows = section.lines()
+			.filter((line) -> line.startsWith("| ") && !line.startsWith("| what |"))
+			.toList();
 		assertThat(rows).hasSizeGreaterThan(20).allSatisfy((row) -> assertThat(row).matches(ROW));
 		ROW.matcher(section)
 			.results()
