@@ -53,11 +53,9 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-            # keep the id after a restart, for recovery-grace
+            # keep the id after a restart
             - name: SM_PARTICIPANT_ID
               value: "$(POD_NAME)"
-            - name: SM_BALANCE_RECOVERY_GRACE
-              value: 60s
             - name: SM_COORDINATION_TYPE
               value: etcd
             - name: SM_COORDINATION_ETCD_ENDPOINTS

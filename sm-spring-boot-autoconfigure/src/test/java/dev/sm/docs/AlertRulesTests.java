@@ -144,7 +144,9 @@ class AlertRulesTests {
 
 		this.processes.stopDatabase();
 		awaitAlerts("SmSessionLost", "SmNoController", "SmStoreErrors");
-		assertThat(Files.readString(RULES).split("- alert: ")).as("rules").hasSize(1 + this.fired.size());
+		// this application has no state; sm-alerts-tests.yml fires that rule
+		assertThat(Files.readString(RULES).split("- alert: (?!SmStateLost)")).as("rules")
+			.hasSize(1 + this.fired.size());
 	}
 
 	private void add(int regions, String tag, String pin) {

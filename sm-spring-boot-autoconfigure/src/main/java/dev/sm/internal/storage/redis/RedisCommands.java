@@ -85,7 +85,7 @@ final class RedisCommands {
 		if (connection.cluster() != null) {
 			return CompletableFuture.failedFuture(new NodeCommandException(
 					"node '" + this.node + "' is a Redis Cluster, which does not support migrations."
-							+ " Configure its servers as nodes of the pool instead",
+							+ " Use servers without cluster mode as nodes instead",
 					null));
 		}
 		return this.migration.send(connection, command);
@@ -153,7 +153,7 @@ final class RedisCommands {
 		if (connection.cluster() != null) {
 			return CompletableFuture.failedFuture(new NodeCommandException(
 					"node '" + this.node + "' is a Redis Cluster, which does not support fenced writes."
-							+ " Configure its servers as nodes of the pool instead",
+							+ " Use servers without cluster mode as nodes instead",
 					null));
 		}
 		if (command instanceof NodeCommand.RaiseFence) {

@@ -45,7 +45,7 @@ final class RespCommands {
 		if (connection.cluster() != null) {
 			return CompletableFuture.failedFuture(new NodeCommandException(
 					"node '" + node
-							+ "' is a Redis Cluster: use its own connection factory, or configure its servers as nodes",
+							+ "' is a Redis Cluster: use its own connection factory, or nodes without cluster mode",
 					null));
 		}
 		if (resp.atomic()) {
