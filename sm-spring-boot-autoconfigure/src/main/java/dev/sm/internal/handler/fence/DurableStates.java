@@ -233,16 +233,14 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 			}
 		}
 
-		/** Loads with the lock, which waits for a commit that is still on its way. */
+		/**
+		 * Loads with the lock, which waits for a commit that is still on its way. The row
+		 * gets a new version, and stays even without a value. So a late statement fails.
+		 */
 		private Loaded settle() {
 			Pending pending = begin(false);
 			try {
-				Stored current = pending.lock(SETTLE_SECONDS);
-				if (current.value() == null) {
-					current = encode(null);
-					pending.store(current);
-				}
-				pending.written = decode(current);
+				pending.written = decode(pending.lock(SETTLE_SECONDS));
 				return pending.written;
 			}
 			catch (SQLException ex) {

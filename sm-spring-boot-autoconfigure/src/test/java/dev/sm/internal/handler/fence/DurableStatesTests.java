@@ -106,6 +106,7 @@ class DurableStatesTests {
 		this.pool.setAutoCommit(!product.equals("mysql"));
 		keepsItsPromises();
 		repeatableReadSeesOneSnapshot();
+		lateInsertFailsOnceTheKeyWasReadAsAbsent();
 		timeoutOfATransactionEndsItsWaitForAKey();
 		valueInDoubtIsReadWhileItsRowIsLocked();
 		updateIsOneStatementThatNeverOverwritesAnotherWriter();
@@ -349,6 +350,19 @@ class DurableStatesTests {
 			assertThat(this.threads.submit(() -> this.texts.get("locked"))).succeedsWithin(Duration.ofSeconds(15))
 				.isEqualTo("a");
 		});
+	}
+
+	private void lateInsertFailsOnceTheKeyWasReadAsAbsent() {
+		KeyedState<String> late = new Owner(this.owner.shard.epoch(), 1 << 24).texts;
+		assertThat(late.get("delayed")).isNull();
+		this.refuseWrites.set(true);
+		assertThatRuntimeException().isThrownBy(() -> append("delayed", "a"));
+		this.refuseWrites.set(false);
+		assertThat(this.texts.get("delayed")).isNull();
+		// the same statement as the one that failed
+		assertThatExceptionOfType(OptimisticLockingFailureException.class)
+			.isThrownBy(() -> late.update("delayed", (old) -> "a"));
+		assertThat(append("delayed", "b")).isEqualTo("b");
 	}
 
 	private void oldSnapshotIsNotKept() {
