@@ -74,8 +74,7 @@ final class HandlerValues {
 	}
 
 	/** Returns the bytes of what a method has returned. */
-	byte[] encode(Object returned, HandlerMethod method) {
-		Object value = still(returned, method.method().getReturnType());
+	byte[] encode(Object value, HandlerMethod method) {
 		Type declared = method.returnType();
 		Type read = Objects.requireNonNullElse(this.taken,
 				StateValues.isValue(value.getClass()) ? declared : value.getClass());
@@ -101,18 +100,6 @@ final class HandlerValues {
 			dropAfterSnapshot(shard, drop);
 		}
 		return writer;
-	}
-
-	/** Copies a thread-safe collection, which requests may change while it is checked. */
-	private static Object still(Object value, Class<?> type) {
-		String name = value.getClass().getName();
-		if (!(name.startsWith("java.util.concurrent.Concurrent")
-				|| name.startsWith("java.util.Collections$Synchronized"))) {
-			return value;
-		}
-		synchronized (value) {
-			return detached(value, type);
-		}
 	}
 
 	private ShardSnapshots.Writer leave(Shard shard, HandlerMethod source) throws HandoffBlockedException {

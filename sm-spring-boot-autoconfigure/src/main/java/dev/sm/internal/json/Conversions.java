@@ -9,7 +9,6 @@ import java.time.ZonedDateTime;
 import java.time.temporal.TemporalAccessor;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -32,9 +31,10 @@ import tools.jackson.databind.type.CollectionType;
 import tools.jackson.databind.type.MapType;
 
 /**
- * Check that a stored part survives when Jackson reads it as a type of the JDK. Another
- * release may have written it as another type, and Jackson converts whatever it can. What
- * the application's own constructors and deserializers make of a part is not checked.
+ * Check that a stored part survives when Jackson reads it as a type of the JDK, or as any
+ * map or collection. Another release may have written it as another type, and Jackson
+ * converts whatever it can. What the application's own constructors and deserializers
+ * make of a part is not checked.
  */
 @SuppressWarnings("serial")
 final class Conversions extends ValueDeserializerModifier {
@@ -66,13 +66,13 @@ final class Conversions extends ValueDeserializerModifier {
 	@Override
 	public ValueDeserializer<?> modifyCollectionDeserializer(DeserializationConfig config, CollectionType type,
 			BeanDescription.Supplier bean, ValueDeserializer<?> standard) {
-		return (mayChange(type.getRawClass()) && type.isTypeOrSubTypeOf(Set.class)) ? new Checked(standard) : standard;
+		return new Checked(standard);
 	}
 
 	@Override
 	public ValueDeserializer<?> modifyMapDeserializer(DeserializationConfig config, MapType type,
 			BeanDescription.Supplier bean, ValueDeserializer<?> standard) {
-		return mayChange(type.getRawClass()) ? new Checked(standard) : standard;
+		return new Checked(standard);
 	}
 
 	@Override

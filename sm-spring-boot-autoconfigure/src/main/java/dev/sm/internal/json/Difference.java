@@ -1,6 +1,7 @@
 package dev.sm.internal.json;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.nio.Buffer;
 import java.util.ArrayList;
@@ -19,7 +20,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Properties;
-import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -57,20 +57,29 @@ final class Difference {
 
 	};
 
-	/** A class with a serial form of its own may keep its state in transient fields. */
+	/**
+	 * A class may keep state in fields that it inherits from the JDK, or in transient
+	 * ones if it has a serial form of its own.
+	 */
 	private static final ClassValue<Boolean> HIDES_STATE = new ClassValue<>() {
 		@Override
 		protected Boolean computeValue(Class<?> type) {
-			List<Field> hidden = new ArrayList<>();
-			ReflectionUtils.doWithFields(type, hidden::add, (field) -> Modifier.isTransient(field.getModifiers()));
-			return !hidden.isEmpty() && Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
+			boolean serial = Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
 				.anyMatch((method) -> method.getName().matches("writeObject|writeExternal"));
+			List<Field> hidden = new ArrayList<>();
+			ReflectionUtils.doWithFields(type, hidden::add,
+					(field) -> !Modifier.isStatic(field.getModifiers())
+							&& (Fingerprint.isOfJdk(field.getDeclaringClass())
+									|| (serial && Modifier.isTransient(field.getModifiers()))));
+			return !hidden.isEmpty();
 		}
 	};
 
-	/** The collections of libraries that are no more than their elements. */
+	/** The collections that may come back as another class. All others must not. */
 	private static final Pattern PLAIN_COLLECTIONS = Pattern
-		.compile("kotlin\\.|org\\.hibernate\\.|com\\.google\\..*Immutable");
+		.compile("kotlin\\.|org\\.hibernate\\.|com\\.google\\..*Immutable|java\\.util\\.(concurrent\\.)?"
+				+ "(Abstract|Array|Collections.(?!AsLIFO)|Concurrent|CopyOnWrite|\\w*Enum|Hash|Immutable|Linked"
+				+ "|Properties|ReverseOrder|Sequenced|Stack|Tree|Vector)");
 
 	/** The constants of a class whose other objects nobody can create. */
 	private static final ClassValue<List<Object>> SINGLETONS = new ClassValue<>() {
@@ -93,19 +102,26 @@ final class Difference {
 	private Difference() {
 	}
 
-	/** Returns a text such as {@code .items[].price changes}, or {@code null}. */
-	static @Nullable String between(Object value, @Nullable Object copy) {
-		return new Difference().find(value, copy);
+	/**
+	 * Returns a text such as {@code .items[].price changes}, or {@code null}.
+	 * @param content the value, or its elements at the time when it was written
+	 */
+	static @Nullable String between(Object value, Object content, @Nullable Object copy) {
+		return new Difference().find(value, content, copy);
 	}
 
 	private @Nullable String find(@Nullable Object value, @Nullable Object copy) {
+		return find(value, value, copy);
+	}
+
+	private @Nullable String find(@Nullable Object value, @Nullable Object content, @Nullable Object copy) {
 		if (value == null || copy == null) {
 			return (value == null && copy == null) ? null : becomes(value, copy);
 		}
-		if (value instanceof Map<?, ?> map && copy instanceof Map<?, ?> other) {
+		if (content instanceof Map<?, ?> map && copy instanceof Map<?, ?> other) {
 			return inContainer(value, copy, inEntries(map, other));
 		}
-		if (value instanceof Collection<?> all && copy instanceof Collection<?> other
+		if (content instanceof Collection<?> all && copy instanceof Collection<?> other
 				&& (value instanceof Set) == (copy instanceof Set)) {
 			return inContainer(value, copy, inElements(all, other));
 		}
@@ -145,7 +161,7 @@ final class Difference {
 			return (value.equals(copy) && value.toString().equals(copy.toString())) ? null : " changes";
 		}
 		if (HIDES_STATE.get(type) && !value.equals(copy) && !value.toString().equals(copy.toString())) {
-			return " loses what " + type(value) + " keeps in transient fields";
+			return " loses what " + type(value) + " keeps in transient fields, or in those of the JDK";
 		}
 		if (SINGLETONS.get(type).contains(value) && !value.equals(copy)) {
 			return " is a constant, and would become a second " + type(value) + " (use an enum or a record)";
@@ -207,8 +223,7 @@ final class Difference {
 		if (value.getClass() == copy.getClass()) {
 			return Fingerprint.isOfJdk(value.getClass()) ? null : inFields(value, copy);
 		}
-		if ((value instanceof Queue && (isSorted(value) || type(value).endsWith("LIFOQueue")))
-				|| hasOwnRules(value.getClass())) {
+		if (!isPlain(value.getClass())) {
 			return becomes(value, copy);
 		}
 		if (((isSorted(value) && !isSorted(copy)) || (isThreadSafe(value) && !isThreadSafe(copy)))
@@ -237,13 +252,11 @@ final class Difference {
 		return trial.keySet().iterator().next().equals(2);
 	}
 
-	/** Whether a class has fields or methods that a collection of the JDK lacks. */
-	private static boolean hasOwnRules(Class<?> type) {
-		boolean adds = !FIELDS.get(type).isEmpty();
-		for (Class<?> base = type; !Fingerprint.isOfJdk(base); base = base.getSuperclass()) {
-			adds = adds || Stream.of(base.getDeclaredMethods()).anyMatch((method) -> !method.isSynthetic());
-		}
-		return adds && !PLAIN_COLLECTIONS.matcher(type.getName()).lookingAt();
+	/** Whether a class is a plain collection, or adds nothing to one. */
+	private static boolean isPlain(Class<?> type) {
+		return PLAIN_COLLECTIONS.matcher(type.getName()).lookingAt()
+				|| (FIELDS.get(type).isEmpty() && Stream.of(type.getDeclaredMethods()).allMatch(Method::isSynthetic)
+						&& !Fingerprint.isOfJdk(type) && isPlain(type.getSuperclass()));
 	}
 
 	private @Nullable String inElements(Collection<?> all, Collection<?> copy) {
@@ -293,9 +306,10 @@ final class Difference {
 		return map.entrySet().stream().map((entry) -> Arrays.asList(entry.getKey(), entry.getValue())).toList();
 	}
 
+	/** Half of the maximum counts as no limit, because the size may change meanwhile. */
 	private static long capacity(Object value) {
-		return (value instanceof BlockingQueue<?> queue)
-				? Math.min((long) queue.size() + queue.remainingCapacity(), Integer.MAX_VALUE) : Integer.MAX_VALUE;
+		return Math.min(Integer.MAX_VALUE / 2, (value instanceof BlockingQueue<?> queue)
+				? (long) queue.size() + queue.remainingCapacity() : Long.MAX_VALUE);
 	}
 
 	private static boolean isSorted(Object value) {

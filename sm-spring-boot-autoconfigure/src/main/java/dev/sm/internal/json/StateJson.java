@@ -4,9 +4,15 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
 import java.sql.Date;
 import java.sql.Time;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.ConcurrentModificationException;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -51,7 +57,6 @@ import tools.jackson.databind.annotation.JsonNaming;
 import tools.jackson.databind.cfg.ConstructorDetector;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperConfig;
-import tools.jackson.databind.cfg.MutableConfigOverride;
 import tools.jackson.databind.deser.std.FromStringDeserializer;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.introspect.Annotated;
@@ -114,8 +119,6 @@ public final class StateJson {
 				.withCreatorVisibility(Visibility.ANY))
 			// so that a new field keeps the value of its initializer
 			.constructorDetector(ConstructorDetector.DEFAULT.withAllowImplicitWithDefaultConstructor(false))
-			.withConfigOverride(Optional.class, StateJson::omitNull)
-			.withConfigOverride(JsonNode.class, StateJson::omitNull)
 			.setDefaultTyping(new Subtypes())
 			.addModule(new SimpleModule("keys").setSerializerModifier(new KeyWriters())
 				.setKeyDeserializers(new KeyReaders()))
@@ -127,12 +130,6 @@ public final class StateJson {
 			// another release may have more fields, but must not round one
 			.disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
 			.build();
-	}
-
-	/** A stored {@code null} would come back as the empty value. */
-	private static void omitNull(MutableConfigOverride type) {
-		type.setIncludeAsProperty(
-				JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS));
 	}
 
 	private static <T> SimpleModule asText(Class<T> type, Function<String, T> parser) {
@@ -178,11 +175,20 @@ public final class StateJson {
 		JsonMapper mapper = mapper(readAs);
 		String difference;
 		try {
-			byte[] json = mapper.writerFor(mapper.constructType(writtenAs)).writeValueAsBytes(value);
+			JavaType type = mapper.constructType(writtenAs);
+			Object content = value;
+			if ((type.isMapLikeType() || type.isCollectionLikeType()) && Fingerprint.isOfJdk(type.getRawClass())) {
+				// all of these have the same JSON
+				type = type.isMapLikeType()
+						? mapper.getTypeFactory().constructMapType(Map.class, type.getKeyType(), type.getContentType())
+						: mapper.getTypeFactory().constructCollectionType(Collection.class, type.getContentType());
+				content = elements(value);
+			}
+			byte[] json = mapper.writerFor(type).writeValueAsBytes(content);
 			Object copy = mapper.readValue(json, mapper.constructType(readAs));
-			difference = Difference.between(value, copy);
+			difference = Difference.between(value, content, copy);
 			if (difference == null) {
-				Class<?> shared = MutableObjects.duplicated(value, copy);
+				Class<?> shared = MutableObjects.duplicated(content, copy);
 				if (shared != null) {
 					throw new IllegalArgumentException("a " + readAs.getTypeName() + " would not come back equal: one "
 							+ shared.getTypeName() + " is in it twice, and would come back as two objects. "
@@ -194,8 +200,38 @@ public final class StateJson {
 		catch (JacksonException ex) {
 			difference = describe(ex);
 		}
+		catch (ConcurrentModificationException ex) {
+			difference = " changes";
+		}
 		throw new IllegalArgumentException("a " + readAs.getTypeName() + " would not come back equal: value"
 				+ difference + FIX + ". Copy what other threads change meanwhile");
+	}
+
+	/**
+	 * Copies the elements of a map or a collection that other threads may change. Each
+	 * thread-safe one allows these calls. Returns the value itself if a copy merges some.
+	 */
+	private static Object elements(Object value) {
+		// a key that is removed and added meanwhile may be seen twice
+		for (int attempt = 0; attempt < 3; attempt++) {
+			List<Object> seen = new ArrayList<>();
+			Map<Object, Object> entries = new LinkedHashMap<>();
+			if (value instanceof Map<?, ?> map) {
+				map.forEach((key, each) -> {
+					seen.add(key);
+					entries.put(key, each);
+				});
+			}
+			else {
+				Collections.addAll(seen, ((Collection<?>) value).toArray());
+			}
+			Collection<?> kept = (value instanceof Map) ? entries.keySet()
+					: (value instanceof Set) ? new LinkedHashSet<>(seen) : seen;
+			if (kept.size() == seen.size()) {
+				return (value instanceof Map) ? entries : kept;
+			}
+		}
+		return value;
 	}
 
 	/**
@@ -278,6 +314,15 @@ public final class StateJson {
 					: null;
 			return (named != null && ReflectionUtils.findField(member.getDeclaringClass(), named.value()) != null)
 					? named.value() : super.findImplicitPropertyName(config, member);
+		}
+
+		/** A stored {@code null} would come back as the empty value of such a type. */
+		@Override
+		public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated part) {
+			return (part instanceof AnnotatedMember
+					&& (part.getType().isReferenceType() || part.getRawType() == JsonNode.class))
+							? JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS)
+							: JsonInclude.Value.empty();
 		}
 
 		@Override

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.PriorityQueue;
 import java.util.Properties;
@@ -49,12 +50,16 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.WeakHashMap;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 
 import javax.xml.datatype.DatatypeFactory;
 import javax.xml.datatype.XMLGregorianCalendar;
@@ -72,6 +77,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.annotation.JsonSerialize;
 import tools.jackson.databind.ser.std.ToStringSerializer;
 
@@ -338,8 +344,8 @@ class StateValuesTests {
 			}
 		};
 		for (Object map : List.of(new TreeMap<>(String.CASE_INSENSITIVE_ORDER), new Properties(defaults),
-				new LinkedCaseInsensitiveMap<>(), new LinkedHashMap<>(4, 1, true), bounded,
-				Collections.unmodifiableMap(new TreeMap<>(String.CASE_INSENSITIVE_ORDER)))) {
+				new LinkedCaseInsensitiveMap<>(), new LinkedHashMap<>(4, 1, true), bounded, new IdentityHashMap<>(),
+				new WeakHashMap<>(), Collections.unmodifiableMap(new TreeMap<>(String.CASE_INSENSITIVE_ORDER)))) {
 			assertThatIllegalArgumentException()
 				.isThrownBy(() -> copy(map, generic(Map.class, String.class, String.class)));
 		}
@@ -423,6 +429,44 @@ class StateValuesTests {
 		assertThatIllegalArgumentException().isThrownBy(() -> copy(failure, RuntimeException.class));
 	}
 
+	@Test
+	void collectionMayChangeWhileItIsWritten() {
+		for (Collection<Intruder> all : List.<Collection<Intruder>>of(new CopyOnWriteArraySet<>(),
+				new LinkedBlockingQueue<>(), Collections.newSetFromMap(new ConcurrentHashMap<>()),
+				Collections.synchronizedList(new ArrayList<>()))) {
+			all.add(new Intruder(all::clear));
+			assertThat((Collection<?>) copy(all,
+					generic((all instanceof Set) ? Set.class : Collection.class, Intruder.class)))
+				.hasSize(1);
+			assertThat(all).isEmpty();
+		}
+		Map<String, Intruder> map = new ConcurrentHashMap<>();
+		for (Object view : List.of(map, Collections.unmodifiableMap(map))) {
+			map.put("a", new Intruder(map::clear));
+			assertThat((Map<?, ?>) copy(view, generic(ConcurrentHashMap.class, String.class, Intruder.class)))
+				.hasSize(1);
+		}
+	}
+
+	@Test
+	void noCollectionMergesItsElements() {
+		Set<Card> same = Collections.newSetFromMap(new IdentityHashMap<>());
+		Collections.addAll(same, new Card("a"), new Card("a"));
+		assertThatIllegalArgumentException().isThrownBy(() -> copy(same, generic(Set.class, Card.class)));
+		assertThat(decode("[1,2]", Numbers.class)).isEqualTo(Set.of(1, 2));
+		assertThatIllegalArgumentException().isThrownBy(() -> decode("[1,1]", Numbers.class));
+		byte[] stored = StateValues.encode(Map.of(new Card("a"), 1, new Card("b"), 2),
+				generic(Map.class, Card.class, Integer.class));
+		assertThatIllegalArgumentException().isThrownBy(() -> StateValues.decode(stored, Counts.class));
+	}
+
+	@Test
+	void stateThatIsInheritedFromTheJdkIsNotLost() {
+		Sum sum = new Sum();
+		sum.update(1);
+		assertThatIllegalArgumentException().isThrownBy(() -> copy(sum, Sum.class));
+	}
+
 	private static Object copy(Object value, Type type) {
 		return StateValues.decode(StateValues.encode(value, type), type);
 	}
@@ -442,6 +486,42 @@ class StateValuesTests {
 
 	private static Object decode(String json, Type type) {
 		return StateValues.decode(json.getBytes(StandardCharsets.UTF_8), type);
+	}
+
+	/** Acts as another thread would while it is written. */
+	static final class Intruder {
+
+		private transient Runnable action;
+
+		Intruder(Runnable action) {
+			this.action = action;
+		}
+
+		@JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+		static Intruder of(String text) {
+			return new Intruder(null);
+		}
+
+		@JsonValue
+		String text() {
+			this.action.run();
+			return "a";
+		}
+
+	}
+
+	@SuppressWarnings("serial")
+	static class Numbers extends HashSet<Integer> {
+
+	}
+
+	@SuppressWarnings("serial")
+	static class Counts extends HashMap<Nothing, Integer> {
+
+	}
+
+	static class Sum extends CRC32 {
+
 	}
 
 	record Box(Object content) {
@@ -578,6 +658,14 @@ class StateValuesTests {
 	public static class Limits {
 
 		Optional<String> note;
+
+		OptionalInt step;
+
+		OptionalDouble rate;
+
+		AtomicReference<String> last;
+
+		JsonNode extra;
 
 		int min;
 
