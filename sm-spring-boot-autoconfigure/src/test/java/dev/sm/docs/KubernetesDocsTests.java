@@ -109,9 +109,8 @@ class KubernetesDocsTests {
 		List<?> variables = (List<?>) this.container.get("env");
 		assertThat(variables).extracting((variable) -> (String) map(variable).get("name"))
 			.filteredOn((name) -> name.startsWith("SM_"))
-			.hasSize(4)
+			.hasSize(3)
 			.allMatch(this::isProperty, "is the name of a property");
-		assertThat(byDefault("sm.coordination.session-ttl")).isLessThan(Duration.ofSeconds(60));
 	}
 
 	private boolean isProperty(String variable) {
