@@ -26,6 +26,17 @@ public interface Tenure {
 		return null;
 	}
 
+	/** The name of its service in fences, if it has one; see {@link TestPrefix}. */
+	default @Nullable String fencedService() {
+		return null;
+	}
+
+	/** The {@link #fencedService()} of any shard. */
+	static String fencedService(Shard shard) {
+		String name = (shard instanceof Tenure tenure) ? tenure.fencedService() : null;
+		return (name != null) ? name : shard.service();
+	}
+
 	/** The {@link #acceptance()} of any shard. */
 	static CompletionStage<?> accepted(Shard shard) {
 		return (shard instanceof Tenure tenure) ? tenure.acceptance() : CompletableFuture.completedFuture(null);

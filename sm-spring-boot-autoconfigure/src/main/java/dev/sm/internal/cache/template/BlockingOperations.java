@@ -16,6 +16,7 @@ import dev.sm.internal.cache.loading.Loads;
 import dev.sm.internal.cache.loading.ReadThroughLoad;
 import dev.sm.internal.cache.pool.KeyScan;
 import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.ownership.Tenure;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.storage.Fence;
@@ -167,7 +168,7 @@ public class BlockingOperations implements ShardedOperations {
 		if (shard.epoch() <= 0) {
 			throw new ShardNotHeldException(shard.service(), shard.id(), shard.epoch());
 		}
-		return new Fence(shard.service() + "/" + shard.id(), shard.epoch());
+		return new Fence(Tenure.fencedService(shard) + "/" + shard.id(), shard.epoch());
 	}
 
 	@Override

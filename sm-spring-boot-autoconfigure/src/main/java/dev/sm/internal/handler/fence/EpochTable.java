@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
+import dev.sm.internal.ownership.Tenure;
 import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.Shard;
@@ -207,7 +208,7 @@ final class EpochTable {
 	record Row(String service, String shard, long epoch) {
 
 		static Row of(Shard shard) {
-			return new Row(PortableName.of(shard.service()), PortableName.of(shard.id()), shard.epoch());
+			return new Row(PortableName.of(Tenure.fencedService(shard)), PortableName.of(shard.id()), shard.epoch());
 		}
 
 	}

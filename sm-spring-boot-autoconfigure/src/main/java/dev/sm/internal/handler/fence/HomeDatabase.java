@@ -23,6 +23,7 @@ import javax.sql.DataSource;
 import dev.sm.internal.handler.fence.EpochTable.Row;
 import dev.sm.internal.ownership.CountedShard;
 import dev.sm.internal.ownership.RetiredShards;
+import dev.sm.internal.ownership.Tenure;
 import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.Shard;
@@ -120,7 +121,7 @@ final class HomeDatabase {
 	 * @param held the shards that this participant has received, added or not
 	 */
 	void raise(Shard shard, Supplier<? extends Collection<Shard>> held) {
-		fence(shard.service(), retired(shard));
+		fence(Tenure.fencedService(shard), retired(shard));
 		if (!this.raised.containsKey(shard)) {
 			this.batch.lock();
 			try {
@@ -177,7 +178,7 @@ final class HomeDatabase {
 	}
 
 	boolean isRaised(Shard shard) {
-		return this.raised.getOrDefault(shard, false) && isFenced(shard.service(), retired(shard));
+		return this.raised.getOrDefault(shard, false) && isFenced(Tenure.fencedService(shard), retired(shard));
 	}
 
 	private boolean isFenced(String service, RetiredShards retired) {

@@ -39,6 +39,8 @@ final class OwnedShard implements CountedShard, Tenure {
 
 	private volatile boolean removed;
 
+	private volatile @Nullable String fencedService;
+
 	private volatile @Nullable PlannedDrop plannedDrop;
 
 	private final CompletableFuture<Boolean> acceptance = new CompletableFuture<>();
@@ -138,6 +140,16 @@ final class OwnedShard implements CountedShard, Tenure {
 		if (ShardCount.isFixed(this.id, count.count())) {
 			this.fixed = count;
 		}
+		return this;
+	}
+
+	@Override
+	public @Nullable String fencedService() {
+		return this.fencedService;
+	}
+
+	OwnedShard fencedAs(String service) {
+		this.fencedService = service;
 		return this;
 	}
 

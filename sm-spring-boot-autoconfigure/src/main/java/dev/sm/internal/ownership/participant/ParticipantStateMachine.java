@@ -14,6 +14,7 @@ import dev.sm.internal.ownership.HandoffSupport;
 import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.TestPrefix;
 import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.NextOwner;
 import dev.sm.internal.ownership.document.ShardCount;
@@ -43,6 +44,8 @@ public final class ParticipantStateMachine {
 	private final String id;
 
 	private final ServiceSettings service;
+
+	private final String fencedService;
 
 	private final ServiceState state;
 
@@ -86,6 +89,7 @@ public final class ParticipantStateMachine {
 			ServiceCache cache, ActionQueue out, SafetyInvariants rules, LongSupplier clock) {
 		this.id = settings.participantId();
 		this.service = service;
+		this.fencedService = TestPrefix.fencedService(settings.prefix(), service.service());
 		this.state = state;
 		this.cache = cache;
 		this.out = out;
@@ -102,6 +106,7 @@ public final class ParticipantStateMachine {
 		boolean bounded = this.service.ownership() == OwnershipMode.EXCLUSIVE && this.rules.endsWithSession();
 		return new OwnedShard(this.service.service(), shard, (spec != null) ? spec.task() : null, epoch, this.clock,
 				bounded ? this.session : null)
+			.fencedAs(this.fencedService)
 			.under(Objects.requireNonNullElseGet(this.state.count(), () -> new ShardCount(this.service.count(), null)));
 	}
 
