@@ -13,25 +13,26 @@ import dev.sm.internal.handler.ShardRefreshTimer;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.lifecycle.ParticipantAddress;
 import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
-import dev.sm.internal.ownership.lifecycle.UnpausedLifecycle;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.manager.ShardManagerException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
  * Lifecycle of shard ownership within that of the application. It acquires shards once
  * the port of the web server is open, so that requests can reach them, and hands them off
- * before the web server closes.
+ * before the web server closes. A paused context owns no shards, and so runs no jobs.
  */
-final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitializingSingleton {
+final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingleton, DisposableBean {
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnershipLifecycle.class);
 
@@ -54,7 +55,8 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 
 	private boolean mayOwn;
 
-	private final CountDownLatch stopped = new CountDownLatch(1);
+	/** Open while this is not running. */
+	private volatile CountDownLatch stopped = new CountDownLatch(0);
 
 	OwnershipLifecycle(SmProperties properties, ConfigurableApplicationContext context, ShardingRuntime runtime,
 			ShardStates states, ShardCallbacks callbacks, ApplicationJobs jobs, List<ShardRefreshTimer> refreshTimers) {
@@ -72,6 +74,8 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 	public void afterSingletonsInstantiated() {
 		KeyedStateBeans.create(this.context.getBeanFactory());
 		this.mayOwn = this.callbacks.registerWith(this.runtime);
+		this.refreshTimers.forEach(this.runtime::addListener);
+		this.runtime.exited().thenAccept(this::exit);
 		Environment environment = this.context.getEnvironment();
 		boolean named = StringUtils.hasText(this.properties.service())
 				|| StringUtils.hasText(environment.getProperty("spring.application.name"));
@@ -85,7 +89,7 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 
 	@Override
 	public void start() {
-		super.start();
+		this.stopped = new CountDownLatch(1);
 		URI address = ParticipantAddress.of(this.properties.participant().address(), this.context.getEnvironment());
 		this.states.repository().start();
 		this.states.serveAt(StatesConfiguration.source(address, this.context));
@@ -93,21 +97,21 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 		this.states.trust(this.runtime.witness(), () -> this.runtime.status().sessionId());
 		this.states.offers()
 			.connect(this.runtime::stateSource, StatesConfiguration.usesWebServer(address, this.context));
-		this.refreshTimers.forEach(this.runtime::addListener);
+		this.states.resume();
 		this.jobs.start();
 		this.runtime.start(address);
-		this.runtime.exited().thenAccept(this::exit);
+		this.refreshTimers.forEach(ShardRefreshTimer::open);
 		awaitReady(this.properties.coordination().startTimeout());
 		if (this.mayOwn) {
-			keepAlive();
+			keepAlive(this.stopped);
 		}
 	}
 
 	/** An application without a web server has nothing else that keeps the JVM alive. */
-	private void keepAlive() {
+	private static void keepAlive(CountDownLatch stopped) {
 		new Thread(() -> {
 			try {
-				this.stopped.await();
+				stopped.await();
 			}
 			catch (InterruptedException ex) {
 				Thread.currentThread().interrupt();
@@ -120,17 +124,23 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 			this.runtime.awaitReady(timeout);
 		}
 		catch (StoreAccessException ex) {
-			this.runtime.stop(FAILED_START_BUDGET);
+			abortStart();
 			throw new StartFailureException(
 					"The coordination store (" + CoordinationChoice.of(this.context).reason()
 							+ ") rejected this application: " + ex.getMessage(),
 					"Correct the cause. Waiting does not help.", ex);
 		}
 		catch (ShardManagerException ex) {
-			this.runtime.stop(FAILED_START_BUDGET);
+			abortStart();
 			throw new StoreNotReachedException(CoordinationChoice.of(this.context).reason(), timeout,
 					StoreAddresses.diagnose(this.context), ex);
 		}
+	}
+
+	private void abortStart() {
+		this.runtime.stop(FAILED_START_BUDGET);
+		this.refreshTimers.forEach(ShardRefreshTimer::close);
+		this.stopped.countDown();
 	}
 
 	/** Stops on another thread, so that the timeout of the phase applies. */
@@ -152,9 +162,24 @@ final class OwnershipLifecycle extends UnpausedLifecycle implements SmartInitial
 		long begun = System.nanoTime();
 		this.runtime.stop(budget);
 		this.refreshTimers.forEach(ShardRefreshTimer::close);
-		this.states.awaitTaken(budget.minusNanos(System.nanoTime() - begun));
+		Duration left = budget.minusNanos(System.nanoTime() - begun);
+		if (this.context.isClosed()) {
+			this.states.awaitTaken(left);
+		}
+		else {
+			this.states.pause(left);
+		}
 		this.stopped.countDown();
-		super.stop();
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.stopped.getCount() > 0;
+	}
+
+	@Override
+	public void destroy() {
+		this.states.discardKept();
 	}
 
 	/**

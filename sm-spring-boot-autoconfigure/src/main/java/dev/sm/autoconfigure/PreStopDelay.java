@@ -27,6 +27,9 @@ final class PreStopDelay extends UnpausedLifecycle
 
 	private final ConfigurableApplicationContext context;
 
+	/** The readiness before the stop, which the next start restores. */
+	private volatile boolean accepting;
+
 	PreStopDelay(Duration delay, ConfigurableApplicationContext context) {
 		this.delay = delay;
 		this.context = context;
@@ -41,6 +44,17 @@ final class PreStopDelay extends UnpausedLifecycle
 	public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
 		if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC && this.context.isClosed()) {
 			refuseTraffic();
+		}
+		else if (isRunning()) {
+			this.accepting = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
+		}
+	}
+
+	@Override
+	public void start() {
+		super.start();
+		if (this.accepting) {
+			AvailabilityChangeEvent.publish(this.context, ReadinessState.ACCEPTING_TRAFFIC);
 		}
 	}
 
@@ -61,8 +75,8 @@ final class PreStopDelay extends UnpausedLifecycle
 	 */
 	@Override
 	public void stop() {
-		refuseTraffic();
 		super.stop();
+		refuseTraffic();
 	}
 
 	private void refuseTraffic() {

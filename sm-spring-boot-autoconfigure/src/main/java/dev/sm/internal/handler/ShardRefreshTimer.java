@@ -67,6 +67,12 @@ public final class ShardRefreshTimer implements Runnable, AutoCloseable {
 		}
 	}
 
+	/** Undoes {@link #close()}. */
+	public synchronized void open() {
+		this.closed = false;
+		run();
+	}
+
 	@Override
 	public synchronized void close() {
 		this.closed = true;

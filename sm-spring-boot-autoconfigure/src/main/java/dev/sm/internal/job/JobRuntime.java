@@ -122,7 +122,9 @@ public final class JobRuntime implements AutoCloseable {
 
 	/** Begins to follow the progress in the store. */
 	public void start() {
-		this.services.values().forEach((service) -> service.driver.start());
+		if (!this.started) {
+			this.services.values().forEach((service) -> service.driver.start());
+		}
 		this.started = true;
 	}
 

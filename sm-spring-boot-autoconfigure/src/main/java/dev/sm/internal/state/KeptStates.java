@@ -185,11 +185,11 @@ final class KeptStates {
 	}
 
 	/**
-	 * Waits until other instances have read the states, and deletes all. After half of
-	 * the time, unread states are also saved in the state store, so that they are there
-	 * if the other instances do not finish.
+	 * Waits until other instances have read the states. After half of the time, unread
+	 * states are also saved in the state store, so that they are there if the other
+	 * instances do not finish.
 	 */
-	void close(Duration budget) {
+	void handOff(Duration budget) {
 		Instant deadline = Instant.now().plus(budget);
 		try {
 			boolean quiet = awaitTaken(this.repository.hasStore() ? deadline.minus(budget.dividedBy(2)) : deadline);
@@ -210,6 +210,10 @@ final class KeptStates {
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 		}
+	}
+
+	/** Deletes all states, and reports those that are nowhere else. */
+	void discard() {
 		this.kept.forEach((key, entry) -> {
 			if (this.kept.remove(key, entry)) {
 				reportIfLost(entry);

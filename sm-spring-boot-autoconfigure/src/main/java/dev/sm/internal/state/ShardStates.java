@@ -563,8 +563,23 @@ public final class ShardStates {
 	 * the state store, and reports the others as lost.
 	 */
 	public void awaitTaken(Duration budget) {
+		pause(budget);
+		discardKept();
+	}
+
+	/** Waits like {@link #awaitTaken}, but keeps the other states for the next start. */
+	public void pause(Duration budget) {
 		this.stopped = true;
-		this.kept.close(budget);
+		this.kept.handOff(budget);
+	}
+
+	public void resume() {
+		this.stopped = false;
+	}
+
+	/** Deletes the states that a pause has kept, and reports their loss. */
+	public void discardKept() {
+		this.kept.discard();
 		this.outgoing.keySet().forEach(this::forget);
 	}
 

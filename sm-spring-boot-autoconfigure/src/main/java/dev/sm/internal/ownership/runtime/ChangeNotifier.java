@@ -41,6 +41,10 @@ final class ChangeNotifier {
 		this.notBefore = loop.now();
 	}
 
+	ChangeNotifier on(EventLoop other) {
+		return new ChangeNotifier(other, this.listener);
+	}
+
 	void changed() {
 		this.changedAt = this.loop.now();
 		if (this.waiting.compareAndSet(false, true)) {

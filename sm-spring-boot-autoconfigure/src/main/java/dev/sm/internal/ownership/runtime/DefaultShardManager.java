@@ -207,18 +207,26 @@ final class DefaultShardManager implements ShardManager {
 		return service.equals(this.service) ? this : this.managers.apply(service);
 	}
 
-	/** Whether a caller has asked for the whole service before the start. */
+	/** Reads from the store which shards there are beside the fixed ones. */
+	Set<String> storedIds() {
+		return this.userRequests.batch().ids();
+	}
+
+	boolean hasListedShards() {
+		return this.refresh.hasListed();
+	}
+
+	/** Whether a caller has asked for the whole service. */
 	boolean needsFullSnapshot() {
 		return this.needsFullSnapshot;
 	}
 
 	private ServiceSnapshot fullSnapshot() {
 		ServiceDriver driver = this.driver.get();
-		if (driver == null) {
+		if (!this.needsFullSnapshot) {
 			this.needsFullSnapshot = true;
-			return this.beforeStart;
 		}
-		return driver.fullSnapshot();
+		return (driver != null) ? driver.fullSnapshot() : this.beforeStart;
 	}
 
 	private ServiceSnapshot published() {

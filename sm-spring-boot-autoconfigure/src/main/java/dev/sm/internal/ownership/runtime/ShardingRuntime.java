@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -74,13 +75,13 @@ public final class ShardingRuntime implements AutoCloseable {
 
 	private final List<ChangeNotifier> listeners = new CopyOnWriteArrayList<>();
 
-	private final EventLoop changes = new EventLoop("sm-changes");
+	private EventLoop changes = new EventLoop("sm-changes");
 
-	private final EventLoop loop = new EventLoop("sm-ownership");
+	private volatile EventLoop loop = new EventLoop("sm-ownership");
 
-	private final SessionDriver sessionDriver;
+	private volatile SessionDriver sessionDriver;
 
-	private final CompletableFuture<Void> ready = new CompletableFuture<>();
+	private volatile CompletableFuture<Void> ready = new CompletableFuture<>();
 
 	private final CompletableFuture<String> exited = new CompletableFuture<>();
 
@@ -93,6 +94,11 @@ public final class ShardingRuntime implements AutoCloseable {
 	private boolean started;
 
 	private boolean stopped;
+
+	private boolean closed;
+
+	private volatile Consumer<String> joined = (service) -> {
+	};
 
 	/**
 	 * Creates a runtime that does nothing before it is {@linkplain #start() started}.
@@ -196,7 +202,7 @@ public final class ShardingRuntime implements AutoCloseable {
 	 * @param listener is called on a thread for listeners, once for all changes since its
 	 * last call
 	 */
-	public void addListener(Runnable listener) {
+	public synchronized void addListener(Runnable listener) {
 		this.listeners.add(new ChangeNotifier(this.changes, listener));
 	}
 
@@ -217,12 +223,14 @@ public final class ShardingRuntime implements AutoCloseable {
 	 * was created, such as one with the port of a web server.
 	 * @param address the address for requests to this instance's shards, in place of that
 	 * of the settings, or {@code null} if it serves none
-	 * @throws IllegalStateException if the runtime was started before
+	 * @throws IllegalStateException if the runtime is running, or has ended for good
 	 */
 	public synchronized CompletionStage<Void> start(@Nullable URI address) {
-		if (this.started || this.stopped) {
-			throw new IllegalStateException(
-					"sm starts only once; create a new application context instead of starting a stopped one");
+		if ((this.started && !this.stopped) || this.closed || this.exited.isDone()) {
+			throw new IllegalStateException("sm is running, or has ended for good; create a new application context");
+		}
+		if (this.stopped) {
+			renew();
 		}
 		this.started = true;
 		this.address = address;
@@ -245,10 +253,21 @@ public final class ShardingRuntime implements AutoCloseable {
 		drivers.values().forEach(this.sessionDriver::addListener);
 		drivers.values().forEach(ServiceDriver::start);
 		this.sessionDriver.start();
-		drivers.values().forEach((driver) -> driver.ready().exceptionally(this::fail));
+		CompletableFuture<Void> ready = this.ready;
+		drivers.values().forEach((driver) -> driver.ready().exceptionally((error) -> fail(ready, error)));
 		CompletableFuture.allOf(session, CompletableFuture.allOf(each(drivers, ServiceDriver::ready)))
-			.thenRun(() -> this.ready.complete(null));
+			.thenRun(() -> ready.complete(null));
 		return ready();
+	}
+
+	/** Replaces what a stop has ended. The store sees an instance that has restarted. */
+	private void renew() {
+		this.stopped = false;
+		this.loop = new EventLoop("sm-ownership");
+		this.changes = new EventLoop("sm-changes");
+		this.listeners.replaceAll((listener) -> listener.on(this.changes));
+		this.sessionDriver = new SessionDriver(this.store, this.settings.sessionTtl(), this.loop);
+		this.ready = new CompletableFuture<>();
 	}
 
 	private ServiceDriver driver(String service) {
@@ -257,11 +276,34 @@ public final class ShardingRuntime implements AutoCloseable {
 				this.loop, this::exit, this::changed, this.witness);
 	}
 
+	/**
+	 * Sets who learns, on the caller's thread, of a service that is joined after the
+	 * start.
+	 */
+	public void whenJoined(Consumer<String> listener) {
+		this.joined = listener;
+	}
+
+	/**
+	 * Returns the manager of a service if this instance is running and may own its
+	 * shards.
+	 */
+	synchronized @Nullable DefaultShardManager owning(String service) {
+		return (this.started && !this.stopped && this.settings.participates() && this.callbacks.containsKey(service))
+				? this.managers.get(service) : null;
+	}
+
+	private void participate(String service) {
+		if (join(service)) {
+			this.joined.accept(service);
+		}
+	}
+
 	/** Replaces a driver that only observes a service by one that participates. */
-	private synchronized void participate(String service) {
+	private synchronized boolean join(String service) {
 		ServiceDriver observer = this.running.get(service);
-		if (this.stopped || !this.demanded.add(service) || observer == null || !registerDemanded(service)) {
-			return;
+		if (!this.demanded.add(service) || this.stopped || observer == null || !registerDemanded(service)) {
+			return false;
 		}
 		Map<String, ServiceDriver> drivers = new TreeMap<>(this.running);
 		ServiceDriver driver = driver(service);
@@ -270,6 +312,7 @@ public final class ShardingRuntime implements AutoCloseable {
 		observer.stop(Duration.ZERO).thenRun(observer::close);
 		this.sessionDriver.addListener(driver);
 		driver.start();
+		return true;
 	}
 
 	private boolean registerDemanded(String service) {
@@ -326,7 +369,8 @@ public final class ShardingRuntime implements AutoCloseable {
 	/**
 	 * Hands off all shards, ends the session and stops the thread. Returns when that is
 	 * done or the budget is used up; the end of the session then fences the remaining
-	 * shards. Has no effect if the runtime was stopped before.
+	 * shards. Has no effect if the runtime is stopped. It may start again once this has
+	 * returned.
 	 */
 	public void stop(Duration budget) {
 		if (!markStopped()) {
@@ -354,6 +398,9 @@ public final class ShardingRuntime implements AutoCloseable {
 	/** Stops without a handoff: ends the session and releases all shards. */
 	@Override
 	public void close() {
+		synchronized (this) {
+			this.closed = true;
+		}
 		stop(Duration.ZERO);
 	}
 
@@ -450,8 +497,8 @@ public final class ShardingRuntime implements AutoCloseable {
 		}
 	}
 
-	private @Nullable Void fail(Throwable error) {
-		this.ready.completeExceptionally(Futures.unwrap(error));
+	private static @Nullable Void fail(CompletableFuture<Void> ready, Throwable error) {
+		ready.completeExceptionally(Futures.unwrap(error));
 		return null;
 	}
 

@@ -384,7 +384,7 @@ class ShardingRuntimeTests {
 	}
 
 	@Test
-	void startsOnlyOnce() {
+	void startsNeitherWhileItRunsNorAfterItsClose() {
 		Instance one = this.instances.start("p1");
 		assertThatIllegalStateException().isThrownBy(one.runtime::start);
 		// otherwise a shard may be lost while its handler adds it
