@@ -2,7 +2,9 @@ package dev.sm.autoconfigure;
 
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.ownership.lifecycle.TestMode;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.routing.InternalRouter;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.keyed.DefaultKeyedStates;
 import dev.sm.internal.state.keyed.KeyShards;
@@ -10,10 +12,10 @@ import dev.sm.internal.state.keyed.KeyedEntries;
 import dev.sm.internal.state.keyed.MemoryStates;
 import dev.sm.internal.state.keyed.StateKinds;
 import dev.sm.manager.OwnershipMode;
-import dev.sm.routing.ShardRouter;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
@@ -32,21 +34,22 @@ class KeyedStatesConfiguration {
 	}
 
 	@Bean
-	KeyShards smKeyShards(ShardingRuntime runtime, OwnedServices services, ObjectProvider<ShardRouter> router) {
-		return new KeyShards(runtime.manager(this.service), SingletonSupplier.of(router::getObject), () -> {
-			if (services.settings(this.service).ownership() != OwnershipMode.EXCLUSIVE) {
-				throw new StartFailureException(
-						"A KeyedState needs one owner for each key, and 'sm.shards.ownership' allows two.",
-						"Remove 'sm.shards.ownership'.", null);
-			}
-			if (services.settings(this.service).count() == 0) {
-				throw new StartFailureException(
-						"A KeyedState needs fixed shards, and the service '" + this.service + "' has none.",
-						"Set 'sm.shards.count' above 0, and give a handler with @ShardIds a service of its own: "
-								+ "@ShardHandler(\"name\").",
-						null);
-			}
-		});
+	KeyShards smKeyShards(ShardingRuntime runtime, OwnedServices services, ObjectProvider<InternalRouter> router) {
+		return new KeyShards(runtime.manager(this.service), SingletonSupplier.of(() -> router.getObject().router()),
+				() -> {
+					if (services.settings(this.service).ownership() != OwnershipMode.EXCLUSIVE) {
+						throw new StartFailureException(
+								"A KeyedState needs one owner for each key, and 'sm.shards.ownership' allows two.",
+								"Remove 'sm.shards.ownership'.", null);
+					}
+					if (services.settings(this.service).count() == 0) {
+						throw new StartFailureException(
+								"A KeyedState needs fixed shards, and the service '" + this.service + "' has none.",
+								"Set 'sm.shards.count' above 0, and give a handler with @ShardIds a service of its own: "
+										+ "@ShardHandler(\"name\").",
+								null);
+					}
+				});
 	}
 
 	@Bean
@@ -72,7 +75,10 @@ class KeyedStatesConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	KeyedStates keyedStates(KeyShards shards, MemoryStates memory, StateKinds kinds,
-			ObjectProvider<DefaultKeyedStates.Durable> durable) {
+			ObjectProvider<DefaultKeyedStates.Durable> durable, BeanFactory beans) {
+		if (TestMode.of(beans) == TestMode.WEB_SLICE) {
+			return new DefaultKeyedStates(shards, memory, kinds::declared, null);
+		}
 		return new DefaultKeyedStates(shards, memory, kinds::declared, new DefaultKeyedStates.Durable() {
 			@Override
 			public <V> KeyedState<V> create(String name, Class<V> type) {

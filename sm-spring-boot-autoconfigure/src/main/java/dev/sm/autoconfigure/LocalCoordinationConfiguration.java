@@ -8,6 +8,7 @@ import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.ownership.lifecycle.TestMode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,8 +39,10 @@ class LocalCoordinationConfiguration {
 							+ "there is only one instance.",
 					null);
 		}
-		logger.warn("Coordination is 'local': instances in other JVMs do not share shards with this one. Every "
-				+ "instance owns all of them. {} before you start a second instance.", remedy(dataSources));
+		if (TestMode.of(context) != TestMode.WEB_SLICE) {
+			logger.warn("Coordination is 'local': instances in other JVMs do not share shards with this one. Every "
+					+ "instance owns all of them. {} before you start a second instance.", remedy(dataSources));
+		}
 		return LocalCoordinationStore.shared("sm");
 	}
 

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.properties.BalanceProperties;
 import dev.sm.autoconfigure.properties.ShardsProperties;
@@ -19,7 +21,9 @@ import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import dev.sm.internal.ownership.LoadTrackingSettings;
 import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.lifecycle.TestMode;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.routing.ShardKeys;
 import dev.sm.internal.services.pushgateway.PushgatewayShard;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
@@ -49,7 +53,15 @@ record OwnedServices(List<ServiceSettings> settings, Map<String, Duration> refre
 		if (properties.pushgateway().enabled()) {
 			services.putIfAbsent(PushgatewayShard.SERVICE, inheriting(1, null));
 		}
-		Set<String> named = ShardHandlers.servicesWithNamedShards(beans, own);
+		Set<String> named = new TreeSet<>(ShardHandlers.servicesWithNamedShards(beans, own));
+		if (TestMode.of(beans) == TestMode.WEB_SLICE) {
+			// the handlers that define these services are outside the slice
+			Stream
+				.concat(ShardKeys.of(beans, own, null).services().stream(),
+						properties.routing().forward().routes().values().stream().map((route) -> route.service()))
+				.filter((name) -> !name.isEmpty() && !services.containsKey(name))
+				.forEach(named::add);
+		}
 		for (String name : named) {
 			PropertyChecks.checkService("@ShardHandler", name);
 			services.putIfAbsent(name, inheriting(null, null));

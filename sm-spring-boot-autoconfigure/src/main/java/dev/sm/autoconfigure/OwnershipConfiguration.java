@@ -17,6 +17,7 @@ import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.routing.DefaultShardRouter;
+import dev.sm.internal.routing.InternalRouter;
 import dev.sm.internal.routing.ShardKeys;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.job.Jobs;
@@ -147,8 +148,20 @@ class OwnershipConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean(ShardRouter.class)
-	DefaultShardRouter shardRouter(ShardManager manager, ShardingRuntime runtime) {
-		return new DefaultShardRouter(manager, runtime.configuredCounts());
+	InternalRouter smDefaultRouter(ShardingRuntime runtime) {
+		return new InternalRouter(new DefaultShardRouter(runtime.manager(this.service), runtime.configuredCounts()));
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	InternalRouter smApplicationRouter(ShardRouter router) {
+		return new InternalRouter(router);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	ShardRouter shardRouter(InternalRouter internal) {
+		return internal.router();
 	}
 
 }

@@ -86,6 +86,12 @@ final class PoolSettingsMapper {
 				List.of(new NodeSettings(node, url, weight, null, null, username, password, null, null, List.of())));
 	}
 
+	/** Returns what stands for a configured pool in a web slice. */
+	static PoolSettings inMemory(String name) {
+		return settings(name, defaults(CacheProperties.Pool.class),
+				defaultPool("memory", "memory:", null, null).nodes());
+	}
+
 	private static <T> T defaults(Class<T> type) {
 		return new Binder().bindOrCreate("", Bindable.of(type));
 	}

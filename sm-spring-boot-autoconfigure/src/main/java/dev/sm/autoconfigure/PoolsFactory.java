@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 import dev.sm.autoconfigure.properties.CoordinationProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
@@ -22,6 +23,7 @@ import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.command.PlainCodec;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.handler.HandlerExecutors;
+import dev.sm.internal.ownership.lifecycle.TestMode;
 import dev.sm.internal.storage.memory.MemoryNodeFactory;
 import dev.sm.storage.NodeFactory;
 import io.etcd.jetcd.api.Event;
@@ -62,6 +64,12 @@ final class PoolsFactory {
 	}
 
 	private List<PoolSettings> settings() {
+		if (TestMode.of(this.context) == TestMode.WEB_SLICE) {
+			Set<String> names = ShardedTemplateRegistrar.configuredPools(this.context.getEnvironment());
+			return (names.isEmpty() ? Set.of(DefaultPool.NAME) : names).stream()
+				.map(PoolSettingsMapper::inMemory)
+				.toList();
+		}
 		List<PoolSettings> configured = new PoolSettingsMapper(this.context.getBeanProvider(SslBundles.class),
 				NodeConnectionDetailsResolver.of(this.context, this.properties.cache()), this.shared)
 			.map();

@@ -42,8 +42,7 @@ final class ShardedTemplateRegistrar implements ImportBeanDefinitionRegistrar {
 
 	@Override
 	public void registerBeanDefinitions(AnnotationMetadata importing, BeanDefinitionRegistry registry) {
-		Set<String> pools = new LinkedHashSet<>(
-				Binder.get(this.environment).bind("sm.cache.pools", POOLS).orElse(Map.of()).keySet());
+		Set<String> pools = configuredPools(this.environment);
 		if (pools.isEmpty()) {
 			register(DefaultPool.NAME, true, true, registry);
 			if (names(NodeConnectionDetails.class).length > 0) {
@@ -59,6 +58,10 @@ final class ShardedTemplateRegistrar implements ImportBeanDefinitionRegistrar {
 					|| !pools.contains(DefaultPool.NAME);
 			register(pool, unqualified, false, registry);
 		}
+	}
+
+	static Set<String> configuredPools(Environment environment) {
+		return new LinkedHashSet<>(Binder.get(environment).bind("sm.cache.pools", POOLS).orElse(Map.of()).keySet());
 	}
 
 	private String[] names(Class<?> type) {

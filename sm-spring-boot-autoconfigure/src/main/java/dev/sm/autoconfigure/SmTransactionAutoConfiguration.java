@@ -10,6 +10,8 @@ import dev.sm.internal.handler.fence.DurableStates;
 import dev.sm.internal.handler.fence.JdbcFencedTransactions;
 import dev.sm.internal.ownership.HandoffBlockedException;
 import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.Tenure;
+import dev.sm.internal.ownership.lifecycle.TestMode;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.schema.Schema;
 import dev.sm.internal.state.keyed.KeyShards;
@@ -67,8 +69,11 @@ public final class SmTransactionAutoConfiguration {
 	@Bean
 	@Lazy
 	@ConditionalOnBean({ JdbcFencedTransactions.class, KeyShards.class })
-	DurableStates smDurableStates(JdbcFencedTransactions fence, Schema schema, KeyShards shards) {
-		return new DurableStates(fence, schema, shards::require, Runtime.getRuntime().maxMemory() / 8);
+	DurableStates smDurableStates(JdbcFencedTransactions fence, Schema schema, KeyShards shards,
+			ListableBeanFactory beans) {
+		// in tests, other contexts and scripts change the table too
+		long heap = (TestMode.of(beans) == TestMode.NONE) ? Runtime.getRuntime().maxMemory() / 8 : 0;
+		return new DurableStates(fence, schema, shards::require, heap);
 	}
 
 	/** Writes each new epoch to the table before the shard is added. */
@@ -78,7 +83,7 @@ public final class SmTransactionAutoConfiguration {
 		return ShardCallInterceptor.beforeAdd((shard) -> {
 			if (beans.containsSingleton(FENCE) && beans.getBean(FENCE) instanceof JdbcFencedTransactions fence) {
 				Optional<ShardManager> manager = Optional.ofNullable(runtime.obtain().managers().get(shard.service()));
-				fence.sweep(shard.service(), (service) -> manager.flatMap(ShardManager::known)
+				fence.sweep(Tenure.fencedService(shard), (service) -> manager.flatMap(ShardManager::known)
 					.map((known) -> known.shards().stream().map(ShardInfo::id)));
 				try {
 					fence.raise(shard, () -> manager.map(ShardManager::held).orElse(Set.of()));

@@ -2,39 +2,128 @@ package dev.sm.autoconfigure.container;
 
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
+import java.util.regex.Pattern;
 
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.internal.ownership.TestPrefix;
+import dev.sm.internal.ownership.lifecycle.CreatedBeans;
+import dev.sm.internal.ownership.lifecycle.TestMode;
+import dev.sm.internal.ownership.runtime.ShardWait;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.ContextStartedEvent;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.test.context.TestContextAnnotationUtils;
 
 /**
- * Factory for a customizer that gives each application context of Spring's test framework
- * its own {@code sm.coordination.prefix}, unless the test sets one. The framework keeps
- * contexts open for further tests. With the same prefix, they would share their shards.
+ * Factory for a customizer that makes each context of Spring's test framework the only
+ * instance of its application, and lets tests begin when its shards are held. The
+ * framework keeps contexts open for further tests. With the same prefix, they would share
+ * their shards.
  */
 final class TestContextIsolation implements ContextCustomizerFactory {
+
+	private static final String PREFIX = "sm.coordination.prefix";
+
+	/** The settings that need a server, or a part of sm that a web slice lacks. */
+	private static final Pattern NOT_IN_SLICES = Pattern.compile("sm\\.(cache|console|participant|pushgateway"
+			+ "|coordination\\.(jdbc|etcd|raft)|routing\\.(services|forward\\.ssl)"
+			+ "|shards\\.(state-store|(services.+\\.)?program))");
 
 	@Override
 	public ContextCustomizer createContextCustomizer(Class<?> testClass,
 			List<ContextConfigurationAttributes> configurations) {
-		return new OwnPrefix();
+		MergedAnnotations annotations = MergedAnnotations.search(SearchStrategy.TYPE_HIERARCHY)
+			.withEnclosingClasses(TestContextAnnotationUtils::searchEnclosingClass)
+			.from(testClass);
+		boolean slice = annotations.isPresent("org.springframework.boot.webmvc.test.autoconfigure.WebMvcTest")
+				|| annotations.isPresent("org.springframework.boot.webflux.test.autoconfigure.WebFluxTest");
+		return new Customizer(slice ? TestMode.WEB_SLICE : TestMode.APPLICATION);
+	}
+
+	/** Takes precedence over the application's files, but not over what the test sets. */
+	private static void useOwnPrefix(ConfigurableEnvironment environment) {
+		String prefix = TestPrefix.create(Binder.get(environment).bind(PREFIX, String.class).orElseGet(() -> "/sm"));
+		MapPropertySource own = new MapPropertySource("smTest", Map.of(PREFIX, prefix));
+		MutablePropertySources sources = environment.getPropertySources();
+		sources.stream()
+			.filter(OriginTrackedMapPropertySource.class::isInstance)
+			.findFirst()
+			.ifPresentOrElse((file) -> sources.addBefore(file.getName(), own), () -> sources.addLast(own));
+	}
+
+	private static void useNoServers(ConfigurableApplicationContext context) {
+		context.getEnvironment()
+			.getPropertySources()
+			.addFirst(new MapPropertySource("smWebSlice",
+					Map.of("sm.coordination.type", "local", PREFIX, TestPrefix.create("/sm"))));
+		ConfigurationPropertiesBindHandlerAdvisor advisor = (parent) -> new AbstractBindHandler(parent) {
+
+			@Override
+			public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target,
+					BindContext binding) {
+				return NOT_IN_SLICES.matcher(name.toString()).matches() ? null : super.onStart(name, target, binding);
+			}
+
+		};
+		context.getBeanFactory().registerSingleton("smWebSliceBinding", advisor);
 	}
 
 	/**
-	 * Customizer that is the same for all tests, so that they can share a context.
+	 * Waits after the application's runners and listeners, which handlers may depend on.
 	 */
-	private record OwnPrefix() implements ContextCustomizer {
+	private static void awaitShardsAtEachStart(ConfigurableApplicationContext context, ShardingRuntime runtime) {
+		ShardWait wait = new ShardWait(runtime, context.getBean(SmProperties.class).coordination().startTimeout());
+		runtime.whenJoined(wait::awaitAll);
+		context.addApplicationListener((event) -> {
+			if ((event instanceof ApplicationReadyEvent ready && ready.getApplicationContext() == context)
+					|| (event instanceof ContextStartedEvent && event.getSource() == context)) {
+				runtime.services().forEach(wait::awaitAll);
+			}
+		});
+		// only a SpringApplication reports that it is ready
+		if (!context.containsLocalBean("springApplicationArguments")) {
+			runtime.services().forEach(wait::awaitAll);
+		}
+	}
+
+	/** Equal for all tests of a kind, so that they can share a context. */
+	private record Customizer(TestMode mode) implements ContextCustomizer {
 
 		@Override
 		public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration test) {
-			String prefix = "/sm-test-" + UUID.randomUUID();
-			context.getEnvironment()
-				.getPropertySources()
-				.addLast(new MapPropertySource("smTest", Map.of("sm.coordination.prefix", prefix)));
+			this.mode.registerWith(context.getBeanFactory());
+			if (this.mode == TestMode.WEB_SLICE) {
+				useNoServers(context);
+			}
+			else {
+				useOwnPrefix(context.getEnvironment());
+			}
+			context.addApplicationListener((event) -> {
+				if (event instanceof ContextRefreshedEvent && event.getSource() == context) {
+					CreatedBeans.of(context.getBeanFactory(), ShardingRuntime.class)
+						.forEach((runtime) -> awaitShardsAtEachStart(context, runtime));
+				}
+			});
 		}
 
 	}

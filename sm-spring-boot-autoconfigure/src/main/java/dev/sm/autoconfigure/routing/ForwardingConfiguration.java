@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
@@ -21,8 +22,11 @@ import dev.sm.internal.operations.diagnostics.SslBundleCheck;
 import dev.sm.internal.ownership.OwnedWithoutHandler;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.lifecycle.CreatedBeans;
+import dev.sm.internal.ownership.lifecycle.TestMode;
+import dev.sm.internal.ownership.runtime.ShardWait;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.routing.Directory;
+import dev.sm.internal.routing.InternalRouter;
 import dev.sm.internal.routing.RoutingChanges;
 import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.routing.ShardKeys;
@@ -38,12 +42,12 @@ import dev.sm.internal.routing.forward.PathRoute;
 import dev.sm.internal.routing.forward.ShutdownNotice;
 import dev.sm.internal.routing.forward.TargetResolver;
 import dev.sm.internal.routing.forward.TargetResolver.Presence;
+import dev.sm.internal.routing.forward.TargetResolver.Target;
 import dev.sm.internal.routing.key.KeyPlace;
 import dev.sm.internal.routing.key.RequestKey;
 import dev.sm.manager.ParticipantState;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
-import dev.sm.routing.ShardRouter;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -53,6 +57,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
@@ -80,7 +85,10 @@ class ForwardingConfiguration {
 	}
 
 	@Bean
-	OwnedWithoutHandler smServicesOfKeys(ShardKeys keys) {
+	OwnedWithoutHandler smServicesOfKeys(ShardKeys keys, ShardingRuntime runtime, ApplicationContext context) {
+		if (TestMode.of(context) == TestMode.WEB_SLICE) {
+			return new OwnedWithoutHandler(runtime.services());
+		}
 		Set<String> services = new HashSet<>(keys.services());
 		// a route that names a service may only forward to another application
 		if (this.properties.routes().values().stream().anyMatch((route) -> route.service().isEmpty())) {
@@ -132,10 +140,29 @@ class ForwardingConfiguration {
 	}
 
 	@Bean
-	TargetResolver smTargetResolver(ShardingRuntime runtime, ShardManager manager, ShardRouter router) {
-		return new TargetResolver(runtime.participantId(), this.service, router, runtime.configuredCounts(),
-				(service, shard) -> exists(manager.forService(service), shard),
-				(service, participant) -> presence(manager.forService(service), participant));
+	TargetResolver smTargetResolver(ShardingRuntime runtime, InternalRouter router, ServedShards served,
+			SmProperties all, ApplicationContext context) {
+		return new TargetResolver(runtime.participantId(), this.service, router.router(), runtime.configuredCounts(),
+				(service, shard) -> exists(runtime.manager(service), shard),
+				(service, participant) -> presence(runtime.manager(service), participant),
+				mockRequestWait(new ShardWait(runtime, all.coordination().startTimeout()), served, context));
+	}
+
+	/**
+	 * Without a server, a request cannot be sent again later. So it waits on its thread.
+	 */
+	private static Consumer<Target> mockRequestWait(ShardWait wait, ServedShards served, ApplicationContext context) {
+		TestMode mode = TestMode.of(context);
+		return (target) -> {
+			if (mode == TestMode.NONE || served.held(target.service(), target.shardId()) != null
+					|| context.getEnvironment().containsProperty("local.server.port")) {
+				return;
+			}
+			if (mode == TestMode.WEB_SLICE) {
+				wait.addIfNoneListed(target.service(), target.shardId());
+			}
+			wait.await(target.service(), target.shardId());
+		};
 	}
 
 	private boolean exists(ShardManager manager, String shard) {
@@ -220,6 +247,7 @@ class ForwardingConfiguration {
 	@Bean
 	ShutdownGracePeriod shutdownGracePeriod(Environment environment, ConfigurableListableBeanFactory beans) {
 		return new ShutdownGracePeriod(this.properties.shutdownGracePeriod(), environment,
+				() -> CreatedBeans.of(beans, Forwarder.class).forEach(Forwarder::stay),
 				() -> CreatedBeans.of(beans, Forwarder.class).forEach(Forwarder::leave));
 	}
 

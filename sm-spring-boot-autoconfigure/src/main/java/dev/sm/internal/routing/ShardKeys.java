@@ -31,10 +31,10 @@ public record ShardKeys(Set<String> services) {
 	/**
 	 * Finds the annotations.
 	 * @param own the service of annotations that name none
-	 * @param known the services of the application
+	 * @param known the services of the application, or {@code null} to accept any
 	 * @throws IllegalStateException if one of them can have no effect
 	 */
-	public static ShardKeys of(ConfigurableListableBeanFactory beans, String own, Set<String> known) {
+	public static ShardKeys of(ConfigurableListableBeanFactory beans, String own, @Nullable Set<String> known) {
 		Set<String> services = new TreeSet<>();
 		for (String name : beans.getBeanDefinitionNames()) {
 			Class<?> type = beans.getBeanDefinition(name).isAbstract() ? null : beans.getType(name, false);
@@ -48,7 +48,7 @@ public record ShardKeys(Set<String> services) {
 				keys(method).forEach((key) -> {
 					String service = key.service().isEmpty() ? own : key.service();
 					check(AopUtils.getMostSpecificMethod(method, user), controller, beans.getBeanClassLoader());
-					if (!known.contains(service)) {
+					if (known != null && !known.contains(service)) {
 						throw failure(method,
 								"names the service '" + service + "', but this application takes part in " + known,
 								"Set 'sm.shards.services." + service + ".count', or name another service.");

@@ -22,6 +22,8 @@ public final class ShutdownGracePeriod extends UnpausedLifecycle {
 
 	private final Duration bound;
 
+	private final Runnable atStart;
+
 	private final Runnable atEnd;
 
 	private volatile long lastRequest = System.nanoTime() - QUIET.toNanos();
@@ -30,9 +32,11 @@ public final class ShutdownGracePeriod extends UnpausedLifecycle {
 	 * Creates a grace period.
 	 * @param bound its maximum length, if the timeout of the phase allows it
 	 * @param environment the environment
+	 * @param atStart called when the application starts, also after a stop
 	 * @param atEnd called at its end, before the web server waits for its last requests
 	 */
-	public ShutdownGracePeriod(Duration bound, Environment environment, Runnable atEnd) {
+	public ShutdownGracePeriod(Duration bound, Environment environment, Runnable atStart, Runnable atEnd) {
+		this.atStart = atStart;
 		this.atEnd = atEnd;
 		Duration budget = ShutdownPhases.budget(environment);
 		this.bound = (bound.compareTo(budget) < 0) ? bound : budget;
@@ -46,6 +50,12 @@ public final class ShutdownGracePeriod extends UnpausedLifecycle {
 	/** Notes that a request has arrived. */
 	public void requested() {
 		this.lastRequest = System.nanoTime();
+	}
+
+	@Override
+	public void start() {
+		super.start();
+		this.atStart.run();
 	}
 
 	@Override

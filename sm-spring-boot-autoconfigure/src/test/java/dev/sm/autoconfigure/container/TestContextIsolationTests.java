@@ -1,74 +1,236 @@
 package dev.sm.autoconfigure.container;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import javax.sql.DataSource;
+
 import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.StaleEpochException;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
+import dev.sm.handler.ShardIds;
+import dev.sm.handler.ShardScheduled;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
-import org.awaitility.Awaitility;
+import dev.sm.state.KeyedState;
+import dev.sm.state.KeyedStates;
+import dev.sm.transaction.FencedTransactions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.test.annotation.DirtiesContext.HierarchyMode;
+import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextManager;
+import org.springframework.test.context.TestPropertySource;
+import org.springframework.test.context.bean.override.mockito.MockitoSpyBean;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.verify;
 
 /**
  * Tests of one application do not meet each other's contexts, which stay open.
  */
 class TestContextIsolationTests {
 
+	private final List<TestContext> tests = new ArrayList<>();
+
+	@AfterEach
+	void close() {
+		this.tests.forEach((test) -> test.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE));
+	}
+
+	private ConfigurableApplicationContext contextOf(Class<?> type) {
+		TestContext test = new TestContextManager(type).getTestContext();
+		this.tests.add(test);
+		return (ConfigurableApplicationContext) test.getApplicationContext();
+	}
+
 	@Test
-	void eachContextOwnsAllShardsAndItsPools() {
-		TestContextManager first = new TestContextManager(First.class);
-		TestContextManager second = new TestContextManager(Second.class);
-		try {
-			ownsAll(first.getTestContext().getApplicationContext());
-			ownsAll(second.getTestContext().getApplicationContext());
-			assertThat(new TestContextManager(First.class).getTestContext().getApplicationContext())
-				.isSameAs(first.getTestContext().getApplicationContext());
-		}
-		finally {
-			first.getTestContext().markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);
-			second.getTestContext().markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);
-		}
+	void contextsHoldAllShardsAtOnceAndDoNotFenceEachOther() {
+		ApplicationContext first = contextOf(First.class);
+		assertThat(write(first, "shared")).isEqualTo(1);
+		ApplicationContext second = contextOf(Second.class);
+		verify(second.getBean(Devices.class)).add("seeded");
+		assertThat(write(second, "shared")).isEqualTo(2);
+		assertThat(contextOf(First.class)).isSameAs(first);
+		assertThat(durable(first).get("shared")).isEqualTo(2);
+		new TransactionTemplate(first.getBean(JdbcTransactionManager.class)).executeWithoutResult((status) -> {
+			assertThat(write(first, "shared")).isEqualTo(3);
+			status.setRollbackOnly();
+		});
+		assertThat(write(first, "shared")).isEqualTo(3);
 	}
 
-	private static void ownsAll(ApplicationContext context) {
-		context.getBean(ShardedTemplate.class).set("key", "value");
-		Awaitility.await().until(() -> context.getBean(ShardManager.class).held().size() == 8);
+	@Test
+	void pausedContextHoldsNothingAndGoesOnWithItsState() {
+		ConfigurableApplicationContext context = contextOf(First.class);
+		KeyedState<String> notes = context.getBean(KeyedStates.class).inMemory("notes", String.class);
+		notes.update("small", (none) -> "kept");
+		notes.update("large", (none) -> "x".repeat(500_000));
+		Shard before = device(context);
+		Devices devices = context.getBean(Devices.class);
+		await().until(() -> devices.runs.get() > 0);
+		context.pause();
+		assertThat(before.held()).isFalse();
+		int runs = devices.runs.get();
+		Devices other = contextOf(Second.class).getBean(Devices.class);
+		await().until(() -> other.runs.get() > 2);
+		assertThat(devices.runs).hasValue(runs);
+		contextOf(First.class);
+		assertThat(notes.get("small")).isEqualTo("kept");
+		assertThat(notes.get("large")).hasSize(500_000);
+		assertThat(write(context, "paused")).isEqualTo(1);
+		assertThatThrownBy(() -> context.getBean(ShardedTemplate.class).fencedBy(before).set("key", "late"))
+			.isInstanceOf(StaleEpochException.class);
+		await().until(() -> devices.runs.get() > runs);
 	}
 
-	@SpringBootTest(classes = Application.class, properties = "sm.shards.count=8")
+	@Test
+	void stoppedContextStartsAgain() {
+		ConfigurableApplicationContext context = contextOf(Second.class);
+		context.stop();
+		context.start();
+		assertThat(write(context, "stopped")).isEqualTo(1);
+		assertThat(context.getBean(ApplicationAvailability.class).getReadinessState())
+			.isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
+		Devices devices = context.getBean(Devices.class);
+		devices.ids.add("later");
+		await().until(() -> devices.added.contains("later"));
+	}
+
+	@Test
+	@Tag("full")
+	void handlerThatHangsFailsTheTest() {
+		assertThatThrownBy(() -> contextOf(Hanging.class)).rootCause()
+			.hasMessageContainingAll("shard '0' is", "sm.coordination.start-timeout");
+	}
+
+	private static Integer write(ApplicationContext context, String key) {
+		assertThat(context.getBean(Devices.class).added).containsExactly("seeded");
+		Shard shard = device(context);
+		context.getBean(ShardedTemplate.class).fencedBy(shard).set("key", "value");
+		KeyedState<Integer> counts = durable(context);
+		assertThat(context.getBean(ShardManager.class).held()).hasSize(8);
+		return context.getBean(FencedTransactions.class)
+			.call(shard, () -> counts.update(key, (count) -> (count != null) ? count + 1 : 1));
+	}
+
+	private static KeyedState<Integer> durable(ApplicationContext context) {
+		return context.getBean(KeyedStates.class).durable("counts", Integer.class);
+	}
+
+	private static Shard device(ApplicationContext context) {
+		return context.getBean(ShardManager.class).forService("devices").held("seeded").orElseThrow();
+	}
+
+	@SpringBootTest(classes = Application.class, webEnvironment = SpringBootTest.WebEnvironment.NONE,
+			properties = { "sm.shards.count=8", "spring.config.import=classpath:own-prefix.properties",
+					"sm.cache.pools.default.nodes.one.url=memory:contexts" })
 	static class First {
 
 	}
 
-	@SpringBootTest(classes = Application.class,
-			properties = { "sm.shards.count=8", "sm.cache.pools.default.nodes.other.url=memory:" })
-	static class Second {
+	@TestPropertySource(properties = { "sm.shards.refresh-interval=50ms", "sm.cache.pools.default.nodes.one.weight=7" })
+	@MockitoSpyBean(types = Devices.class)
+	static class Second extends First {
+
+	}
+
+	@SpringBootTest(classes = Stuck.class, webEnvironment = SpringBootTest.WebEnvironment.NONE,
+			properties = { "sm.shards.count=1", "sm.coordination.start-timeout=3s",
+					"spring.lifecycle.timeout-per-shutdown-phase=200ms" })
+	@ImportAutoConfiguration(SmAutoConfiguration.class)
+	static class Hanging {
 
 	}
 
 	@Configuration(proxyBeanMethods = false)
-	@ImportAutoConfiguration(SmAutoConfiguration.class)
-	@Import(Handler.class)
+	@ImportAutoConfiguration({ SmAutoConfiguration.class, SmTransactionAutoConfiguration.class,
+			ApplicationAvailabilityAutoConfiguration.class })
+	@Import(Devices.class)
 	static class Application {
+
+		@Bean
+		DataSource dataSource() {
+			return new DriverManagerDataSource("jdbc:h2:mem:contexts;DB_CLOSE_DELAY=-1");
+		}
+
+		@Bean
+		JdbcTransactionManager transactionManager(DataSource dataSource) {
+			return new JdbcTransactionManager(dataSource);
+		}
+
+		@Bean
+		ApplicationRunner seed(Devices devices) {
+			return (arguments) -> devices.ids.add("seeded");
+		}
+
+	}
+
+	@ShardHandler("devices")
+	static class Devices {
+
+		final List<String> ids = new CopyOnWriteArrayList<>();
+
+		final Set<String> added = ConcurrentHashMap.newKeySet();
+
+		final AtomicInteger runs = new AtomicInteger();
+
+		@ShardIds
+		List<String> ids() {
+			return this.ids;
+		}
+
+		@OnShardAdd
+		void add(String id) {
+			this.added.add(id);
+		}
+
+		@ShardScheduled(fixedDelay = 20)
+		void tick() {
+			this.runs.incrementAndGet();
+		}
 
 	}
 
 	@ShardHandler
-	static class Handler {
+	static class Stuck implements AutoCloseable {
+
+		private final CountDownLatch closed = new CountDownLatch(1);
 
 		@OnShardAdd
-		void add(Shard shard) {
-			assertThat(shard.held()).isTrue();
+		void add() throws InterruptedException {
+			this.closed.await();
+		}
+
+		@Override
+		public void close() {
+			this.closed.countDown();
 		}
 
 	}

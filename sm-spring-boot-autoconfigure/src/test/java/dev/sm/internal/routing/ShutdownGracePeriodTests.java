@@ -64,6 +64,7 @@ class ShutdownGracePeriodTests {
 
 	private ShutdownGracePeriod gracePeriod(Duration bound) {
 		return new ShutdownGracePeriod(bound, this.environment, () -> {
+		}, () -> {
 			assertThat(this.stopped).isNotDone();
 			this.streamsEnded = true;
 		});

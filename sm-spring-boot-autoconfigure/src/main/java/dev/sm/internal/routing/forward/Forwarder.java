@@ -511,6 +511,11 @@ public final class Forwarder implements AutoCloseable {
 		this.relays.keySet().forEach(SocketRelay::leave);
 	}
 
+	/** Undoes {@link #leave()}, because this instance starts again. */
+	public void stay() {
+		this.leaving = false;
+	}
+
 	@Override
 	public synchronized void close() {
 		this.timer.shutdownNow();

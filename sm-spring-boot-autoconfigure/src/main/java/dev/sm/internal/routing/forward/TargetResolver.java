@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 
 import dev.sm.routing.ShardOwner;
 import dev.sm.routing.ShardRouter;
@@ -17,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param counts the configured number of fixed shards, by service
  * @param shards whether a service has a shard, or none is known yet
  * @param presence whether a participant of a service is there
+ * @param beforeUse gets each target; a test waits there for its shard
  */
 public record TargetResolver(String participantId, String service, ShardRouter router, Map<String, Integer> counts,
-		BiPredicate<String, String> shards, BiFunction<String, String, Presence> presence) {
+		BiPredicate<String, String> shards, BiFunction<String, String, Presence> presence, Consumer<Target> beforeUse) {
 
 	static final String UNKNOWN = "there is no shard with this id";
 
@@ -30,8 +32,10 @@ public record TargetResolver(String participantId, String service, ShardRouter r
 		ShardRouter router = route.service().isEmpty() ? this.router : this.router.forService(name);
 		// without fixed shards, a key can only be the id of a shard
 		boolean named = !route.shardId() && router.fixedShards().orElse(this.counts.getOrDefault(name, 0)) == 0;
-		return new Target(named ? new KeyRoute(route.service(), route.key(), true, route.standbys(),
+		Target target = new Target(named ? new KeyRoute(route.service(), route.key(), true, route.standbys(),
 				route.idempotencyKey(), route.place()) : route, name, router, found.key());
+		this.beforeUse.accept(target);
+		return target;
 	}
 
 	/** Whether the shards are known, and the target is none of them. */

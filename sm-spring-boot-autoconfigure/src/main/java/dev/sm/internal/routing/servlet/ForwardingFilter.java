@@ -49,6 +49,8 @@ public final class ForwardingFilter implements Filter {
 	 */
 	static final String LOST = ForwardingFilter.class.getName() + ".LOST";
 
+	private static final String MOCK_MVC_RESULT = "org.springframework.test.web.servlet.MockMvc.MVC_RESULT_ATTRIBUTE";
+
 	private static final Logger logger = LoggerFactory.getLogger(ForwardingFilter.class);
 
 	private final AtomicBoolean warned = new AtomicBoolean();
@@ -235,6 +237,12 @@ public final class ForwardingFilter implements Filter {
 
 	private void forward(HttpServletRequest request, HttpServletResponse response, TargetResolver.Target target)
 			throws IOException {
+		// MockMvc would return an empty 200 while the request is on its way
+		if (request.getAttribute(MOCK_MVC_RESULT) != null) {
+			Refusal.send(response, HttpServletResponse.SC_SERVICE_UNAVAILABLE, "this instance does not hold shard "
+					+ target.shardId() + ", and MockMvc cannot forward; ShardManager.describe() tells why");
+			return;
+		}
 		this.beforeForward.accept(request, response);
 		ServletContainer container = ServletContainer.of(request.getServletContext());
 		ServletProxiedRequest proxied = new ServletProxiedRequest(request, response, container);

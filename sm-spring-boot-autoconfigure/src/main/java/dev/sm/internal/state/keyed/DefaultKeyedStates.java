@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import dev.sm.internal.state.StateValues;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.ClassUtils;
 
@@ -25,15 +26,16 @@ public final class DefaultKeyedStates implements KeyedStates {
 
 	private final MemoryStates memory;
 
-	private final Durable durable;
+	private final @Nullable Durable durable;
 
 	private final BiConsumer<String, String> listener;
 
 	/**
 	 * @param listener gets the name and the kind of each new state
+	 * @param durable {@code null} to keep durable states in memory too
 	 */
 	public DefaultKeyedStates(KeyShards shards, MemoryStates memory, BiConsumer<String, String> listener,
-			Durable durable) {
+			@Nullable Durable durable) {
 		this.listener = listener;
 		this.shards = shards;
 		this.memory = memory;
@@ -42,15 +44,18 @@ public final class DefaultKeyedStates implements KeyedStates {
 
 	@Override
 	public <V> KeyedState<V> inMemory(String name, Class<V> type) {
-		return declare("inMemory", name, type, () -> {
-			this.memory.use();
-			return new MemoryState<>(name, boxed(type), this.shards, this.memory);
-		});
+		return declare("inMemory", name, type, () -> createInMemory(name, type));
+	}
+
+	private <V> KeyedState<V> createInMemory(String name, Class<V> type) {
+		this.memory.use();
+		return new MemoryState<>(name, boxed(type), this.shards, this.memory);
 	}
 
 	@Override
 	public <V> KeyedState<V> durable(String name, Class<V> type) {
-		return declare("durable", name, type, () -> this.durable.create(name, boxed(type)));
+		return declare("durable", name, type,
+				() -> (this.durable != null) ? this.durable.create(name, boxed(type)) : createInMemory(name, type));
 	}
 
 	@SuppressWarnings("unchecked") // the types are equal
