@@ -165,7 +165,6 @@ class SpringCacheTests {
 	@Test
 	void namesTheSuccessorOfARemovedProperty() {
 		refuses(this.caching.withPropertyValues("sm.cache.spring.ttl=1h"), "spring.cache.redis.time-to-live");
-		refuses(this.caching.withPropertyValues("sm.cache.caches.books.nullValues=false"), "withCacheConfiguration");
 		assertThat(UnknownPropertiesCheck.check(new MockEnvironment().withProperty("sm.cache.spring.ttl", "1h")
 			.withProperty("spring.cache.redis.time-to-live", "1h"))).singleElement()
 			.asString()

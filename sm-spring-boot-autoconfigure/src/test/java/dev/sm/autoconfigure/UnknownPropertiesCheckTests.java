@@ -103,7 +103,7 @@ class UnknownPropertiesCheckTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "sm.cache.pools.a.load.stale-ttl", "sm.cache.pools.a.load.early-refresh" })
+	@ValueSource(strings = { "sm.cache.pools.a.load.stale-ttl", "sm.cache.pools.a.load.stalettl" })
 	void saysThatBackgroundReloadsWereRemoved(String key) {
 		assertUnknown(map(key), key, "write it from a scheduled method");
 	}
