@@ -21,6 +21,7 @@ import io.micrometer.observation.Observation;
 
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.annotation.MergedAnnotation;
 
 /** A valid method with {@link ShardScheduled}, on its bean. Thread-safe. */
 public final class JobMethod {
@@ -85,6 +86,11 @@ public final class JobMethod {
 		int concurrency = text.isEmpty() ? annotation.concurrency() : Integer.parseInt(text);
 		if (concurrency < 1) {
 			throw new IllegalArgumentException("'concurrency' must be 1 or more (was " + concurrency + ")");
+		}
+		boolean numberGiven = !MergedAnnotation.from(annotation).hasDefaultValue("concurrency");
+		if (single && concurrency > 1 && (numberGiven || !text.isEmpty())) {
+			throw new IllegalArgumentException(
+					"'concurrency' has no effect, because the runs of a single job never overlap; remove it, or take a Shard to run for each shard");
 		}
 		if (annotation.retries() < 0) {
 			throw new IllegalArgumentException("'retries' must be 0 or more (was " + annotation.retries() + ")");

@@ -228,6 +228,10 @@ public final class JobMethods {
 			throw new InvalidJobException(method, "is @Async, so sm could neither wait for a run nor interrupt it; "
 					+ "remove @Async, as each run has a thread of its own");
 		}
+		if (MergedAnnotations.from(method).isPresent("org.springframework.context.annotation.Bean")) {
+			throw new InvalidJobException(method,
+					"is a @Bean method, and sm would not run the bean that it returns; move @ShardScheduled to a method of that bean");
+		}
 		if (KotlinDetector.isSuspendingFunction(method)) {
 			throw new InvalidJobException(method, "must not suspend; use runBlocking, or return a Mono");
 		}

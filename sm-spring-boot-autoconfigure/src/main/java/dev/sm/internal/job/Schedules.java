@@ -67,6 +67,9 @@ final class Schedules {
 		if (!cron.isEmpty() && initial != null) {
 			throw new IllegalArgumentException("it must not have 'initialDelay' beside 'cron'");
 		}
+		if (!zone.isEmpty() && annotation.cron().isEmpty() && this.own == null) {
+			throw new IllegalArgumentException("'zone' has no effect without 'cron'; remove it");
+		}
 		this.initialDelay = Objects.requireNonNullElse(initial, Duration.ZERO);
 		this.kind = (rate != null) ? Kind.FIXED_RATE : Kind.FIXED_DELAY;
 		Duration period = (rate != null) ? rate : delay;
@@ -142,6 +145,9 @@ final class Schedules {
 	/** Reads a pair of attributes such as {@code timeout} and {@code timeoutString}. */
 	@Nullable Duration duration(String name, long number, String text) {
 		String resolved = resolve(text);
+		if (number < -1) {
+			throw new IllegalArgumentException("'" + name + "' must not be negative (was " + number + ")");
+		}
 		if (number >= 0 && !resolved.isEmpty()) {
 			throw new IllegalArgumentException("it must not have both '" + name + "' and '" + name + "String'");
 		}
