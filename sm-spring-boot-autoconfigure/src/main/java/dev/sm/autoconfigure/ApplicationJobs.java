@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 
+import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.job.JobMethod;
 import dev.sm.internal.job.JobMethods;
 import dev.sm.internal.job.JobRuntime;
@@ -47,6 +48,7 @@ final class ApplicationJobs implements ApplicationListener<ContextRefreshedEvent
 		ApplicationContext parent = this.context.getParent();
 		while (parent instanceof ConfigurableApplicationContext configurable && !parent.containsBean(RUNTIME)) {
 			factories.add(configurable.getBeanFactory());
+			ShardHandlers.refuseIn(configurable.getBeanFactory());
 			parent = parent.getParent();
 		}
 		if (TestMode.of(this.context) == TestMode.WEB_SLICE) {
@@ -80,6 +82,7 @@ final class ApplicationJobs implements ApplicationListener<ContextRefreshedEvent
 				&& !child.containsLocalBean(RUNTIME)) {
 			new JobMethods(child.getBeanFactory())
 				.refuse("is in a child of the application context that runs sm; move its bean to that context");
+			ShardHandlers.refuseIn(child.getBeanFactory());
 		}
 	}
 

@@ -20,6 +20,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 
@@ -35,6 +36,7 @@ class CacheConfiguration {
 	@Bean
 	@Lazy
 	@ConditionalOnMissingBean(ShardedTemplates.class)
+	@DependsOn("smPropertyEffectCheck") // before the pools wait for the store
 	Pools shardedTemplates(SmProperties properties, CoordinationStore store, ConfigurableApplicationContext context) {
 		Pools pools = new PoolsFactory(properties, store, context).create();
 		if (context.isRunning()) {

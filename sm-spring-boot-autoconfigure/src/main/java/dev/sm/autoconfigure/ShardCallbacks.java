@@ -3,9 +3,11 @@ package dev.sm.autoconfigure;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
+import dev.sm.handler.OnShardPrepare;
 import dev.sm.internal.handler.DuplicateShardHandlerException;
 import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.handler.program.ProgramCallback;
@@ -14,12 +16,16 @@ import dev.sm.internal.ownership.CountedShard;
 import dev.sm.internal.ownership.OwnedWithoutHandler;
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.lifecycle.TestMode;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.routing.InvalidShardKeyException;
 import dev.sm.internal.routing.ServedShards;
+import dev.sm.internal.routing.ShardKeys;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.shard.Shard;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -88,8 +94,9 @@ final class ShardCallbacks {
 			.stream()
 			.filter((service) -> !callbacks.containsKey(service))
 			.filter((service) -> (callbacks.isEmpty() && !runtime.mayOwn()) || !service.equals(this.defaultService))
-			.forEach((service) -> logger.info("Service '{}' has no @ShardHandler bean in this application, so "
-					+ "this instance owns none of its shards", service));
+			.forEach((service) -> logger.atLevel(service.equals(this.defaultService) ? Level.INFO : Level.WARN)
+				.log("Service '{}' has no @ShardHandler bean in this application, so "
+						+ "this instance owns none of its shards", service));
 		callbacks.forEach((service, callback) -> {
 			if (!runtime.services().contains(service)) {
 				throw new StartFailureException(
@@ -102,7 +109,27 @@ final class ShardCallbacks {
 			runtime.register(service, intercepted(callback));
 		});
 		runtime.registerOnDemand(this.defaultService, intercepted(keyed));
+		// a slice lacks the handlers that the settings are for
+		if (TestMode.of(this.beanFactory) != TestMode.WEB_SLICE) {
+			check(handlers, callbacks.keySet(), runtime);
+		}
 		return runtime.mayOwn();
+	}
+
+	private void check(ShardHandlers handlers, Set<String> owned, ShardingRuntime runtime) {
+		OwnedServices services = this.beanFactory.getBean(OwnedServices.class);
+		services.settings()
+			.forEach((service) -> handlers.checkShards(service.service(), service.count() > 0,
+					services.refreshIntervals().containsKey(service.service())));
+		this.beanFactory.getBean(PropertyEffectCheck.class).checkShards(handlers, owned, runtime.mayOwn());
+		this.beanFactory.getBean(ShardKeys.class).standbys().forEach((service, method) -> {
+			if (handlers.services().contains(service)
+					&& !handlers.servicesWith(OnShardPrepare.class).contains(service)) {
+				throw new InvalidShardKeyException(method,
+						"lets standbys serve, but the handler prepares nothing on them",
+						"Add an @OnShardPrepare method, or remove 'standbys'.");
+			}
+		});
 	}
 
 	/** Only its drops show whether a program has state, and then it is too late. */

@@ -7,15 +7,18 @@ import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.operations.diagnostics.ClientLibrary;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 
+import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 
 /**
@@ -44,6 +47,15 @@ public final class SmAutoConfiguration {
 		if (!services.isEmpty() && !ClientLibrary.LOAD_BALANCER.isPresent(context.getClassLoader())) {
 			throw ClientLibrary.LOAD_BALANCER.missing("sm.routing.services", services.iterator().next());
 		}
+	}
+
+	@Bean
+	@Lazy(false)
+	@RegisterReflectionForBinding(SmProperties.class)
+	PropertyEffectCheck smPropertyEffectCheck(SmProperties properties, ConfigurableApplicationContext context) {
+		PropertyEffectCheck check = new PropertyEffectCheck(properties, context);
+		check.checkConfiguration();
+		return check;
 	}
 
 	/** Fails the start, because the client library of the selected store is missing. */

@@ -195,13 +195,15 @@ class JobContextTests {
 	@Test
 	void shardThatNoOtherMayOwnGetsAPlannedDropAtAShutdown() {
 		Tagged job = new Tagged();
-		this.runner.withBean(Tagged.class).withPropertyValues("sm.participant.id=other").run((other) -> {
-			this.runner.withBean(Tagged.class, () -> job)
-				.withPropertyValues("sm.participant.id=gpu", "sm.participant.tags=gpu",
-						"spring.lifecycle.timeout-per-shutdown-phase=1h")
-				.run((gpu) -> eventually(() -> job.started.get() > 0));
-			assertThat(job.started).hasValue(job.done.get());
-		});
+		this.runner.withBean(Tagged.class)
+			.withPropertyValues("sm.participant.id=other", "sm.shards.count=0")
+			.run((other) -> {
+				this.runner.withBean(Tagged.class, () -> job)
+					.withPropertyValues("sm.participant.id=gpu", "sm.participant.tags=gpu", "sm.shards.count=0",
+							"spring.lifecycle.timeout-per-shutdown-phase=1h")
+					.run((gpu) -> eventually(() -> job.started.get() > 0));
+				assertThat(job.started).hasValue(job.done.get());
+			});
 	}
 
 	@Test

@@ -81,7 +81,7 @@ class MistakesTests {
 				FailedStart.of(output, "--" + POOL + "nodes.n1.weight=100")));
 		String node = "--" + POOL + "nodes.n1.url=memory:";
 		for (String mistake : List.of(POOL + "continuum=ketama", POOL + "continuum=jump", POOL + "type=copied",
-				POOL + "nodes.n1.weight=-1", POOL + "on-change=ask")) {
+				POOL + "nodes.n1.weight=-1", POOL + "on-change=ask", POOL + "write=majority")) {
 			add(rows, "`" + mistake + "`", () -> FailedStart.of(output, "--" + mistake, node));
 		}
 		rows.add(row("`type: etcd` with a node `memory:`", FailedStart.of(output, node,
@@ -104,6 +104,8 @@ class MistakesTests {
 		}
 		rows.add(row("two methods with `@OnShardAdd`", FailedStart.of(output, TwoMethods.class)));
 		rows.add(row("a method of a handler takes an `int`", FailedStart.of(output, WrongSignature.class)));
+		rows.add(row("`sm.shards.snapshot-interval` without snapshots",
+				FailedStart.of(output, Handler.class, "--sm.shards.snapshot-interval=1m")));
 		rows.add(row("two handlers for one service", FailedStart.of(output, TwoHandlers.class)));
 		rows.add(row("`@ShardHandler(\"nobody\")`", FailedStart.of(output, OtherService.class)));
 		try (ConfigurableApplicationContext first = start("--sm.coordination.prefix=/mistakes",

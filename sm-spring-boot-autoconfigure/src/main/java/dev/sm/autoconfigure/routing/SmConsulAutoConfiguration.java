@@ -33,6 +33,7 @@ import org.springframework.cloud.consul.serviceregistry.ConsulRegistration;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.http.HttpStatusCode;
@@ -96,6 +97,7 @@ public final class SmConsulAutoConfiguration {
 	@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
 	@ConditionalOnBooleanProperty(name = "sm.pushgateway.register", matchIfMissing = true)
 	@ConditionalOnMissingBean
+	@Lazy(false)
 	GatewayRegistration smGatewayRegistration(ConsulClientSettings consul, SmProperties properties,
 			Environment environment) {
 		PushgatewayProperties pushgateway = properties.pushgateway();

@@ -19,6 +19,7 @@ import org.springframework.cloud.client.loadbalancer.LoadBalancerRequestFactory;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClientSpecification;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
 import org.springframework.core.Ordered;
 
@@ -35,6 +36,7 @@ import org.springframework.core.Ordered;
 public final class SmLoadBalancerAutoConfiguration {
 
 	@Bean
+	@Lazy(false)
 	@ConditionalOnMissingBean
 	KeyedServices keyedServices(SmProperties properties, ObjectProvider<KeyCanonicalizer> canonicalizers,
 			ObjectProvider<ContinuumAlgorithm> algorithms) {

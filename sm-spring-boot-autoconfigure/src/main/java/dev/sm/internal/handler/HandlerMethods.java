@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -20,6 +21,8 @@ import dev.sm.internal.state.StateValues;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
@@ -44,6 +47,46 @@ final class HandlerMethods {
 		this.bean = bean;
 		this.byEvent = findByEvent();
 		checkValues();
+		checkBothEndsOfState();
+	}
+
+	Class<?> type() {
+		return this.type;
+	}
+
+	void checkShards(boolean fixed, boolean named) {
+		HandlerMethod ids = this.byEvent.get(HandlerEvent.IDS);
+		if (ids != null && !named) {
+			throw invalid(ids.method(),
+					"has @ShardIds, which the declared type of the bean hides. Let its @Bean method return "
+							+ this.type.getSimpleName() + ", and use no JDK proxy");
+		}
+		for (HandlerMethod each : this.byEvent.values()) {
+			if (fixed && List.of(each.method().getParameterTypes()).indexOf(UUID.class) == 0) {
+				throw invalid(each.method(),
+						"takes a UUID, but fixed shards are numbered. Take a long, or name the shards with @ShardIds");
+			}
+		}
+	}
+
+	private void checkBothEndsOfState() {
+		HandlerMethod add = this.byEvent.get(HandlerEvent.ADD);
+		boolean taken = add != null && add.stateType() != null;
+		if (add != null && taken && !leaveState()) {
+			throw invalid(add.method(),
+					"takes a state that no method leaves. Remove the parameter, or return the state (or null) from @OnShardDrop");
+		}
+		for (HandlerEvent event : List.of(HandlerEvent.DROP, HandlerEvent.SNAPSHOT)) {
+			HandlerMethod method = this.byEvent.get(event);
+			if (method != null && method.leavesState() && !taken) {
+				throw invalid(method.method(), "leaves a state in " + event
+						+ " that no method takes. Add a parameter for it to @OnShardAdd, after the shard");
+			}
+			if (method != null && !method.leavesState() && event == HandlerEvent.SNAPSHOT) {
+				throw invalid(method.method(),
+						event + " must return the state, or take an OutputStream after the shard");
+			}
+		}
 	}
 
 	private void checkValues() {
@@ -143,6 +186,10 @@ final class HandlerMethods {
 		}
 		if (AopUtils.isCglibProxy(this.bean) && Modifier.isFinal(modifiers)) {
 			throw invalid(method, "must not be final, since the bean is proxied");
+		}
+		if (AnnotatedElementUtils.hasAnnotation(method, Async.class)
+				|| AnnotatedElementUtils.hasAnnotation(this.type, Async.class)) {
+			throw invalid(method, "must not be @Async, because sm has to wait for it. Each call has its own thread");
 		}
 		return new HandlerMethod(this.bean, invocable(method));
 	}

@@ -1,8 +1,12 @@
 package dev.sm.internal.handler;
 
 import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardScheduled;
@@ -13,6 +17,8 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -44,27 +50,54 @@ final class ShardHandlerBeans {
 	}
 
 	/**
-	 * Fails if a singleton that is no handler has a method of one. A job would run for
-	 * the fixed shards, in place of those that the method names.
+	 * Fails if a bean that is no handler has a method of one. A job would run for the
+	 * fixed shards, in place of those that the method names.
 	 */
-	void refuseStrayMethods(Set<String> handlers) {
+	void refuseStrayMethods(Set<String> handlers, String requirement) {
 		ConfigurableListableBeanFactory factory = factory();
-		for (String name : factory.getSingletonNames()) {
-			Object bean = handlers.contains(name) ? null : factory.getSingleton(name);
-			Class<?> type = (bean != null) ? ClassUtils.getUserClass(type(bean)) : Object.class;
-			if (ApplicationClasses.mayBeOne(type)) {
-				ReflectionUtils.doWithMethods(type, (method) -> refuse(type, method));
+		Set<String> names = new TreeSet<>(List.of(factory.getBeanNamesForType(Object.class, true, false)));
+		names.removeIf((name) -> handlers
+			.contains(ScopedProxyUtils.isScopedTarget(name) ? ScopedProxyUtils.getOriginalBeanName(name) : name));
+		for (String name : names) {
+			Object bean = factory.getSingleton(name);
+			Class<?> type = (bean != null) ? type(bean) : factory.getType(name, false);
+			if (type != null) {
+				refuse(ClassUtils.getUserClass(type), requirement);
 			}
 		}
 	}
 
-	private static void refuse(Class<?> type, Method method) {
+	/** A lazy bean whose method declares only an interface shows its class too late. */
+	void refuseLaterOnes(Stream<Class<?>> handlers) {
+		Set<Class<?>> accepted = ConcurrentHashMap.newKeySet();
+		handlers.map(ClassUtils::getUserClass).forEach(accepted::add);
+		factory().addBeanPostProcessor(new BeanPostProcessor() {
+			@Override
+			public Object postProcessAfterInitialization(Object bean, String name) {
+				Class<?> type = ClassUtils.getUserClass(type(bean));
+				if (!accepted.contains(type)) {
+					refuse(type, "must be a @ShardHandler whose @Bean method returns this class");
+					accepted.add(type);
+				}
+				return bean;
+			}
+		});
+	}
+
+	private static void refuse(Class<?> type, String requirement) {
+		if (ApplicationClasses.mayBeOne(type)) {
+			Stream.concat(Stream.of(type), ClassUtils.getAllInterfacesForClassAsSet(type).stream())
+				.forEach((each) -> ReflectionUtils.doWithMethods(each, (method) -> refuse(type, method, requirement)));
+		}
+	}
+
+	private static void refuse(Class<?> type, Method method, String requirement) {
 		for (HandlerEvent event : HandlerEvent.values()) {
 			if (event.isDirectlyOn(method)) {
 				boolean hasJobs = ReflectionUtils.getUniqueDeclaredMethods(type,
 						(other) -> AnnotatedElementUtils.hasAnnotation(other, ShardScheduled.class)).length > 0;
 				throw new InvalidShardHandlerException(type, null,
-						"must have @ShardHandler, or sm never calls its " + event + " method '" + method.getName() + "'"
+						requirement + ", or sm never calls its " + event + " method '" + method.getName() + "'"
 								+ (hasJobs ? ", and its @ShardScheduled methods would run without it" : ""));
 			}
 		}
@@ -77,6 +110,15 @@ final class ShardHandlerBeans {
 	}
 
 	Object bean(String name) {
+		for (String each : List.of(name, ScopedProxyUtils.getTargetBeanName(name))) {
+			BeanDefinition definition = factory().containsBeanDefinition(each) ? factory().getMergedBeanDefinition(each)
+					: null;
+			if (definition != null && !definition.isSingleton() && !"refresh".equals(definition.getScope())) {
+				throw new InvalidShardHandlerException(Objects.requireNonNull(this.beanFactory.getType(each)), null,
+						"must be a singleton (its scope was '" + definition.getScope()
+								+ "'), or other beans never see the object that sm calls");
+			}
+		}
 		return this.beanFactory.getBean(name);
 	}
 

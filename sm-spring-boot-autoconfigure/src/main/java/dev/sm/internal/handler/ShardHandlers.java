@@ -1,18 +1,22 @@
 package dev.sm.internal.handler;
 
+import java.lang.annotation.Annotation;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.keyed.MemoryStates;
+import dev.sm.manager.ShardManager;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
@@ -28,10 +32,10 @@ public final class ShardHandlers {
 
 	private final Map<String, ShardCallback> callbacks;
 
-	private final Set<String> stateful;
+	private final Map<String, HandlerMethods> methods;
 
-	private ShardHandlers(Map<String, ShardCallback> callbacks, Set<String> stateful) {
-		this.stateful = Set.copyOf(stateful);
+	private ShardHandlers(Map<String, ShardCallback> callbacks, Map<String, HandlerMethods> methods) {
+		this.methods = methods;
 		this.callbacks = Collections.unmodifiableMap(callbacks);
 	}
 
@@ -50,9 +54,9 @@ public final class ShardHandlers {
 		ShardHandlerBeans beans = new ShardHandlerBeans(beanFactory);
 		Map<String, ShardCallback> callbacks = new TreeMap<>();
 		MemoryStates memory = beanFactory.getBeanProvider(MemoryStates.class).getIfAvailable();
-		Set<String> stateful = new TreeSet<>();
+		Map<String, HandlerMethods> byService = new TreeMap<>();
 		Set<String> names = beans.names();
-		beans.refuseStrayMethods(names);
+		beans.refuseStrayMethods(names, "must have @ShardHandler");
 		for (String name : names) {
 			Object bean = beans.bean(name);
 			Class<?> type = beans.type(bean);
@@ -67,10 +71,19 @@ public final class ShardHandlers {
 			}
 			if (methods.leaveState()) {
 				states.repository().use(service);
-				stateful.add(service);
 			}
+			byService.put(service, methods);
 		}
-		return new ShardHandlers(callbacks, stateful);
+		beans.refuseLaterOnes(byService.values().stream().map(HandlerMethods::type));
+		return new ShardHandlers(callbacks, byService);
+	}
+
+	/** Fails if a parent or child context that does not manage shards has a handler. */
+	public static void refuseIn(ListableBeanFactory other) {
+		if (other.getBeanNamesForType(ShardManager.class, true, false).length == 0) {
+			new ShardHandlerBeans(other).refuseStrayMethods(Set.of(),
+					"must be in the application context that runs sm");
+		}
 	}
 
 	/**
@@ -115,7 +128,27 @@ public final class ShardHandlers {
 
 	/** Returns the services whose handlers hand over state of their own. */
 	public Set<String> stateful() {
-		return this.stateful;
+		return servicesThat(HandlerMethods::leaveState);
+	}
+
+	public Set<String> servicesWith(Class<? extends Annotation> annotation) {
+		return servicesThat((methods) -> methods.byEvent().keySet().stream().anyMatch((event) -> event.is(annotation)));
+	}
+
+	private Set<String> servicesThat(Predicate<HandlerMethods> test) {
+		return this.methods.entrySet()
+			.stream()
+			.filter((entry) -> test.test(entry.getValue()))
+			.map(Map.Entry::getKey)
+			.collect(Collectors.toUnmodifiableSet());
+	}
+
+	/** Fails if the handler of a service does not fit the kind of its shards. */
+	public void checkShards(String service, boolean fixed, boolean named) {
+		HandlerMethods methods = this.methods.get(service);
+		if (methods != null) {
+			methods.checkShards(fixed, named);
+		}
 	}
 
 	public Map<String, ShardCallback> callbacks() {

@@ -5,10 +5,13 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
+import dev.sm.internal.ownership.ApplicationClasses;
 import dev.sm.routing.web.ShardKey;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +28,9 @@ import org.springframework.util.ClassUtils;
  * bean.
  *
  * @param services the services that the annotations name; empty if there is none
+ * @param standbys by service, a method that standbys may serve
  */
-public record ShardKeys(Set<String> services) {
+public record ShardKeys(Set<String> services, Map<String, Method> standbys) {
 
 	/**
 	 * Finds the annotations.
@@ -36,33 +40,53 @@ public record ShardKeys(Set<String> services) {
 	 */
 	public static ShardKeys of(ConfigurableListableBeanFactory beans, String own, @Nullable Set<String> known) {
 		Set<String> services = new TreeSet<>();
+		Map<String, Method> standbys = new TreeMap<>();
 		for (String name : beans.getBeanDefinitionNames()) {
 			Class<?> type = beans.getBeanDefinition(name).isAbstract() ? null : beans.getType(name, false);
 			Class<?> user = ClassUtils.getUserClass((type != null) ? type : Object.class);
 			boolean controller = AnnotatedElementUtils.hasAnnotation(user, Controller.class);
-			// a client may share an interface with the controller
-			if (user.isInterface() && !controller) {
-				continue;
-			}
-			for (Method method : methods(user, controller)) {
+			for (Method method : methods(user)) {
+				if (controller && isMapping(method)) {
+					refuseKeysInArguments(method);
+				}
+				// a client may share an interface with the controller
+				if (!controller && method.getDeclaringClass().isInterface() && keys(method).findAny().isPresent()
+						&& isMapping(method)) {
+					continue;
+				}
 				keys(method).forEach((key) -> {
 					String service = key.service().isEmpty() ? own : key.service();
 					check(AopUtils.getMostSpecificMethod(method, user), controller, beans.getBeanClassLoader());
 					if (known != null && !known.contains(service)) {
-						throw failure(method,
+						throw new InvalidShardKeyException(method,
 								"names the service '" + service + "', but this application takes part in " + known,
 								"Set 'sm.shards.services." + service + ".count', or name another service.");
 					}
 					services.add(service);
+					if (key.standbys()) {
+						standbys.put(service, method);
+					}
 				});
 			}
 		}
-		return new ShardKeys(services);
+		return new ShardKeys(services, standbys);
 	}
 
-	private static List<Method> methods(@Nullable Class<?> type, boolean interfaces) {
+	private static void refuseKeysInArguments(Method mapping) {
+		Stream.of(mapping.getParameterTypes())
+			.flatMap((type) -> methods(type).stream())
+			.filter((method) -> keys(method).findAny().isPresent())
+			.findFirst()
+			.ifPresent((method) -> {
+				throw new InvalidShardKeyException(method,
+						"has no effect inside an argument of '" + mapping.getName() + "'",
+						"Move it to a @PathVariable, @RequestParam, @RequestHeader or @CookieValue of that method.");
+			});
+	}
+
+	private static List<Method> methods(@Nullable Class<?> type) {
 		List<Method> methods = new ArrayList<>();
-		if (type == null || type.getName().startsWith("java.") || type.getName().startsWith("org.springframework.")) {
+		if (type == null || !ApplicationClasses.mayBeOne(type)) {
 			return methods;
 		}
 		try {
@@ -72,10 +96,8 @@ public record ShardKeys(Set<String> services) {
 			// it refers to a library that is absent, so it cannot be a controller
 			return methods;
 		}
-		methods.addAll(methods(type.getSuperclass(), interfaces));
-		if (interfaces) {
-			Arrays.stream(type.getInterfaces()).forEach((each) -> methods.addAll(methods(each, true)));
-		}
+		methods.addAll(methods(type.getSuperclass()));
+		Arrays.stream(type.getInterfaces()).forEach((each) -> methods.addAll(methods(each)));
 		return methods;
 	}
 
@@ -86,22 +108,22 @@ public record ShardKeys(Set<String> services) {
 	}
 
 	private static void check(Method method, boolean controller, @Nullable ClassLoader loader) {
-		MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
-		if (!controller || !(annotations.isPresent("org.springframework.web.bind.annotation.RequestMapping")
-				|| annotations.isPresent("org.springframework.web.service.annotation.HttpExchange"))) {
-			throw failure(method, "has no effect, because that is no request mapping of a @Controller",
+		if (!controller || !isMapping(method)) {
+			throw new InvalidShardKeyException(method,
+					"has no effect, because that is no request mapping of a @Controller",
 					"Move it to the controller's method that receives the request. Elsewhere, use ShardRouter.");
 		}
 		if (!ClassUtils.isPresent("org.springframework.web.servlet.DispatcherServlet", loader)
 				&& !ClassUtils.isPresent("org.springframework.web.reactive.DispatcherHandler", loader)) {
-			throw failure(method, "has no effect, because the application has no web server",
+			throw new InvalidShardKeyException(method, "has no effect, because the application has no web server",
 					"Add spring-boot-starter-webmvc or spring-boot-starter-webflux.");
 		}
 	}
 
-	private static IllegalStateException failure(Method method, String problem, String action) {
-		return new IllegalStateException(
-				"@ShardKey of " + ClassUtils.getQualifiedMethodName(method) + " " + problem + ". " + action);
+	private static boolean isMapping(Method method) {
+		MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
+		return annotations.isPresent("org.springframework.web.bind.annotation.RequestMapping")
+				|| annotations.isPresent("org.springframework.web.service.annotation.HttpExchange");
 	}
 
 }

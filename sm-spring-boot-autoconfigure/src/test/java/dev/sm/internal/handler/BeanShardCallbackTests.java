@@ -177,6 +177,10 @@ class BeanShardCallbackTests {
 
 		static volatile boolean dropped;
 
+		@OnShardAdd
+		void add(Shard shard, String state) {
+		}
+
 		@OnShardSnapshot
 		String snapshot(Shard shard) {
 			throw new IllegalStateException("not serializable");

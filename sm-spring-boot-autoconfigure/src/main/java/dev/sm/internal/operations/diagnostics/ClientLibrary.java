@@ -41,7 +41,12 @@ public enum ClientLibrary {
 
 	/** For discovered services that are routed to by key. */
 	LOAD_BALANCER(List.of("org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory"),
-			"org.springframework.cloud:spring-cloud-starter-loadbalancer:5.0.2");
+			"org.springframework.cloud:spring-cloud-starter-loadbalancer:5.0.2"),
+
+	/** The proxy for Pushgateways. */
+	GATEWAY(List.of("org.springframework.cloud.gateway.server.mvc.handler.RestClientProxyExchange",
+			"org.springframework.cloud.client.discovery.DiscoveryClient"),
+			"org.springframework.cloud:spring-cloud-starter-gateway-server-webmvc:5.0.2");
 
 	private final List<String> classNames;
 

@@ -14,10 +14,8 @@ final class InvalidShardHandlerFailureAnalyzer extends AbstractFailureAnalyzer<I
 	@Override
 	protected FailureAnalysis analyze(Throwable rootFailure, InvalidShardHandlerException cause) {
 		String what = (cause.getMethod() != null) ? "method '" + cause.getMethod() + "' of " : "";
-		return new FailureAnalysis(InvalidPoolFailureAnalyzer.sentence(String.valueOf(cause.getMessage())), "Change "
-				+ what + "'" + cause.getHandlerType().getName()
-				+ "': one method at most for each of @OnShardPrepare, @OnShardAdd, @OnShardDrop and @OnShardLoad, "
-				+ "not private, taking a Shard, its id as a String, long or UUID, or nothing.", cause);
+		return new FailureAnalysis(InvalidPoolFailureAnalyzer.sentence(String.valueOf(cause.getMessage())),
+				"Change " + what + "'" + cause.getHandlerType().getName() + "'.", cause);
 	}
 
 }

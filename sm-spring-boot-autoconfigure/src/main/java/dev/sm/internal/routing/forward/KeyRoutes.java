@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
+import dev.sm.internal.routing.InvalidShardKeyException;
 import dev.sm.internal.routing.key.KeyPlace;
 import dev.sm.internal.routing.key.RequestKey;
 import dev.sm.internal.routing.key.RequestView;
@@ -48,6 +49,7 @@ import org.springframework.web.bind.annotation.CookieValue;
 import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestHeader;
+import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.ValueConstants;
 import org.springframework.web.method.HandlerMethod;
@@ -227,6 +229,12 @@ public final class KeyRoutes {
 		catch (IllegalArgumentException ex) {
 			throw invalid(method, String.valueOf(ex.getMessage()));
 		}
+		RequestMapping mapping = method.getMethodAnnotation(RequestMapping.class);
+		if (route.standbys() && mapping != null && mapping.method().length > 0
+				&& Arrays.stream(mapping.method()).allMatch((verb) -> verb.name().matches("POST|PUT|PATCH|DELETE"))) {
+			throw invalid(method,
+					"lets standbys serve, but they only serve safe methods, such as GET. Remove 'standbys'");
+		}
 		for (MethodParameter parameter : method.getMethodParameters()) {
 			if (route.standbys() && parameter.getParameterType() == Shard.class && !parameter.isOptional()) {
 				throw invalid(method, "lets standbys serve, which hold no shard. Mark the Shard parameter @Nullable");
@@ -356,7 +364,7 @@ public final class KeyRoutes {
 	}
 
 	private static IllegalStateException invalid(HandlerMethod method, String problem) {
-		return new IllegalStateException("@ShardKey of " + method + " " + problem);
+		return new InvalidShardKeyException(method.getMethod(), problem + ".");
 	}
 
 	/**

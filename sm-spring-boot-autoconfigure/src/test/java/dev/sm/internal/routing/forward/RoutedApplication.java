@@ -26,6 +26,7 @@ import dev.sm.autoconfigure.routing.SmWebRoutingAutoConfiguration;
 import dev.sm.fixture.JettyOnRequest;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
+import dev.sm.handler.OnShardPrepare;
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.coordination.session.SharedSecret;
 import dev.sm.internal.ownership.OwnershipSettings;
@@ -232,6 +233,10 @@ final class RoutedApplication implements AutoCloseable {
 		final List<String> dropped = new CopyOnWriteArrayList<>();
 
 		volatile CountDownLatch mayAdd = new CountDownLatch(0);
+
+		@OnShardPrepare
+		void prepare() {
+		}
 
 		@OnShardAdd
 		void add(Shard shard) throws InterruptedException {

@@ -41,7 +41,7 @@ class GatewayRegistrationTests {
 		register("old_9091", Map.of("sm-pushgateway", "pushgateway"));
 		register("foreign_9091", Map.of("owner", "somebody"));
 		try (ConfigurableApplicationContext context = run("--sm.pushgateway.enabled=true",
-				"--sm.pushgateway.gateways=127.0.0.1:1,127.0.0.1:2")) {
+				"--sm.pushgateway.gateways=127.0.0.1:1,127.0.0.1:2", "--spring.main.lazy-initialization=true")) {
 			assertThat(context.isRunning()).isTrue();
 			eventually().untilAsserted(
 					() -> assertThat(agent("services")).contains("foreign_9091", "127.0.0.1_1", "127.0.0.1_2")

@@ -1,0 +1,363 @@
+package dev.sm.autoconfigure;
+
+import java.util.List;
+import java.util.UUID;
+
+import javax.sql.DataSource;
+
+import dev.sm.autoconfigure.routing.SmWebRoutingAutoConfiguration;
+import dev.sm.handler.OnShardAdd;
+import dev.sm.handler.OnShardDrop;
+import dev.sm.handler.OnShardSnapshot;
+import dev.sm.handler.ShardHandler;
+import dev.sm.handler.ShardIds;
+import dev.sm.handler.ShardScheduled;
+import dev.sm.manager.ShardManager;
+import dev.sm.routing.web.ShardKey;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.webmvc.autoconfigure.WebMvcAutoConfiguration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Scope;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.mock.env.MockEnvironment;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RestController;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+
+/** No annotation and no property is silently without effect. */
+@Timeout(60)
+@ExtendWith(OutputCaptureExtension.class)
+class NoEffectTests {
+
+	private static final String POOL = "sm.cache.pools.My_Pool.";
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class))
+		.withInitializer(
+				(context) -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+		.withPropertyValues("sm.service=" + UUID.randomUUID());
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			sm.enabled=off | true or false
+			sm.console.enabled=off | true or false
+			sm.console.read-only=false | console.enabled' is not set
+			sm.pushgateway.gateways=a:1 | pushgateway.enabled' is not set
+			~near-cache.max-entries=5 | near-cache.enabled' is not set
+			sm.coordination.etcd.ssl.bundle=a ~allow-private-nodes=true | do not use TLS
+			~write=majority | the pool is sharded
+			~nodes.n.zone=a | the pool is sharded
+			~failover-ttl=1s | no failover pool
+			~nodes.n.url=redis://127.0.0.1:1 ~nodes.n.ssl.bundle=a | does not use TLS
+			~type=replicated ~migration.rate=5 | the pool is replicated
+			""")
+	void contradictingPropertiesFail(String properties, String message) {
+		fails(with(properties).withBean(SslBundles.class,
+				() -> new DefaultSslBundleRegistry("a", SslBundle.systemDefault())), message);
+	}
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			sm.console.enabled=true | web.servlet | needs Spring MVC
+			sm.routing.forward.timeout=1s | web | neither Spring MVC nor WebFlux
+			sm.pushgateway.enabled=true | cloud.gateway | not on the class path
+			sm.console.operator-role=ADMIN | security | Spring Security is missing
+			management.endpoints.web.exposure.include=health,shards | boot.actuate | Actuator is missing
+			""")
+	void aMissingLibraryFails(String property, String hidden, String message) {
+		fails(with(property).withClassLoader(new FilteredClassLoader("org.springframework." + hidden)), message);
+	}
+
+	@Test
+	void theConsoleFailsOnWebFlux() {
+		new ReactiveWebApplicationContextRunner().withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class))
+			.withPropertyValues("sm.console.enabled=true")
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("runs on WebFlux"));
+	}
+
+	@Test
+	void settingsThatTheHandlerCannotHonourFail() {
+		fails(with("sm.shards.count=8").withBean(Named.class), "a @ShardIds method names the shards");
+		fails(with("sm.shards.state-store=database").withBean(Named.class)
+			.withBean(DataSource.class, () -> new DriverManagerDataSource("jdbc:h2:mem:no-effect;DB_CLOSE_DELAY=-1")),
+				"no handler leaves a state");
+		fails(with("sm.shards.snapshot-interval=1s").withBean(Named.class), "no handler has an @OnShardSnapshot");
+		fails(with("sm.shards.snapshot-interval=1s").withBean(Snapshots.class), "no state store");
+		fails(with("sm.shards.refresh-interval=1s").withBean(Snapshots.class), "no @ShardIds method");
+		fails(this.runner.withBean(Named.class).withBean(Standbys.class), "@OnShardPrepare");
+	}
+
+	@Test
+	void defaultsAndWhatIsSwitchedOffAreAccepted(CapturedOutput output) {
+		with("~write=all ~near-cache.enabled=false ~near-cache.max-entries=5 sm.shards.count=0 sm.console.enabled=false sm.console.path=/a")
+			.withBean(Named.class)
+			.run((context) -> assertThat(context).hasNotFailed());
+		assertThat(output).doesNotContain("has no effect");
+	}
+
+	@Test
+	void whatAnotherProfileMayNeedIsAWarning(CapturedOutput output) {
+		List<String> properties = List.of("sm.coordination.raft.http.token=s3cret", "sm.console.enabled=true",
+				"sm.shards.refresh-interval=1s", "sm.shards.services.other.handler-timeout=1s",
+				"sm.participant.weight=2", "sm.balance.load-max-age=1s", "sm.cache.jdbc.connections=2",
+				"sm.routing.services.a.zone-affinity=true", POOL + "nodes.n.password=s3cret",
+				POOL + "near-cache.enabled=true");
+		with("sm.coordination.type=local " + String.join(" ", properties))
+			.run((context) -> assertThat(context).hasNotFailed());
+		properties.forEach((property) -> assertThat(output).contains(property.replaceFirst("=.*", "' has no effect")));
+		assertThat(output).doesNotContain("s3cret");
+	}
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			Stray | must have @ShardHandler
+			Prototype | must be a singleton
+			Asynchronous | must not be @Async
+			OnlyTakes | that no method leaves
+			OnlyLeaves | that no method takes
+			EmptySnapshot | must return the state
+			Uuids | fixed shards are numbered
+			HiddenIds | the declared type of the bean hides
+			JobFactory | is a @Bean method
+			Zone | has no effect without 'cron'
+			Concurrent | never overlap
+			Negative | must not be negative
+			KeyInBody | inside an argument
+			KeyInService | no request mapping
+			""")
+	void aMisplacedAnnotationIsExplained(String bean, String message, CapturedOutput output) throws Exception {
+		assertThat(FailedStart.of(output, Class.forName(getClass().getName() + "$" + bean),
+				"--spring.main.lazy-initialization=true"))
+			.startsWith("APPLICATION FAILED TO START")
+			.contains(message);
+	}
+
+	@Test
+	void standbysFailOnAMethodThatWrites() {
+		new WebApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmWebRoutingAutoConfiguration.class,
+					WebMvcAutoConfiguration.class))
+			.withBean(Standbys.class)
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("only serve safe methods"));
+	}
+
+	@Test
+	void aHandlerThatShowsItsClassLateIsRefused() {
+		this.runner.withBean("late", Object.class, Named::new)
+			.run((context) -> assertThatException().isThrownBy(() -> context.getBean("late"))
+				.withStackTraceContaining("@Bean method returns this class"));
+	}
+
+	@Test
+	void aHandlerInAnotherContextFails() {
+		ApplicationContextRunner other = new ApplicationContextRunner().withBean(Named.class);
+		other.run((parent) -> fails(this.runner.withParent(parent), "context that runs sm"));
+		this.runner.run((parent) -> fails(other.withParent(parent), "context that runs sm"));
+	}
+
+	@Test
+	void bootThreeFailsUnlessSmIsOff() {
+		assertThatException().isThrownBy(() -> BootVersionCheck.check("3.5.16", new MockEnvironment()))
+			.withMessageContainingAll("Spring Boot 4.0", "3.5.16");
+		BootVersionCheck.check("3.5.16", new MockEnvironment().withProperty("sm.enabled", "false"));
+		assertThat(new SpringApplication().getInitializers()).hasAtLeastOneElementOfType(BootVersionCheck.class);
+	}
+
+	private ApplicationContextRunner with(String properties) {
+		return this.runner.withPropertyValues(("~nodes.n.url=memory: " + properties).replace("~", POOL).split(" "));
+	}
+
+	private static void fails(ApplicationContextRunner runner, String message) {
+		runner.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(message));
+	}
+
+	@ShardHandler
+	static class Named {
+
+		@ShardIds
+		List<String> ids() {
+			return List.of("a");
+		}
+
+	}
+
+	@ShardHandler
+	static class OnlyTakes {
+
+		@OnShardAdd
+		void add(String shard, String state) {
+		}
+
+	}
+
+	static class Snapshots extends OnlyTakes {
+
+		@OnShardSnapshot
+		String snapshot() {
+			return "";
+		}
+
+	}
+
+	@ShardHandler
+	static class OnlyLeaves {
+
+		@OnShardDrop
+		String drop() {
+			return "";
+		}
+
+	}
+
+	static class EmptySnapshot extends OnlyTakes {
+
+		@OnShardSnapshot
+		void snapshot() {
+		}
+
+	}
+
+	interface Adding {
+
+		@OnShardAdd
+		void add();
+
+	}
+
+	static class Stray implements Adding {
+
+		@Override
+		public void add() {
+		}
+
+	}
+
+	@Scope("prototype")
+	static class Prototype extends Named {
+
+	}
+
+	@ShardHandler
+	static class Asynchronous {
+
+		@Async
+		@OnShardDrop
+		void drop() {
+		}
+
+	}
+
+	@ShardHandler
+	static class Uuids {
+
+		@OnShardAdd
+		void add(UUID shard) {
+		}
+
+	}
+
+	static class HiddenIds {
+
+		@Bean
+		@Lazy(false)
+		Object handler(ShardManager manager) {
+			return new Named();
+		}
+
+	}
+
+	static class JobFactory {
+
+		@Bean
+		@ShardScheduled(fixedDelay = 1)
+		Runnable job() {
+			return () -> {
+			};
+		}
+
+	}
+
+	static class Zone {
+
+		@ShardScheduled(fixedDelay = 1, zone = "UTC")
+		void run() {
+		}
+
+	}
+
+	static class Concurrent {
+
+		@ShardScheduled(fixedDelay = 1, concurrency = 2)
+		void run() {
+		}
+
+	}
+
+	static class Negative {
+
+		@ShardScheduled(fixedDelay = 1, timeout = -5)
+		void run() {
+		}
+
+	}
+
+	record Body(@ShardKey String id) {
+
+	}
+
+	@RestController
+	static class KeyInBody {
+
+		@PostMapping("/")
+		void post(@RequestBody Body body) {
+		}
+
+	}
+
+	interface Service {
+
+		void call(@ShardKey String key);
+
+	}
+
+	static class KeyInService implements Service {
+
+		@Override
+		public void call(String key) {
+		}
+
+	}
+
+	@RestController
+	static class Standbys {
+
+		@PostMapping("/")
+		@ShardKey(value = "path", standbys = true)
+		void post() {
+		}
+
+	}
+
+}
