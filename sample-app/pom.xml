@@ -95,6 +95,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.github.codemonstur</groupId>
       <artifactId>embedded-redis</artifactId>
       <scope>test</scope>
@@ -106,7 +111,7 @@
     <profile>
       <id>aot</id>
       <properties>
-        <aot.profiles>demo</aot.profiles>
+        <aot.profiles>default</aot.profiles>
       </properties>
       <build>
         <plugins>

@@ -1,5 +1,9 @@
-# The console, three named nodes in memory, and endpoints that can be written to.
+# Three instances in one JVM (see the package demo), which share the local store and three nodes in memory.
 sm:
+  participant:
+    id: instance-1
+  # the requests of an open console would delay Ctrl-C by the whole period
+  routing.forward.shutdown-grace-period: 200ms
   console:
     enabled: true
     read-only: false
@@ -11,8 +15,20 @@ sm:
           n2: { url: "memory:n2", weight: 150 }
           n3: { url: "memory:n3", weight: 200 }
 management:
+  endpoints.web.exposure.include: health,prometheus,metrics,sbom,continuum,shards,migration,jobs
   endpoint:
     shards:
       access: unrestricted
     migration:
       access: unrestricted
+spring:
+  main.banner-mode: "off"
+logging:
+  pattern.console: "%d{HH:mm:ss} %clr(%5p) %m%n%wEx"
+  level:
+    root: warn
+    org.springframework.cloud.loadbalancer: error
+    dev.sm.sample.SampleApplication: info
+    dev.sm.sample.demo: info
+    # it warns about instances in other JVMs, and the demo has none
+    dev.sm.autoconfigure.LocalCoordinationConfiguration: error

@@ -10,6 +10,8 @@ mkdir -p "$work/source"
 work=$(cd "$work" && pwd)
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 port=18080
+# so that the beans of the console are processed too
+export SM_CONSOLE_ENABLED=true
 pid=""
 finish() { [ -z "$pid" ] || kill -9 "$pid" 2>/dev/null || true; }
 trap finish EXIT
@@ -25,7 +27,7 @@ fail() {
 start() {
   local name=$1 counts
   shift
-  (cd "$work" && exec "$java" "$@" --spring.profiles.active=demo --server.port=$port) >"$work/$name.log" 2>&1 &
+  (cd "$work" && exec "$java" "$@" --server.port=$port) >"$work/$name.log" 2>&1 &
   pid=$!
   for _ in $(seq 240); do
     counts=$(curl -sf "127.0.0.1:$port/counts" || true)
@@ -52,13 +54,13 @@ grep -q 'Starting AOT-processed' "$work/processed.log" || fail "nothing was proc
 echo "2. with a class archive"
 (cd "$work" && "$java" -Djarmode=tools -jar processed.jar extract --destination extracted --force) >"$work/extract.log" 2>&1
 (cd "$work" && "$java" -XX:ArchiveClassesAtExit=sample.jsa -Dspring.context.exit=onRefresh -Dspring.aot.enabled=true \
-  -jar extracted/processed.jar --spring.profiles.active=demo) >"$work/train.log" 2>&1 || fail "no archive" train
+  -jar extracted/processed.jar) >"$work/train.log" 2>&1 || fail "no archive" train
 start archived -XX:SharedArchiveFile=sample.jsa -Xshare:on -Dspring.aot.enabled=true -jar extracted/processed.jar
 
 echo "3. with an AOT cache"
 if "$java" -XX:AOTCacheOutput="$work/none.aot" -version >/dev/null 2>&1; then
   (cd "$work" && "$java" -XX:AOTCacheOutput=sample.aot -Dspring.context.exit=onRefresh -Dspring.aot.enabled=true \
-    -jar extracted/processed.jar --spring.profiles.active=demo) >"$work/train-cache.log" 2>&1 || fail "no cache" train-cache
+    -jar extracted/processed.jar) >"$work/train-cache.log" 2>&1 || fail "no cache" train-cache
   start cached -XX:AOTCache=sample.aot -Dspring.aot.enabled=true -jar extracted/processed.jar
 else
   echo "this JVM has none (Java 25 and newer do)"

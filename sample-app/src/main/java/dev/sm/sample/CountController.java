@@ -3,27 +3,20 @@ package dev.sm.sample;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 import dev.sm.routing.web.ShardKey;
+import dev.sm.shard.Shard;
 import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
-import org.springframework.web.bind.annotation.PutMapping;
-import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestParam;
-import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * What clients see, each request at the owner of its name, and below {@code /internal}
- * what other instances see.
+ * What clients see. A method with {@link ShardKey} runs at the owner of its name.
  */
 @RestController
 class CountController {
@@ -32,36 +25,33 @@ class CountController {
 
 	private static final String NAME = "#{T(dev.sm.sample.Names).ofPath(path())}";
 
-	private final Counts counts;
+	private final CountShards shards;
 
 	private final Summaries summaries;
 
 	private final Importer importer;
 
-	private final InstanceSecret secret;
-
-	CountController(Counts counts, Summaries summaries, Importer importer, InstanceSecret secret) {
-		this.counts = counts;
+	CountController(CountShards shards, Summaries summaries, Importer importer) {
+		this.shards = shards;
 		this.summaries = summaries;
 		this.importer = importer;
-		this.secret = secret;
 	}
 
 	@PostMapping("/counts/{*name}")
 	@ShardKey(value = NAME, idempotencyKey = IDEMPOTENCY_KEY)
-	NamedCount add(HttpServletRequest request, @RequestParam(defaultValue = "1") long by,
+	NamedCount add(Shard shard, HttpServletRequest request, @RequestParam(defaultValue = "1") long by,
 			@RequestHeader(name = IDEMPOTENCY_KEY, required = false) @Nullable String idempotencyKey) {
 		Count.check("'by'", by, 1);
 		if (idempotencyKey != null && (idempotencyKey.isBlank() || idempotencyKey.length() > 200)) {
 			throw new BadInputException("'" + IDEMPOTENCY_KEY + "' must have 1 to 200 characters");
 		}
-		return this.counts.add(Names.ofPath(request.getRequestURI()), by, idempotencyKey);
+		return this.shards.of(shard).add(Names.ofPath(request.getRequestURI()), by, idempotencyKey);
 	}
 
 	@GetMapping("/counts/{*name}")
 	@ShardKey(NAME)
-	NamedCount get(HttpServletRequest request) {
-		return this.counts.get(Names.ofPath(request.getRequestURI()));
+	NamedCount get(Shard shard, HttpServletRequest request) {
+		return this.shards.of(shard).get(Names.ofPath(request.getRequestURI()));
 	}
 
 	@GetMapping("/counts")
@@ -79,33 +69,11 @@ class CountController {
 	}
 
 	@PostMapping("/import")
-	ImportResult importLines(InputStream lines) throws IOException {
+	Importer.Result importLines(InputStream lines) throws IOException {
 		return this.importer.importLines(lines);
 	}
 
-	@GetMapping("/internal/summary")
-	Summary summary(@RequestParam int n,
-			@RequestHeader(name = InstanceSecret.HEADER, required = false) @Nullable String secret) {
-		this.secret.check(secret);
-		return this.summaries.here(n);
-	}
-
-	@PutMapping("/internal/shards/{shardId}/bases")
-	@ResponseStatus(HttpStatus.NO_CONTENT)
-	void setBases(@ShardKey(shardId = true) @PathVariable String shardId,
-			@RequestHeader(name = InstanceSecret.HEADER, required = false) @Nullable String secret,
-			@RequestBody Map<String, Long> bases) {
-		this.secret.check(secret);
-		this.counts.receiveBases(shardId, new TreeMap<>(bases));
-	}
-
-	/**
-	 * The answer to {@code GET /counts}.
-	 *
-	 * @param names how many names there are
-	 * @param total the sum of all counts
-	 * @param complete whether every shard was counted
-	 */
+	/** The answer is complete if every shard was counted. */
 	record Totals(long names, long total, boolean complete) {
 
 	}

@@ -1,7 +1,5 @@
 package dev.sm.sample;
 
-import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -10,7 +8,7 @@ import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.OnShardLoad;
 import dev.sm.handler.ShardHandler;
-import dev.sm.manager.ShardManager;
+import dev.sm.sample.chaos.ShardEvents;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 
@@ -24,18 +22,14 @@ class CountShards {
 
 	private final Map<String, ShardCounts> owned = new ConcurrentHashMap<>();
 
-	private final ShardManager manager;
-
 	private final ShardedTemplate cache;
 
 	private final ObjectProvider<ShardEvents> events;
 
 	private final boolean preload;
 
-	CountShards(ShardManager manager, ShardedTemplate cache, ObjectProvider<ShardEvents> events,
-			SampleProperties properties) {
+	CountShards(ShardedTemplate cache, ObjectProvider<ShardEvents> events, SampleProperties properties) {
 		this.preload = properties.preload();
-		this.manager = manager;
 		this.cache = cache;
 		this.events = events;
 	}
@@ -62,29 +56,19 @@ class CountShards {
 		return (counts != null) ? counts.size() : 0;
 	}
 
-	/**
-	 * The counts of a shard.
-	 * @param shardId the shard
-	 * @return its counts
-	 * @throws ShardNotHeldException if this instance does not hold it
-	 */
-	ShardCounts get(String shardId) {
-		ShardCounts counts = this.owned.get(shardId);
+	ShardCounts of(Shard shard) {
+		ShardCounts counts = this.owned.get(shard.id());
 		if (counts == null) {
-			throw new ShardNotHeldException(this.manager.service(), shardId, 0);
+			throw new ShardNotHeldException(shard.service(), shard.id(), shard.epoch());
 		}
 		return counts;
 	}
 
-	boolean owns(String shardId) {
-		ShardCounts counts = this.owned.get(shardId);
-		return counts != null && counts.held();
-	}
-
-	Collection<ShardCounts> all() {
-		List<ShardCounts> all = List.copyOf(this.owned.values());
-		all.forEach(ShardCounts::load);
-		return all;
+	Summary summary(int top) {
+		this.owned.values().forEach(ShardCounts::load);
+		return Summary.merge(
+				this.owned.values().stream().filter(ShardCounts::held).map((counts) -> counts.summary(top)).toList(),
+				top);
 	}
 
 }

@@ -6,12 +6,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.LongConsumer;
 
+import dev.sm.manager.ShardManager;
+import dev.sm.routing.ShardRouter;
 import dev.sm.shard.ShardNotHeldException;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.stereotype.Service;
 
@@ -26,70 +24,59 @@ class Importer {
 
 	private static final int MAX_REJECTED = 10_000;
 
-	private final Counts counts;
+	private final CountShards shards;
+
+	private final ShardManager manager;
+
+	private final ShardRouter router;
 
 	private final Instances instances;
 
-	Importer(Counts counts, Instances instances) {
-		this.counts = counts;
+	Importer(CountShards shards, ShardManager manager, ShardRouter router, Instances instances) {
+		this.shards = shards;
+		this.manager = manager;
+		this.router = router;
 		this.instances = instances;
 	}
 
-	ImportResult importLines(InputStream in) throws IOException {
-		return importLines(in, (lines) -> {
-		});
-	}
-
-	ImportResult importLines(InputStream in, LongConsumer progress) throws IOException {
+	Result importLines(InputStream in) throws IOException {
 		Lines lines = new Lines(in);
-		Map<String, SortedMap<String, Long>> batch = new HashMap<>();
-		List<ImportResult.Rejected> rejected = new ArrayList<>();
+		Map<String, Map<String, Long>> batch = new HashMap<>();
+		List<Rejected> rejected = new ArrayList<>();
 		long total = 0;
 		long number = 0;
 		for (String line = lines.next(); line != null; line = lines.next()) {
 			number++;
-			String reason = (rejected.size() < MAX_REJECTED) ? null : "further rejected lines are not listed";
 			try {
 				NamedCount parsed = parse(line);
-				batch.computeIfAbsent(this.counts.shardFor(parsed.name()), (shard) -> new TreeMap<>())
+				batch.computeIfAbsent(this.router.shardFor(parsed.name()), (shard) -> new HashMap<>())
 					.put(parsed.name(), parsed.count());
 				total += parsed.count();
 			}
 			catch (BadInputException ex) {
-				reject(rejected, number, ex, reason);
+				if (rejected.size() <= MAX_REJECTED) {
+					rejected.add(new Rejected(number, (rejected.size() < MAX_REJECTED) ? String.valueOf(ex.getMessage())
+							: "further rejected lines are not listed"));
+				}
 			}
 			if (number % BATCH == 0) {
-				flush(batch);
-				progress.accept(number);
+				batch.forEach(this::setBases);
+				batch.clear();
 			}
 		}
-		flush(batch);
-		progress.accept(number);
-		return new ImportResult(number, total, rejected);
-	}
-
-	private void flush(Map<String, SortedMap<String, Long>> batch) {
 		batch.forEach(this::setBases);
-		batch.clear();
+		return new Result(number, total, rejected);
 	}
 
-	private void setBases(String shardId, SortedMap<String, Long> bases) {
-		if (this.counts.owns(shardId)) {
-			try {
-				this.counts.setBases(shardId, bases);
-				return;
-			}
-			catch (ShardNotHeldException ex) {
-				// it has moved to another instance
-			}
+	private void setBases(String shardId, Map<String, Long> bases) {
+		try {
+			this.manager.held(shardId)
+				.ifPresentOrElse((shard) -> this.shards.of(shard).setBases(bases),
+						() -> this.instances.setBases(shardId, bases));
 		}
-		this.instances.setBases(shardId, bases);
-	}
-
-	private static void reject(List<ImportResult.Rejected> rejected, long number, BadInputException ex,
-			@Nullable String last) {
-		if (rejected.size() <= MAX_REJECTED) {
-			rejected.add(new ImportResult.Rejected(number, (last != null) ? last : String.valueOf(ex.getMessage())));
+		catch (ShardNotHeldException ex) {
+			// it has just moved
+			this.instances.setBases(shardId, bases);
 		}
 	}
 
@@ -112,6 +99,12 @@ class Importer {
 					+ (text.length() > 40 ? text.substring(0, 40) + "..." : text) + "')");
 		}
 		return Long.parseLong(text);
+	}
+
+	record Result(long lines, long total, List<Rejected> rejected) {
+	}
+
+	record Rejected(long line, String reason) {
 	}
 
 }

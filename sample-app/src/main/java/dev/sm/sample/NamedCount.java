@@ -1,17 +1,15 @@
 package dev.sm.sample;
 
-/**
- * A name and its count, ordered by count.
- *
- * @param name the name
- * @param count base and increments together
- */
-record NamedCount(String name, long count) implements Comparable<NamedCount> {
+import java.util.Comparator;
+import java.util.List;
 
-	@Override
-	public int compareTo(NamedCount other) {
-		int byCount = Long.compare(this.count, other.count);
-		return (byCount != 0) ? byCount : other.name.compareTo(this.name);
+record NamedCount(String name, long count) {
+
+	static List<NamedCount> largest(List<NamedCount> counts, int n) {
+		return counts.stream()
+			.sorted(Comparator.comparingLong(NamedCount::count).reversed().thenComparing(NamedCount::name))
+			.limit(n)
+			.toList();
 	}
 
 }

@@ -9,12 +9,11 @@ import org.springframework.boot.context.properties.bind.Name;
  *
  * @param source what is imported on start: a resource or file of lines "name TAB number",
  * or "none"
- * @param events the file that {@link ShardEvents} are appended to; empty for none
  * @param preload whether to read the counts of a shard when it is added; with thousands
  * of shards, these scans overload the cache
  */
 @ConfigurationProperties("sample")
 record SampleProperties(@Name("import") @DefaultValue("classpath:npm-downloads.tsv") String source,
-		@DefaultValue("") String events, @DefaultValue("true") boolean preload) {
+		@DefaultValue("true") boolean preload) {
 
 }

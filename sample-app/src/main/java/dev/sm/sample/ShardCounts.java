@@ -1,15 +1,13 @@
 package dev.sm.sample;
 
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import dev.sm.cache.ShardedOperations;
@@ -55,14 +53,10 @@ class ShardCounts {
 			for (int from = 0; from < all.size(); from += PAGE) {
 				List<String> page = all.subList(from, Math.min(from + PAGE, all.size()));
 				this.cache.multiGet(page, Count.class)
-					.forEach((key, count) -> this.cells.putIfAbsent(key.substring(key("").length()), new Cell(count)));
+					.forEach((key, count) -> this.cells.putIfAbsent(name(key), new Cell(count)));
 			}
 		}
 		this.loaded = true;
-	}
-
-	String id() {
-		return this.shard.id();
 	}
 
 	boolean held() {
@@ -73,100 +67,67 @@ class ShardCounts {
 		return this.loaded ? this.cells.size() : 0;
 	}
 
-	long total() {
-		return this.cells.values().stream().mapToLong(Cell::value).sum();
+	Summary summary(int top) {
+		load();
+		List<NamedCount> counts = new ArrayList<>();
+		this.cells.forEach((name, cell) -> counts.add(new NamedCount(name, cell.value())));
+		return new Summary(Set.of(this.shard.id()), counts.size(), counts.stream().mapToLong(NamedCount::count).sum(),
+				NamedCount.largest(counts, top));
 	}
 
-	Stream<NamedCount> top(int n) {
-		return this.cells.entrySet()
-			.stream()
-			.map((cell) -> new NamedCount(cell.getKey(), cell.getValue().value()))
-			.sorted(Comparator.reverseOrder())
-			.limit(n);
-	}
-
-	long get(String name) {
+	NamedCount get(String name) {
 		if (!this.cells.containsKey(name) && (this.loaded || this.cache.get(key(name), Count.class) == null)) {
-			return 0;
+			return new NamedCount(name, 0);
 		}
-		return change(name, UnaryOperator.identity()).value();
+		return locked(Set.of(name), () -> new NamedCount(name, read(name).value()));
 	}
 
-	long add(String name, long by, @Nullable String idempotencyKey) {
-		Count changed = change(name, (count) -> {
-			if (idempotencyKey == null) {
-				return count.plus(by);
+	NamedCount add(String name, long by, @Nullable String idempotencyKey) {
+		return locked(Set.of(name), () -> {
+			Count before = read(name);
+			Long answered = (idempotencyKey != null) ? before.recent().get(idempotencyKey) : null;
+			if (answered != null) {
+				return new NamedCount(name, answered);
 			}
-			return count.recent().containsKey(idempotencyKey) ? count : count.plus(by).answered(idempotencyKey);
+			Count after = (idempotencyKey != null) ? before.plus(by).answered(idempotencyKey) : before.plus(by);
+			// unless the write is acknowledged, nobody knows what is stored
+			cell(name).count = null;
+			this.cache.set(key(name), after);
+			cell(name).count = after;
+			return new NamedCount(name, after.value());
 		});
-		Long answer = (idempotencyKey != null) ? changed.recent().get(idempotencyKey) : null;
-		return (answer != null) ? answer : changed.value();
 	}
 
-	/**
-	 * Sets the bases of many names with one trip to each node.
-	 * @param bases the base of each name
-	 */
-	void setBases(SortedMap<String, Long> bases) {
-		Map<String, Cell> changed = new LinkedHashMap<>();
-		bases.keySet().forEach((name) -> changed.put(name, cell(name)));
-		// in the order of names, so that two imports cannot wait for each other
-		changed.values().forEach((cell) -> cell.lock.lock());
-		try {
-			refuseUnlessOwned(() -> {
-				Map<String, Count> counts = new HashMap<>();
-				bases.forEach((name, base) -> {
-					Cell cell = cell(name);
-					Count before = known(name, cell);
-					Count after = before.withBase(base);
-					if (!after.equals(before)) {
-						counts.put(key(name), after);
-						cell.count = null;
-					}
-				});
-				this.cache.multiSet(counts, null);
-				changed.forEach((name, cell) -> {
-					Count after = counts.get(key(name));
-					if (after != null) {
-						cell.count = after;
-					}
-				});
-				return Count.ZERO;
-			});
-		}
-		finally {
-			changed.values().forEach((cell) -> cell.lock.unlock());
-		}
-	}
-
-	private Count change(String name, UnaryOperator<Count> change) {
-		Cell cell = cell(name);
-		cell.lock.lock();
-		try {
-			return refuseUnlessOwned(() -> {
-				Count before = known(name, cell);
-				Count after = change.apply(before);
-				if (!after.equals(before)) {
-					// unless the write is acknowledged, nobody knows what is stored
-					cell.count = null;
-					this.cache.set(key(name), after);
-					cell.count = after;
+	/** Makes one trip to each node. */
+	void setBases(Map<String, Long> bases) {
+		locked(bases.keySet(), () -> {
+			Map<String, Count> changed = new HashMap<>();
+			bases.forEach((name, base) -> {
+				Count before = read(name);
+				if (before.base() != base) {
+					changed.put(key(name), before.withBase(base));
+					cell(name).count = null;
 				}
-				return after;
 			});
-		}
-		finally {
-			cell.lock.unlock();
-		}
+			this.cache.multiSet(changed, null);
+			changed.forEach((key, count) -> cell(name(key)).count = count);
+			return changed;
+		});
 	}
 
-	private Count refuseUnlessOwned(Supplier<Count> work) {
-		this.shard.requireHeld();
+	private <T> T locked(Set<String> names, Supplier<T> work) {
+		// in the order of names, so that two imports cannot wait for each other
+		List<ReentrantLock> locks = names.stream().sorted().map((name) -> cell(name).lock).toList();
+		locks.forEach(ReentrantLock::lock);
 		try {
+			this.shard.requireHeld();
 			return work.get();
 		}
 		catch (StaleEpochException ex) {
-			throw new ShardNotHeldException(this.shard.service(), id(), this.shard.epoch());
+			throw new ShardNotHeldException(this.shard.service(), this.shard.id(), this.shard.epoch());
+		}
+		finally {
+			locks.forEach(ReentrantLock::unlock);
 		}
 	}
 
@@ -174,7 +135,8 @@ class ShardCounts {
 		return this.cells.computeIfAbsent(name, (absent) -> new Cell(this.loaded ? Count.ZERO : null));
 	}
 
-	private Count known(String name, Cell cell) {
+	private Count read(String name) {
+		Cell cell = cell(name);
 		Count count = cell.count;
 		if (count == null) {
 			Count stored = this.cache.get(key(name), Count.class);
@@ -185,7 +147,11 @@ class ShardCounts {
 	}
 
 	private String key(String name) {
-		return "count:" + id() + ":" + name;
+		return "count:" + this.shard.id() + ":" + name;
+	}
+
+	private String name(String key) {
+		return key.substring(key("").length());
 	}
 
 	private static final class Cell {

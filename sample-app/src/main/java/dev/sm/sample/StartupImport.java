@@ -60,7 +60,7 @@ class StartupImport implements ApplicationRunner {
 		awaitOwners();
 		logger.info("Importing {}", source.getDescription());
 		try (InputStream lines = source.getInputStream()) {
-			ImportResult result = this.importer.importLines(lines, (read) -> logger.info("  {} lines", read));
+			Importer.Result result = this.importer.importLines(lines);
 			logger.info("Imported {} lines with a total of {}, {} rejected", result.lines(), result.total(),
 					result.rejected().size());
 		}

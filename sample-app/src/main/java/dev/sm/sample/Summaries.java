@@ -2,14 +2,10 @@ package dev.sm.sample;
 
 import java.net.URI;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
 
+import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardOwner;
 import dev.sm.routing.ShardRouter;
@@ -42,56 +38,10 @@ class Summaries {
 		this.instances = instances;
 	}
 
-	/**
-	 * What this instance counts.
-	 * @param top how many of the largest to tell
-	 * @return the summary of the shards held here
-	 */
-	Summary here(int top) {
-		Collection<ShardCounts> held = this.shards.all().stream().filter(ShardCounts::held).toList();
-		return new Summary(held.stream().map(ShardCounts::id).collect(Collectors.toSet()),
-				held.stream().mapToLong(ShardCounts::size).sum(), held.stream().mapToLong(ShardCounts::total).sum(),
-				largest(held.stream().flatMap((counts) -> counts.top(top)).toList(), top));
-	}
-
-	/**
-	 * What all instances count.
-	 * @param top how many of the largest to tell
-	 * @return the summary of all shards that somebody answered for
-	 */
+	/** Leaves out the shards of an owner that does not answer. */
 	Summary everywhere(int top) {
-		Set<String> shards = new HashSet<>();
-		List<NamedCount> candidates = new ArrayList<>();
-		long names = 0;
-		long total = 0;
-		for (Summary summary : all(top)) {
-			if (summary.shards().stream().noneMatch(shards::contains)) {
-				names += summary.names();
-				total += summary.total();
-				candidates.addAll(summary.top());
-				shards.addAll(summary.shards());
-			}
-		}
-		return new Summary(shards, names, total, largest(candidates, top));
-	}
-
-	/**
-	 * Whether a summary covers every shard of the service.
-	 * @param summary the summary
-	 * @return whether nothing is missing
-	 */
-	boolean isComplete(Summary summary) {
-		return summary.shards().containsAll(shardIds());
-	}
-
-	private List<String> shardIds() {
-		return this.manager.describe().shards().stream().map((shard) -> shard.id()).toList();
-	}
-
-	private List<Summary> all(int top) {
-		List<Summary> summaries = new ArrayList<>();
-		Summary here = here(top);
-		summaries.add(here);
+		Summary here = this.shards.summary(top);
+		List<Summary> summaries = new ArrayList<>(List.of(here));
 		List<URI> others = shardIds().stream()
 			.filter((shardId) -> !here.shards().contains(shardId))
 			.flatMap((shardId) -> this.router.ownerOf(shardId).stream())
@@ -107,11 +57,15 @@ class Summaries {
 				logger.warn("No summary from {}: {}", other, ex.getMessage());
 			}
 		}
-		return summaries;
+		return Summary.merge(summaries, top);
 	}
 
-	private static List<NamedCount> largest(List<NamedCount> candidates, int top) {
-		return candidates.stream().sorted(Comparator.reverseOrder()).limit(top).toList();
+	boolean isComplete(Summary summary) {
+		return summary.shards().containsAll(shardIds());
+	}
+
+	List<String> shardIds() {
+		return this.manager.describe().shards().stream().map(ShardInfo::id).toList();
 	}
 
 }

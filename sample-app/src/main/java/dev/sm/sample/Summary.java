@@ -1,10 +1,14 @@
 package dev.sm.sample;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * What one instance, or several together, count.
+ * What one shard, or several together, count.
  *
  * @param shards the shards that are counted
  * @param names how many names there are
@@ -12,5 +16,22 @@ import java.util.Set;
  * @param top the largest, ordered
  */
 record Summary(Set<String> shards, long names, long total, List<NamedCount> top) {
+
+	/** Leaves out a part that repeats a shard, which happens while the shard moves. */
+	static Summary merge(Collection<Summary> parts, int top) {
+		Set<String> shards = new HashSet<>();
+		List<NamedCount> candidates = new ArrayList<>();
+		long names = 0;
+		long total = 0;
+		for (Summary part : parts) {
+			if (Collections.disjoint(shards, part.shards)) {
+				shards.addAll(part.shards);
+				candidates.addAll(part.top);
+				names += part.names;
+				total += part.total;
+			}
+		}
+		return new Summary(shards, names, total, NamedCount.largest(candidates, top));
+	}
 
 }

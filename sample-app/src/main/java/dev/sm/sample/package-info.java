@@ -1,8 +1,11 @@
 /**
  * A counter of downloads, sharded by name. Read in this order: {@code CountController}
- * (what clients see), {@code Counts} (who does it), {@code CountShards} (what is owned),
- * {@code ShardCounts} (the work itself), {@code Instances} and {@code Summaries} (other
- * instances), {@code Importer}.
+ * (requests), {@code CountShards} (ownership), {@code ShardCounts} (fenced writes to the
+ * cache), {@code Chart} (jobs), {@code Instances} (calls to other instances).
+ * <p>
+ * For a value for each key, try {@link dev.sm.state.KeyedState} first: it needs much less
+ * code. This sample cannot use it, because it lists its keys, and keeps them through a
+ * crash without a database.
  */
 @NullMarked
 package dev.sm.sample;

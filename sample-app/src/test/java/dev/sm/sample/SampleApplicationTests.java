@@ -14,16 +14,17 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
-import org.springframework.test.context.ActiveProfiles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 /**
- * One instance, with the profile that README's run command uses and the real data.
+ * One instance, with the console, three nodes and the real data.
  */
-@SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT)
-@ActiveProfiles("demo")
+@SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
+		properties = { "sm.console.enabled=true", "sm.console.read-only=false",
+				"management.endpoint.migration.access=unrestricted", "sm.cache.pools.default.nodes.n1.url=memory:",
+				"sm.cache.pools.default.nodes.n2.url=memory:", "sm.cache.pools.default.nodes.n3.url=memory:" })
 class SampleApplicationTests {
 
 	private static final long REAL_TOTAL = 473_323_020_332L;
@@ -40,6 +41,15 @@ class SampleApplicationTests {
 		assertThat(((Number) totals.get("names")).longValue()).isGreaterThanOrEqualTo(5000);
 		assertThat(((Number) totals.get("total")).longValue()).isGreaterThanOrEqualTo(REAL_TOTAL);
 		assertThat(totals).containsEntry("complete", true).hasSize(3);
+	}
+
+	@Test
+	void hasNothingOfTheDemo() {
+		assertThat(this.client.text("/sm/console/")).contains("main.js").doesNotContain("demo");
+		for (String path : List.of("/sm/console/demo.js", "/sm/console/peers", "/chart")) {
+			assertThat(this.client.get(path).getStatusCode().value()).as(path).isEqualTo(404);
+		}
+		assertThat(this.client.text("/actuator/shards")).doesNotContain("sample.jobs");
 	}
 
 	@Test

@@ -1,4 +1,4 @@
-package dev.sm.sample;
+package dev.sm.sample.chaos;
 
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import dev.sm.shard.Shard;
 
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.stereotype.Component;
 
@@ -30,7 +31,7 @@ import org.springframework.stereotype.Component;
  */
 @Component
 @ConditionalOnProperty("sample.events")
-class ShardEvents implements DisposableBean {
+public class ShardEvents implements DisposableBean {
 
 	private static final long PROBE_MILLIS = 20;
 
@@ -45,18 +46,17 @@ class ShardEvents implements DisposableBean {
 
 	private final BufferedWriter out;
 
-	ShardEvents(SampleProperties properties) throws IOException {
-		this.out = Files.newBufferedWriter(Path.of(properties.events()), StandardOpenOption.CREATE,
-				StandardOpenOption.APPEND);
+	ShardEvents(@Value("${sample.events}") String file) throws IOException {
+		this.out = Files.newBufferedWriter(Path.of(file), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
 		this.prober.scheduleWithFixedDelay(this::probe, 0, PROBE_MILLIS, TimeUnit.MILLISECONDS);
 	}
 
-	void added(Shard shard) {
+	public void added(Shard shard) {
 		this.watched.add(shard);
 		handlerCalled("ADD", shard);
 	}
 
-	void dropped(Shard shard) {
+	public void dropped(Shard shard) {
 		handlerCalled("DROP", shard);
 		this.dropped.add(shard);
 	}

@@ -1,0 +1,86 @@
+package dev.sm.sample.demo;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+
+import org.springframework.context.annotation.Profile;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.core.io.Resource;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.ResponseStatus;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.server.ResponseStatusException;
+
+/**
+ * Adds the demo's buttons to the console. They send PUT and DELETE, which a browser does
+ * not let the pages of other sites do.
+ */
+@RestController
+@Profile(Peers.FIRST_INSTANCE)
+@RequestMapping(DemoController.CONSOLE)
+class DemoController {
+
+	static final String CONSOLE = "${sm.console.path:/sm/console}";
+
+	private final Peers peers;
+
+	DemoController(Peers peers) {
+		this.peers = peers;
+	}
+
+	/** The condition makes this mapping win over the console's own. */
+	@GetMapping(path = "/", params = "!plain")
+	ResponseEntity<String> page() throws IOException {
+		String page = new ClassPathResource("META-INF/sm/console/index.html")
+			.getContentAsString(StandardCharsets.UTF_8);
+		return ResponseEntity.ok()
+			.contentType(MediaType.TEXT_HTML)
+			.header("Content-Security-Policy", "default-src 'self'; frame-ancestors 'none'")
+			.body(page.replace("</head>",
+					"<link rel=stylesheet href=demo.css><script type=module src=demo.js></script></head>"));
+	}
+
+	@GetMapping(path = "/demo.js", produces = "text/javascript")
+	Resource script() {
+		return new ClassPathResource("demo/demo.js");
+	}
+
+	@GetMapping(path = "/demo.css", produces = "text/css")
+	Resource style() {
+		return new ClassPathResource("demo/demo.css");
+	}
+
+	@GetMapping("/peers")
+	Map<String, Peers.State> states() {
+		return this.peers.states();
+	}
+
+	@PutMapping("/peers/{id}")
+	@ResponseStatus(HttpStatus.ACCEPTED)
+	void start(@PathVariable String id) {
+		this.peers.start(known(id));
+	}
+
+	@DeleteMapping("/peers/{id}")
+	@ResponseStatus(HttpStatus.ACCEPTED)
+	void stop(@PathVariable String id) {
+		this.peers.stop(known(id));
+	}
+
+	private String known(String id) {
+		if (!states().containsKey(id)) {
+			throw new ResponseStatusException(HttpStatus.NOT_FOUND,
+					"the instance must be one of " + states().keySet() + " (was '" + id + "')");
+		}
+		return id;
+	}
+
+}

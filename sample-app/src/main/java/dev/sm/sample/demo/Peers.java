@@ -1,0 +1,142 @@
+package dev.sm.sample.demo;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+import dev.sm.sample.SampleApplication;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.boot.ApplicationArguments;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Profile;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.stereotype.Component;
+
+/**
+ * The second and the third instance, each an application context on a free port. The
+ * first instance starts and stops them. Thread-safe.
+ */
+@Component
+@Profile(Peers.FIRST_INSTANCE)
+class Peers {
+
+	static final String FIRST_INSTANCE = "demo & !demo-peer";
+
+	private static final Logger logger = LoggerFactory.getLogger(Peers.class);
+
+	private static final List<String> IDS = List.of("instance-2", "instance-3");
+
+	private final Map<String, State> states = new TreeMap<>();
+
+	/** One thread, because each start and stop changes the logging of the JVM. */
+	private final ExecutorService worker = Executors.newSingleThreadExecutor();
+
+	/** Only the worker uses them. */
+	private final Map<String, ConfigurableApplicationContext> contexts = new HashMap<>();
+
+	private final ApplicationContext first;
+
+	private final ApplicationArguments arguments;
+
+	Peers(ApplicationContext first, ApplicationArguments arguments) {
+		this.first = first;
+		this.arguments = arguments;
+		IDS.forEach((id) -> this.states.put(id, State.STOPPED));
+	}
+
+	@EventListener(ApplicationReadyEvent.class)
+	void startAll() {
+		logger.info("Starting two more instances in this JVM");
+		IDS.stream().map(this::start).toList().forEach(CompletableFuture::join);
+		if (!this.worker.isShutdown()) {
+			logger.info("Three instances are running. Ctrl-C stops them. Open the console: {}",
+					this.first.getEnvironment()
+						.resolvePlaceholders(
+								"http://${server.address}:${local.server.port}${server.servlet.context-path:}"
+										+ DemoController.CONSOLE + "/"));
+		}
+	}
+
+	@EventListener
+	void stopAll(ContextClosedEvent event) throws InterruptedException {
+		if (event.getApplicationContext().equals(this.first)) {
+			synchronized (this) {
+				this.worker.execute(() -> IDS.forEach(this::close));
+				this.worker.shutdown();
+			}
+			this.worker.awaitTermination(1, TimeUnit.MINUTES);
+		}
+	}
+
+	synchronized Map<String, State> states() {
+		return new TreeMap<>(this.states);
+	}
+
+	CompletableFuture<Void> start(String id) {
+		return change(id, State.STOPPED, State.STARTING, () -> open(id));
+	}
+
+	CompletableFuture<Void> stop(String id) {
+		return change(id, State.RUNNING, State.STOPPING, () -> close(id));
+	}
+
+	/** Does nothing in another state than {@code from}, as after a double click. */
+	private synchronized CompletableFuture<Void> change(String id, State from, State meanwhile, Runnable action) {
+		if (this.worker.isShutdown() || !this.states.replace(id, from, meanwhile)) {
+			return CompletableFuture.completedFuture(null);
+		}
+		return CompletableFuture.runAsync(() -> {
+			try {
+				action.run();
+			}
+			finally {
+				synchronized (this) {
+					this.states.put(id, this.contexts.containsKey(id) ? State.RUNNING : State.STOPPED);
+				}
+			}
+		}, this.worker);
+	}
+
+	private void open(String id) {
+		if (this.worker.isShutdown()) {
+			return;
+		}
+		MapPropertySource own = new MapPropertySource("demo-peer", Map.of("sm.participant.id", id, "server.port", 0,
+				"sample.import", "none", "sm.console.enabled", false));
+		// a request may have created this thread, with the web server's class loader
+		Thread.currentThread().setContextClassLoader(Peers.class.getClassLoader());
+		this.contexts.put(id,
+				new SpringApplicationBuilder(SampleApplication.class).main(SampleApplication.class)
+					.profiles("demo", "demo-peer")
+					.initializers((context) -> context.getEnvironment().getPropertySources().addFirst(own))
+					.logStartupInfo(false)
+					.registerShutdownHook(false)
+					.run(this.arguments.getSourceArgs()));
+	}
+
+	private void close(String id) {
+		ConfigurableApplicationContext context = this.contexts.remove(id);
+		if (context != null) {
+			context.close();
+		}
+	}
+
+	enum State {
+
+		STARTING, RUNNING, STOPPING, STOPPED
+
+	}
+
+}

@@ -1,0 +1,8 @@
+/**
+ * What runs three instances in one JVM, and stops them from the console. Your application
+ * needs none of it.
+ */
+@NullMarked
+package dev.sm.sample.demo;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,147 @@
+package dev.sm.sample;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+import dev.sm.routing.ShardRouter;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.openqa.selenium.By;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.logging.LogType;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** The README's demo in a real browser. */
+@Tag("full")
+@ExtendWith(OutputCaptureExtension.class)
+class DemoTests {
+
+	private ChromeDriver browser;
+
+	@BeforeEach
+	void startBrowser() {
+		File driver = new File("/usr/bin/chromedriver");
+		Assumptions.assumeTrue(driver.canExecute() || "true".equals(System.getenv("CI")), "there is no " + driver);
+		this.browser = new ChromeDriver(new ChromeDriverService.Builder().usingDriverExecutable(driver).build(),
+				new ChromeOptions().setBinary("/usr/bin/chromium")
+					.addArguments("--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
+							"--hide-scrollbars", "--window-size=1400,1222"));
+	}
+
+	@AfterEach
+	void stopBrowser() {
+		if (this.browser != null) {
+			this.browser.quit();
+		}
+	}
+
+	@Test
+	void aVisitorStopsAndStartsInstances(CapturedOutput log) throws IOException {
+		List<URI> addresses;
+		try (ConfigurableApplicationContext first = SpringApplication.run(SampleApplication.class,
+				"--spring.profiles.active=demo", "--server.port=0", "--sm.coordination.prefix=/demo")) {
+			int port = first.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+			SampleClient client = new SampleClient(port);
+			String console = "http://127.0.0.1:" + port + "/sm/console/";
+			assertThat(log.getOut()).doesNotContain("Tomcat", "LoadBalancer", "Coordination is")
+				.contains("Open the console: " + console);
+			this.browser.get(console);
+			awaitOwners("instance-1", "instance-2", "instance-3");
+			await(() -> assertThat(texts("#job-list td")).contains("rank-names", "update-chart", "running"));
+			await(() -> assertThat(texts("#cache td b")).containsExactly("n1", "n2", "n3"));
+			client.add("newcomer", 9_000_000_000L);
+
+			press("Stop instance-2");
+			awaitOwners("instance-1", "instance-3");
+			picture("demo");
+			press("Stop instance-3");
+			awaitOwners("instance-1");
+			assertThat(texts("[data-instance=instance-1] button")).isEmpty();
+			assertThat(client.get("/counts").getBody())
+				.isEqualTo(Map.of("names", 5001, "total", 482_323_020_332L, "complete", true));
+
+			client.add("newcomer", 1);
+			press("Start instance-2");
+			awaitOwners("instance-1", "instance-2");
+			await(() -> assertThat(client.list("/chart")).first()
+				.isEqualTo(Map.of("name", "newcomer", "count", 9_000_000_001L)));
+			assertThat(this.browser.manage().logs().get(LogType.BROWSER)).isEmpty();
+			assertThat(this.browser.executeScript(
+					"return fetch('peers/instance-1', { method: 'DELETE' }).then((response) => response.status)"))
+				.isEqualTo(404L);
+			addresses = first.getBean(Summaries.class)
+				.shardIds()
+				.stream()
+				.flatMap((id) -> first.getBean(ShardRouter.class).ownerOf(id).stream())
+				.map((owner) -> owner.address())
+				.distinct()
+				.toList();
+		}
+		assertThat(addresses).hasSize(2)
+			.allSatisfy((address) -> assertThatExceptionOfType(ConnectException.class)
+				.isThrownBy(() -> new Socket(address.getHost(), address.getPort()).close()));
+		await(() -> assertThat(texts("#demo li p")).containsOnly("no response"));
+	}
+
+	private void press(String label) {
+		String button = "[aria-label='" + label + "'][aria-disabled=false]";
+		await(() -> assertThat(texts(button)).hasSize(1));
+		this.browser.findElement(By.cssSelector(button)).click();
+	}
+
+	private void awaitOwners(String... ids) {
+		await(() -> {
+			assertThat(texts(".lane [data-participant]")).containsExactly(ids);
+			for (String id : ids) {
+				assertThat(texts("[data-lane=" + id + "] .tile")).hasSizeGreaterThan(15);
+			}
+			assertThat(texts(".tile:not(.unserved, .adding, .failed)")).hasSize(64);
+		});
+	}
+
+	@SuppressWarnings("unchecked")
+	private List<String> texts(String selector) {
+		// in one step: the page replaces its elements all the time
+		return (List<String>) this.browser.executeScript(
+				"return [...document.querySelectorAll(arguments[0])].map((one) => one.textContent)", selector);
+	}
+
+	/** Keeps a picture where {@code -Dconsole.pictures} says, if it says so. */
+	private void picture(String name) throws IOException {
+		String directory = System.getProperty("console.pictures");
+		if (directory != null) {
+			await(() -> assertThat(texts("#demo li p")).contains("stopped"));
+			await(() -> assertThat(this.browser.executeScript("return document.getAnimations().length")).isEqualTo(0L));
+			Files.write(Path.of(directory, name + ".png"), this.browser.getScreenshotAs(OutputType.BYTES));
+		}
+	}
+
+	private static void await(ThrowingRunnable assertion) {
+		Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(assertion);
+	}
+
+}
