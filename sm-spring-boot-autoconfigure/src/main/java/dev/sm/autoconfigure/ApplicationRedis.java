@@ -51,7 +51,8 @@ final class ApplicationRedis {
 			return false;
 		}
 		BeanDefinition definition = beans.getMergedBeanDefinition(name);
-		return definition.getFactoryMethodName() != null
+		// after AOT processing, a definition names only its factory bean
+		return (definition.getFactoryBeanName() != null || definition.getFactoryMethodName() != null)
 				&& Stream.of(definition.getFactoryBeanName(), definition.getBeanClassName())
 					.anyMatch((source) -> source != null && source.startsWith(BOOT));
 	}
