@@ -201,7 +201,16 @@ public abstract class SimulatedProcess {
 
 	private void tick() {
 		on(new SessionEvent.Tick());
-		this.services.forEach((service) -> service.on(new ServiceEvent.Tick()));
+		for (SimulatedService service : this.services) {
+			if (ticksEarly() || service.machine().wakeUpAt().orElse(Long.MAX_VALUE) <= clock()) {
+				service.on(new ServiceEvent.Tick());
+			}
+		}
+	}
+
+	/** Whether a service also gets ticks that it has not asked for. */
+	protected boolean ticksEarly() {
+		return true;
 	}
 
 	private long next(OptionalLong local) {
@@ -209,7 +218,7 @@ public abstract class SimulatedProcess {
 	}
 
 	private void act(SessionAction action) {
-		note("-> " + action);
+		note("-> ", action);
 		if (action instanceof SessionAction.Open open) {
 			long sent = clock();
 			request(() -> this.site.store().open(open.ttl().toNanos()),
@@ -263,6 +272,12 @@ public abstract class SimulatedProcess {
 
 	public final <T> void request(Supplier<T> request, Consumer<T> answer, Consumer<String> failure) {
 		this.site.network().send(this::reachable, this::hears, request, answer, failure);
+	}
+
+	final void note(String direction, Object message) {
+		if (this.site.time().isTraced()) {
+			note(direction + message);
+		}
 	}
 
 	public final void note(Object what) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
 import dev.sm.internal.ownership.state.ServiceAction;
 import dev.sm.internal.ownership.state.ServiceEvent;
+import dev.sm.manager.ServiceDescription;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
 
@@ -28,6 +29,8 @@ public final class SimulatedService {
 
 	private boolean working;
 
+	private ServiceDescription description;
+
 	public SimulatedService(SimulatedProcess process, OwnershipStateMachine machine, Calls calls) {
 		this.process = process;
 		this.machine = machine;
@@ -36,6 +39,14 @@ public final class SimulatedService {
 
 	public OwnershipStateMachine machine() {
 		return this.machine;
+	}
+
+	/** As in production, a description lasts until the machine publishes a change. */
+	public ServiceDescription describe() {
+		if (this.description == null) {
+			this.description = this.machine.describe();
+		}
+		return this.description;
 	}
 
 	public SimulatedProcess process() {
@@ -53,7 +64,7 @@ public final class SimulatedService {
 
 	public void on(ServiceEvent event) {
 		if (!(event instanceof ServiceEvent.Tick)) {
-			this.process.note("<- " + event);
+			this.process.note("<- ", event);
 		}
 		this.inbox.add(event);
 		if (!this.working) {
@@ -65,6 +76,11 @@ public final class SimulatedService {
 		List<ServiceEvent> events = List.copyOf(this.inbox);
 		this.inbox.clear();
 		List<ServiceAction> actions = this.machine.on(events, this.process.clock());
+		for (ServiceAction action : actions) {
+			if (action instanceof ServiceAction.Publish) {
+				this.description = null;
+			}
+		}
 		long work = this.process.work();
 		if (work == 0) {
 			actions.forEach(this::act);
@@ -82,7 +98,7 @@ public final class SimulatedService {
 
 	private void act(ServiceAction action) {
 		if (!(action instanceof ServiceAction.Publish)) {
-			this.process.note("-> " + action);
+			this.process.note("-> ", action);
 		}
 		SimulatedSite site = this.process.site();
 		if (action instanceof ServiceAction.ListKeys list) {

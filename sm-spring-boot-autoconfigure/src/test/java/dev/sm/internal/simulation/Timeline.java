@@ -1,7 +1,6 @@
 package dev.sm.internal.simulation;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
@@ -12,8 +11,7 @@ import java.util.Random;
  */
 public final class Timeline {
 
-	private final PriorityQueue<Item> queue = new PriorityQueue<>(
-			Comparator.comparingLong(Item::at).thenComparingLong(Item::sequence));
+	private final PriorityQueue<Item> queue = new PriorityQueue<>();
 
 	private final List<String> trace = new ArrayList<>();
 
@@ -82,11 +80,21 @@ public final class Timeline {
 		}
 	}
 
+	boolean isTraced() {
+		return this.traced;
+	}
+
 	public List<String> trace() {
 		return this.trace;
 	}
 
-	private record Item(long at, long sequence, Runnable what) {
+	private record Item(long at, long sequence, Runnable what) implements Comparable<Item> {
+
+		@Override
+		public int compareTo(Item other) {
+			return (this.at != other.at) ? Long.compare(this.at, other.at)
+					: Long.compare(this.sequence, other.sequence);
+		}
 
 	}
 

@@ -269,6 +269,9 @@ public final class JobStateMachine {
 	 */
 	public void checkRuns() {
 		this.checkRunsAt = Time.NEVER;
+		if (!hasRuns()) {
+			return;
+		}
 		for (Run run : runs()) {
 			if (!run.shard().held()) {
 				interrupt(run, Interruption.NOT_HELD);

@@ -62,7 +62,7 @@ final class ProgressLog {
 	 * @return whether any is gone
 	 */
 	boolean update(List<Entry> entries) {
-		Set<String> present = new HashSet<>();
+		Set<String> present = new HashSet<>(2 * entries.size());
 		entries.forEach((entry) -> present.add(entry.key()));
 		boolean gone = this.segments.keySet().retainAll(present);
 		if (gone) {

@@ -326,9 +326,12 @@ public final class OwnershipStateMachine {
 	}
 
 	private void reportReady() {
+		if (this.ready) {
+			return;
+		}
 		boolean isReady = (this.participant != null)
 				? this.participant.registered() && (!this.watchAll || this.cache.seen()) : this.cache.seen();
-		if (!this.ready && isReady) {
+		if (isReady) {
 			this.ready = true;
 			this.out.add(new ServiceAction.Ready());
 		}

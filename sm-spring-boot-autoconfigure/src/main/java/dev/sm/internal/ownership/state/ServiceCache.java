@@ -65,7 +65,12 @@ public final class ServiceCache {
 
 	/** Whether no change is known to be missing. */
 	public boolean synced() {
-		return !this.prefixes.isEmpty() && this.prefixes.values().stream().allMatch(PrefixCache::synced);
+		for (PrefixCache part : this.prefixes.values()) {
+			if (!part.synced()) {
+				return false;
+			}
+		}
+		return !this.prefixes.isEmpty();
 	}
 
 	/** Whether all required prefixes were read. */
