@@ -488,7 +488,7 @@
                 <include>dev/sm/internal/simulation/**</include>
               </includes>
               <excludes>
-                <exclude>**/SimulatedClusterTests*</exclude>
+                <exclude>**/Simulated*Tests*</exclude>
               </excludes>
             </configuration>
           </execution>

@@ -109,7 +109,7 @@ class OwnershipConfiguration {
 	JobRuntime smJobRuntime(CoordinationStore store, ObjectProvider<StoreDecorator> decorator,
 			OwnershipSettings settings, JobThreads threads, ShardingRuntime runtime) {
 		return new JobRuntime(decorator.getIfAvailable(() -> (same) -> same).decorate(store), settings, threads,
-				(service) -> runtime.manager(service).known());
+				(service) -> runtime.manager(service).known(), this.properties.jobs().enabled());
 	}
 
 	/** Apart from its runtime, so that a test can replace it by a mock. */

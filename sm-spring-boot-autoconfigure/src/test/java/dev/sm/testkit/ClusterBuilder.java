@@ -11,6 +11,7 @@ import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 
 import org.springframework.context.ApplicationContext;
+import org.springframework.util.Assert;
 
 /** Makes a {@link SimulatedCluster}. */
 public final class ClusterBuilder {
@@ -30,6 +31,8 @@ public final class ClusterBuilder {
 	ApplicationContext parent;
 
 	List<Class<?>> classes = List.of();
+
+	List<String> properties = List.of();
 
 	Function<String, ShardCallback> callbacks = (id) -> {
 		throw new IllegalStateException("the cluster has no handler: call beans(...) on its builder");
@@ -99,6 +102,20 @@ public final class ClusterBuilder {
 	public ClusterBuilder beans(ApplicationContext parent, Class<?>... classes) {
 		this.parent = parent;
 		this.classes = List.of(classes);
+		return this;
+	}
+
+	/**
+	 * Sets properties for the beans of each participant.
+	 * @param properties each as {@code key=value}
+	 * @return this
+	 */
+	public ClusterBuilder properties(String... properties) {
+		for (String property : properties) {
+			Assert.isTrue(!property.startsWith("sm."), () -> "A simulated cluster does not read '" + property
+					+ "'; use the attributes of @SmTest, or the methods of its builder");
+		}
+		this.properties = List.of(properties);
 		return this;
 	}
 

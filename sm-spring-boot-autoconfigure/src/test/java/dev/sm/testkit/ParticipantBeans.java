@@ -1,5 +1,8 @@
 package dev.sm.testkit;
 
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,7 @@ import dev.sm.internal.simulation.Timeline;
 import dev.sm.internal.state.keyed.DefaultKeyedStates;
 import dev.sm.internal.state.keyed.KeyShards;
 import dev.sm.internal.state.keyed.MemoryStates;
+import dev.sm.job.JobRun;
 import dev.sm.job.Jobs;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
@@ -32,9 +36,19 @@ import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import dev.sm.transaction.FencedTransactions;
 
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.boot.ApplicationArguments;
+import org.springframework.boot.autoconfigure.context.ConfigurationPropertiesAutoConfiguration;
+import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.boot.test.context.ConfigDataApplicationContextInitializer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.test.context.support.TestPropertySourceUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.Assert;
 import org.springframework.util.function.SingletonSupplier;
@@ -45,6 +59,11 @@ import org.springframework.util.function.SingletonSupplier;
 final class ParticipantBeans implements AutoCloseable {
 
 	private static final long DURABLE_BYTES = 16 * 1024 * 1024;
+
+	private static final String FENCE = "fencedTransactions";
+
+	/** The application's own tables have epochs from the real time, which are higher. */
+	private static final Schema SCHEMA = new Schema("SM_TEST_", true);
 
 	private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
 
@@ -59,37 +78,38 @@ final class ParticipantBeans implements AutoCloseable {
 	private boolean keyed;
 
 	ParticipantBeans(OwnershipSettings settings, SimulatedCluster cluster, ApplicationContext parent,
-			List<Class<?>> classes) {
+			List<Class<?>> classes, List<String> properties) {
 		String service = cluster.settings().service();
-		if (parent != null) {
-			this.context.setParent(parent);
-		}
+		prepareEnvironment(parent, properties);
 		this.context.getEnvironment()
 			.getPropertySources()
 			.addFirst(new MapPropertySource("participant",
 					Map.of("sm.participant.id", settings.participantId(), "sm.service", service)));
-		this.context.registerBean("virtualClock", VirtualClock.class, cluster::clock, (bean) -> bean.setPrimary(true));
+		register("virtualClock", VirtualClock.class, cluster::clock);
 		ParticipantManager manager = new ParticipantManager(service, () -> this.participant, cluster.manager());
-		this.context.registerBean("shardManager", ShardManager.class, () -> manager);
-		this.context.registerBean("shardRouter", ShardRouter.class,
+		register("shardManager", ShardManager.class, () -> manager);
+		register("shardRouter", ShardRouter.class,
 				() -> new DefaultShardRouter(manager, Map.of(service, cluster.settings().count())));
-		this.context.registerBean("fencedTransactions", FencedTransactions.class, () -> transactions(cluster));
+		register(FENCE, FencedTransactions.class, () -> transactions(cluster));
 		this.jobs = new JobRuntime(
 				new ParticipantStore(cluster.site().store(),
 						() -> this.participant.connected() && !cluster.site().network().isDown()),
-				settings, new VirtualPlatform(cluster.site().time()),
-				(name) -> Optional.ofNullable(this.participant).map((known) -> known.describe(name)));
-		this.context.registerBean("smJobs", Jobs.class, this.jobs::jobs);
+				settings, new VirtualPlatform(cluster),
+				(name) -> Optional.ofNullable(this.participant).map((known) -> known.describe(name)), true);
+		// tells sm in the test's context that these jobs are taken care of
+		this.context.getBeanFactory().registerSingleton("smJobRuntime", this.jobs);
+		register("smJobs", Jobs.class, this.jobs::jobs);
 		KeyShards keys = new KeyShards(manager, () -> this.context.getBean(ShardRouter.class), () -> {
 			Assert.state(cluster.settings().count() > 0, "A KeyedState needs fixed shards");
 			this.keyed = true;
 		});
 		MemoryStates memory = new MemoryStates(() -> cluster.states().repository().use(service));
-		this.context.registerBean("smMemoryStates", MemoryStates.class, () -> memory);
-		this.context.registerBean("keyedStates", KeyedStates.class,
-				() -> new DefaultKeyedStates(keys, memory, (name, kind) -> {
-				}, durable(cluster, keys)));
+		register("smMemoryStates", MemoryStates.class, () -> memory);
+		register("keyedStates", KeyedStates.class, () -> new DefaultKeyedStates(keys, memory, (name, kind) -> {
+		}, durable(cluster, keys)));
 		this.context.register(classes.toArray(Class<?>[]::new));
+		this.context.register(PropertyPlaceholderAutoConfiguration.class,
+				ConfigurationPropertiesAutoConfiguration.class, ParticipantTransactions.class);
 		this.context.refresh();
 		VirtualScheduler scheduler = new VirtualScheduler(cluster.site().time(), cluster.clock(),
 				(task) -> this.participant.run(task));
@@ -115,21 +135,74 @@ final class ParticipantBeans implements AutoCloseable {
 		this.singleJobs = (singleJobs != null) ? raisingEpochs(singleJobs) : null;
 	}
 
+	private void prepareEnvironment(ApplicationContext parent, List<String> properties) {
+		ConfigurableEnvironment environment = this.context.getEnvironment();
+		if (parent != null) {
+			// the parent's sources keep their order
+			environment.getPropertySources()
+				.forEach((source) -> environment.getPropertySources().remove(source.getName()));
+			this.context.setParent(parent);
+		}
+		environment.getPropertySources()
+			.addFirst(new MapPropertySource("smTest",
+					TestPropertySourceUtils.convertInlinedPropertiesToMap(properties.toArray(String[]::new))));
+		ConfigurationPropertySources.attach(environment);
+		if (parent == null || parent.getBeanNamesForType(ApplicationArguments.class).length == 0) {
+			new ConfigDataApplicationContextInitializer().initialize(this.context);
+		}
+		environment.setConversionService(new ApplicationConversionService());
+		this.context.getBeanFactory().setConversionService(environment.getConversionService());
+	}
+
+	/** Registers a lazy bean that wins over one of the test's context. */
+	private <T> void register(String name, Class<T> type, Supplier<T> bean) {
+		this.context.registerBean(name, type, bean, (definition) -> {
+			definition.setPrimary(true);
+			definition.setLazyInit(true);
+		});
+	}
+
 	/** Real ones where the test brings a database, else ones for fakes. */
 	private FencedTransactions transactions(SimulatedCluster cluster) {
-		DataSource dataSource = this.context.getBeanProvider(DataSource.class).getIfUnique();
-		PlatformTransactionManager manager = this.context.getBeanProvider(PlatformTransactionManager.class)
-			.getIfUnique();
-		return (dataSource != null && manager != null)
-				? new JdbcFencedTransactions(List.of(manager), manager, new Schema("SM_", true), Duration.ofSeconds(10))
-				: cluster.transactions();
+		List<DataSource> databases = this.context.getBeanProvider(DataSource.class).stream().toList();
+		if (databases.isEmpty()) {
+			return cluster.transactions();
+		}
+		if (cluster.beginUsingDatabase()) {
+			databases.stream()
+				.filter((database) -> !(database instanceof AbstractRoutingDataSource))
+				.forEach((database) -> {
+					clear(database, SCHEMA.named("sm_shard_epoch"));
+					clear(database, SCHEMA.named("sm_keyed_state"));
+				});
+		}
+		Map<String, PlatformTransactionManager> managers = BeanFactoryUtils.beansOfTypeIncludingAncestors(this.context,
+				PlatformTransactionManager.class);
+		PlatformTransactionManager preferred = this.context.getBeanProvider(PlatformTransactionManager.class)
+			.getIfUnique(() -> managers.get("transactionManager"));
+		return new JdbcFencedTransactions(managers.values(), preferred, SCHEMA, Duration.ofSeconds(10));
+	}
+
+	/** Each cluster begins at the same time, so an earlier test would fence it off. */
+	private static void clear(DataSource database, String table) {
+		try (Connection connection = database.getConnection(); Statement statement = connection.createStatement()) {
+			statement.execute("delete from " + table);
+			if (!connection.getAutoCommit()) {
+				connection.commit();
+			}
+		}
+		catch (SQLException ex) {
+			if (!Schema.isUnusable(ex)) {
+				throw new IllegalStateException("The table '" + table + "' could not be emptied for this test", ex);
+			}
+		}
 	}
 
 	/** In the test's database if it brings one, else in the cluster's memory. */
 	private DefaultKeyedStates.Durable durable(SimulatedCluster cluster, KeyShards keys) {
 		Supplier<DefaultKeyedStates.Durable> states = SingletonSupplier
 			.of(() -> (this.context.getBean(FencedTransactions.class) instanceof JdbcFencedTransactions fence)
-					? new DurableStates(fence, new Schema("SM_", true), keys::require, DURABLE_BYTES)
+					? new DurableStates(fence, SCHEMA, keys::require, DURABLE_BYTES)
 					: new SimulatedDurableStates(cluster.durableValues(), keys));
 		return new DefaultKeyedStates.Durable() {
 			@Override
@@ -140,8 +213,8 @@ final class ParticipantBeans implements AutoCloseable {
 	}
 
 	private ShardCallback raisingEpochs(ShardCallback callback) {
-		FencedTransactions transactions = this.context.getBean(FencedTransactions.class);
 		return ShardCallInterceptor.beforeAdd((shard) -> {
+			Object transactions = this.context.getBeanFactory().getSingleton(FENCE);
 			if (transactions instanceof JdbcFencedTransactions jdbc) {
 				jdbc.raise(shard, List::of);
 			}
@@ -179,8 +252,24 @@ final class ParticipantBeans implements AutoCloseable {
 
 		private final Timeline time;
 
-		private VirtualPlatform(Timeline time) {
-			this.time = time;
+		private final SimulatedCluster cluster;
+
+		private VirtualPlatform(SimulatedCluster cluster) {
+			this.time = cluster.site().time();
+			this.cluster = cluster;
+		}
+
+		@Override
+		public boolean isClockSettable() {
+			return false;
+		}
+
+		@Override
+		public void threw(JobRun run, Throwable error) {
+			// a run that has lost its shard is cut off, and the next owner repeats it
+			if (run.shard().held()) {
+				this.cluster.failed(new SimulatedCluster.FailedRun(ParticipantBeans.this.participant.id(), run, error));
+			}
 		}
 
 		@Override

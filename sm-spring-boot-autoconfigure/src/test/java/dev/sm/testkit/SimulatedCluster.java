@@ -3,7 +3,6 @@ package dev.sm.testkit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +28,7 @@ import dev.sm.internal.simulation.TestSettings;
 import dev.sm.internal.simulation.Timeline;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateRepository;
+import dev.sm.job.JobRun;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
@@ -38,6 +38,9 @@ import dev.sm.manager.ShardState;
 import dev.sm.routing.ShardRouter;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
+
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.Assert;
 
 /**
  * A cluster in one thread and virtual time: the machines of production over a simulated
@@ -90,6 +93,16 @@ public final class SimulatedCluster implements AutoCloseable {
 
 	private long refreshAt;
 
+	private boolean checkDue;
+
+	private boolean usesDatabase;
+
+	private final List<FailedRun> failedRuns = new ArrayList<>();
+
+	private int reportedRuns;
+
+	private boolean failedRunsAllowed;
+
 	SimulatedCluster(ClusterBuilder builder) {
 		this.time = new Timeline(builder.seed, false);
 		SimulatedNetwork network = new SimulatedNetwork(this.time);
@@ -101,7 +114,7 @@ public final class SimulatedCluster implements AutoCloseable {
 		this.sessionTtl = builder.sessionTtl;
 		this.callbacks = builder.callbacks;
 		this.beans = (builder.classes.isEmpty()) ? (own) -> null
-				: (own) -> new ParticipantBeans(own, this, builder.parent, builder.classes);
+				: (own) -> new ParticipantBeans(own, this, builder.parent, builder.classes, builder.properties);
 		this.wishes = new ShardingRuntime(new SimulatedCoordination(store), TestSettings.participant("/sm", "person"),
 				List.of(this.settings), Runnable::run);
 		this.wishes.register(this.settings.service(), new NamedShards());
@@ -171,12 +184,53 @@ public final class SimulatedCluster implements AutoCloseable {
 	/**
 	 * Lets time go on.
 	 * @param time how much
-	 * @throws AssertionError if two participants hold a shard
+	 * @throws AssertionError if two participants hold a shard, or a run of a job fails
 	 */
 	public void advance(Duration time) {
+		Assert.state(!TransactionSynchronizationManager.isActualTransactionActive(),
+				"The test has a transaction open, which all handlers and jobs would join. Remove @Transactional "
+						+ "from the test, or add @Transactional(propagation = Propagation.NOT_SUPPORTED)");
 		long until = this.time.now() + time.toNanos();
 		while (this.time.step(until)) {
-			check();
+			if (this.checkDue) {
+				this.checkDue = false;
+				check();
+			}
+			reportFailedRuns();
+		}
+	}
+
+	/** Runs may fail here, before the test had a chance to allow that. */
+	void settleBeforeTest() {
+		this.failedRunsAllowed = true;
+		settle();
+		this.failedRunsAllowed = false;
+	}
+
+	/** Lets runs of jobs throw without failing the test. */
+	public void allowFailedRuns() {
+		this.failedRunsAllowed = true;
+	}
+
+	/**
+	 * The runs of jobs that have thrown.
+	 * @return one for each attempt, in order
+	 */
+	public List<FailedRun> failedRuns() {
+		return List.copyOf(this.failedRuns);
+	}
+
+	void failed(FailedRun run) {
+		this.failedRuns.add(run);
+	}
+
+	private void reportFailedRuns() {
+		if (!this.failedRunsAllowed && this.reportedRuns < this.failedRuns.size()) {
+			FailedRun first = this.failedRuns.get(this.reportedRuns);
+			this.reportedRuns = this.failedRuns.size();
+			throw new AssertionError("A run of job '" + first.run().job() + "' failed for shard '"
+					+ first.run().shard().id() + "' on '" + first.participant() + "' with " + first.error()
+					+ ". If the test expects that, call cluster.allowFailedRuns() first", first.error());
 		}
 	}
 
@@ -203,10 +257,14 @@ public final class SimulatedCluster implements AutoCloseable {
 	}
 
 	private Optional<ServiceDescription> seen() {
-		return this.all.stream()
-			.filter(SimulatedParticipant::reachable)
-			.map((participant) -> participant.machine().describe())
-			.max(Comparator.comparingLong(ServiceDescription::generation));
+		ServiceDescription latest = null;
+		for (SimulatedParticipant participant : this.all) {
+			if (participant.reachable()) {
+				ServiceDescription known = participant.describe(this.settings.service());
+				latest = (latest == null || known.generation() > latest.generation()) ? known : latest;
+			}
+		}
+		return Optional.ofNullable(latest);
 	}
 
 	private boolean isSettled(ServiceDescription seen) {
@@ -219,6 +277,11 @@ public final class SimulatedCluster implements AutoCloseable {
 					.stream()
 					.allMatch((shard) -> shard.owner() == null || shard.state() == ShardState.HELD
 							&& held.getOrDefault(shard.owner(), Set.of()).contains(shard.id()));
+	}
+
+	/** A lost shard is never held again, so only an add can make a second holder. */
+	void checkAfterStep() {
+		this.checkDue = true;
 	}
 
 	private void check() {
@@ -388,6 +451,13 @@ public final class SimulatedCluster implements AutoCloseable {
 		return this.transactions;
 	}
 
+	/** Returns whether no participant has used the test's database before. */
+	boolean beginUsingDatabase() {
+		boolean first = !this.usesDatabase;
+		this.usesDatabase = true;
+		return first;
+	}
+
 	SimulatedSite site() {
 		return this.site;
 	}
@@ -396,11 +466,25 @@ public final class SimulatedCluster implements AutoCloseable {
 		return this.settings;
 	}
 
-	/** Closes the participants' application contexts. */
+	/**
+	 * Closes the participants' application contexts.
+	 * @throws AssertionError if a run has failed, and no call has reported it
+	 */
 	@Override
 	public void close() {
 		this.wishes.close();
 		this.all.forEach(SimulatedParticipant::close);
+		reportFailedRuns();
+	}
+
+	/**
+	 * A run of a job that has thrown.
+	 *
+	 * @param participant where it ran
+	 * @param run its job, shard and attempt
+	 * @param error what it threw
+	 */
+	public record FailedRun(String participant, JobRun run, Throwable error) {
 	}
 
 	/** Names the shards that the handler of a participant names. */

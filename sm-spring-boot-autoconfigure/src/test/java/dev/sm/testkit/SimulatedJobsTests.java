@@ -32,6 +32,9 @@ class SimulatedJobsTests {
 		parent.registerBean(Runs.class, () -> this.runs);
 		parent.refresh();
 		this.cluster = SimulatedCluster.builder().service("test", 0).beans(parent, bean).build();
+		if (bean == Failing.class) {
+			this.cluster.allowFailedRuns();
+		}
 		List.of(participants).forEach(this.cluster::start);
 		this.cluster.settle();
 	}
@@ -129,6 +132,17 @@ class SimulatedJobsTests {
 		advance(60);
 		assertThat(this.runs.take()).containsExactly("4");
 		assertThat(jobs("p1").status("report").failing()).isFalse();
+	}
+
+	@Test
+	void cronRunsAfterHoursWithoutAnEvent() {
+		start(PerShard.class, "p1");
+		add("1", "0 0 3 * * *");
+		Instant due = jobs("p1").status("report").nextRun();
+		this.cluster.advance(Duration.between(this.cluster.clock().instant(), due).minusMillis(1));
+		assertThat(this.runs.all()).isEmpty();
+		this.cluster.advance(Duration.ofMillis(2));
+		assertThat(this.runs.all()).hasSize(1);
 	}
 
 	@Test

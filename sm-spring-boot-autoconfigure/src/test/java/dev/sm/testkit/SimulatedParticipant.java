@@ -184,7 +184,7 @@ public final class SimulatedParticipant {
 
 	ServiceDescription describe(String service) {
 		Calls calls = service.equals(this.cluster.settings().service()) ? this.own : this.singleJobs;
-		return calls.service.machine().describe();
+		return calls.service.describe();
 	}
 
 	OwnershipStateMachine machine() {
@@ -218,6 +218,11 @@ public final class SimulatedParticipant {
 
 		private Process(SimulatedSite site, String name) {
 			super(site, name, 1, 0);
+		}
+
+		@Override
+		protected boolean ticksEarly() {
+			return false;
 		}
 
 	}
@@ -266,6 +271,7 @@ public final class SimulatedParticipant {
 			Shard shard = invoke.shard();
 			if (invoke.call() == Call.ADD) {
 				this.given.put(shard.id(), shard);
+				SimulatedParticipant.this.cluster.checkAfterStep();
 			}
 			SimulatedParticipant.this.cluster.told(SimulatedParticipant.this.id, invoke);
 			this.running.put(invoke.invocationId(), invoke);

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * Gives each test of a class its own {@link SimulatedCluster}, which calls your
  * {@link dev.sm.handler.ShardHandler} beans in one thread and in virtual time. Methods
- * take the cluster, and its {@link VirtualClock}, as parameters.
+ * take the cluster, and its {@link VirtualClock}, as parameters. A run of a job that
+ * throws fails the test, unless it calls {@link SimulatedCluster#allowFailedRuns()}.
  * <p>
  * Each participant gets beans of its own, in an application context of its own. Beans
  * that all of them share, such as a fake of a database, are those of the test's
@@ -30,6 +31,13 @@ public @interface SmTest {
 	 * @return what each participant's application context is made of
 	 */
 	Class<?>[] value();
+
+	/**
+	 * Properties for these beans. They override those of the test's application context
+	 * and of {@code application.properties}.
+	 * @return each as {@code key=value}
+	 */
+	String[] properties() default {};
 
 	/**
 	 * The service whose shards the handler is for.

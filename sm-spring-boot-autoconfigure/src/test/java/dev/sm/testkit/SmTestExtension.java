@@ -16,6 +16,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.test.context.BootstrapWith;
 import org.springframework.test.context.ContextConfiguration;
+import org.springframework.test.context.TestContextAnnotationUtils;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
 /**
@@ -52,11 +53,7 @@ final class SmTestExtension implements BeforeEachCallback, AfterEachCallback, Pa
 
 	private static SimulatedCluster cluster(ExtensionContext context) {
 		SimulatedCluster cluster = context.getStore(NAMESPACE).get(SimulatedCluster.class, SimulatedCluster.class);
-		if (cluster == null) {
-			cluster = create(context);
-			context.getStore(NAMESPACE).put(SimulatedCluster.class, cluster);
-		}
-		return cluster;
+		return (cluster != null) ? cluster : create(context);
 	}
 
 	private static SimulatedCluster create(ExtensionContext context) {
@@ -73,20 +70,23 @@ final class SmTestExtension implements BeforeEachCallback, AfterEachCallback, Pa
 			.sessionTtl(duration(annotation.sessionTtl()))
 			.seed(annotation.seed())
 			.beans(parent(test, context), annotation.value())
+			.properties(annotation.properties())
 			.build();
+		// before the start, so that it is closed if that fails
+		context.getStore(NAMESPACE).put(SimulatedCluster.class, cluster);
 		for (int number = 1; number <= annotation.participants(); number++) {
 			cluster.start("p" + number);
 		}
 		if (annotation.participants() > 0) {
-			cluster.settle();
+			cluster.settleBeforeTest();
 		}
 		return cluster;
 	}
 
 	/** The test's own application context, if there is one. */
 	private static ApplicationContext parent(Class<?> test, ExtensionContext context) {
-		boolean spring = AnnotatedElementUtils.hasAnnotation(test, ContextConfiguration.class)
-				|| AnnotatedElementUtils.hasAnnotation(test, BootstrapWith.class);
+		boolean spring = TestContextAnnotationUtils.hasAnnotation(test, ContextConfiguration.class)
+				|| TestContextAnnotationUtils.hasAnnotation(test, BootstrapWith.class);
 		return spring ? SpringExtension.getApplicationContext(context) : null;
 	}
 

@@ -19,6 +19,7 @@ import org.springframework.util.StringUtils;
  * @param participant This instance as a participant that can own shards.
  * @param shards Shards of the application's service and of further services.
  * @param balance Distribution of shards over participants.
+ * @param jobs Scheduled jobs.
  * @param cache Sharded cache.
  * @param routing Routing of requests by key.
  * @param pushgateway Proxy for Prometheus Pushgateways.
@@ -30,6 +31,7 @@ public record SmProperties(@DefaultValue("true") boolean enabled, @Nullable Stri
 		@NestedConfigurationProperty @DefaultValue ParticipantProperties participant,
 		@NestedConfigurationProperty @DefaultValue ShardsProperties shards,
 		@NestedConfigurationProperty @DefaultValue BalanceProperties balance,
+		@NestedConfigurationProperty @DefaultValue JobsProperties jobs,
 		@NestedConfigurationProperty @DefaultValue CacheProperties cache,
 		@NestedConfigurationProperty @DefaultValue RoutingProperties routing,
 		@NestedConfigurationProperty @DefaultValue PushgatewayProperties pushgateway,

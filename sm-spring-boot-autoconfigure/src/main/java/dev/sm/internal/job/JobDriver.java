@@ -181,7 +181,8 @@ final class JobDriver {
 
 	private void setTimer(long wakeUpAt) {
 		long now = this.platform.now();
-		long at = Math.min(wakeUpAt, now + (this.machine.hasRuns() ? RUN_CHECK_INTERVAL : CLOCK_CHECK_INTERVAL));
+		long idleAt = this.platform.isClockSettable() ? now + CLOCK_CHECK_INTERVAL : Time.NEVER;
+		long at = Math.min(wakeUpAt, this.machine.hasRuns() ? now + RUN_CHECK_INTERVAL : idleAt);
 		if (at < this.tickAt && !this.closed) {
 			this.tickAt = at;
 			this.platform.later(Math.max(at - now, 0), () -> step((machine) -> {

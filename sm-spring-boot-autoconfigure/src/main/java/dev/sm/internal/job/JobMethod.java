@@ -54,7 +54,7 @@ public final class JobMethod {
 	 * @throws InvalidJobException if they cannot work
 	 */
 	JobMethod(Object bean, Method method, ShardScheduled annotation, String defaultName, String service,
-			ConfigurableBeanFactory beans, ZoneId zone) {
+			ConfigurableBeanFactory beans, ZoneId zone, boolean enabled) {
 		List<Class<?>> types = List.of(method.getParameterTypes());
 		long shardParameters = types.stream().filter((type) -> type != JobRun.class).count();
 		if (!ARGUMENTS.keySet().containsAll(types) || shardParameters > 1) {
@@ -69,7 +69,7 @@ public final class JobMethod {
 			this.schedules = new Schedules(annotation, beans, zone);
 			String name = this.schedules.resolve(annotation.name());
 			this.name = name.isEmpty() ? defaultName : name;
-			this.job = job(annotation, id(this.name), shardParameters == 0, this.schedules);
+			this.job = job(annotation, id(this.name), shardParameters == 0, this.schedules, enabled);
 		}
 		catch (RuntimeException ex) {
 			Throwable cause = NestedExceptionUtils.getMostSpecificCause(ex);
@@ -78,7 +78,7 @@ public final class JobMethod {
 		}
 	}
 
-	private static Job job(ShardScheduled annotation, String id, boolean single, Schedules schedules) {
+	private static Job job(ShardScheduled annotation, String id, boolean single, Schedules schedules, boolean enabled) {
 		String text = schedules.resolve(annotation.concurrencyString());
 		if (!text.isEmpty() && !text.matches("\\d{1,9}")) {
 			throw new IllegalArgumentException("'concurrencyString' must be a number (was '" + text + "')");
@@ -102,7 +102,7 @@ public final class JobMethod {
 		if (single && schedules.varies()) {
 			throw new IllegalArgumentException("'shardSchedule' needs a parameter for the shard or its id");
 		}
-		return new Job(id, single, annotation.missed(), concurrency, timeout, annotation.retries());
+		return new Job(id, single, annotation.missed(), concurrency, timeout, annotation.retries(), enabled);
 	}
 
 	/** Makes a valid shard id of any name. */

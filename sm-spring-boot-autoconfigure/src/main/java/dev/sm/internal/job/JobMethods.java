@@ -159,9 +159,10 @@ public final class JobMethods {
 	 * Creates the jobs, and their beans if these are lazy.
 	 * @param defaultService the service of beans that name none
 	 * @param zone the time zone of jobs that name none
+	 * @param enabled whether this instance starts scheduled runs
 	 * @throws InvalidJobException if one cannot work
 	 */
-	List<JobMethod> create(String defaultService, ZoneId zone) {
+	List<JobMethod> create(String defaultService, ZoneId zone, boolean enabled) {
 		Map<String, Object> beans = new LinkedHashMap<>();
 		// two bean methods may return one object, and a proxy stands for its target
 		Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -185,7 +186,8 @@ public final class JobMethods {
 				boolean single = Stream.of(method.getParameterTypes()).allMatch(JobRun.class::equals);
 				jobs.add(new JobMethod(bean, invocable(bean, type, method), annotation(method),
 						(named ? type.getSimpleName() : name) + "." + method.getName(),
-						single ? singleJobsOf(defaultService) : service(name, type, defaultService), this.beans, zone));
+						single ? singleJobsOf(defaultService) : service(name, type, defaultService), this.beans, zone,
+						enabled));
 			}
 		});
 		return jobs;

@@ -1,5 +1,7 @@
 package dev.sm.internal.job;
 
+import dev.sm.job.JobRun;
+
 /** Threads and monotonic time for jobs; the test kit has its own. Thread-safe. */
 public interface JobPlatform {
 
@@ -11,5 +13,14 @@ public interface JobPlatform {
 
 	/** Runs a task that may block, without delay. */
 	void execute(Runnable task);
+
+	/** Whether the wall clock can be set, which only regular checks notice. */
+	default boolean isClockSettable() {
+		return true;
+	}
+
+	/** Lets the test kit see what a run has thrown. */
+	default void threw(JobRun run, Throwable error) {
+	}
 
 }

@@ -34,11 +34,14 @@ final class JobRunner {
 
 	private final ObservationRegistry observations;
 
+	private final JobPlatform platform;
+
 	private final Map<Run, Call> calls = new ConcurrentHashMap<>();
 
-	JobRunner(JobMethod method, ObservationRegistry observations) {
+	JobRunner(JobMethod method, ObservationRegistry observations, JobPlatform platform) {
 		this.method = method;
 		this.observations = observations;
+		this.platform = platform;
 	}
 
 	JobMethod method() {
@@ -112,17 +115,18 @@ final class JobRunner {
 
 	private @Nullable Throwable call(Run run, Observation observation) {
 		Throwable error = null;
+		JobRun argument = new DefaultJobRun(this.method.name(), run.shard(), run.due(), run.attempt(),
+				run.lastSuccess());
 		Call call = new Call(Thread.currentThread(), new CompletableFuture<>());
 		this.calls.put(run, call);
 		try {
 			if (run.interruption() == null && run.shard().held()) {
-				this.method.call(
-						new DefaultJobRun(this.method.name(), run.shard(), run.due(), run.attempt(), run.lastSuccess()),
-						observation, call.interrupted());
+				this.method.call(argument, observation, call.interrupted());
 			}
 		}
 		catch (Throwable ex) {
 			error = ex;
+			this.platform.threw(argument, ex);
 		}
 		this.calls.remove(run);
 		boolean interrupted = Thread.interrupted();

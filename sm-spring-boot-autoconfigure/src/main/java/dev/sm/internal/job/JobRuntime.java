@@ -19,6 +19,7 @@ import dev.sm.coordination.CommitResult;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.Transaction;
+import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.coordination.session.BlockingStore;
 import dev.sm.internal.job.machine.Command;
 import dev.sm.internal.job.machine.JobKey;
@@ -33,6 +34,8 @@ import dev.sm.manager.ShardManagerException;
 import dev.sm.manager.ShardManagerException.Kind;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.Assert;
@@ -41,6 +44,8 @@ import org.springframework.util.ClassUtils;
 /** The jobs of one instance, with a driver for each service that has any. Thread-safe. */
 public final class JobRuntime implements AutoCloseable {
 
+	private static final Logger logger = LoggerFactory.getLogger(ShardScheduled.class);
+
 	private final CoordinationStore store;
 
 	private final OwnershipSettings settings;
@@ -48,6 +53,8 @@ public final class JobRuntime implements AutoCloseable {
 	private final JobPlatform platform;
 
 	private final Function<String, Optional<ServiceDescription>> descriptions;
+
+	private final boolean enabled;
 
 	private volatile Map<String, JobMethod> methods = Map.of();
 
@@ -62,13 +69,15 @@ public final class JobRuntime implements AutoCloseable {
 	/**
 	 * Creates a runtime without jobs.
 	 * @param descriptions returns what is known of a service, without blocking
+	 * @param enabled whether this instance starts scheduled runs
 	 */
 	public JobRuntime(CoordinationStore store, OwnershipSettings settings, JobPlatform platform,
-			Function<String, Optional<ServiceDescription>> descriptions) {
+			Function<String, Optional<ServiceDescription>> descriptions, boolean enabled) {
 		this.store = store;
 		this.settings = settings;
 		this.platform = platform;
 		this.descriptions = descriptions;
+		this.enabled = enabled;
 	}
 
 	/**
@@ -90,7 +99,7 @@ public final class JobRuntime implements AutoCloseable {
 		// a mock has no zone
 		ZoneId zone = Objects.requireNonNullElseGet(this.clock.getZone(), ZoneId::systemDefault);
 		Map<String, JobMethod> methods = new TreeMap<>();
-		found.stream().flatMap((each) -> each.create(defaultService, zone).stream()).forEach((method) -> {
+		found.stream().flatMap((each) -> each.create(defaultService, zone, this.enabled).stream()).forEach((method) -> {
 			JobMethod other = methods.put(method.name(), method);
 			if (other != null) {
 				throw new InvalidJobException(method.method(), "has the same name '" + method.name() + "' as '"
@@ -106,7 +115,24 @@ public final class JobRuntime implements AutoCloseable {
 			.forEach((name, jobs) -> services.put(name, new Service(name, jobs, observations)));
 		this.services = services;
 		this.methods = methods;
+		if (!this.enabled) {
+			logSwitchedOff();
+		}
 		return methods();
+	}
+
+	private void logSwitchedOff() {
+		logger.info("This instance starts no scheduled run, because 'sm.jobs.enabled' is false");
+		List<String> perShard = methods().stream()
+			.filter((method) -> !method.job().single())
+			.map(JobMethod::name)
+			.toList();
+		if (!perShard.isEmpty() && this.settings.participates()) {
+			logger.warn(
+					"No instance runs the jobs {} for the shards that this one owns, because 'sm.jobs.enabled' is "
+							+ "false. To leave all shards to other instances, set 'sm.participant.enabled' to false",
+					perShard);
+		}
 	}
 
 	/** Returns the jobs that were found. */
@@ -309,11 +335,11 @@ public final class JobRuntime implements AutoCloseable {
 			List<JobMethod> single = jobs.stream().filter((method) -> method.job().single()).toList();
 			// an instance where a job is switched off must not keep it from the others
 			this.singleJobs = new Offer(ids(single.stream()),
-					ids(single.stream().filter((method) -> method.schedules().isDisabled())));
+					ids(single.stream().filter((method) -> !runtime.enabled || method.schedules().isDisabled())));
 			// beside the keys of the service, whose watchers need none of this
 			this.driver = new JobDriver(Keys.child(runtime.settings.prefix(), name + ".progress"),
-					jobs.stream().map((method) -> new JobRunner(method, observations)).toList(), runtime.store,
-					runtime.platform, runtime::wall, runtime.settings.sessionTtl(), this::shards);
+					jobs.stream().map((method) -> new JobRunner(method, observations, runtime.platform)).toList(),
+					runtime.store, runtime.platform, runtime::wall, runtime.settings.sessionTtl(), this::shards);
 		}
 
 		private static Set<String> ids(Stream<JobMethod> methods) {

@@ -13,8 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param concurrency the most runs at once on this instance
  * @param timeout the longest time for a run, or {@code null} for no limit
  * @param retries how often a failed run is repeated
+ * @param enabled whether this instance starts scheduled runs; if not, they stay due for
+ * the next owner
  */
-public record Job(String id, boolean single, Missed missed, int concurrency, @Nullable Duration timeout, int retries) {
+public record Job(String id, boolean single, Missed missed, int concurrency, @Nullable Duration timeout, int retries,
+		boolean enabled) {
 
 	public boolean runsFor(String shardId) {
 		return !this.single || this.id.equals(shardId);

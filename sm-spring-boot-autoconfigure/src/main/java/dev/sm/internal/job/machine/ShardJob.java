@@ -257,7 +257,7 @@ final class ShardJob {
 	}
 
 	private boolean isScheduled() {
-		return this.paused == Time.NONE && !(this.schedule instanceof Off);
+		return this.job.enabled() && this.paused == Time.NONE && !(this.schedule instanceof Off);
 	}
 
 	/** Returns the monotonic time at which it may be ready, or {@link Time#NEVER}. */
@@ -399,7 +399,8 @@ final class ShardJob {
 	}
 
 	void handOver() {
-		this.handedOver = true;
+		// runs that were left undone here count as missed
+		this.handedOver = this.job.enabled();
 		this.sequence++;
 	}
 

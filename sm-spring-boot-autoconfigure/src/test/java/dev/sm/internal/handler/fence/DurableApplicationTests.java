@@ -108,7 +108,7 @@ class DurableApplicationTests {
 		void usesIt(SimulatedCluster cluster) {
 			survivesACrash(cluster);
 			assertThat(new JdbcTemplate(cluster.ownerOfKey("ada").bean(DataSource.class))
-				.queryForList("select 1 from sm_keyed_state where service = 'test'")).hasSize(1);
+				.queryForList("select 1 from sm_test_keyed_state where service = 'test'")).hasSize(1);
 		}
 
 	}

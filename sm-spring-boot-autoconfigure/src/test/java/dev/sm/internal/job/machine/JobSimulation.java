@@ -80,7 +80,7 @@ final class JobSimulation {
 				: this.time.oneOf(List.of(500 * MILLI, 3 * SECOND, 3 * SECOND, 60 * SECOND));
 		for (String id : List.of("one", "two")) {
 			Job job = new Job(id, false, this.time.chance(0.3) ? Missed.SKIP : Missed.RUN_ONCE, 1 + this.time.below(3),
-					this.time.chance(0.3) ? Duration.ofNanos(2 * this.unit) : null, this.time.below(3));
+					this.time.chance(0.3) ? Duration.ofNanos(2 * this.unit) : null, this.time.below(3), true);
 			this.jobs.add(job);
 			this.deployed.put(job, schedule());
 		}

@@ -1,0 +1,44 @@
+package dev.sm.testkit;
+
+import javax.sql.DataSource;
+
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.annotation.AbstractTransactionManagementConfiguration;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+
+/**
+ * Makes {@code @Transactional} work in a participant's context. Spring Boot's
+ * auto-configuration would back off if the test's context has it.
+ */
+@Import({ ParticipantTransactions.Jdbc.class, ParticipantTransactions.Proxies.class })
+class ParticipantTransactions {
+
+	@ConditionalOnBean(TransactionManager.class)
+	@ConditionalOnMissingBean(value = AbstractTransactionManagementConfiguration.class, search = SearchStrategy.CURRENT)
+	@EnableTransactionManagement(proxyTargetClass = true)
+	static class Proxies {
+
+	}
+
+	@ConditionalOnClass(name = "org.springframework.jdbc.support.JdbcTransactionManager")
+	static class Jdbc {
+
+		@Bean
+		@ConditionalOnSingleCandidate(DataSource.class)
+		@ConditionalOnMissingBean(TransactionManager.class)
+		JdbcTransactionManager transactionManager(DataSource dataSource) {
+			return new JdbcTransactionManager(dataSource);
+		}
+
+	}
+
+}
