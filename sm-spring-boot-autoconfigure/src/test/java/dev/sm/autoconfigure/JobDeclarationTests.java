@@ -117,7 +117,7 @@ class JobDeclarationTests {
 
 	private static List<JobMethod> find(GenericApplicationContext context) {
 		try (context) {
-			return new JobRuntime(null, TestSettings.participant("/sm", "p1"), null, null)
+			return new JobRuntime(null, TestSettings.participant("/sm", "p1"), null, null, true)
 				.find(List.of(context.getBeanFactory()), "test");
 		}
 	}
