@@ -9,6 +9,6 @@ sm:
         nodes:
           a: { url: "redis://10.0.0.1:6379/0", weight: 1 }
           b: { url: "redis://10.0.0.2:6379/0", weight: 1 }
-      pages:
+      default:
         nodes:
           c: { url: "rediss://10.0.0.3:6380", username: pages, password: "${PAGES_PASSWORD:}" }

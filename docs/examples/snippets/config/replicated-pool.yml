@@ -1,4 +1,6 @@
 sm:
+  participant:
+    zone: a   # of this instance
   cache:
     pools:
       default:
@@ -7,7 +9,7 @@ sm:
         read:
           hedge-budget: 5%
         repair:
-          directory: target/missed
+          directory: /var/lib/orders/missed
         nodes:
           a: { url: "redis://10.0.0.1:6379", zone: a }
           b: { url: "redis://10.0.0.2:6379", zone: b }

@@ -9,4 +9,3 @@ sm:
         max-load: 1.25           # at most 1.25 times the average of requests in flight
         retries: 2
         keep-instances: 5m
-        zone-affinity: true

@@ -7,10 +7,8 @@ import java.util.stream.Stream;
 
 import dev.sm.cache.AsyncShardedOperations;
 import dev.sm.cache.ShardedTemplate;
-import dev.sm.cache.ShardedTemplates;
 import dev.sm.shard.Shard;
 
-import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.stereotype.Component;
 
 @Component
@@ -31,7 +29,7 @@ class CacheSnippets {
 		boolean first = this.cache.setIfAbsent("seen:" + user.name(), "yes", Duration.ofHours(1));
 		long visits = this.cache.increment("visits", found.size());
 		User loaded = this.cache.getOrLoad("user:44", User.class, Duration.ofMinutes(10), () -> new User("Grace"));
-		// fails with a StaleEpochException if the shard has a new owner
+		// refused once a newer owner has used fencedBy on this node
 		this.cache.fencedBy(shard).set("state:" + shard.id(), loaded);
 		// callbacks must not block
 		AsyncShardedOperations async = this.cache.async();
@@ -41,27 +39,6 @@ class CacheSnippets {
 		}
 	}
 	// end::verbs[]
-
-	// tag::pools[]
-	@Component
-	static class Sessions {
-
-		private final ShardedTemplate sessions;
-
-		private final ShardedTemplate pages;
-
-		Sessions(@Qualifier("sessions") ShardedTemplate sessions, ShardedTemplates pools) {
-			this.sessions = sessions;
-			this.pages = pools.get("pages");
-		}
-
-		void end(String id) {
-			this.sessions.delete(id);
-			this.pages.multiDelete(List.of("page:" + id, "menu:" + id));
-		}
-
-	}
-	// end::pools[]
 
 	record User(String name) {
 

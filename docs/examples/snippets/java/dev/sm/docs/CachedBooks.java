@@ -12,38 +12,34 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.stereotype.Service;
 
-class CachedBooks {
+// tag::cached[]
+@Configuration
+@EnableCaching
+class Caching {
 
-	// tag::cached[]
-	@Configuration
-	@EnableCaching
-	static class Caching {
-
-		@Bean // optional: settings of single caches
-		RedisCacheManagerBuilderCustomizer bookCache() {
-			return (builder) -> builder.withCacheConfiguration("books",
-					builder.cacheDefaults().entryTtl(Duration.ofMinutes(10)));
-		}
-
+	@Bean // optional: settings of single caches
+	RedisCacheManagerBuilderCustomizer bookCache() {
+		return (builder) -> builder.withCacheConfiguration("books",
+				builder.cacheDefaults().entryTtl(Duration.ofMinutes(10)));
 	}
-
-	@Service
-	static class Books {
-
-		@Cacheable(cacheNames = "books", sync = true) // loaded once for all instances
-		public Book book(String isbn) {
-			return new Book(isbn, List.of("Ada", "Grace"));
-		}
-
-		@CacheEvict("books")
-		public void forget(String isbn) {
-		}
-
-	}
-
-	record Book(String isbn, List<String> authors) implements Serializable {
-
-	}
-	// end::cached[]
 
 }
+
+@Service
+class Books {
+
+	@Cacheable(cacheNames = "books", sync = true) // loaded once for all instances
+	public Book book(String isbn) {
+		return new Book(isbn, List.of("Ada", "Grace"));
+	}
+
+	@CacheEvict("books")
+	public void forget(String isbn) {
+	}
+
+}
+
+record Book(String isbn, List<String> authors) implements Serializable {
+
+}
+// end::cached[]

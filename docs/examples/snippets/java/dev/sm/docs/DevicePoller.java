@@ -12,7 +12,7 @@ import dev.sm.transaction.FencedTransactions;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 // tag::poller[]
-@ShardHandler
+@ShardHandler("devices")
 class DevicePoller {
 
 	private final Sensors sensors;

@@ -12,6 +12,8 @@ import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 
+import org.springframework.stereotype.Service;
+
 // tag::jobs[]
 @ShardHandler("jobs") // another service than sm.service
 class JobShards {
@@ -42,6 +44,7 @@ class JobShards {
 // end::jobs[]
 
 // tag::specs[]
+@Service
 class JobAdmin {
 
 	private final ShardManager jobs;
@@ -77,7 +80,7 @@ class Job {
 	}
 
 	double rowsPerSecond() {
-		return this.task.length();
+		return (this.task != null) ? this.task.length() : 0;
 	}
 
 }

@@ -4,7 +4,9 @@ import dev.sm.cache.ShardedRedisConnectionFactory;
 import dev.sm.cache.ShardedTemplate;
 
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 
+@Configuration
 class RedisOnAPool {
 
 	// tag::factory[]

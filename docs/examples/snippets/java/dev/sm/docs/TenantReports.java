@@ -10,7 +10,8 @@ import dev.sm.shard.ShardSpec;
 
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-@ShardHandler
+// tag::schedules[]
+@ShardHandler("tenants")
 class TenantReports {
 
 	private final JdbcClient jdbc;
@@ -19,7 +20,6 @@ class TenantReports {
 		this.jdbc = jdbc;
 	}
 
-	// tag::schedules[]
 	@ShardIds
 	List<ShardSpec> tenants() {
 		return this.jdbc.sql("select id, schedule from tenant")
@@ -31,6 +31,6 @@ class TenantReports {
 	void report(long tenant, JobRun run) {
 		// runs by the tenant's schedule, or at six if that is null
 	}
-	// end::schedules[]
 
 }
+// end::schedules[]

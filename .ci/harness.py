@@ -1,0 +1,365 @@
+"""Builds and starts the applications of .ci/examples, and their servers."""
+import base64
+import concurrent.futures
+import contextlib
+import getpass
+import glob
+import itertools
+import json
+import os
+import random
+import re
+import select
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+import traceback
+import urllib.error
+import urllib.request
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parent.parent
+DEADLINE = int(os.environ.get("SM_EXAMPLES_DEADLINE", 120))  # seconds for one step
+PAGES = [ROOT / "README.md", *ROOT.glob("docs/**/*.md")]
+SNIPPETS = {*ROOT.glob("docs/examples/snippets/**/*.*"),
+            *(ROOT / name for page in PAGES for name in re.findall(r"<!-- snippet: ([^#\s]+)", page.read_text()))}
+DRIVERS = {"org.postgresql:postgresql"}
+MISTAKE = re.compile("has no effect|handler failed to measure|Neither 'spring.application.name'")  # sm only warns of these
+ENTRIES = {}
+# below the ports that the system gives to outgoing connections
+PORTS = itertools.count(random.randrange(12000, 30000))
+INTERRUPTED = threading.Event()
+
+
+def page(name):
+    return (ROOT / ("README.md" if name == "README" else f"docs/{name}.md")).read_text()
+
+
+def block(name, language):
+    return re.search(f"```{language}\n(.*?)```", page(name), re.S)[1]
+
+
+def source(name):
+    found = [file for file in (*SNIPPETS, *ROOT.glob(".ci/reader/*")) if file.name in (name, name + ".java")]
+    assert len(found) == 1, f"{len(found)} snippets have the name {name}"
+    return found[0]
+
+
+def write(file, text):
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_text(text)
+    return file
+
+
+def equal(actual, expected):
+    assert actual == expected, f"expected {expected!r}, but was {actual!r}"
+
+
+def eventually(read, expected=None):
+    """Waits for the expected value, or else for any true one."""
+    end = time.monotonic() + DEADLINE
+    while True:
+        try:
+            actual = read()
+            assert actual if expected is None else actual == expected, f"expected {expected!r}, but was {actual!r}"
+            return actual
+        except AssertionError:
+            if time.monotonic() > end or INTERRUPTED.wait(0.2):
+                raise
+
+
+def fails(action, message):
+    try:
+        result = action()
+    except AssertionError as error:
+        assert message in str(error), f"expected {message}, but was {error}"
+    else:
+        raise AssertionError(f"expected {message}, but was {result!r}")
+
+
+def http(port, path, body=None, method=None, login=None):
+    request = urllib.request.Request(f"http://127.0.0.1:{port}{path}", method=method)
+    if body is not None:
+        request.data = (body if isinstance(body, str) else json.dumps(body)).encode()
+        request.add_header("Content-Type", "text/plain" if isinstance(body, str) else "application/json")
+    if login:
+        request.add_header("Authorization", "Basic " + base64.b64encode(login.encode()).decode())
+    try:
+        with urllib.request.urlopen(request, timeout=DEADLINE) as response:
+            return response.read().decode()
+    except urllib.error.HTTPError as error:
+        raise AssertionError(f"{path}: {error.code} {error.read().decode()}") from None
+
+
+def listens(port):
+    with socket.socket() as client:
+        return client.connect_ex(("127.0.0.1", port)) == 0
+
+
+def pom(name, content):
+    return f"""<project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion>
+        <groupId>com.example</groupId><artifactId>{name}</artifactId><version>1</version>{content}</project>"""
+
+
+class App:
+    """A reader's project. Its lists are separated by spaces.
+
+    dependencies: what the pages must name: Boot's starters without their prefix, coordinates, or <xml> for the first page's block
+    own: dependencies that the reader had before sm
+    replace: a text in the Java files, and its replacement
+    idle: whether it has no work that would keep a JVM alive
+    """
+
+    BOOT = re.search("<spring-boot.version>(.*)<", (ROOT / "pom.xml").read_text())[1]
+
+    def __init__(self, pages, files, dependencies, own="", boot=BOOT, replace=("", ""), idle=False):
+        self.pages, self.boot, self.replace, self.idle = pages.split(), boot, replace, idle
+        self.text = "".join(map(page, self.pages))
+        self.files = [source(name) for name in ["Application", *files.split()]]
+        self.dependencies = [self.dependency(name, name in own.split()) for name in f"{dependencies} {own}".split()]
+        assert any(replace[0] in file.read_text() for file in self.files), f"{files} lack {replace[0]}"
+
+    def dependency(self, name, own):
+        if name == "<xml>":
+            return block(self.pages[0], "xml")
+        parts = (name if ":" in name else f"org.springframework.boot:spring-boot-starter-{name}").split(":")
+        word = "driver" if name in DRIVERS else parts[1] if parts[0] == "dev.sm" else ":".join(parts[1:])
+        assert own or re.search(re.escape(word) + r"(?![\w-])", self.text), f"{self.pages} must name {word}"
+        return "<dependency>%s</dependency>" % "".join(
+            f"<{tag}>{part}</{tag}>" for tag, part in zip(("groupId", "artifactId", "version"), parts))
+
+    def create(self, folder):
+        self.folder = folder
+        for file in self.files:
+            if file.suffix == ".java":
+                scope = "test" if file.stem.endswith("Tests") else "main"
+                write(folder / "src" / scope / "java" / file.name, file.read_text().replace(*self.replace))
+        write(folder / "pom.xml", pom(folder.name, f"""<parent><groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-starter-parent</artifactId><version>{self.boot}</version><relativePath/></parent>
+            <dependencies>{"".join(self.dependencies)}</dependencies>"""))
+
+
+class Process:
+    """An instance of an application, or a server. Calling a server runs its command line client."""
+
+    def __init__(self, run, command, port, answers=False, client=(), **options):
+        assert not INTERRUPTED.is_set()
+        self.run, self.port, self.client = run, port, client
+        self.file = run.folder / f"{len(run.processes)}-{Path(command[0]).name}.log"
+        with self.file.open("w") as log:
+            self.process = subprocess.Popen([str(part) for part in command], cwd=run.folder, start_new_session=True, bufsize=0,
+                                            stdin=subprocess.PIPE, stdout=subprocess.PIPE if answers else log, stderr=log, **options)
+        run.processes.append(self)
+
+    def __call__(self, *arguments):
+        return self.run.call(*self.client, *arguments)
+
+    def log(self):
+        return self.file.read_text(errors="replace")
+
+    def ask(self, expression):
+        """Evaluates SpEL on the application context."""
+        self.process.stdin.write(expression.encode() + b"\n")
+        answer = select.select([self.process.stdout], [], [], DEADLINE)[0] and self.process.stdout.readline().decode().rstrip()
+        if not answer:
+            raise RuntimeError(f"the application of {self.file.name} has ended or hangs")
+        assert answer[0] == "=", f"{expression}: {answer}"
+        return answer[1:]
+
+    def ready(self):
+        self.ask("id")
+        return self
+
+    def http(self, *arguments, **options):
+        return http(self.port, *arguments, **options)
+
+    def wait(self):
+        return self.process.wait(DEADLINE)
+
+    def stop(self, how=signal.SIGTERM):
+        if self.process.poll() is None:
+            os.killpg(self.process.pid, how)
+        self.wait()
+
+    def kill(self):
+        self.stop(signal.SIGKILL)
+
+
+class Run:
+    """The folder, ports and processes of one entry."""
+
+    def __init__(self, folder, postgres=None):
+        self.folder, self.postgres, self.ports, self.processes = folder, postgres, {}, []
+        self.jvm = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xms128m", "-Xmx512m", f"-Djava.io.tmpdir={folder}"]
+        folder.mkdir()
+
+    def close(self):
+        for process in reversed(self.processes):
+            process.kill()
+
+    def port(self, name):
+        """The port on loopback that stands for a name, such as an address in an example."""
+        if name not in self.ports:
+            self.ports[name] = next(port for port in PORTS if not listens(port))
+        return self.ports[name]
+
+    def write(self, name, text):
+        return write(self.folder / name, text)
+
+    def call(self, *command, timeout=DEADLINE, **options):
+        result = subprocess.run([str(part) for part in command], cwd=self.folder, capture_output=True, text=True, timeout=timeout, **options)
+        assert result.returncode == 0, f"{command[0]} failed: {result.stdout[-8000:]}{result.stderr}"
+        return result.stdout.strip()
+
+    def launch(self, app, *settings):
+        name = f"instance{len(self.processes)}"
+        configs = "---\n".join(file.read_text() for file in app.files if file.suffix == ".yml")
+        configs = re.sub(r"\b(10|127)\.0\.\d\.\d(:\d+)?", lambda address: f"127.0.0.1:{self.port(address[0])}", configs)
+        self.write(f"{name}/application.yml", re.sub("/(var/lib|etc)/orders", str(self.folder), configs))
+        if "`spring.application.name`" in app.text:
+            settings += ("--spring.application.name=orders",)
+        path = f"{name}:{app.folder}/target/classes:{(app.folder / 'classpath').read_text()}"
+        return Process(self, ["java", *self.jvm, "-cp", path, "dev.sm.docs.Application", "--server.address=127.0.0.1",
+                              f"--server.port={self.port(name)}", *["--spring.main.keep-alive=true"] * app.idle, *settings],
+                       self.port(name), answers=True)
+
+    def start(self, app, *settings):
+        return self.launch(app, *settings).ready()
+
+    def two(self, app, *settings):
+        return [each.ready() for each in (self.launch(app, *settings), self.launch(app, *settings))]
+
+    def serve(self, name, *command, **options):
+        server = Process(self, command, self.port(name), **options)
+        eventually(lambda: server.process.poll() is not None or listens(server.port))
+        assert server.process.poll() is None, server.log()
+        return server
+
+    def postgresql(self):
+        user = "nobody" if os.getuid() == 0 else None
+        if user:
+            shutil.chown(self.folder, user)
+        self.call("initdb", "-D", "data", "-U", "sm", "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync", user=user)
+        port = self.port("postgres")
+        server = self.serve("postgres", "postgres", "-D", "data", "-h", "127.0.0.1", "-p", port, "-k", "", "-F", "-N", 200, user=user,
+                            client=("psql", "-XqAt", "-h", "127.0.0.1", "-p", port, "-U", "sm"))
+        eventually(lambda: server("-l"))
+        return server
+
+    def database(self, tables=""):
+        """Creates the entry's database, and returns the settings for it."""
+        self.postgres("-c", f'create database "{self.folder.name}"', "postgres")
+        self.sql(tables)
+        return f"--spring.datasource.url=jdbc:postgresql://127.0.0.1:{self.postgres.port}/{self.folder.name}", "--spring.datasource.username=sm"
+
+    def sql(self, statements):
+        return self.postgres("-c", statements, self.folder.name)
+
+    def redis(self, name, *options):
+        port = self.port(name)
+        return self.serve(name, "redis-server", "--bind", "127.0.0.1", "--port", port, "--save", "", "--dbfilename", f"{port}.rdb",
+                          *options, client=("redis-cli", "-p", port))
+
+    def nodes(self, *hosts):
+        return [self.redis(f"10.0.0.{host}:6379") for host in hosts]
+
+    def mariadb(self, name, certificate, key):
+        data, port = self.folder / name, self.port(name)
+        (data / "cache").mkdir(parents=True)
+        server = self.serve(name, "mariadbd", "--no-defaults", f"--user={getpass.getuser()}", f"--datadir={data}", "--socket=socket",
+                            "--skip-grant-tables", "--bind-address=127.0.0.1", f"--port={port}", f"--ssl-cert={certificate}",
+                            f"--ssl-key={key}", client=("mariadb", "--no-defaults", "-h", "127.0.0.1", "-P", port, "-Ne"))
+        eventually(lambda: server("select 1"))
+        return server
+
+    def rabbitmq(self, queues):
+        definitions = self.write("definitions.json", json.dumps({
+            "vhosts": [{"name": "/"}], "users": [{"name": "guest", "password": "guest", "tags": ""}],
+            "permissions": [{"user": "guest", "vhost": "/", "configure": ".*", "write": ".*", "read": ".*"}],
+            "queues": [{"name": name, "vhost": "/", "durable": True, "auto_delete": False, "arguments": {}} for name in queues]}))
+        # it would outlive a broker that had started it
+        names = self.serve("epmd", "epmd", "-address", "127.0.0.1", "-port", self.port("epmd"))
+        settings = dict(NODENAME="sm@localhost", NODE_IP_ADDRESS="127.0.0.1", NODE_PORT=self.port("amqp"), DIST_PORT=self.port("erlang"),
+                        SERVER_ADDITIONAL_ERL_ARGS="-kernel inet_dist_use_interface {127,0,0,1}", LOGS="-",
+                        CONFIG_FILE=self.write("rabbitmq.conf", f"load_definitions = {definitions}\n"),
+                        **{name: self.folder / name for name in ("MNESIA_BASE", "LOG_BASE", "CONF_ENV_FILE", "ENABLED_PLUGINS_FILE")})
+        return self.serve("amqp", "rabbitmq-server", env={**os.environ, "HOME": str(self.folder), "ERL_EPMD_PORT": str(names.port),
+                                                          **{f"RABBITMQ_{name}": str(value) for name, value in settings.items()}}).port
+
+    def certificate(self):
+        """Creates a certificate for loopback, which the entry's applications trust."""
+        certificate, key = self.write("tls/tls.crt", ""), self.folder / "tls/tls.key"
+        self.call("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=orders",
+                  "-addext", "subjectAltName=IP:127.0.0.1", "-out", certificate, "-keyout", key)
+        self.write("tls/ca.crt", certificate.read_text())
+        self.call("keytool", "-importcert", "-noprompt", "-file", certificate, "-keystore", "trust", "-storepass", "secret")
+        self.jvm += ["-Djavax.net.ssl.trustStore=trust", "-Djavax.net.ssl.trustStorePassword=secret"]
+        return certificate, key
+
+
+def example(*apps, name=None):
+    """Makes a check an entry. It gets a Run, and these applications."""
+    return lambda check: ENTRIES.update({name or check.__name__: (check, apps)})
+
+
+def require_entries(not_run):
+    used = {file for _, apps in ENTRIES.values() for app in apps for file in app.files}
+    for file in SNIPPETS - used:
+        assert file.suffix in (".hcl", ".sql") or any(name in str(file) for name in not_run), f"{file} is in no entry of .ci/examples"
+    for file in PAGES:
+        assert not re.search(r"(?<! -->)\n *```(java|ya?ml|python|properties)\n", file.read_text()), f"{file} has an example without a file"
+
+
+def passes(name, folder, postgres):
+    check, apps = ENTRIES[name]
+    start = time.monotonic()
+    with contextlib.closing(Run(folder / name, postgres)) as run:
+        try:
+            check(run, *apps)
+            equal([line for each in run.processes for line in each.log().splitlines() if MISTAKE.search(line)], [])
+        except Exception:
+            logs = "".join(f"--- {each.file}\n{each.log()[-5000:]}\n" for each in run.processes)
+            print(f"{logs}{traceback.format_exc()}FAILED {name}", flush=True)
+            return False
+    print(f"ok {name} ({time.monotonic() - start:.0f} s)", flush=True)
+    return True
+
+
+def build(names, run):
+    modules = {f"{name}-{i}": app for name in names for i, app in enumerate(ENTRIES[name][1])}
+    for module, app in modules.items():
+        app.create(run.folder / module)
+    run.write("pom.xml", pom("examples", "<packaging>pom</packaging><modules>%s</modules>" % "".join(f"<module>{each}</module>" for each in modules)))
+    run.call("mvn", "-B", "-ntp", "-q", "-fae", "-T2", "test-compile", "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath",
+             "-Dmdep.outputFile=classpath", "-DincludeScope=runtime", timeout=1200)
+
+
+def main(names, not_run):
+    require_entries(not_run)
+    if set(names) - set(ENTRIES):
+        sys.exit("The entries are: " + " ".join(ENTRIES))
+    names = names or list(ENTRIES)
+    java = [os.environ["JAVA_HOME"] + "/bin"] if os.environ.get("JAVA_HOME") else []
+    os.environ["PATH"] = ":".join([*java, *glob.glob("/usr/lib/postgresql/*/bin"), "/usr/lib/rabbitmq/bin", os.environ["PATH"], "/usr/sbin"])
+    os.environ["no_proxy"] = "127.0.0.1," + os.environ.get("no_proxy", "")
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    folder = Path(tempfile.mkdtemp(prefix="sm-examples-"))
+    folder.chmod(0o755)
+    build(names, Run(folder / "projects"))
+    with contextlib.closing(Run(folder / "postgres")) as shared:
+        postgres = shared.postgresql()
+        workers = concurrent.futures.ThreadPoolExecutor(2)
+        try:
+            results = list(workers.map(lambda name: passes(name, folder, postgres), names))
+        finally:
+            INTERRUPTED.set()
+            workers.shutdown(cancel_futures=True)
+            postgres.stop(signal.SIGQUIT)  # a kill would leave its shared memory
+    if not all(results):
+        sys.exit(f"FAILED: {' '.join(name for name, ok in zip(names, results) if not ok)}. Projects and logs are in {folder}")
+    shutil.rmtree(folder)

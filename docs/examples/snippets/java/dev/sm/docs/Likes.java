@@ -1,0 +1,27 @@
+package dev.sm.docs;
+
+import dev.sm.routing.web.ShardKey;
+import dev.sm.state.KeyedState;
+import dev.sm.state.KeyedStates;
+
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+// tag::request[]
+@RestController
+class Likes {
+
+	private final KeyedState<Integer> likes;
+
+	Likes(KeyedStates states) {
+		this.likes = states.inMemory("likes", Integer.class); // or durable
+	}
+
+	@PostMapping("/likes/{post}")
+	Integer like(@ShardKey @PathVariable String post) {
+		return this.likes.update(post, (count) -> (count != null) ? count + 1 : 1);
+	}
+
+}
+// end::request[]

@@ -1,0 +1,29 @@
+package dev.sm.docs;
+
+import java.util.List;
+
+import dev.sm.cache.ShardedTemplate;
+
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.stereotype.Component;
+
+// tag::pools[]
+@Component
+class Sessions {
+
+	private final ShardedTemplate sessions;
+
+	private final ShardedTemplate pages;
+
+	Sessions(@Qualifier("sessions") ShardedTemplate sessions, ShardedTemplate pages) {
+		this.sessions = sessions;
+		this.pages = pages; // the pool "default"
+	}
+
+	void end(String id) {
+		this.sessions.delete(id);
+		this.pages.multiDelete(List.of("page:" + id, "menu:" + id));
+	}
+
+}
+// end::pools[]

@@ -1,0 +1,19 @@
+package dev.sm.docs;
+
+import dev.sm.handler.ShardScheduled;
+import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+
+import org.springframework.stereotype.Service;
+
+@Service
+class SwitchingBilling {
+
+	// tag::switching[]
+	@ShardScheduled(name = "invoices", cron = "0 0 3 * * *")
+	@SchedulerLock(name = "invoices", lockAtMostFor = "30m")
+	void sendInvoices() {
+		System.out.println("Sending invoices");
+	}
+	// end::switching[]
+
+}
