@@ -3,6 +3,7 @@ package dev.sm.internal.handler;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.sm.internal.state.StateBuffer;
@@ -81,6 +82,10 @@ final class KeyedPart {
 
 	KeyedEntries entries(Shard shard) {
 		return Objects.requireNonNullElseGet(this.memory.entries(shard), KeyedEntries::new);
+	}
+
+	byte @Nullable [] drop(Shard shard, Callable<byte @Nullable []> drop) throws Exception {
+		return this.memory.drop(shard, drop);
 	}
 
 	/** Ends all use of a shard's entries. */

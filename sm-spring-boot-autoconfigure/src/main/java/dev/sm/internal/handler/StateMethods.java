@@ -188,6 +188,10 @@ final class StateMethods {
 	 * @throws HandoffBlockedException if the handler's value cannot move
 	 */
 	byte @Nullable [] release(Shard shard, @Nullable StateBuffer offered) throws Exception {
+		return this.keyed.drop(shard, () -> dropAndHandOver(shard, offered));
+	}
+
+	private byte @Nullable [] dropAndHandOver(Shard shard, @Nullable StateBuffer offered) throws Exception {
 		KeyedEntries entries = this.keyed.entries(shard);
 		if (!leavesState() && entries.isEmpty()) {
 			drop(shard);

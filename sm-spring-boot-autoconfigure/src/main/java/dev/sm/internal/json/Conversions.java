@@ -8,6 +8,7 @@ import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.time.temporal.TemporalAccessor;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -16,16 +17,22 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.TokenStreamContext;
+import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.jackson.JsonNodeDeserializer;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.jsontype.TypeDeserializer;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.type.ArrayType;
 import tools.jackson.databind.type.CollectionType;
 import tools.jackson.databind.type.MapType;
@@ -48,6 +55,16 @@ final class Conversions extends ValueDeserializerModifier {
 	 */
 	Conversions(Function<Object, String> writer) {
 		this.writer = writer;
+	}
+
+	@SuppressWarnings("unchecked")
+	SimpleModule module() {
+		SimpleModule module = new SimpleModule("conversions").setDeserializerModifier(this);
+		// Jackson passes the deserializers of trees to no modifier
+		for (Class<?> type : List.of(JsonNode.class, ObjectNode.class, ArrayNode.class)) {
+			module.addDeserializer((Class<Object>) type, new CheckedTree(JsonNodeDeserializer.getDeserializer(type)));
+		}
+		return module;
 	}
 
 	@Override
@@ -110,6 +127,37 @@ final class Conversions extends ValueDeserializerModifier {
 		catch (NumberFormatException | DateTimeException ex) {
 			return false;
 		}
+	}
+
+	/** A tree keeps each decimal as a {@code double}. */
+	private final class CheckedTree extends DelegatingDeserializer {
+
+		CheckedTree(ValueDeserializer<?> standard) {
+			super(standard);
+		}
+
+		@Override
+		protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> standard) {
+			return new CheckedTree(standard);
+		}
+
+		@Override
+		public @Nullable Object getAbsentValue(DeserializationContext context) {
+			return getDelegatee().getAbsentValue(context);
+		}
+
+		@Override
+		public Object deserialize(JsonParser json, DeserializationContext context) {
+			return super.deserialize(new JsonParserDelegate(json) {
+				@Override
+				public double getDoubleValue() {
+					double value = super.getDoubleValue();
+					return survives(getString(), true, value) ? value
+							: context.<Double>reportInputMismatch(JsonNode.class, CHANGES);
+				}
+			}, context);
+		}
+
 	}
 
 	private final class Checked extends DelegatingDeserializer {

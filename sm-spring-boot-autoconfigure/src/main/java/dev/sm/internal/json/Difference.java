@@ -200,7 +200,7 @@ final class Difference {
 
 	/** Compares what a container has besides its elements. */
 	private @Nullable String inContainer(Object value, Object copy, @Nullable String inElements) {
-		if (!type(comparator(value)).equals(type(comparator(copy)))) {
+		if (!isSameOrder(comparator(value), comparator(copy))) {
 			return " loses its comparator";
 		}
 		if (capacity(value) != capacity(copy)) {
@@ -235,6 +235,12 @@ final class Difference {
 		return null;
 	}
 
+	/** The fields of the JDK's comparators are hidden: only the elements show these. */
+	private boolean isSameOrder(@Nullable Comparator<?> order, @Nullable Comparator<?> copy) {
+		return type(order).equals(type(copy))
+				&& (order == null || copy == null || order.equals(copy) || inFields(order, copy) == null);
+	}
+
 	private static boolean isThreadSafe(Object value) {
 		return type(value).startsWith("java.util.concurrent.")
 				|| type(value).startsWith("java.util.Collections$Synchronized");
@@ -267,7 +273,8 @@ final class Difference {
 		for (Object element : all) {
 			String found = others.hasNext() ? find(element, others.next()) : " changes";
 			if (found != null) {
-				return ((all instanceof Set || isSorted(all)) && isReordered(all, copy)) ? null : "[]" + found;
+				boolean unordered = (all instanceof Set || isSorted(all)) && !(copy instanceof SortedSet);
+				return (unordered && isReordered(all, copy)) ? null : "[]" + found;
 			}
 		}
 		return null;
@@ -282,7 +289,7 @@ final class Difference {
 			Map.Entry<?, ?> other = others.next();
 			String found = find(entry.getKey(), other.getKey());
 			if (found != null) {
-				return isReordered(pairs(map), pairs(copy)) ? null : " changes a key or a value";
+				return (!isSorted(copy) && isReordered(pairs(map), pairs(copy))) ? null : " changes a key or a value";
 			}
 			found = find(entry.getValue(), other.getValue());
 			if (found != null) {

@@ -122,7 +122,7 @@ public final class StateJson {
 			.setDefaultTyping(new Subtypes())
 			.addModule(new SimpleModule("keys").setSerializerModifier(new KeyWriters())
 				.setKeyDeserializers(new KeyReaders()))
-			.addModule(new SimpleModule("conversions").setDeserializerModifier(new Conversions(StateJson::text)))
+			.addModule(new Conversions(StateJson::text).module())
 			// as instants, these would depend on the time zone of the reader
 			.addModule(asText(Date.class, Date::valueOf))
 			.addModule(asText(Time.class, Time::valueOf))

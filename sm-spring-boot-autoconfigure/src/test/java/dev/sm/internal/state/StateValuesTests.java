@@ -311,6 +311,20 @@ class StateValuesTests {
 	}
 
 	@Test
+	void aTreeRoundsNoStoredDecimal() {
+		assertThat(((Limits) decode("{\"extra\":[0.25]}", Limits.class)).extra).hasToString("[0.25]");
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> decode("{\"extra\":[0.12345678901234567890]}", Limits.class));
+	}
+
+	@Test
+	void aComparatorKeepsItsSettings() {
+		assertThat(StateValues.encode(new Ranking(), Ranking.class)).isNotEmpty();
+		assertThatIllegalArgumentException().isThrownBy(() -> StateValues.encode(new Ranking(-1), Ranking.class))
+			.withMessageContaining("loses its comparator");
+	}
+
+	@Test
 	void nameOfAClassCreatesOnlyData() {
 		assertThat(decode("{\"content\":[\"java.net.URI\",\"http://a\"]}", Box.class)).isNotNull();
 		for (String content : List.of("[\"java.net.URL\",\"http://a\"]", "[\"[Ljava.net.URL;\",[\"http://a\"]]",
@@ -486,6 +500,28 @@ class StateValuesTests {
 
 	private static Object decode(String json, Type type) {
 		return StateValues.decode(json.getBytes(StandardCharsets.UTF_8), type);
+	}
+
+	@SuppressWarnings("serial")
+	static final class Ranking extends TreeSet<Integer> {
+
+		Ranking() {
+			this(1);
+		}
+
+		Ranking(int sign) {
+			super(new Direction(sign));
+		}
+
+	}
+
+	record Direction(int sign) implements Comparator<Integer> {
+
+		@Override
+		public int compare(Integer first, Integer second) {
+			return this.sign * first.compareTo(second);
+		}
+
 	}
 
 	/** Acts as another thread would while it is written. */

@@ -75,7 +75,7 @@ final class MemoryState<V> implements KeyedState<V> {
 	private @Nullable V read(MemoryStates.Added added, String key) {
 		byte[] bytes = added.entries().get(this.name, key);
 		// after the read, so that no other owner can have changed the value before it
-		if (!added.isReadable()) {
+		if (!this.memory.isUsable(added)) {
 			throw notHeld(added);
 		}
 		return (bytes != null) ? this.type.cast(StateValues.decodeEntry(bytes, this.type)) : null;
@@ -83,7 +83,7 @@ final class MemoryState<V> implements KeyedState<V> {
 
 	/** The number of shards may have changed since the update began. */
 	private boolean serves(MemoryStates.Added added, String key) {
-		return added.shard().held() && this.shards.shardFor(key).equals(added.shard().id());
+		return this.memory.isUsable(added) && this.shards.shardFor(key).equals(added.shard().id());
 	}
 
 	private static ShardNotHeldException notHeld(MemoryStates.Added added) {

@@ -2,6 +2,7 @@ package dev.sm.internal.state.keyed;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class MemoryStates {
 
 	private final Map<String, Added> shards = new ConcurrentHashMap<>();
+
+	private final ThreadLocal<String> dropping = new ThreadLocal<>();
 
 	private final Runnable use;
 
@@ -69,6 +72,24 @@ public final class MemoryStates {
 		return (added != null && added.shard().epoch() == shard.epoch()) ? added.entries() : null;
 	}
 
+	/**
+	 * Runs a drop, whose thread may use the entries even if the session is lost. They
+	 * then share the fate of the handler's state.
+	 */
+	public byte @Nullable [] drop(Shard shard, Callable<byte @Nullable []> drop) throws Exception {
+		this.dropping.set(shard.id());
+		try {
+			return drop.call();
+		}
+		finally {
+			this.dropping.remove();
+		}
+	}
+
+	boolean isUsable(Added added) {
+		return !added.entries().isClosed() && (added.shard().held() || added.shard().id().equals(this.dropping.get()));
+	}
+
 	/** Ends all reads and changes of a shard. */
 	public void remove(Shard shard) {
 		Added added = this.shards.remove(shard.id());
@@ -90,10 +111,6 @@ public final class MemoryStates {
 	record Added(Shard shard, KeyedEntries entries, Thread adder, boolean open) {
 
 		private static final Duration ACCEPTANCE_TIMEOUT = Duration.ofSeconds(5);
-
-		boolean isReadable() {
-			return !this.entries.isClosed() && this.shard.held();
-		}
 
 		boolean isWritable() {
 			return this.adder.equals(Thread.currentThread()) || (this.open && (Tenure.isAccepted(this.shard)

@@ -52,6 +52,18 @@ class MemoryStateTests {
 		assertThatThrownBy(() -> counts(cluster, "p1").get("a")).isInstanceOf(ShardNotHeldException.class);
 	}
 
+	// https://github.com/dotnet/orleans/issues/3563
+	@Test
+	void aDropUsesTheValuesAfterALostSessionToo(SimulatedCluster cluster) {
+		cluster.storeAway(true);
+		cluster.advance(Duration.ofSeconds(30));
+		assertThatThrownBy(() -> counts(cluster, "p1").get("drops")).isInstanceOf(ShardNotHeldException.class);
+		cluster.storeAway(false);
+		cluster.advance(Duration.ofSeconds(30));
+		assertThat(counts(cluster, "p1").get("drops")).isEqualTo(1);
+		assertThat(handler(cluster, "p1").owners).containsEntry("0", "++");
+	}
+
 	@Test
 	void aHandlerThatFailsLosesNoKeyedState(SimulatedCluster cluster) {
 		counts(cluster, "p1").update("a", (none) -> 7);
