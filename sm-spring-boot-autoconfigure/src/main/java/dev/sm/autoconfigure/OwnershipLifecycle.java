@@ -179,7 +179,10 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 
 	@Override
 	public void destroy() {
-		this.states.discardKept();
+		// a stop that outlasts its phase may still save them
+		if (!isRunning()) {
+			this.states.discardKept();
+		}
 	}
 
 	/**
