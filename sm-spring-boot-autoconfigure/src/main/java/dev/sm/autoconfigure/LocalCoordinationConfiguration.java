@@ -39,7 +39,7 @@ class LocalCoordinationConfiguration {
 							+ "there is only one instance.",
 					null);
 		}
-		if (TestMode.of(context) != TestMode.WEB_SLICE) {
+		if (TestMode.of(context) == TestMode.NONE) {
 			logger.warn("Coordination is 'local': instances in other JVMs do not share shards with this one. Every "
 					+ "instance owns all of them. {} before you start a second instance.", remedy(dataSources));
 		}

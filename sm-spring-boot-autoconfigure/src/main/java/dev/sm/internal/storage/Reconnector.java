@@ -190,7 +190,7 @@ public final class Reconnector<T> {
 				}
 			});
 		}
-		catch (Exception ex) {
+		catch (Exception | LinkageError ex) {
 			result.completeExceptionally(ex);
 		}
 	}

@@ -7,9 +7,13 @@ import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.util.ClassUtils;
 
 /** Copies of the application's Jedis factory. */
 final class JedisFactories {
+
+	/** Since Spring Boot 4.1. */
+	private static final boolean UNIFIED = ClassUtils.hasMethod(JedisClientConfiguration.class, "getClientCustomizer");
 
 	private JedisFactories() {
 	}
@@ -22,20 +26,25 @@ final class JedisFactories {
 		JedisConnectionFactory copy = (cluster != null) ? new JedisConnectionFactory(cluster, client)
 				: (sentinel != null) ? new JedisConnectionFactory(sentinel, client) : new JedisConnectionFactory(
 						Objects.requireNonNull(factory.getStandaloneConfiguration()), client);
-		copy.setUseUnifiedJedis(factory.isUseUnifiedJedis());
+		if (UNIFIED) {
+			copy.setUseUnifiedJedis(factory.isUseUnifiedJedis());
+		}
 		copy.setEarlyStartup(false);
 		copy.afterPropertiesSet();
 		return copy;
 	}
 
+	@SuppressWarnings({ "deprecation", "removal" }) // the names in Spring Boot 4.0
 	private static JedisClientConfiguration client(JedisClientConfiguration given, Duration timeout) {
 		JedisClientConfiguration.JedisClientConfigurationBuilder builder = JedisClientConfiguration.builder()
-			.customizeClientConfig((config) -> {
-				given.getClientConfigCustomizer().ifPresent((customizer) -> customizer.customize(config));
+			.customize((config) -> {
+				given.getCustomizer().ifPresent((customizer) -> customizer.customize(config));
 				config.timeoutMillis((int) timeout.toMillis());
 			});
 		builder.usePooling();
-		given.getClientCustomizer().ifPresent(builder::customizeClient);
+		if (UNIFIED) {
+			given.getClientCustomizer().ifPresent(builder::customizeClient);
+		}
 		given.getClientName().ifPresent(builder::clientName);
 		if (given.isUseSsl()) {
 			JedisClientConfiguration.JedisSslClientConfigurationBuilder ssl = builder.useSsl();

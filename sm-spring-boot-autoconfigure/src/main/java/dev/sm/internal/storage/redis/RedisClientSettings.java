@@ -13,6 +13,8 @@ import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.protocol.RedisCommand;
 
+import org.springframework.util.ClassUtils;
+
 /**
  * Lettuce options that a node requires: no command outlives the node's timeout, waits for
  * a lost connection, or is sent twice.
@@ -46,9 +48,13 @@ final class RedisClientSettings {
 	private static ClientOptions.Builder common(ClientOptions.Builder builder, ClientOptions base, Duration timeout) {
 		SocketOptions sockets = base.getSocketOptions();
 		Duration connect = (sockets.getConnectTimeout().compareTo(timeout) < 0) ? sockets.getConnectTimeout() : timeout;
+		// Spring Boot 4.0 has Lettuce 6, which lacks them
+		if (ClassUtils.hasAtLeastOneMethodWithName(ClientOptions.Builder.class, "maintNotificationsConfig")) {
+			builder.maintNotificationsConfig(MaintNotificationsConfig.disabled());
+		}
 		return builder.disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS)
 			.replayFilter((command) -> true)
-			.maintNotificationsConfig(MaintNotificationsConfig.disabled())
+
 			.socketOptions(sockets.mutate()
 				.connectTimeout(connect)
 				.keepAlive((sockets.getKeepAlive().getIdle().compareTo(KEEP_ALIVE.getIdle()) < 0)
