@@ -107,16 +107,28 @@ final class EpochTable {
 			return;
 		}
 		for (Row row : ordered) {
-			try (PreparedStatement statement = connection.prepareStatement(this.update)) {
-				statement.setQueryTimeout(timeout);
-				statement.setLong(1, row.epoch());
-				statement.setLong(2, row.epoch());
-				statement.setString(3, row.service());
-				statement.setString(4, row.shard());
-				if (statement.executeUpdate() == 0) {
+			if (!update(connection, row, timeout)) {
+				try {
 					insert(connection, this.insert, List.of(row), timeout);
 				}
+				catch (SQLException ex) {
+					// class 23: another transaction has inserted the row meanwhile
+					if (!String.valueOf(ex.getSQLState()).startsWith("23") || !update(connection, row, timeout)) {
+						throw ex;
+					}
+				}
 			}
+		}
+	}
+
+	private boolean update(Connection connection, Row row, int timeout) throws SQLException {
+		try (PreparedStatement statement = connection.prepareStatement(this.update)) {
+			statement.setQueryTimeout(timeout);
+			statement.setLong(1, row.epoch());
+			statement.setLong(2, row.epoch());
+			statement.setString(3, row.service());
+			statement.setString(4, row.shard());
+			return statement.executeUpdate() > 0;
 		}
 	}
 

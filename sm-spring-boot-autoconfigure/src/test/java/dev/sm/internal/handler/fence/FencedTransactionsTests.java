@@ -2,6 +2,8 @@ package dev.sm.internal.handler.fence;
 
 import java.io.IOException;
 import java.lang.reflect.UndeclaredThrowableException;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,10 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.ArgumentMatchers.startsWith;
+import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.mock;
 
 class FencedTransactionsTests {
 
@@ -98,6 +104,19 @@ class FencedTransactionsTests {
 			Thread.interrupted();
 		}
 		assertThat(this.jdbc.queryForList("select epoch from written", Long.class)).containsExactly(2L);
+	}
+
+	@Test
+	void raisesARowThatAnotherTransactionInsertsMeanwhile() throws SQLException {
+		try (Connection real = this.dataSource.getConnection()) {
+			Connection overtaken = mock(Connection.class, delegatesTo(real));
+			doAnswer((call) -> {
+				this.fenced.raise(new OwnedShard("7", 4), List::of);
+				return real.prepareStatement(call.getArgument(0));
+			}).when(overtaken).prepareStatement(startsWith("insert"));
+			this.fenced.requireLatestOwner(overtaken, new OwnedShard("7", 5));
+		}
+		assertThat(this.jdbc.queryForList("select epoch from sm_shard_epoch", Long.class)).containsExactly(5L);
 	}
 
 	@Test
