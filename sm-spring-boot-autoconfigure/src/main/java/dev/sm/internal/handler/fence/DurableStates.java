@@ -344,20 +344,24 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 				current = (current != null) ? current : decode(this.table.read(connection, key));
 				V value = apply(change, value(current));
 				Stored next = encode(value);
-				outcome = Outcome.UNKNOWN;
-				if (this.table.replace(connection, key, current.version(), next, this.shard)) {
-					outcome = Outcome.COMMITTED;
-					written = loaded(next, value);
-					return new Updated<>(value);
+				// once more, in case that only the fence was missing
+				for (int attempt = 0; attempt < 2; attempt++) {
+					outcome = Outcome.UNKNOWN;
+					if (this.table.replace(connection, key, current.version(), next, this.shard)) {
+						outcome = Outcome.COMMITTED;
+						written = loaded(next, value);
+						return new Updated<>(value);
+					}
+					outcome = Outcome.ROLLED_BACK;
+					this.shard.requireHeld();
+					// throws if there is a later owner, and restores a missing fence
+					this.fence.requireLatestOwner(connection, this.shard);
+					this.shard.requireHeld();
 				}
-				outcome = Outcome.ROLLED_BACK;
 			}
 			finally {
 				this.memory.endWrite(write, outcome, written);
 			}
-			this.shard.requireHeld();
-			// throws if there is a later owner, and restores a fence that is missing
-			this.fence.requireLatestOwner(connection, this.shard);
 			logger.error("A value of state '{}' (key_hash {}) was changed in the database by someone else, so this "
 					+ "instance may have served an older one. It now reads it again. Change the table by hand "
 					+ "only while no instance runs", this.id.state(), key.hash());

@@ -110,7 +110,15 @@ class DurableStatesTests {
 		timeoutOfATransactionEndsItsWaitForAKey();
 		valueInDoubtIsReadWhileItsRowIsLocked();
 		updateIsOneStatementThatNeverOverwritesAnotherWriter();
+		updateRestoresADeletedFence();
 		ownerUnderAnotherNumberOfShardsFencesTheFormerOne();
+	}
+
+	// https://github.com/lukas-krecan/ShedLock/issues/44
+	private void updateRestoresADeletedFence() {
+		this.transactions
+			.executeWithoutResult((status) -> this.jdbc.execute(SCHEMA.named("delete from sm_shard_epoch")));
+		assertThat(append("cleaned", "a")).isEqualTo("a");
 	}
 
 	// https://github.com/hazelcast/hazelcast/issues/4414
