@@ -5,6 +5,7 @@ import java.util.Map;
 
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.ownership.lifecycle.TestMode;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
@@ -46,7 +47,8 @@ final class CacheTypeRegistrar implements ImportBeanDefinitionRegistrar {
 	public void registerBeanDefinitions(AnnotationMetadata importing, BeanDefinitionRegistry registry) {
 		requireStarter("cache", "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration");
 		requireStarter("data-redis", "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration");
-		if (!hasBean(CacheAspectSupport.class) && !hasBean(CacheManager.class)) {
+		if (!hasBean(CacheAspectSupport.class) && !hasBean(CacheManager.class)
+				&& !TestMode.of(this.beans).lacksBeans()) {
 			throw failure("caching is not enabled", "Add @EnableCaching to a configuration class");
 		}
 		if (!hasBean(CacheManager.class)

@@ -3,6 +3,7 @@ package dev.sm.autoconfigure;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.lifecycle.TestMode;
+import dev.sm.internal.ownership.runtime.ShardWait;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.routing.InternalRouter;
 import dev.sm.internal.state.ShardStates;
@@ -20,6 +21,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -34,9 +36,11 @@ class KeyedStatesConfiguration {
 	}
 
 	@Bean
-	KeyShards smKeyShards(ShardingRuntime runtime, OwnedServices services, ObjectProvider<InternalRouter> router) {
-		return new KeyShards(runtime.manager(this.service), SingletonSupplier.of(() -> router.getObject().router()),
-				() -> {
+	@Lazy(false)
+	KeyShards smKeyShards(ShardingRuntime runtime, OwnedServices services, ObjectProvider<InternalRouter> router,
+			SmProperties properties, BeanFactory beans) {
+		KeyShards shards = new KeyShards(runtime.manager(this.service),
+				SingletonSupplier.of(() -> router.getObject().router()), () -> {
 					if (services.settings(this.service).ownership() != OwnershipMode.EXCLUSIVE) {
 						throw new StartFailureException(
 								"A KeyedState needs one owner for each key, and 'sm.shards.ownership' allows two.",
@@ -50,6 +54,17 @@ class KeyedStatesConfiguration {
 								null);
 					}
 				});
+		if (TestMode.of(beans) != TestMode.NONE) {
+			ShardWait wait = new ShardWait(runtime, properties.coordination().startTimeout());
+			Thread starter = Thread.currentThread();
+			shards.waitWith((shard, usable) -> {
+				// only the thread of the runners: handlers could wait for each other
+				if (Thread.currentThread().equals(starter)) {
+					wait.await(this.service, shard, usable);
+				}
+			});
+		}
+		return shards;
 	}
 
 	@Bean

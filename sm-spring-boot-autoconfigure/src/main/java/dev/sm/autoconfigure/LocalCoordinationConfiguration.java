@@ -31,6 +31,14 @@ class LocalCoordinationConfiguration {
 
 	@Bean(destroyMethod = "close")
 	LocalCoordinationStore coordinationStore(ApplicationContext context, ObjectProvider<DataSource> dataSources) {
+		// a test is the only instance, even if its build runs on Kubernetes
+		if (TestMode.of(context) == TestMode.NONE) {
+			checkSingleInstance(context, dataSources);
+		}
+		return LocalCoordinationStore.shared("sm");
+	}
+
+	private static void checkSingleInstance(ApplicationContext context, ObjectProvider<DataSource> dataSources) {
 		CloudPlatform platform = CloudPlatform.getActive(context.getEnvironment());
 		if (platform != null && platform != CloudPlatform.NONE && !CoordinationChoice.of(context).explicit()) {
 			throw new StartFailureException("The application runs on the cloud platform " + platform
@@ -39,11 +47,8 @@ class LocalCoordinationConfiguration {
 							+ "there is only one instance.",
 					null);
 		}
-		if (TestMode.of(context) == TestMode.NONE) {
-			logger.warn("Coordination is 'local': instances in other JVMs do not share shards with this one. Every "
-					+ "instance owns all of them. {} before you start a second instance.", remedy(dataSources));
-		}
-		return LocalCoordinationStore.shared("sm");
+		logger.warn("Coordination is 'local': instances in other JVMs do not share shards with this one. Every "
+				+ "instance owns all of them. {} before you start a second instance.", remedy(dataSources));
 	}
 
 	/**

@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.properties.BalanceProperties;
 import dev.sm.autoconfigure.properties.ShardsProperties;
@@ -21,9 +20,7 @@ import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import dev.sm.internal.ownership.LoadTrackingSettings;
 import dev.sm.internal.ownership.ServiceSettings;
-import dev.sm.internal.ownership.lifecycle.TestMode;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
-import dev.sm.internal.routing.ShardKeys;
 import dev.sm.internal.services.pushgateway.PushgatewayShard;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
@@ -54,14 +51,6 @@ record OwnedServices(List<ServiceSettings> settings, Map<String, Duration> refre
 			services.putIfAbsent(PushgatewayShard.SERVICE, inheriting(1, null));
 		}
 		Set<String> named = new TreeSet<>(ShardHandlers.servicesWithNamedShards(beans, own));
-		if (TestMode.of(beans) == TestMode.WEB_SLICE) {
-			// the handlers that define these services are outside the slice
-			Stream
-				.concat(ShardKeys.of(beans, own, null).services().stream(),
-						properties.routing().forward().routes().values().stream().map((route) -> route.service()))
-				.filter((name) -> !name.isEmpty() && !services.containsKey(name))
-				.forEach(named::add);
-		}
 		for (String name : named) {
 			PropertyChecks.checkService("@ShardHandler", name);
 			services.putIfAbsent(name, inheriting(null, null));
@@ -98,6 +87,11 @@ record OwnedServices(List<ServiceSettings> settings, Map<String, Duration> refre
 		return new ServiceSettings(name, 0, OwnershipMode.EXCLUSIVE, base.handlerTimeout(), DropTimeoutPolicy.WAIT,
 				base.maxMovesInFlight(), base.tolerance(), base.recoveryGrace(), base.zoneSpread(), base.loads(),
 				base.documentBytes(), base.maxRemoval());
+	}
+
+	/** Returns the settings for a service whose handler a test lacks. */
+	static ServiceSettings stub(String name, SmProperties properties) {
+		return settings(name, true, inheriting(null, null), properties);
 	}
 
 	/** Creates a timer for each service whose handler defines the shards. */

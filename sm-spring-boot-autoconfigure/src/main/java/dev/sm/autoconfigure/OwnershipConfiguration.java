@@ -2,6 +2,7 @@ package dev.sm.autoconfigure;
 
 import java.time.Duration;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.properties.ParticipantProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
@@ -15,6 +16,7 @@ import dev.sm.internal.job.JobThreads;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.lifecycle.TestMode;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.routing.DefaultShardRouter;
 import dev.sm.internal.routing.InternalRouter;
@@ -85,14 +87,22 @@ class OwnershipConfiguration {
 		if (store instanceof PollingCoordinationStore polled) {
 			runtime.trust(polled.witness());
 		}
+		if (TestMode.of(this.context).lacksBeans()) {
+			runtime.stubUnknownServices((name) -> OwnedServices.stub(name, this.properties));
+			Stream
+				.concat(ShardKeys.of(this.context.getBeanFactory(), this.service, null).services().stream(),
+						this.properties.routing().forward().routes().values().stream().map((route) -> route.service()))
+				.filter((name) -> !name.isEmpty())
+				.forEach(runtime::stubIfUnknown);
+		}
 		return runtime;
 	}
 
 	@Bean
 	@Lazy(false)
 	ShardKeys smShardKeys(OwnedServices services) {
-		return ShardKeys.of(this.context.getBeanFactory(), this.service,
-				new TreeSet<>(services.settings().stream().map(ServiceSettings::service).toList()));
+		return ShardKeys.of(this.context.getBeanFactory(), this.service, TestMode.of(this.context).lacksBeans() ? null
+				: new TreeSet<>(services.settings().stream().map(ServiceSettings::service).toList()));
 	}
 
 	@Bean
@@ -149,7 +159,8 @@ class OwnershipConfiguration {
 	@Bean
 	@ConditionalOnMissingBean(ShardRouter.class)
 	InternalRouter smDefaultRouter(ShardingRuntime runtime) {
-		return new InternalRouter(new DefaultShardRouter(runtime.manager(this.service), runtime.configuredCounts()));
+		return new InternalRouter(new DefaultShardRouter(runtime.manager(this.service), runtime.configuredCounts(),
+				runtime::stubIfUnknown));
 	}
 
 	@Bean

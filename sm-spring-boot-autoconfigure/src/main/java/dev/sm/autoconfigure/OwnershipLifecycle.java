@@ -13,6 +13,7 @@ import dev.sm.internal.handler.ShardRefreshTimer;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.lifecycle.ParticipantAddress;
 import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
+import dev.sm.internal.ownership.lifecycle.TestMode;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.manager.ShardManagerException;
@@ -53,6 +54,8 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 
 	private final List<ShardRefreshTimer> refreshTimers;
 
+	private final boolean test;
+
 	private boolean mayOwn;
 
 	/** Open while this is not running. */
@@ -67,6 +70,7 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 		this.states = states;
 		this.callbacks = callbacks;
 		this.jobs = jobs;
+		this.test = TestMode.of(context) != TestMode.NONE;
 	}
 
 	/** Looks for handlers only now, because they may inject the manager or the router. */
@@ -163,7 +167,7 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 		this.runtime.stop(budget);
 		this.refreshTimers.forEach(ShardRefreshTimer::close);
 		Duration left = budget.minusNanos(System.nanoTime() - begun);
-		if (this.context.isClosed()) {
+		if (this.context.isClosed() && !this.test) {
 			this.states.awaitTaken(left);
 		}
 		else {
@@ -181,7 +185,7 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 	public void destroy() {
 		// a stop that outlasts its phase may still save them
 		if (!isRunning()) {
-			this.states.discardKept();
+			this.states.discardKept(this.test);
 		}
 	}
 

@@ -13,7 +13,9 @@ import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.spring.PoolCacheWriter;
 import dev.sm.internal.cache.template.DefaultShardedTemplate;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.ownership.lifecycle.TestMode;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -106,6 +108,12 @@ final class PoolCacheCustomizer implements RedisCacheManagerBuilderCustomizer,
 			.stream()
 			.anyMatch((aspect) -> aspect.getCacheResolver() instanceof AbstractCacheResolver resolver
 					&& !managers.containsValue(resolver.getCacheManager()))) {
+			if (TestMode.of(this.beans).lacksBeans()) {
+				LoggerFactory.getLogger(PoolCacheCustomizer.class)
+					.warn("'{}' has no effect, because this test does not use Spring Boot's CacheManager",
+							SmSpringCacheAutoConfiguration.ENABLED);
+				return;
+			}
 			throw CacheTypeRegistrar.failure("the application has a CacheManager or CacheResolver of its own",
 					"Inject the RedisCacheWriter bean and call RedisCacheManager.builder(writer), or remove your own");
 		}

@@ -21,6 +21,7 @@ import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.operations.diagnostics.ClientLibrary;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
+import dev.sm.internal.ownership.lifecycle.TestMode;
 import dev.sm.internal.state.keyed.MemoryStates;
 import dev.sm.state.KeyedStates;
 
@@ -214,9 +215,9 @@ final class PropertyEffectCheck {
 			return;
 		}
 		// without any handler, this may be a profile that leaves them out
-		boolean handled = !handlers.services().isEmpty();
-		checkIds(handlers, handled);
-		checkState(handlers, handled);
+		boolean complete = !handlers.services().isEmpty() && !TestMode.of(this.context).lacksBeans();
+		checkIds(handlers, complete);
+		checkState(handlers, complete);
 		this.properties.shards()
 			.services()
 			.keySet()
@@ -237,7 +238,7 @@ final class PropertyEffectCheck {
 		}
 	}
 
-	private void checkIds(ShardHandlers handlers, boolean handled) {
+	private void checkIds(ShardHandlers handlers, boolean complete) {
 		Set<String> named = handlers.servicesWith(ShardIds.class);
 		ShardsProperties shards = this.properties.shards();
 		boolean inherited = shards.services()
@@ -248,7 +249,7 @@ final class PropertyEffectCheck {
 			refuseCount(SHARDS, shards.count());
 		}
 		if (named.isEmpty()) {
-			reportRefresh(handled, SHARDS);
+			reportRefresh(complete, SHARDS);
 		}
 		shards.services().forEach((name, service) -> {
 			String prefix = SHARDS + "services." + name + ".";
@@ -256,7 +257,7 @@ final class PropertyEffectCheck {
 				refuseCount(prefix, Objects.requireNonNullElse(service.count(), 0));
 			}
 			else {
-				reportRefresh(handlers.services().contains(name), prefix);
+				reportRefresh(complete && handlers.services().contains(name), prefix);
 			}
 		});
 	}
@@ -273,10 +274,10 @@ final class PropertyEffectCheck {
 				"Add one to the @ShardHandler");
 	}
 
-	private void checkState(ShardHandlers handlers, boolean handled) {
+	private void checkState(ShardHandlers handlers, boolean complete) {
 		if (!this.context.getBean(MemoryStates.class).isUsed()) {
 			// a bean that has KeyedStates may declare its state later
-			boolean fatal = handled && Stream.of(this.context.getBeanNamesForType(KeyedStates.class))
+			boolean fatal = complete && Stream.of(this.context.getBeanNamesForType(KeyedStates.class))
 				.allMatch((name) -> this.context.getBeanFactory().getDependentBeans(name).length == 0);
 			if (handlers.servicesWith(OnShardSnapshot.class).isEmpty()) {
 				this.changed.report(fatal, SHARDS, "snapshot-interval", "no handler has an @OnShardSnapshot method",

@@ -1,5 +1,10 @@
 package dev.sm.autoconfigure;
 
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,6 +21,7 @@ import dev.sm.internal.coordination.raft.RaftCoordinationStore;
 import dev.sm.internal.operations.diagnostics.InvalidPoolFailureAnalyzer;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.operations.diagnostics.SslBundleCheck;
+import dev.sm.internal.ownership.TestPrefix;
 import dev.sm.internal.services.keyvalue.KeySpace;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +37,9 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslManagerBundle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
+import org.springframework.util.FileSystemUtils;
 import org.springframework.util.StringUtils;
 
 /** Configuration of coordination through an embedded Raft group. */
@@ -58,13 +66,16 @@ class RaftCoordinationConfiguration {
 
 	@Bean(destroyMethod = "close")
 	RaftCoordinationStore coordinationStore(SmProperties properties, Environment environment,
-			ObjectProvider<SslBundles> sslBundles, ObjectProvider<LoggingSystem> logging) {
+			ObjectProvider<SslBundles> sslBundles, ObjectProvider<LoggingSystem> logging,
+			ObjectProvider<TestGroup> testGroup) throws IOException {
 		logging.ifAvailable(RaftCoordinationConfiguration::quieten);
 		CoordinationProperties.Raft raft = properties.coordination().raft();
 		checkPrefix(properties.coordination().prefix());
 		try {
-			return new RaftCoordinationStore(settings(raft, peers(raft, environment),
-					tls(raft.ssl().bundle(), sslBundles.getIfAvailable()), properties.coordination().sessionTtl()));
+			RaftCoordinationStore.Settings settings = settings(raft, peers(raft, environment),
+					tls(raft.ssl().bundle(), sslBundles.getIfAvailable()), properties.coordination().sessionTtl());
+			return new RaftCoordinationStore(TestPrefix.matches(properties.coordination().prefix())
+					? testGroup.getObject().replace(settings) : settings);
 		}
 		catch (IllegalArgumentException ex) {
 			throw new InvalidPropertyException(PREFIX,
@@ -77,6 +88,12 @@ class RaftCoordinationConfiguration {
 					"Give each instance a data directory ('" + PREFIX + ".data-dir') and an address ('" + PREFIX
 							+ ".address') of its own. You can delete a data directory that is no longer needed.");
 		}
+	}
+
+	@Bean
+	@Lazy
+	TestGroup smRaftTestGroup() throws IOException {
+		return new TestGroup(Files.createTempDirectory("sm-raft"));
 	}
 
 	private static void checkPrefix(String prefix) {
@@ -145,6 +162,24 @@ class RaftCoordinationConfiguration {
 		if (configured == null || configured.getConfiguredLevel() == null) {
 			logging.setLogLevel(LIBRARY, LogLevel.OFF);
 		}
+	}
+
+	/** Group of one test context, which shares no port and no directory with others. */
+	record TestGroup(Path directory) implements Closeable {
+
+		RaftCoordinationStore.Settings replace(RaftCoordinationStore.Settings configured) throws IOException {
+			try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+				String self = "localhost:" + free.getLocalPort();
+				return new RaftCoordinationStore.Settings(self, List.of(self), this.directory, null, false,
+						configured.requestTimeout(), configured.electionTimeout());
+			}
+		}
+
+		@Override
+		public void close() throws IOException {
+			FileSystemUtils.deleteRecursively(this.directory);
+		}
+
 	}
 
 }

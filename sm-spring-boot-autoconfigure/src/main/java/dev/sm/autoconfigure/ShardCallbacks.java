@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 import dev.sm.handler.OnShardPrepare;
@@ -87,6 +88,10 @@ final class ShardCallbacks {
 		Function<String, ShardCallback> withoutHandler = (service) -> service.equals(this.defaultService) ? keyed
 				: ShardCallback.NONE;
 		this.jobs.addTo(callbacks, withoutHandler, runtime);
+		Set<String> configured = new TreeSet<>(runtime.services());
+		// a stub must not hide that the service of a handler is not configured
+		runtime.stubs().stream().filter(callbacks::containsKey).forEach(configured::remove);
+		runtime.stubs().forEach((service) -> callbacks.computeIfAbsent(service, withoutHandler));
 		for (OwnedWithoutHandler owned : this.beanFactory.getBeansOfType(OwnedWithoutHandler.class).values()) {
 			owned.services().forEach((service) -> callbacks.computeIfAbsent(service, withoutHandler));
 		}
@@ -98,10 +103,10 @@ final class ShardCallbacks {
 				.log("Service '{}' has no @ShardHandler bean in this application, so "
 						+ "this instance owns none of its shards", service));
 		callbacks.forEach((service, callback) -> {
-			if (!runtime.services().contains(service)) {
+			if (!configured.contains(service)) {
 				throw new StartFailureException(
 						"The shard handler " + callback + " names the service '" + service
-								+ "', but this application takes part in " + runtime.services() + ".",
+								+ "', but this application takes part in " + configured + ".",
 						"Set 'sm.shards.services." + service
 								+ ".count' to take part in this service, or name another service in @ShardHandler.",
 						null);

@@ -6,6 +6,7 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.operations.diagnostics.ClientLibrary;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.operations.diagnostics.StartFailureException;
 
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -42,6 +43,11 @@ public final class SmAutoConfiguration {
 		if (!properties.enabled()) {
 			throw InvalidPropertyException.of("sm.enabled", context.getEnvironment().getProperty("sm.enabled"),
 					"true or false");
+		}
+		ApplicationContext parent = context.getParent();
+		if (parent != null && parent.containsBean(ApplicationJobs.RUNTIME)) {
+			throw new StartFailureException("Both an application context and its parent would run sm.",
+					"Enable auto-configuration only in the context that has the handlers and jobs.", null);
 		}
 		Set<String> services = properties.routing().services().keySet();
 		if (!services.isEmpty() && !ClientLibrary.LOAD_BALANCER.isPresent(context.getClassLoader())) {

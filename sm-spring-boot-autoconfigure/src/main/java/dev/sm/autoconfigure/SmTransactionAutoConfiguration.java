@@ -48,32 +48,38 @@ import org.springframework.util.function.SingletonSupplier;
 @ConditionalOnBean({ SmProperties.class, PlatformTransactionManager.class })
 public final class SmTransactionAutoConfiguration {
 
-	private static final String FENCE = "fencedTransactions";
+	private static final String FENCE = "smFence";
 
 	/** Lazy, so that its table is created only if a bean injects it. */
 	@Bean(FENCE)
 	@Lazy
 	@ConditionalOnBean(DataSource.class)
 	@ConditionalOnMissingBean(FencedTransactions.class)
-	JdbcFencedTransactions fencedTransactions(ListableBeanFactory beans, Schema schema, SmProperties properties) {
+	Fence smFence(ListableBeanFactory beans, Schema schema, SmProperties properties) {
 		ObjectProvider<PlatformTransactionManager> managers = beans.getBeanProvider(PlatformTransactionManager.class);
 		PlatformTransactionManager preferred = managers.getIfUnique();
 		if (preferred == null) {
 			preferred = beans.getBeansOfType(PlatformTransactionManager.class).get("transactionManager");
 		}
-		return new JdbcFencedTransactions(managers.stream().toList(), preferred, schema,
-				properties.shards().handlerTimeout().dividedBy(2));
+		return new Fence(new JdbcFencedTransactions(managers.stream().toList(), preferred, schema,
+				properties.shards().handlerTimeout().dividedBy(2)));
+	}
+
+	@Bean
+	@Lazy
+	@ConditionalOnBean(Fence.class)
+	FencedTransactions fencedTransactions(Fence fence) {
+		return fence.transactions();
 	}
 
 	/** Lazy, so that its table is created only if a durable state is declared. */
 	@Bean
 	@Lazy
-	@ConditionalOnBean({ JdbcFencedTransactions.class, KeyShards.class })
-	DurableStates smDurableStates(JdbcFencedTransactions fence, Schema schema, KeyShards shards,
-			ListableBeanFactory beans) {
+	@ConditionalOnBean({ Fence.class, KeyShards.class })
+	DurableStates smDurableStates(Fence fence, Schema schema, KeyShards shards, ListableBeanFactory beans) {
 		// in tests, other contexts and scripts change the table too
 		long heap = (TestMode.of(beans) == TestMode.NONE) ? Runtime.getRuntime().maxMemory() / 8 : 0;
-		return new DurableStates(fence, schema, shards::require, heap);
+		return new DurableStates(fence.transactions(), schema, shards::require, heap);
 	}
 
 	/** Writes each new epoch to the table before the shard is added. */
@@ -81,7 +87,8 @@ public final class SmTransactionAutoConfiguration {
 	static ShardCallInterceptor fencedCallbacks(ConfigurableListableBeanFactory beans) {
 		SingletonSupplier<ShardingRuntime> runtime = SingletonSupplier.of(() -> beans.getBean(ShardingRuntime.class));
 		return ShardCallInterceptor.beforeAdd((shard) -> {
-			if (beans.containsSingleton(FENCE) && beans.getBean(FENCE) instanceof JdbcFencedTransactions fence) {
+			if (beans.containsSingleton(FENCE)) {
+				JdbcFencedTransactions fence = beans.getBean(FENCE, Fence.class).transactions();
 				Optional<ShardManager> manager = Optional.ofNullable(runtime.obtain().managers().get(shard.service()));
 				fence.sweep(Tenure.fencedService(shard), (service) -> manager.flatMap(ShardManager::known)
 					.map((known) -> known.shards().stream().map(ShardInfo::id)));
@@ -94,6 +101,10 @@ public final class SmTransactionAutoConfiguration {
 				}
 			}
 		});
+	}
+
+	/** What sm itself uses. It stays when a test mocks {@link FencedTransactions}. */
+	record Fence(JdbcFencedTransactions transactions) {
 	}
 
 }

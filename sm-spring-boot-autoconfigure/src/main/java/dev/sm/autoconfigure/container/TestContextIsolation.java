@@ -3,6 +3,7 @@ package dev.sm.autoconfigure.container;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.ownership.TestPrefix;
@@ -12,6 +13,7 @@ import dev.sm.internal.ownership.runtime.ShardWait;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
@@ -23,6 +25,7 @@ import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.ContextStartedEvent;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -57,7 +60,18 @@ final class TestContextIsolation implements ContextCustomizerFactory {
 			.from(testClass);
 		boolean slice = annotations.isPresent("org.springframework.boot.webmvc.test.autoconfigure.WebMvcTest")
 				|| annotations.isPresent("org.springframework.boot.webflux.test.autoconfigure.WebFluxTest");
-		return new Customizer(slice ? TestMode.WEB_SLICE : TestMode.APPLICATION);
+		boolean module = annotations.isPresent("org.springframework.modulith.test.ApplicationModuleTest");
+		return new Customizer(slice ? TestMode.WEB_SLICE : module ? TestMode.PARTIAL : TestMode.APPLICATION);
+	}
+
+	private static boolean hasAllBeans(MergedContextConfiguration test) {
+		// the customizer for @MockitoBean and the like is not public
+		return test.getContextCustomizers()
+			.stream()
+			.noneMatch(
+					(each) -> each.getClass().getName().startsWith("org.springframework.test.context.bean.override."))
+				&& Stream.of(test.getClasses())
+					.anyMatch((type) -> AnnotatedElementUtils.hasAnnotation(type, SpringBootConfiguration.class));
 	}
 
 	/** Takes precedence over the application's files, but not over what the test sets. */
@@ -111,7 +125,8 @@ final class TestContextIsolation implements ContextCustomizerFactory {
 
 		@Override
 		public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration test) {
-			this.mode.registerWith(context.getBeanFactory());
+			TestMode actual = (this.mode.lacksBeans() || hasAllBeans(test)) ? this.mode : TestMode.PARTIAL;
+			actual.registerWith(context.getBeanFactory());
 			if (this.mode == TestMode.WEB_SLICE) {
 				useNoServers(context);
 			}

@@ -154,11 +154,12 @@ class ForwardingConfiguration {
 	private static Consumer<Target> mockRequestWait(ShardWait wait, ServedShards served, ApplicationContext context) {
 		TestMode mode = TestMode.of(context);
 		return (target) -> {
+			boolean stub = mode == TestMode.WEB_SLICE || wait.runtime().stubs().contains(target.service());
 			if (mode == TestMode.NONE || served.held(target.service(), target.shardId()) != null
-					|| context.getEnvironment().containsProperty("local.server.port")) {
+					|| (!stub && context.getEnvironment().containsProperty("local.server.port"))) {
 				return;
 			}
-			if (mode == TestMode.WEB_SLICE) {
+			if (stub) {
 				wait.addIfNoneListed(target.service(), target.shardId());
 			}
 			wait.await(target.service(), target.shardId());

@@ -12,6 +12,10 @@ import java.util.regex.Pattern;
  */
 public final class TestPrefix {
 
+	/** For a test that waits, because the store has lost its data. */
+	public static final String CLEANUP_ADVICE = "If a test empties the tables or the Redis of the coordination store, "
+			+ "set 'sm.coordination.type=local' for it";
+
 	private static final Pattern SUFFIX = Pattern.compile("-test-[0-9a-f]{16}$");
 
 	private TestPrefix() {
@@ -20,6 +24,10 @@ public final class TestPrefix {
 	/** Returns a new prefix that begins like the configured one. */
 	public static String create(String configured) {
 		return configured + "-test-" + HexFormat.of().toHexDigits(UUID.randomUUID().getLeastSignificantBits());
+	}
+
+	public static boolean matches(String prefix) {
+		return SUFFIX.matcher(prefix).find();
 	}
 
 	/** Returns the name of a service in fences: with any other prefix, its own. */

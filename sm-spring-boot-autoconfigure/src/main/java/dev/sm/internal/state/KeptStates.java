@@ -212,11 +212,16 @@ final class KeptStates {
 		}
 	}
 
-	/** Deletes all states, and reports those that are nowhere else. */
-	void discard() {
+	/**
+	 * Deletes all states, and reports those that are nowhere else.
+	 * @param expected whether to report only those that a state store should have
+	 */
+	void discard(boolean expected) {
 		this.kept.forEach((key, entry) -> {
 			if (this.kept.remove(key, entry)) {
-				reportIfLost(entry);
+				if (!expected || this.repository.hasStore()) {
+					reportIfLost(entry);
+				}
 				delete(entry);
 			}
 		});

@@ -564,7 +564,7 @@ public final class ShardStates {
 	 */
 	public void awaitTaken(Duration budget) {
 		pause(budget);
-		discardKept();
+		discardKept(false);
 	}
 
 	/** Waits like {@link #awaitTaken}, but keeps the other states for the next start. */
@@ -577,9 +577,12 @@ public final class ShardStates {
 		this.stopped = false;
 	}
 
-	/** Deletes the states that a pause has kept, and reports their loss. */
-	public void discardKept() {
-		this.kept.discard();
+	/**
+	 * Deletes the states that a pause has kept, and reports their loss.
+	 * @param expected whether they are meant to end here unless there is a state store
+	 */
+	public void discardKept(boolean expected) {
+		this.kept.discard(expected);
 		this.outgoing.keySet().forEach(this::forget);
 	}
 

@@ -11,13 +11,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.SmSpringCacheAutoConfiguration;
 import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.ShardedTemplates;
 import dev.sm.cache.StaleEpochException;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
 import dev.sm.handler.ShardScheduled;
+import dev.sm.internal.state.ShardStates;
+import dev.sm.internal.state.StateReport;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
 import dev.sm.state.KeyedState;
@@ -27,16 +31,19 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -44,6 +51,7 @@ import org.springframework.test.annotation.DirtiesContext.HierarchyMode;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextManager;
 import org.springframework.test.context.TestPropertySource;
+import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.context.bean.override.mockito.MockitoSpyBean;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -130,6 +138,53 @@ class TestContextIsolationTests {
 			.hasMessageContainingAll("shard '0' is", "sm.coordination.start-timeout");
 	}
 
+	// https://github.com/kagkarlsson/db-scheduler/issues/70
+	@Test
+	void runnerUsesStateInMemoryAndItsEndIsNoLoss() {
+		ConfigurableApplicationContext context = contextOf(Seeded.class);
+		assertThat(context.getBean(Notes.class).state.get("ada")).isEqualTo("seeded");
+		StateReport report = context.getBean(ShardStates.class).report();
+		Notes notes = context.getBean(Notes.class);
+		close();
+		assertThat(report.hasRecentLoss()).isFalse();
+		assertThatThrownBy(() -> notes.state.get("ada")).hasMessageContaining("initial values in @OnShardAdd");
+	}
+
+	// https://github.com/alturkovic/distributed-lock/issues/7
+	@Test
+	void runnerUsesDurableStateBesideMockedFenceWhileTheHandlerWaitsForIt() {
+		assertThat(durable(contextOf(MockedFence.class)).get("seed-99")).isEqualTo(1);
+	}
+
+	// https://github.com/camunda/camunda-bpm-spring-boot-starter/issues/208
+	@Test
+	void onlyTestWithAllBeansFailsForOneThatIsMissing() {
+		assertThatThrownBy(() -> contextOf(Whole.class)).rootCause()
+			.hasMessageContaining("'sm.shards.snapshot-interval' has no effect");
+		assertThat(contextOf(Mocked.class).getBean(ShardManager.class).forService("absent").held()).isEmpty();
+	}
+
+	@Test
+	void partOfAnApplicationNeedsNoCacheManager() {
+		assertThat(contextOf(Uncached.class).containsBean("poolCacheCustomizer")).isTrue();
+	}
+
+	// https://github.com/cache2k/cache2k/issues/123
+	// https://github.com/spring-projects/spring-boot/issues/12994
+	@Test
+	@Tag("full")
+	void eachContextHasItsOwnRaftGroup() {
+		assertThat(contextOf(Raft.class).getBean(ShardManager.class).held()).hasSize(4);
+		assertThat(contextOf(SecondRaft.class).getBean(ShardManager.class).held()).hasSize(2);
+	}
+
+	@Test
+	void onlyOneContextOfAHierarchyRunsSm() {
+		new ApplicationContextRunner().withParent(contextOf(Seeded.class))
+			.withUserConfiguration(SmAutoConfiguration.class)
+			.run((child) -> assertThat(child).getFailure().rootCause().hasMessageContaining("and its parent"));
+	}
+
 	private static Integer write(ApplicationContext context, String key) {
 		assertThat(context.getBean(Devices.class).added).containsExactly("seeded");
 		Shard shard = device(context);
@@ -161,6 +216,87 @@ class TestContextIsolationTests {
 
 	}
 
+	@SpringBootTest(classes = Notes.class, webEnvironment = SpringBootTest.WebEnvironment.NONE,
+			properties = { "sm.shards.count=4", "spring.main.cloud-platform=kubernetes" })
+	@ImportAutoConfiguration(SmAutoConfiguration.class)
+	static class Seeded {
+
+	}
+
+	@TestPropertySource(properties = "sm.coordination.type=raft")
+	static class Raft extends Seeded {
+
+	}
+
+	@TestPropertySource(properties = "sm.shards.count=2")
+	static class SecondRaft extends Raft {
+
+	}
+
+	@TestPropertySource(properties = "sm.cache.spring.enabled=true")
+	@ImportAutoConfiguration({ SmSpringCacheAutoConfiguration.class, DataRedisAutoConfiguration.class })
+	static class Uncached extends Seeded {
+
+	}
+
+	@TestPropertySource(properties = "sm.shards.count=64")
+	@Import(WaitingForRunner.class)
+	@MockitoBean(types = FencedTransactions.class)
+	static class MockedFence extends First {
+
+	}
+
+	@TestPropertySource(properties = { "sm.shards.state-store=database", "sm.shards.snapshot-interval=7s" })
+	static class Whole extends First {
+
+	}
+
+	@MockitoBean(types = { Notes.class, ShardedTemplates.class })
+	static class Mocked extends Whole {
+
+	}
+
+	static class Notes implements ApplicationRunner {
+
+		final KeyedState<String> state;
+
+		Notes(KeyedStates states) {
+			this.state = states.inMemory("notes", String.class);
+		}
+
+		@Override
+		public void run(ApplicationArguments arguments) {
+			this.state.update("ada", (none) -> "seeded");
+		}
+
+	}
+
+	@ShardHandler
+	static class WaitingForRunner implements ApplicationRunner {
+
+		private final CountDownLatch seeded = new CountDownLatch(1);
+
+		private final KeyedState<Integer> counts;
+
+		WaitingForRunner(KeyedStates states) {
+			this.counts = states.durable("counts", Integer.class);
+		}
+
+		@OnShardAdd
+		void add() throws InterruptedException {
+			this.seeded.await();
+		}
+
+		@Override
+		public void run(ApplicationArguments arguments) {
+			for (int i = 0; i < 100; i++) {
+				this.counts.update("seed-" + i, (none) -> 1);
+			}
+			this.seeded.countDown();
+		}
+
+	}
+
 	@SpringBootTest(classes = Stuck.class, webEnvironment = SpringBootTest.WebEnvironment.NONE,
 			properties = { "sm.shards.count=1", "sm.coordination.start-timeout=3s",
 					"spring.lifecycle.timeout-per-shutdown-phase=200ms" })
@@ -169,7 +305,7 @@ class TestContextIsolationTests {
 
 	}
 
-	@Configuration(proxyBeanMethods = false)
+	@SpringBootConfiguration(proxyBeanMethods = false)
 	@ImportAutoConfiguration({ SmAutoConfiguration.class, SmTransactionAutoConfiguration.class,
 			ApplicationAvailabilityAutoConfiguration.class })
 	@Import(Devices.class)

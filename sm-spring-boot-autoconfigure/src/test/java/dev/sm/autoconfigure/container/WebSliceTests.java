@@ -36,6 +36,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.mockito.BDDMockito.given;
 
 /** Web slices of an application whose settings name servers that do not exist. */
@@ -54,6 +55,15 @@ class WebSliceTests {
 		void controllerWorks(@Autowired MockMvcTester mvc) {
 			assertThat(mvc.get().uri("/carts/ada")).hasBodyTextEqualTo("true true 4 1 1");
 			assertThat(mvc.get().uri("/devices/boiler")).hasBodyTextEqualTo("devices boiler");
+		}
+
+		// https://github.com/lukas-krecan/ShedLock/issues/2272
+		@Test
+		void servicesOutsideTheSliceExist(@Autowired ShardManager manager, @Autowired ShardRouter router) {
+			assertThat(router.forService("rooms").ownerOf("hall")).isEmpty();
+			manager.forService("doors").refresh();
+			manager.forService("doors").add(ShardSpec.of("front"));
+			await().until(() -> router.forService("doors").isOwner("front"));
 		}
 
 		@Test

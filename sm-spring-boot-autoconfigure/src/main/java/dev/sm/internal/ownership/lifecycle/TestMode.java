@@ -9,8 +9,11 @@ public enum TestMode {
 	/** Spring's test framework has not created it. */
 	NONE,
 
-	/** Any test but a web slice, such as a {@code @SpringBootTest}. */
+	/** A {@code @SpringBootTest} with all beans of the application. */
 	APPLICATION,
+
+	/** A test that replaces beans, or has only some classes or one module. */
+	PARTIAL,
 
 	/**
 	 * A {@code @WebMvcTest} or {@code @WebFluxTest}, which lacks handlers and servers.
@@ -21,6 +24,11 @@ public enum TestMode {
 
 	public static TestMode of(BeanFactory beans) {
 		return beans.containsBean(BEAN) ? beans.getBean(BEAN, TestMode.class) : NONE;
+	}
+
+	/** Whether a bean that is missing here may exist in production. */
+	public boolean lacksBeans() {
+		return this == PARTIAL || this == WEB_SLICE;
 	}
 
 	public void registerWith(SingletonBeanRegistry beans) {

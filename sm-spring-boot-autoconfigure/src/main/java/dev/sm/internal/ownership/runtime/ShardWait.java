@@ -5,11 +5,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import dev.sm.internal.concurrent.DaemonThreads;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.ownership.TestPrefix;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardState;
@@ -26,6 +28,8 @@ import org.slf4j.LoggerFactory;
 public record ShardWait(ShardingRuntime runtime, Duration timeout) {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardWait.class);
+
+	private static final String HANDLER_ADVICE = "Let the handler return: it cannot wait for code that needs its shard";
 
 	private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
@@ -47,9 +51,9 @@ public record ShardWait(ShardingRuntime runtime, Duration timeout) {
 		DaemonThreads.create("sm-refresh", refresh).start();
 		// the timer logs a failure; a test may yet create the table or stub the method
 		if (!Futures.await(refresh, this.timeout) && refresh.cancel(true)) {
-			throw late(manager, "its @ShardIds method has not returned");
+			throw late(manager, "its @ShardIds method has not returned", HANDLER_ADVICE);
 		}
-		await(manager, (id) -> true);
+		await(manager, (id) -> true, () -> false);
 	}
 
 	/**
@@ -57,9 +61,16 @@ public record ShardWait(ShardingRuntime runtime, Duration timeout) {
 	 * @throws IllegalStateException if that takes too long
 	 */
 	public void await(String service, String shardId) {
+		await(service, shardId, () -> false);
+	}
+
+	/**
+	 * Waits like {@link #await(String, String)}, unless less is enough for the caller.
+	 */
+	public void await(String service, String shardId, BooleanSupplier enough) {
 		DefaultShardManager manager = this.runtime.owning(service);
 		if (manager != null) {
-			await(manager, shardId::equals);
+			await(manager, shardId::equals, enough);
 		}
 	}
 
@@ -77,10 +88,10 @@ public record ShardWait(ShardingRuntime runtime, Duration timeout) {
 		}
 	}
 
-	private void await(DefaultShardManager manager, Predicate<String> wanted) {
+	private void await(DefaultShardManager manager, Predicate<String> wanted, BooleanSupplier enough) {
 		long begun = System.nanoTime();
 		long expectedAt = begun;
-		while (true) {
+		while (!enough.getAsBoolean()) {
 			ServiceDescription service = manager.describe();
 			List<ShardInfo> missing = service.shards()
 				.stream()
@@ -100,7 +111,9 @@ public record ShardWait(ShardingRuntime runtime, Duration timeout) {
 			}
 			if (now - begun > this.timeout.toNanos() || Thread.currentThread().isInterrupted()) {
 				throw late(manager,
-						missing.isEmpty() ? "the coordination store has not reported them" : describe(missing.get(0)));
+						missing.isEmpty() ? "the coordination store has not reported them" : describe(missing.get(0)),
+						missing.stream().allMatch((shard) -> shard.state() == ShardState.UNPLACED)
+								? TestPrefix.CLEANUP_ADVICE : HANDLER_ADVICE);
 			}
 			LockSupport.parkNanos(POLL_INTERVAL.toNanos());
 		}
@@ -126,9 +139,9 @@ public record ShardWait(ShardingRuntime runtime, Duration timeout) {
 				+ (shard.reason().isEmpty() ? "" : " (" + shard.reason() + ")");
 	}
 
-	private IllegalStateException late(DefaultShardManager manager, String reason) {
+	private IllegalStateException late(DefaultShardManager manager, String reason, String advice) {
 		return new IllegalStateException("The test waited " + this.timeout.toMillis() + " ms for the " + manager
-				+ ", but " + reason + ". Let the handler return, or raise 'sm.coordination.start-timeout'");
+				+ ", but " + reason + ". " + advice + ". Or raise 'sm.coordination.start-timeout'");
 	}
 
 }

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -61,9 +62,13 @@ public final class ShardingRuntime implements AutoCloseable {
 
 	private final Executor handlerExecutor;
 
-	private final Map<String, ServiceSettings> services = new TreeMap<>();
+	private final Map<String, ServiceSettings> services = new ConcurrentSkipListMap<>();
 
-	private final Map<String, DefaultShardManager> managers = new TreeMap<>();
+	private final Map<String, DefaultShardManager> managers = new ConcurrentSkipListMap<>();
+
+	private final Set<String> stubs = ConcurrentHashMap.newKeySet();
+
+	private volatile @Nullable Function<String, ServiceSettings> stubSettings;
 
 	private final Map<String, ShardCallback> callbacks = new ConcurrentHashMap<>();
 
@@ -156,7 +161,38 @@ public final class ShardingRuntime implements AutoCloseable {
 		ShardRefresh refresh = new ShardRefresh(name, () -> shards(name), userRequests.batch(),
 				() -> manager(name).known(), service.maxRemoval());
 		this.managers.put(name, new DefaultShardManager(service, () -> this.running.get(name), userRequests, refresh,
-				() -> participate(name), this::manager));
+				() -> participate(name), (other) -> {
+					stubIfUnknown(other);
+					return manager(other);
+				}));
+	}
+
+	/** Lets a test use services whose handlers it lacks. */
+	public void stubUnknownServices(Function<String, ServiceSettings> settings) {
+		this.stubSettings = settings;
+	}
+
+	/** Returns whether the service is a stub afterwards. In production, none is. */
+	public boolean stubIfUnknown(String service) {
+		Function<String, ServiceSettings> settings = this.stubSettings;
+		if (settings == null) {
+			return false;
+		}
+		synchronized (this) {
+			if (this.services.containsKey(service)) {
+				return this.stubs.contains(service);
+			}
+			addService(settings.apply(service));
+			this.stubs.add(service);
+		}
+		logger.info("This test has no handler for the service '{}', and runs it without one", service);
+		participate(service);
+		return true;
+	}
+
+	/** The services that exist only because a test has asked for them. */
+	public Set<String> stubs() {
+		return Collections.unmodifiableSet(this.stubs);
 	}
 
 	/**
@@ -302,14 +338,16 @@ public final class ShardingRuntime implements AutoCloseable {
 	/** Replaces a driver that only observes a service by one that participates. */
 	private synchronized boolean join(String service) {
 		ServiceDriver observer = this.running.get(service);
-		if (!this.demanded.add(service) || this.stopped || observer == null || !registerDemanded(service)) {
+		if (!this.demanded.add(service) || this.stopped || !this.started || !registerDemanded(service)) {
 			return false;
 		}
 		Map<String, ServiceDriver> drivers = new TreeMap<>(this.running);
 		ServiceDriver driver = driver(service);
 		drivers.put(service, driver);
 		this.running = drivers;
-		observer.stop(Duration.ZERO).thenRun(observer::close);
+		if (observer != null) {
+			observer.stop(Duration.ZERO).thenRun(observer::close);
+		}
 		this.sessionDriver.addListener(driver);
 		driver.start();
 		return true;

@@ -1,5 +1,7 @@
 package dev.sm.internal.state.keyed;
 
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import dev.sm.manager.ShardManager;
@@ -22,6 +24,9 @@ public final class KeyShards {
 	private final KeyLocks locks = new KeyLocks();
 
 	private final Runnable check;
+
+	private volatile BiConsumer<String, BooleanSupplier> wait = (shard, usable) -> {
+	};
 
 	/**
 	 * @param router supplies the router, for each key
@@ -52,7 +57,25 @@ public final class KeyShards {
 	 */
 	public Shard require(String key) {
 		String id = shardFor(key);
-		return this.manager.held(id).orElseThrow(() -> new ShardNotHeldException(service(), id, 0));
+		return this.manager.held(id).orElseGet(() -> {
+			await(id, () -> this.manager.held(id).isPresent());
+			return this.manager.held(id).orElseThrow(() -> notHeld(id));
+		});
+	}
+
+	/** Sets how a test waits until a shard is usable. Production does not wait. */
+	public void waitWith(BiConsumer<String, BooleanSupplier> wait) {
+		this.wait = wait;
+	}
+
+	void await(String shardId, BooleanSupplier usable) {
+		this.wait.accept(shardId, usable);
+	}
+
+	ShardNotHeldException notHeld(String shardId) {
+		return new ShardNotHeldException(service(), shardId,
+				"Only the owner of a key can use it, and shards arrive after the start. "
+						+ "Route requests with @ShardKey. Set initial values in @OnShardAdd, or when an update gets null");
 	}
 
 	/** Lets this instance own shards, also without a handler. */

@@ -1,7 +1,9 @@
 package dev.sm.internal.state.keyed;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 import dev.sm.internal.state.StateValues;
@@ -34,7 +36,7 @@ final class MemoryState<V> implements KeyedState<V> {
 
 	@Override
 	public @Nullable V get(String key) {
-		return read(find(key), key);
+		return read(find(key, (added) -> true), key);
 	}
 
 	@Override
@@ -49,11 +51,9 @@ final class MemoryState<V> implements KeyedState<V> {
 
 	@SuppressWarnings("try")
 	private @Nullable V write(String key, Function<MemoryStates.Added, @Nullable V> next) {
+		// before the lock, which the add that a test waits for may need
+		MemoryStates.Added added = find(key, MemoryStates.Added::isWritable);
 		try (KeyLocks.Lock lock = this.shards.locks().lock(this.name, key, LOCK_TIMEOUT)) {
-			MemoryStates.Added added = find(key);
-			if (!added.isWritable()) {
-				throw notHeld(added);
-			}
 			V value = next.apply(added);
 			byte[] bytes = (value != null) ? StateValues.encodeEntry(value, this.type) : null;
 			if (!added.entries().put(this.name, key, bytes, () -> serves(added, key))) {
@@ -63,11 +63,12 @@ final class MemoryState<V> implements KeyedState<V> {
 		}
 	}
 
-	private MemoryStates.Added find(String key) {
+	private MemoryStates.Added find(String key, Predicate<MemoryStates.Added> usable) {
 		String id = this.shards.shardFor(key);
+		this.shards.await(id, () -> Optional.ofNullable(this.memory.find(id)).filter(usable).isPresent());
 		MemoryStates.Added added = this.memory.find(id);
-		if (added == null) {
-			throw new ShardNotHeldException(this.shards.service(), id, 0);
+		if (added == null || !usable.test(added)) {
+			throw this.shards.notHeld(id);
 		}
 		return added;
 	}
