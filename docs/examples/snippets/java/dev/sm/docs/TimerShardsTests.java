@@ -16,7 +16,7 @@ import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 
 // tag::test[]
-@SmTest(value = TimerShards.class, service = "timers", shards = 12, participants = 3)
+@SmTest(value = TimerShards.class, shards = 12, participants = 3)
 @SpringJUnitConfig(TimerStore.class) // shared by all participants
 class TimerShardsTests {
 
@@ -59,6 +59,7 @@ class TimerShardsTests {
 
 	@Test
 	void aShardThatCannotBeLoadedHarmsNoOther(SimulatedCluster cluster) {
+		cluster.allowFailures();
 		this.store.breakDown("7");
 		cluster.move("7", cluster.holderOf("7").get().id().equals("p1") ? "p2" : "p1");
 		cluster.settle();

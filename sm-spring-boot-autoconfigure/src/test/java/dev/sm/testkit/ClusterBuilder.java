@@ -16,9 +16,9 @@ import org.springframework.util.Assert;
 /** Makes a {@link SimulatedCluster}. */
 public final class ClusterBuilder {
 
-	private String service = "test";
+	String service = "";
 
-	private int shards = 8;
+	int shards = 8;
 
 	private Duration handlerTimeout = Duration.ofSeconds(20);
 
@@ -42,9 +42,9 @@ public final class ClusterBuilder {
 	}
 
 	/**
-	 * Sets the service.
+	 * Sets the application's service, as {@link SmTest#service()} does.
 	 * @param name its name
-	 * @param shards its number of fixed shards; 0 if the handler names its shards
+	 * @param shards the number of fixed shards of each service without {@code @ShardIds}
 	 * @return this
 	 */
 	public ClusterBuilder service(String name, int shards) {
@@ -133,9 +133,9 @@ public final class ClusterBuilder {
 		return new SimulatedCluster(this);
 	}
 
-	ServiceSettings settings() {
-		return TestSettings.service(this.service, this.shards, OwnershipMode.EXCLUSIVE, this.handlerTimeout,
-				DropTimeoutPolicy.FENCE, null, 0.1, this.recoveryGrace, true);
+	ServiceSettings settings(String name, int count) {
+		return TestSettings.service(name, count, OwnershipMode.EXCLUSIVE, this.handlerTimeout, DropTimeoutPolicy.FENCE,
+				null, 0.1, this.recoveryGrace, true);
 	}
 
 }

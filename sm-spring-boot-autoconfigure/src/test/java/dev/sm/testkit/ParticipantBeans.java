@@ -4,19 +4,23 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 import javax.sql.DataSource;
 
+import dev.sm.cache.ShardedOperations;
+import dev.sm.cache.ShardedTemplate;
 import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.handler.fence.DurableStates;
 import dev.sm.internal.handler.fence.JdbcFencedTransactions;
 import dev.sm.internal.job.JobMethod;
-import dev.sm.internal.job.JobMethods;
 import dev.sm.internal.job.JobPlatform;
 import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.ownership.OwnershipSettings;
@@ -32,11 +36,13 @@ import dev.sm.job.JobRun;
 import dev.sm.job.Jobs;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
+import dev.sm.shard.Shard;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import dev.sm.transaction.FencedTransactions;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.autoconfigure.context.ConfigurationPropertiesAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
@@ -45,6 +51,7 @@ import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.ConfigDataApplicationContextInitializer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
@@ -54,7 +61,7 @@ import org.springframework.util.Assert;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The application context of one simulated participant, and its handler.
+ * The application context of one simulated participant, and its handlers.
  */
 final class ParticipantBeans implements AutoCloseable {
 
@@ -65,74 +72,101 @@ final class ParticipantBeans implements AutoCloseable {
 	/** The application's own tables have epochs from the real time, which are higher. */
 	private static final Schema SCHEMA = new Schema("SM_TEST_", true);
 
-	private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+	private final AnnotationConfigApplicationContext context;
 
-	private final ShardCallback callback;
+	private final SimulatedCluster cluster;
 
-	private final ShardCallback singleJobs;
+	private final String id;
+
+	private final Map<String, ShardCallback> callbacks = new TreeMap<>();
 
 	private final JobRuntime jobs;
 
 	private SimulatedParticipant participant;
 
-	private boolean keyed;
+	private boolean usesOwnService;
 
-	ParticipantBeans(OwnershipSettings settings, SimulatedCluster cluster, ApplicationContext parent,
-			List<Class<?>> classes, List<String> properties) {
-		String service = cluster.settings().service();
-		prepareEnvironment(parent, properties);
-		this.context.getEnvironment()
-			.getPropertySources()
-			.addFirst(new MapPropertySource("participant",
-					Map.of("sm.participant.id", settings.participantId(), "sm.service", service)));
-		register("virtualClock", VirtualClock.class, cluster::clock);
-		ParticipantManager manager = new ParticipantManager(service, () -> this.participant, cluster.manager());
-		register("shardManager", ShardManager.class, () -> manager);
-		register("shardRouter", ShardRouter.class,
-				() -> new DefaultShardRouter(manager, Map.of(service, cluster.settings().count())));
-		register(FENCE, FencedTransactions.class, () -> transactions(cluster));
+	ParticipantBeans(OwnershipSettings settings, SimulatedCluster cluster, ClusterBuilder builder) {
+		this.cluster = cluster;
+		this.id = settings.participantId();
+		this.context = new Context(builder);
 		this.jobs = new JobRuntime(
 				new ParticipantStore(cluster.site().store(),
 						() -> this.participant.connected() && !cluster.site().network().isDown()),
 				settings, new VirtualPlatform(cluster),
 				(name) -> Optional.ofNullable(this.participant).map((known) -> known.describe(name)), true);
-		// tells sm in the test's context that these jobs are taken care of
-		this.context.getBeanFactory().registerSingleton("smJobRuntime", this.jobs);
-		register("smJobs", Jobs.class, this.jobs::jobs);
-		KeyShards keys = new KeyShards(manager, () -> this.context.getBean(ShardRouter.class), () -> {
-			Assert.state(cluster.settings().count() > 0, "A KeyedState needs fixed shards");
-			this.keyed = true;
-		});
-		MemoryStates memory = new MemoryStates(() -> cluster.states().repository().use(service));
-		register("smMemoryStates", MemoryStates.class, () -> memory);
-		register("keyedStates", KeyedStates.class, () -> new DefaultKeyedStates(keys, memory, (name, kind) -> {
-		}, durable(cluster, keys)));
-		this.context.register(classes.toArray(Class<?>[]::new));
+		prepareEnvironment(builder.parent, builder.properties);
+		registerBeansOfSm();
+		this.context.register(builder.classes.toArray(Class<?>[]::new));
 		this.context.register(PropertyPlaceholderAutoConfiguration.class,
 				ConfigurationPropertiesAutoConfiguration.class, ParticipantTransactions.class);
 		this.context.refresh();
-		VirtualScheduler scheduler = new VirtualScheduler(cluster.site().time(), cluster.clock(),
+		try {
+			findCallbacks(builder.classes);
+		}
+		catch (RuntimeException ex) {
+			close();
+			throw ex;
+		}
+	}
+
+	private void registerBeansOfSm() {
+		SimulatedCluster cluster = this.cluster;
+		Supplier<ShardManager> manager = () -> new ParticipantManager(cluster.manager(cluster.services().own()),
+				() -> this.participant);
+		register("virtualClock", VirtualClock.class, cluster::clock);
+		register("shardManager", ShardManager.class, manager);
+		register("shardRouter", ShardRouter.class,
+				() -> new DefaultShardRouter(manager.get(), cluster.services().counts()));
+		register(FENCE, FencedTransactions.class, () -> transactions(cluster));
+		register("smJobs", Jobs.class, this.jobs::jobs);
+		MemoryStates memory = new MemoryStates(() -> cluster.states().repository().use(cluster.services().own()));
+		register("smMemoryStates", MemoryStates.class, () -> memory);
+		register("keyedStates", KeyedStates.class, () -> {
+			KeyShards keys = new KeyShards(manager.get(), () -> bean(ShardRouter.class), this::useKeys);
+			return new DefaultKeyedStates(keys, memory, (name, kind) -> {
+			}, durable(cluster, keys));
+		});
+	}
+
+	private void useKeys() {
+		SimulatedServices services = this.cluster.services();
+		Assert.state(services.counts().get(services.own()) > 0,
+				() -> "A KeyedState needs fixed shards, but the application's service '" + services.own()
+						+ "' has none. "
+						+ (services.named().contains(services.own())
+								? "Let the @ShardHandler with @ShardIds name a service of its own, and do not set 'service' of @SmTest to that name"
+								: "Set 'shards' of @SmTest to 1 or more"));
+		this.usesOwnService = true;
+	}
+
+	private void findCallbacks(List<Class<?>> classes) {
+		SimulatedServices services = this.cluster.services();
+		String own = services.own();
+		VirtualScheduler scheduler = new VirtualScheduler(this.cluster.site().time(), this.cluster.clock(),
 				(task) -> this.participant.run(task));
-		Map<String, ShardCallback> callbacks = new TreeMap<>(
-				ShardHandlers.of(this.context, service, () -> scheduler, cluster.states()).callbacks());
-		ShardCallback withoutHandler = ShardHandlers.withoutHandler(this.context, service, () -> scheduler,
-				cluster.states());
-		if (this.keyed) {
-			callbacks.putIfAbsent(service, withoutHandler);
-		}
-		this.jobs.find(List.of(this.context.getBeanFactory()), service)
-			.stream()
-			.map(JobMethod::service)
-			.distinct()
-			.forEach((name) -> callbacks.put(name, this.jobs.callback(name, callbacks.get(name))));
-		ShardCallback singleJobs = callbacks.remove(JobMethods.singleJobsOf(service));
-		if (!callbacks.containsKey(service) && (singleJobs == null || !callbacks.isEmpty())) {
-			this.context.close();
-			throw new IllegalArgumentException("one of " + classes + " must be a @ShardHandler of service '" + service
-					+ "', or have a job or a keyed state (there are handlers of " + callbacks.keySet() + ")");
-		}
-		this.callback = raisingEpochs(callbacks.getOrDefault(service, withoutHandler));
-		this.singleJobs = (singleJobs != null) ? raisingEpochs(singleJobs) : null;
+		ShardHandlers handlers = ShardHandlers.of(this.context, own, () -> scheduler, this.cluster.states(),
+				(method, shard, error) -> this.cluster.failed(this.id, method, shard, error));
+		List<JobMethod> methods = this.jobs.find(List.of(this.context.getBeanFactory()), own);
+		Set<String> withJobs = methods.stream().map(JobMethod::service).collect(Collectors.toSet());
+		this.callbacks.putAll(handlers.callbacks());
+		this.usesOwnService |= this.callbacks.containsKey(own) || withJobs.contains(own);
+		Assert.isTrue(this.usesOwnService || !this.callbacks.isEmpty() || !withJobs.isEmpty(), () -> "None of "
+				+ classes
+				+ " gives a @ShardHandler, a job or a keyed state. Name such a class, and check its @Profile and conditions");
+		// a keyed state may be declared later
+		this.callbacks.putIfAbsent(own,
+				ShardHandlers.withoutHandler(this.context, own, () -> scheduler, this.cluster.states()));
+		withJobs.forEach((service) -> this.callbacks.compute(service, this.jobs::callback));
+		this.callbacks.replaceAll((service, callback) -> {
+			Assert.state(services.counts().containsKey(service), () -> "The service '" + service
+					+ "' was unknown at the start. Let the @Bean method of its handler return the handler's class");
+			handlers.checkShards(service, services.counts().get(service) > 0, services.named().contains(service));
+			return raisingEpochs(callback);
+		});
+		methods.stream()
+			.filter((method) -> services.counts().get(method.service()) > 0)
+			.forEach(JobMethod::checkFixedShards);
 	}
 
 	private void prepareEnvironment(ApplicationContext parent, List<String> properties) {
@@ -141,7 +175,7 @@ final class ParticipantBeans implements AutoCloseable {
 			// the parent's sources keep their order
 			environment.getPropertySources()
 				.forEach((source) -> environment.getPropertySources().remove(source.getName()));
-			this.context.setParent(parent);
+			environment.merge((ConfigurableEnvironment) parent.getEnvironment());
 		}
 		environment.getPropertySources()
 			.addFirst(new MapPropertySource("smTest",
@@ -224,18 +258,23 @@ final class ParticipantBeans implements AutoCloseable {
 		}).around(callback);
 	}
 
+	static boolean hasCache(ApplicationContext context) {
+		return context != null && BeanFactoryUtils.beanNamesForTypeIncludingAncestors(context, ShardedOperations.class,
+				true, false).length > 0;
+	}
+
 	void belongTo(SimulatedParticipant participant) {
 		this.participant = participant;
 		this.jobs.start();
 	}
 
-	/** The callback for the service of single jobs, or {@code null} if there are none. */
-	ShardCallback singleJobs() {
-		return this.singleJobs;
+	Map<String, ShardCallback> callbacks() {
+		return this.callbacks;
 	}
 
-	ShardCallback callback() {
-		return this.callback;
+	/** Whether the application's service has a handler, a job or a keyed state. */
+	boolean usesOwnService() {
+		return this.usesOwnService;
 	}
 
 	<T> T bean(Class<T> type) {
@@ -245,6 +284,54 @@ final class ParticipantBeans implements AutoCloseable {
 	@Override
 	public void close() {
 		this.context.close();
+	}
+
+	/** Avoids {@code setParent}, which would publish every event in the parent too. */
+	private final class Context extends AnnotationConfigApplicationContext {
+
+		private final ClusterBuilder builder;
+
+		private final Map<String, Object> identity = new HashMap<>();
+
+		private String configured;
+
+		private Context(ClusterBuilder builder) {
+			super(new DefaultListableBeanFactory(
+					(builder.parent != null) ? builder.parent.getAutowireCapableBeanFactory() : null));
+			this.builder = builder;
+			for (ApplicationContext each = builder.parent; each instanceof AbstractApplicationContext shared; each = each
+				.getParent()) {
+				addApplicationListener(new SharedListeners(this, shared));
+			}
+		}
+
+		@Override
+		public ApplicationContext getParent() {
+			return this.builder.parent;
+		}
+
+		@Override
+		protected void initPropertySources() {
+			ConfigurableEnvironment environment = getEnvironment();
+			this.configured = this.builder.service.isEmpty()
+					? environment.getProperty("sm.service", environment.getProperty("spring.application.name", ""))
+					: this.builder.service;
+			this.identity.put("sm.participant.id", ParticipantBeans.this.id);
+			this.identity.put("sm.service", this.configured.isEmpty() ? SimulatedServices.DEFAULT : this.configured);
+			environment.getPropertySources().addFirst(new MapPropertySource("participant", this.identity));
+		}
+
+		/** All beans are defined by now, and not yet created. */
+		@Override
+		protected void onRefresh() {
+			SimulatedCluster cluster = ParticipantBeans.this.cluster;
+			cluster.define(getBeanFactory(), this.configured);
+			this.identity.put("sm.service", cluster.services().own());
+			if (!hasCache(this)) {
+				ParticipantBeans.this.register("default", ShardedTemplate.class, cluster::cache);
+			}
+		}
+
 	}
 
 	/** Runs jobs on the test's thread, so a run takes no virtual time. */
@@ -266,10 +353,12 @@ final class ParticipantBeans implements AutoCloseable {
 
 		@Override
 		public void threw(JobRun run, Throwable error) {
-			// a run that has lost its shard is cut off, and the next owner repeats it
-			if (run.shard().held()) {
-				this.cluster.failed(new SimulatedCluster.FailedRun(ParticipantBeans.this.participant.id(), run, error));
-			}
+			this.cluster.failed(ParticipantBeans.this.id, "A run of job '" + run.job() + "'", run.shard(), error);
+		}
+
+		@Override
+		public void scheduleFailed(String job, Shard shard, Throwable error) {
+			this.cluster.failed(ParticipantBeans.this.id, "The 'shardSchedule' of job '" + job + "'", shard, error);
 		}
 
 		@Override

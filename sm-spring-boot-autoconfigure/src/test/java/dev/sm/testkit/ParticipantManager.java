@@ -27,12 +27,11 @@ final class ParticipantManager implements ShardManager {
 
 	/**
 	 * Creates a manager.
-	 * @param service the name of the service
+	 * @param wishes takes the wishes for its service
 	 * @param participant the participant; {@code null} while it is being made
-	 * @param wishes takes wishes
 	 */
-	ParticipantManager(String service, Supplier<SimulatedParticipant> participant, ShardManager wishes) {
-		this.service = service;
+	ParticipantManager(ShardManager wishes, Supplier<SimulatedParticipant> participant) {
+		this.service = wishes.service();
 		this.participant = participant;
 		this.wishes = wishes;
 	}
@@ -46,20 +45,20 @@ final class ParticipantManager implements ShardManager {
 	public Set<Shard> held() {
 		Set<Shard> held = new LinkedHashSet<>();
 		if (this.participant.get() != null) {
-			this.participant.get().given().stream().filter(Shard::held).forEach(held::add);
+			this.participant.get().given(this.service).stream().filter(Shard::held).forEach(held::add);
 		}
 		return held;
 	}
 
 	@Override
 	public Assignment assignment() {
-		return (this.participant.get() != null) ? this.participant.get().machine().assignment()
+		return (this.participant.get() != null) ? this.participant.get().machine(this.service).assignment()
 				: new Assignment(0, Map.of());
 	}
 
 	@Override
 	public ServiceDescription describe() {
-		return (this.participant.get() != null) ? this.participant.get().machine().describe()
+		return (this.participant.get() != null) ? this.participant.get().describe(this.service)
 				: new ServiceDescription(this.service, 0, null, List.of(), List.of());
 	}
 
@@ -110,7 +109,8 @@ final class ParticipantManager implements ShardManager {
 
 	@Override
 	public ShardManager forService(String service) {
-		return service.equals(this.service) ? this : this.wishes.forService(service);
+		return service.equals(this.service) ? this
+				: new ParticipantManager(this.wishes.forService(service), this.participant);
 	}
 
 }

@@ -63,7 +63,7 @@ class SimulatedApplicationTests {
 	private static void writeAndChangeOwner(ApplicationContext parent) {
 		JdbcTemplate jdbc = new JdbcTemplate(parent.getBean(DataSource.class));
 		try (SimulatedCluster cluster = start(parent, Writer.class)) {
-			cluster.allowFailedRuns();
+			cluster.allowFailures();
 			cluster.advance(Duration.ofMinutes(1));
 			assertThat(jdbc.queryForList("select n from attempt", Integer.class)).containsExactly(2);
 			cluster.participant("p1").stop();
@@ -127,9 +127,9 @@ class SimulatedApplicationTests {
 	void failedRunEndsTheAdvance() {
 		try (SimulatedCluster cluster = start(null, Broken.class, "delay=1h")) {
 			assertThatExceptionOfType(AssertionError.class).isThrownBy(() -> cluster.advance(Duration.ofDays(1)))
-				.withMessageContainingAll("Broken.run", "p1", "allowFailedRuns")
+				.withMessageContainingAll("Broken.run", "p1", "allowFailures")
 				.withCauseInstanceOf(ArithmeticException.class);
-			assertThat(cluster.failedRuns()).hasSize(1);
+			assertThat(cluster.failures()).hasSize(1);
 		}
 	}
 
@@ -144,9 +144,9 @@ class SimulatedApplicationTests {
 
 		@Test
 		void canBeAllowed(SimulatedCluster cluster) {
-			cluster.allowFailedRuns();
+			cluster.allowFailures();
 			cluster.advance(Duration.ofHours(1));
-			assertThat(cluster.failedRuns()).hasSize(2);
+			assertThat(cluster.failures()).hasSize(2);
 		}
 
 	}

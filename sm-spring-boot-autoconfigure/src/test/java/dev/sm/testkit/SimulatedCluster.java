@@ -12,13 +12,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-import dev.sm.internal.handler.ShardHandlers;
+import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.StaleEpochException;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.TestPrefix;
+import dev.sm.internal.ownership.lifecycle.TestMode;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.ownership.state.ServiceAction.Invoke;
 import dev.sm.internal.simulation.SimulatedNetwork;
@@ -28,7 +32,7 @@ import dev.sm.internal.simulation.TestSettings;
 import dev.sm.internal.simulation.Timeline;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateRepository;
-import dev.sm.job.JobRun;
+import dev.sm.internal.storage.memory.MemoryNodeFactory;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
@@ -37,8 +41,13 @@ import dev.sm.manager.ShardManagerException;
 import dev.sm.manager.ShardState;
 import dev.sm.routing.ShardRouter;
 import dev.sm.shard.Shard;
+import dev.sm.shard.ShardNotHeldException;
 import dev.sm.shard.ShardSpec;
 
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.mock.env.MockEnvironment;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.Assert;
 
@@ -58,21 +67,20 @@ public final class SimulatedCluster implements AutoCloseable {
 
 	private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(5);
 
+	private static final String START = "Set 'participants' of @SmTest, or call cluster.start(\"p1\")";
+
 	private final Timeline time;
 
 	private final SimulatedSite site;
 
 	private final VirtualClock clock;
 
-	private final ServiceSettings settings;
+	private final ClusterBuilder builder;
 
-	private final Duration sessionTtl;
+	private final String prefix;
 
-	private final Function<OwnershipSettings, ParticipantBeans> beans;
-
-	private final Function<String, ShardCallback> callbacks;
-
-	private final ShardingRuntime wishes;
+	/** The shards that were added before the services were known. */
+	private final List<ShardSpec> early = new ArrayList<>();
 
 	private final List<SimulatedParticipant> all = new ArrayList<>();
 
@@ -89,19 +97,21 @@ public final class SimulatedCluster implements AutoCloseable {
 		throw new IllegalStateException("there is no network");
 	}, new StateRepository(() -> null, Duration.ZERO));
 
-	private String asked;
+	private SimulatedServices services;
 
-	private long refreshAt;
+	private ShardingRuntime wishes;
+
+	private AnnotationConfigApplicationContext cache;
 
 	private boolean checkDue;
 
 	private boolean usesDatabase;
 
-	private final List<FailedRun> failedRuns = new ArrayList<>();
+	private final List<Failure> failures = new ArrayList<>();
 
-	private int reportedRuns;
+	private int reported;
 
-	private boolean failedRunsAllowed;
+	private boolean failuresAllowed;
 
 	SimulatedCluster(ClusterBuilder builder) {
 		this.time = new Timeline(builder.seed, false);
@@ -110,38 +120,44 @@ public final class SimulatedCluster implements AutoCloseable {
 		SimulatedStore store = new SimulatedStore(this.time, 1);
 		this.site = new SimulatedSite(this.time, store, network);
 		this.clock = new VirtualClock(this.time);
-		this.settings = builder.settings();
-		this.sessionTtl = builder.sessionTtl;
-		this.callbacks = builder.callbacks;
-		this.beans = (builder.classes.isEmpty()) ? (own) -> null
-				: (own) -> new ParticipantBeans(own, this, builder.parent, builder.classes, builder.properties);
-		this.wishes = new ShardingRuntime(new SimulatedCoordination(store), TestSettings.participant("/sm", "person"),
-				List.of(this.settings), Runnable::run);
-		this.wishes.register(this.settings.service(), new NamedShards());
-		if (builder.classes.stream().anyMatch(ShardHandlers::namesShards)) {
-			this.time.after(STEP.toNanos(), this::refresh);
+		this.builder = builder;
+		// in a pool that outlives the cluster, an earlier test would fence this one off
+		this.prefix = ParticipantBeans.hasCache(builder.parent) ? TestPrefix.create("/sm") : "/sm";
+		if (builder.classes.isEmpty()) {
+			define(new DefaultListableBeanFactory(), builder.service);
 		}
 	}
 
-	/** What the controller does as soon as it is one, and now and then. */
-	private void refresh() {
-		String controller = seen().map(ServiceDescription::controller).orElse(null);
-		if (controller != null && (!controller.equals(this.asked) || this.time.now() >= this.refreshAt)) {
-			this.asked = controller;
-			this.refreshAt = this.time.now() + REFRESH_INTERVAL.toNanos();
-			try {
-				manager().refresh();
-			}
-			catch (ShardManagerException ex) {
-				note(controller, ex.getMessage());
-			}
+	/** Takes the services from the beans of the first participant. */
+	void define(ConfigurableListableBeanFactory beans, String configured) {
+		if (this.services != null) {
+			return;
 		}
-		this.time.after(STEP.toNanos(), this::refresh);
+		this.services = SimulatedServices.of(beans, configured, this.builder.shards);
+		this.wishes = new ShardingRuntime(new SimulatedCoordination(this.site.store()),
+				TestSettings.participant(this.prefix, "person"), parentServices().map(this::settings).toList(),
+				Runnable::run);
+		this.wishes.addService(settings(this.services.singleJobs()), this.services.own());
+		for (String service : this.services.named()) {
+			NamedShards shards = new NamedShards(service);
+			this.wishes.register(service, shards);
+			this.time.after(STEP.toNanos(), shards::refresh);
+		}
+		this.early.forEach(this::add);
+	}
+
+	/** All but that of single jobs, which is drained with the application's. */
+	private Stream<String> parentServices() {
+		return services().counts().keySet().stream().filter((service) -> !service.equals(services().singleJobs()));
+	}
+
+	private Set<String> runningServices() {
+		return this.all.isEmpty() ? Set.of() : this.all.get(0).services();
 	}
 
 	/**
 	 * Begins to make a cluster.
-	 * @return a builder, with 8 fixed shards of a service {@code test}
+	 * @return a builder, with 8 fixed shards
 	 */
 	public static ClusterBuilder builder() {
 		return new ClusterBuilder();
@@ -169,14 +185,15 @@ public final class SimulatedCluster implements AutoCloseable {
 		if (this.all.stream().anyMatch((other) -> other.id().equals(id) && other.running())) {
 			throw new IllegalArgumentException("participant '" + id + "' runs already");
 		}
-		OwnershipSettings defaults = TestSettings.participant("/sm", id);
-		OwnershipSettings settings = new OwnershipSettings("/sm", id, null, zone, weight, null, Set.of(tags), true,
-				this.sessionTtl, defaults.requestTimeout());
+		OwnershipSettings defaults = TestSettings.participant(this.prefix, id);
+		OwnershipSettings settings = new OwnershipSettings(this.prefix, id, null, zone, weight, null, Set.of(tags),
+				true, this.builder.sessionTtl, defaults.requestTimeout());
 		note(id, "starts");
-		ParticipantBeans beans = this.beans.apply(settings);
+		ParticipantBeans beans = this.builder.classes.isEmpty() ? null
+				: new ParticipantBeans(settings, this, this.builder);
 		SimulatedParticipant participant = new SimulatedParticipant(this, settings,
 				id + "." + this.lives.merge(id, 1, Integer::sum), beans,
-				(beans != null) ? beans.callback() : this.callbacks.apply(id));
+				(beans != null) ? beans.callbacks() : Map.of(services().own(), this.builder.callbacks.apply(id)));
 		this.all.add(participant);
 		return participant;
 	}
@@ -184,7 +201,7 @@ public final class SimulatedCluster implements AutoCloseable {
 	/**
 	 * Lets time go on.
 	 * @param time how much
-	 * @throws AssertionError if two participants hold a shard, or a run of a job fails
+	 * @throws AssertionError if two participants hold a shard, or a job or handler fails
 	 */
 	public void advance(Duration time) {
 		Assert.state(!TransactionSynchronizationManager.isActualTransactionActive(),
@@ -194,43 +211,57 @@ public final class SimulatedCluster implements AutoCloseable {
 		while (this.time.step(until)) {
 			if (this.checkDue) {
 				this.checkDue = false;
-				check();
+				runningServices().forEach(this::check);
 			}
-			reportFailedRuns();
+			reportFailures();
 		}
 	}
 
-	/** Runs may fail here, before the test had a chance to allow that. */
+	/** Something may fail here, before the test had a chance to allow that. */
 	void settleBeforeTest() {
-		this.failedRunsAllowed = true;
-		settle();
-		this.failedRunsAllowed = false;
+		this.failuresAllowed = true;
+		try {
+			settle();
+		}
+		finally {
+			this.failuresAllowed = false;
+		}
 	}
 
-	/** Lets runs of jobs throw without failing the test. */
-	public void allowFailedRuns() {
-		this.failedRunsAllowed = true;
+	/** Lets jobs and handlers fail without failing the test. */
+	public void allowFailures() {
+		this.failuresAllowed = true;
 	}
 
 	/**
-	 * The runs of jobs that have thrown.
+	 * What has failed in jobs and handlers.
 	 * @return one for each attempt, in order
 	 */
-	public List<FailedRun> failedRuns() {
-		return List.copyOf(this.failedRuns);
+	public List<Failure> failures() {
+		return List.copyOf(this.failures);
 	}
 
-	void failed(FailedRun run) {
-		this.failedRuns.add(run);
+	int failureCount() {
+		return this.failures.size();
 	}
 
-	private void reportFailedRuns() {
-		if (!this.failedRunsAllowed && this.reportedRuns < this.failedRuns.size()) {
-			FailedRun first = this.failedRuns.get(this.reportedRuns);
-			this.reportedRuns = this.failedRuns.size();
-			throw new AssertionError("A run of job '" + first.run().job() + "' failed for shard '"
-					+ first.run().shard().id() + "' on '" + first.participant() + "' with " + first.error()
-					+ ". If the test expects that, call cluster.allowFailedRuns() first", first.error());
+	void failed(String participant, String what, Shard shard, Throwable error) {
+		boolean lost = shard != null && shard.epoch() > 0 && !shard.held();
+		// a fence that stops a former owner does its work
+		if (!lost || !(error instanceof ShardNotHeldException || error instanceof StaleEpochException)) {
+			this.failures.add(new Failure(participant, what, (shard != null) ? shard.id() : null, error));
+		}
+	}
+
+	private void reportFailures() {
+		if (!this.failuresAllowed && this.reported < this.failures.size()) {
+			Failure first = this.failures.get(this.reported);
+			this.reported = this.failures.size();
+			throw new AssertionError(
+					first.what() + " failed" + ((first.shardId() != null) ? " for shard '" + first.shardId() + "'" : "")
+							+ " on '" + first.participant() + "' with " + first.error()
+							+ ". If the test expects that, call cluster.allowFailures() first",
+					first.error());
 		}
 	}
 
@@ -245,22 +276,26 @@ public final class SimulatedCluster implements AutoCloseable {
 		int quiet = 0;
 		while (quiet < QUIET_STEPS) {
 			advance(STEP);
-			Optional<ServiceDescription> seen = seen();
-			boolean same = seen.map(ServiceDescription::generation).orElse(0L) == generation;
-			generation = seen.map(ServiceDescription::generation).orElse(0L);
-			quiet = (same && seen.map(this::isSettled).orElse(true)) ? quiet + 1 : 0;
+			List<ServiceDescription> seen = runningServices().stream()
+				.map(this::seen)
+				.flatMap(Optional::stream)
+				.toList();
+			long before = generation;
+			generation = seen.stream().mapToLong(ServiceDescription::generation).sum();
+			quiet = (generation == before && seen.stream().allMatch(this::isSettled)) ? quiet + 1 : 0;
+
 			if (this.time.now() > until) {
 				throw new AssertionError("not settled after " + SETTLE_TIMEOUT.toSeconds() + " s: " + this.all + ", "
-						+ seen.map(ServiceDescription::shards).orElse(List.of()));
+						+ seen.stream().map(ServiceDescription::shards).toList());
 			}
 		}
 	}
 
-	private Optional<ServiceDescription> seen() {
+	private Optional<ServiceDescription> seen(String service) {
 		ServiceDescription latest = null;
 		for (SimulatedParticipant participant : this.all) {
-			if (participant.reachable()) {
-				ServiceDescription known = participant.describe(this.settings.service());
+			if (participant.reachable() && participant.services().contains(service)) {
+				ServiceDescription known = participant.describe(service);
 				latest = (latest == null || known.generation() > latest.generation()) ? known : latest;
 			}
 		}
@@ -269,10 +304,10 @@ public final class SimulatedCluster implements AutoCloseable {
 
 	private boolean isSettled(ServiceDescription seen) {
 		Set<String> known = seen.participants().stream().map(ParticipantInfo::id).collect(Collectors.toSet());
-		Map<String, Set<String>> held = held();
+		Map<String, Set<String>> held = held(seen.service());
 		return this.all.stream()
-			.allMatch((participant) -> !participant.busy()
-					&& (!participant.reachable() || known.contains(participant.id())))
+			.allMatch((participant) -> !participant.busy() && (!participant.reachable()
+					|| !participant.services().contains(seen.service()) || known.contains(participant.id())))
 				&& seen.shards()
 					.stream()
 					.allMatch((shard) -> shard.owner() == null || shard.state() == ShardState.HELD
@@ -284,11 +319,11 @@ public final class SimulatedCluster implements AutoCloseable {
 		this.checkDue = true;
 	}
 
-	private void check() {
+	private void check(String service) {
 		Map<String, SimulatedParticipant> holders = new HashMap<>();
 		for (SimulatedParticipant participant : this.all) {
-			if (participant.running()) {
-				for (Shard shard : participant.given()) {
+			if (participant.running() && participant.services().contains(service)) {
+				for (Shard shard : participant.given(service)) {
 					SimulatedParticipant other = shard.held() ? holders.put(shard.id(), participant) : null;
 					if (other != null) {
 						throw new AssertionError("shard " + shard.id() + " is held by " + other + " and by "
@@ -316,11 +351,15 @@ public final class SimulatedCluster implements AutoCloseable {
 	 * @return ids of shards by participant, for all that run
 	 */
 	public Map<String, Set<String>> held() {
+		return this.all.isEmpty() ? Map.of() : held(services().tested());
+	}
+
+	private Map<String, Set<String>> held(String service) {
 		Map<String, Set<String>> held = new TreeMap<>();
 		this.all.stream()
-			.filter(SimulatedParticipant::running)
+			.filter((participant) -> participant.running() && participant.services().contains(service))
 			.forEach((participant) -> held.computeIfAbsent(participant.id(), (id) -> new TreeSet<>())
-				.addAll(participant.held()));
+				.addAll(participant.held(service)));
 		return held;
 	}
 
@@ -341,7 +380,8 @@ public final class SimulatedCluster implements AutoCloseable {
 	 */
 	public SimulatedParticipant ownerOfKey(String key) {
 		return this.all.stream()
-			.filter((participant) -> participant.running() && participant.bean(ShardRouter.class).isOwner(key))
+			.filter((participant) -> participant.running()
+					&& participant.bean(ShardRouter.class).forService(participant.serviceOfKeys()).isOwner(key))
 			.findFirst()
 			.orElseThrow(() -> new IllegalStateException("nobody owns the key '" + key + "'; call settle() first"));
 	}
@@ -352,7 +392,7 @@ public final class SimulatedCluster implements AutoCloseable {
 	 * @return the reason; {@code ""} if there is nothing to say
 	 */
 	public String reason(String shardId) {
-		return seen().stream()
+		return seen(services().tested()).stream()
 			.flatMap((seen) -> seen.shards().stream())
 			.filter((shard) -> shard.id().equals(shardId))
 			.map(ShardInfo::reason)
@@ -365,7 +405,12 @@ public final class SimulatedCluster implements AutoCloseable {
 	 * @param spec what it asks for
 	 */
 	public void add(ShardSpec spec) {
-		manager().add(spec);
+		if (this.services != null) {
+			manager().add(spec);
+		}
+		else {
+			this.early.add(spec);
+		}
 	}
 
 	/**
@@ -390,7 +435,7 @@ public final class SimulatedCluster implements AutoCloseable {
 	 * @param participantId the participant
 	 */
 	public void drain(String participantId) {
-		manager().drain(participantId);
+		parentServices().forEach((service) -> manager(service).drain(participantId));
 	}
 
 	/**
@@ -398,11 +443,15 @@ public final class SimulatedCluster implements AutoCloseable {
 	 * @param participantId the participant
 	 */
 	public void resume(String participantId) {
-		manager().resume(participantId);
+		parentServices().forEach((service) -> manager(service).resume(participantId));
 	}
 
 	ShardManager manager() {
-		return this.wishes.manager(this.settings.service());
+		return manager(services().tested());
+	}
+
+	ShardManager manager(String service) {
+		return this.wishes.manager(service);
 	}
 
 	/**
@@ -431,8 +480,14 @@ public final class SimulatedCluster implements AutoCloseable {
 		return List.copyOf(this.history);
 	}
 
-	void told(String participant, Invoke invoke) {
-		note(participant, invoke.call() + " " + invoke.shard().id());
+	void told(SimulatedParticipant participant, Invoke invoke) {
+		String service = invoke.shard().service();
+		if (service.equals(services().tested())) {
+			note(participant.id(), invoke.call() + " " + invoke.shard().id());
+		}
+		else if (!service.equals(services().own()) || service.equals(participant.serviceOfKeys())) {
+			note(participant.id(), invoke.call() + " " + service + "/" + invoke.shard().id());
+		}
 	}
 
 	void note(String who, String what) {
@@ -462,39 +517,92 @@ public final class SimulatedCluster implements AutoCloseable {
 		return this.site;
 	}
 
-	ServiceSettings settings() {
-		return this.settings;
+	SimulatedServices services() {
+		Assert.state(this.services != null, "The cluster has no participant yet. " + START);
+		return this.services;
+	}
+
+	ServiceSettings settings(String service) {
+		return service.equals(services().singleJobs()) ? TestSettings.service(service, 0)
+				: this.builder.settings(service, services().counts().get(service));
+	}
+
+	/** A pool in memory for all participants, whose values expire by virtual time. */
+	ShardedTemplate cache() {
+		if (this.cache == null) {
+			this.cache = new AnnotationConfigApplicationContext();
+			this.cache.setEnvironment(new MockEnvironment().withProperty("sm.coordination.type", "local")
+				.withProperty("sm.coordination.prefix", TestPrefix.create("/sm")));
+			TestMode.WEB_SLICE.registerWith(this.cache.getBeanFactory());
+			this.cache.registerBean(MemoryNodeFactory.class, () -> new MemoryNodeFactory(this.clock::millis));
+			this.cache.register(SmAutoConfiguration.class);
+			this.cache.refresh();
+		}
+		return this.cache.getBean(ShardedTemplate.class);
 	}
 
 	/**
 	 * Closes the participants' application contexts.
-	 * @throws AssertionError if a run has failed, and no call has reported it
+	 * @throws AssertionError if a failure was not reported yet, or time has passed and no
+	 * participant was ever started
 	 */
 	@Override
 	public void close() {
-		this.wishes.close();
 		this.all.forEach(SimulatedParticipant::close);
-		reportFailedRuns();
+		Optional.ofNullable(this.wishes).ifPresent(ShardingRuntime::close);
+		Optional.ofNullable(this.cache).ifPresent(AnnotationConfigApplicationContext::close);
+		reportFailures();
+		if (this.all.isEmpty() && this.time.now() > 0) {
+			throw new AssertionError("No job or handler has run, because no participant was started. " + START);
+		}
 	}
 
 	/**
-	 * A run of a job that has thrown.
+	 * A failure of a job or handler.
 	 *
 	 * @param participant where it ran
-	 * @param run its job, shard and attempt
+	 * @param what names the job or method
+	 * @param shardId its shard; {@code null} for a {@code @ShardIds} method
 	 * @param error what it threw
 	 */
-	public record FailedRun(String participant, JobRun run, Throwable error) {
+	public record Failure(String participant, String what, String shardId, Throwable error) {
 	}
 
 	/** Names the shards that the handler of a participant names. */
 	private final class NamedShards implements ShardCallback {
 
+		private final String service;
+
+		private String asked;
+
+		private long refreshAt;
+
+		private NamedShards(String service) {
+			this.service = service;
+		}
+
+		/** What the controller does as soon as it is one, and now and then. */
+		private void refresh() {
+			Timeline time = SimulatedCluster.this.time;
+			String controller = seen(this.service).map(ServiceDescription::controller).orElse(null);
+			if (controller != null && (!controller.equals(this.asked) || time.now() >= this.refreshAt)) {
+				this.asked = controller;
+				this.refreshAt = time.now() + REFRESH_INTERVAL.toNanos();
+				try {
+					manager(this.service).refresh();
+				}
+				catch (ShardManagerException ex) {
+					note(controller, ex.getMessage());
+				}
+			}
+			time.after(STEP.toNanos(), this::refresh);
+		}
+
 		@Override
 		public Collection<ShardSpec> shards() throws Exception {
 			for (SimulatedParticipant participant : SimulatedCluster.this.all) {
 				if (participant.reachable()) {
-					return participant.callback().shards();
+					return participant.watch("@ShardIds", null, participant.callback(this.service)::shards);
 				}
 			}
 			return null;

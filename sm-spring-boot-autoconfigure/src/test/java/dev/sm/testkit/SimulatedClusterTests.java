@@ -6,8 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-import dev.sm.handler.OnShardAdd;
-import dev.sm.handler.ShardHandler;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.manager.ShardManagerException;
 import dev.sm.shard.Shard;
@@ -166,10 +164,9 @@ class SimulatedClusterTests {
 			.withMessage("participant 'p2' was never started");
 		assertThatIllegalArgumentException().isThrownBy(() -> this.cluster.participant("p1").shard("9"))
 			.withMessage("shard '9' was never given to 'p1'");
-		try (SimulatedCluster other = SimulatedCluster.builder().beans(null, OfAnother.class).build()) {
+		try (SimulatedCluster other = SimulatedCluster.builder().beans(null, Object.class).build()) {
 			assertThatIllegalArgumentException().isThrownBy(() -> other.start("p1"))
-				.withMessageContaining(
-						"must be a @ShardHandler of service 'test', or have a job or a keyed state (there are handlers of [another])");
+				.withMessageContaining("gives a @ShardHandler, a job or a keyed state");
 		}
 	}
 
@@ -197,16 +194,6 @@ class SimulatedClusterTests {
 		@Override
 		public ShardLoad load(Shard shard) {
 			return ShardLoad.of(1);
-		}
-
-	}
-
-	/** Is for another service. */
-	@ShardHandler("another")
-	static class OfAnother {
-
-		@OnShardAdd
-		void add(Shard shard) {
 		}
 
 	}

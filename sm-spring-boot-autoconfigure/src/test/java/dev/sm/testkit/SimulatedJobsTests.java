@@ -33,7 +33,7 @@ class SimulatedJobsTests {
 		parent.refresh();
 		this.cluster = SimulatedCluster.builder().service("test", 0).beans(parent, bean).build();
 		if (bean == Failing.class) {
-			this.cluster.allowFailedRuns();
+			this.cluster.allowFailures();
 		}
 		List.of(participants).forEach(this.cluster::start);
 		this.cluster.settle();
@@ -118,6 +118,7 @@ class SimulatedJobsTests {
 		start(PerShard.class, "p1");
 		add("1", "1h");
 		add("2", "0 0 3 * * * Europe/Berlin");
+		this.cluster.allowFailures();
 		add("3", "every day");
 		add("4", "-");
 		assertThat(this.runs.take()).containsExactly("1");

@@ -3,15 +3,17 @@ package dev.sm.testkit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 import dev.sm.internal.coordination.session.SessionStateMachine;
-import dev.sm.internal.job.JobMethods;
+import dev.sm.internal.ownership.HandoffBlockedException;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
@@ -22,7 +24,6 @@ import dev.sm.internal.ownership.state.ServiceEvent;
 import dev.sm.internal.simulation.SimulatedProcess;
 import dev.sm.internal.simulation.SimulatedService;
 import dev.sm.internal.simulation.SimulatedSite;
-import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
@@ -42,23 +43,22 @@ public final class SimulatedParticipant {
 
 	private final Process process;
 
-	private final Calls own;
+	private final Map<String, Calls> services = new LinkedHashMap<>();
 
-	/** The service of single jobs, or {@code null} if there are none. */
-	private final Calls singleJobs;
+	private final Calls tested;
 
 	private Duration handlerTime = Duration.ofMillis(1);
 
 	SimulatedParticipant(SimulatedCluster cluster, OwnershipSettings settings, String name, ParticipantBeans beans,
-			ShardCallback callback) {
+			Map<String, ShardCallback> callbacks) {
 		this.cluster = cluster;
 		this.id = settings.participantId();
 		this.beans = beans;
 		this.process = new Process(cluster.site(), name);
-		this.own = new Calls(settings, cluster.settings(), callback);
-		this.singleJobs = (beans != null && beans.singleJobs() != null) ? new Calls(settings,
-				TestSettings.service(JobMethods.singleJobsOf(cluster.settings().service()), 0), beans.singleJobs())
-				: null;
+		callbacks.forEach((service, callback) -> this.services.put(service,
+				new Calls(settings, cluster.settings(service), callback)));
+		this.tested = this.services.get(cluster.services().tested());
+
 		if (beans != null) {
 			beans.belongTo(this);
 		}
@@ -78,9 +78,14 @@ public final class SimulatedParticipant {
 	 * @return ids of shards, ordered
 	 */
 	public Set<String> held() {
+		return held(this.cluster.services().tested());
+	}
+
+	Set<String> held(String service) {
+		Calls calls = this.services.get(service);
 		Set<String> held = new TreeSet<>();
-		this.own.given.forEach((shard, given) -> {
-			if (running() && this.own.added.contains(shard) && given.held()) {
+		calls.given.forEach((shard, given) -> {
+			if (running() && calls.added.contains(shard) && given.held()) {
 				held.add(shard);
 			}
 		});
@@ -94,7 +99,7 @@ public final class SimulatedParticipant {
 	 * @throws IllegalArgumentException if it was never given to this participant
 	 */
 	public Shard shard(String shardId) {
-		Shard shard = this.own.given.get(shardId);
+		Shard shard = this.tested.given.get(shardId);
 		if (shard == null) {
 			throw new IllegalArgumentException("shard '" + shardId + "' was never given to '" + this.id + "'");
 		}
@@ -170,8 +175,32 @@ public final class SimulatedParticipant {
 		this.process.run(what);
 	}
 
-	ShardCallback callback() {
-		return this.own.callback;
+	ShardCallback callback(String service) {
+		return this.services.get(service).callback;
+	}
+
+	Set<String> services() {
+		return this.services.keySet();
+	}
+
+	/** The application's service, unless no bean uses it. */
+	String serviceOfKeys() {
+		SimulatedServices all = this.cluster.services();
+		return (this.beans != null && this.beans.usesOwnService()) ? all.own() : all.tested();
+	}
+
+	/** Also notes what fails around a handler's method, such as reading its state. */
+	<T> T watch(String what, Shard shard, Callable<T> call) throws Exception {
+		int before = this.cluster.failureCount();
+		try {
+			return call.call();
+		}
+		catch (Exception | Error ex) {
+			if (this.cluster.failureCount() == before) {
+				this.cluster.failed(this.id, what, shard, ex);
+			}
+			throw ex;
+		}
 	}
 
 	boolean reachable() {
@@ -183,23 +212,21 @@ public final class SimulatedParticipant {
 	}
 
 	ServiceDescription describe(String service) {
-		Calls calls = service.equals(this.cluster.settings().service()) ? this.own : this.singleJobs;
-		return calls.service.describe();
+		return this.services.get(service).service.describe();
 	}
 
-	OwnershipStateMachine machine() {
-		return this.own.service.machine();
+	OwnershipStateMachine machine(String service) {
+		return this.services.get(service).service.machine();
 	}
 
 	/** Every shard that it was given, as it was given last. */
-	List<Shard> given() {
-		return new ArrayList<>(this.own.given.values());
+	List<Shard> given(String service) {
+		return new ArrayList<>(this.services.get(service).given.values());
 	}
 
-	/** Whether a call of the handler has not returned. */
+	/** Whether a call of a handler has not returned. */
 	boolean busy() {
-		return running()
-				&& (!this.own.running.isEmpty() || (this.singleJobs != null && !this.singleJobs.running.isEmpty()));
+		return running() && this.services.values().stream().anyMatch((calls) -> !calls.running.isEmpty());
 	}
 
 	void close() {
@@ -273,21 +300,27 @@ public final class SimulatedParticipant {
 				this.given.put(shard.id(), shard);
 				SimulatedParticipant.this.cluster.checkAfterStep();
 			}
-			SimulatedParticipant.this.cluster.told(SimulatedParticipant.this.id, invoke);
+			SimulatedParticipant.this.cluster.told(SimulatedParticipant.this, invoke);
 			this.running.put(invoke.invocationId(), invoke);
-			byte[] left = null;
-			String error = null;
-			try {
-				left = call(invoke, shard);
-			}
-			catch (Exception ex) {
-				error = String.valueOf(ex);
-			}
-			ServiceEvent.InvocationDone done = new ServiceEvent.InvocationDone(invoke.invocationId(), error, left);
+			ServiceEvent.InvocationDone done = resultOf(invoke);
+
 			SimulatedParticipant.this.process.site()
 				.time()
 				.after(SimulatedParticipant.this.handlerTime.toNanos(),
 						() -> SimulatedParticipant.this.process.run(() -> done(done)));
+		}
+
+		private ServiceEvent.InvocationDone resultOf(Invoke invoke) {
+			try {
+				// a state without a place is no failure of the handler
+				byte[] left = (invoke.call() == Call.KEEP) ? call(invoke, invoke.shard())
+						: watch("The handler's " + invoke.call(), invoke.shard(), () -> call(invoke, invoke.shard()));
+				return new ServiceEvent.InvocationDone(invoke.invocationId(), null, left);
+			}
+			catch (Exception | Error ex) {
+				return new ServiceEvent.InvocationDone(invoke.invocationId(), String.valueOf(ex), null,
+						ex instanceof HandoffBlockedException);
+			}
 		}
 
 		private byte[] call(Invoke invoke, Shard shard) throws Exception {
@@ -334,12 +367,12 @@ public final class SimulatedParticipant {
 			Map<String, ShardLoad> loads = new TreeMap<>();
 			for (Shard shard : shards) {
 				try {
-					ShardLoad load = this.callback.load(shard);
+					ShardLoad load = watch("@OnShardLoad", shard, () -> this.callback.load(shard));
 					if (!load.equals(ShardLoad.none())) {
 						loads.put(shard.id(), load);
 					}
 				}
-				catch (Exception ex) {
+				catch (Exception | Error ex) {
 					SimulatedParticipant.this.cluster.note(SimulatedParticipant.this.id,
 							"cannot tell the load of " + shard.id() + ": " + ex);
 				}

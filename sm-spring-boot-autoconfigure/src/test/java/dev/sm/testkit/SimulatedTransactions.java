@@ -2,6 +2,7 @@ package dev.sm.testkit;
 
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
@@ -15,10 +16,10 @@ import dev.sm.transaction.FencedTransactions;
  */
 final class SimulatedTransactions implements FencedTransactions {
 
-	private final Map<String, Long> epochs = new HashMap<>();
+	private final Map<List<String>, Long> epochs = new HashMap<>();
 
 	void raise(Shard shard) {
-		this.epochs.merge(shard.id(), shard.epoch(), Math::max);
+		this.epochs.merge(List.of(shard.service(), shard.id()), shard.epoch(), Math::max);
 	}
 
 	@Override
@@ -40,7 +41,7 @@ final class SimulatedTransactions implements FencedTransactions {
 	@Override
 	public void join(Shard shard) {
 		shard.requireHeld();
-		if (this.epochs.getOrDefault(shard.id(), 0L) > shard.epoch()) {
+		if (this.epochs.getOrDefault(List.of(shard.service(), shard.id()), 0L) > shard.epoch()) {
 			throw new ShardNotHeldException(shard.service(), shard.id(), shard.epoch());
 		}
 	}

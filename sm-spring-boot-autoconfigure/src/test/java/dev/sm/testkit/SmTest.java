@@ -12,8 +12,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * Gives each test of a class its own {@link SimulatedCluster}, which calls your
  * {@link dev.sm.handler.ShardHandler} beans in one thread and in virtual time. Methods
- * take the cluster, and its {@link VirtualClock}, as parameters. A run of a job that
- * throws fails the test, unless it calls {@link SimulatedCluster#allowFailedRuns()}.
+ * take the cluster, and its {@link VirtualClock}, as parameters. A job or handler that
+ * throws fails the test, unless it calls {@link SimulatedCluster#allowFailures()}.
  * <p>
  * Each participant gets beans of its own, in an application context of its own. Beans
  * that all of them share, such as a fake of a database, are those of the test's
@@ -40,13 +40,16 @@ public @interface SmTest {
 	String[] properties() default {};
 
 	/**
-	 * The service whose shards the handler is for.
+	 * The application's service. By default {@code sm.service} or
+	 * {@code spring.application.name}, else that of a sole handler with fixed shards,
+	 * else {@code test}. Handlers may name other services.
 	 * @return the name of the service; also that of handlers that name none
 	 */
-	String service() default "test";
+	String service() default "";
 
 	/**
-	 * How many fixed shards there are, {@code "0"} and up.
+	 * How many fixed shards each service without {@code @ShardIds} has, {@code "0"} and
+	 * up.
 	 * @return their number
 	 */
 	int shards() default 8;

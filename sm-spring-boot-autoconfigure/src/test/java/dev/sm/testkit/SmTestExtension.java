@@ -1,15 +1,21 @@
 package dev.sm.testkit;
 
+import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
-import dev.sm.internal.handler.ShardHandlers;
 import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.BeforeTestExecutionCallback;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+import org.junit.platform.commons.support.AnnotationSupport;
 
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.ApplicationContext;
@@ -22,12 +28,21 @@ import org.springframework.test.context.junit.jupiter.SpringExtension;
 /**
  * What {@link SmTest} stands for.
  */
-final class SmTestExtension implements BeforeEachCallback, AfterEachCallback, ParameterResolver {
+final class SmTestExtension
+		implements InvocationInterceptor, BeforeTestExecutionCallback, AfterEachCallback, ParameterResolver {
 
 	private static final Namespace NAMESPACE = Namespace.create(SmTestExtension.class);
 
+	/** After the callbacks of all extensions, so that {@code @Sql} has run. */
 	@Override
-	public void beforeEach(ExtensionContext context) {
+	public void interceptBeforeEachMethod(Invocation<Void> invocation, ReflectiveInvocationContext<Method> method,
+			ExtensionContext context) throws Throwable {
+		cluster(context);
+		invocation.proceed();
+	}
+
+	@Override
+	public void beforeTestExecution(ExtensionContext context) {
 		cluster(context);
 	}
 
@@ -57,19 +72,23 @@ final class SmTestExtension implements BeforeEachCallback, AfterEachCallback, Pa
 	}
 
 	private static SimulatedCluster create(ExtensionContext context) {
-		Class<?> test = context.getRequiredTestClass();
-		SmTest annotation = AnnotatedElementUtils.findMergedAnnotation(test, SmTest.class);
-		for (Class<?> outer = test; annotation == null; outer = outer.getEnclosingClass()) {
-			annotation = AnnotatedElementUtils.findMergedAnnotation(outer, SmTest.class);
-		}
-		int shards = Stream.of(annotation.value()).anyMatch(ShardHandlers::namesShards) ? 0 : annotation.shards();
+		SmTest annotation = outwards(context)
+			.map((each) -> AnnotatedElementUtils.findMergedAnnotation(each.getRequiredTestClass(), SmTest.class))
+			.filter(Objects::nonNull)
+			.findFirst()
+			.orElseThrow();
+		ApplicationContext parent = outwards(context).filter((each) -> usesSpring(each.getRequiredTestClass()))
+			.findFirst()
+			.map(SpringExtension::getApplicationContext)
+			.orElse(null);
+
 		SimulatedCluster cluster = SimulatedCluster.builder()
-			.service(annotation.service(), shards)
+			.service(annotation.service(), annotation.shards())
 			.handlerTimeout(duration(annotation.handlerTimeout()))
 			.recoveryGrace(duration(annotation.recoveryGrace()))
 			.sessionTtl(duration(annotation.sessionTtl()))
 			.seed(annotation.seed())
-			.beans(parent(test, context), annotation.value())
+			.beans(parent, annotation.value())
 			.properties(annotation.properties())
 			.build();
 		// before the start, so that it is closed if that fails
@@ -83,11 +102,18 @@ final class SmTestExtension implements BeforeEachCallback, AfterEachCallback, Pa
 		return cluster;
 	}
 
-	/** The test's own application context, if there is one. */
-	private static ApplicationContext parent(Class<?> test, ExtensionContext context) {
-		boolean spring = TestContextAnnotationUtils.hasAnnotation(test, ContextConfiguration.class)
-				|| TestContextAnnotationUtils.hasAnnotation(test, BootstrapWith.class);
-		return spring ? SpringExtension.getApplicationContext(context) : null;
+	/** A nested class may run inside a subclass of the class that declares it. */
+	private static Stream<ExtensionContext> outwards(ExtensionContext context) {
+		return Stream.iterate(context, (each) -> each.getTestClass().isPresent(),
+				(each) -> each.getParent().orElseThrow());
+	}
+
+	private static boolean usesSpring(Class<?> test) {
+		return TestContextAnnotationUtils.hasAnnotation(test, ContextConfiguration.class)
+				|| TestContextAnnotationUtils.hasAnnotation(test, BootstrapWith.class)
+				|| AnnotationSupport.findRepeatableAnnotations(test, ExtendWith.class)
+					.stream()
+					.anyMatch((extensions) -> List.of(extensions.value()).contains(SpringExtension.class));
 	}
 
 	private static Duration duration(String text) {

@@ -16,7 +16,7 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Method of a handler bean, which sm calls with the arguments that it declares.
  */
-record HandlerMethod(Object bean, Method method) {
+record HandlerMethod(Object bean, Method method, HandlerFailures failures) {
 
 	HandlerMethod {
 		ReflectionUtils.makeAccessible(method);
@@ -32,6 +32,7 @@ record HandlerMethod(Object bean, Method method) {
 			return this.method.invoke(this.bean, arguments(shard, state));
 		}
 		catch (InvocationTargetException ex) {
+			this.failures.threw(name(), shard, ex.getTargetException());
 			throw unwrap(ex);
 		}
 	}

@@ -51,6 +51,11 @@ public final class ShardHandlers {
 	 */
 	public static ShardHandlers of(ListableBeanFactory beanFactory, String defaultService,
 			Supplier<TaskScheduler> scheduler, ShardStates states) {
+		return of(beanFactory, defaultService, scheduler, states, HandlerFailures.IGNORED);
+	}
+
+	public static ShardHandlers of(ListableBeanFactory beanFactory, String defaultService,
+			Supplier<TaskScheduler> scheduler, ShardStates states, HandlerFailures failures) {
 		ShardHandlerBeans beans = new ShardHandlerBeans(beanFactory);
 		Map<String, ShardCallback> callbacks = new TreeMap<>();
 		MemoryStates memory = beanFactory.getBeanProvider(MemoryStates.class).getIfAvailable();
@@ -62,7 +67,7 @@ public final class ShardHandlers {
 			Class<?> type = beans.type(bean);
 			String description = "bean '" + name + "' of class " + type.getName();
 			String service = beans.service(name, type, defaultService);
-			HandlerMethods methods = new HandlerMethods(type, bean);
+			HandlerMethods methods = new HandlerMethods(type, bean, failures);
 			ShardCallback callback = new BeanShardCallback(service, description, methods, scheduler, states,
 					new ShardResources(beans.factory()), new KeyedPart(service.equals(defaultService) ? memory : null));
 			ShardCallback other = callbacks.put(service, callback);
@@ -92,8 +97,9 @@ public final class ShardHandlers {
 	 */
 	public static ShardCallback withoutHandler(ListableBeanFactory beanFactory, String defaultService,
 			Supplier<TaskScheduler> scheduler, ShardStates states) {
-		return new BeanShardCallback(defaultService, "of keyed states", new HandlerMethods(Object.class, new Object()),
-				scheduler, states, new ShardResources(new ShardHandlerBeans(beanFactory).factory()),
+		return new BeanShardCallback(defaultService, "of keyed states",
+				new HandlerMethods(Object.class, new Object(), HandlerFailures.IGNORED), scheduler, states,
+				new ShardResources(new ShardHandlerBeans(beanFactory).factory()),
 				new KeyedPart(beanFactory.getBeanProvider(MemoryStates.class).getIfAvailable()));
 	}
 
@@ -101,7 +107,7 @@ public final class ShardHandlers {
 	 * Whether a handler defines the shards, so that its service has no fixed ones.
 	 * @return whether it has a method with {@link ShardIds}
 	 */
-	public static boolean namesShards(Class<?> type) {
+	private static boolean namesShards(Class<?> type) {
 		return !MethodIntrospector.selectMethods(type, (MethodFilter) HandlerEvent.IDS::isOn).isEmpty();
 	}
 

@@ -1,6 +1,7 @@
 package dev.sm.internal.job;
 
 import dev.sm.job.JobRun;
+import dev.sm.shard.Shard;
 
 /** Threads and monotonic time for jobs; the test kit has its own. Thread-safe. */
 public interface JobPlatform {
@@ -21,6 +22,10 @@ public interface JobPlatform {
 
 	/** Lets the test kit see what a run has thrown. */
 	default void threw(JobRun run, Throwable error) {
+	}
+
+	/** Lets the test kit see why a job has no schedule for a shard. */
+	default void scheduleFailed(String job, Shard shard, Throwable error) {
 	}
 
 }

@@ -126,11 +126,15 @@ final class JobRunner {
 		}
 		catch (Throwable ex) {
 			error = ex;
-			this.platform.threw(argument, ex);
 		}
 		this.calls.remove(run);
-		boolean interrupted = Thread.interrupted();
-		return (error == null && interrupted) ? new InterruptedException("the run ended with an interrupt") : error;
+		if (Thread.interrupted() && error == null) {
+			error = new InterruptedException("the run ended with an interrupt");
+		}
+		if (error != null) {
+			this.platform.threw(argument, error);
+		}
+		return error;
 	}
 
 	/** The fence may know of a next owner before this instance does. */

@@ -67,6 +67,7 @@ class MemoryStateTests {
 	@Test
 	void aHandlerThatFailsLosesNoKeyedState(SimulatedCluster cluster) {
 		counts(cluster, "p1").update("a", (none) -> 7);
+		cluster.allowFailures();
 		handler(cluster, "p1").failsToDrop = true;
 		cluster.start("p2").bean(Handler.class).failingAdds = 1;
 		cluster.drain("p1");
