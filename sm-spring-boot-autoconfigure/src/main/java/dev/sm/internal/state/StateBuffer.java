@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,11 +69,13 @@ public final class StateBuffer extends OutputStream {
 			// a snapshot that goes on after its timeout must not fill the heap
 			return;
 		}
-		this.digest.update(bytes, offset, count);
+		Objects.checkFromIndexSize(offset, count, bytes.length);
 		int end = offset + count;
 		for (int at = offset; at < end;) {
 			int part = Math.min(PIECE_SIZE - this.rest.size(), end - at);
 			this.rest.write(bytes, at, part);
+			// the copy, because the caller's array may change meanwhile
+			this.rest.digestLast(part, this.digest);
 			at += part;
 			if (this.rest.size() == PIECE_SIZE) {
 				append(this.rest.toByteArray());
@@ -226,6 +229,10 @@ public final class StateBuffer extends OutputStream {
 
 	/** Buffer in memory whose bytes can be read without a copy. */
 	private static final class Rest extends ByteArrayOutputStream {
+
+		void digestLast(int length, MessageDigest digest) {
+			digest.update(this.buf, this.count - length, length);
+		}
 
 		int read(int from, byte[] target, int offset, int wanted) {
 			int read = Math.min(wanted, this.count - from);

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -193,6 +194,17 @@ class StateFaultsTests {
 		this.store.failures.set(2);
 		next.taken(SHARD, handed, true);
 		Awaitility.await().until(() -> this.store.state != null);
+	}
+
+	@Test
+	void arrayThatChangesWhileItIsWrittenFitsItsChecksum() throws Exception {
+		byte[] live = STATE.clone();
+		StateBuffer state = new StateBuffer();
+		CompletableFuture<Void> written = CompletableFuture.runAsync(() -> state.write(live, 0, live.length));
+		while (!written.isDone()) {
+			live[live.length / 2]++;
+		}
+		assertThat(state.checksum()).isEqualTo(ShardStatesTests.buffer(read(state)).checksum());
 	}
 
 	/** A snapshot may go on after its timeout. */
