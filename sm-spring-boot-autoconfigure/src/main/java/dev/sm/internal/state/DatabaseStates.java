@@ -13,6 +13,8 @@ import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -26,7 +28,13 @@ import org.springframework.transaction.support.TransactionTemplate;
  */
 public final class DatabaseStates implements StateStore {
 
+	private static final Logger logger = LoggerFactory.getLogger(ShardStates.class);
+
 	private static final String SHARD = " where service = ? and shard = ?";
+
+	private static final String PIECE = SHARD + " and epoch = ? and piece = ?";
+
+	private static final int TIMEOUT_SECONDS = 30;
 
 	private final JdbcTemplate jdbc;
 
@@ -36,7 +44,7 @@ public final class DatabaseStates implements StateStore {
 
 	/**
 	 * Creates a store.
-	 * @param dataSource the database: PostgreSQL, MySQL, MariaDB, H2 or HSQLDB
+	 * @param dataSource the database: PostgreSQL, MySQL, MariaDB or H2
 	 * @throws IllegalStateException if the database or the table is not available
 	 */
 	public DatabaseStates(DataSource dataSource, Schema schema) {
@@ -45,6 +53,10 @@ public final class DatabaseStates implements StateStore {
 		this.table = schema.named("sm_shard_state");
 		try (Connection connection = dataSource.getConnection()) {
 			schema.prepare(connection, Schema.Script.STATE);
+			// H2 would keep it for the application's statements, and has a lock timeout
+			if (!"H2".equals(connection.getMetaData().getDatabaseProductName())) {
+				this.jdbc.setQueryTimeout(TIMEOUT_SECONDS);
+			}
 		}
 		catch (SQLException ex) {
 			throw new IllegalStateException("the database for the state of shards failed: " + ex.getMessage(), ex);
@@ -66,25 +78,47 @@ public final class DatabaseStates implements StateStore {
 		catch (UncheckedIOException ex) {
 			throw ex.getCause();
 		}
+		deleteEarlier(shard);
 	}
 
-	private void write(Shard shard, InputStream state) {
-		// Row by row: MySQL locks the gaps of a range, and writes of different shards
-		// deadlock. Read committed would not work with binlog_format=STATEMENT.
+	/** Leaves the rows that a paused owner has locked to a later save. */
+	private void deleteEarlier(Shard shard) {
+		String lock = "select piece from " + this.table + PIECE + " for update skip locked";
+		try {
+			this.transactions.executeWithoutResult((status) -> keys(shard, "epoch < ?").stream()
+				.filter((key) -> !this.jdbc.queryForList(lock, key).isEmpty())
+				.forEach(this::delete));
+		}
+		catch (DataAccessException | TransactionException ex) {
+			logger.warn("Could not delete the earlier states of shard '{}'. Its next save tries again: {}", shard.id(),
+					ex.toString());
+		}
+	}
+
+	private List<Object[]> keys(Shard shard, String epochs) {
 		String service = PortableName.of(shard.service());
 		String id = PortableName.of(shard.id());
-		List<Object[]> pieces = this.jdbc.query("select epoch, piece from " + this.table + SHARD + " and epoch <= ?",
+		return this.jdbc.query("select epoch, piece from " + this.table + SHARD + " and " + epochs,
 				(row, number) -> new Object[] { service, id, row.getLong(1), row.getInt(2) }, service, id,
 				shard.epoch());
-		pieces.forEach(
-				(key) -> this.jdbc.update("delete from " + this.table + SHARD + " and epoch = ? and piece = ?", key));
+	}
+
+	private void delete(Object[] key) {
+		// Row by row: MySQL locks the gaps of a range, and writes of different shards
+		// deadlock. Read committed would not work with binlog_format=STATEMENT.
+		this.jdbc.update("delete from " + this.table + PIECE, key);
+	}
+
+	/** Touches only the rows of its own epoch, so that it waits for no other owner. */
+	private void write(Shard shard, InputStream state) {
+		keys(shard, "epoch = ?").forEach(this::delete);
 		try {
 			int count = 0;
 			byte[] piece = state.readNBytes(StatePieces.SIZE);
 			do {
 				this.jdbc.update(
 						"insert into " + this.table + " (service, shard, epoch, piece, data) values (?, ?, ?, ?, ?)",
-						service, id, shard.epoch(), count++, piece);
+						PortableName.of(shard.service()), PortableName.of(shard.id()), shard.epoch(), count++, piece);
 				piece = state.readNBytes(StatePieces.SIZE);
 			}
 			while (piece.length > 0);
@@ -111,8 +145,7 @@ public final class DatabaseStates implements StateStore {
 	}
 
 	private byte @Nullable [] piece(Shard shard, long epoch, int piece) {
-		List<byte[]> found = this.jdbc.queryForList(
-				"select data from " + this.table + SHARD + " and epoch = ? and piece = ?", byte[].class,
+		List<byte[]> found = this.jdbc.queryForList("select data from " + this.table + PIECE, byte[].class,
 				PortableName.of(shard.service()), PortableName.of(shard.id()), epoch, piece);
 		return found.isEmpty() ? null : found.get(0);
 	}

@@ -33,7 +33,12 @@ final class StatePieces implements Enumeration<InputStream> {
 	 */
 	static @Nullable InputStream open(IntFunction<byte @Nullable []> pieces) {
 		StatePieces all = new StatePieces(pieces);
-		return (all.next != null) ? new SequenceInputStream(all) : null;
+		return (all.next == null) ? null : new SequenceInputStream(all) {
+			@Override
+			public void close() {
+				// the superclass would fetch all remaining pieces
+			}
+		};
 	}
 
 	@Override

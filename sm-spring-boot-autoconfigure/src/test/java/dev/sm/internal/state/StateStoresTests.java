@@ -3,11 +3,15 @@ package dev.sm.internal.state;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.fixture.DatabaseServerFixture;
@@ -19,6 +23,8 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -40,6 +46,7 @@ class StateStoresTests {
 		dataSource.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;IGNORECASE=TRUE");
 		new DatabaseStates(dataSource, new Schema("SM_", true));
 		keepsTheLatest(new DatabaseStates(dataSource, new Schema("SM_", true)));
+		savesBesideAPausedOwner(dataSource);
 	}
 
 	@Test
@@ -54,8 +61,35 @@ class StateStoresTests {
 				dataSource.setPassword(server.password());
 				writesTwoShardsAtOnce(new DatabaseStates(dataSource, new Schema("SM_", true)));
 				keepsTheLatest(new DatabaseStates(dataSource, new Schema("SM_", true)));
+				savesBesideAPausedOwner(dataSource);
 			}
 		}
+	}
+
+	@Test
+	void readingTheStartOfAStateDoesNotFetchTheRest() throws IOException {
+		AtomicInteger fetched = new AtomicInteger();
+		StatePieces.open((piece) -> (fetched.incrementAndGet() < 100) ? new byte[1] : null).close();
+		assertThat(fetched).hasValueLessThan(3);
+	}
+
+	private static void savesBesideAPausedOwner(DataSource dataSource) throws IOException {
+		StateStore store = new DatabaseStates(dataSource, new Schema("SM_", true));
+		put(store, 1000, new byte[2 * StatePieces.SIZE]);
+		store.put(shard(1000),
+				new SequenceInputStream(new ByteArrayInputStream(new byte[StatePieces.SIZE + 1]), new InputStream() {
+					@Override
+					public int read() {
+						assertTimeoutPreemptively(Duration.ofSeconds(10), () -> put(store, 1001, new byte[] { 2 }));
+						return -1;
+					}
+				}));
+		assertThat(read(store)).containsExactly(2);
+		put(store, 1001, new byte[] { 3 });
+		assertThat(new JdbcTemplate(dataSource).queryForList(
+				"select epoch from " + new Schema("SM_", true).named("sm_shard_state") + " where epoch >= 1000",
+				Long.class))
+			.containsExactly(1001L);
 	}
 
 	static void keepsTheLatest(StateStore store) throws IOException {
