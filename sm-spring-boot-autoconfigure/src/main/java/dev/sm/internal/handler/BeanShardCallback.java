@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -77,8 +78,7 @@ final class BeanShardCallback implements ShardCallback {
 	}
 
 	private byte[] offer(String shardId, boolean download) throws Exception {
-		AddedShard added = this.added.get(shardId);
-		ShardSnapshots snapshots = (added != null) ? added.snapshots() : null;
+		ShardSnapshots snapshots = snapshots(shardId);
 		return (snapshots != null) ? snapshots.offer(download) : new byte[0];
 	}
 
@@ -99,7 +99,7 @@ final class BeanShardCallback implements ShardCallback {
 				this.stateMethods.take(shard, state);
 			}
 		}
-		catch (IOException ex) {
+		catch (IOException | RuntimeException ex) {
 			for (Throwable cause = ex; cause != null; cause = cause.getCause()) {
 				if (cause instanceof SQLException) {
 					throw new HandoffBlockedException("the database of its state fails: " + cause.getMessage(), ex);
@@ -146,6 +146,18 @@ final class BeanShardCallback implements ShardCallback {
 		if (snapshots != null) {
 			snapshots.start(this.scheduler.get());
 		}
+	}
+
+	/** A snapshot in progress must not use up the timeout of the drop. */
+	@Override
+	public CompletionStage<?> quiesce(Shard shard) {
+		ShardSnapshots snapshots = snapshots(shard.id());
+		return (snapshots != null) ? snapshots.quiesce(shard.epoch()) : ShardCallback.super.quiesce(shard);
+	}
+
+	private @Nullable ShardSnapshots snapshots(String shardId) {
+		AddedShard added = this.added.get(shardId);
+		return (added != null) ? added.snapshots() : null;
 	}
 
 	@Override

@@ -4,6 +4,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.function.BooleanSupplier;
 
@@ -56,7 +60,10 @@ final class ShardSnapshots {
 
 	private Instant checkedUntil = Instant.MIN;
 
-	private boolean stopped;
+	private volatile boolean stopped;
+
+	/** Completes when the snapshot in progress has ended. */
+	private volatile CompletableFuture<Boolean> ended = CompletableFuture.completedFuture(true);
 
 	ShardSnapshots(Shard shard, Writer writer, KeyedEntries entries, BooleanSupplier idle, ShardStates states) {
 		this.idle = idle;
@@ -76,7 +83,7 @@ final class ShardSnapshots {
 
 	private void run(boolean save) {
 		try {
-			StateBuffer state = take(save);
+			StateBuffer state = this.<@Nullable StateBuffer>alone(() -> take(save));
 			if (state != null) {
 				// without the lock, so that a handoff does not wait for the state store
 				save(state);
@@ -87,8 +94,19 @@ final class ShardSnapshots {
 		}
 	}
 
+	/** Either the work sees that it is stopped, or {@link #quiesce} sees the work. */
+	private synchronized <T extends @Nullable Object> T alone(Callable<T> work) throws Exception {
+		this.ended = new CompletableFuture<>();
+		try {
+			return work.call();
+		}
+		finally {
+			this.ended.complete(true);
+		}
+	}
+
 	/** Returns a snapshot if there is one to save. */
-	private synchronized @Nullable StateBuffer take(boolean save) throws Exception {
+	private @Nullable StateBuffer take(boolean save) throws Exception {
 		// an add that does not count may have loaded only a part
 		if (!isActive() || !Tenure.isAccepted(this.shard)) {
 			return null;
@@ -125,7 +143,11 @@ final class ShardSnapshots {
 	 * @param download whether the next owner wants a snapshot of the entries
 	 * @return the reference to the snapshot, or no bytes
 	 */
-	synchronized byte[] offer(boolean download) throws Exception {
+	byte[] offer(boolean download) throws Exception {
+		return alone(() -> checkAndOffer(download));
+	}
+
+	private byte[] checkAndOffer(boolean download) throws Exception {
 		if (!isActive()) {
 			return new byte[0];
 		}
@@ -180,9 +202,10 @@ final class ShardSnapshots {
 			return this.writer.write(target);
 		}
 		catch (Exception ex) {
+			Throwable cause = (ex instanceof ExecutionException && ex.getCause() != null) ? ex.getCause() : ex;
 			this.states.report()
-				.blocked(this.shard, "@OnShardSnapshot fails with " + ex.getClass().getSimpleName()
-						+ ". A restart would lose the state", ex);
+				.blocked(this.shard, "@OnShardSnapshot fails with " + cause.getClass().getSimpleName()
+						+ ". A restart would lose the state", cause);
 			throw ex;
 		}
 	}
@@ -193,6 +216,15 @@ final class ShardSnapshots {
 			this.offered = null;
 			this.entries.forgetSnapshot();
 		}
+	}
+
+	/** Takes no further snapshot, and tells when the one in progress has ended. */
+	CompletionStage<?> quiesce(long epoch) {
+		// a job may end so late that the shard was added again
+		if (epoch == this.shard.epoch()) {
+			this.stopped = true;
+		}
+		return this.ended;
 	}
 
 	/**

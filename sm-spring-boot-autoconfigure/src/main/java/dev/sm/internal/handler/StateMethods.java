@@ -356,12 +356,13 @@ final class StateMethods {
 		if (!this.methods.containsKey(HandlerEvent.SNAPSHOT) || !(scheduler instanceof Executor threads)) {
 			return snapshot(shard, target);
 		}
+		SnapshotStream stream = new SnapshotStream(target);
 		FutureTask<Boolean> result = new FutureTask<>(() -> {
 			if (!this.snapshotting.add(shard.id())) {
 				throw new TimeoutException("an earlier snapshot has not returned");
 			}
 			try {
-				return snapshot(shard, target);
+				return snapshot(shard, stream);
 			}
 			finally {
 				this.snapshotting.remove(shard.id());
@@ -375,6 +376,7 @@ final class StateMethods {
 			throw (ex.getCause() instanceof Exception cause) ? cause : ex;
 		}
 		finally {
+			stream.ended = true;
 			result.cancel(true);
 		}
 	}
@@ -410,6 +412,32 @@ final class StateMethods {
 	private @Nullable Type stateType(HandlerEvent event) {
 		HandlerMethod method = this.methods.get(event);
 		return (method != null) ? method.stateType() : null;
+	}
+
+	/** Stream that stops a snapshot that ignores its interrupt. */
+	private static final class SnapshotStream extends OutputStream {
+
+		private final OutputStream target;
+
+		private volatile boolean ended;
+
+		private SnapshotStream(OutputStream target) {
+			this.target = target;
+		}
+
+		@Override
+		public void write(int b) throws IOException {
+			write(new byte[] { (byte) b }, 0, 1);
+		}
+
+		@Override
+		public void write(byte[] bytes, int offset, int count) throws IOException {
+			if (this.ended) {
+				throw new IOException("the snapshot has returned, or exceeded 'sm.shards.handler-timeout'");
+			}
+			this.target.write(bytes, offset, count);
+		}
+
 	}
 
 }

@@ -1,7 +1,6 @@
 package dev.sm.internal.job;
 
 import java.util.Collection;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import dev.sm.internal.ownership.HandoffSupport;
@@ -35,7 +34,8 @@ record JobCallback(ShardCallback handler, JobDriver driver, Offer offered) imple
 
 	@Override
 	public CompletionStage<?> quiesce(Shard shard) {
-		return CompletableFuture.allOf(this.driver.quiesce(shard), this.handler.quiesce(shard).toCompletableFuture());
+		// in this order, so that snapshots go on during a long run
+		return this.driver.quiesce(shard).thenCompose((quiet) -> this.handler.quiesce(shard));
 	}
 
 	@Override
