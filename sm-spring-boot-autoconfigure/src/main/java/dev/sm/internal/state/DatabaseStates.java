@@ -132,7 +132,9 @@ public final class DatabaseStates implements StateStore {
 	public @Nullable InputStream get(Shard shard) throws IOException {
 		try {
 			Long epoch = last(shard);
-			return (epoch != null) ? StatePieces.open((piece) -> piece(shard, epoch, piece)) : null;
+			InputStream state = (epoch != null) ? StatePieces.open((piece) -> piece(shard, epoch, piece)) : null;
+			// a later owner may have replaced it between the two statements
+			return (state != null || epoch == null || epoch.equals(last(shard))) ? state : get(shard);
 		}
 		catch (DataAccessException ex) {
 			throw new IOException("the database cannot be read: " + ex.getMessage(), ex);
