@@ -145,7 +145,7 @@ final class Reasons {
 					+ " has weight 0";
 		}
 		if (allowed == 0) {
-			return "failed on every eligible participant";
+			return "no eligible participant is left to try";
 		}
 		return (active == 0) ? eligible(allowed, "draining") : eligible(active, "full (max-shards)");
 	}

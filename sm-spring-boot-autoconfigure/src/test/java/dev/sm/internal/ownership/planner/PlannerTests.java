@@ -175,7 +175,7 @@ class PlannerTests {
 	void shardThatFailedEverywhereIsUnplaced() {
 		this.given.shards(1).participants(participant("a")).owner("s1", "a");
 		this.given.excluded.put("s1", Set.of("a"));
-		assertThat(this.given.plan().unplaced()).containsEntry("s1", "failed on every eligible participant");
+		assertThat(this.given.plan().unplaced()).containsEntry("s1", "no eligible participant is left to try");
 	}
 
 	@Test
