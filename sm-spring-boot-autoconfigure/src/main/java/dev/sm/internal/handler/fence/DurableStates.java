@@ -383,21 +383,25 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 				throw new IllegalTransactionStateException("State '" + this.id.state()
 						+ "' cannot be updated in a read-only transaction. Remove 'readOnly', or update it outside");
 			}
-			// throws if the time is over
-			int secondsLeft = transaction.holder().hasTimeout() ? transaction.holder().getTimeToLiveInSeconds()
-					: Integer.MAX_VALUE;
-			try (KeyLocks.Lock claim = lock(DurableStates.this.claims)) {
-				Pending pending = new Pending(transaction.connection(), joined, secondsLeft);
+			Duration wait = Duration.ofSeconds(Math.min(TIMEOUT.toSeconds(), secondsLeft(transaction)));
+			try (KeyLocks.Lock claim = DurableStates.this.claims.lock(this.id.state(), this.id.key(), wait)) {
+				Pending pending = new Pending(transaction, joined);
 				transaction.writes().add(pending);
 				this.memory.unload(this.id);
 				return pending;
 			}
 		}
 
+		/** Throws if the time is over. */
+		private static int secondsLeft(Open transaction) {
+			return transaction.holder().hasTimeout() ? transaction.holder().getTimeToLiveInSeconds()
+					: Integer.MAX_VALUE;
+		}
+
 		private @Nullable V updateInTransaction(UnaryOperator<@Nullable V> change, boolean joined) {
 			Pending pending = begin(joined);
 			try {
-				Stored current = pending.lock(pending.secondsLeft);
+				Stored current = pending.lock(secondsLeft(pending.transaction));
 				V value;
 				Stored next;
 				try {
@@ -410,6 +414,8 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 					}
 					throw ex;
 				}
+				// the change may have used up the time
+				secondsLeft(pending.transaction);
 				pending.store(next);
 				// a snapshot cannot prove that a removal has outlived all savepoints
 				pending.written = (value != null || !joined) ? loaded(next, value) : null;
@@ -504,16 +510,16 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 
 			private final boolean joined;
 
-			private final int secondsLeft;
+			private final Open transaction;
 
 			private long lockedVersion;
 
 			private @Nullable Loaded written;
 
-			Pending(Connection connection, boolean joined, int secondsLeft) {
-				this.connection = connection;
+			Pending(Open transaction, boolean joined) {
+				this.connection = transaction.connection();
 				this.joined = joined;
-				this.secondsLeft = secondsLeft;
+				this.transaction = transaction;
 			}
 
 			Stored lock(int seconds) throws SQLException {

@@ -154,6 +154,14 @@ class DurableStatesTests {
 				.withThrowableOfType(ExecutionException.class);
 		});
 		assertThat(this.texts.get("busy")).isEqualTo("first");
+		// https://github.com/hazelcast/hazelcast/issues/8793
+		this.texts.update("busy", (first) -> {
+			assertThat(this.threads.submit(() -> brief.execute((other) -> this.texts.update("busy", (old) -> "late"))))
+				.failsWithin(Duration.ofSeconds(20))
+				.withThrowableOfType(ExecutionException.class);
+			return "second";
+		});
+		assertThat(this.texts.get("busy")).isEqualTo("second");
 	}
 
 	@Test
