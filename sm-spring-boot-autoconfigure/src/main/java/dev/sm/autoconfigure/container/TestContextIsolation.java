@@ -2,10 +2,12 @@ package dev.sm.autoconfigure.container;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.ownership.TestPrefix;
 import dev.sm.internal.ownership.lifecycle.CreatedBeans;
 import dev.sm.internal.ownership.lifecycle.TestMode;
@@ -107,16 +109,18 @@ final class TestContextIsolation implements ContextCustomizerFactory {
 	 */
 	private static void awaitShardsAtEachStart(ConfigurableApplicationContext context, ShardingRuntime runtime) {
 		ShardWait wait = new ShardWait(runtime, context.getBean(SmProperties.class).coordination().startTimeout());
-		runtime.whenJoined(wait::awaitAll);
+		JobRuntime jobs = context.getBean(JobRuntime.class);
+		Consumer<String> await = (service) -> wait.awaitAll(service, () -> jobs.isLoading(service));
+		runtime.whenJoined(await);
 		context.addApplicationListener((event) -> {
 			if ((event instanceof ApplicationReadyEvent ready && ready.getApplicationContext() == context)
 					|| (event instanceof ContextStartedEvent && event.getSource() == context)) {
-				runtime.services().forEach(wait::awaitAll);
+				runtime.services().forEach(await);
 			}
 		});
 		// only a SpringApplication reports that it is ready
 		if (!context.containsLocalBean("springApplicationArguments")) {
-			runtime.services().forEach(wait::awaitAll);
+			runtime.services().forEach(await);
 		}
 	}
 

@@ -23,6 +23,7 @@ import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.coordination.session.BlockingStore;
 import dev.sm.internal.job.machine.Command;
 import dev.sm.internal.job.machine.JobKey;
+import dev.sm.internal.job.machine.JobStateMachine;
 import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ShardCallback;
@@ -61,6 +62,11 @@ public final class JobRuntime implements AutoCloseable {
 	private volatile Map<String, Service> services = Map.of();
 
 	private volatile Clock clock = Clock.system(ZoneId.systemDefault());
+
+	/**
+	 * How many milliseconds the clock was ahead of the system's when it was last read.
+	 */
+	private volatile long clockOffset;
 
 	private volatile boolean searched;
 
@@ -117,6 +123,8 @@ public final class JobRuntime implements AutoCloseable {
 		this.methods = methods;
 		if (!this.enabled) {
 			logSwitchedOff();
+			// sets the first offset
+			wall();
 		}
 		return methods();
 	}
@@ -152,6 +160,12 @@ public final class JobRuntime implements AutoCloseable {
 			this.services.values().forEach((service) -> service.driver.start());
 		}
 		this.started = true;
+	}
+
+	/** Whether the jobs of an added shard of a service have no due times yet. */
+	public boolean isLoading(String service) {
+		Service jobs = this.services.get(service);
+		return jobs != null && jobs.driver.read(JobStateMachine::isLoading);
 	}
 
 	/** Returns how many runs have gone on long after their interrupt. */
@@ -252,7 +266,16 @@ public final class JobRuntime implements AutoCloseable {
 
 	/** A mock has no time until a test gives it one. */
 	private long wall() {
-		return Objects.requireNonNullElseGet(this.clock.instant(), Clock.systemUTC()::instant).toEpochMilli();
+		long wall = Objects.requireNonNullElseGet(this.clock.instant(), Clock.systemUTC()::instant).toEpochMilli();
+		if (!this.enabled) {
+			this.clockOffset = wall - Clock.systemUTC().millis();
+		}
+		return wall;
+	}
+
+	/** With jobs off, nothing waits for the clock, and a test may be stubbing it. */
+	private long backgroundWall() {
+		return this.enabled ? wall() : Clock.systemUTC().millis() + this.clockOffset;
 	}
 
 	@Override
@@ -339,7 +362,8 @@ public final class JobRuntime implements AutoCloseable {
 			// beside the keys of the service, whose watchers need none of this
 			this.driver = new JobDriver(Keys.child(runtime.settings.prefix(), name + ".progress"),
 					jobs.stream().map((method) -> new JobRunner(method, observations, runtime.platform)).toList(),
-					runtime.store, runtime.platform, runtime::wall, runtime.settings.sessionTtl(), this::shards);
+					runtime.store, runtime.platform, runtime::wall, runtime::backgroundWall,
+					runtime.settings.sessionTtl(), this::shards);
 		}
 
 		private static Set<String> ids(Stream<JobMethod> methods) {

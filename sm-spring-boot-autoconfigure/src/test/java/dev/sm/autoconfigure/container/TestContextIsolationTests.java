@@ -1,5 +1,9 @@
 package dev.sm.autoconfigure.container;
 
+import java.time.Clock;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +26,7 @@ import dev.sm.handler.ShardIds;
 import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateReport;
+import dev.sm.job.Jobs;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
 import dev.sm.state.KeyedState;
@@ -164,6 +169,29 @@ class TestContextIsolationTests {
 		assertThat(contextOf(Mocked.class).getBean(ShardManager.class).forService("absent").held()).isEmpty();
 	}
 
+	// https://github.com/spring-projects/spring-framework/issues/25782
+	@Test
+	void clockThatTheTestMovesAtOnceStartsACron() {
+		ApplicationContext context = contextOf(Clocked.class);
+		context.getBean(Nightly.class).now = Nightly.DUE;
+		await().until(() -> Nightly.DUE.equals(context.getBean(Jobs.class).status("nightly").lastSuccess()));
+	}
+
+	// https://github.com/spring-projects/spring-boot/issues/25139
+	@Test
+	void jobsThatAreOffReadTheClockOnlyOnRequest() {
+		ConfigurableApplicationContext context = contextOf(JobsOff.class);
+		Jobs jobs = context.getBean(Jobs.class);
+		Nightly nightly = context.getBean(Nightly.class);
+		assertThat(jobs.status("nightly").nextRun()).isEqualTo(Nightly.DUE);
+		jobs.runNow("nightly");
+		await().until(() -> nightly.now.equals(jobs.status("nightly").lastSuccess()));
+		nightly.reads.set(0);
+		// waits for timers and the store
+		context.stop();
+		assertThat(nightly.reads).hasValue(0);
+	}
+
 	@Test
 	void partOfAnApplicationNeedsNoCacheManager() {
 		assertThat(contextOf(Uncached.class).containsBean("poolCacheCustomizer")).isTrue();
@@ -253,6 +281,39 @@ class TestContextIsolationTests {
 
 	@MockitoBean(types = { Notes.class, ShardedTemplates.class })
 	static class Mocked extends Whole {
+
+	}
+
+	@Import(Nightly.class)
+	static class Clocked extends Seeded {
+
+	}
+
+	@TestPropertySource(properties = "sm.jobs.enabled=false")
+	static class JobsOff extends Clocked {
+
+	}
+
+	static class Nightly {
+
+		static final Instant DUE = Instant.parse("2020-01-01T03:00:00Z");
+
+		final AtomicInteger reads = new AtomicInteger();
+
+		volatile Instant now = DUE.minusMillis(1);
+
+		@Bean
+		Clock clock() {
+			InstantSource source = () -> {
+				this.reads.incrementAndGet();
+				return this.now;
+			};
+			return source.withZone(ZoneOffset.UTC);
+		}
+
+		@ShardScheduled(name = "nightly", cron = "0 0 3 * * *")
+		void run() {
+		}
 
 	}
 

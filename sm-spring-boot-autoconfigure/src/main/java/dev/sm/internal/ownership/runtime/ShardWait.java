@@ -39,9 +39,10 @@ public record ShardWait(ShardingRuntime runtime, Duration timeout) {
 	/**
 	 * Asks the handler of a service for its shards, and waits until each is held or
 	 * cannot be.
+	 * @param jobsLoading whether its jobs still lack due times, which prolongs the wait
 	 * @throws IllegalStateException if that takes too long
 	 */
-	public void awaitAll(String service) {
+	public void awaitAll(String service, BooleanSupplier jobsLoading) {
 		DefaultShardManager manager = this.runtime.owning(service);
 		if (manager == null) {
 			return;
@@ -54,6 +55,14 @@ public record ShardWait(ShardingRuntime runtime, Duration timeout) {
 			throw late(manager, "its @ShardIds method has not returned", HANDLER_ADVICE);
 		}
 		await(manager, (id) -> true, () -> false);
+		long begun = System.nanoTime();
+		while (jobsLoading.getAsBoolean()) {
+			if (isOver(begun)) {
+				throw late(manager, "the coordination store has not reported the progress of their jobs",
+						TestPrefix.CLEANUP_ADVICE);
+			}
+			LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+		}
 	}
 
 	/**
@@ -109,7 +118,7 @@ public record ShardWait(ShardingRuntime runtime, Duration timeout) {
 						describe(missing.get(0)));
 				return;
 			}
-			if (now - begun > this.timeout.toNanos() || Thread.currentThread().isInterrupted()) {
+			if (isOver(begun)) {
 				throw late(manager,
 						missing.isEmpty() ? "the coordination store has not reported them" : describe(missing.get(0)),
 						missing.stream().allMatch((shard) -> shard.state() == ShardState.UNPLACED)
@@ -117,6 +126,10 @@ public record ShardWait(ShardingRuntime runtime, Duration timeout) {
 			}
 			LockSupport.parkNanos(POLL_INTERVAL.toNanos());
 		}
+	}
+
+	private boolean isOver(long begun) {
+		return System.nanoTime() - begun > this.timeout.toNanos() || Thread.currentThread().isInterrupted();
 	}
 
 	private static boolean isExpected(ShardInfo shard) {
