@@ -37,7 +37,7 @@ class CacheConfiguration {
 	@Lazy
 	@ConditionalOnMissingBean(ShardedTemplates.class)
 	@DependsOn("smPropertyEffectCheck") // before the pools wait for the store
-	Pools shardedTemplates(SmProperties properties, CoordinationStore store, ConfigurableApplicationContext context) {
+	Pools smShardedTemplates(SmProperties properties, CoordinationStore store, ConfigurableApplicationContext context) {
 		Pools pools = new PoolsFactory(properties, store, context).create();
 		if (context.isRunning()) {
 			// an operation follows at once, and loading the client must not use up its
@@ -51,7 +51,7 @@ class CacheConfiguration {
 	@Lazy
 	@ConditionalOnSingleCandidate(Pools.class)
 	@ConditionalOnMissingBean
-	PoolMigrations poolMigrations(Pools pools) {
+	PoolMigrations smPoolMigrations(Pools pools) {
 		return pools.migrations();
 	}
 
@@ -59,7 +59,7 @@ class CacheConfiguration {
 	@Lazy
 	@ConditionalOnSingleCandidate(Pools.class)
 	@ConditionalOnMissingBean
-	PoolRefresh poolRefresh(Pools pools, ApplicationContext context, CoordinationStore store) {
+	PoolRefresh smPoolRefresh(Pools pools, ApplicationContext context, CoordinationStore store) {
 		return new ConfiguredPoolRefresh(pools, context, !(store instanceof LocalCoordinationStore));
 	}
 
@@ -71,7 +71,7 @@ class CacheConfiguration {
 		@Bean
 		@Lazy
 		@ConditionalOnMissingBean
-		CacheCodec cacheCodec() {
+		CacheCodec smCacheCodec() {
 			return new JsonCacheCodec();
 		}
 
@@ -84,7 +84,7 @@ class CacheConfiguration {
 
 		@Bean
 		@ConditionalOnMissingBean
-		NearCache.Factory nearCaching() {
+		NearCache.Factory smNearCaching() {
 			return CaffeineNearCaching::new;
 		}
 

@@ -20,13 +20,13 @@ import org.springframework.context.annotation.Configuration;
 class ConsulCoordinationConfiguration {
 
 	@Bean(destroyMethod = "close")
-	ConsulCoordinationStore coordinationStore(SmProperties properties, ApplicationContext context) {
+	ConsulCoordinationStore smCoordinationStore(SmProperties properties, ApplicationContext context) {
 		return new ConsulCoordinationStore(ConsulSettings.of(context, properties.coordination().prefix(),
 				RequestTimeout.of(properties.coordination().sessionTtl())));
 	}
 
 	@Bean
-	ConsulStart consulStart(ConsulCoordinationStore store, SmProperties properties, ApplicationContext context) {
+	ConsulStart smConsulStart(ConsulCoordinationStore store, SmProperties properties, ApplicationContext context) {
 		return new ConsulStart(store, properties.coordination(), context);
 	}
 

@@ -27,13 +27,13 @@ class EtcdCoordinationConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean(EtcdConnectionDetails.class)
-	PropertiesEtcdConnectionDetails etcdConnectionDetails(SmProperties properties,
+	PropertiesEtcdConnectionDetails smEtcdConnectionDetails(SmProperties properties,
 			ObjectProvider<SslBundles> sslBundles) {
 		return new PropertiesEtcdConnectionDetails(properties.coordination().etcd(), sslBundles.getIfAvailable());
 	}
 
 	@Bean(destroyMethod = "close")
-	EtcdCoordinationStore coordinationStore(SmProperties properties, ObjectProvider<EtcdConnectionDetails> details) {
+	EtcdCoordinationStore smCoordinationStore(SmProperties properties, ObjectProvider<EtcdConnectionDetails> details) {
 		List<EtcdConnectionDetails> members = details.orderedStream().toList();
 		EtcdConnectionDetails first = members.get(0);
 		List<URI> endpoints = members.stream().flatMap((member) -> member.getEndpoints().stream()).toList();

@@ -29,7 +29,7 @@ class JdbcCoordinationConfiguration {
 	private static final String DATA_SOURCE = "sm.coordination.jdbc.data-source";
 
 	@Bean(destroyMethod = "close")
-	JdbcCoordinationStore coordinationStore(SmProperties properties, Schema schema, ListableBeanFactory beans) {
+	JdbcCoordinationStore smCoordinationStore(SmProperties properties, Schema schema, ListableBeanFactory beans) {
 		CoordinationProperties coordination = properties.coordination();
 		CoordinationProperties.Jdbc jdbc = coordination.jdbc();
 		try {

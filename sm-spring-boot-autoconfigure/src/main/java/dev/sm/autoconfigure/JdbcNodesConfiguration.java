@@ -39,7 +39,7 @@ class JdbcNodesConfiguration {
 
 	@Bean
 	@Order(Ordered.LOWEST_PRECEDENCE)
-	JdbcNodeFactory jdbcNodeFactory(SmProperties properties, ObjectProvider<Schema> tables,
+	JdbcNodeFactory smJdbcNodeFactory(SmProperties properties, ObjectProvider<Schema> tables,
 			ApplicationContext context) {
 		CacheProperties.Jdbc jdbc = properties.cache().jdbc();
 		CacheProperties.InitializeSchema schema = Objects.requireNonNullElse(jdbc.initializeSchema(),
@@ -57,7 +57,7 @@ class JdbcNodesConfiguration {
 	 * there.
 	 */
 	@Bean
-	DefaultPool databasePool(SmProperties properties, ApplicationContext context) {
+	DefaultPool smDatabasePool(SmProperties properties, ApplicationContext context) {
 		return () -> inDatabase(properties, context);
 	}
 

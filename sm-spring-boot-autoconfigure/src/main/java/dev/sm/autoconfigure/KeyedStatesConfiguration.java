@@ -89,7 +89,7 @@ class KeyedStatesConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	KeyedStates keyedStates(KeyShards shards, MemoryStates memory, StateKinds kinds,
+	KeyedStates smKeyedStates(KeyShards shards, MemoryStates memory, StateKinds kinds,
 			ObjectProvider<DefaultKeyedStates.Durable> durable, BeanFactory beans) {
 		if (TestMode.of(beans) == TestMode.WEB_SLICE) {
 			return new DefaultKeyedStates(shards, memory, kinds::declared, null);

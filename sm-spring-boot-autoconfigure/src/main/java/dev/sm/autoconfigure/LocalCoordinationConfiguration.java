@@ -30,7 +30,7 @@ class LocalCoordinationConfiguration {
 	private static final Logger logger = LoggerFactory.getLogger(LocalCoordinationConfiguration.class);
 
 	@Bean(destroyMethod = "close")
-	LocalCoordinationStore coordinationStore(ApplicationContext context, ObjectProvider<DataSource> dataSources) {
+	LocalCoordinationStore smCoordinationStore(ApplicationContext context, ObjectProvider<DataSource> dataSources) {
 		// a test is the only instance, even if its build runs on Kubernetes
 		if (TestMode.of(context) == TestMode.NONE) {
 			checkSingleInstance(context, dataSources);

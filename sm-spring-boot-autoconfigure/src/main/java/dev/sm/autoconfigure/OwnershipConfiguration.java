@@ -64,7 +64,7 @@ class OwnershipConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	OwnershipSettings ownershipSettings(Environment environment) {
+	OwnershipSettings smOwnershipSettings(Environment environment) {
 		ParticipantProperties participant = this.properties.participant();
 		return new OwnershipSettings(this.properties.coordination().prefix(),
 				Identity.participantId(participant.id(), environment), null, participant.zone(), participant.weight(),
@@ -73,13 +73,13 @@ class OwnershipConfiguration {
 	}
 
 	@Bean
-	OwnedServices ownedServices() {
+	OwnedServices smOwnedServices() {
 		return OwnedServices.of(this.properties, this.service, this.context.getBeanFactory());
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	ShardingRuntime shardingRuntime(CoordinationStore store, OwnershipSettings settings, OwnedServices services,
+	ShardingRuntime smShardingRuntime(CoordinationStore store, OwnershipSettings settings, OwnedServices services,
 			ObjectProvider<StoreDecorator> decorator, Environment environment) {
 		ShardingRuntime runtime = new ShardingRuntime(decorator.getIfAvailable(() -> (same) -> same).decorate(store),
 				settings, services.settings(),
@@ -134,7 +134,7 @@ class OwnershipConfiguration {
 	}
 
 	@Bean
-	OwnershipLifecycle ownershipLifecycle(ShardingRuntime runtime, OwnedServices services, ShardStates states,
+	OwnershipLifecycle smOwnershipLifecycle(ShardingRuntime runtime, OwnedServices services, ShardStates states,
 			SnapshotScheduler snapshots, ApplicationJobs jobs, ObjectProvider<ShardCallInterceptor> interceptors) {
 		ShardCallbacks callbacks = new ShardCallbacks(this.context.getBeanFactory(), this.service, interceptors,
 				snapshots, jobs, states, services.programs());
@@ -143,7 +143,7 @@ class OwnershipConfiguration {
 	}
 
 	@Bean
-	PreStopDelay preStopDelay(ObjectProvider<ApplicationAvailability> availability) {
+	PreStopDelay smPreStopDelay(ObjectProvider<ApplicationAvailability> availability) {
 		// Boot's record of the readiness must exist first, so that it receives each event
 		// before this bean
 		availability.getIfAvailable();
@@ -152,7 +152,7 @@ class OwnershipConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	ShardManager shardManager(ShardingRuntime runtime) {
+	ShardManager smShardManager(ShardingRuntime runtime) {
 		return runtime.manager(this.service);
 	}
 
@@ -171,7 +171,7 @@ class OwnershipConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	ShardRouter shardRouter(InternalRouter internal) {
+	ShardRouter smShardRouter(InternalRouter internal) {
 		return internal.router();
 	}
 

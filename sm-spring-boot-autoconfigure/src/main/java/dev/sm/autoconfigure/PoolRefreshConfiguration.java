@@ -24,7 +24,7 @@ class PoolRefreshConfiguration {
 	private static final Logger logger = LoggerFactory.getLogger(PoolRefresh.class);
 
 	@Bean
-	ApplicationListener<EnvironmentChangeEvent> poolRefreshListener(ObjectProvider<PoolRefresh> refresh) {
+	ApplicationListener<EnvironmentChangeEvent> smPoolRefreshListener(ObjectProvider<PoolRefresh> refresh) {
 		return (event) -> {
 			if (event.getKeys().stream().anyMatch(PoolRefreshConfiguration::concerns)) {
 				refresh(refresh.getObject());

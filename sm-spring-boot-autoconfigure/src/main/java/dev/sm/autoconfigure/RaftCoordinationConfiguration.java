@@ -65,7 +65,7 @@ class RaftCoordinationConfiguration {
 	private static final Duration MIN_ELECTION_TIMEOUT = Duration.ofMillis(250);
 
 	@Bean(destroyMethod = "close")
-	RaftCoordinationStore coordinationStore(SmProperties properties, Environment environment,
+	RaftCoordinationStore smCoordinationStore(SmProperties properties, Environment environment,
 			ObjectProvider<SslBundles> sslBundles, ObjectProvider<LoggingSystem> logging,
 			ObjectProvider<TestGroup> testGroup) throws IOException {
 		logging.ifAvailable(RaftCoordinationConfiguration::quieten);

@@ -22,7 +22,7 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 class RedisCoordinationConfiguration {
 
 	@Bean(destroyMethod = "close")
-	RedisCoordinationStore coordinationStore(SmProperties properties, ConfigurableListableBeanFactory beans,
+	RedisCoordinationStore smCoordinationStore(SmProperties properties, ConfigurableListableBeanFactory beans,
 			Environment environment) {
 		RedisConnectionFactory redis = ServerConnectionFactory.find(beans, environment);
 		if (redis == null) {

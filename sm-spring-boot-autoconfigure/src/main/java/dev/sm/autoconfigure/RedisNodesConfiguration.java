@@ -31,19 +31,19 @@ class RedisNodesConfiguration {
 
 	@Bean
 	@Order(Ordered.LOWEST_PRECEDENCE)
-	RedisNodeFactory redisNodeFactory() {
+	RedisNodeFactory smRedisNodeFactory() {
 		return new RedisNodeFactory();
 	}
 
 	@Bean
 	@Order(Ordered.LOWEST_PRECEDENCE)
-	ApplicationRedisFactory applicationRedisFactory(ConfigurableListableBeanFactory beans, Environment environment) {
+	ApplicationRedisFactory smApplicationRedisFactory(ConfigurableListableBeanFactory beans, Environment environment) {
 		return new ApplicationRedisFactory(() -> ServerConnectionFactory.find(beans, environment));
 	}
 
 	@Bean
 	@Order(0)
-	DefaultPool configuredRedis(ApplicationRedisFactory nodes, ConfigurableListableBeanFactory beans,
+	DefaultPool smConfiguredRedis(ApplicationRedisFactory nodes, ConfigurableListableBeanFactory beans,
 			Environment environment) {
 		return () -> ApplicationRedis.isConfigured(beans, environment) ? nodes.settings() : Optional.empty();
 	}

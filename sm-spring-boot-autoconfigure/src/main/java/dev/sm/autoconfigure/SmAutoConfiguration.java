@@ -68,7 +68,7 @@ public final class SmAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	@SuppressWarnings("DoNotCallSuggester") // only Spring calls it
-	static CoordinationStore coordinationStore(ApplicationContext context) {
+	static CoordinationStore smCoordinationStore(ApplicationContext context) {
 		throw CoordinationChoice.of(context).missingClient();
 	}
 

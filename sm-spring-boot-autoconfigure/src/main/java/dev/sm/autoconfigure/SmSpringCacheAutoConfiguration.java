@@ -60,20 +60,20 @@ public final class SmSpringCacheAutoConfiguration {
 	static class WriterConfiguration {
 
 		@Bean
-		PoolCacheCustomizer poolCacheCustomizer(SmProperties properties, ShardedTemplates templates,
+		PoolCacheCustomizer smPoolCacheCustomizer(SmProperties properties, ShardedTemplates templates,
 				ConfigurableListableBeanFactory beans) {
 			return new PoolCacheCustomizer(properties.cache(), templates, beans);
 		}
 
 		@Bean
-		static PoolCacheInterceptor.Installer poolCacheInterceptorInstaller(ConfigurableListableBeanFactory beans) {
+		static PoolCacheInterceptor.Installer smPoolCacheInterceptorInstaller(ConfigurableListableBeanFactory beans) {
 			return new PoolCacheInterceptor.Installer(beans);
 		}
 
 		@Bean
 		@Lazy
 		@Fallback
-		RedisCacheWriter poolCacheWriter(PoolCacheCustomizer customizer) {
+		RedisCacheWriter smPoolCacheWriter(PoolCacheCustomizer customizer) {
 			return customizer.writerForApplication();
 		}
 

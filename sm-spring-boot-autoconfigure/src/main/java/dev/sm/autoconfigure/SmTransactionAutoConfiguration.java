@@ -68,7 +68,7 @@ public final class SmTransactionAutoConfiguration {
 	@Bean
 	@Lazy
 	@ConditionalOnBean(Fence.class)
-	FencedTransactions fencedTransactions(Fence fence) {
+	FencedTransactions smFencedTransactions(Fence fence) {
 		return fence.transactions();
 	}
 
@@ -84,7 +84,7 @@ public final class SmTransactionAutoConfiguration {
 
 	/** Writes each new epoch to the table before the shard is added. */
 	@Bean
-	static ShardCallInterceptor fencedCallbacks(ConfigurableListableBeanFactory beans) {
+	static ShardCallInterceptor smFencedCallbacks(ConfigurableListableBeanFactory beans) {
 		SingletonSupplier<ShardingRuntime> runtime = SingletonSupplier.of(() -> beans.getBean(ShardingRuntime.class));
 		return ShardCallInterceptor.beforeAdd((shard) -> {
 			if (beans.containsSingleton(FENCE)) {

@@ -46,12 +46,12 @@ class StatesConfiguration {
 
 	private static final String STORE = "sm.shards.state-store";
 
-	private static final String SERVER = "shardStateServer";
+	private static final String SERVER = "smShardStateServer";
 
-	private static final String FILTER = "shardStateFilter";
+	private static final String FILTER = "smShardStateFilter";
 
 	@Bean
-	ShardStates shardStates(SmProperties properties, ObjectProvider<SslBundles> sslBundles, OwnedServices services,
+	ShardStates smShardStates(SmProperties properties, ObjectProvider<SslBundles> sslBundles, OwnedServices services,
 			ListableBeanFactory beans) {
 		String place = properties.shards().stateStore();
 		ShardStates states = new ShardStates(() -> client(properties.routing().forward(), sslBundles.getIfAvailable()),
@@ -94,7 +94,7 @@ class StatesConfiguration {
 	 */
 	@Bean(SERVER)
 	@Lazy
-	AutoCloseable shardStateServer(ShardStates states, SmProperties properties, Environment environment) {
+	AutoCloseable smShardStateServer(ShardStates states, SmProperties properties, Environment environment) {
 		return new StateServer(states, () -> ParticipantAddress.host(properties.participant().address(), environment));
 	}
 
@@ -134,7 +134,7 @@ class StatesConfiguration {
 
 		/** Before the filter that forwards requests, whose routes may match any path. */
 		@Bean(FILTER)
-		EarlyFilterRegistration<StateFilter> shardStateFilter(ObjectProvider<ShardStates> states) {
+		EarlyFilterRegistration<StateFilter> smShardStateFilter(ObjectProvider<ShardStates> states) {
 			EarlyFilterRegistration<StateFilter> filter = new EarlyFilterRegistration<>(
 					new StateFilter(states::getObject), 0);
 			filter.addUrlPatterns(StateFilter.PATH);
@@ -146,11 +146,11 @@ class StatesConfiguration {
 		 * paths that have a servlet.
 		 */
 		@Bean
-		ServletRegistrationBean<HttpServlet> shardStateServlet() {
+		ServletRegistrationBean<HttpServlet> smShardStateServlet() {
 			HttpServlet empty = new HttpServlet() {
 			};
 			ServletRegistrationBean<HttpServlet> servlet = new ServletRegistrationBean<>(empty, StateFilter.PATH);
-			servlet.setName("shardStates");
+			servlet.setName("smShardStates");
 			return servlet;
 		}
 

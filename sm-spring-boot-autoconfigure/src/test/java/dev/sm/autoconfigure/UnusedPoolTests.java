@@ -41,7 +41,7 @@ class UnusedPoolTests {
 		.withPropertyValues("sm.coordination.prefix=/" + UUID.randomUUID());
 
 	private static boolean created(ConfigurableApplicationContext context) {
-		return context.getBeanFactory().containsSingleton("shardedTemplates");
+		return context.getBeanFactory().containsSingleton("smShardedTemplates");
 	}
 
 	@Test

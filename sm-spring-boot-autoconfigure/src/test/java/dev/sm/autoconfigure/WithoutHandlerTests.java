@@ -90,8 +90,8 @@ class WithoutHandlerTests {
 					(context) -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
 			.run((context) -> {
 				assertThat(context.getBean(ShardingRuntime.class).status().valid()).isTrue();
-				assertThat(context.getBeanFactory().containsSingleton("ownershipEvents")).isTrue();
-				assertThat(context.getBeanFactory().containsSingleton("preStopDelay")).isTrue();
+				assertThat(context.getBeanFactory().containsSingleton("smOwnershipEvents")).isTrue();
+				assertThat(context.getBeanFactory().containsSingleton("smPreStopDelay")).isTrue();
 			});
 	}
 
@@ -116,7 +116,7 @@ class WithoutHandlerTests {
 				ConfigurableApplicationContext unused = start(application, Observer.class)) {
 			await().until(() -> owner.getBean(ShardManager.class).held().size() == 64);
 			assertThat(get(unused, "/port")).isEqualTo(port(unused));
-			assertThat(unused.getBeanFactory().containsSingleton("shardForwarder")).isFalse();
+			assertThat(unused.getBeanFactory().containsSingleton("smShardForwarder")).isFalse();
 			assertThat(get(unused, "/port/key")).isEqualTo(port(owner));
 		}
 	}

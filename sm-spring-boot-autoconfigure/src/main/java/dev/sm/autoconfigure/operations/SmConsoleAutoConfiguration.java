@@ -58,13 +58,13 @@ public final class SmConsoleAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	NodeTraffic nodeTraffic() {
+	NodeTraffic smNodeTraffic() {
 		return new NodeTraffic();
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	ConsoleSource consoleSource(ShardingRuntime runtime, StoreDescription store, @Lazy ShardedTemplates templates,
+	ConsoleSource smConsoleSource(ShardingRuntime runtime, StoreDescription store, @Lazy ShardedTemplates templates,
 			ObjectProvider<PoolMigrations> migrations, Timeline timeline, NodeTraffic traffic,
 			SmProperties properties) {
 
@@ -98,7 +98,7 @@ public final class SmConsoleAutoConfiguration {
 
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean
-	ConsoleBroadcaster consoleBroadcaster(ConsoleSource source, SmProperties properties, Environment environment) {
+	ConsoleBroadcaster smConsoleBroadcaster(ConsoleSource source, SmProperties properties, Environment environment) {
 		Map<String, Object> hello = new LinkedHashMap<>();
 		hello.put("application", environment.getProperty("spring.application.name", "application"));
 		hello.put("service", properties.determineService(environment));
@@ -107,7 +107,7 @@ public final class SmConsoleAutoConfiguration {
 	}
 
 	@Bean
-	ConsoleAddress consoleAddress(SmProperties properties, Environment environment) {
+	ConsoleAddress smConsoleAddress(SmProperties properties, Environment environment) {
 		return new ConsoleAddress(properties.console().path(), environment);
 	}
 
@@ -116,13 +116,13 @@ public final class SmConsoleAutoConfiguration {
 	 * in progress.
 	 */
 	@Bean
-	ApplicationListener<ContextClosedEvent> consoleStop(ConsoleBroadcaster broadcaster) {
+	ApplicationListener<ContextClosedEvent> smConsoleStop(ConsoleBroadcaster broadcaster) {
 		return (event) -> broadcaster.close();
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	ConsoleController consoleController(ConsoleBroadcaster broadcaster, OperatorService operator, Timeline timeline,
+	ConsoleController smConsoleController(ConsoleBroadcaster broadcaster, OperatorService operator, Timeline timeline,
 			SmProperties properties) {
 		return new ConsoleController(broadcaster, operator, timeline, properties.console().readOnly());
 	}

@@ -43,14 +43,14 @@ public final class SmEndpointAutoConfiguration {
 	@Bean
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnMissingBean
-	ContinuumEndpoint continuumEndpoint(OperatorService operator) {
+	ContinuumEndpoint smContinuumEndpoint(OperatorService operator) {
 		return new ContinuumEndpoint(operator);
 	}
 
 	@Bean
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnMissingBean
-	ShardsEndpoint shardsEndpoint(OperatorService operator) {
+	ShardsEndpoint smShardsEndpoint(OperatorService operator) {
 		return new ShardsEndpoint(operator);
 	}
 
@@ -58,7 +58,7 @@ public final class SmEndpointAutoConfiguration {
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnBean(PoolMigrations.class)
 	@ConditionalOnMissingBean
-	MigrationEndpoint migrationEndpoint(OperatorService operator) {
+	MigrationEndpoint smMigrationEndpoint(OperatorService operator) {
 		return new MigrationEndpoint(operator);
 	}
 
@@ -79,7 +79,7 @@ public final class SmEndpointAutoConfiguration {
 	@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
 	@ConditionalOnBean(PushgatewayRingManager.class)
 	@ConditionalOnMissingBean
-	PushgatewayEndpoint pushgatewayEndpoint(PushgatewayRouter router, PushgatewayRingManager ring) {
+	PushgatewayEndpoint smPushgatewayEndpoint(PushgatewayRouter router, PushgatewayRingManager ring) {
 		return new PushgatewayEndpoint(router, ring::status);
 	}
 

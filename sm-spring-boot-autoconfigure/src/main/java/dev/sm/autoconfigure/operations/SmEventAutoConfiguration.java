@@ -63,7 +63,7 @@ public final class SmEventAutoConfiguration {
 	@Bean
 	@Lazy(false)
 	@ConditionalOnMissingBean
-	OwnershipEvents ownershipEvents(ShardingRuntime runtime, AsyncEventPublisher publisher, Timeline timeline,
+	OwnershipEvents smOwnershipEvents(ShardingRuntime runtime, AsyncEventPublisher publisher, Timeline timeline,
 			ObjectProvider<HandoffListener> listeners) {
 		OwnershipEvents events = new OwnershipEvents(runtime, publisher, timeline, System::currentTimeMillis,
 				listeners.orderedStream().toList());
@@ -73,13 +73,13 @@ public final class SmEventAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	PoolEvents poolEvents(AsyncEventPublisher publisher) {
+	PoolEvents smPoolEvents(AsyncEventPublisher publisher) {
 		return new PoolEvents(publisher::publish);
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	OperatorLog operatorLog(ApplicationContext context) {
+	OperatorLog smOperatorLog(ApplicationContext context) {
 		OperatorLog log = new PublishedOperatorLog(context);
 		return ClassUtils.isPresent(AUDIT, context.getClassLoader()) ? new OperatorAudit(log, context) : log;
 	}

@@ -52,7 +52,7 @@ public final class SmMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	OwnershipMetrics ownershipMetrics(ShardingRuntime runtime) {
+	OwnershipMetrics smOwnershipMetrics(ShardingRuntime runtime) {
 		return new OwnershipMetrics(runtime);
 	}
 
@@ -73,13 +73,13 @@ public final class SmMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	HandlerMetrics handlerMetrics() {
+	HandlerMetrics smHandlerMetrics() {
 		return new HandlerMetrics();
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	CacheMetrics cacheMetrics() {
+	CacheMetrics smCacheMetrics() {
 		return new CacheMetrics();
 	}
 
@@ -88,7 +88,7 @@ public final class SmMetricsAutoConfiguration {
 	 * create it.
 	 */
 	@Bean
-	static BeanPostProcessor poolMetricsPostProcessor(ObjectProvider<MeterRegistry> registry) {
+	static BeanPostProcessor smPoolMetricsPostProcessor(ObjectProvider<MeterRegistry> registry) {
 		return new BeanPostProcessor() {
 
 			@Override
@@ -105,7 +105,7 @@ public final class SmMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	HandoffMetrics handoffMetrics(ShardingRuntime runtime) {
+	HandoffMetrics smHandoffMetrics(ShardingRuntime runtime) {
 		return new HandoffMetrics(List.copyOf(runtime.services()));
 	}
 
@@ -117,12 +117,12 @@ public final class SmMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	StoreMetrics storeMetrics() {
+	StoreMetrics smStoreMetrics() {
 		return new StoreMetrics();
 	}
 
 	@Bean
-	StoreDecorator timedStore(StoreMetrics metrics) {
+	StoreDecorator smTimedStore(StoreMetrics metrics) {
 		return metrics::timed;
 	}
 
@@ -139,7 +139,7 @@ public final class SmMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	CommandMeterBypass commandMeterBypass() {
+	CommandMeterBypass smCommandMeterBypass() {
 		return new CommandMeterBypass();
 	}
 
@@ -147,7 +147,7 @@ public final class SmMetricsAutoConfiguration {
 	@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
 	@ConditionalOnBean(PushgatewayRingManager.class)
 	@ConditionalOnMissingBean
-	PushgatewayMetrics pushgatewayMetrics(PushgatewayRingManager ring) {
+	PushgatewayMetrics smPushgatewayMetrics(PushgatewayRingManager ring) {
 		return new PushgatewayMetrics(ring::status);
 	}
 

@@ -28,19 +28,19 @@ public final class SmObservationAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	ObservedNodes observedNodes(ObservationRegistry registry) {
+	ObservedNodes smObservedNodes(ObservationRegistry registry) {
 		return new ObservedNodes(registry);
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	ObservedHandlers observedHandlers(ObservationRegistry registry) {
+	ObservedHandlers smObservedHandlers(ObservationRegistry registry) {
 		return new ObservedHandlers(registry);
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	ObservedHandoffs observedHandoffs(ObservationRegistry registry) {
+	ObservedHandoffs smObservedHandoffs(ObservationRegistry registry) {
 		return new ObservedHandoffs(registry);
 	}
 

@@ -105,7 +105,7 @@ class ForwardingConfiguration {
 	}
 
 	@Bean
-	ServedShards servedShards(SmProperties all) {
+	ServedShards smServedShards(SmProperties all) {
 		// the wait is a part of the drop, and must leave time for the handler
 		long drainTimeout = Stream.concat(Stream.of(all.shards().handlerTimeout()),
 				all.shards().services().values().stream().flatMap((each) -> Stream.ofNullable(each.handlerTimeout())))
@@ -121,12 +121,12 @@ class ForwardingConfiguration {
 
 	/** One for all services, because an application may forward to any of them. */
 	@Bean
-	SharedSecret forwardingSecret(CoordinationStore store, OwnershipSettings settings) {
+	SharedSecret smForwardingSecret(CoordinationStore store, OwnershipSettings settings) {
 		return new SharedSecret(store, Keys.child(settings.prefix(), ".secret"), Duration.ofHours(1));
 	}
 
 	@Bean
-	ForwardingSigner forwardingSigner(SharedSecret secret) {
+	ForwardingSigner smForwardingSigner(SharedSecret secret) {
 		return new ForwardingSigner(secret::secrets, System::currentTimeMillis);
 	}
 
@@ -135,7 +135,8 @@ class ForwardingConfiguration {
 	 * signer, and with it the store and the application's data sources.
 	 */
 	@Bean
-	ForwardingHeaderReader forwardingHeaderReader(ObjectProvider<ForwardingSigner> signer, OwnershipSettings settings) {
+	ForwardingHeaderReader smForwardingHeaderReader(ObjectProvider<ForwardingSigner> signer,
+			OwnershipSettings settings) {
 		return new ForwardingHeaderReader(SingletonSupplier.of(signer::getObject), settings::participantId);
 	}
 
@@ -186,7 +187,7 @@ class ForwardingConfiguration {
 	/** Lazy, because only requests with a key need it. */
 	@Bean
 	@Lazy
-	Forwarder shardForwarder(TargetResolver targets, ServedShards served, ForwardingSigner signer,
+	Forwarder smShardForwarder(TargetResolver targets, ServedShards served, ForwardingSigner signer,
 			Environment environment, ObjectProvider<SslBundles> sslBundles,
 			ObjectProvider<ObservationRegistry> observations) {
 		RoutingProperties.Forward forward = this.properties;
@@ -222,7 +223,7 @@ class ForwardingConfiguration {
 	 * inherit Tomcat's class loader and be reported as a leak.
 	 */
 	@Bean
-	SmartInitializingSingleton forwardingInitializer(ShardingRuntime runtime, SharedSecret secret, ShardKeys keys,
+	SmartInitializingSingleton smForwardingInitializer(ShardingRuntime runtime, SharedSecret secret, ShardKeys keys,
 			ObjectProvider<SslBundles> sslBundles) {
 		return () -> {
 			// lazy beans use these two, but a mistake in them must fail the start
@@ -246,14 +247,14 @@ class ForwardingConfiguration {
 	}
 
 	@Bean
-	ShutdownGracePeriod shutdownGracePeriod(Environment environment, ConfigurableListableBeanFactory beans) {
+	ShutdownGracePeriod smShutdownGracePeriod(Environment environment, ConfigurableListableBeanFactory beans) {
 		return new ShutdownGracePeriod(this.properties.shutdownGracePeriod(), environment,
 				() -> CreatedBeans.of(beans, Forwarder.class).forEach(Forwarder::stay),
 				() -> CreatedBeans.of(beans, Forwarder.class).forEach(Forwarder::leave));
 	}
 
 	@Bean
-	ShutdownNotice shutdownNotice(ShutdownGracePeriod gracePeriod) {
+	ShutdownNotice smShutdownNotice(ShutdownGracePeriod gracePeriod) {
 		return new ShutdownNotice(gracePeriod);
 	}
 

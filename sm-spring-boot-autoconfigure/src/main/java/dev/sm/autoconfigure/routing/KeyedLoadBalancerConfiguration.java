@@ -33,7 +33,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 class KeyedLoadBalancerConfiguration {
 
 	@Bean
-	InFlightRequests inFlight() {
+	InFlightRequests smInFlight() {
 		return new InFlightRequests();
 	}
 

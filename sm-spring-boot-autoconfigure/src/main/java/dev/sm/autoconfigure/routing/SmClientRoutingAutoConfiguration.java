@@ -40,13 +40,13 @@ public final class SmClientRoutingAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	Owners shardOwners(ShardRouter router, ShardManager manager) {
+	Owners smShardOwners(ShardRouter router, ShardManager manager) {
 		return Owners.of(router, () -> participants(manager));
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	ShardRequestInterceptor shardRequestInterceptor(Owners owners, ObjectProvider<ObservationRegistry> observations) {
+	ShardRequestInterceptor smShardRequestInterceptor(Owners owners, ObjectProvider<ObservationRegistry> observations) {
 		return new ShardRequestInterceptor(owners, observations.getIfUnique(() -> ObservationRegistry.NOOP));
 	}
 
@@ -78,7 +78,7 @@ public final class SmClientRoutingAutoConfiguration {
 		@Bean
 		@Lazy
 		@ConditionalOnMissingBean
-		ShardExchangeFilter shardExchangeFilter(Owners owners, ObjectProvider<ObservationRegistry> observations) {
+		ShardExchangeFilter smShardExchangeFilter(Owners owners, ObjectProvider<ObservationRegistry> observations) {
 			return new ShardExchangeFilter(owners, observations.getIfUnique(() -> ObservationRegistry.NOOP));
 		}
 

@@ -38,7 +38,7 @@ public final class SmLoadBalancerAutoConfiguration {
 	@Bean
 	@Lazy(false)
 	@ConditionalOnMissingBean
-	KeyedServices keyedServices(SmProperties properties, ObjectProvider<KeyCanonicalizer> canonicalizers,
+	KeyedServices smKeyedServices(SmProperties properties, ObjectProvider<KeyCanonicalizer> canonicalizers,
 			ObjectProvider<ContinuumAlgorithm> algorithms) {
 		return new KeyedServices(properties, canonicalizers.orderedStream().toList(),
 				algorithms.orderedStream().toList());
@@ -46,7 +46,7 @@ public final class SmLoadBalancerAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	GroupCanonicalizer pushgatewayGroups() {
+	GroupCanonicalizer smPushgatewayGroups() {
 		return new GroupCanonicalizer();
 	}
 
@@ -55,7 +55,7 @@ public final class SmLoadBalancerAutoConfiguration {
 	 * not configured.
 	 */
 	@Bean
-	LoadBalancerClientSpecification keyedLoadBalancerSpecification() {
+	LoadBalancerClientSpecification smKeyedLoadBalancerSpecification() {
 		return new LoadBalancerClientSpecification("default." + KeyedLoadBalancerConfiguration.class.getName(),
 				new Class<?>[] { KeyedLoadBalancerConfiguration.class });
 	}
@@ -68,7 +68,7 @@ public final class SmLoadBalancerAutoConfiguration {
 	@Primary
 	@ConditionalOnBean({ LoadBalancerInterceptor.class, LoadBalancerClient.class })
 	@ConditionalOnMissingBean
-	NextNodeInterceptor nextNodeInterceptor(KeyedServices services, LoadBalancerClient loadBalancer,
+	NextNodeInterceptor smNextNodeInterceptor(KeyedServices services, LoadBalancerClient loadBalancer,
 			LoadBalancerRequestFactory requests, LoadBalancerInterceptor others) {
 		return new NextNodeInterceptor(services.byName(), loadBalancer, requests, others);
 	}

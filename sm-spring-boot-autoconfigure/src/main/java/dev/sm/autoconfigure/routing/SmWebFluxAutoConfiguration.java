@@ -110,7 +110,7 @@ public final class SmWebFluxAutoConfiguration {
 	/** Lazy, because all handler mappings exist when the first request arrives. */
 	@Bean
 	@Lazy
-	ReactiveKeyFinder reactiveKeyFinder(ApplicationContext context, KeyRoutes routes,
+	ReactiveKeyFinder smReactiveKeyFinder(ApplicationContext context, KeyRoutes routes,
 			ObjectProvider<HandlerMapping> mappings, ObjectProvider<HiddenHttpMethodFilter> hiddenMethods) {
 		return new ReactiveKeyFinder(context, routes, mappings.orderedStream().toList(),
 				hiddenMethods.stream().findAny().isPresent());
@@ -119,7 +119,7 @@ public final class SmWebFluxAutoConfiguration {
 	/** Before the filters, and before forwarded headers change the request. */
 	@Bean
 	@Order(Ordered.HIGHEST_PRECEDENCE)
-	HttpHandlerDecoratorFactory forwardingHandler(ApplicationContext context, ObjectProvider<ReactiveKeyFinder> keys,
+	HttpHandlerDecoratorFactory smForwardingHandler(ApplicationContext context, ObjectProvider<ReactiveKeyFinder> keys,
 			ObjectProvider<Forwarder> forwarder, OpenStreams streams, ForwardingHeaderReader reader,
 			ObjectProvider<HeaderLimit> limit, ShutdownNotice notice) {
 		return (next) -> (next instanceof HttpWebHandlerAdapter adapter && adapter.getApplicationContext() != context)
@@ -130,7 +130,7 @@ public final class SmWebFluxAutoConfiguration {
 	}
 
 	@Bean
-	OwnerFilter ownerFilter(ObjectProvider<ReactiveKeyFinder> keys, ObjectProvider<Forwarder> forwarder,
+	OwnerFilter smOwnerFilter(ObjectProvider<ReactiveKeyFinder> keys, ObjectProvider<Forwarder> forwarder,
 			ServedShards served, ShutdownNotice notice) {
 		return new OwnerFilter(keys::getObject, SingletonSupplier.of(forwarder::getObject), served,
 				(exchange) -> exchange.getResponse().beforeCommit(() -> Mono.fromRunnable(() -> {
@@ -174,7 +174,7 @@ public final class SmWebFluxAutoConfiguration {
 	static class NettyConfiguration {
 
 		@Bean
-		HeaderLimit headerLimit() {
+		HeaderLimit smHeaderLimit() {
 			return new HeaderLimit();
 		}
 
@@ -183,7 +183,7 @@ public final class SmWebFluxAutoConfiguration {
 		 * order, so that it follows the customizers for the application's own settings.
 		 */
 		@Bean
-		WebServerFactoryCustomizer<NettyReactiveWebServerFactory> headerLimitCustomizer(HeaderLimit limit) {
+		WebServerFactoryCustomizer<NettyReactiveWebServerFactory> smHeaderLimitCustomizer(HeaderLimit limit) {
 			return (factory) -> factory.addServerCustomizers(limit::takeOver);
 		}
 

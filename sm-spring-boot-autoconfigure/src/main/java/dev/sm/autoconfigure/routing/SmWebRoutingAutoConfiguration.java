@@ -94,14 +94,14 @@ public final class SmWebRoutingAutoConfiguration {
 	/** Lazy, because all handler mappings exist when the first request arrives. */
 	@Bean
 	@Lazy
-	KeyFinder keyFinder(ApplicationContext context, KeyRoutes routes, ObjectProvider<HandlerMapping> mappings,
+	KeyFinder smKeyFinder(ApplicationContext context, KeyRoutes routes, ObjectProvider<HandlerMapping> mappings,
 			ObjectProvider<HiddenHttpMethodFilter> hiddenMethods) {
 		return new KeyFinder(context, routes, mappings.orderedStream().toList(),
 				hiddenMethods.stream().findAny().isPresent());
 	}
 
 	@Bean
-	EarlyFilterRegistration<ForwardingFilter> forwardingFilter(ObjectProvider<KeyFinder> keys,
+	EarlyFilterRegistration<ForwardingFilter> smForwardingFilter(ObjectProvider<KeyFinder> keys,
 			ObjectProvider<Forwarder> forwarder, OpenStreams streams, ForwardingHeaderReader reader,
 			ServedShards served, OwnerRoutingStep step) {
 		ForwardingFilter filter = new ForwardingFilter(keys::getObject, SingletonSupplier.of(forwarder::getObject),
@@ -113,7 +113,7 @@ public final class SmWebRoutingAutoConfiguration {
 	}
 
 	@Bean
-	OwnerRoutingStep ownerRoutingStep(ObjectProvider<KeyFinder> keys, ObjectProvider<Forwarder> forwarder,
+	OwnerRoutingStep smOwnerRoutingStep(ObjectProvider<KeyFinder> keys, ObjectProvider<Forwarder> forwarder,
 			ShutdownNotice notice) {
 		return new OwnerRoutingStep(new OwnerInterceptor(keys::getObject, SingletonSupplier.of(forwarder::getObject)),
 				notice);
@@ -124,7 +124,7 @@ public final class SmWebRoutingAutoConfiguration {
 	 * some ignore configurers.
 	 */
 	@Bean
-	MappedInterceptor ownerRoutingInterceptor(OwnerRoutingStep step) {
+	MappedInterceptor smOwnerRoutingInterceptor(OwnerRoutingStep step) {
 		return new MappedInterceptor(null, step);
 	}
 
@@ -138,7 +138,7 @@ public final class SmWebRoutingAutoConfiguration {
 		 * settings.
 		 */
 		@Bean
-		WebServerFactoryCustomizer<TomcatServletWebServerFactory> originalClientValveCustomizer(
+		WebServerFactoryCustomizer<TomcatServletWebServerFactory> smOriginalClientValveCustomizer(
 				ForwardingHeaderReader reader) {
 			return (factory) -> {
 				OriginalClientValve valve = new OriginalClientValve(reader);
@@ -161,7 +161,7 @@ public final class SmWebRoutingAutoConfiguration {
 		 * settings.
 		 */
 		@Bean
-		WebServerFactoryCustomizer<JettyServletWebServerFactory> originalClientJettyCustomizer(
+		WebServerFactoryCustomizer<JettyServletWebServerFactory> smOriginalClientJettyCustomizer(
 				ForwardingHeaderReader reader, SmProperties properties) {
 			return (factory) -> factory.addServerCustomizers((server) -> {
 				OriginalClientCustomizer.install(server, reader);

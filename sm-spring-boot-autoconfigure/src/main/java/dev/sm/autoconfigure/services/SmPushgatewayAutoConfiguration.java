@@ -70,7 +70,7 @@ public final class SmPushgatewayAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	PushgatewayRouter pushgatewayRouter(SmProperties properties, ObjectProvider<ContinuumAlgorithm> algorithms) {
+	PushgatewayRouter smPushgatewayRouter(SmProperties properties, ObjectProvider<ContinuumAlgorithm> algorithms) {
 		ContinuumAlgorithms known = new ContinuumAlgorithms(algorithms.orderedStream().toList());
 		String name = properties.pushgateway().continuum();
 		if (!known.names().contains(name)) {
@@ -81,7 +81,7 @@ public final class SmPushgatewayAutoConfiguration {
 
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean
-	PushgatewayRingManager pushgatewayRingManager(CoordinationStore store, PushgatewayRouter router,
+	PushgatewayRingManager smPushgatewayRingManager(CoordinationStore store, PushgatewayRouter router,
 			SmProperties properties, ObjectProvider<DiscoveryClient> discovery, ObjectProvider<InstanceHealth> health) {
 		PushgatewayProperties settings = properties.pushgateway();
 		InstanceHealth maintenance = health.getIfAvailable(() -> (instance) -> true);
@@ -94,12 +94,12 @@ public final class SmPushgatewayAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	PushgatewayShard pushgatewayShard(PushgatewayRingManager ring, SmProperties properties) {
+	PushgatewayShard smPushgatewayShard(PushgatewayRingManager ring, SmProperties properties) {
 		return new PushgatewayShard(ring, properties.pushgateway().probeInterval());
 	}
 
 	@Bean
-	FilterRegistrationBean<RawBodyFilter> pushgatewayRawBodies() {
+	FilterRegistrationBean<RawBodyFilter> smPushgatewayRawBodies() {
 		FilterRegistrationBean<RawBodyFilter> filter = new FilterRegistrationBean<>(new RawBodyFilter());
 		filter.setUrlPatterns(List.of("/metrics/*"));
 		filter.setOrder(Ordered.HIGHEST_PRECEDENCE);
@@ -109,7 +109,7 @@ public final class SmPushgatewayAutoConfiguration {
 	/** Before the routes of Spring Cloud Gateway and of controllers. */
 	@Bean
 	@Order(Ordered.HIGHEST_PRECEDENCE)
-	RouterFunction<ServerResponse> pushgatewayRoutes(PushgatewayRouter router, SmProperties properties,
+	RouterFunction<ServerResponse> smPushgatewayRoutes(PushgatewayRouter router, SmProperties properties,
 			GatewayMvcProperties gateway) {
 		PushgatewayProperties settings = properties.pushgateway();
 		PushgatewayHandler handler = new PushgatewayHandler(router,

@@ -51,27 +51,27 @@ public final class SmRaftHttpAutoConfiguration {
 	private static final Logger logger = LoggerFactory.getLogger(SmRaftHttpAutoConfiguration.class);
 
 	@Bean
-	GroupAccess raftGroupAccess(RaftCoordinationStore store) {
+	GroupAccess smRaftGroupAccess(RaftCoordinationStore store) {
 		return new Member(store);
 	}
 
 	@Bean
-	KeyValueController raftKeyValueController(RaftCoordinationStore store, GroupAccess group, RequestAccess access) {
+	KeyValueController smRaftKeyValueController(RaftCoordinationStore store, GroupAccess group, RequestAccess access) {
 		return new KeyValueController(store, group, access);
 	}
 
 	@Bean
-	LeaseController raftLeaseController(RaftCoordinationStore store, GroupAccess group, RequestAccess access) {
+	LeaseController smRaftLeaseController(RaftCoordinationStore store, GroupAccess group, RequestAccess access) {
 		return new LeaseController(store, group, access);
 	}
 
 	@Bean
-	GroupController raftGroupController(GroupAccess group, ObjectProvider<OperatorLog> log, RequestAccess access) {
+	GroupController smRaftGroupController(GroupAccess group, ObjectProvider<OperatorLog> log, RequestAccess access) {
 		return new GroupController(group, log.getIfAvailable(() -> OperatorLog.NONE), access);
 	}
 
 	@Bean
-	RequestAccess raftAccess(SmProperties properties, Environment environment) {
+	RequestAccess smRaftAccess(SmProperties properties, Environment environment) {
 		String token = properties.coordination().raft().http().token();
 		boolean loopback = isDirect(environment);
 		if (!StringUtils.hasText(token)) {

@@ -194,7 +194,7 @@ class TestContextIsolationTests {
 
 	@Test
 	void partOfAnApplicationNeedsNoCacheManager() {
-		assertThat(contextOf(Uncached.class).containsBean("poolCacheCustomizer")).isTrue();
+		assertThat(contextOf(Uncached.class).containsBean("smPoolCacheCustomizer")).isTrue();
 	}
 
 	// https://github.com/cache2k/cache2k/issues/123

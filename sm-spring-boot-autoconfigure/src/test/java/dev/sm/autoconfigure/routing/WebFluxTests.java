@@ -86,7 +86,7 @@ class WebFluxTests {
 				return first;
 			})
 			.run((context) -> assertThat(context.getBeanProvider(FilterRegistrationBean.class).orderedStream())
-				.containsSubsequence(context.getBean("forwardingFilter", FilterRegistrationBean.class),
+				.containsSubsequence(context.getBean("smForwardingFilter", FilterRegistrationBean.class),
 						context.getBean("first", FilterRegistrationBean.class)));
 	}
 

@@ -25,7 +25,7 @@ public class StartupApplication {
 	public static final String HAS = "HAS ";
 
 	/** What there is with sm only. */
-	public static final List<String> BEANS = List.of("poolMigrations", "shardManager");
+	public static final List<String> BEANS = List.of("smPoolMigrations", "smShardManager");
 
 	public static void main(String[] args) {
 		ConfigurableApplicationContext context = SpringApplication.run(StartupApplication.class, args);
