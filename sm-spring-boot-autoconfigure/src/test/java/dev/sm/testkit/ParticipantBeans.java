@@ -3,6 +3,7 @@ package dev.sm.testkit;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -67,7 +68,7 @@ final class ParticipantBeans implements AutoCloseable {
 
 	private static final long DURABLE_BYTES = 16 * 1024 * 1024;
 
-	private static final String FENCE = "fencedTransactions";
+	private static final String FENCE = "smFencedTransactions";
 
 	/** The application's own tables have epochs from the real time, which are higher. */
 	private static final Schema SCHEMA = new Schema("SM_TEST_", true);
@@ -114,15 +115,14 @@ final class ParticipantBeans implements AutoCloseable {
 		SimulatedCluster cluster = this.cluster;
 		Supplier<ShardManager> manager = () -> new ParticipantManager(cluster.manager(cluster.services().own()),
 				() -> this.participant);
-		register("virtualClock", VirtualClock.class, cluster::clock);
-		register("shardManager", ShardManager.class, manager);
-		register("shardRouter", ShardRouter.class,
+		register("smShardManager", ShardManager.class, manager);
+		register("smShardRouter", ShardRouter.class,
 				() -> new DefaultShardRouter(manager.get(), cluster.services().counts()));
 		register(FENCE, FencedTransactions.class, () -> transactions(cluster));
 		register("smJobs", Jobs.class, this.jobs::jobs);
 		MemoryStates memory = new MemoryStates(() -> cluster.states().repository().use(cluster.services().own()));
 		register("smMemoryStates", MemoryStates.class, () -> memory);
-		register("keyedStates", KeyedStates.class, () -> {
+		register("smKeyedStates", KeyedStates.class, () -> {
 			KeyShards keys = new KeyShards(manager.get(), () -> bean(ShardRouter.class), this::useKeys);
 			return new DefaultKeyedStates(keys, memory, (name, kind) -> {
 			}, durable(cluster, keys));
@@ -330,6 +330,19 @@ final class ParticipantBeans implements AutoCloseable {
 			if (!hasCache(this)) {
 				ParticipantBeans.this.register("default", ShardedTemplate.class, cluster::cache);
 			}
+			replaceClock(cluster.clock());
+		}
+
+		private void replaceClock(VirtualClock clock) {
+			// a mock has no zone
+			Optional.ofNullable(getBeanProvider(Clock.class).getIfUnique())
+				.map(Clock::getZone)
+				.ifPresent(clock::setZone);
+			for (String name : getBeanNamesForType(Clock.class)) {
+				getBeanDefinition(name).setPrimary(false);
+				getBeanFactory().getMergedBeanDefinition(name).setPrimary(false);
+			}
+			ParticipantBeans.this.register("smVirtualClock", VirtualClock.class, () -> clock);
 		}
 
 	}

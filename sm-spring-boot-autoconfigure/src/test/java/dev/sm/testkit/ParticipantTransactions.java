@@ -19,7 +19,8 @@ import org.springframework.transaction.annotation.Transactional;
  * Makes {@code @Transactional} work in a participant's context. Spring Boot's
  * auto-configuration would back off if the test's context has it.
  */
-@Import({ ParticipantTransactions.Jdbc.class, ParticipantTransactions.Proxies.class })
+@Import({ ParticipantTransactions.Jdbc.class, ParticipantTransactions.NoDatabase.class,
+		ParticipantTransactions.Proxies.class })
 class ParticipantTransactions {
 
 	@ConditionalOnBean(TransactionManager.class)
@@ -37,6 +38,16 @@ class ParticipantTransactions {
 		@ConditionalOnMissingBean(TransactionManager.class)
 		JdbcTransactionManager transactionManager(DataSource dataSource) {
 			return new JdbcTransactionManager(dataSource);
+		}
+
+	}
+
+	static class NoDatabase {
+
+		@Bean
+		@ConditionalOnMissingBean({ TransactionManager.class, DataSource.class })
+		ResourcelessTransactionManager smTransactionManager() {
+			return new ResourcelessTransactionManager();
 		}
 
 	}

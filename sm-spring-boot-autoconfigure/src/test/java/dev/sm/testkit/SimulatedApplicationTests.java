@@ -2,7 +2,10 @@ package dev.sm.testkit;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
@@ -22,15 +25,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -94,6 +104,35 @@ class SimulatedApplicationTests {
 				await().until(() -> parent.getBean(Jobs.class).status("write").nextRun() != null);
 				writeAndChangeOwner(parent);
 			});
+	}
+
+	@Test
+	void transactionsWithoutADatabaseCallTheirListeners() {
+		try (SimulatedCluster cluster = start(null, Publisher.class)) {
+			cluster.allowFailures();
+			cluster.settle();
+			assertThat(cluster.participant("p1").bean(Publisher.class).heard())
+				.containsExactlyInAnyOrder("commit plain", "commit fenced", "rollback joined");
+			assertThat(cluster.failures()).singleElement()
+				.extracting(SimulatedCluster.Failure::error)
+				.isInstanceOf(UnexpectedRollbackException.class);
+		}
+	}
+
+	@Test
+	void virtualClockHasTheZoneOfTheClockThatItReplaces() {
+		runAtThreeInTokyo(null, Nightly.class, Tokyo.class);
+		new ApplicationContextRunner().withUserConfiguration(Tokyo.class)
+			.run((parent) -> runAtThreeInTokyo(parent, Nightly.class));
+	}
+
+	private static void runAtThreeInTokyo(ApplicationContext parent, Class<?>... beans) {
+		try (SimulatedCluster cluster = SimulatedCluster.builder().beans(parent, beans).build()) {
+			SimulatedParticipant participant = cluster.start("p1");
+			cluster.settle();
+			assertThat(participant.bean(Nightly.class).clock()).isSameAs(cluster.clock());
+			assertThat(participant.bean(Jobs.class).status("nightly").nextRun()).isEqualTo("2023-11-15T18:00:00Z");
+		}
 	}
 
 	@Test
@@ -195,6 +234,69 @@ class SimulatedApplicationTests {
 			this.fence.join(shard);
 			this.jdbc.update("insert into attempt values (?)", run.attempt());
 			assertThat(run.attempt()).isEqualTo(2);
+		}
+
+	}
+
+	static class Tokyo {
+
+		@Bean
+		@Primary
+		Clock clock() {
+			return Clock.system(ZoneId.of("Asia/Tokyo"));
+		}
+
+	}
+
+	record Nightly(Clock clock) {
+
+		@ShardScheduled(name = "nightly", cron = "0 0 3 * * *")
+		void run() {
+		}
+
+	}
+
+	static class Publisher {
+
+		private final List<String> heard = new ArrayList<>();
+
+		@Autowired
+		ApplicationContext context;
+
+		@Autowired
+		FencedTransactions fence;
+
+		@Transactional
+		@ShardScheduled(fixedDelayString = "1h")
+		void plain() {
+			this.context.publishEvent("plain");
+		}
+
+		@ShardScheduled(fixedDelayString = "1h")
+		void fenced(Shard shard) {
+			this.fence.run(shard, () -> this.context.publishEvent("fenced"));
+		}
+
+		@Transactional
+		@ShardScheduled(fixedDelayString = "1h")
+		void joined(Shard shard) {
+			this.context.publishEvent("joined");
+			assertThatException().isThrownBy(() -> this.fence.run(shard, new Broken()::run));
+		}
+
+		@TransactionalEventListener
+		@Transactional(propagation = Propagation.REQUIRES_NEW)
+		void committed(String event) {
+			this.heard.add("commit " + event);
+		}
+
+		@TransactionalEventListener(phase = TransactionPhase.AFTER_ROLLBACK)
+		void rolledBack(String event) {
+			this.heard.add("rollback " + event);
+		}
+
+		List<String> heard() {
+			return this.heard;
 		}
 
 	}

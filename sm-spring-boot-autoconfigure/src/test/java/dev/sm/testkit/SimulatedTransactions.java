@@ -10,6 +10,8 @@ import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.transaction.FencedTransactions;
 
+import org.springframework.transaction.support.TransactionTemplate;
+
 /**
  * Fenced transactions without a database, for handlers that are tested with fakes: work
  * for a shard fails if the shard has a later owner. Nothing is rolled back.
@@ -24,6 +26,10 @@ final class SimulatedTransactions implements FencedTransactions {
 
 	@Override
 	public <T> T call(Shard shard, Callable<T> work) {
+		return new TransactionTemplate(new ResourcelessTransactionManager()).execute((status) -> fenced(shard, work));
+	}
+
+	private <T> T fenced(Shard shard, Callable<T> work) {
 		join(shard);
 		try {
 			T result = work.call();

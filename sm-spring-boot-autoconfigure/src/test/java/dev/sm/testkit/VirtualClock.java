@@ -17,7 +17,7 @@ public final class VirtualClock extends Clock {
 
 	private final Timeline time;
 
-	private final ZoneId zone;
+	private ZoneId zone;
 
 	VirtualClock(Timeline time) {
 		this(time, ZoneOffset.UTC);
@@ -25,6 +25,10 @@ public final class VirtualClock extends Clock {
 
 	private VirtualClock(Timeline time, ZoneId zone) {
 		this.time = time;
+		this.zone = zone;
+	}
+
+	void setZone(ZoneId zone) {
 		this.zone = zone;
 	}
 
