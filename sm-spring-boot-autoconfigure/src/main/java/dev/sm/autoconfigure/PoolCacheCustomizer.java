@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.cache.ShardedTemplates;
@@ -31,6 +32,7 @@ import org.springframework.data.redis.cache.RedisCacheManager.RedisCacheManagerB
 import org.springframework.data.redis.cache.RedisCacheWriter;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Customizer that gives Boot's cache manager the writer of the pools. It fails the start
@@ -38,6 +40,12 @@ import org.springframework.util.StringUtils;
  */
 final class PoolCacheCustomizer implements RedisCacheManagerBuilderCustomizer,
 		CacheManagerCustomizer<RedisCacheManager>, SmartInitializingSingleton, Ordered {
+
+	/**
+	 * Looked up late. JPA waits for the cache manager, and the pools wait for the
+	 * initialization of the database, which may wait for JPA.
+	 */
+	private final SingletonSupplier<Function<String, Pool>> pools;
 
 	private final RedisCacheWriter writer;
 
@@ -48,6 +56,12 @@ final class PoolCacheCustomizer implements RedisCacheManagerBuilderCustomizer,
 	private volatile @Nullable RedisCacheManager ofBoot;
 
 	PoolCacheCustomizer(CacheProperties properties, ShardedTemplates templates, ListableBeanFactory beans) {
+		this.pools = SingletonSupplier.of(() -> pools(properties, templates));
+		this.writer = new PoolCacheWriter((cache) -> this.pools.obtain().apply(cache));
+		this.beans = beans;
+	}
+
+	private static Function<String, Pool> pools(CacheProperties properties, ShardedTemplates templates) {
 		Map<String, Pool> others = new HashMap<>();
 		properties.caches().forEach((name, cache) -> {
 			if (StringUtils.hasText(cache.pool())) {
@@ -58,8 +72,8 @@ final class PoolCacheCustomizer implements RedisCacheManagerBuilderCustomizer,
 		String common = StringUtils.hasText(properties.spring().pool()) ? properties.spring().pool()
 				: names.contains(DefaultPool.NAME) ? DefaultPool.NAME
 						: (names.size() == 1) ? names.iterator().next() : null;
-		this.writer = new PoolCacheWriter(pool(templates, "sm.cache.spring.pool", common), others);
-		this.beans = beans;
+		Pool commonPool = pool(templates, "sm.cache.spring.pool", common);
+		return (cache) -> others.getOrDefault(cache, commonPool);
 	}
 
 	private static Pool pool(ShardedTemplates templates, String key, @Nullable String name) {
@@ -97,6 +111,8 @@ final class PoolCacheCustomizer implements RedisCacheManagerBuilderCustomizer,
 
 	@Override
 	public void afterSingletonsInstantiated() {
+		// a wrong name of a pool fails the start
+		this.pools.obtain();
 		// this creates lazy managers too
 		Map<String, CacheManager> managers = this.beans.getBeansOfType(CacheManager.class);
 		if (this.injected || managers.values().stream().anyMatch(NoOpCacheManager.class::isInstance)) {

@@ -60,7 +60,7 @@ public final class SmSpringCacheAutoConfiguration {
 	static class WriterConfiguration {
 
 		@Bean
-		PoolCacheCustomizer smPoolCacheCustomizer(SmProperties properties, ShardedTemplates templates,
+		PoolCacheCustomizer smPoolCacheCustomizer(SmProperties properties, @Lazy ShardedTemplates templates,
 				ConfigurableListableBeanFactory beans) {
 			return new PoolCacheCustomizer(properties.cache(), templates, beans);
 		}

@@ -2,11 +2,11 @@ package dev.sm.internal.cache.spring;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -59,16 +59,13 @@ public final class PoolCacheWriter implements RedisCacheWriter {
 	private final Executor executor;
 
 	/**
-	 * @param common the pool of most caches
-	 * @param others the pools of other caches, by the name of the cache
+	 * @param pools returns the pool for the name of a cache, at each use
 	 */
-	public PoolCacheWriter(Pool common, Map<String, Pool> others) {
-		PoolEntries commonEntries = new PoolEntries(common);
-		Map<String, PoolEntries> otherEntries = new HashMap<>();
-		others.forEach((name, pool) -> otherEntries.put(name, new PoolEntries(pool)));
+	public PoolCacheWriter(Function<String, Pool> pools) {
+		Map<Pool, PoolEntries> byPool = new ConcurrentHashMap<>();
 		CustomizableThreadFactory threads = new CustomizableThreadFactory("sm-cache-");
 		threads.setDaemon(true);
-		this.entries = (name) -> otherEntries.getOrDefault(name, commonEntries);
+		this.entries = (name) -> byPool.computeIfAbsent(pools.apply(name), PoolEntries::new);
 		this.statistics = CacheStatisticsCollector.none();
 		// idle threads end at once, so there is nothing to close
 		this.executor = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(),

@@ -162,7 +162,7 @@ class FailoverPoolTests {
 		template.set(mine, "elsewhere");
 		this.nodes.heal("n1");
 		await().until(() -> state(template) == NodeState.SERVING);
-		new PoolCacheWriter(((DefaultShardedTemplate) template).pool(), Map.of()).clear("c", new byte[] { '*' });
+		new PoolCacheWriter((cacheName) -> ((DefaultShardedTemplate) template).pool()).clear("c", new byte[] { '*' });
 		leave(template, mine);
 		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> template.get(mine, String.class))
 			.withMessageContaining("old values");

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -178,7 +177,7 @@ class PoolCacheWriterTests {
 	}
 
 	private static RedisCacheWriter writer(ShardedTemplate template) {
-		return new PoolCacheWriter(((DefaultShardedTemplate) template).pool(), Map.of())
+		return new PoolCacheWriter((cacheName) -> ((DefaultShardedTemplate) template).pool())
 			.withStatisticsCollector(CacheStatisticsCollector.create());
 	}
 
