@@ -168,9 +168,10 @@ final class LivePoolMigrations implements PoolMigrations {
 		catch (ExecutionException ex) {
 			Throwable cause = Futures.unwrap(ex);
 			boolean forbidden = cause instanceof NodeCommandException && !pool.topologies().scripted();
-			throw refused("node '" + node.id() + "' of pool '" + pool.name() + "' cannot take part: "
-					+ cause.getMessage() + (forbidden ? ". Give its user the permissions in docs/cache-nodes.md, or set "
-							+ "'migration.fence' to 'script'" : ""));
+			throw refused(
+					"node '" + node.id() + "' of pool '" + pool.name() + "' cannot take part: " + cause.getMessage()
+							+ (forbidden ? ". Give its user the permissions in docs/cache-nodes.md, or set "
+									+ "'migration.fence' to 'script'" : ""));
 		}
 		catch (TimeoutException ex) {
 			throw refused("node '" + node.id() + "' of pool '" + pool.name() + "' did not respond within "
