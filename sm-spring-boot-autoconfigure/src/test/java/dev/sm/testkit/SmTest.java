@@ -9,6 +9,9 @@ import java.lang.annotation.Target;
 
 import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.test.context.ContextCustomizerFactories;
+import org.springframework.test.context.TestPropertySource;
+
 /**
  * Gives each test of a class its own {@link SimulatedCluster}, which calls your
  * {@link dev.sm.handler.ShardHandler} beans in one thread and in virtual time. Methods
@@ -17,13 +20,16 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <p>
  * Each participant gets beans of its own, in an application context of its own. Beans
  * that all of them share, such as a fake of a database, are those of the test's
- * application context, if it has one (by {@code @SpringJUnitConfig}, say).
+ * application context, if it has one (by {@code @SpringJUnitConfig}, say). That context
+ * owns no shards, so it calls no handler and runs no job.
  */
 @Documented
 @Inherited
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(SmTestExtension.class)
+@TestPropertySource(properties = "sm.participant.enabled=false")
+@ContextCustomizerFactories(SharedPoolClock.Factory.class)
 public @interface SmTest {
 
 	/**

@@ -1,9 +1,12 @@
 package dev.sm.testkit;
 
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -20,10 +23,15 @@ import org.junit.platform.commons.support.AnnotationSupport;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.test.context.BootstrapWith;
 import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.TestContextAnnotationUtils;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
+import org.springframework.util.Assert;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * What {@link SmTest} stands for.
@@ -32,6 +40,9 @@ final class SmTestExtension
 		implements InvocationInterceptor, BeforeTestExecutionCallback, AfterEachCallback, ParameterResolver {
 
 	private static final Namespace NAMESPACE = Namespace.create(SmTestExtension.class);
+
+	private static final Pattern NEEDS_CONTEXT = Pattern
+		.compile("org\\.springframework\\.((test\\.context|beans|transaction)\\..+|context\\.annotation\\.Import)");
 
 	/** After the callbacks of all extensions, so that {@code @Sql} has run. */
 	@Override
@@ -81,6 +92,9 @@ final class SmTestExtension
 			.findFirst()
 			.map(SpringExtension::getApplicationContext)
 			.orElse(null);
+		if (parent == null) {
+			outwards(context).forEach((each) -> refuseSpringAnnotations(each.getRequiredTestClass()));
+		}
 
 		SimulatedCluster cluster = SimulatedCluster.builder()
 			.service(annotation.service(), annotation.shards())
@@ -91,6 +105,9 @@ final class SmTestExtension
 			.beans(parent, annotation.value())
 			.properties(annotation.properties())
 			.build();
+		if (parent != null) {
+			parent.getBeanProvider(SharedPoolClock.class).forEach((clock) -> clock.follow(cluster.clock()));
+		}
 		// before the start, so that it is closed if that fails
 		context.getStore(NAMESPACE).put(SimulatedCluster.class, cluster);
 		for (int number = 1; number <= annotation.participants(); number++) {
@@ -114,6 +131,23 @@ final class SmTestExtension
 				|| AnnotationSupport.findRepeatableAnnotations(test, ExtendWith.class)
 					.stream()
 					.anyMatch((extensions) -> List.of(extensions.value()).contains(SpringExtension.class));
+	}
+
+	/**
+	 * {@code SmTest} cannot bring Spring's extension. That would load the nested
+	 * configuration classes, which are meant for the participants.
+	 */
+	static void refuseSpringAnnotations(Class<?> test) {
+		List<AnnotatedElement> elements = new ArrayList<>(List.of(test));
+		ReflectionUtils.doWithFields(test, elements::add);
+		ReflectionUtils.doWithMethods(test, elements::add);
+		elements.stream()
+			.flatMap((element) -> MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY).stream())
+			.filter((annotation) -> !annotation.getMetaTypes().contains(SmTest.class))
+			.map(MergedAnnotation::getType)
+			.forEach((type) -> Assert.state(!NEEDS_CONTEXT.matcher(type.getName()).matches(),
+					() -> "@" + type.getSimpleName() + " has no effect, because " + test.getName()
+							+ " has no application context. Add @SpringJUnitConfig beside @SmTest"));
 	}
 
 	private static Duration duration(String text) {

@@ -75,7 +75,8 @@ public final class KeyShards {
 	ShardNotHeldException notHeld(String shardId) {
 		return new ShardNotHeldException(service(), shardId,
 				"Only the owner of a key can use it, and shards arrive after the start. "
-						+ "Route requests with @ShardKey. Set initial values in @OnShardAdd, or when an update gets null");
+						+ "Route requests with @ShardKey. Set initial values in @OnShardAdd, or when an update gets null. "
+						+ "With 'sm.participant.enabled=false', which @SmTest sets for the test's own context, no shard ever arrives");
 	}
 
 	/** Lets this instance own shards, also without a handler. */
