@@ -1,6 +1,5 @@
 package dev.sm.autoconfigure;
 
-import java.util.Locale;
 import java.util.Map;
 
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
@@ -51,17 +50,17 @@ final class CacheTypeRegistrar implements ImportBeanDefinitionRegistrar {
 				&& !TestMode.of(this.beans).lacksBeans()) {
 			throw failure("caching is not enabled", "Add @EnableCaching to a configuration class");
 		}
-		if (!hasBean(CacheManager.class)
+		String type = Binder.get(this.environment).bind(TYPE, String.class).orElseGet(() -> "").trim();
+		if (type.matches("(?i)|redis") && !hasBean(CacheManager.class)
 				&& !hasBean(ClassUtils.resolveClassName(CONNECTION_FACTORY, this.classLoader))) {
 			throw failure("Spring Boot creates no RedisCacheManager without a RedisConnectionFactory bean",
 					"Do not exclude DataRedisAutoConfiguration, whose factory connects only if it is used");
 		}
-		String type = Binder.get(this.environment).bind(TYPE, String.class).orElse("");
-		if (type.isBlank()) {
+		if (type.isEmpty()) {
 			// Boot would prefer JCache, Hazelcast and others
 			this.environment.getPropertySources().addFirst(new MapPropertySource("smCacheType", Map.of(TYPE, "redis")));
 		}
-		else if (!type.trim().toLowerCase(Locale.ROOT).matches("redis|none")) {
+		else if (!type.matches("(?i)redis|none") && TestMode.of(this.beans) == TestMode.NONE) {
 			throw failure("'" + TYPE + "' is '" + type + "'", "Remove '" + TYPE + "'");
 		}
 	}

@@ -25,6 +25,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 
 /** Configuration of database nodes. */
 @Configuration(proxyBeanMethods = false)
@@ -66,6 +67,10 @@ class JdbcNodesConfiguration {
 			return Optional.empty();
 		}
 		DataSource dataSource = dataSource(properties, context);
+		if (dataSource instanceof EmbeddedDatabase) {
+			// it has no connection pool, and no other JVM can reach it
+			return Optional.of(PoolSettingsMapper.defaultPool("memory", "memory:", null, null));
+		}
 		try {
 			return url(dataSource).map((url) -> PoolSettingsMapper.defaultPool(DEFAULT_NODE, url, null, null));
 		}

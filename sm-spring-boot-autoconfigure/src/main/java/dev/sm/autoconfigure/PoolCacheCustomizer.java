@@ -124,7 +124,7 @@ final class PoolCacheCustomizer implements RedisCacheManagerBuilderCustomizer,
 			.stream()
 			.anyMatch((aspect) -> aspect.getCacheResolver() instanceof AbstractCacheResolver resolver
 					&& !managers.containsValue(resolver.getCacheManager()))) {
-			if (TestMode.of(this.beans).lacksBeans()) {
+			if (TestMode.of(this.beans) != TestMode.NONE) {
 				LoggerFactory.getLogger(PoolCacheCustomizer.class)
 					.warn("'{}' has no effect, because this test does not use Spring Boot's CacheManager",
 							SmSpringCacheAutoConfiguration.ENABLED);

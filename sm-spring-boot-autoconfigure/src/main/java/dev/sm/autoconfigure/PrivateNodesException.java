@@ -28,7 +28,9 @@ final class PrivateNodesException extends StartFailureException {
 						+ "instances share a coordination store. " + "Each instance would see different values.",
 				"Set '" + key
 						+ ".nodes.n1.url' to a server that all instances share, such as redis://HOST:6379, or set it to "
-						+ "memory: and '" + key + ".allow-private-nodes' to true.");
+						+ "memory: and '" + key
+						+ ".allow-private-nodes' to true. With coordination 'jdbc', the database is the "
+						+ "default pool if HikariCP is present and the DataSource is a pool of HikariCP, Tomcat or DBCP.");
 	}
 
 }

@@ -17,6 +17,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.context.annotation.Lazy;
@@ -31,11 +32,12 @@ import org.springframework.core.Ordered;
 // disable sm
 @ConditionalOnProperty(name = "sm.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(SmProperties.class)
-@Import({ UnknownPropertiesRegistrar.class, SchemaConfiguration.class, LocalCoordinationConfiguration.class,
-		JdbcCoordinationConfiguration.class, RedisCoordinationConfiguration.class, EtcdCoordinationConfiguration.class,
-		ConsulCoordinationConfiguration.class, RaftCoordinationConfiguration.class, OwnershipConfiguration.class,
-		RedisNodesConfiguration.class, JdbcNodesConfiguration.class, CacheConfiguration.class,
-		PoolRefreshConfiguration.class })
+@Import({ UnknownPropertiesRegistrar.class, ConditionPropertiesCheck.Registrar.class, SchemaConfiguration.class,
+		LocalCoordinationConfiguration.class, JdbcCoordinationConfiguration.class, RedisCoordinationConfiguration.class,
+		EtcdCoordinationConfiguration.class, ConsulCoordinationConfiguration.class, RaftCoordinationConfiguration.class,
+		OwnershipConfiguration.class, RedisNodesConfiguration.class, JdbcNodesConfiguration.class,
+		CacheConfiguration.class, PoolRefreshConfiguration.class })
+@DependsOn(ConditionPropertiesCheck.BEAN)
 @ImportRuntimeHints(SmRuntimeHints.class)
 public final class SmAutoConfiguration {
 

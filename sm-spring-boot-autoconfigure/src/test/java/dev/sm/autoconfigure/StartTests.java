@@ -53,7 +53,7 @@ class StartTests {
 	void aWebApplicationStartsNoHttpClientAndLoadsNoAlgorithmBeforeItNeedsThem() throws Exception {
 		try (Classes classes = Classes.afterAStart("--spring.main.web-application-type=servlet", "--server.port=0",
 				"--server.address=127.0.0.1")) {
-			assertThat(classes.isLoaded("dev.sm.internal.routing.servlet.ForwardingFilter")).isTrue();
+			assertThat(classes.isLoaded("dev.sm.internal.routing.servlet.OwnerRoutingStep")).isTrue();
 			assertThat(List.of("org.apache.hc.core5.reactor.SingleCoreIOReactor", "dev.sm.continuum.JumpContinuum"))
 				.noneMatch(classes::isLoaded);
 		}

@@ -15,6 +15,7 @@ import dev.sm.internal.ownership.runtime.ShardWait;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
@@ -38,6 +39,7 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContextAnnotationUtils;
+import org.springframework.util.Assert;
 
 /**
  * Factory for a customizer that makes each context of Spring's test framework the only
@@ -124,6 +126,42 @@ final class TestContextIsolation implements ContextCustomizerFactory {
 		}
 	}
 
+	/**
+	 * Fails for a property that a {@code DynamicPropertyRegistrar} adds after the
+	 * binding. The test would use the servers of the configuration files instead.
+	 */
+	private static final class LatePropertiesCheck implements BeanPostProcessor {
+
+		private final MutablePropertySources sources;
+
+		private volatile @Nullable List<String> bound;
+
+		LatePropertiesCheck(MutablePropertySources sources) {
+			this.sources = sources;
+		}
+
+		@Override
+		public Object postProcessAfterInitialization(Object bean, String name) {
+			if (bean instanceof SmProperties) {
+				this.bound = dynamicProperties();
+			}
+			List<String> bound = this.bound;
+			if (bound != null) {
+				dynamicProperties().forEach((key) -> Assert.state(bound.contains(key),
+						() -> "A DynamicPropertyRegistrar sets '" + key
+								+ "' too late: a servlet filter or another early bean "
+								+ "has injected a bean of sm. Inject it with @Lazy, or use @DynamicPropertySource"));
+			}
+			return bean;
+		}
+
+		private List<String> dynamicProperties() {
+			return (this.sources.get("Dynamic Test Properties") instanceof MapPropertySource source)
+					? Stream.of(source.getPropertyNames()).filter((key) -> key.startsWith("sm.")).toList() : List.of();
+		}
+
+	}
+
 	/** Equal for all tests of a kind, so that they can share a context. */
 	private record Customizer(TestMode mode) implements ContextCustomizer {
 
@@ -136,6 +174,8 @@ final class TestContextIsolation implements ContextCustomizerFactory {
 			}
 			else {
 				useOwnPrefix(context.getEnvironment());
+				context.getBeanFactory()
+					.addBeanPostProcessor(new LatePropertiesCheck(context.getEnvironment().getPropertySources()));
 			}
 			context.addApplicationListener((event) -> {
 				if (event instanceof ContextRefreshedEvent && event.getSource() == context) {

@@ -98,6 +98,7 @@ class ForwardingConfiguration {
 	}
 
 	@Bean
+	@Lazy(false)
 	OpenStreams smOpenStreams(ServedShards served) {
 		OpenStreams streams = new OpenStreams(served::isStaying);
 		served.whenLeaving(streams);
@@ -132,12 +133,14 @@ class ForwardingConfiguration {
 
 	/**
 	 * Tomcat needs it before there is a servlet context. So it must not create the
-	 * signer, and with it the store and the application's data sources.
+	 * signer, and with it the store and the application's data sources, nor bind the
+	 * properties.
 	 */
 	@Bean
-	ForwardingHeaderReader smForwardingHeaderReader(ObjectProvider<ForwardingSigner> signer,
-			OwnershipSettings settings) {
-		return new ForwardingHeaderReader(SingletonSupplier.of(signer::getObject), settings::participantId);
+	static ForwardingHeaderReader smForwardingHeaderReader(ObjectProvider<ForwardingSigner> signer,
+			ObjectProvider<OwnershipSettings> settings) {
+		return new ForwardingHeaderReader(SingletonSupplier.of(signer::getObject),
+				SingletonSupplier.of(() -> settings.getObject().participantId()));
 	}
 
 	@Bean

@@ -23,6 +23,7 @@ import dev.sm.internal.routing.servlet.OwnerInterceptor;
 import dev.sm.internal.routing.servlet.OwnerRoutingStep;
 import dev.sm.internal.routing.servlet.ServletContainer;
 import jakarta.servlet.DispatcherType;
+import jakarta.servlet.Filter;
 import jakarta.servlet.ServletContext;
 import org.apache.catalina.Valve;
 
@@ -34,6 +35,8 @@ import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.jetty.servlet.JettyServletWebServerFactory;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
@@ -43,6 +46,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.context.WebApplicationContext;
 import org.springframework.web.filter.HiddenHttpMethodFilter;
@@ -100,19 +104,26 @@ public final class SmWebRoutingAutoConfiguration {
 				hiddenMethods.stream().findAny().isPresent());
 	}
 
+	/**
+	 * The web server asks for filters before a {@code DynamicPropertyRegistrar} has run.
+	 * So this must not bind the properties.
+	 */
 	@Bean
-	EarlyFilterRegistration<ForwardingFilter> smForwardingFilter(ObjectProvider<KeyFinder> keys,
-			ObjectProvider<Forwarder> forwarder, OpenStreams streams, ForwardingHeaderReader reader,
-			ServedShards served, OwnerRoutingStep step) {
-		ForwardingFilter filter = new ForwardingFilter(keys::getObject, SingletonSupplier.of(forwarder::getObject),
-				reader, served, streams, step::requested);
+	EarlyFilterRegistration<Filter> smForwardingFilter(ObjectProvider<KeyFinder> keys,
+			ObjectProvider<Forwarder> forwarder, ObjectProvider<OpenStreams> streams, ForwardingHeaderReader reader,
+			ObjectProvider<ServedShards> served, ObjectProvider<OwnerRoutingStep> step) {
+		SingletonSupplier<ForwardingFilter> filter = SingletonSupplier
+			.of(() -> new ForwardingFilter(keys::getObject, SingletonSupplier.of(forwarder::getObject), reader,
+					served.getObject(), streams.getObject(), step.getObject()::requested));
 		// only the filter for states of shards comes before
-		EarlyFilterRegistration<ForwardingFilter> registration = new EarlyFilterRegistration<>(filter, 1);
+		EarlyFilterRegistration<Filter> registration = new EarlyFilterRegistration<>(
+				(request, response, chain) -> filter.obtain().doFilter(request, response, chain), 1);
 		registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
 		return registration;
 	}
 
 	@Bean
+	@Lazy(false)
 	OwnerRoutingStep smOwnerRoutingStep(ObjectProvider<KeyFinder> keys, ObjectProvider<Forwarder> forwarder,
 			ShutdownNotice notice) {
 		return new OwnerRoutingStep(new OwnerInterceptor(keys::getObject, SingletonSupplier.of(forwarder::getObject)),
@@ -162,10 +173,12 @@ public final class SmWebRoutingAutoConfiguration {
 		 */
 		@Bean
 		WebServerFactoryCustomizer<JettyServletWebServerFactory> smOriginalClientJettyCustomizer(
-				ForwardingHeaderReader reader, SmProperties properties) {
+				ForwardingHeaderReader reader, Environment environment) {
 			return (factory) -> factory.addServerCustomizers((server) -> {
 				OriginalClientCustomizer.install(server, reader);
-				if (!properties.routing().forward().routes().isEmpty()) {
+				if (Binder.get(environment)
+					.bind("sm.routing.forward.routes", Bindable.mapOf(String.class, Object.class))
+					.isBound()) {
 					JettyTunnel.requireHttp1(server);
 				}
 			});

@@ -17,6 +17,7 @@ import javax.sql.DataSource;
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.SmSpringCacheAutoConfiguration;
 import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
+import dev.sm.autoconfigure.routing.SmWebRoutingAutoConfiguration;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.cache.StaleEpochException;
@@ -43,22 +44,32 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.tomcat.autoconfigure.servlet.TomcatServletWebServerAutoConfiguration;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.test.annotation.DirtiesContext.HierarchyMode;
+import org.springframework.test.context.DynamicPropertyRegistrar;
+import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextManager;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.context.bean.override.mockito.MockitoSpyBean;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.filter.CompositeFilter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -213,6 +224,35 @@ class TestContextIsolationTests {
 			.run((child) -> assertThat(child).getFailure().rootCause().hasMessageContaining("and its parent"));
 	}
 
+	// https://github.com/spring-projects/spring-boot/issues/26148
+	@Test
+	@Tag("full")
+	void registrarSetsPropertiesOnARealPortUnlessAFilterComesFirst() {
+		assertThat(contextOf(OnPort.class).getBean(ShardManager.class).held()).hasSize(3);
+		assertThatThrownBy(() -> contextOf(Filtered.class)).rootCause()
+			.hasMessageContaining("sets 'sm.shards.count' too late");
+	}
+
+	@Test
+	void registrarCannotSelectTheStore() {
+		assertThatThrownBy(() -> contextOf(LateStore.class)).rootCause()
+			.hasMessageContaining("'sm.coordination.type' jdbc, but it was local");
+	}
+
+	// https://github.com/spring-projects/spring-boot/issues/6897
+	@Test
+	void embeddedDatabaseLeavesADefaultPool() {
+		ShardedTemplate template = contextOf(Embedded.class).getBean(ShardedTemplate.class);
+		template.set("key", "value");
+		assertThat(template.get("key", String.class)).isEqualTo("value");
+	}
+
+	@Test
+	void testMayUseAnotherKindOfCache() {
+		assertThat(contextOf(SimpleCache.class).getBean(CacheManager.class))
+			.isInstanceOf(ConcurrentMapCacheManager.class);
+	}
+
 	private static Integer write(ApplicationContext context, String key) {
 		assertThat(context.getBean(Devices.class).added).containsExactly("seeded");
 		Shard shard = device(context);
@@ -291,6 +331,71 @@ class TestContextIsolationTests {
 
 	@TestPropertySource(properties = "sm.jobs.enabled=false")
 	static class JobsOff extends Clocked {
+
+	}
+
+	@SpringBootTest(classes = { Notes.class, ThreeShards.class },
+			webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT, properties = "server.address=127.0.0.1")
+	@ImportAutoConfiguration({ SmAutoConfiguration.class, SmWebRoutingAutoConfiguration.class,
+			TomcatServletWebServerAutoConfiguration.class })
+	static class OnPort {
+
+	}
+
+	@Import(EarlyFilter.class)
+	static class Filtered extends OnPort {
+
+	}
+
+	@Import(JdbcStore.class)
+	static class LateStore extends Seeded {
+
+	}
+
+	@TestPropertySource(properties = "sm.coordination.type=jdbc")
+	@Import(TestDatabase.class)
+	static class Embedded extends Seeded {
+
+	}
+
+	@TestPropertySource(properties = { "sm.cache.spring.enabled=true", "spring.cache.type=simple" })
+	@ImportAutoConfiguration({ SmSpringCacheAutoConfiguration.class, CacheAutoConfiguration.class })
+	@EnableCaching
+	static class SimpleCache extends First {
+
+	}
+
+	static class TestDatabase {
+
+		@Bean
+		DataSource dataSource() {
+			return new EmbeddedDatabaseBuilder().setType(EmbeddedDatabaseType.H2).generateUniqueName(true).build();
+		}
+
+	}
+
+	static class ThreeShards implements DynamicPropertyRegistrar {
+
+		@Override
+		public void accept(DynamicPropertyRegistry registry) {
+			registry.add("sm.shards.count", () -> 3);
+		}
+
+	}
+
+	static class JdbcStore implements DynamicPropertyRegistrar {
+
+		@Override
+		public void accept(DynamicPropertyRegistry registry) {
+			registry.add("sm.coordination.type", () -> "jdbc");
+		}
+
+	}
+
+	static class EarlyFilter extends CompositeFilter {
+
+		EarlyFilter(ShardManager manager) {
+		}
 
 	}
 
