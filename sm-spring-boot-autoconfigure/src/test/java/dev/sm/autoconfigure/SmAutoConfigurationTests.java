@@ -13,10 +13,13 @@ import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.util.ClassUtils;
@@ -39,6 +42,16 @@ class SmAutoConfigurationTests {
 			assertThat(context).hasSingleBean(ShardedTemplates.class);
 			assertThat(context).hasSingleBean(PoolMigrations.class);
 			assertThat(context.getBean(ShardedTemplates.class).names()).containsExactly("default");
+		});
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void warnsOnceThatItIsAlone(CapturedOutput output) {
+		this.runner.run((context) -> {
+			context.getBean(ShardManager.class);
+			context.getBean(CoordinationStore.class);
+			assertThat(output.getAll()).containsOnlyOnce("before you start a second instance");
 		});
 	}
 

@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.command;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -77,6 +78,9 @@ class CompressedValueTests {
 		stored[4] = 0x03;
 		assertThatExceptionOfType(CacheCodecException.class).isThrownBy(() -> CompressedValue.value(stored))
 			.withMessageContaining("its header specifies 50332");
+		byte[] large = ByteBuffer.allocate(100_000).put(stored).putInt(4, (64 << 20) + 1).array();
+		assertThatExceptionOfType(CacheCodecException.class).isThrownBy(() -> CompressedValue.value(large))
+			.withMessageContaining("its header specifies 67108865");
 	}
 
 	@Test

@@ -89,6 +89,14 @@ public class FencedOperationsTests {
 	}
 
 	@Test
+	void olderOwnerWritesToANodeThatTheNextHasNotUsed() {
+		String key = TestPools.keyOn(this.template, "n2");
+		this.template.fencedBy(new TestShard(8)).set(TestPools.keyOn(this.template, "n1"), "new");
+		this.template.fencedBy(new TestShard(7)).set(key, "late");
+		assertThat(this.template.get(key, String.class)).isEqualTo("late");
+	}
+
+	@Test
 	void ownerThatOnlyReadsKeepsOlderWritersOut() {
 		ShardedOperations old = this.template.fencedBy(new TestShard(7));
 		old.set("k", "old");

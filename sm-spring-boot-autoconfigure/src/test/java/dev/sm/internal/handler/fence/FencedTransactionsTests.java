@@ -25,10 +25,12 @@ import dev.sm.shard.ShardNotHeldException;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -36,6 +38,7 @@ import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.SimpleTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -285,6 +288,81 @@ class FencedTransactionsTests {
 	private void with(TransactionSynchronization synchronization) {
 		new TransactionTemplate(this.manager).executeWithoutResult(
 				(status) -> TransactionSynchronizationManager.registerSynchronization(synchronization));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "REQUIRED, 0", "MANDATORY, 0", "SUPPORTS, 0", "NESTED, 0", "REQUIRES_NEW, 1", "NOT_SUPPORTED, 1" })
+	void propagationDecidesWhetherAWriteIsFenced(Propagation propagation, long committed) {
+		loseTheShardAfter(() -> inner(propagation.value(), (status) -> write(5)));
+		assertThat(written()).isEqualTo(committed);
+	}
+
+	@Test
+	void doesNotCoverAnotherThread() {
+		loseTheShardAfter(() -> elsewhere(() -> {
+			write(5);
+			assertThatExceptionOfType(IllegalTransactionStateException.class)
+				.isThrownBy(() -> this.fenced.join(new OwnedShard("7", 5)));
+		}));
+		assertThat(written()).isOne();
+	}
+
+	@Test
+	void doesNotCoverAnotherDataSourceEvenAfterAJoin() {
+		JdbcTemplate other = new JdbcTemplate(new DelegatingDataSource(this.dataSource));
+		loseTheShardAfter(() -> {
+			this.fenced.join(new OwnedShard("7", 5));
+			other.update("insert into written values (5)");
+		});
+		assertThat(written()).isOne();
+	}
+
+	private void loseTheShardAfter(Runnable work) {
+		assertThatExceptionOfType(ShardNotHeldException.class)
+			.isThrownBy(() -> this.fenced.run(new OwnedShard("7", 5), () -> {
+				work.run();
+				elsewhere(() -> this.fenced.raise(new OwnedShard("7", 6), List::of));
+			}));
+	}
+
+	@Test
+	void listenerAfterTheCommitMayBeginANewTransaction() {
+		Runnable work = () -> this.fenced.run(new OwnedShard("7", 5), () -> write(5));
+		with(new TransactionSynchronization() {
+			@Override
+			public void afterCommit() {
+				inner(TransactionDefinition.PROPAGATION_REQUIRES_NEW, (status) -> work.run());
+			}
+		});
+		assertThat(written()).isOne();
+	}
+
+	@Test
+	void flushesBeforeItChecks() {
+		TransactionSynchronization slowFlush = new TransactionSynchronization() {
+			@Override
+			public void flush() {
+				write(5);
+				elsewhere(() -> FencedTransactionsTests.this.fenced.raise(new OwnedShard("7", 6), List::of));
+			}
+		};
+		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> this.fenced.run(new OwnedShard("7", 5),
+				() -> TransactionSynchronizationManager.registerSynchronization(slowFlush)));
+		assertThat(written()).isZero();
+	}
+
+	@Test
+	void readOnlyTransactionNeedsItsShardButNotTheTable() {
+		this.jdbc.execute("drop table sm_shard_epoch");
+		OwnedShard shard = new OwnedShard("7", 5);
+		TransactionTemplate readOnly = new TransactionTemplate(this.manager);
+		readOnly.setReadOnly(true);
+		readOnly.executeWithoutResult((status) -> this.fenced.join(shard));
+		assertThatExceptionOfType(ShardNotHeldException.class)
+			.isThrownBy(() -> readOnly.executeWithoutResult((status) -> {
+				this.fenced.join(shard);
+				shard.owned().set(false);
+			}));
 	}
 
 	@Test

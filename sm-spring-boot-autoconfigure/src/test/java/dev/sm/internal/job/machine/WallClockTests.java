@@ -46,6 +46,14 @@ class WallClockTests {
 	}
 
 	@Test
+	void clockThatIsSetForwardCausesOneRun() {
+		own(DAILY, "2026-01-10T02:00:00Z");
+		assertThat(runs("2026-01-15T12:00:00Z")).isTrue();
+		assertThat(runs("2026-01-15T12:00:01Z")).isFalse();
+		assertThat(runs("2026-01-16T03:00:00Z")).isTrue();
+	}
+
+	@Test
 	void clockThatIsSetBackRepeatsNoRun() {
 		own(DAILY, "2026-01-10T02:00:00Z");
 		assertThat(runs("2026-01-10T03:00:00Z")).isTrue();

@@ -189,6 +189,20 @@ class OwnershipStateMachineTests {
 	}
 
 	@Test
+	void failingPrepareAndDropDoNotStopAHandoff() {
+		ScriptedCluster.Member p1 = this.cluster.start("p1");
+		ScriptedCluster.Member p2 = this.cluster.start("p2");
+		String shard = p1.heldShards().get(0);
+		p1.fail("DROP " + shard);
+		p2.fail("PREPARE " + shard);
+		this.cluster.write("drains/p1", "v1");
+		this.cluster.pass(Duration.ofSeconds(1));
+		assertThat(this.cluster.trace()).contains("p2 PREPARE " + shard, "p1 DROP " + shard + " held");
+		assertThat(p1.heldShards()).isEmpty();
+		assertThat(p2.heldShards()).containsExactly("0", "1");
+	}
+
+	@Test
 	void hungDropIsFencedAndHandedOver() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		List.of("0", "1").forEach((shard) -> p1.holdBack("DROP " + shard));

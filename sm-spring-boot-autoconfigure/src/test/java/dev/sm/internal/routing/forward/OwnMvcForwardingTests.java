@@ -41,8 +41,8 @@ class OwnMvcForwardingTests {
 	static void start() {
 		String[] properties = { "spring.main.sources=" + OwnMvc.class.getName(),
 				"sm.routing.forward.routes.configured.path=/configured/{shard}",
-				"sm.routing.forward.routes.configured.key=path:shard",
-				"sm.routing.forward.routes.configured.shard-id=true" };
+				"sm.routing.forward.routes.configured.key=path:shard", "sm.routing.forward.routes.text.path=/text",
+				"sm.routing.forward.routes.text.key=param:key", "sm.routing.forward.routes.configured.shard-id=true" };
 		first = RoutedApplication.start("/own-mvc", "p1", properties);
 		second = RoutedApplication.start("/own-mvc", "p2", properties);
 		RoutedApplication.awaitSpread(first, second);
@@ -75,6 +75,12 @@ class OwnMvcForwardingTests {
 		assertThat(response.statusCode()).isEqualTo(503);
 		assertThat(response.body()).contains("{\"error\":");
 		assertThat(get(first, "/lost/" + shard).body()).isEqualTo("p1");
+	}
+
+	@Test
+	void aKeyThatIsSentTwiceIsRefused() throws Exception {
+		assertThat(get(first, "/text?key=a").statusCode()).isEqualTo(404);
+		assertThat(get(first, "/text?key=a&key=b").statusCode()).isEqualTo(400);
 	}
 
 	@Test

@@ -16,7 +16,8 @@ class KeyWatchesTests {
 				assertThat(watches.open("/k", null)).isNotNull();
 			}
 			assertThatExceptionOfType(HttpFailure.class).isThrownBy(() -> watches.open("/k", null))
-				.withMessageContaining("there are 200 watches already");
+				.withMessageContaining("there are 200 watches already")
+				.satisfies((ex) -> assertThat(ex.status().value()).isEqualTo(503));
 		}
 	}
 
