@@ -1,8 +1,11 @@
 package dev.sm.autoconfigure;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.properties.CoordinationType;
@@ -19,6 +22,7 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
 
 /**
  * Selected type of coordination store.
@@ -37,7 +41,8 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 
 	/**
 	 * Selects the type: the one in {@code sm.coordination.type}, else the one that is
-	 * configured by properties or connection details, else local.
+	 * configured by properties or connection details, else the one with empty properties,
+	 * else local.
 	 * @throws InvalidPropertyException if several are configured and none is selected
 	 */
 	static CoordinationChoice of(Environment environment, ListableBeanFactory beans) {
@@ -48,10 +53,12 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 	}
 
 	private static CoordinationChoice ofConfigured(Binder binder, ListableBeanFactory beans) {
-		List<CoordinationChoice> configured = Stream
-			.of(CoordinationType.ETCD, CoordinationType.RAFT, CoordinationType.JDBC)
-			.flatMap((type) -> configured(type, binder, beans).stream())
-			.toList();
+		List<CoordinationChoice> configured = among((type) -> configured(type, binder, beans));
+		if (configured.isEmpty()) {
+			// with local, a forgotten variable would make each instance own all shards
+			configured = among((type) -> values(type, binder).isEmpty() ? Optional.empty()
+					: Optional.of("'sm.coordination." + text(type) + "' is configured with empty values"));
+		}
 		if (configured.size() > 1) {
 			String first = text(configured.get(0).type());
 			String second = text(configured.get(1).type());
@@ -64,18 +71,30 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 				: configured.get(0);
 	}
 
-	private static Optional<CoordinationChoice> configured(CoordinationType type, Binder binder,
-			ListableBeanFactory beans) {
-		String key = "sm.coordination." + text(type);
-		if (binder.bind(key, Bindable.mapOf(String.class, Object.class)).isBound()) {
-			return Optional.of(new CoordinationChoice(type, false, "'" + key + "' is configured"));
+	private static List<CoordinationChoice> among(Function<CoordinationType, Optional<String>> reasons) {
+		return Stream.of(CoordinationType.ETCD, CoordinationType.RAFT, CoordinationType.JDBC)
+			.flatMap(
+					(type) -> reasons.apply(type).map((reason) -> new CoordinationChoice(type, false, reason)).stream())
+			.toList();
+	}
+
+	private static Collection<String> values(CoordinationType type, Binder binder) {
+		return binder.bind("sm.coordination." + text(type), Bindable.mapOf(String.class, String.class))
+			.orElseGet(Map::of)
+			.values();
+	}
+
+	private static Optional<String> configured(CoordinationType type, Binder binder, ListableBeanFactory beans) {
+		if (values(type, binder).stream().anyMatch(StringUtils::hasText)) {
+			return Optional.of("'sm.coordination." + text(type) + "' is configured");
 		}
 		if (type == CoordinationType.ETCD) {
 			return Stream
 				.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, EtcdConnectionDetails.class, true,
 						false))
+				.filter((name) -> !name.equals("smEtcdConnectionDetails"))
 				.findFirst()
-				.map((name) -> new CoordinationChoice(type, false, "there are connection details, '" + name + "'"));
+				.map((name) -> "there are connection details, '" + name + "'");
 		}
 		return Optional.empty();
 	}
@@ -99,7 +118,8 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 			case CONSUL -> ClientLibrary.CONSUL;
 			case LOCAL -> throw new IllegalStateException("local coordination needs no client library");
 		};
-		return library.missing(TYPE, text(this.type));
+		return this.explicit ? library.missing(TYPE, text(this.type)) : library.missingFor(
+				"Coordination is " + text(this.type) + " (" + this.reason + ")", "set '" + TYPE + "' to another store");
 	}
 
 	static String text(CoordinationType type) {

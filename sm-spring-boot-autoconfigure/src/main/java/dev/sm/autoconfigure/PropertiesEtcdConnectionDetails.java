@@ -27,6 +27,11 @@ final class PropertiesEtcdConnectionDetails implements EtcdConnectionDetails {
 
 	@Override
 	public List<URI> getEndpoints() {
+		if (this.properties.endpoints().stream().allMatch(String::isBlank)) {
+			throw new InvalidPropertyException("sm.coordination.etcd.endpoints",
+					"'sm.coordination.etcd.endpoints' is empty.",
+					"Set it to URLs such as 'http://localhost:2379'. To run one instance without etcd, set 'sm.coordination.type' to local.");
+		}
 		return this.properties.endpoints().stream().map(PropertiesEtcdConnectionDetails::uri).toList();
 	}
 

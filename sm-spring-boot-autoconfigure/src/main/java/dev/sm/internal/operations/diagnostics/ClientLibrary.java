@@ -66,7 +66,11 @@ public enum ClientLibrary {
 	 * library.
 	 */
 	public MissingClientException missing(String key, String value) {
-		return new MissingClientException(key, value, this.coordinates);
+		return missingFor("'" + key + "' is '" + value + "'", "change '" + key + "'");
+	}
+
+	public MissingClientException missingFor(String need, String alternative) {
+		return new MissingClientException(need, alternative, this.coordinates);
 	}
 
 }

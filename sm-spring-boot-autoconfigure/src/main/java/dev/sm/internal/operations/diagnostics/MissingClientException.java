@@ -8,9 +8,9 @@ public final class MissingClientException extends StartFailureException {
 
 	private final List<String> coordinates;
 
-	public MissingClientException(String key, String value, List<String> coordinates) {
-		super("'" + key + "' is '" + value + "', but the client library for it is not on the class path.",
-				"Add " + String.join(" and ", coordinates) + " to the dependencies, or change '" + key + "'.", null);
+	MissingClientException(String need, String alternative, List<String> coordinates) {
+		super(need + ", but the client library for it is not on the class path.",
+				"Add " + String.join(" and ", coordinates) + " to the dependencies, or " + alternative + ".", null);
 		this.coordinates = List.copyOf(coordinates);
 	}
 
