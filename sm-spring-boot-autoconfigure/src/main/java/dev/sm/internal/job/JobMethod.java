@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 import dev.sm.handler.ShardScheduled;
@@ -18,6 +19,7 @@ import dev.sm.internal.job.machine.Job;
 import dev.sm.job.JobRun;
 import dev.sm.shard.Shard;
 import io.micrometer.observation.Observation;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.NestedExceptionUtils;
@@ -88,6 +90,9 @@ public final class JobMethod {
 			throw new IllegalArgumentException("'concurrency' must be 1 or more (was " + concurrency + ")");
 		}
 		boolean numberGiven = !MergedAnnotation.from(annotation).hasDefaultValue("concurrency");
+		if (numberGiven && !text.isEmpty()) {
+			throw new IllegalArgumentException("it must not have both 'concurrency' and 'concurrencyString'");
+		}
 		if (single && concurrency > 1 && (numberGiven || !text.isEmpty())) {
 			throw new IllegalArgumentException(
 					"'concurrency' has no effect, because the runs of a single job never overlap; remove it, or take a Shard to run for each shard");
@@ -101,6 +106,12 @@ public final class JobMethod {
 		}
 		if (single && schedules.varies()) {
 			throw new IllegalArgumentException("'shardSchedule' needs a parameter for the shard or its id");
+		}
+		// no error, because @Scheduled accepts it
+		if (annotation.timeUnit() != TimeUnit.MILLISECONDS && !schedules.resolve(annotation.cron()).isEmpty()
+				&& timeout == null && !schedules.varies()) {
+			LoggerFactory.getLogger(ShardScheduled.class)
+				.warn("'timeUnit' of job '{}' has no effect on 'cron'. Remove it.", id);
 		}
 		return new Job(id, single, annotation.missed(), concurrency, timeout, annotation.retries(), enabled);
 	}

@@ -22,6 +22,7 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.stereotype.Controller;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Uses of {@link ShardKey} in an application. Needs no web framework, and creates no
@@ -55,7 +56,8 @@ public record ShardKeys(Set<String> services, Map<String, Method> standbys) {
 					continue;
 				}
 				keys(method).forEach((key) -> {
-					String service = key.service().isEmpty() ? own : key.service();
+					String named = beans.resolveEmbeddedValue(key.service());
+					String service = StringUtils.hasLength(named) ? named : own;
 					check(AopUtils.getMostSpecificMethod(method, user), controller, beans.getBeanClassLoader());
 					if (known != null && !known.contains(service)) {
 						throw new InvalidShardKeyException(method,

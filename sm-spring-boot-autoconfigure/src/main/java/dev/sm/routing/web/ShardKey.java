@@ -34,7 +34,7 @@ public @interface ShardKey {
 
 	/**
 	 * The service that the shards belong to; {@code sm.service} by default.
-	 * @return the name of the service
+	 * @return the name of the service, which may have placeholders
 	 */
 	String service() default "";
 

@@ -289,8 +289,20 @@ public final class ControllerStateMachine {
 			this.out.detail("plans " + fresh.moves().size() + " moves, " + fresh.unplaced().size()
 					+ " shards cannot be placed");
 		}
+		if (wantsStandbys(fresh) && !wantsStandbys(this.plan)
+				&& this.state.registrations()
+					.values()
+					.stream()
+					.noneMatch((each) -> each.value().handoff().prepares())) {
+			this.out.warn("has shards with 'standbys', but a standby keeps nothing ready: it only takes over first. "
+					+ "Add an @OnShardPrepare method, or remove 'standbys'");
+		}
 		this.plan = fresh;
 		follow(fresh, missing);
+	}
+
+	private static boolean wantsStandbys(@Nullable Plan plan) {
+		return plan != null && !(plan.standbys().isEmpty() && plan.missing().isEmpty());
 	}
 
 	private static String copied(Plan.Move copy) {

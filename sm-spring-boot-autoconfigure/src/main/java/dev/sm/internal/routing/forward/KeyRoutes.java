@@ -294,8 +294,8 @@ public final class KeyRoutes {
 		catch (IllegalArgumentException ex) {
 			throw invalid(method, "does not say where the key is: " + ex.getMessage());
 		}
-		return new KeyRoute(key.service(), (parameter != null) ? asGiven(sent, parameter) : sent, key.shardId(),
-				key.standbys(), resolve(key.idempotencyKey()), KeyPlace.of(place), parameter, null);
+		return new KeyRoute(resolve(key.service()), (parameter != null) ? asGiven(sent, parameter) : sent,
+				key.shardId(), key.standbys(), resolve(key.idempotencyKey()), KeyPlace.of(place), parameter, null);
 	}
 
 	private String resolve(String placeholders) {
