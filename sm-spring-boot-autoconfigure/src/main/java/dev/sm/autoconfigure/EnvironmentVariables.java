@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 import dev.sm.autoconfigure.KnownProperties.Kind;
@@ -23,7 +24,13 @@ final class EnvironmentVariables {
 
 	private final KnownProperties known;
 
-	EnvironmentVariables(KnownProperties known) {
+	private final Predicate<String> declared;
+
+	/**
+	 * @param declared whether an entry such as {@code sm.cache.pools.my-pool} exists
+	 */
+	EnvironmentVariables(KnownProperties known, Predicate<String> declared) {
+		this.declared = declared;
 		this.known = known;
 	}
 
@@ -38,20 +45,22 @@ final class EnvironmentVariables {
 			return null;
 		}
 		List<String> words = Arrays.asList(upper.substring(3).toLowerCase(Locale.ROOT).split("_"));
-		KnownProperties group = this.known.children().get(words.get(0));
-		if (group == null || group.kind() != Kind.GROUP || words.size() < 2 || matches(this.known, words)) {
+		KnownProperties group = words.isEmpty() ? null : this.known.children().get(words.get(0));
+		if (group == null || group.kind() != Kind.GROUP || words.size() < 2 || matches(this.known, "sm", words)) {
 			return null;
 		}
 		return key(this.known, words);
 	}
 
-	private static boolean matches(KnownProperties property, List<String> words) {
+	private boolean matches(KnownProperties property, String path, List<String> words) {
 		if (words.isEmpty()) {
 			return property.kind() == Kind.VALUE || property.kind() == Kind.LIST;
 		}
 		for (int count = 1; count <= words.size(); count++) {
 			KnownProperties child = property.child(String.join("", words.subList(0, count)));
-			if (child != null && matches(child, words.subList(count, words.size()))) {
+			String longer = path + "." + String.join("-", words.subList(0, count));
+			if (child != null && matches(child, longer, words.subList(count, words.size()))
+					&& (property.kind() != Kind.MAP || !longer.contains("-") || this.declared.test(longer))) {
 				return true;
 			}
 		}

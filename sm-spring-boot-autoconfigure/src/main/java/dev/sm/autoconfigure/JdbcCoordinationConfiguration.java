@@ -18,6 +18,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.util.StringUtils;
 
 /** Configuration of coordination through a relational database. */
 @Configuration(proxyBeanMethods = false)
@@ -46,7 +47,7 @@ class JdbcCoordinationConfiguration {
 	/** The data source with the configured name, else the only or the primary one. */
 	static DataSource dataSource(ListableBeanFactory beans, @Nullable String name) {
 		List<String> names = List.of(beans.getBeanNamesForType(DataSource.class));
-		if (name != null) {
+		if (StringUtils.hasText(name)) {
 			if (!names.contains(name)) {
 				throw new InvalidPropertyException(DATA_SOURCE,
 						"There is no DataSource bean '" + name + "'; there are " + names + ".",

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
+
+import javax.sql.DataSource;
 
 import dev.sm.autoconfigure.properties.CacheProperties.Node;
 import dev.sm.autoconfigure.properties.CacheProperties.Pool;
@@ -21,15 +24,22 @@ import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.operations.diagnostics.ClientLibrary;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
+import dev.sm.internal.ownership.ApplicationClasses;
 import dev.sm.internal.ownership.lifecycle.TestMode;
 import dev.sm.internal.state.keyed.MemoryStates;
 import dev.sm.state.KeyedStates;
 
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.web.context.reactive.ReactiveWebApplicationContext;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.interceptor.CacheOperationSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
 /**
@@ -37,7 +47,7 @@ import org.springframework.util.StringUtils;
  * handlers or another property fails the start. One that a profile, a test or another
  * instance may need is a warning.
  */
-final class PropertyEffectCheck {
+final class PropertyEffectCheck implements SmartInitializingSingleton {
 
 	private static final boolean FAIL = true;
 
@@ -77,6 +87,7 @@ final class PropertyEffectCheck {
 			.services()
 			.keySet()
 			.forEach((name) -> checkZone("sm.routing.services." + name + ".", "zone-affinity"));
+		this.changed.checkValues();
 	}
 
 	private void checkStores() {
@@ -100,23 +111,28 @@ final class PropertyEffectCheck {
 					.flatMap((pool) -> pool.nodes().values().stream())
 					.noneMatch((node) -> node.url() == null || hasScheme(node, "jdbc:"))) {
 			this.changed.report(WARN, "sm.cache.", "jdbc", "no node is a database", "Give a node a jdbc: URL");
+			if (used != CoordinationType.JDBC && BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.context,
+					DataSource.class, true, false).length == 0) {
+				this.changed.report(WARN, STORES, "jdbc", "the application has no DataSource", "Add one");
+			}
 		}
 	}
 
 	private void checkSwitches() {
-		for (String group : List.of("sm.console", "sm.pushgateway", STORES + "raft.http")) {
-			String value = this.context.getEnvironment().getProperty(group + ".enabled", "false");
+		for (String key : List.of("sm.console.enabled", "sm.pushgateway.enabled", "sm.pushgateway.register",
+				STORES + "raft.http.enabled")) {
+			String value = this.context.getEnvironment().getProperty(key, "false");
 			// conditions do not understand 'yes' and 'off', although the binder does
-			PropertyChecks.require(value.matches("(?i)true|false"), group + ".enabled", value, "true or false");
+			PropertyChecks.require(value.matches("(?i)true|false"), key, value, "true or false");
 		}
-		checkSwitch(this.properties.console().enabled(), "sm.", "console", "console.path console.read-only");
-		checkSwitch(this.properties.pushgateway().enabled(), "sm.", "pushgateway", "pushgateway");
-		checkSwitch(this.properties.coordination().raft().http().enabled(), STORES, "raft.http", "raft.http");
+		checkSwitch(WARN, this.properties.console().enabled(), "sm.", "console", "console.path console.read-only");
+		checkSwitch(FAIL, this.properties.pushgateway().enabled(), "sm.", "pushgateway", "pushgateway");
+		checkSwitch(WARN, this.properties.coordination().raft().http().enabled(), STORES, "raft.http", "raft.http");
 	}
 
-	private void checkSwitch(boolean enabled, String prefix, String group, String names) {
+	private void checkSwitch(boolean fatal, boolean enabled, String prefix, String group, String names) {
 		if (!enabled) {
-			this.changed.report(FAIL, prefix, names, "'" + prefix + group + ".enabled' is not set",
+			this.changed.report(fatal, prefix, names, "'" + prefix + group + ".enabled' is not set",
 					"Set '" + prefix + group + ".enabled' to true or false");
 		}
 	}
@@ -133,13 +149,13 @@ final class PropertyEffectCheck {
 		// state moves with 'ssl' and 'connect-timeout' without a web server too
 		String forwarding = "routes owner-wait timeout drain-timeout shutdown-grace-period expose-owner";
 		if (!mvc && !has("org.springframework.web.reactive.DispatcherHandler")) {
-			this.changed.report(FAIL, "sm.routing.forward.", forwarding,
+			this.changed.report(FAIL, "sm.routing.forward.", "routes",
 					"the application has neither Spring MVC nor WebFlux",
 					ADD_STARTER + "webmvc or spring-boot-starter-webflux");
 		}
 		if (!reactive && this.context.getBeanFactory().getRegisteredScope("session") == null) {
 			String reason = "the application runs without a web server";
-			String fix = "Change 'spring.main.web-application-type'";
+			String fix = "Add a web starter, change 'spring.main.web-application-type'";
 			this.changed.report(WARN, "sm.", pages, reason, fix);
 			this.changed.report(WARN, "sm.routing.forward.", forwarding, reason, fix);
 		}
@@ -170,7 +186,7 @@ final class PropertyEffectCheck {
 	}
 
 	private void checkPool(String prefix, Pool pool) {
-		checkSwitch(pool.nearCache().enabled(), prefix, "near-cache", "near-cache");
+		checkSwitch(WARN, pool.nearCache().enabled(), prefix, "near-cache", "near-cache");
 		boolean sharded = pool.type() == PoolType.SHARDED;
 		String reason = "the pool is " + (sharded ? "sharded" : "replicated");
 		String fix = "Set '" + prefix + "type' to " + (sharded ? "replicated" : "sharded");
@@ -183,9 +199,15 @@ final class PropertyEffectCheck {
 		pool.nodes().forEach((id, node) -> {
 			String ofNode = prefix + "nodes." + id + ".";
 			if (sharded) {
-				this.changed.report(FAIL, ofNode, "zone", reason, fix);
+				this.changed.report(WARN, ofNode, "zone", reason, fix);
 			}
 			checkZone(ofNode, "zone");
+			// on a ring, the index decides between nodes that have the same point
+			if (pool.continuum().equals("weighted")) {
+				this.changed.report(WARN, ofNode, "index", "the algorithm 'weighted' does not number its nodes",
+						"Keep it if the pool is in use or will migrate to one that does. Otherwise set '" + prefix
+								+ "continuum'");
+			}
 			if ((hasScheme(node, "redis:") || hasScheme(node, "redis-sentinel:"))
 					&& node.readFrom().stream().noneMatch((url) -> url.contains("rediss"))) {
 				this.changed.report(FAIL, ofNode, "ssl", "the URL of the node does not use TLS",
@@ -214,10 +236,8 @@ final class PropertyEffectCheck {
 		if (!this.properties.participant().enabled()) {
 			return;
 		}
-		// without any handler, this may be a profile that leaves them out
-		boolean complete = !handlers.services().isEmpty() && !TestMode.of(this.context).lacksBeans();
-		checkIds(handlers, complete);
-		checkState(handlers, complete);
+		checkIds(handlers);
+		checkState(handlers);
 		this.properties.shards()
 			.services()
 			.keySet()
@@ -238,7 +258,7 @@ final class PropertyEffectCheck {
 		}
 	}
 
-	private void checkIds(ShardHandlers handlers, boolean complete) {
+	private void checkIds(ShardHandlers handlers) {
 		Set<String> named = handlers.servicesWith(ShardIds.class);
 		ShardsProperties shards = this.properties.shards();
 		boolean inherited = shards.services()
@@ -249,7 +269,7 @@ final class PropertyEffectCheck {
 			refuseCount(SHARDS, shards.count());
 		}
 		if (named.isEmpty()) {
-			reportRefresh(complete, SHARDS);
+			reportRefresh(SHARDS);
 		}
 		shards.services().forEach((name, service) -> {
 			String prefix = SHARDS + "services." + name + ".";
@@ -257,7 +277,7 @@ final class PropertyEffectCheck {
 				refuseCount(prefix, Objects.requireNonNullElse(service.count(), 0));
 			}
 			else {
-				reportRefresh(complete && handlers.services().contains(name), prefix);
+				reportRefresh(prefix);
 			}
 		});
 	}
@@ -269,13 +289,15 @@ final class PropertyEffectCheck {
 		}
 	}
 
-	private void reportRefresh(boolean fatal, String prefix) {
-		this.changed.report(fatal, prefix, "refresh-interval max-removal", "there is no @ShardIds method to ask",
+	private void reportRefresh(String prefix) {
+		this.changed.report(WARN, prefix, "refresh-interval max-removal", "there is no @ShardIds method to ask",
 				"Add one to the @ShardHandler");
 	}
 
-	private void checkState(ShardHandlers handlers, boolean complete) {
+	private void checkState(ShardHandlers handlers) {
 		if (!this.context.getBean(MemoryStates.class).isUsed()) {
+			// without any handler, this may be a profile that leaves them out
+			boolean complete = !handlers.services().isEmpty() && !TestMode.of(this.context).lacksBeans();
 			// a bean that has KeyedStates may declare its state later
 			boolean fatal = complete && Stream.of(this.context.getBeanNamesForType(KeyedStates.class))
 				.allMatch((name) -> this.context.getBeanFactory().getDependentBeans(name).length == 0);
@@ -300,6 +322,37 @@ final class PropertyEffectCheck {
 			this.changed.report(store == null, SHARDS, "snapshot-interval", "there is no state store for the snapshots",
 					"Set 'sm.shards.state-store' to 'database' or a directory");
 		}
+	}
+
+	@Override
+	public void afterSingletonsInstantiated() {
+		Set<String> unused = new TreeSet<>(this.properties.cache().caches().keySet());
+		if (unused.isEmpty() || !SmSpringCacheAutoConfiguration.isEnabled(this.context.getEnvironment())
+				|| TestMode.of(this.context).lacksBeans()) {
+			return;
+		}
+		Set<String> known = cacheNames();
+		unused.removeAll(known);
+		unused.forEach((name) -> this.changed.report(WARN, "sm.cache.caches." + name + ".", "pool",
+				"the caches that are known at the start are " + known,
+				"Ignore this if your code creates the cache later. Otherwise correct the name"));
+	}
+
+	private Set<String> cacheNames() {
+		Set<String> names = new TreeSet<>();
+		this.context.getBeanProvider(CacheManager.class).forEach((manager) -> names.addAll(manager.getCacheNames()));
+		for (CacheOperationSource source : this.context.getBeanProvider(CacheOperationSource.class)) {
+			for (String bean : this.context.getBeanNamesForType(Object.class, true, false)) {
+				Class<?> type = AutoProxyUtils.determineTargetClass(this.context.getBeanFactory(), bean);
+				if (type != null && ApplicationClasses.mayBeOne(type)) {
+					ReflectionUtils.doWithMethods(type,
+							(method) -> Stream.ofNullable(source.getCacheOperations(method, type))
+								.flatMap(Collection::stream)
+								.forEach((operation) -> names.addAll(operation.getCacheNames())));
+				}
+			}
+		}
+		return names;
 	}
 
 	private static boolean hasScheme(Node node, String scheme) {

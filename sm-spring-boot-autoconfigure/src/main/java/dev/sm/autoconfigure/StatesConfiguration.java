@@ -65,7 +65,7 @@ class StatesConfiguration {
 	private static StateStore store(String place, SmProperties properties, ListableBeanFactory beans) {
 		if (place.equals("database")) {
 			String name = properties.coordination().jdbc().dataSource();
-			DataSource dataSource = (name != null) ? JdbcCoordinationConfiguration.dataSource(beans, name)
+			DataSource dataSource = StringUtils.hasText(name) ? JdbcCoordinationConfiguration.dataSource(beans, name)
 					: beans.getBeanProvider(DataSource.class).getIfUnique();
 			if (dataSource == null) {
 				throw new InvalidPropertyException(STORE,

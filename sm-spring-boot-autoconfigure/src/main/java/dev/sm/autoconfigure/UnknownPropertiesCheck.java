@@ -1,12 +1,16 @@
 package dev.sm.autoconfigure;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.StreamSupport;
 
 import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.operations.diagnostics.NearestName;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +23,7 @@ import org.springframework.boot.context.properties.source.IterableConfigurationP
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.util.ObjectUtils;
 
 /**
  * Check for unknown properties below {@code sm}. It is more lenient with environment
@@ -30,6 +35,10 @@ final class UnknownPropertiesCheck {
 	private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("sm");
 
 	private static final String TESTS = "test";
+
+	/** Deeper below 'logging' and 'management', 'sm' names loggers and meters. */
+	private static final Pattern INDENTED = Pattern
+		.compile("(?:(?:spring|server)(?:\\..+?)??|logging|management)\\.(sm\\..+)");
 
 	private final KnownProperties known = KnownProperties.of(SmProperties.class);
 
@@ -57,9 +66,12 @@ final class UnknownPropertiesCheck {
 		if (source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource variables) {
 			checkVariables(variables);
 		}
-		else if (source instanceof IterableConfigurationPropertySource iterable) {
+		if (source instanceof IterableConfigurationPropertySource iterable) {
 			for (ConfigurationPropertyName name : iterable) {
-				if (ROOT.isAncestorOf(name)) {
+				if (!ROOT.isAncestorOf(name)) {
+					checkIndentation(source, name);
+				}
+				else if (!(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)) {
 					checkName(source, name);
 				}
 			}
@@ -67,26 +79,77 @@ final class UnknownPropertiesCheck {
 	}
 
 	private void checkVariables(PropertySource<?> source) {
-		EnvironmentVariables variables = new EnvironmentVariables(this.known);
+		EnvironmentVariables variables = new EnvironmentVariables(this.known, this::isDeclared);
 		for (String variable : ((SystemEnvironmentPropertySource) source).getPropertyNames()) {
 			List<String> names = variables.unknownName(variable);
-			if (names != null) {
+			if (names == null) {
+				continue;
+			}
+			if (new EnvironmentVariables(this.known, (entry) -> true).unknownName(variable) == null) {
+				this.unknown.put(variable,
+						"'" + variable + "' has no effect, because a variable cannot introduce a name with '_'. "
+								+ "Choose a name of letters and digits, or declare it with '-' in a file.");
+			}
+			else {
 				add(variable, names, "environment variable");
 			}
 		}
 	}
 
+	private boolean isDeclared(String entry) {
+		ConfigurationPropertyName name = ConfigurationPropertyName.adapt(entry, '.');
+		return StreamSupport.stream(ConfigurationPropertySources.get(this.environment).spliterator(), false)
+			.anyMatch((source) -> source instanceof IterableConfigurationPropertySource names
+					&& names.stream().anyMatch(name::isAncestorOf));
+	}
+
+	private void checkIndentation(ConfigurationPropertySource source, ConfigurationPropertyName name) {
+		Matcher indented = INDENTED.matcher(name.toString());
+		if (!indented.matches()) {
+			return;
+		}
+		ConfigurationPropertyName meant = ConfigurationPropertyName.adapt(indented.group(1), '.');
+		List<String> names = below(meant);
+		if (find(names) != null) {
+			String description = "'" + name + "' (from " + origin(source, source.getConfigurationProperty(name))
+					+ ") has no effect.";
+			String action = "Name it '" + meant + "'. In YAML, do not indent 'sm:'.";
+			// such names as 'sm.enabled' may belong to another library
+			if (names.size() > 1 && !isDeclared("sm." + names.get(0))) {
+				throw new InvalidPropertyException(name.toString(), description, action);
+			}
+			this.unknown.putIfAbsent(name.toString(), description + " " + action);
+		}
+	}
+
 	private void checkName(ConfigurationPropertySource source, ConfigurationPropertyName name) {
-		KnownProperties property = this.known;
-		List<String> names = new ArrayList<>();
-		for (int index = 1; index < name.getNumberOfElements(); index++) {
-			names.add(name.getElement(index, Form.DASHED));
-			property = (property != null) ? property.child(name.getElement(index, Form.DASHED)) : null;
+		List<String> names = below(name);
+		KnownProperties property = find(names);
+		ConfigurationProperty found = source.getConfigurationProperty(name);
+		// Spring ignores 'sm.jobs=false' if a property below it is set too
+		if (property != null && property.kind() == KnownProperties.Kind.GROUP && found != null
+				&& !ObjectUtils.isEmpty(found.getValue())) {
+			this.unknown.putIfAbsent(name.toString(),
+					"'" + name + "' (from " + origin(source, found) + ") is a group. Set a property below it: "
+							+ String.join(", ", property.children().keySet()) + ".");
 		}
 		if (property == null && !TESTS.equals(names.get(0))) {
-			ConfigurationProperty found = source.getConfigurationProperty(name);
 			add("sm." + String.join(".", names), names, origin(source, found));
 		}
+	}
+
+	private static List<String> below(ConfigurationPropertyName name) {
+		return IntStream.range(1, name.getNumberOfElements())
+			.mapToObj((index) -> name.getElement(index, Form.DASHED))
+			.toList();
+	}
+
+	private @Nullable KnownProperties find(List<String> names) {
+		KnownProperties property = this.known;
+		for (String name : names) {
+			property = (property != null) ? property.child(name) : null;
+		}
+		return property;
 	}
 
 	private void add(String key, List<String> names, String origin) {

@@ -1,19 +1,25 @@
 package dev.sm.autoconfigure;
 
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 
 import javax.sql.DataSource;
 
+import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.routing.SmWebRoutingAutoConfiguration;
+import dev.sm.cache.ShardedTemplate;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.OnShardSnapshot;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
 import dev.sm.handler.ShardScheduled;
+import dev.sm.internal.routing.forward.KeyRoutes;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.web.ShardKey;
+import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -33,18 +39,25 @@ import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.webmvc.autoconfigure.WebMvcAutoConfiguration;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.method.HandlerMethod;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
+import static org.awaitility.Awaitility.await;
 
 /** No annotation and no property is silently without effect. */
 @Timeout(60)
@@ -63,12 +76,11 @@ class NoEffectTests {
 	@CsvSource(delimiter = '|', textBlock = """
 			sm.enabled=off | true or false
 			sm.console.enabled=off | true or false
-			sm.console.read-only=false | console.enabled' is not set
+			sm.pushgateway.register=yes | true or false
+			sm.coordination.etcd.endpoints= ~allow-private-nodes=true | endpoints' is empty
 			sm.pushgateway.gateways=a:1 | pushgateway.enabled' is not set
-			~near-cache.max-entries=5 | near-cache.enabled' is not set
 			sm.coordination.etcd.ssl.bundle=a ~allow-private-nodes=true | do not use TLS
 			~write=majority | the pool is sharded
-			~nodes.n.zone=a | the pool is sharded
 			~failover-ttl=1s | no failover pool
 			~nodes.n.url=redis://127.0.0.1:1 ~nodes.n.ssl.bundle=a | does not use TLS
 			~type=replicated ~migration.rate=5 | the pool is replicated
@@ -79,13 +91,14 @@ class NoEffectTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource(delimiter = '|', textBlock = """
-			sm.console.enabled=true | web.servlet | needs Spring MVC
-			sm.routing.forward.timeout=1s | web | neither Spring MVC nor WebFlux
-			sm.pushgateway.enabled=true | cloud.gateway | not on the class path
-			sm.console.operator-role=ADMIN | security | Spring Security is missing
-			management.endpoints.web.exposure.include=health,shards | boot.actuate | Actuator is missing
-			""")
+	@CsvSource(delimiter = '|',
+			textBlock = """
+					sm.console.enabled=true | web.servlet | needs Spring MVC
+					sm.routing.forward.routes.a.path=/a sm.routing.forward.routes.a.key=path | web | neither Spring MVC nor WebFlux
+					sm.pushgateway.enabled=true | cloud.gateway | not on the class path
+					sm.console.operator-role=ADMIN | security | Spring Security is missing
+					management.endpoints.web.exposure.include=health,shards | boot.actuate | Actuator is missing
+					""")
 	void aMissingLibraryFails(String property, String hidden, String message) {
 		fails(with(property).withClassLoader(new FilteredClassLoader("org.springframework." + hidden)), message);
 	}
@@ -105,7 +118,6 @@ class NoEffectTests {
 				"no handler leaves a state");
 		fails(with("sm.shards.snapshot-interval=1s").withBean(Named.class), "no handler has an @OnShardSnapshot");
 		fails(with("sm.shards.snapshot-interval=1s").withBean(Snapshots.class), "no state store");
-		fails(with("sm.shards.refresh-interval=1s").withBean(Snapshots.class), "no @ShardIds method");
 		fails(this.runner.withBean(Named.class).withBean(Standbys.class), "@OnShardPrepare");
 	}
 
@@ -143,6 +155,7 @@ class NoEffectTests {
 			JobFactory | is a @Bean method
 			Zone | has no effect without 'cron'
 			Concurrent | never overlap
+			ConcurrentTwice | must not have both
 			Negative | must not be negative
 			KeyInBody | inside an argument
 			KeyInService | no request mapping
@@ -183,6 +196,91 @@ class NoEffectTests {
 			.withMessageContainingAll("Spring Boot 4.0", "3.5.16");
 		BootVersionCheck.check("3.5.16", new MockEnvironment().withProperty("sm.enabled", "false"));
 		assertThat(new SpringApplication().getInitializers()).hasAtLeastOneElementOfType(BootVersionCheck.class);
+	}
+
+	@Test
+	void harmlessLeftoversAreWarnings(CapturedOutput output) {
+		List<String> properties = List.of("sm.console.read-only=false", "sm.shards.refresh-interval=1s",
+				"sm.routing.forward.timeout=1s", "sm.coordination.jdbc.table-prefix=A_",
+				POOL + "near-cache.max-entries=5", POOL + "nodes.n.zone=a", POOL + "nodes.n.index=0");
+		with("sm.coordination.type=local " + String.join(" ", properties)).withBean(Snapshots.class)
+			.withBean(CronWithUnit.class)
+			.withClassLoader(new FilteredClassLoader("org.springframework.web"))
+			.run((context) -> assertThat(context).hasNotFailed());
+		properties.forEach((property) -> assertThat(output).contains(property.replaceFirst("=.*", "' has no effect")));
+		assertThat(output).contains("'timeUnit' of job 'CronWithUnit.run'")
+			.doesNotContain("'timeUnit' of job 'CronWithUnit.limited'");
+	}
+
+	@Test
+	void valuesThatHardlyAnyoneMeansAreWarnings(CapturedOutput output) {
+		with("~default-ttl=3600 ~timeout=900ms sm.balance.cool-down=0 sm.shards.state-store= ~nodes.n.label=${NO_SUCH_VARIABLE}")
+			.run((context) -> assertThat(context).hasNotFailed());
+		assertThat(output).contains("default-ttl' has no unit, so it is 3600ms", "label' has a placeholder")
+			.containsOnlyOnce("has no unit");
+	}
+
+	@Test
+	void emptyValuesAreLikeMissingOnes(CapturedOutput output) {
+		with("sm.coordination.etcd.endpoints= sm.coordination.raft.peers= sm.coordination.jdbc.data-source= "
+				+ "sm.coordination.jdbc.initialize-schema=always sm.shards.program.url= sm.participant.tags= "
+				+ "~allow-private-nodes=true ~hash= ~default-ttl= ~values.max-size= ~repair.directory= ~nodes.n.label= ~nodes.n.index=")
+			.withBean(DataSource.class, () -> new DriverManagerDataSource("jdbc:h2:mem:empty-values;DB_CLOSE_DELAY=-1"))
+			.run((context) -> assertThat(context.getBean(ShardedTemplate.class).nodeFor("key")).isEqualTo("n"));
+		assertThat(output).doesNotContain("has no effect", "Coordination is 'local'");
+	}
+
+	@Test
+	void aMissingClientNamesWhatSelectedItsStore() {
+		fails(with("sm.coordination.etcd.endpoints=${NO_SUCH_VARIABLE:}")
+			.withClassLoader(new FilteredClassLoader("io.etcd")),
+				"Coordination is etcd ('sm.coordination.etcd' is configured with empty values)");
+	}
+
+	@Test
+	void variablesThatMissTheirNodeAreWarnings(CapturedOutput output) {
+		String nodes = "SM_CACHE_POOLS_P_NODES_";
+		Map<String, Object> variables = Map.of(nodes + "A_1_WEIGHT", "5", nodes + "B1_WEIGHT", "6", nodes + "C_1_URL",
+				"memory:", "SM_SERVICE_HOST", "10.0.0.1", "SM_PUSHGATEWAY_SERVICE_HOST", "10.0.0.2", "SM_CACHE_PORT",
+				"tcp://10.0.0.3:1");
+		this.runner
+			.withPropertyValues("sm.cache.pools.p.nodes.a-1.url=memory:", "sm.cache.pools.p.nodes.b-1.url=memory:")
+			.withInitializer((context) -> context.getEnvironment()
+				.getPropertySources()
+				.addFirst(new SystemEnvironmentPropertySource("systemEnvironment", variables)))
+			.run((context) -> assertThat(context.getBean(SmProperties.class).cache().pools().get("p").nodes())
+				.containsOnlyKeys("a-1", "b-1", "b1")
+				.hasEntrySatisfying("a-1", (node) -> assertThat(node.weight()).isEqualTo(5)));
+		assertThat(output).contains("C_1_URL' has no effect", "has both 'b1' and 'b-1'")
+			.doesNotContain("A_1_WEIGHT", "Unknown property");
+	}
+
+	@Test
+	void aCacheThatNothingNamesIsAWarning(CapturedOutput output) {
+		this.runner.withUserConfiguration(Cached.class)
+			.withPropertyValues("sm.cache.caches.books.pool=default", "sm.cache.caches.listed.pool=default",
+					"sm.cache.caches.boks.pool=default")
+			.run((context) -> assertThat(context).hasNotFailed());
+		assertThat(output).contains("boks.pool' has no effect", "[books, listed]").containsOnlyOnce("has no effect");
+	}
+
+	@Test
+	void standbysThatPrepareNothingAreAWarning(CapturedOutput output) {
+		with("sm.shards.count=0").withBean(Unprepared.class).run((context) -> {
+			context.getBean(ShardManager.class).add(ShardSpec.of("a").toBuilder().standbys(1).build());
+			await().untilAsserted(() -> assertThat(output).contains("a standby keeps nothing ready"));
+		});
+	}
+
+	@Test
+	void theServiceOfAKeyMayBeAPlaceholder() {
+		with("name=other sm.shards.services.other.count=1").withBean(PlaceholderKey.class).run((context) -> {
+			KeyRoutes routes = new KeyRoutes(context.getBeanFactory(), "none", List.of());
+			assertThat(
+					routes.of(new HandlerMethod(new PlaceholderKey(), PlaceholderKey.class.getDeclaredMethod("post")))
+						.service())
+				.isEqualTo("other");
+		});
 	}
 
 	private ApplicationContextRunner with(String properties) {
@@ -311,6 +409,56 @@ class NoEffectTests {
 
 		@ShardScheduled(fixedDelay = 1, concurrency = 2)
 		void run() {
+		}
+
+	}
+
+	static class ConcurrentTwice {
+
+		@ShardScheduled(fixedDelay = 1, concurrency = 2, concurrencyString = "3")
+		void run(String shard) {
+		}
+
+	}
+
+	static class CronWithUnit {
+
+		@ShardScheduled(cron = "@daily", timeUnit = TimeUnit.SECONDS)
+		void run() {
+		}
+
+		@ShardScheduled(cron = "@daily", timeout = 5, timeUnit = TimeUnit.SECONDS)
+		void limited() {
+		}
+
+	}
+
+	@EnableCaching
+	static class Cached {
+
+		@Bean
+		static CacheManager cacheManager() {
+			return new ConcurrentMapCacheManager("listed");
+		}
+
+		@Cacheable("books")
+		public String book() {
+			return "";
+		}
+
+	}
+
+	@ShardHandler
+	static class Unprepared {
+
+	}
+
+	@RestController
+	static class PlaceholderKey {
+
+		@PostMapping("/")
+		@ShardKey(value = "path", service = "${name}")
+		void post() {
 		}
 
 	}

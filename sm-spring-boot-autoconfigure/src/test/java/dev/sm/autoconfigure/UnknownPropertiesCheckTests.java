@@ -17,6 +17,7 @@ import org.springframework.core.io.ByteArrayResource;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 class UnknownPropertiesCheckTests {
@@ -36,8 +37,9 @@ class UnknownPropertiesCheckTests {
 	@ValueSource(strings = { "sm.enabled", "sm.coordination.session-ttl", "sm.coordination.sessionTtl",
 			"sm.coordination.session_ttl", "SM.Coordination.SESSION-TTL", "sm.shards.services.other.count",
 			"sm.shards.services[with.dots].count", "sm.cache.pools.a.nodes.n-1.read-from[0]", "sm.participant.tags[3]",
-			"sm.participant.tags", "sm.cache.pools.a.nodes.n1.ssl.bundle", "sm.test.seed", "smart.home",
-			"spring.sm.x" })
+			"sm.participant.tags", "sm.cache.pools.a.nodes.n1.ssl.bundle", "sm.test.seed", "smart.home", "spring.sm.x",
+			"management.health.sm.enabled", "logging.level.com.acme.sm.service",
+			"management.metrics.enable.sm.shards.count" })
 	void acceptsEveryFormThatBinds(String key) {
 		assertKnown(map(key));
 	}
@@ -86,10 +88,10 @@ class UnknownPropertiesCheckTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "SM_COORDINATION_SESSIONTTL", "SM_COORDINATION_SESSION_TTL",
-			"SM_CACHE_POOLS_A_NODES_N1_URL", "SM_CACHE_POOLS_MY_POOL_NODES_N1_URL", "SM_SHARDS_SERVICES_OTHER_COUNT",
-			"SM_PARTICIPANT_TAGS_0", "SM_CACHE_POOLS_A_NODES_N1_READFROM_0_", "SM_HOME", "SM_SERVICE_NAME",
-			"SMART_CACHE", "SM_CACHE", "SM_CACHE_SERVICE_HOST", "SM_CACHE_SERVICE_PORT", "SM_CACHE_SERVICE_PORT_HTTP",
-			"SM_CACHE_PORT", "SM_CACHE_PORT_6379_TCP", "SM_CACHE_PORT_6379_TCP_ADDR", "SM_TEST_SEED" })
+			"SM_CACHE_POOLS_A_NODES_N1_URL", "SM__", "SM_SHARDS_SERVICES_OTHER_COUNT", "SM_PARTICIPANT_TAGS_0",
+			"SM_CACHE_POOLS_A_NODES_N1_READFROM_0_", "SM_HOME", "SM_SERVICE_NAME", "SMART_CACHE", "SM_CACHE",
+			"SM_CACHE_SERVICE_HOST", "SM_CACHE_SERVICE_PORT", "SM_CACHE_SERVICE_PORT_HTTP", "SM_CACHE_PORT",
+			"SM_CACHE_PORT_6379_TCP", "SM_CACHE_PORT_6379_TCP_ADDR", "SM_TEST_SEED" })
 	void leavesOtherEnvironmentVariablesAlone(String variable) {
 		assertKnown(variable(variable));
 	}
@@ -106,6 +108,22 @@ class UnknownPropertiesCheckTests {
 	@ValueSource(strings = { "sm.cache.pools.a.load.stale-ttl", "sm.cache.pools.a.load.stalettl" })
 	void saysThatBackgroundReloadsWereRemoved(String key) {
 		assertUnknown(map(key), key, "write it from a scheduled method");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "spring", "spring.application", "server", "management" })
+	void wrongIndentationFails(String parent) {
+		assertThatException().isThrownBy(() -> check(map(parent + ".sm.coordination.etcd.endpoints[0]")))
+			.withMessageContaining("has no effect");
+		assertUnknown(map(parent + ".sm.enabled"), "Name it 'sm.enabled'");
+		assertUnknown(new MapPropertySource("test", Map.of(parent + ".sm.shards.count", "1", "sm.shards.count", "1")),
+				"do not indent");
+	}
+
+	@Test
+	void aGroupHasNoValue() {
+		assertUnknown(map("sm.jobs"), "'sm.jobs'", "below it: enabled");
+		assertKnown(new MapPropertySource("test", Map.of("sm.jobs", "")));
 	}
 
 	private static PropertySource<?> map(String key) {

@@ -10,6 +10,7 @@ import dev.sm.internal.cache.PoolSettings.OnChange;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -128,6 +129,11 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 			@DefaultValue Values values, @DefaultValue NearCache nearCache, @DefaultValue Health health,
 			@DefaultValue Migration migration, @DefaultValue Load load) {
 
+		/** An empty hash is none. */
+		public Pool {
+			hash = StringUtils.hasLength(hash) ? hash : null;
+		}
+
 	}
 
 	/**
@@ -151,6 +157,11 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	public record Node(@Nullable String url, @DefaultValue("100") int weight, @Nullable String label,
 			@Nullable Integer index, @Nullable String username, @Nullable String password,
 			@DefaultValue CoordinationProperties.Ssl ssl, @Nullable String zone, @DefaultValue List<String> readFrom) {
+
+		/** An empty label is none. */
+		public Node {
+			label = StringUtils.hasLength(label) ? label : null;
+		}
 
 		@Override
 		public String toString() {
