@@ -77,6 +77,7 @@ class NoEffectTests {
 			sm.enabled=off | true or false
 			sm.console.enabled=off | true or false
 			sm.pushgateway.register=yes | true or false
+			sm.coordination.raft.http.enabled=true sm.coordination.raft.http.token=${UNSET} | whose variable is set
 			sm.coordination.etcd.endpoints= ~allow-private-nodes=true | endpoints' is empty
 			sm.pushgateway.gateways=a:1 | pushgateway.enabled' is not set
 			sm.coordination.etcd.ssl.bundle=a ~allow-private-nodes=true | do not use TLS

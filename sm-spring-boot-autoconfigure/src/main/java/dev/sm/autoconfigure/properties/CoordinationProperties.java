@@ -123,6 +123,17 @@ public record CoordinationProperties(@Nullable CoordinationType type, @DefaultVa
 	 */
 	public record Http(@DefaultValue("false") boolean enabled, @Nullable String token) {
 
+		/**
+		 * Spring leaves a placeholder without a value as it is, and anyone could guess
+		 * that.
+		 */
+		public Http {
+			if (enabled && token != null && token.matches("\\$\\{.+}")) {
+				throw InvalidPropertyException.of("sm.coordination.raft.http.token", token,
+						"a secret, or a placeholder whose variable is set");
+			}
+		}
+
 		@Override
 		public String toString() {
 			return "Http[enabled=" + this.enabled + "]";
