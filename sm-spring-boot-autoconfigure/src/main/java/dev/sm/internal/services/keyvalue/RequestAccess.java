@@ -61,7 +61,11 @@ public final class RequestAccess {
 						"the request must have the header 'Authorization: Bearer TOKEN'");
 			}
 		}
-		else if (!this.trustsLoopback || !isThisHost(request)) {
+		else if (!this.trustsLoopback) {
+			throw new HttpFailure(HttpStatus.FORBIDDEN,
+					"requests may come through a proxy, so each needs a token: set 'sm.coordination.raft.http.token'");
+		}
+		else if (!isThisHost(request)) {
 			throw new HttpFailure(HttpStatus.FORBIDDEN,
 					"without 'sm.coordination.raft.http.token', only requests from this host are accepted");
 		}

@@ -11,6 +11,7 @@ import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 import org.apache.catalina.valves.RemoteIpValve;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -20,12 +21,14 @@ import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.servlet.context.ServletWebServerApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.web.HttpRequestHandler;
 import org.springframework.web.filter.ForwardedHeaderFilter;
 import org.springframework.web.servlet.DispatcherServlet;
 import org.springframework.web.servlet.handler.SimpleUrlHandlerMapping;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
  * A header never makes a stranger a program on this host, whatever rewrites the address.
@@ -46,6 +49,12 @@ class RequestAccessTests {
 			assertThat(status(uri, "127.0.0.1")).isEqualTo(403);
 			assertThat(status(uri, "127.0.0.1, 10.0.0.66")).isEqualTo(403);
 		}
+	}
+
+	@Test
+	void behindAProxyThisHostIsToldToSetAToken() {
+		assertThatThrownBy(() -> new RequestAccess(null, false).check(new MockHttpServletRequest()))
+			.hasMessageContaining("each needs a token: set 'sm.coordination.raft.http.token'");
 	}
 
 	private static int status(URI uri, String forwardedFor) throws IOException, InterruptedException {
