@@ -10,6 +10,7 @@ import os
 import random
 import re
 import select
+import shlex
 import shutil
 import signal
 import socket
@@ -23,11 +24,10 @@ import urllib.error
 import urllib.request
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parent.parent
+import inventory
+from pages import PAGES, ROOT, SNIPPETS, Block, block, only
+
 DEADLINE = int(os.environ.get("SM_EXAMPLES_DEADLINE", 120))  # seconds for one step
-PAGES = [ROOT / "README.md", *ROOT.glob("docs/**/*.md")]
-SNIPPETS = {*ROOT.glob("docs/examples/snippets/**/*.*"),
-            *(ROOT / name for page in PAGES for name in re.findall(r"<!-- snippet: ([^#\s]+)", page.read_text()))}
 DRIVERS = {"org.postgresql:postgresql"}
 MISTAKE = re.compile("has no effect|handler failed to measure|Neither 'spring.application.name'")  # sm only warns of these
 ENTRIES = {}
@@ -36,18 +36,9 @@ PORTS = itertools.count(random.randrange(12000, 30000))
 INTERRUPTED = threading.Event()
 
 
-def page(name):
-    return (ROOT / ("README.md" if name == "README" else f"docs/{name}.md")).read_text()
-
-
-def block(name, language):
-    return re.search(f"```{language}\n(.*?)```", page(name), re.S)[1]
-
-
 def source(name):
     found = [file for file in (*SNIPPETS, *ROOT.glob(".ci/reader/*")) if file.name in (name, name + ".java")]
-    assert len(found) == 1, f"{len(found)} snippets have the name {name}"
-    return found[0]
+    return only(found, f"snippet with the name {name}")
 
 
 def write(file, text):
@@ -82,11 +73,13 @@ def fails(action, message):
         raise AssertionError(f"expected {message}, but was {result!r}")
 
 
-def http(port, path, body=None, method=None, login=None):
+def http(port, path, body=None, method=None, login=None, token=None):
     request = urllib.request.Request(f"http://127.0.0.1:{port}{path}", method=method)
     if body is not None:
         request.data = (body if isinstance(body, str) else json.dumps(body)).encode()
         request.add_header("Content-Type", "text/plain" if isinstance(body, str) else "application/json")
+    if token:
+        request.add_header("Authorization", "Bearer " + token)
     if login:
         request.add_header("Authorization", "Basic " + base64.b64encode(login.encode()).decode())
     try:
@@ -119,14 +112,16 @@ class App:
 
     def __init__(self, pages, files, dependencies, own="", boot=BOOT, replace=("", ""), idle=False):
         self.pages, self.boot, self.replace, self.idle = pages.split(), boot, replace, idle
-        self.text = "".join(map(page, self.pages))
+        self.text = "".join(PAGES[name] for name in self.pages)
+        self.blocks = []
         self.files = [source(name) for name in ["Application", *files.split()]]
         self.dependencies = [self.dependency(name, name in own.split()) for name in f"{dependencies} {own}".split()]
         assert any(replace[0] in file.read_text() for file in self.files), f"{files} lack {replace[0]}"
 
     def dependency(self, name, own):
         if name == "<xml>":
-            return block(self.pages[0], "xml")
+            self.blocks.append(block(self.pages[0], "<dependency>"))
+            return self.blocks[-1].text
         parts = (name if ":" in name else f"org.springframework.boot:spring-boot-starter-{name}").split(":")
         word = "driver" if name in DRIVERS else parts[1] if parts[0] == "dev.sm" else ":".join(parts[1:])
         assert own or re.search(re.escape(word) + r"(?![\w-])", self.text), f"{self.pages} must name {word}"
@@ -175,6 +170,11 @@ class Process:
         self.ask("id")
         return self
 
+    def listening(self):
+        eventually(lambda: self.process.poll() is not None or listens(self.port))
+        assert self.process.poll() is None, self.log()
+        return self
+
     def http(self, *arguments, **options):
         return http(self.port, *arguments, **options)
 
@@ -196,6 +196,7 @@ class Run:
     def __init__(self, folder, postgres=None):
         self.folder, self.postgres, self.ports, self.processes = folder, postgres, {}, []
         self.jvm = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xms128m", "-Xmx512m", f"-Djava.io.tmpdir={folder}"]
+        self.blocks = set()
         folder.mkdir()
 
     def close(self):
@@ -216,7 +217,42 @@ class Run:
         assert result.returncode == 0, f"{command[0]} failed: {result.stdout[-8000:]}{result.stderr}"
         return result.stdout.strip()
 
-    def launch(self, app, *settings):
+    def text(self, example):
+        """The entry fails unless it has taken each of its blocks here."""
+        self.blocks.add(example)
+        return example.text
+
+    def shell(self, commands, at=None, login=None, **environment):
+        """Returns the lines of the output. at: the instance that stands for the address in the commands."""
+        if at:
+            commands = re.sub(r"(localhost|127\.0\.0\.1):\d+", f"127.0.0.1:{at.port}", commands)
+        curl = """curl() { command curl -fsS -w '\\n' %s "$@"; }\n""" % (f"-u {login}" if login else "")
+        return self.call("bash", "-eo", "pipefail", "-c", curl + commands, env={**os.environ, **environment}).splitlines()
+
+    def terminal(self, command, port, **environment):
+        """Starts a command that serves at the port until it is stopped."""
+        assert not listens(port), f"'{command}' needs the port {port}"
+        return Process(self, shlex.split(command), port,
+                       env={**os.environ, "SERVER_ADDRESS": "127.0.0.1", "JDK_JAVA_OPTIONS": " ".join(self.jvm), **environment})
+
+    def pod(self, app, manifest, name, *settings):
+        """Launches the application with the manifest's environment. Only ports and the roots of volumes differ."""
+        text = manifest.read_text()
+        assert not re.search("(args|command|envFrom):", text), f"{manifest.name} configures its container by more than env"
+        environment = {"KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": "443"}
+        for variable, value in re.findall(r"- name: (\w+)\s+value(?:From:\s+fieldRef:\s+fieldPath)?: (.*)", text):
+            value = name if value == "metadata.name" else re.sub(r"\$\((\w+)\)", lambda other: environment[other[1]], value.strip('"'))
+            for mount in re.findall("mountPath: (.*)", text):
+                value = re.sub(f"^(file:)?{mount}/", rf"\g<1>{self.folder / name}{mount}/", value)
+            environment[variable] = re.sub(r"([\w.-]+):\d+", lambda address: f"{address[1]}:{self.port(address[0])}", value)
+        return self.launch(app, *settings, env={**os.environ, **environment})
+
+    def hosts(self, *names):
+        """Lets the entry's applications resolve these names to loopback."""
+        lines = "".join(f"127.0.0.1 {name}\n" for name in ("localhost", socket.gethostname(), *names))
+        self.jvm.append(f"-Djdk.net.hosts.file={self.write('hosts', lines)}")
+
+    def launch(self, app, *settings, **options):
         name = f"instance{len(self.processes)}"
         configs = "---\n".join(file.read_text() for file in app.files if file.suffix == ".yml")
         configs = re.sub(r"\b(10|127)\.0\.\d\.\d(:\d+)?", lambda address: f"127.0.0.1:{self.port(address[0])}", configs)
@@ -226,7 +262,7 @@ class Run:
         path = f"{name}:{app.folder}/target/classes:{(app.folder / 'classpath').read_text()}"
         return Process(self, ["java", *self.jvm, "-cp", path, "dev.sm.docs.Application", "--server.address=127.0.0.1",
                               f"--server.port={self.port(name)}", *["--spring.main.keep-alive=true"] * app.idle, *settings],
-                       self.port(name), answers=True)
+                       self.port(name), answers=True, **options)
 
     def start(self, app, *settings):
         return self.launch(app, *settings).ready()
@@ -235,10 +271,7 @@ class Run:
         return [each.ready() for each in (self.launch(app, *settings), self.launch(app, *settings))]
 
     def serve(self, name, *command, **options):
-        server = Process(self, command, self.port(name), **options)
-        eventually(lambda: server.process.poll() is not None or listens(server.port))
-        assert server.process.poll() is None, server.log()
-        return server
+        return Process(self, command, self.port(name), **options).listening()
 
     def postgresql(self):
         user = "nobody" if os.getuid() == 0 else None
@@ -291,36 +324,35 @@ class Run:
         return self.serve("amqp", "rabbitmq-server", env={**os.environ, "HOME": str(self.folder), "ERL_EPMD_PORT": str(names.port),
                                                           **{f"RABBITMQ_{name}": str(value) for name, value in settings.items()}}).port
 
-    def certificate(self):
-        """Creates a certificate for loopback, which the entry's applications trust."""
+    def certificate(self, name="IP:127.0.0.1"):
+        """Creates a certificate that the entry's applications trust."""
         certificate, key = self.write("tls/tls.crt", ""), self.folder / "tls/tls.key"
         self.call("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=orders",
-                  "-addext", "subjectAltName=IP:127.0.0.1", "-out", certificate, "-keyout", key)
+                  "-addext", f"subjectAltName={name}", "-out", certificate, "-keyout", key)
         self.write("tls/ca.crt", certificate.read_text())
         self.call("keytool", "-importcert", "-noprompt", "-file", certificate, "-keystore", "trust", "-storepass", "secret")
         self.jvm += ["-Djavax.net.ssl.trustStore=trust", "-Djavax.net.ssl.trustStorePassword=secret"]
         return certificate, key
 
 
-def example(*apps, name=None):
-    """Makes a check an entry. It gets a Run, and these applications."""
-    return lambda check: ENTRIES.update({name or check.__name__: (check, apps)})
+def example(*parts, name=None):
+    """Makes a check an entry. It gets a Run, and these parts: applications, blocks, files or folders."""
+    return lambda check: ENTRIES.update({name or check.__name__: (check, parts)})
 
 
-def require_entries(not_run):
-    used = {file for _, apps in ENTRIES.values() for app in apps for file in app.files}
-    for file in SNIPPETS - used:
-        assert file.suffix in (".hcl", ".sql") or any(name in str(file) for name in not_run), f"{file} is in no entry of .ci/examples"
-    for file in PAGES:
-        assert not re.search(r"(?<! -->)\n *```(java|ya?ml|python|properties)\n", file.read_text()), f"{file} has an example without a file"
+def contents(part):
+    if isinstance(part, App):
+        return part.files + part.blocks
+    return part.rglob("*") if isinstance(part, Path) and part.is_dir() else [part]
 
 
 def passes(name, folder, postgres):
-    check, apps = ENTRIES[name]
+    check, parts = ENTRIES[name]
     start = time.monotonic()
     with contextlib.closing(Run(folder / name, postgres)) as run:
         try:
-            check(run, *apps)
+            check(run, *parts)
+            equal(run.blocks, {part for part in parts if isinstance(part, Block)})
             equal([line for each in run.processes for line in each.log().splitlines() if MISTAKE.search(line)], [])
         except Exception:
             logs = "".join(f"--- {each.file}\n{each.log()[-5000:]}\n" for each in run.processes)
@@ -331,7 +363,7 @@ def passes(name, folder, postgres):
 
 
 def build(names, run):
-    modules = {f"{name}-{i}": app for name in names for i, app in enumerate(ENTRIES[name][1])}
+    modules = {f"{name}-{i}": app for name in names for i, app in enumerate(ENTRIES[name][1]) if isinstance(app, App)}
     for module, app in modules.items():
         app.create(run.folder / module)
     run.write("pom.xml", pom("examples", "<packaging>pom</packaging><modules>%s</modules>" % "".join(f"<module>{each}</module>" for each in modules)))
@@ -339,8 +371,8 @@ def build(names, run):
              "-Dmdep.outputFile=classpath", "-DincludeScope=runtime", timeout=1200)
 
 
-def main(names, not_run):
-    require_entries(not_run)
+def main(names):
+    inventory.check(ENTRIES, {each for _, parts in ENTRIES.values() for part in parts for each in contents(part)})
     if set(names) - set(ENTRIES):
         sys.exit("The entries are: " + " ".join(ENTRIES))
     names = names or list(ENTRIES)

@@ -25,8 +25,8 @@ class DocsTests {
 
 	private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
-	private static final Pattern BLOCK = Pattern
-		.compile("(?m)(?:^<!-- snippet: (\\S+?)(?:#(\\S+))? -->\\n)?^```(java|yaml|python)\\n((?:.*\\n)*?)^```$");
+	private static final Pattern BLOCK = Pattern.compile(
+			"(?m)(?:^<!-- snippet: (\\S+?)(?:#(\\S+))? -->\\n)?^```(java|yaml|python|hcl|sql)\\n((?:.*\\n)*?)^```$");
 
 	private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
 
