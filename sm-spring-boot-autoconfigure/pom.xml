@@ -282,6 +282,17 @@
       <artifactId>spring-session-data-redis</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- fenced transactions with JPA; Boot's starter would configure it in all tests -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-orm</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- consumers that follow their shards -->
     <dependency>
       <groupId>org.springframework.amqp</groupId>

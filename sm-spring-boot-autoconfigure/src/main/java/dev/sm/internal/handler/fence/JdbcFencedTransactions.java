@@ -1,5 +1,6 @@
 package dev.sm.internal.handler.fence;
 
+import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -10,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -34,7 +36,10 @@ import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Fenced transactions in relational databases, each of which has a row with the highest
@@ -45,6 +50,8 @@ import org.springframework.transaction.support.TransactionTemplate;
  * there.
  */
 public final class JdbcFencedTransactions implements FencedTransactions {
+
+	private static final String FLUSH_MODE = "hibernateFlushMode";
 
 	private final OpenTransactions open = new OpenTransactions(this::check);
 
@@ -155,16 +162,59 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 	 * the work holds no lock that the next owner waits for, and gets a later snapshot.
 	 */
 	private void raiseBeforeWork(TransactionTemplate transactions, Shard shard) {
-		try {
-			transactions.executeWithoutResult((status) -> raise(own(shard), shard));
-		}
-		catch (BadSqlGrammarException ex) {
-			transactions.executeWithoutResult((status) -> require(shard, () -> {
+		AtomicBoolean tableMissing = new AtomicBoolean();
+		commitWithoutFlush(transactions, () -> {
+			try {
+				raise(own(shard), shard);
+			}
+			catch (BadSqlGrammarException ex) {
+				tableMissing.set(true);
+				// a rollback by Spring would detach the entities of an open view
+				require(shard, () -> {
+					own(shard).connection().rollback();
+					return true;
+				});
+			}
+		});
+		if (tableMissing.get()) {
+			commitWithoutFlush(transactions, () -> require(shard, () -> {
 				this.schema.prepare(own(shard).connection(), Schema.Script.FENCE);
 				return true;
 			}));
-			transactions.executeWithoutResult((status) -> raise(own(shard), shard));
+			commitWithoutFlush(transactions, () -> raise(own(shard), shard));
 		}
+	}
+
+	/**
+	 * With open-in-view, the transactions of a request share one Hibernate session. Its
+	 * pending changes must wait for the fenced one.
+	 */
+	private static void commitWithoutFlush(TransactionTemplate transactions, Runnable work) {
+		BeanWrapper view = openView(transactions);
+		if (view == null || !view.isWritableProperty(FLUSH_MODE)) {
+			transactions.executeWithoutResult((status) -> work.run());
+			return;
+		}
+		Object mode = view.getPropertyValue(FLUSH_MODE);
+		try {
+			transactions.executeWithoutResult((status) -> {
+				// not earlier: Spring turns flushing on when a transaction begins
+				view.setPropertyValue(FLUSH_MODE, "MANUAL");
+				work.run();
+			});
+		}
+		finally {
+			view.setPropertyValue(FLUSH_MODE, mode);
+		}
+	}
+
+	/** The entity manager that this thread has outside a transaction. */
+	private static @Nullable BeanWrapper openView(TransactionTemplate transactions) {
+		Object holder = (transactions.getTransactionManager() instanceof ResourceTransactionManager manager)
+				? TransactionSynchronizationManager.getResource(manager.getResourceFactory()) : null;
+		Method getter = (holder != null) ? ReflectionUtils.findMethod(holder.getClass(), "getEntityManager") : null;
+		Object view = (getter != null) ? ReflectionUtils.invokeMethod(getter, holder) : null;
+		return (view != null) ? PropertyAccessorFactory.forBeanPropertyAccess(view) : null;
 	}
 
 	/** The database of the default manager, if there is one and it has a home. */

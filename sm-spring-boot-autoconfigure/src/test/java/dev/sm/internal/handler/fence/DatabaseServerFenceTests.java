@@ -64,6 +64,7 @@ class DatabaseServerFenceTests {
 		newShardsDoNotDeadlock(fenced);
 		assertThat(this.jdbc.queryForObject("select count(*) from first_shard_epoch", Integer.class)).isEqualTo(300);
 		snapshotsHideNoEpoch(fenced);
+		runCreatesAMissingTable(fenced);
 	}
 
 	private void instancesCreateAllTablesAtOnce(Schema schema) throws Exception {
@@ -88,6 +89,13 @@ class DatabaseServerFenceTests {
 			}
 			return fenced.call(shard, () -> this.jdbc.queryForObject("select 1", Integer.class));
 		});
+	}
+
+	private void runCreatesAMissingTable(JdbcFencedTransactions fenced) {
+		this.jdbc.execute("drop table first_shard_epoch");
+		fenced.run(new OwnedShard("new", 3),
+				() -> assertThat(this.jdbc.queryForList("select epoch from first_shard_epoch", Long.class))
+					.containsExactly(3L));
 	}
 
 	private void snapshotsHideNoEpoch(JdbcFencedTransactions fenced) {
