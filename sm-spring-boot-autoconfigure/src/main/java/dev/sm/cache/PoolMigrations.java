@@ -68,7 +68,8 @@ public interface PoolMigrations {
 	MigrationStatus end(String pool);
 
 	/**
-	 * Aborts a migration and moves the keys back.
+	 * Aborts a migration and moves the keys back. A second abort on their way back turns
+	 * them around again.
 	 * @param pool the pool
 	 * @return the status
 	 * @throws MigrationRefusedException if it cannot be aborted now

@@ -211,7 +211,16 @@ final class LivePoolMigrations implements PoolMigrations {
 
 	@Override
 	public MigrationStatus abort(String pool) {
-		change(pool, (phase) -> switch (phase.step()) {
+		change(pool, (phase) -> aborted(pool, phase));
+		await(pool, (phase) -> phase.step() == MigrationPhase.STABLE || phase.step() == MigrationPhase.RUN);
+		return status(pool);
+	}
+
+	/**
+	 * Returns the phase that an abort leads to, or {@code null} if it changes nothing.
+	 */
+	static @Nullable Phase aborted(String pool, Phase phase) {
+		return switch (phase.step()) {
 			case STABLE -> throw refused("there is no migration of pool '" + pool + "' to abort");
 			case CANCEL -> null;
 			case PURGE, AWARE -> phase.cancel();
@@ -224,9 +233,7 @@ final class LivePoolMigrations implements PoolMigrations {
 				yield phase.turn();
 			}
 			case NEW -> throw refused("the migration of pool '" + pool + "' has ended; migrate back instead");
-		});
-		await(pool, (phase) -> phase.step() == MigrationPhase.STABLE || phase.step() == MigrationPhase.RUN);
-		return status(pool);
+		};
 	}
 
 	@Override

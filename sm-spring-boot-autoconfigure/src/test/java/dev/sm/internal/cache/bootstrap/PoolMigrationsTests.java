@@ -2,6 +2,7 @@ package dev.sm.internal.cache.bootstrap;
 
 import java.util.Map;
 
+import dev.sm.cache.MigrationMode;
 import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationPlan;
 import dev.sm.cache.MigrationRefusedException;
@@ -9,8 +10,12 @@ import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.TestPools;
+import dev.sm.internal.cache.migration.Layout;
+import dev.sm.internal.cache.migration.Phase;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -91,6 +96,36 @@ class PoolMigrationsTests {
 		assertThatExceptionOfType(MigrationRefusedException.class).isThrownBy(() -> this.migrations.status("nobody"))
 			.withMessageContaining("'nobody'")
 			.satisfies((ex) -> assertThat(ex.isUnknownPool()).isTrue());
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "PURGE, ACTIVE, CANCEL", "AWARE, ACTIVE, CANCEL", "RUN, ACTIVE, SETTLE", "RUN, PASSIVE, SETTLE",
+			"CLOSED, ACTIVE, SETTLE" })
+	void abortLeadsBack(MigrationPhase step, MigrationMode mode, MigrationPhase next) {
+		Phase phase = phase(step, mode);
+		assertThat(LivePoolMigrations.aborted("p", phase)).extracting(Phase::step, Phase::to)
+			.containsExactly(next, phase.from());
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "CLOSED, PASSIVE", "NEW, ACTIVE", "NEW, PASSIVE" })
+	void lateAbortIsRefused(MigrationPhase step, MigrationMode mode) {
+		assertThatExceptionOfType(MigrationRefusedException.class)
+			.isThrownBy(() -> LivePoolMigrations.aborted("p", phase(step, mode)))
+			.withMessageContaining("back instead");
+	}
+
+	@Test
+	void secondAbortTurnsAgainOnceKeysHaveMoved() {
+		Phase running = phase(MigrationPhase.RUN, MigrationMode.ACTIVE);
+		assertThat(LivePoolMigrations.aborted("p", running.turn()).to()).isEqualTo(running.to());
+		assertThat(LivePoolMigrations.aborted("p", phase(MigrationPhase.AWARE, MigrationMode.ACTIVE).cancel()))
+			.isNull();
+	}
+
+	private static Phase phase(MigrationPhase step, MigrationMode mode) {
+		return new Phase(2, step, mode, new Layout(Map.of("n1", 1), null, null, null),
+				new Layout(Map.of("n2", 1), null, null, null), mode == MigrationMode.ACTIVE, false, false, 0);
 	}
 
 	@Test
