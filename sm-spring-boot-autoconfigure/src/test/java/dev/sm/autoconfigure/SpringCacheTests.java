@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
+import dev.sm.internal.cache.SwitchedNodes;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -30,18 +31,23 @@ import org.springframework.cache.annotation.CachingConfigurer;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.cache.interceptor.CacheErrorHandler;
+import org.springframework.cache.interceptor.LoggingCacheErrorHandler;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.dao.DataAccessException;
 import org.springframework.data.redis.cache.RedisCacheManager;
 import org.springframework.data.redis.cache.RedisCacheManager.RedisCacheManagerBuilder;
 import org.springframework.data.redis.cache.RedisCacheWriter;
+import org.springframework.data.redis.cache.ResetStrategy;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 class SpringCacheTests {
 
@@ -113,6 +119,46 @@ class SpringCacheTests {
 			assertThat(library.flux("1").collectList().block()).isEqualTo(library.flux("1").collectList().block());
 			assertThat(library.calls()).isEqualTo(2);
 		});
+	}
+
+	@Test
+	void failedNodeFailsTheCall() {
+		SwitchedNodes nodes = new SwitchedNodes();
+		cachingOn(nodes).run((context) -> {
+			nodes.down.add("n1");
+			assertThatExceptionOfType(DataAccessException.class)
+				.isThrownBy(() -> context.getBean(Library.class).book("1"));
+		});
+	}
+
+	@Test
+	void errorHandlerTurnsAFailedNodeIntoAMiss() {
+		SwitchedNodes nodes = new SwitchedNodes();
+		cachingOn(nodes).withBean(CachingConfigurer.class, () -> new CachingConfigurer() {
+			@Override
+			public CacheErrorHandler errorHandler() {
+				return new LoggingCacheErrorHandler();
+			}
+		}).run((context) -> {
+			Library library = context.getBean(Library.class);
+			assertThat(library.during("1", () -> nodes.down.add("n1")).call()).isEqualTo(2);
+			assertThat(library.book("1").call()).isEqualTo(3);
+			assertThat(library.synchronously("1").call()).isEqualTo(4);
+		});
+	}
+
+	private ApplicationContextRunner cachingOn(SwitchedNodes nodes) {
+		return this.caching.withBean(SwitchedNodes.class, () -> nodes)
+			.withPropertyValues("sm.cache.pools.default.nodes.n1.url=switched:");
+	}
+
+	@Test
+	void resetByFlushDbThrows() {
+		this.caching
+			.withBean(RedisCacheManagerBuilderCustomizer.class,
+					() -> (builder) -> builder.withResetCachesStrategy(ResetStrategy.flushDb()))
+			.run((context) -> assertThatExceptionOfType(UnsupportedOperationException.class)
+				.isThrownBy(context.getBean(CacheManager.class)::resetCaches));
 	}
 
 	@Test
@@ -214,6 +260,12 @@ class SpringCacheTests {
 		@Cacheable(cacheNames = "later", sync = true)
 		public CompletableFuture<Book> later(String isbn) {
 			return CompletableFuture.completedFuture(new Book(isbn, this.calls.incrementAndGet()));
+		}
+
+		@Cacheable(cacheNames = "during", key = "#p0", sync = true)
+		public Book during(String isbn, Runnable event) {
+			event.run();
+			return new Book(isbn, this.calls.incrementAndGet());
 		}
 
 		@Cacheable("mono")

@@ -46,6 +46,15 @@ class JumpVectorTests {
 				.containsExactly(row.getValue().get(0).asInt(), row.getValue().get(1).asInt()));
 	}
 
+	@Test
+	void keysAreWhereCarbonRelayPutsThem() {
+		Continuum continuum = Continuum
+			.of(Vectors.equal("jump", "0", "1", "2", "3", "4", "5", "6", "7").hash("fnv1a_64"));
+		assertThat(read("carbon_c_relay_replicas.json").get("expected").properties()).isNotEmpty()
+			.allSatisfy(
+					(row) -> assertThat(continuum.nodeFor(row.getKey())).isEqualTo(row.getValue().get(0).toString()));
+	}
+
 	@ParameterizedTest
 	@MethodSource("shardedKv")
 	void keysAreWhereShardedKvPutsThem(JsonNode row) {

@@ -11,10 +11,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
+import dev.sm.handler.OnShardPrepare;
 import dev.sm.handler.OnShardSnapshot;
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.ownership.HandoffBlockedException;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.state.ShardStates;
 import dev.sm.internal.state.StateRepository;
 import dev.sm.internal.state.StateStore;
@@ -60,6 +62,16 @@ class BeanShardCallbackTests {
 		callback.drop(SHARD);
 		assertThat(Containers.EVENTS).containsExactly("add", "start a", "start b", "stop b", "destroy b", "stop a",
 				"destroy a", "close", "drop");
+	}
+
+	@Test
+	void preparedShardThatIsNeverAddedIsDropped() throws Exception {
+		Containers.EVENTS.clear();
+		ShardCallback callback = callback(Prepared.class);
+		Shard shard = new TestShard("orders", "7", 0, false);
+		callback.prepare(shard);
+		callback.discard(shard);
+		assertThat(Containers.EVENTS).containsExactly("prepare", "drop at 0");
 	}
 
 	@Test
@@ -282,6 +294,21 @@ class BeanShardCallbackTests {
 		@OnShardDrop
 		void drop(Shard shard) {
 			dropped = true;
+		}
+
+	}
+
+	@ShardHandler
+	static class Prepared {
+
+		@OnShardPrepare
+		void prepare() {
+			Containers.EVENTS.add("prepare");
+		}
+
+		@OnShardDrop
+		void drop(Shard shard) {
+			Containers.EVENTS.add("drop at " + shard.epoch());
 		}
 
 	}

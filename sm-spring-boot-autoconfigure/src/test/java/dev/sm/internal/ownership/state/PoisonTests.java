@@ -7,6 +7,7 @@ import dev.sm.internal.ownership.document.UserRequests;
 import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardState;
+import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.Test;
 
@@ -75,6 +76,9 @@ class PoisonTests {
 		this.cluster.trace();
 		this.cluster.write("specs/a", UserRequests.spec(ShardSpec.of("a")));
 		assertThat(this.cluster.trace()).containsExactly(standby + " DISCARD a");
+		assertThat(this.members.get(Integer.parseInt(standby.substring(1)) - 1).given()).last()
+			.extracting(Shard::epoch)
+			.isEqualTo(0L);
 		assertThat(describe().standbys()).isEmpty();
 	}
 
