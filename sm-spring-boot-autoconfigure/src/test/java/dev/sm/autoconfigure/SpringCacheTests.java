@@ -44,6 +44,8 @@ import org.springframework.data.redis.cache.RedisCacheManager.RedisCacheManagerB
 import org.springframework.data.redis.cache.RedisCacheWriter;
 import org.springframework.data.redis.cache.ResetStrategy;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.serializer.JacksonJsonRedisSerializer;
+import org.springframework.data.redis.serializer.RedisSerializationContext.SerializationPair;
 import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -109,6 +111,23 @@ class SpringCacheTests {
 					assertThat(cache.get(key + 2)).isNull();
 				}
 			});
+	}
+
+	@Test
+	void valueThatIsNotSerializableCanBeJson() {
+		record Note(String text) {
+		}
+		RedisCacheManagerBuilderCustomizer json = (builder) -> builder
+			.withCacheConfiguration("notes", builder.cacheDefaults()
+				.serializeValuesWith(SerializationPair.fromSerializer(new JacksonJsonRedisSerializer<>(Note.class))));
+		this.caching.withBean(RedisCacheManagerBuilderCustomizer.class, () -> json).run((context) -> {
+			Cache notes = context.getBean(CacheManager.class).getCache("notes");
+			notes.put("1", new Note("a"));
+			notes.put("2", null);
+			assertThat(notes.get("1").get()).isEqualTo(new Note("a"));
+			assertThat(notes.get("2").get()).isNull();
+			assertThat(context.getBean(ShardedTemplate.class).scan("")).containsOnly("notes::1", "notes::2");
+		});
 	}
 
 	@Test
