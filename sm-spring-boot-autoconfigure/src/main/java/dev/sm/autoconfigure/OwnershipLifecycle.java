@@ -58,6 +58,8 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 
 	private boolean mayOwn;
 
+	private volatile boolean stopping;
+
 	/** Open while this is not running. */
 	private volatile CountDownLatch stopped = new CountDownLatch(0);
 
@@ -93,6 +95,10 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 
 	@Override
 	public void start() {
+		if (this.stopping) {
+			await(this.stopped);
+			this.stopping = false;
+		}
 		this.stopped = new CountDownLatch(1);
 		URI address = ParticipantAddress.of(this.properties.participant().address(), this.context.getEnvironment());
 		this.states.repository().start();
@@ -113,14 +119,16 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 
 	/** An application without a web server has nothing else that keeps the JVM alive. */
 	private static void keepAlive(CountDownLatch stopped) {
-		new Thread(() -> {
-			try {
-				stopped.await();
-			}
-			catch (InterruptedException ex) {
-				Thread.currentThread().interrupt();
-			}
-		}, "sm-keep-alive").start();
+		new Thread(() -> await(stopped), "sm-keep-alive").start();
+	}
+
+	private static void await(CountDownLatch stopped) {
+		try {
+			stopped.await();
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
 	}
 
 	private void awaitReady(Duration timeout) {
@@ -150,6 +158,7 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 	/** Stops on another thread, so that the timeout of the phase applies. */
 	@Override
 	public void stop(Runnable callback) {
+		this.stopping = true;
 		DaemonThreads.create("sm-stop", () -> {
 			try {
 				stop();
@@ -162,6 +171,15 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 
 	@Override
 	public void stop() {
+		try {
+			handOff();
+		}
+		finally {
+			this.stopped.countDown();
+		}
+	}
+
+	private void handOff() {
 		Duration budget = ShutdownPhases.budget(this.context.getEnvironment());
 		long begun = System.nanoTime();
 		this.runtime.stop(budget);
@@ -173,18 +191,18 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 		else {
 			this.states.pause(left);
 		}
-		this.stopped.countDown();
 	}
 
 	@Override
 	public boolean isRunning() {
-		return this.stopped.getCount() > 0;
+		// a stop may outlast its phase, and Spring must skip neither a start nor a close
+		return this.stopped.getCount() > 0 && (!this.stopping || this.context.isClosed());
 	}
 
 	@Override
 	public void destroy() {
 		// a stop that outlasts its phase may still save them
-		if (!isRunning()) {
+		if (this.stopped.getCount() == 0) {
 			this.states.discardKept(this.test);
 		}
 	}

@@ -8,6 +8,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 
 import dev.sm.autoconfigure.operations.SmEventAutoConfiguration;
 import dev.sm.autoconfigure.operations.SmHealthAutoConfiguration;
@@ -16,14 +17,18 @@ import dev.sm.autoconfigure.routing.SmWebFluxAutoConfiguration;
 import dev.sm.autoconfigure.routing.SmWebRoutingAutoConfiguration;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.event.ParticipantEvent;
+import dev.sm.handler.OnShardAdd;
+import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.operations.health.SmHealthIndicator;
 import dev.sm.internal.operations.metrics.OwnershipMetrics;
+import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 import dev.sm.routing.web.ShardKey;
+import dev.sm.shard.Shard;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import jakarta.servlet.ServletContext;
@@ -50,6 +55,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
+import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
@@ -80,6 +86,22 @@ class WithoutHandlerTests {
 			MeterRegistry registry = context.getBean(MeterRegistry.class);
 			context.getBean(OwnershipMetrics.class).bindTo(registry);
 			assertThat(registry.get("sm.session.valid").gauge().value()).isOne();
+		});
+	}
+
+	@Test
+	void startWaitsForAStopThatOutlastsItsPhase() {
+		this.runner.withBean(SlowDrop.class).withPropertyValues("sm.shards.count=1").run((context) -> {
+			ShardManager manager = context.getBean(ShardManager.class);
+			await().until(() -> context.getBean(SlowDrop.class).added);
+			Shard before = manager.held("0").orElseThrow();
+			DefaultLifecycleProcessor phases = context.getBean(DefaultLifecycleProcessor.class);
+			phases.setTimeoutForShutdownPhase(ShutdownPhases.OWNERSHIP, 1);
+			context.stop();
+			phases.setTimeoutForShutdownPhase(ShutdownPhases.OWNERSHIP, 30_000);
+			context.getBean(SlowDrop.class).mayEnd.countDown();
+			context.start();
+			await().until(() -> manager.held().stream().anyMatch((shard) -> shard.epoch() > before.epoch()));
 		});
 	}
 
@@ -151,6 +173,25 @@ class WithoutHandlerTests {
 
 	/** Marks an instance that owns nothing. */
 	static class Observer {
+
+	}
+
+	@ShardHandler
+	static class SlowDrop {
+
+		final CountDownLatch mayEnd = new CountDownLatch(1);
+
+		volatile boolean added;
+
+		@OnShardAdd
+		void add() {
+			this.added = true;
+		}
+
+		@OnShardDrop
+		void drop() throws InterruptedException {
+			this.mayEnd.await();
+		}
 
 	}
 
