@@ -13,6 +13,7 @@ import javax.sql.DataSource;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
+import dev.sm.cache.ShardedTemplate;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardScheduled;
@@ -36,6 +37,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -46,8 +48,10 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
 
 /** Transactions, properties and failures of the beans in a simulated cluster. */
 class SimulatedApplicationTests {
@@ -133,6 +137,32 @@ class SimulatedApplicationTests {
 			assertThat(participant.bean(Nightly.class).clock()).isSameAs(cluster.clock());
 			assertThat(participant.bean(Jobs.class).status("nightly").nextRun()).isEqualTo("2023-11-15T18:00:00Z");
 		}
+	}
+
+	@Test
+	void joinNeedsATransactionAlsoWithoutADatabase() {
+		try (SimulatedCluster cluster = start(null, Nightly.class)) {
+			cluster.settle();
+			FencedTransactions fence = cluster.participant("p1").bean(FencedTransactions.class);
+			assertThatExceptionOfType(IllegalTransactionStateException.class)
+				.isThrownBy(() -> fence.join(cluster.participant("p1").shard("0")));
+		}
+	}
+
+	@Test
+	void fencesNameWhatAMockOfAShardLacks() {
+		this.database.run((parent) -> {
+			try (SimulatedCluster cluster = start(parent, Writer.class)) {
+				SimulatedParticipant participant = cluster.participant("p1");
+				Shard shard = mock(Shard.class);
+				assertThatIllegalArgumentException()
+					.isThrownBy(() -> participant.bean(FencedTransactions.class).call(shard, () -> 1))
+					.withMessageContaining("stub");
+				assertThatIllegalArgumentException()
+					.isThrownBy(() -> participant.bean(ShardedTemplate.class).fencedBy(shard))
+					.withMessageContaining("stub");
+			}
+		});
 	}
 
 	@Test

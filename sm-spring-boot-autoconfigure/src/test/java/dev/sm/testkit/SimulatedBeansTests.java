@@ -250,7 +250,7 @@ class SimulatedBeansTests {
 
 		@OnShardDrop
 		void drop(Shard shard) {
-			this.fence.join(shard);
+			this.fence.call(shard, () -> null);
 		}
 
 	}

@@ -189,13 +189,14 @@ public final class SimulatedCluster implements AutoCloseable {
 		OwnershipSettings settings = new OwnershipSettings(this.prefix, id, null, zone, weight, null, Set.of(tags),
 				true, this.builder.sessionTtl, defaults.requestTimeout());
 		note(id, "starts");
-		ParticipantBeans beans = this.builder.classes.isEmpty() ? null
-				: new ParticipantBeans(settings, this, this.builder);
-		SimulatedParticipant participant = new SimulatedParticipant(this, settings,
-				id + "." + this.lives.merge(id, 1, Integer::sum), beans,
-				(beans != null) ? beans.callbacks() : Map.of(services().own(), this.builder.callbacks.apply(id)));
-		this.all.add(participant);
-		return participant;
+		ContextHolders.runWithout(() -> {
+			ParticipantBeans beans = this.builder.classes.isEmpty() ? null
+					: new ParticipantBeans(settings, this, this.builder);
+			this.all.add(new SimulatedParticipant(this, settings, id + "." + this.lives.merge(id, 1, Integer::sum),
+					beans,
+					(beans != null) ? beans.callbacks() : Map.of(services().own(), this.builder.callbacks.apply(id))));
+		});
+		return participant(id);
 	}
 
 	/**
@@ -204,10 +205,15 @@ public final class SimulatedCluster implements AutoCloseable {
 	 * @throws AssertionError if two participants hold a shard, or a job or handler fails
 	 */
 	public void advance(Duration time) {
+		Assert.isTrue(!time.isNegative(), () -> "Time cannot go back: " + time);
 		Assert.state(!TransactionSynchronizationManager.isActualTransactionActive(),
 				"The test has a transaction open, which all handlers and jobs would join. Remove @Transactional "
 						+ "from the test, or add @Transactional(propagation = Propagation.NOT_SUPPORTED)");
 		long until = this.time.now() + time.toNanos();
+		ContextHolders.runWithout(() -> stepUntil(until));
+	}
+
+	private void stepUntil(long until) {
 		while (this.time.step(until)) {
 			if (this.checkDue) {
 				this.checkDue = false;

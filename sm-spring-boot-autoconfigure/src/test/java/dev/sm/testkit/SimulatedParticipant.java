@@ -142,7 +142,7 @@ public final class SimulatedParticipant {
 	/** The pause is over. */
 	public void unpause() {
 		this.cluster.note(this.id, "goes on");
-		this.process.resume();
+		ContextHolders.runWithout(this.process::resume);
 	}
 
 	/**
@@ -157,7 +157,7 @@ public final class SimulatedParticipant {
 	/** It begins to stop gracefully: it hands off what it holds, and ends. */
 	public void stop() {
 		this.cluster.note(this.id, "stops");
-		this.process.stop(Duration.ofSeconds(30));
+		ContextHolders.runWithout(() -> this.process.stop(Duration.ofSeconds(30)));
 	}
 
 	/**

@@ -10,6 +10,8 @@ import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.transaction.FencedTransactions;
 
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
@@ -46,6 +48,10 @@ final class SimulatedTransactions implements FencedTransactions {
 
 	@Override
 	public void join(Shard shard) {
+		if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+			throw new IllegalTransactionStateException("shard '" + shard.id() + "' needs an open transaction; "
+					+ "annotate the method with @Transactional, or use run(Shard, Runnable)");
+		}
 		shard.requireHeld();
 		if (this.epochs.getOrDefault(List.of(shard.service(), shard.id()), 0L) > shard.epoch()) {
 			throw new ShardNotHeldException(shard.service(), shard.id(), shard.epoch());

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import dev.sm.handler.ShardScheduled;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeTestExecutionCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotation;
@@ -141,6 +143,10 @@ final class SmTestExtension
 		List<AnnotatedElement> elements = new ArrayList<>(List.of(test));
 		ReflectionUtils.doWithFields(test, elements::add);
 		ReflectionUtils.doWithMethods(test, elements::add);
+		SmTest smTest = TestContextAnnotationUtils.findMergedAnnotation(test, SmTest.class);
+		if (smTest != null) {
+			refuseUnnamed(test, List.of(smTest.value()));
+		}
 		elements.stream()
 			.flatMap((element) -> MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY).stream())
 			.filter((annotation) -> !annotation.getMetaTypes().contains(SmTest.class))
@@ -148,6 +154,18 @@ final class SmTestExtension
 			.forEach((type) -> Assert.state(!NEEDS_CONTEXT.matcher(type.getName()).matches(),
 					() -> "@" + type.getSimpleName() + " has no effect, because " + test.getName()
 							+ " has no application context. Add @SpringJUnitConfig beside @SmTest"));
+	}
+
+	private static void refuseUnnamed(Class<?> test, List<Class<?>> named) {
+		for (Class<?> nested : test.getDeclaredClasses()) {
+			Assert.state(
+					named.contains(nested) || !AnnotatedElementUtils.hasAnnotation(nested, TestConfiguration.class),
+					() -> "The @TestConfiguration " + nested.getName() + " has no effect. "
+							+ "Add @SpringJUnitConfig to share its beans, or name it in @SmTest");
+		}
+		ReflectionUtils.doWithMethods(test, (method) -> Assert.state(
+				named.contains(test) || !AnnotatedElementUtils.hasAnnotation(method, ShardScheduled.class),
+				() -> "The job " + method + " cannot run. Move it to a class of its own, and name that in @SmTest"));
 	}
 
 	private static Duration duration(String text) {

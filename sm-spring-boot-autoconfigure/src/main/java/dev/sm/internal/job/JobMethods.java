@@ -27,6 +27,7 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -129,10 +130,12 @@ public final class JobMethods {
 				Class<?> type = targetClass(bean);
 				List<Method> methods = accepted.contains(type) ? List.of() : methods(type);
 				if (!methods.isEmpty()) {
-					throw new InvalidJobException(methods.get(0),
-							"cannot run, because the class of bean '" + name + "' was unknown at the start; "
-									+ "make it a singleton with @Lazy(false), or let its @Bean method return "
-									+ type.getName());
+					throw new InvalidJobException(methods.get(0), name
+						.endsWith(AutowireCapableBeanFactory.ORIGINAL_INSTANCE_SUFFIX)
+								? "cannot run in a test class or another object that is no bean; move the method to a bean"
+								: "cannot run, because the class of bean '" + name + "' was unknown at the start; "
+										+ "make it a singleton with @Lazy(false), or let its @Bean method return "
+										+ type.getName());
 				}
 				accepted.add(type);
 				return bean;

@@ -33,6 +33,10 @@ public interface Tenure {
 
 	/** The {@link #fencedService()} of any shard. */
 	static String fencedService(Shard shard) {
+		if (shard.service() == null || shard.id() == null) {
+			throw new IllegalArgumentException("A fence needs the service(), id() and epoch() of its shard. "
+					+ "Take one from ShardManager.held(), or stub them in your mock");
+		}
 		String name = (shard instanceof Tenure tenure) ? tenure.fencedService() : null;
 		return (name != null) ? name : shard.service();
 	}

@@ -165,10 +165,11 @@ public class BlockingOperations implements ShardedOperations {
 		if (shard == null) {
 			throw new IllegalArgumentException("'shard' must not be null");
 		}
+		String service = Tenure.fencedService(shard);
 		if (shard.epoch() <= 0) {
 			throw new ShardNotHeldException(shard.service(), shard.id(), shard.epoch());
 		}
-		return new Fence(Tenure.fencedService(shard) + "/" + shard.id(), shard.epoch());
+		return new Fence(service + "/" + shard.id(), shard.epoch());
 	}
 
 	@Override

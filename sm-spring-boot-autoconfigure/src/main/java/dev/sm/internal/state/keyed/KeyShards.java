@@ -76,7 +76,8 @@ public final class KeyShards {
 		return new ShardNotHeldException(service(), shardId,
 				"Only the owner of a key can use it, and shards arrive after the start. "
 						+ "Route requests with @ShardKey. Set initial values in @OnShardAdd, or when an update gets null. "
-						+ "With 'sm.participant.enabled=false', which @SmTest sets for the test's own context, no shard ever arrives");
+						+ "With 'sm.participant.enabled=false', no shard ever arrives. "
+						+ "In an @SmTest, name the class with the state there, and use cluster.ownerOfKey(key).bean(type)");
 	}
 
 	/** Lets this instance own shards, also without a handler. */
