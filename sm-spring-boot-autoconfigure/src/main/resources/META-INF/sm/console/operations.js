@@ -11,12 +11,23 @@ export async function loadPermissions() {
   }
 }
 
-async function send(request) {
+function post(request, token) {
   const headers = { 'Content-Type': 'application/json', 'X-Sm-Console': '1' };
   if (permissions.csrfHeader) {
-    headers[permissions.csrfHeader] = permissions.csrfToken;
+    headers[permissions.csrfHeader] = token;
   }
-  const response = await fetch('api/operations', { method: 'POST', headers, body: JSON.stringify(request) }).catch(() => null);
+  return fetch('api/operations', { method: 'POST', headers, body: JSON.stringify(request) }).catch(() => null);
+}
+
+async function send(request) {
+  // each login changes the token
+  await loadPermissions();
+  let response = await post(request, permissions.csrfToken);
+  // Spring Security's csrf.spa() accepts only the token in its cookie
+  const cookie = document.cookie.match(/(?:^|; )XSRF-TOKEN=([^;]+)/);
+  if (response?.status === 403 && cookie) {
+    response = await post(request, cookie[1]);
+  }
   if (!response?.ok) {
     const body = await response?.json().catch(() => null);
     throw new Error(body?.error ?? (response ? `status ${response.status}` : 'no response'));

@@ -22,7 +22,9 @@ import org.springframework.util.ClassUtils;
 @Lazy
 class OperatorConfiguration {
 
-	private static final String SECURITY = "org.springframework.security.core.context.SecurityContextHolder";
+	static final boolean SECURED = ClassUtils.isPresent(
+			"org.springframework.security.core.context.SecurityContextHolder",
+			OperatorConfiguration.class.getClassLoader());
 
 	@Bean
 	@ConditionalOnMissingBean
@@ -31,11 +33,10 @@ class OperatorConfiguration {
 			ObjectProvider<PoolMigrations> migrations, ObjectProvider<Jobs> jobs, ObjectProvider<OperatorLog> log,
 			SmProperties properties) {
 		// Without Spring Security, no user has a role.
-		boolean secured = ClassUtils.isPresent(SECURITY, getClass().getClassLoader());
 		return new OperatorService(runtime.managers(), runtime::status, router::getObject,
 				timeline.getIfAvailable(() -> new Timeline(System::currentTimeMillis)), templates,
 				migrations::getIfAvailable, jobs::getObject, log.getIfAvailable(() -> OperatorLog.NONE),
-				secured ? properties.console().operatorRole() : null);
+				SECURED ? properties.console().operatorRole() : null);
 	}
 
 }

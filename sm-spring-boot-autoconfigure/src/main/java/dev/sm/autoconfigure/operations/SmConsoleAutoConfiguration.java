@@ -22,10 +22,13 @@ import dev.sm.internal.operations.console.LiveConsoleSource;
 import dev.sm.internal.operations.console.NodeMetrics;
 import dev.sm.internal.operations.console.NodeTraffic;
 import dev.sm.internal.operations.console.SessionState;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.operations.event.Timeline;
 import dev.sm.internal.operations.operator.OperatorService;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.OwnershipMode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -35,13 +38,13 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
-import org.springframework.context.ApplicationListener;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 import org.springframework.web.servlet.DispatcherServlet;
 
 /**
@@ -55,6 +58,8 @@ import org.springframework.web.servlet.DispatcherServlet;
 @ConditionalOnProperty("sm.console.enabled")
 @Import({ BodyLimitConfiguration.class, OperatorConfiguration.class })
 public final class SmConsoleAutoConfiguration {
+
+	private static final Logger logger = LoggerFactory.getLogger(SmConsoleAutoConfiguration.class);
 
 	@Bean
 	@ConditionalOnMissingBean
@@ -99,6 +104,11 @@ public final class SmConsoleAutoConfiguration {
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean
 	ConsoleBroadcaster smConsoleBroadcaster(ConsoleSource source, SmProperties properties, Environment environment) {
+		if (!ClassUtils.isPresent("tools.jackson.databind.json.JsonMapper", getClass().getClassLoader())) {
+			throw new InvalidPropertyException("sm.console.enabled", "The console needs Jackson 3.",
+					"Add org.springframework.boot:spring-boot-starter-jackson.");
+		}
+		checkPort(properties.console().readOnly(), environment);
 		Map<String, Object> hello = new LinkedHashMap<>();
 		hello.put("application", environment.getProperty("spring.application.name", "application"));
 		hello.put("service", properties.determineService(environment));
@@ -107,17 +117,26 @@ public final class SmConsoleAutoConfiguration {
 	}
 
 	@Bean
-	ConsoleAddress smConsoleAddress(SmProperties properties, Environment environment) {
-		return new ConsoleAddress(properties.console().path(), environment);
+	ConsoleAddress smConsoleAddress(SmProperties properties, ApplicationContext context) {
+		return new ConsoleAddress(properties.console().path(), context);
 	}
 
 	/**
-	 * Ends the console's requests before the web server stops, which waits for requests
-	 * in progress.
+	 * Users may expect the management port to hide the console, as it hides endpoints.
 	 */
-	@Bean
-	ApplicationListener<ContextClosedEvent> smConsoleStop(ConsoleBroadcaster broadcaster) {
-		return (event) -> broadcaster.close();
+	private static void checkPort(boolean readOnly, Environment environment) {
+		Integer port = environment.getProperty("management.server.port", Integer.class);
+		if (port == null || port < 0
+				|| (port != 0 && port.equals(environment.getProperty("server.port", Integer.class, 8080)))) {
+			return;
+		}
+		String problem = "The console is on the application's port, not on 'management.server.port'.";
+		if (!readOnly && !OperatorConfiguration.SECURED) {
+			throw new InvalidPropertyException("sm.console.read-only",
+					problem + " Every client of the application could operate it.",
+					"Protect the console with Spring Security, or set 'sm.console.read-only' to true.");
+		}
+		logger.warn("{} Make sure that Spring Security or your proxy protects it", problem);
 	}
 
 	@Bean

@@ -14,6 +14,7 @@ import dev.sm.internal.operations.endpoint.BodyLimit;
 import dev.sm.internal.services.keyvalue.GroupAccess;
 import dev.sm.internal.services.keyvalue.GroupController;
 import dev.sm.internal.services.keyvalue.KeyValueController;
+import dev.sm.internal.services.keyvalue.KeyWatches;
 import dev.sm.internal.services.keyvalue.LeaseController;
 import dev.sm.internal.services.keyvalue.RequestAccess;
 import org.jspecify.annotations.Nullable;
@@ -56,8 +57,14 @@ public final class SmRaftHttpAutoConfiguration {
 	}
 
 	@Bean
-	KeyValueController smRaftKeyValueController(RaftCoordinationStore store, GroupAccess group, RequestAccess access) {
-		return new KeyValueController(store, group, access);
+	KeyWatches smRaftKeyWatches(RaftCoordinationStore store) {
+		return new KeyWatches(store);
+	}
+
+	@Bean
+	KeyValueController smRaftKeyValueController(RaftCoordinationStore store, GroupAccess group, KeyWatches watches,
+			RequestAccess access) {
+		return new KeyValueController(store, group, watches, access);
 	}
 
 	@Bean

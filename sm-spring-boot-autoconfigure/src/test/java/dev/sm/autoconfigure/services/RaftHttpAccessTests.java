@@ -306,7 +306,8 @@ class RaftHttpAccessTests {
 
 		@Bean
 		ByItself own(GroupController members) throws NoSuchMethodException {
-			return new ByItself(new HandlerMethod(members, GroupController.class.getDeclaredMethod("show")));
+			return new ByItself(new HandlerMethod(members,
+					GroupController.class.getDeclaredMethod("show", HttpServletResponse.class)));
 		}
 
 		private record ByItself(HandlerMethod method) implements HandlerMapping, Ordered {

@@ -1,12 +1,15 @@
 package dev.sm.internal.operations.console;
 
+import java.util.Map;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.boot.web.server.context.WebServerInitializedEvent;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.env.Environment;
+import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 
 /**
  * Listener that logs the URL of the console once the web server has its port.
@@ -17,24 +20,42 @@ public final class ConsoleAddress implements ApplicationListener<WebServerInitia
 
 	private final String path;
 
-	private final Environment environment;
+	private final ApplicationContext context;
 
-	public ConsoleAddress(String path, Environment environment) {
+	public ConsoleAddress(String path, ApplicationContext context) {
 		this.path = path;
-		this.environment = environment;
+		this.context = context;
 	}
 
 	@Override
 	public void onApplicationEvent(WebServerInitializedEvent event) {
-		// a web server for the endpoints alone has a namespace
-		if (!WebServerApplicationContext.hasServerNamespace(event.getApplicationContext(), "management")) {
-			boolean secure = this.environment.containsProperty("server.ssl.bundle")
-					|| this.environment.containsProperty("server.ssl.key-store")
-					|| this.environment.containsProperty("server.ssl.certificate");
-			logger.info("Console: {}://{}:{}{}{}/", secure ? "https" : "http",
-					this.environment.getProperty("server.address", "localhost"), event.getWebServer().getPort(),
-					this.environment.getProperty("server.servlet.context-path", "").replaceAll("/$", ""), this.path);
+		if (!this.context.equals(event.getApplicationContext())) {
+			return;
 		}
+		Environment environment = this.context.getEnvironment();
+		boolean secure = environment.getProperty("server.ssl.enabled", Boolean.class, true)
+				&& (environment.containsProperty("server.ssl.bundle")
+						|| environment.containsProperty("server.ssl.key-store")
+						|| environment.containsProperty("server.ssl.certificate"));
+		String prefix = prefix();
+		String whole = environment
+			.resolvePlaceholders("/${server.servlet.context-path:}/${spring.mvc.servlet.path:}/" + prefix + this.path)
+			.replaceAll("/+", "/");
+		logger.info("Console: {}://{}:{}{}/", secure ? "https" : "http",
+				environment.getProperty("server.address", "localhost"), event.getWebServer().getPort(), whole);
+		if (!prefix.isEmpty()) {
+			logger.warn("A path prefix of the application moves the console to '{}'. Protect that path", whole);
+		}
+	}
+
+	private String prefix() {
+		return this.context.getBeanProvider(RequestMappingHandlerMapping.class)
+			.stream()
+			.flatMap((mapping) -> mapping.getPathPrefixes().entrySet().stream())
+			.filter((prefix) -> prefix.getValue().test(ConsoleController.class))
+			.map(Map.Entry::getKey)
+			.findFirst()
+			.orElse("");
 	}
 
 }

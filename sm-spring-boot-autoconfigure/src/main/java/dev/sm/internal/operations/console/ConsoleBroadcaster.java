@@ -12,11 +12,12 @@ import java.util.concurrent.TimeUnit;
 
 import dev.sm.internal.concurrent.DaemonThreads;
 import dev.sm.internal.operations.operator.RequestFailedException;
+import dev.sm.internal.ownership.lifecycle.UnpausedLifecycle;
+import dev.sm.internal.services.http.Responses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.http.MediaType;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
@@ -24,7 +25,7 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
  * thread that compares the last sent state with the current one. So a slow browser gets
  * fewer updates and does not delay others. Thread-safe.
  */
-public final class ConsoleBroadcaster implements SmartInitializingSingleton, AutoCloseable {
+public final class ConsoleBroadcaster extends UnpausedLifecycle implements SmartInitializingSingleton, AutoCloseable {
 
 	static final int MAX_VIEWERS = 20;
 
@@ -53,7 +54,7 @@ public final class ConsoleBroadcaster implements SmartInitializingSingleton, Aut
 
 	private Frame frame = Frame.NOTHING;
 
-	private volatile boolean closed;
+	private volatile boolean stopped;
 
 	/**
 	 * @param hello the first message to a browser, for JSON
@@ -99,9 +100,9 @@ public final class ConsoleBroadcaster implements SmartInitializingSingleton, Aut
 	SseEmitter open() {
 		SseEmitter viewer = new SseEmitter(0L);
 		this.viewers.add(viewer);
-		if (this.viewers.size() > MAX_VIEWERS || this.closed) {
+		if (this.viewers.size() > MAX_VIEWERS || this.stopped) {
 			this.viewers.remove(viewer);
-			throw RequestFailedException.unavailable(this.closed ? "the application is stopping"
+			throw RequestFailedException.unavailable(this.stopped ? "the application is stopping"
 					: "at most " + MAX_VIEWERS + " browsers can use the console at the same time");
 		}
 		viewer.onCompletion(() -> this.viewers.remove(viewer));
@@ -115,7 +116,7 @@ public final class ConsoleBroadcaster implements SmartInitializingSingleton, Aut
 			send(viewer, new Message("hello", this.hello));
 			Frame seen = Frame.NOTHING;
 			while (this.viewers.contains(viewer)) {
-				Frame now = next(seen);
+				Frame now = next(viewer, seen);
 				for (Message message : now.after(seen)) {
 					send(viewer, message);
 				}
@@ -137,30 +138,42 @@ public final class ConsoleBroadcaster implements SmartInitializingSingleton, Aut
 	}
 
 	private static void send(SseEmitter viewer, Message message) throws IOException {
-		viewer.send(SseEmitter.event().name(message.name()).data(message.data(), MediaType.APPLICATION_JSON));
+		viewer.send(Responses.event(message.name(), message.data()));
 	}
 
 	/** Waits until there is another frame to show, or some time has passed. */
 	// A spurious wakeup only sends the time early, and equals would compare all shards.
 	@SuppressWarnings({ "WaitNotInLoop", "ReferenceEquality" })
-	private Frame next(Frame seen) throws InterruptedException {
+	private Frame next(SseEmitter viewer, Frame seen) throws InterruptedException {
 		synchronized (this.frameLock) {
-			if (this.frame == seen && !this.closed) {
+			if (this.frame == seen && this.viewers.contains(viewer)) {
 				this.frameLock.wait(KEEP_ALIVE_INTERVAL.toMillis());
 			}
 			return this.frame;
 		}
 	}
 
-	/**
-	 * Ends the streams of all browsers, so that the web server can stop without waiting
-	 * for them.
-	 */
+	@Override
+	public void start() {
+		super.start();
+		this.stopped = false;
+	}
+
+	/** Ends all streams, because the web server would wait for them. */
+	@Override
+	public void stop() {
+		super.stop();
+		this.stopped = true;
+		this.viewers.clear();
+		synchronized (this.frameLock) {
+			this.frameLock.notifyAll();
+		}
+	}
+
 	@Override
 	public void close() {
-		this.closed = true;
+		stop();
 		this.poller.shutdownNow();
-		this.viewers.clear();
 		this.writers.shutdownNow();
 	}
 

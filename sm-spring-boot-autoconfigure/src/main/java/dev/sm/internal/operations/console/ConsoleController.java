@@ -1,5 +1,6 @@
 package dev.sm.internal.operations.console;
 
+import java.io.IOException;
 import java.security.Principal;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,16 +11,21 @@ import dev.sm.internal.operations.event.Timeline;
 import dev.sm.internal.operations.event.TimelineEntry;
 import dev.sm.internal.operations.operator.OperatorRequest;
 import dev.sm.internal.operations.operator.OperatorService;
-import dev.sm.internal.operations.operator.OperatorService.KeyLocations;
 import dev.sm.internal.operations.operator.RequestFailedException;
+import dev.sm.internal.services.http.Responses;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.http.CacheControl;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
+import org.springframework.http.converter.HttpMessageNotReadableException;
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.MissingServletRequestParameterException;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -27,18 +33,19 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
-import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.context.request.async.AsyncRequestNotUsableException;
+import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
  * Controller for the console's page and its requests.
  */
-@RestController
+@Controller
 @RequestMapping("${sm.console.path:/sm/console}")
 public final class ConsoleController {
 
 	/** The request attribute in which Spring Security offers its token. */
-	private static final String CSRF = "_csrf";
+	private static final String CSRF = "org.springframework.security.web.csrf.CsrfToken";
 
 	private static final String CONSOLE_HEADER = "X-Sm-Console";
 
@@ -66,26 +73,25 @@ public final class ConsoleController {
 	 * Redirects to the page with a relative URL, which is correct behind any path prefix.
 	 */
 	@GetMapping
-	ResponseEntity<Void> base(HttpServletRequest request) {
+	void base(HttpServletRequest request, HttpServletResponse response) throws IOException {
 		String path = request.getRequestURI();
-		return ResponseEntity.status(HttpStatus.FOUND)
-			.header("Location", path.substring(path.lastIndexOf('/') + 1) + "/")
-			.build();
+		response.setStatus(HttpStatus.FOUND.value());
+		response.setHeader(HttpHeaders.LOCATION, path.substring(path.lastIndexOf('/') + 1) + "/");
 	}
 
 	@GetMapping("/")
-	@Nullable ResponseEntity<byte[]> page() {
-		return PageResources.find("index.html");
+	void page(HttpServletRequest request, HttpServletResponse response) throws IOException {
+		PageResources.write("index.html", request, response);
 	}
 
 	@GetMapping("/{file:[a-z-]+\\.(?:css|js|svg)}")
-	ResponseEntity<byte[]> file(@PathVariable String file) {
-		ResponseEntity<byte[]> found = PageResources.find(file);
-		return (found != null) ? found : ResponseEntity.notFound().build();
+	void file(@PathVariable String file, HttpServletRequest request, HttpServletResponse response) throws IOException {
+		PageResources.write(file, request, response);
 	}
 
 	@GetMapping("/api/events")
-	ResponseEntity<SseEmitter> events() {
+	ResponseEntity<SseEmitter> events(HttpServletResponse response) {
+		Responses.unbuffer(response);
 		return ResponseEntity.ok()
 			.cacheControl(CacheControl.noStore())
 			// some proxies buffer responses otherwise
@@ -95,28 +101,29 @@ public final class ConsoleController {
 	}
 
 	@GetMapping("/api/key")
-	ResponseEntity<KeyLocations> key(@RequestParam String key) {
+	void key(@RequestParam String key, HttpServletResponse response) throws IOException {
 		if (key.isEmpty() || key.length() > MAX_KEY_LENGTH) {
 			throw RequestFailedException
 				.invalid("'key' must have 1 to " + MAX_KEY_LENGTH + " characters (had " + key.length() + ")");
 		}
-		return uncached(this.operator.locate(key));
+		Responses.json(response, this.operator.locate(key));
 	}
 
 	@GetMapping("/api/shard")
-	ResponseEntity<Map<String, Long>> shard(@RequestParam String service, @RequestParam String shard) {
+	void shard(@RequestParam String service, @RequestParam String shard, HttpServletResponse response)
+			throws IOException {
 		Long since = this.timeline.since(service, shard);
-		return uncached((since != null) ? Map.of("since", since) : Map.of());
+		Responses.json(response, (since != null) ? Map.of("since", since) : Map.of());
 	}
 
 	/** The page asks for jobs itself, because reading them may wait for the store. */
 	@GetMapping("/api/jobs")
-	ResponseEntity<Object> jobs(@RequestParam(required = false) @Nullable String job,
+	void jobs(@RequestParam(required = false) @Nullable String job,
 			@RequestParam(required = false) @Nullable String shard,
 			@RequestParam(required = false) @Nullable String offset,
-			@RequestParam(required = false) @Nullable String limit) {
+			@RequestParam(required = false) @Nullable String limit, HttpServletResponse response) throws IOException {
 		try {
-			return uncached(this.operator.jobs(job, shard, offset, limit));
+			Responses.json(response, this.operator.jobs(job, shard, offset, limit));
 		}
 		catch (RuntimeException ex) {
 			throw RequestFailedException.of(ex);
@@ -124,14 +131,18 @@ public final class ConsoleController {
 	}
 
 	@GetMapping("/api/timeline")
-	ResponseEntity<TimelineEntry.Details> moves(@RequestParam long entry) {
+	void moves(@RequestParam long entry, HttpServletResponse response) throws IOException {
 		TimelineEntry.Details details = this.timeline.details(entry);
-		return (details != null) ? uncached(details) : ResponseEntity.notFound().build();
+		if (details == null) {
+			Responses.error(response, HttpStatus.NOT_FOUND.value(), "there is no entry " + entry);
+			return;
+		}
+		Responses.json(response, details);
 	}
 
 	/** The permissions of the current user, and the required request headers. */
 	@GetMapping("/api/permissions")
-	ResponseEntity<Map<String, Object>> permissions(HttpServletRequest request) {
+	void permissions(HttpServletRequest request, HttpServletResponse response) throws IOException {
 		Map<String, Object> permissions = new LinkedHashMap<>();
 		permissions.put("operator", !this.readOnly && this.operator.mayOperate(request::isUserInRole));
 		Object token = request.getAttribute(CSRF);
@@ -141,11 +152,12 @@ public final class ConsoleController {
 			permissions.put("csrfHeader", csrf.getPropertyValue("headerName"));
 			permissions.put("csrfToken", csrf.getPropertyValue("token"));
 		}
-		return uncached(permissions);
+		Responses.json(response, permissions);
 	}
 
 	@PostMapping(path = "/api/operations", consumes = MediaType.APPLICATION_JSON_VALUE)
-	Object operate(@RequestBody Map<String, @Nullable String> body, HttpServletRequest http) {
+	void operate(@RequestBody Map<String, @Nullable String> body, HttpServletRequest http, HttpServletResponse response)
+			throws IOException {
 		if (this.readOnly) {
 			throw RequestFailedException
 				.forbidden("the console is read-only; set 'sm.console.read-only' to false to change this");
@@ -158,18 +170,23 @@ public final class ConsoleController {
 		if (http.getHeader(CONSOLE_HEADER) == null) {
 			throw this.operator.forbid(request, "this requires the header '" + CONSOLE_HEADER + "'");
 		}
-		return this.operator.execute(request, ACTIONS, http::isUserInRole);
+		Responses.json(response, this.operator.execute(request, ACTIONS, http::isUserInRole));
 	}
 
 	@ExceptionHandler
-	ResponseEntity<Map<String, String>> failed(RequestFailedException failure) {
-		return ResponseEntity.status(failure.status())
-			.contentType(MediaType.APPLICATION_JSON)
-			.body(Map.of("error", String.valueOf(failure.getMessage())));
+	void failed(RequestFailedException failure, HttpServletResponse response) throws IOException {
+		Responses.error(response, failure.status(), failure.getMessage());
 	}
 
-	private static <T> ResponseEntity<T> uncached(T body) {
-		return ResponseEntity.ok().cacheControl(CacheControl.noStore()).body(body);
+	@ExceptionHandler({ MissingServletRequestParameterException.class, MethodArgumentTypeMismatchException.class,
+			HttpMessageNotReadableException.class })
+	void badRequest(Exception failure, HttpServletResponse response) throws IOException {
+		Responses.error(response, HttpStatus.BAD_REQUEST.value(), failure.getMessage());
+	}
+
+	/** A client that leaves its stream is no error for the application's handlers. */
+	@ExceptionHandler(AsyncRequestNotUsableException.class)
+	void disconnected(HttpServletResponse response) {
 	}
 
 }

@@ -4,13 +4,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-import org.jspecify.annotations.Nullable;
+import dev.sm.internal.services.http.Responses;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 
 import org.springframework.core.io.ClassPathResource;
-import org.springframework.http.CacheControl;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.MediaType;
-import org.springframework.http.ResponseEntity;
 import org.springframework.util.DigestUtils;
+import org.springframework.web.context.request.ServletWebRequest;
 
 /**
  * Static files of the console's page, with headers that restrict the browser to this
@@ -30,26 +32,19 @@ final class PageResources {
 	private PageResources() {
 	}
 
-	/** Returns a file, or {@code null} if there is none with that name. */
-	static @Nullable ResponseEntity<byte[]> find(String name) {
+	static void write(String name, HttpServletRequest request, HttpServletResponse response) throws IOException {
 		MediaType type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
 		ClassPathResource resource = new ClassPathResource(LOCATION + name);
 		if (type == null || !name.matches("[a-z-]+\\.[a-z]+") || !resource.exists()) {
-			return null;
+			response.setStatus(HttpServletResponse.SC_NOT_FOUND);
+			return;
 		}
-		try {
-			byte[] content = resource.getContentAsByteArray();
-			return ResponseEntity.ok()
-				.contentType(new MediaType(type, StandardCharsets.UTF_8))
-				.eTag('"' + DigestUtils.md5DigestAsHex(content) + '"')
-				.cacheControl(CacheControl.noCache())
-				.header("Content-Security-Policy", POLICY)
-				.header("X-Content-Type-Options", "nosniff")
-				.header("Referrer-Policy", "no-referrer")
-				.body(content);
-		}
-		catch (IOException ex) {
-			throw new IllegalStateException("the console's file '" + name + "' cannot be read", ex);
+		byte[] content = resource.getContentAsByteArray();
+		response.setHeader(HttpHeaders.CACHE_CONTROL, "no-cache");
+		response.setHeader("Content-Security-Policy", POLICY);
+		response.setHeader("Referrer-Policy", "no-referrer");
+		if (!new ServletWebRequest(request, response).checkNotModified(DigestUtils.md5DigestAsHex(content))) {
+			Responses.bytes(response, new MediaType(type, StandardCharsets.UTF_8), content);
 		}
 	}
 

@@ -4,10 +4,12 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Type;
-import java.util.Map;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 
 import dev.sm.internal.routing.BootEndpoints;
+import dev.sm.internal.services.http.Responses;
+import jakarta.servlet.http.HttpServletResponse;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.MethodParameter;
@@ -17,7 +19,6 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpInputMessage;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
-import org.springframework.http.ResponseEntity;
 import org.springframework.http.converter.HttpMessageConverter;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
@@ -85,10 +86,11 @@ public final class BodyLimit extends RequestBodyAdviceAdapter {
 	}
 
 	@ExceptionHandler
-	ResponseEntity<Map<String, String>> refused(TooLongException failure) {
-		return ResponseEntity.status(failure.getStatusCode())
-			.contentType(MediaType.APPLICATION_JSON)
-			.body(Map.of("error", String.valueOf(failure.getReason())));
+	void refused(TooLongException failure, HttpServletResponse response) throws IOException {
+		response.setStatus(failure.getStatusCode().value());
+		// the endpoints also work without Jackson 3
+		Responses.bytes(response, MediaType.APPLICATION_JSON,
+				("{\"error\":\"" + failure.getReason() + "\"}").getBytes(StandardCharsets.UTF_8));
 	}
 
 	/** Request body that was read. */

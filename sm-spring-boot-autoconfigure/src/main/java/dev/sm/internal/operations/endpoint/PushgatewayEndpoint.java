@@ -11,6 +11,7 @@ import dev.sm.internal.services.pushgateway.PushgatewayStatus;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
@@ -38,7 +39,11 @@ public class PushgatewayEndpoint {
 	 * @return the gateways, or the group and its gateway
 	 */
 	@ReadOperation
-	public WebEndpointResponse<Map<String, Object>> gateways(@Nullable String path) {
+	public WebEndpointResponse<OperationResponseBody> gateways(@Nullable String path) {
+		return EndpointResponses.of(() -> view(path));
+	}
+
+	private Map<String, Object> view(@Nullable String path) {
 		if (path == null) {
 			PushgatewayStatus present = this.status.get();
 			Map<String, Object> body = new LinkedHashMap<>();
@@ -47,7 +52,7 @@ public class PushgatewayEndpoint {
 			body.put("duplicates", present.duplicates());
 			body.put("misplaced", present.misplaced());
 			body.put("removed", present.removed());
-			return new WebEndpointResponse<>(body);
+			return body;
 		}
 		try {
 			GroupKey key = GroupKey.parse(path);
@@ -57,10 +62,10 @@ public class PushgatewayEndpoint {
 			body.put("key", key.canonical());
 			body.put("node", nodes.isEmpty() ? null : nodes.get(0));
 			body.put("nodes", nodes);
-			return new WebEndpointResponse<>(body);
+			return body;
 		}
 		catch (IllegalArgumentException ex) {
-			return new WebEndpointResponse<>(Map.of("error", "'path': " + ex.getMessage()), 400);
+			throw new IllegalArgumentException("'path': " + ex.getMessage(), ex);
 		}
 	}
 

@@ -1,5 +1,6 @@
 package dev.sm.internal.services.keyvalue;
 
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -10,20 +11,22 @@ import dev.sm.event.OperatorAction;
 import dev.sm.event.OperatorAction.Outcome;
 import dev.sm.event.OperatorLog;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.services.http.Responses;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
-import org.springframework.web.bind.annotation.RestController;
 
 /**
  * HTTP API for the members of the Raft group. Changes are logged with the user who
  * requested them.
  */
-@RestController
+@Controller
 @RequestMapping("/sm/raft")
 public final class GroupController extends GuardedController {
 
@@ -42,32 +45,35 @@ public final class GroupController extends GuardedController {
 	}
 
 	@GetMapping
-	Map<String, Object> show() {
+	void show(HttpServletResponse response) throws IOException {
 		Map<String, Object> body = new LinkedHashMap<>();
 		body.put("member", this.group.memberId());
 		body.put("leader", this.group.leader());
 		body.put("members", this.group.members());
-		return body;
+		Responses.json(response, body);
 	}
 
 	@PostMapping("/join")
-	Map<String, Object> join(@RequestBody Map<String, @Nullable String> member, HttpServletRequest request) {
+	void join(@RequestBody Map<String, @Nullable String> member, HttpServletRequest request,
+			HttpServletResponse response) throws IOException {
 		String given = (member.get("raftAddr") != null) ? member.get("raftAddr") : member.get("address");
 		String address = Objects.requireNonNullElse(given, "");
 		String id = Objects.requireNonNullElse(member.get("id"), "");
 		String added = id.isEmpty() ? address : id + "@" + address;
-		return changed("join", added, request, () -> this.group.add(added));
+		change("join", added, request, () -> this.group.add(added));
+		show(response);
 	}
 
 	@PostMapping("/leave")
-	Map<String, Object> leave(@RequestBody(required = false) @Nullable Map<String, @Nullable String> member,
-			HttpServletRequest request) {
+	void leave(@RequestBody(required = false) @Nullable Map<String, @Nullable String> member,
+			HttpServletRequest request, HttpServletResponse response) throws IOException {
 		String id = (member != null) ? member.get("id") : null;
 		String removed = (id != null && !id.isEmpty()) ? id : this.group.memberId();
-		return changed("leave", removed, request, () -> this.group.remove(removed));
+		change("leave", removed, request, () -> this.group.remove(removed));
+		show(response);
 	}
 
-	private Map<String, Object> changed(String action, String member, HttpServletRequest request,
+	private void change(String action, String member, HttpServletRequest request,
 			Supplier<CompletionStage<Void>> change) {
 		Outcome outcome = Outcome.FAILED;
 		String reason = "";
@@ -84,7 +90,6 @@ public final class GroupController extends GuardedController {
 			this.log.record(new OperatorAction(who(request), OperatorAction.Source.RAFT, action,
 					Map.of("member", member), outcome, reason));
 		}
-		return show();
 	}
 
 	private static String who(HttpServletRequest request) {

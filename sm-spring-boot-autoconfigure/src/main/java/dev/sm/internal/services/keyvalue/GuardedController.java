@@ -1,20 +1,20 @@
 package dev.sm.internal.services.keyvalue;
 
-import java.util.Map;
+import java.io.IOException;
 
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.SessionLostException;
+import dev.sm.internal.services.http.Responses;
 import jakarta.servlet.http.HttpServletRequest;
-import org.jspecify.annotations.Nullable;
+import jakarta.servlet.http.HttpServletResponse;
 
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
-import org.springframework.http.MediaType;
-import org.springframework.http.ResponseEntity;
 import org.springframework.http.converter.HttpMessageNotReadableException;
 import org.springframework.web.bind.MissingServletRequestParameterException;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.ModelAttribute;
+import org.springframework.web.context.request.async.AsyncRequestNotUsableException;
 import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
 
 /**
@@ -37,42 +37,35 @@ abstract class GuardedController {
 	}
 
 	@ExceptionHandler
-	ResponseEntity<Map<String, String>> failed(HttpFailure failure) {
-		HttpHeaders headers = new HttpHeaders();
+	void failed(HttpFailure failure, HttpServletResponse response) throws IOException {
 		if (failure.status() == HttpStatus.UNAUTHORIZED) {
-			headers.set(HttpHeaders.WWW_AUTHENTICATE, "Bearer");
+			response.setHeader(HttpHeaders.WWW_AUTHENTICATE, "Bearer");
 		}
-		return error(failure.status(), headers, failure.getMessage());
+		Responses.error(response, failure.status().value(), failure.getMessage());
 	}
 
 	@ExceptionHandler({ IllegalArgumentException.class, MissingServletRequestParameterException.class,
 			HttpMessageNotReadableException.class })
-	ResponseEntity<Map<String, String>> badRequest(Exception failure) {
-		return error(HttpStatus.BAD_REQUEST, failure.getMessage());
+	void badRequest(Exception failure, HttpServletResponse response) throws IOException {
+		Responses.error(response, HttpStatus.BAD_REQUEST.value(), failure.getMessage());
 	}
 
 	@ExceptionHandler
-	ResponseEntity<Map<String, String>> badRequest(MethodArgumentTypeMismatchException failure) {
-		return error(HttpStatus.BAD_REQUEST, "'" + failure.getName() + "' has a value of the wrong type");
+	void badRequest(MethodArgumentTypeMismatchException failure, HttpServletResponse response) throws IOException {
+		Responses.error(response, HttpStatus.BAD_REQUEST.value(),
+				"'" + failure.getName() + "' has a value of the wrong type");
 	}
 
 	@ExceptionHandler
-	ResponseEntity<Map<String, String>> unavailable(CoordinationException failure) {
+	void unavailable(CoordinationException failure, HttpServletResponse response) throws IOException {
 		HttpStatus status = (failure instanceof SessionLostException) ? HttpStatus.NOT_FOUND
 				: HttpStatus.SERVICE_UNAVAILABLE;
-		return error(status, failure.getMessage());
+		Responses.error(response, status.value(), failure.getMessage());
 	}
 
-	private static ResponseEntity<Map<String, String>> error(HttpStatus status, @Nullable String message) {
-		return error(status, HttpHeaders.EMPTY, message);
-	}
-
-	private static ResponseEntity<Map<String, String>> error(HttpStatus status, HttpHeaders headers,
-			@Nullable String message) {
-		return ResponseEntity.status(status)
-			.headers(headers)
-			.contentType(MediaType.APPLICATION_JSON)
-			.body(Map.of("error", (message != null) ? message : status.getReasonPhrase()));
+	/** A client that leaves its stream is no error for the application's handlers. */
+	@ExceptionHandler(AsyncRequestNotUsableException.class)
+	void disconnected(HttpServletResponse response) {
 	}
 
 }

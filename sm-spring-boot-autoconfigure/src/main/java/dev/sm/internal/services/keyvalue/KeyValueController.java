@@ -8,26 +8,28 @@ import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.services.http.Responses;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
-import org.springframework.http.ResponseEntity;
+import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestParam;
-import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.context.request.ServletWebRequest;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
  * HTTP API to read, write and watch keys. Every member serves it.
  */
-@RestController
+@Controller
 public final class KeyValueController extends GuardedController {
 
 	private static final String KEY = "/sm/kv/{*key}";
@@ -42,15 +44,16 @@ public final class KeyValueController extends GuardedController {
 	 * Creates the controller.
 	 * @param group the Raft group of the store
 	 */
-	public KeyValueController(CoordinationStore store, GroupAccess group, RequestAccess access) {
+	public KeyValueController(CoordinationStore store, GroupAccess group, KeyWatches watches, RequestAccess access) {
 		super(access);
 		this.store = store;
 		this.group = group;
-		this.watches = new KeyWatches(store);
+		this.watches = watches;
 	}
 
 	@GetMapping(KEY)
-	ResponseEntity<byte[]> get(@PathVariable String key, @RequestParam(defaultValue = "default") String level) {
+	void get(@PathVariable String key, @RequestParam(defaultValue = "default") String level, HttpServletRequest request,
+			HttpServletResponse response) throws IOException {
 		String path = KeySpace.key(KeySpace.VALUES, key);
 		Entry entry = switch (level.toLowerCase(Locale.ROOT)) {
 			case "stale" -> stale(path);
@@ -63,11 +66,9 @@ public final class KeyValueController extends GuardedController {
 		if (entry == null) {
 			throw new HttpFailure(HttpStatus.NOT_FOUND, "there is no key '" + key + "'");
 		}
-		return ResponseEntity.ok()
-			.eTag("\"" + entry.revision() + "\"")
-			.contentType(MediaType.APPLICATION_OCTET_STREAM)
-			.header("X-Content-Type-Options", "nosniff")
-			.body(KeySpace.decode(entry.value()));
+		if (!new ServletWebRequest(request, response).checkNotModified(Long.toString(entry.revision()))) {
+			Responses.bytes(response, MediaType.APPLICATION_OCTET_STREAM, KeySpace.decode(entry.value()));
+		}
 	}
 
 	private @Nullable Entry stale(String path) {
@@ -80,24 +81,25 @@ public final class KeyValueController extends GuardedController {
 	}
 
 	@PutMapping(KEY)
-	ResponseEntity<Void> put(@PathVariable String key,
+	void put(@PathVariable String key,
 			@RequestHeader(name = HttpHeaders.IF_MATCH, required = false) @Nullable String ifMatch,
 			@RequestHeader(name = HttpHeaders.IF_NONE_MATCH, required = false) @Nullable String ifNoneMatch,
-			HttpServletRequest request) throws IOException {
+			HttpServletRequest request, HttpServletResponse response) throws IOException {
 		String path = KeySpace.key(KeySpace.VALUES, key);
 		byte[] body;
 		try (InputStream in = request.getInputStream()) {
 			body = in.readNBytes(KeySpace.MAX_BYTES + 1);
 		}
 		Transaction.Builder transaction = conditional(path, ifMatch, ifNoneMatch).put(path, KeySpace.encode(body));
-		return commit(key, transaction);
+		commit(key, transaction, response);
 	}
 
 	@DeleteMapping(KEY)
-	ResponseEntity<Void> delete(@PathVariable String key,
-			@RequestHeader(name = HttpHeaders.IF_MATCH, required = false) @Nullable String ifMatch) {
+	void delete(@PathVariable String key,
+			@RequestHeader(name = HttpHeaders.IF_MATCH, required = false) @Nullable String ifMatch,
+			HttpServletResponse response) {
 		String path = KeySpace.key(KeySpace.VALUES, key);
-		return commit(key, conditional(path, ifMatch, null).delete(path));
+		commit(key, conditional(path, ifMatch, null).delete(path), response);
 	}
 
 	private static Transaction.Builder conditional(String path, @Nullable String ifMatch,
@@ -118,18 +120,20 @@ public final class KeyValueController extends GuardedController {
 		return transaction;
 	}
 
-	private ResponseEntity<Void> commit(String key, Transaction.Builder transaction) {
+	private void commit(String key, Transaction.Builder transaction, HttpServletResponse response) {
 		var result = Futures.join(this.store.commit(transaction.build()));
 		if (!result.applied()) {
 			throw new HttpFailure(HttpStatus.PRECONDITION_FAILED,
 					"the key '" + key + "' does not match the condition of the request");
 		}
-		return ResponseEntity.ok().eTag("\"" + result.revision() + "\"").build();
+		response.setHeader(HttpHeaders.ETAG, "\"" + result.revision() + "\"");
 	}
 
 	@GetMapping(path = KEY, produces = MediaType.TEXT_EVENT_STREAM_VALUE)
 	SseEmitter watch(@PathVariable String key,
-			@RequestHeader(name = "Last-Event-ID", required = false) @Nullable Long lastEventId) {
+			@RequestHeader(name = "Last-Event-ID", required = false) @Nullable Long lastEventId,
+			HttpServletResponse response) {
+		Responses.unbuffer(response);
 		String prefix = key.equals("/") || key.isEmpty() ? KeySpace.VALUES : KeySpace.key(KeySpace.VALUES, key);
 		return this.watches.open(prefix, lastEventId);
 	}

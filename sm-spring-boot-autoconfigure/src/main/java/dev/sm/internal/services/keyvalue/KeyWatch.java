@@ -8,15 +8,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchEvent;
 import dev.sm.coordination.WatchListener;
+import dev.sm.internal.services.http.Responses;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.http.MediaType;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
@@ -42,11 +43,11 @@ final class KeyWatch implements WatchListener {
 
 	private final Executor writers;
 
-	private final Runnable onEnd;
+	private final Consumer<KeyWatch> onEnd;
 
 	private volatile @Nullable Watch watch;
 
-	KeyWatch(Executor writers, Runnable onEnd) {
+	KeyWatch(Executor writers, Consumer<KeyWatch> onEnd) {
 		this.writers = writers;
 		this.onEnd = onEnd;
 		this.emitter.onCompletion(this::end);
@@ -121,9 +122,7 @@ final class KeyWatch implements WatchListener {
 
 	private void write() throws IOException {
 		for (Event event = this.waiting.poll(); event != null; event = this.waiting.poll()) {
-			SseEmitter.SseEventBuilder message = SseEmitter.event()
-				.name(event.name())
-				.data(event.data(), MediaType.APPLICATION_JSON);
+			SseEmitter.SseEventBuilder message = Responses.event(event.name(), event.data());
 			this.emitter.send((event.revision() >= 0) ? message.id(Long.toString(event.revision())) : message);
 			this.count.decrementAndGet();
 			if (event.name().equals("gap")) {
@@ -138,7 +137,7 @@ final class KeyWatch implements WatchListener {
 		if (this.ended.compareAndSet(false, true)) {
 			closeWatch();
 			this.waiting.clear();
-			this.onEnd.run();
+			this.onEnd.accept(this);
 		}
 	}
 

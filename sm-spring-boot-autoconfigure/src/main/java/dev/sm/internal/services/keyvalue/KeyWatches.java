@@ -1,13 +1,16 @@
 package dev.sm.internal.services.keyvalue;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Snapshot;
 import dev.sm.internal.concurrent.DaemonThreads;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
+import dev.sm.internal.ownership.lifecycle.UnpausedLifecycle;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.http.HttpStatus;
@@ -16,18 +19,20 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 /**
  * Registry of the watches of HTTP clients. Thread-safe.
  */
-final class KeyWatches {
+public final class KeyWatches extends UnpausedLifecycle {
 
 	private static final int MAX_WATCHES = 200;
 
 	private final CoordinationStore store;
 
-	private final AtomicInteger open = new AtomicInteger();
+	private final Set<KeyWatch> open = ConcurrentHashMap.newKeySet();
 
 	/** Threads that write to clients, at most one for each. */
 	private final ExecutorService writers = Executors.newCachedThreadPool(DaemonThreads.named("sm-raft-http-watch"));
 
-	KeyWatches(CoordinationStore store) {
+	private volatile boolean stopped;
+
+	public KeyWatches(CoordinationStore store) {
 		this.store = store;
 	}
 
@@ -37,12 +42,13 @@ final class KeyWatches {
 	 * @param seen the revision that the client has seen, or {@code null}
 	 */
 	SseEmitter open(String prefix, @Nullable Long seen) {
-		if (this.open.incrementAndGet() > MAX_WATCHES) {
-			this.open.decrementAndGet();
-			throw new HttpFailure(HttpStatus.SERVICE_UNAVAILABLE, "there are " + MAX_WATCHES + " watches already");
-		}
-		KeyWatch watch = new KeyWatch(this.writers, this.open::decrementAndGet);
+		KeyWatch watch = new KeyWatch(this.writers, this.open::remove);
+		this.open.add(watch);
 		try {
+			if (this.stopped || this.open.size() > MAX_WATCHES) {
+				throw new HttpFailure(HttpStatus.SERVICE_UNAVAILABLE,
+						this.stopped ? "the application is stopping" : "there are " + MAX_WATCHES + " watches already");
+			}
 			long from;
 			if (seen != null) {
 				from = seen;
@@ -59,6 +65,25 @@ final class KeyWatches {
 			throw ex;
 		}
 		return watch.emitter();
+	}
+
+	@Override
+	public void start() {
+		super.start();
+		this.stopped = false;
+	}
+
+	/** Ends all streams, because the web server would wait for them. */
+	@Override
+	public void stop() {
+		super.stop();
+		this.stopped = true;
+		this.open.forEach((watch) -> watch.onGap("the application is stopping"));
+	}
+
+	@Override
+	public int getPhase() {
+		return ShutdownPhases.GRACE_PERIOD;
 	}
 
 }

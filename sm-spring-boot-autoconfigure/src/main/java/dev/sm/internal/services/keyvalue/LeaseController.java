@@ -1,28 +1,30 @@
 package dev.sm.internal.services.keyvalue;
 
+import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.internal.services.http.Responses;
+import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.StringNode;
 
+import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestMethod;
 import org.springframework.web.bind.annotation.RequestParam;
-import org.springframework.web.bind.annotation.RestController;
 
 /**
  * HTTP API for leases, with which services register and discover each other. Every member
  * serves it.
  */
-@RestController
+@Controller
 @RequestMapping("/sm/lease")
 public final class LeaseController extends GuardedController {
 
@@ -40,36 +42,42 @@ public final class LeaseController extends GuardedController {
 	}
 
 	@PostMapping("/grant")
-	long grant(@RequestParam long ttl, @RequestParam String name) {
-		return this.leases.grant(ttl, name);
+	void grant(@RequestParam long ttl, @RequestParam String name, HttpServletResponse response) throws IOException {
+		Responses.json(response, this.leases.grant(ttl, name));
 	}
 
-	@PostMapping(path = "/keepalive/{id}", produces = "application/json")
-	String keepAlive(@PathVariable long id, @RequestParam(required = false) @Nullable String key,
-			@RequestParam(required = false) @Nullable String data) {
+	@PostMapping("/keepalive/{id}")
+	void keepAlive(@PathVariable long id, @RequestParam(required = false) @Nullable String key,
+			@RequestParam(required = false) @Nullable String data, HttpServletResponse response) throws IOException {
 		this.leases.keepAlive(id, key, data);
-		return "null";
+		Responses.json(response, null);
 	}
 
-	@PostMapping(path = "/revoke/{id}", produces = "application/json")
-	String revoke(@PathVariable long id) {
+	@PostMapping("/revoke/{id}")
+	void revoke(@PathVariable long id, HttpServletResponse response) throws IOException {
 		this.leases.revoke(id);
-		return "null";
+		Responses.json(response, null);
 	}
 
 	@RequestMapping(path = "/timetolive/{id}", method = { RequestMethod.GET, RequestMethod.POST })
-	Map<String, Object> timeToLive(@PathVariable long id) {
-		return this.leases.timeToLive(id);
+	void timeToLive(@PathVariable long id, HttpServletResponse response) throws IOException {
+		Responses.json(response, this.leases.timeToLive(id));
 	}
 
 	@GetMapping("/kv/{*key}")
-	List<JsonNode> find(@PathVariable String key, @RequestParam(defaultValue = "") String prefix) {
-		return this.leases.find(key.startsWith("/") ? key.substring(1) : key, prefix).stream().map(this::json).toList();
+	void find(@PathVariable String key, @RequestParam(defaultValue = "") String prefix, HttpServletResponse response)
+			throws IOException {
+		Responses.json(response,
+				this.leases.find(key.startsWith("/") ? key.substring(1) : key, prefix)
+					.stream()
+					.map(this::json)
+					.toList());
 	}
 
 	@PostMapping("/kv/{*key}")
-	List<JsonNode> findByForm(@PathVariable String key, @RequestParam(defaultValue = "") String prefix) {
-		return find(key, prefix);
+	void findByForm(@PathVariable String key, @RequestParam(defaultValue = "") String prefix,
+			HttpServletResponse response) throws IOException {
+		find(key, prefix, response);
 	}
 
 	/**

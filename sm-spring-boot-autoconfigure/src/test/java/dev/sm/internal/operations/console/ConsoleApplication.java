@@ -47,6 +47,10 @@ final class ConsoleApplication implements AutoCloseable {
 		return new ConsoleApplication(new SpringApplicationBuilder(Application.class, configuration).run(all));
 	}
 
+	ConfigurableApplicationContext context() {
+		return this.context;
+	}
+
 	String url() {
 		return "http://127.0.0.1:" + ((WebServerApplicationContext) this.context).getWebServer().getPort();
 	}

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,8 +32,25 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.MethodParameter;
+import org.springframework.http.MediaType;
+import org.springframework.http.converter.HttpMessageConverter;
+import org.springframework.http.server.ServerHttpRequest;
+import org.springframework.http.server.ServerHttpResponse;
+import org.springframework.web.bind.annotation.ExceptionHandler;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.bind.annotation.RestControllerAdvice;
+import org.springframework.web.filter.ShallowEtagHeaderFilter;
+import org.springframework.web.method.HandlerTypePredicate;
+import org.springframework.web.servlet.config.annotation.PathMatchConfigurer;
+import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+import org.springframework.web.servlet.mvc.method.annotation.ResponseBodyAdvice;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 @Timeout(300)
 class ConsoleTests {
@@ -89,6 +108,48 @@ class ConsoleTests {
 		// far less than the web server's grace for requests under way
 		assertThat(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - stopped)).isLessThan(20);
 		stream.body().close();
+	}
+
+	// https://github.com/spring-projects/spring-framework/issues/35171
+	@Test
+	@Tag("full")
+	void streamsEndAndBeginWithTheirOwnContext() throws IOException {
+		try (ConsoleApplication application = ConsoleApplication.start(Nothing.class)) {
+			try (var child = new GenericApplicationContext(application.context())) {
+				child.refresh();
+			}
+			var stream = application.stream("/sm/console/api/events");
+			assertThat(stream.statusCode()).isEqualTo(200);
+			assertTimeout(Duration.ofSeconds(20), application.context()::stop);
+			stream.body().close();
+			application.context().start();
+			assertThat(application.stream("/sm/console/api/events").statusCode()).isEqualTo(200);
+		}
+	}
+
+	@Test
+	void aManagementPortDoesNotProtectAWritableConsole() {
+		assertThatThrownBy(
+				() -> ConsoleApplication.start(Nothing.class, "management.server.port=0", "sm.console.read-only=false")
+					.close())
+			.hasStackTraceContaining("not on 'management.server.port'");
+	}
+
+	@Test
+	@Timeout(25)
+	void ignoresHowTheApplicationWritesResponses() throws IOException {
+		try (ConsoleApplication application = ConsoleApplication.start(Envelopes.class,
+				"spring.jackson.property-naming-strategy=UPPER_CAMEL_CASE",
+				"spring.jackson.serialization.indent-output=true", "spring.mvc.apiversion.use.header=Version",
+				"spring.mvc.apiversion.default=1")) {
+			assertThat(application.get("/sm/console/").body()).startsWith("<!doctype");
+			assertThat(application.get("/sm/console/api/key?key=k").body()).contains("\"key\":\"k\"");
+			assertThat(application.get("/sm/console/api/key").statusCode()).isEqualTo(400);
+			try (var lines = new BufferedReader(new InputStreamReader(
+					application.stream("/sm/console/api/events").body(), StandardCharsets.UTF_8))) {
+				assertThat(lines.readLine() + lines.readLine()).contains("data:{\"application\":\"orders\"");
+			}
+		}
 	}
 
 	@Test
@@ -199,7 +260,7 @@ class ConsoleTests {
 		@Bean
 		Filter roles() {
 			return (request, response, chain) -> {
-				request.setAttribute("_csrf", new Token());
+				request.setAttribute("org.springframework.security.web.csrf.CsrfToken", new Token());
 				chain.doFilter(new HttpServletRequestWrapper((HttpServletRequest) request) {
 					@Override
 					public boolean isUserInRole(String role) {
@@ -213,6 +274,34 @@ class ConsoleTests {
 		OperatorService operatorService(ShardManager manager, ShardedTemplates templates, Timeline timeline) {
 			return new OperatorService(Map.of("orders", manager), null, null, timeline, templates, null, null,
 					OperatorLog.NONE, "SM_OPERATOR");
+		}
+
+	}
+
+	@RestControllerAdvice
+	@Import(ShallowEtagHeaderFilter.class)
+	static class Envelopes implements ResponseBodyAdvice<Object>, WebMvcConfigurer {
+
+		@Override
+		public void configurePathMatch(PathMatchConfigurer paths) {
+			paths.addPathPrefix("/api", HandlerTypePredicate.forAnnotation(RestController.class));
+		}
+
+		@Override
+		public boolean supports(MethodParameter method, Class<? extends HttpMessageConverter<?>> converter) {
+			return true;
+		}
+
+		@Override
+		public Object beforeBodyWrite(Object body, MethodParameter method, MediaType type,
+				Class<? extends HttpMessageConverter<?>> converter, ServerHttpRequest request,
+				ServerHttpResponse response) {
+			return List.of("wrapped");
+		}
+
+		@ExceptionHandler
+		List<String> any(Exception failure) {
+			return List.of("caught");
 		}
 
 	}

@@ -54,17 +54,17 @@ class BodyLimitTests {
 
 	@BeforeAll
 	static void start() {
-		beside = start("management.endpoints.web.path-mapping.shards=owners");
+		beside = start("management.endpoints.web.path-mapping.shards=owners", "sm.console.read-only=false");
 		apart = start("management.server.port=0");
 	}
 
-	private static ConfigurableApplicationContext start(String property) {
+	private static ConfigurableApplicationContext start(String... properties) {
 		return new SpringApplicationBuilder(Application.class)
 			.properties("server.port=0", "server.address=127.0.0.1", "spring.main.banner-mode=off",
 					"spring.application.name=orders", "sm.shards.count=2", "sm.coordination.type=local",
-					"sm.console.enabled=true", "sm.console.read-only=false", "spring.cloud.consul.enabled=false",
-					"management.endpoints.web.exposure.include=*", "management.endpoints.access.default=unrestricted",
-					property)
+					"sm.console.enabled=true", "spring.cloud.consul.enabled=false",
+					"management.endpoints.web.exposure.include=*", "management.endpoints.access.default=unrestricted")
+			.properties(properties)
 			.run();
 	}
 

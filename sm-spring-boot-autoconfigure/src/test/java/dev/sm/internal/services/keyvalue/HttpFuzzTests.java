@@ -54,8 +54,8 @@ public class HttpFuzzTests {
 		Group group = new Group(store);
 		RequestAccess access = new RequestAccess(null, true);
 		MockMvc mvc = MockMvcBuilders
-			.standaloneSetup(new KeyValueController(store, group, access), new LeaseController(store, group, access),
-					new GroupController(group, OperatorLog.NONE, access))
+			.standaloneSetup(new KeyValueController(store, group, new KeyWatches(store), access),
+					new LeaseController(store, group, access), new GroupController(group, OperatorLog.NONE, access))
 			.build();
 		String json = "\n\n\n\n\napplication/json\n";
 		return List.of(FuzzTarget.text("keys and leases by HTTP", Set.of(), (text) -> send(mvc, text.split("\n", 8)),

@@ -1,12 +1,28 @@
 package dev.sm.internal.services.keyvalue;
 
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 class KeyWatchesTests {
+
+	@Test
+	void endWhenTheApplicationStops() {
+		try (LocalCoordinationStore store = LocalCoordinationStore.shared("stopped-watches")) {
+			KeyWatches watches = new KeyWatches(store);
+			var stream = watches.open("/k", null);
+			watches.stop();
+			Awaitility.await()
+				.untilAsserted(() -> assertThatExceptionOfType(IllegalStateException.class)
+					.isThrownBy(() -> stream.send("more")));
+			assertThatExceptionOfType(HttpFailure.class).isThrownBy(() -> watches.open("/k", null));
+			watches.start();
+			assertThat(watches.open("/k", null)).isNotNull();
+		}
+	}
 
 	@Test
 	void thereAreSoManyAndNoMore() {

@@ -1,0 +1,7 @@
+/**
+ * Responses of the controllers of sm.
+ */
+@NullMarked
+package dev.sm.internal.services.http;
+
+import org.jspecify.annotations.NullMarked;
