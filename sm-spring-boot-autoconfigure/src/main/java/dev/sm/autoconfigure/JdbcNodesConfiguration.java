@@ -69,10 +69,12 @@ class JdbcNodesConfiguration {
 		DataSource dataSource = dataSource(properties, context);
 		if (dataSource instanceof EmbeddedDatabase) {
 			// it has no connection pool, and no other JVM can reach it
-			return Optional.of(PoolSettingsMapper.defaultPool("memory", "memory:", null, null));
+			return Optional.of(PoolSettingsMapper.inMemory(DefaultPool.NAME));
 		}
 		try {
-			return url(dataSource).map((url) -> PoolSettingsMapper.defaultPool(DEFAULT_NODE, url, null, null));
+			// other applications may use the same tables
+			String keyPrefix = properties.determineService(context.getEnvironment()) + "|";
+			return url(dataSource).map((url) -> PoolSettingsMapper.defaultPool(DEFAULT_NODE, url, keyPrefix));
 		}
 		catch (SQLException | RuntimeException ex) {
 			// the store reports a data source that leads nowhere

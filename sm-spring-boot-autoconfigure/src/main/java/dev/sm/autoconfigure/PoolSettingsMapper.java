@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.util.StringUtils;
@@ -79,17 +80,18 @@ final class PoolSettingsMapper {
 				key + "." + id + ".url", null, "a URL such as 'redis://localhost:6379' or 'memory:'"));
 	}
 
-	/** The default pool with one node, and with the defaults of all properties. */
-	static PoolSettings defaultPool(String node, String url, @Nullable String username, @Nullable String password) {
+	/** The default pool with one node, and with the defaults of all other properties. */
+	static PoolSettings defaultPool(String node, String url, String keyPrefix) {
 		int weight = defaults(CacheProperties.Node.class).weight();
-		return settings(DefaultPool.NAME, defaults(CacheProperties.Pool.class),
-				List.of(new NodeSettings(node, url, weight, null, null, username, password, null, null, List.of())));
+		CacheProperties.Pool pool = new Binder(new MapConfigurationPropertySource(Map.of("key-prefix", keyPrefix)))
+			.bindOrCreate("", CacheProperties.Pool.class);
+		return settings(DefaultPool.NAME, pool,
+				List.of(new NodeSettings(node, url, weight, null, null, null, null, null, null, List.of())));
 	}
 
-	/** Returns what stands for a configured pool in a web slice. */
+	/** Returns a pool with one private node. */
 	static PoolSettings inMemory(String name) {
-		return settings(name, defaults(CacheProperties.Pool.class),
-				defaultPool("memory", "memory:", null, null).nodes());
+		return settings(name, defaults(CacheProperties.Pool.class), defaultPool("memory", "memory:", "").nodes());
 	}
 
 	private static <T> T defaults(Class<T> type) {

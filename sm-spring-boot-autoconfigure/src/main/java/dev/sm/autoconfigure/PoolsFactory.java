@@ -30,7 +30,8 @@ import io.etcd.jetcd.api.Event;
 
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.thread.Threading;
-import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.ClassUtils;
 
 /**
  * Factory of the pools, from the properties and the beans of the application.
@@ -41,11 +42,11 @@ final class PoolsFactory {
 
 	private final CoordinationStore store;
 
-	private final ApplicationContext context;
+	private final ConfigurableApplicationContext context;
 
 	private final boolean shared;
 
-	PoolsFactory(SmProperties properties, CoordinationStore store, ApplicationContext context) {
+	PoolsFactory(SmProperties properties, CoordinationStore store, ConfigurableApplicationContext context) {
 		this.properties = properties;
 		this.store = store;
 		this.context = context;
@@ -82,8 +83,16 @@ final class PoolsFactory {
 		if (onServer.isPresent()) {
 			return List.of(onServer.get());
 		}
-		// instances with a shared store would each have their own pool in memory
-		return this.shared ? List.of() : List.of(PoolSettingsMapper.defaultPool("memory", "memory:", null, null));
+		// instances that share a store or a Redis would each have their own pool in
+		// memory
+		return (this.shared || hasRedis()) ? List.of() : List.of(PoolSettingsMapper.inMemory(DefaultPool.NAME));
+	}
+
+	/** A test may have mocked its connection factory. */
+	private boolean hasRedis() {
+		return !TestMode.of(this.context).lacksBeans()
+				&& ClassUtils.isPresent(ServerConnectionFactory.DETAILS, this.context.getClassLoader())
+				&& ApplicationRedis.isConfigured(this.context.getBeanFactory(), this.context.getEnvironment());
 	}
 
 	private PoolComponents components() {

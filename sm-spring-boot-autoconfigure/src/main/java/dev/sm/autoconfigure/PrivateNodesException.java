@@ -23,14 +23,13 @@ final class PrivateNodesException extends StartFailureException {
 
 	static PrivateNodesException unconfigured(String pool) {
 		String key = PoolSettingsMapper.PREFIX + pool;
-		return new PrivateNodesException(
-				"The pool '" + pool + "' is not configured, so its values would be local to each JVM. But the "
-						+ "instances share a coordination store. " + "Each instance would see different values.",
+		return new PrivateNodesException("The pool '" + pool
+				+ "' is not configured, and in memory each instance would see different values. "
+				+ "By itself, sm uses only a Redis whose sole or primary connection factory is Lettuce's, without static replicas, "
+				+ "or the database of coordination 'jdbc', if HikariCP is present and the DataSource is a pool of HikariCP, Tomcat or DBCP.",
 				"Set '" + key
 						+ ".nodes.n1.url' to a server that all instances share, such as redis://HOST:6379, or set it to "
-						+ "memory: and '" + key
-						+ ".allow-private-nodes' to true. With coordination 'jdbc', the database is the "
-						+ "default pool if HikariCP is present and the DataSource is a pool of HikariCP, Tomcat or DBCP.");
+						+ "memory: and '" + key + ".allow-private-nodes' to true.");
 	}
 
 }

@@ -65,7 +65,7 @@ class RedisNodesConfiguration {
 		Optional<PoolSettings> settings() {
 			RedisConnectionFactory redis = this.factory.get();
 			return (redis != null && RedisNodeFactory.supports(redis))
-					? Optional.of(PoolSettingsMapper.defaultPool("redis", SCHEME + ":", null, null)) : Optional.empty();
+					? Optional.of(PoolSettingsMapper.defaultPool("redis", SCHEME + ":", "")) : Optional.empty();
 		}
 
 		@Override

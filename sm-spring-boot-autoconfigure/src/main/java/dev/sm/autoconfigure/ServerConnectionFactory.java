@@ -33,7 +33,7 @@ import org.springframework.util.ClassUtils;
  */
 final class ServerConnectionFactory {
 
-	private static final String DETAILS = "org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails";
+	static final String DETAILS = "org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails";
 
 	private ServerConnectionFactory() {
 	}

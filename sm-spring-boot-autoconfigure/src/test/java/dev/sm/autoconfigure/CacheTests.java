@@ -40,6 +40,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 @Timeout(60)
@@ -171,14 +172,15 @@ class CacheTests {
 			.withBean("first", RedisConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", 1))
 			.withBean("second", RedisConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", 2))
 			.withBean("third", RedisConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", 3))
-			.run((context) -> assertThat(node(context.getBean(ShardedTemplates.class))).isEqualTo("memory"));
+			.run((context) -> assertThat(context.getBean(ShardedTemplates.class).names()).isEmpty());
 	}
 
 	@Test
-	void leavesClientsAloneThatItCannotUse() {
+	void memoryDoesNotStandInForARedisThatItCannotUse() {
 		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
 			.withPropertyValues("spring.data.redis.masterreplica.nodes=127.0.0.1:1,127.0.0.1:2")
-			.run((context) -> assertThat(node(context.getBean(ShardedTemplates.class))).isEqualTo("memory"));
+			.run((context) -> assertThatThrownBy(() -> context.getBean(ShardedTemplate.class))
+				.hasMessageContaining("without static replicas"));
 	}
 
 	@Test

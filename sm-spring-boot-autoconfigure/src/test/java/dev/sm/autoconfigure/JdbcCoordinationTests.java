@@ -116,6 +116,8 @@ class JdbcCoordinationTests {
 		this.runner.run((first) -> this.runner.run((second) -> {
 			first.getBean(ShardedTemplate.class).set("k", "v");
 			assertThat(second.getBean(ShardedTemplate.class).get("k", String.class)).isEqualTo("v");
+			this.runner.withPropertyValues("sm.service=other")
+				.run((other) -> assertThat(other.getBean(ShardedTemplate.class).get("k", String.class)).isNull());
 		}));
 	}
 
