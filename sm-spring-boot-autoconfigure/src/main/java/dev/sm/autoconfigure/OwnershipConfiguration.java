@@ -13,6 +13,7 @@ import dev.sm.internal.coordination.polling.PollingCoordinationStore;
 import dev.sm.internal.handler.HandlerExecutors;
 import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.job.JobThreads;
+import dev.sm.internal.ownership.CreatedClasses;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallInterceptor;
@@ -55,6 +56,11 @@ class OwnershipConfiguration {
 		this.properties = properties;
 		this.context = context;
 		this.service = properties.determineService(context.getEnvironment());
+	}
+
+	@Bean(CreatedClasses.BEAN)
+	static CreatedClasses smCreatedClasses() {
+		return new CreatedClasses();
 	}
 
 	@Bean

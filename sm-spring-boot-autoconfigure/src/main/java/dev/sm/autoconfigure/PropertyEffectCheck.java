@@ -348,7 +348,8 @@ final class PropertyEffectCheck implements SmartInitializingSingleton {
 					ReflectionUtils.doWithMethods(type,
 							(method) -> Stream.ofNullable(source.getCacheOperations(method, type))
 								.flatMap(Collection::stream)
-								.forEach((operation) -> names.addAll(operation.getCacheNames())));
+								.forEach((operation) -> names.addAll(operation.getCacheNames())),
+							ReflectionUtils.USER_DECLARED_METHODS);
 				}
 			}
 		}

@@ -26,11 +26,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.framework.ProxyFactoryBean;
 import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.OverridingClassLoader;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 
@@ -153,6 +157,64 @@ class JobDeclarationTests {
 	void numberedShardsAreNoUuids() {
 		this.runner.withBean(ByUuid.class)
 			.run((context) -> assertThat(context).getFailure().hasMessageContaining("takes a UUID"));
+	}
+
+	@Test
+	void jobOfAnObjectThatIsNoBeanIsRefused() {
+		this.runner.withBean(Creator.class)
+			.run((context) -> assertThat(context).getFailure().hasMessageContaining("is no bean"));
+	}
+
+	@Test
+	void classThatNamesAnAbsentLibraryFailsOnlyWithAJob() throws Exception {
+		withoutLibrary(Adapter.class).run((context) -> assertThat(context).hasNotFailed());
+		withoutLibrary(AdapterWithJob.class)
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("$Library"));
+	}
+
+	private ApplicationContextRunner withoutLibrary(Class<?> bean) throws ClassNotFoundException {
+		Class<?> type = new OverridingClassLoader(getClass().getClassLoader()) {
+			@Override
+			protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+				if (name.equals(Library.class.getName())) {
+					throw new ClassNotFoundException(name);
+				}
+				return name.startsWith(JobDeclarationTests.class.getName()) ? super.loadClass(name, resolve)
+						: getParent().loadClass(name);
+			}
+		}.loadClass(bean.getName());
+		RootBeanDefinition lazy = new RootBeanDefinition();
+		lazy.setTargetType(type);
+		lazy.setLazyInit(true);
+		return this.runner
+			.withInitializer((context) -> ((BeanDefinitionRegistry) context).registerBeanDefinition("adapter", lazy));
+	}
+
+	static class Library {
+
+	}
+
+	static class Adapter {
+
+		void use(Library library) {
+		}
+
+	}
+
+	static class AdapterWithJob extends Adapter {
+
+		@ShardScheduled(fixedDelay = 10)
+		void run() {
+		}
+
+	}
+
+	static class Creator {
+
+		Creator(AutowireCapableBeanFactory beans) {
+			beans.createBean(Hidden.class);
+		}
+
 	}
 
 	static class Hidden {

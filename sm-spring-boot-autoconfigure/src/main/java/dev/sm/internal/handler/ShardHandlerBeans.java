@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.ownership.ApplicationClasses;
+import dev.sm.internal.ownership.CreatedClasses;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.framework.AopProxyUtils;
@@ -18,7 +18,6 @@ import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -67,19 +66,12 @@ final class ShardHandlerBeans {
 		}
 	}
 
-	/** A lazy bean whose method declares only an interface shows its class too late. */
-	void refuseLaterOnes(Stream<Class<?>> handlers) {
-		Set<Class<?>> accepted = ConcurrentHashMap.newKeySet();
-		handlers.map(ClassUtils::getUserClass).forEach(accepted::add);
-		factory().addBeanPostProcessor(new BeanPostProcessor() {
-			@Override
-			public Object postProcessAfterInitialization(Object bean, String name) {
-				Class<?> type = ClassUtils.getUserClass(type(bean));
-				if (!accepted.contains(type)) {
-					refuse(type, "must be a @ShardHandler whose @Bean method returns this class");
-					accepted.add(type);
-				}
-				return bean;
+	/** Refuses each object with a method of a handler that the search has not found. */
+	void refuseOthers(Stream<Class<?>> handlers) {
+		List<Class<?>> accepted = handlers.<Class<?>>map(ClassUtils::getUserClass).toList();
+		CreatedClasses.check(factory(), (type, name) -> {
+			if (!accepted.contains(type)) {
+				refuse(type, "must be a @ShardHandler whose @Bean method returns this class");
 			}
 		});
 	}

@@ -79,7 +79,7 @@ public final class ShardHandlers {
 			}
 			byService.put(service, methods);
 		}
-		beans.refuseLaterOnes(byService.values().stream().map(HandlerMethods::type));
+		beans.refuseOthers(byService.values().stream().map(HandlerMethods::type));
 		return new ShardHandlers(callbacks, byService);
 	}
 

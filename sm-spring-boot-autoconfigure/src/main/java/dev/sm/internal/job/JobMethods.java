@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.ownership.ApplicationClasses;
+import dev.sm.internal.ownership.CreatedClasses;
 import dev.sm.job.JobRun;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +27,7 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.FactoryBean;
-import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodIntrospector;
@@ -119,28 +117,17 @@ public final class JobMethods {
 			.toList();
 	}
 
-	/** Fails the creation of each bean with such a method that shows only then. */
-	void refuseLaterOnes() {
-		Set<Class<?>> accepted = ConcurrentHashMap.newKeySet();
-		accepted.addAll(this.types.values());
-		this.beans.addBeanPostProcessor(new BeanPostProcessor() {
-
-			@Override
-			public Object postProcessAfterInitialization(Object bean, String name) {
-				Class<?> type = targetClass(bean);
-				List<Method> methods = accepted.contains(type) ? List.of() : methods(type);
-				if (!methods.isEmpty()) {
-					throw new InvalidJobException(methods.get(0), name
-						.endsWith(AutowireCapableBeanFactory.ORIGINAL_INSTANCE_SUFFIX)
-								? "cannot run in a test class or another object that is no bean; move the method to a bean"
-								: "cannot run, because the class of bean '" + name + "' was unknown at the start; "
-										+ "make it a singleton with @Lazy(false), or let its @Bean method return "
-										+ type.getName());
-				}
-				accepted.add(type);
-				return bean;
+	/** Refuses each object with such a method that the search has not found. */
+	void refuseOthers() {
+		CreatedClasses.check(this.beans, (type, name) -> {
+			List<Method> methods = this.types.containsValue(type) ? List.of() : methods(type);
+			if (!methods.isEmpty()) {
+				throw new InvalidJobException(methods.get(0), !this.beans.containsBean(name)
+						? "cannot run in a test class or another object that is no bean; move the method to a bean"
+						: "cannot run, because the class of bean '" + name + "' was unknown at the start; "
+								+ "make it a singleton with @Lazy(false), or let its @Bean method return "
+								+ type.getName());
 			}
-
 		});
 	}
 

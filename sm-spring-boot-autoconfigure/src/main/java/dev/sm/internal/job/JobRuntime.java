@@ -94,7 +94,7 @@ public final class JobRuntime implements AutoCloseable {
 	 */
 	public List<JobMethod> find(List<ConfigurableListableBeanFactory> factories, String defaultService) {
 		List<JobMethods> all = factories.stream().map(JobMethods::new).toList();
-		all.forEach(JobMethods::refuseLaterOnes);
+		all.forEach(JobMethods::refuseOthers);
 		this.searched = true;
 		List<JobMethods> found = all.stream().filter(JobMethods::any).toList();
 		if (found.isEmpty()) {
