@@ -19,6 +19,7 @@ import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.routing.forward.KeyRoutes;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.web.ShardKey;
+import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,6 +51,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
@@ -166,6 +168,14 @@ class NoEffectTests {
 				"--spring.main.lazy-initialization=true"))
 			.startsWith("APPLICATION FAILED TO START")
 			.contains(message);
+	}
+
+	@Test
+	void aShardParameterNeedsAKeyOrARoute() {
+		new WebApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmWebRoutingAutoConfiguration.class))
+			.withBean(WithoutKey.class)
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("WithoutKey.get is missing"));
 	}
 
 	@Test
@@ -505,6 +515,16 @@ class NoEffectTests {
 		@PostMapping("/")
 		@ShardKey(value = "path", standbys = true)
 		void post() {
+		}
+
+	}
+
+	@RestController
+	static class WithoutKey {
+
+		@GetMapping("/")
+		String get(Shard shard) {
+			return shard.id();
 		}
 
 	}

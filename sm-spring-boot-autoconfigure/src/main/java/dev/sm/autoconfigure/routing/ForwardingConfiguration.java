@@ -27,6 +27,7 @@ import dev.sm.internal.ownership.runtime.ShardWait;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.routing.Directory;
 import dev.sm.internal.routing.InternalRouter;
+import dev.sm.internal.routing.InvalidShardKeyException;
 import dev.sm.internal.routing.RoutingChanges;
 import dev.sm.internal.routing.ServedShards;
 import dev.sm.internal.routing.ShardKeys;
@@ -86,6 +87,11 @@ class ForwardingConfiguration {
 
 	@Bean
 	OwnedWithoutHandler smServicesOfKeys(ShardKeys keys, ShardingRuntime runtime, ApplicationContext context) {
+		if (this.properties.routes().isEmpty() && !keys.needRoutes().isEmpty()) {
+			throw new InvalidShardKeyException(keys.needRoutes().get(0),
+					"is missing, so its Shard parameter never has a value",
+					"Put @ShardKey on the parameter with the key, or add a route to 'sm.routing.forward.routes'.");
+		}
 		if (TestMode.of(context) == TestMode.WEB_SLICE) {
 			return new OwnedWithoutHandler(runtime.services());
 		}

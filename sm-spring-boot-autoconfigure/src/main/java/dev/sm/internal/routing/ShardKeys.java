@@ -13,11 +13,14 @@ import java.util.stream.Stream;
 
 import dev.sm.internal.ownership.ApplicationClasses;
 import dev.sm.routing.web.ShardKey;
+import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotatedMethod;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.stereotype.Controller;
@@ -30,8 +33,9 @@ import org.springframework.util.StringUtils;
  *
  * @param services the services that the annotations name; empty if there is none
  * @param standbys by service, a method that standbys may serve
+ * @param needRoutes the request mappings that need a {@link Shard} and have no annotation
  */
-public record ShardKeys(Set<String> services, Map<String, Method> standbys) {
+public record ShardKeys(Set<String> services, Map<String, Method> standbys, List<Method> needRoutes) {
 
 	/**
 	 * Finds the annotations.
@@ -42,6 +46,7 @@ public record ShardKeys(Set<String> services, Map<String, Method> standbys) {
 	public static ShardKeys of(ConfigurableListableBeanFactory beans, String own, @Nullable Set<String> known) {
 		Set<String> services = new TreeSet<>();
 		Map<String, Method> standbys = new TreeMap<>();
+		List<Method> needRoutes = new ArrayList<>();
 		for (String name : beans.getBeanDefinitionNames()) {
 			Class<?> type = beans.getBeanDefinition(name).isAbstract() ? null : beans.getType(name, false);
 			Class<?> user = ClassUtils.getUserClass((type != null) ? type : Object.class);
@@ -49,6 +54,9 @@ public record ShardKeys(Set<String> services, Map<String, Method> standbys) {
 			for (Method method : methods(user)) {
 				if (controller && isMapping(method)) {
 					refuseKeysInArguments(method);
+					if (needsRoute(new AnnotatedMethod(AopUtils.getMostSpecificMethod(method, user)))) {
+						needRoutes.add(method);
+					}
 				}
 				// a client may share an interface with the controller
 				if (!controller && method.getDeclaringClass().isInterface() && keys(method).findAny().isPresent()
@@ -71,7 +79,14 @@ public record ShardKeys(Set<String> services, Map<String, Method> standbys) {
 				});
 			}
 		}
-		return new ShardKeys(services, standbys);
+		return new ShardKeys(services, standbys, needRoutes);
+	}
+
+	private static boolean needsRoute(AnnotatedMethod mapping) {
+		List<MethodParameter> parameters = List.of(mapping.getMethodParameters());
+		return parameters.stream().anyMatch((each) -> each.getParameterType() == Shard.class && !each.isOptional())
+				&& !mapping.hasMethodAnnotation(ShardKey.class)
+				&& parameters.stream().noneMatch((each) -> each.hasParameterAnnotation(ShardKey.class));
 	}
 
 	private static void refuseKeysInArguments(Method mapping) {
@@ -91,13 +106,7 @@ public record ShardKeys(Set<String> services, Map<String, Method> standbys) {
 		if (type == null || !ApplicationClasses.mayBeOne(type)) {
 			return methods;
 		}
-		try {
-			methods.addAll(List.of(type.getDeclaredMethods()));
-		}
-		catch (LinkageError ex) {
-			// it refers to a library that is absent, so it cannot be a controller
-			return methods;
-		}
+		methods.addAll(List.of(type.getDeclaredMethods()));
 		methods.addAll(methods(type.getSuperclass()));
 		Arrays.stream(type.getInterfaces()).forEach((each) -> methods.addAll(methods(each)));
 		return methods;
