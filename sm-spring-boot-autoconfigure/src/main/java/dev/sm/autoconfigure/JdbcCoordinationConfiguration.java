@@ -13,6 +13,7 @@ import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.schema.Schema;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -46,9 +47,9 @@ class JdbcCoordinationConfiguration {
 
 	/** The data source with the configured name, else the only or the primary one. */
 	static DataSource dataSource(ListableBeanFactory beans, @Nullable String name) {
-		List<String> names = List.of(beans.getBeanNamesForType(DataSource.class));
+		List<String> names = List.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, DataSource.class));
 		if (StringUtils.hasText(name)) {
-			if (!names.contains(name)) {
+			if (!beans.containsBean(name) || !beans.isTypeMatch(name, DataSource.class)) {
 				throw new InvalidPropertyException(DATA_SOURCE,
 						"There is no DataSource bean '" + name + "'; there are " + names + ".",
 						"Set '" + DATA_SOURCE + "' to the name of a DataSource bean.");

@@ -1,5 +1,7 @@
 package dev.sm.autoconfigure;
 
+import javax.sql.DataSource;
+
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.lifecycle.TestMode;
@@ -17,6 +19,7 @@ import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
@@ -90,7 +93,7 @@ class KeyedStatesConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	KeyedStates smKeyedStates(KeyShards shards, MemoryStates memory, StateKinds kinds,
-			ObjectProvider<DefaultKeyedStates.Durable> durable, BeanFactory beans) {
+			ObjectProvider<DefaultKeyedStates.Durable> durable, ListableBeanFactory beans) {
 		if (TestMode.of(beans) == TestMode.WEB_SLICE) {
 			return new DefaultKeyedStates(shards, memory, kinds::declared, null);
 		}
@@ -101,8 +104,10 @@ class KeyedStatesConfiguration {
 					throw new StartFailureException(
 							"The durable state '" + name + "' needs a DataSource, its transaction manager and sm's own "
 									+ "FencedTransactions. The application lacks one of them.",
-							"Add spring-boot-starter-jdbc and the driver of your database, and set "
-									+ "'spring.datasource.url'. Declare no FencedTransactions bean. Or use inMemory.",
+							((beans.getBeanNamesForType(DataSource.class).length > 1)
+									? "Mark one DataSource @Primary, or declare a transaction manager for one."
+									: "Add spring-boot-starter-jdbc and the driver of your database, and set 'spring.datasource.url'.")
+									+ " Declare no FencedTransactions bean. Or use inMemory.",
 							null);
 				}).create(name, type);
 			}

@@ -50,6 +50,8 @@ public final class SmTransactionAutoConfiguration {
 
 	private static final String FENCE = "smFence";
 
+	private static final String MANAGER = "transactionManager";
+
 	/** Lazy, so that its table is created only if a bean injects it. */
 	@Bean(FENCE)
 	@Lazy
@@ -58,8 +60,9 @@ public final class SmTransactionAutoConfiguration {
 	Fence smFence(ListableBeanFactory beans, Schema schema, SmProperties properties) {
 		ObjectProvider<PlatformTransactionManager> managers = beans.getBeanProvider(PlatformTransactionManager.class);
 		PlatformTransactionManager preferred = managers.getIfUnique();
-		if (preferred == null) {
-			preferred = beans.getBeansOfType(PlatformTransactionManager.class).get("transactionManager");
+		if (preferred == null && beans.containsBean(MANAGER)
+				&& beans.isTypeMatch(MANAGER, PlatformTransactionManager.class)) {
+			preferred = beans.getBean(MANAGER, PlatformTransactionManager.class);
 		}
 		return new Fence(new JdbcFencedTransactions(managers.stream().toList(), preferred, schema,
 				properties.shards().handlerTimeout().dividedBy(2)));

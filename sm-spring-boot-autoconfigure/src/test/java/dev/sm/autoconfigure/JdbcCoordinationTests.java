@@ -89,6 +89,9 @@ class JdbcCoordinationTests {
 	void oneOfSeveralDataSourcesIsChosenByName() {
 		ApplicationContextRunner two = this.runner.withBean("users", DataSource.class, this::dataSource);
 		two.run((context) -> fails(context, "[orders, users]"));
+		two.withInitializer((context) -> context.getBeanFactory().registerAlias("users", "people"))
+			.withPropertyValues("sm.coordination.jdbc.data-source=people")
+			.run((context) -> assertThat(context).hasNotFailed());
 		two.withPropertyValues("sm.coordination.jdbc.data-source=users")
 			.run((context) -> assertThat(context).hasNotFailed());
 	}

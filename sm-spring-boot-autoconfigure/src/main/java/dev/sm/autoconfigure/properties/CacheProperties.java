@@ -94,7 +94,7 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	 * @param type Whether each key is on one node (sharded) or on every node
 	 * (replicated).
 	 * @param continuum Consistent hashing algorithm that assigns keys to nodes, such as
-	 * weighted, jump or twemproxy-ketama, or the name of a ContinuumAlgorithm bean.
+	 * weighted, jump or twemproxy-ketama, or the name() of a ContinuumAlgorithm bean.
 	 * @param hash Hash function, for algorithms that support several, such as fnv1a_64.
 	 * @param hashTag Two characters that enclose the part of a key that is hashed, or
 	 * empty for none. By default {} for weighted, jump and redis-cluster.

@@ -96,7 +96,8 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 		if (dataSource == null || routes(dataSource)) {
 			throw new IllegalStateException("A durable state has one value for each key, so it needs one database. The"
 					+ " application has no primary transaction manager, or its DataSource routes among databases."
-					+ " Mark the transaction manager of one database @Primary, and put the tenant into the key");
+					+ " Mark a transaction manager @Primary whose DataSource does not route. With read replicas, use"
+					+ " LazyConnectionDataSourceProxy.setReadOnlyDataSource. With tenants, put the tenant into the key");
 		}
 		try (Connection connection = dataSource.getConnection()) {
 			this.table = new KeyedTable(schema, connection.getMetaData().getDatabaseProductName(),

@@ -61,6 +61,23 @@ class DurableApplicationTests {
 	}
 
 	@Test
+	void oneOfTwoDatabasesMustBeChosen() {
+		DataSource first = new Database().dataSource();
+		DataSource second = new Database().dataSource();
+		ApplicationContextRunner two = this.runner.withBean("first", DataSource.class, () -> first)
+			.withBean("second", DataSource.class, () -> second);
+		two.run((context) -> assertThat(context).getFailure()
+			.rootCause()
+			.extracting("action")
+			.asString()
+			.contains("@Primary"));
+		two.withBean("a", JdbcTransactionManager.class, () -> new JdbcTransactionManager(first))
+			.withBean("b", JdbcTransactionManager.class, () -> new JdbcTransactionManager(second))
+			.withInitializer((context) -> context.getBeanFactory().registerAlias("b", "transactionManager"))
+			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	@Test
 	void changeOfTheKindIsReportedAsALoss() {
 		ApplicationContextRunner release = this.runner.withUserConfiguration(Database.class)
 			.withPropertyValues("sm.shards.count=1", "sm.coordination.prefix=/kinds", "sm.coordination.type=jdbc");
