@@ -11,16 +11,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 
 import dev.sm.autoconfigure.WithoutHandlerTests.ReactiveApplication;
 import dev.sm.autoconfigure.WithoutHandlerTests.ServletApplication;
 import dev.sm.autoconfigure.routing.SmWebRoutingAutoConfiguration;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
+import dev.sm.internal.routing.forward.KeyRoute;
+import dev.sm.internal.routing.forward.KeyRoutes;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 import dev.sm.routing.web.ShardKey;
 import dev.sm.shard.Shard;
+import jakarta.persistence.Entity;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -30,6 +34,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.propertyeditors.StringTrimmerEditor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -38,6 +44,8 @@ import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.boot.webmvc.autoconfigure.WebMvcAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.data.annotation.Id;
+import org.springframework.data.repository.Repository;
 import org.springframework.format.annotation.NumberFormat;
 import org.springframework.web.bind.WebDataBinder;
 import org.springframework.web.bind.annotation.CookieValue;
@@ -50,8 +58,10 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.method.HandlerMethod;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -156,6 +166,21 @@ class ShardKeyTests {
 				.withPropertyValues(this.name)
 				.withBean(type)
 				.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(message)));
+	}
+
+	@Test
+	void anEntityIsNoKey() {
+		DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
+		beans.registerSingleton("notes", new Repository<Note, String>() {
+		});
+		KeyRoutes routes = new KeyRoutes(beans, "none", List.of());
+		Function<String, KeyRoute> route = (method) -> routes.of(new HandlerMethod(new Entities(),
+				BeanUtils.findDeclaredMethodWithMinimalParameters(Entities.class, method)));
+		for (String method : List.of("jpa", "jdbc", "unannotated")) {
+			assertThatIllegalStateException().isThrownBy(() -> route.apply(method))
+				.withMessageContaining("@ShardKey(\"path:id\")");
+		}
+		assertThat(route.apply("id")).isNotNull();
 	}
 
 	private ConfigurableApplicationContext start(Class<?> application) {
@@ -395,6 +420,36 @@ class ShardKeyTests {
 
 		@GetMapping("/")
 		void get(@ShardKey @RequestParam String one, @ShardKey @RequestParam String two) {
+		}
+
+	}
+
+	@Entity
+	static class Device {
+
+	}
+
+	record Row(@Id long id) {
+	}
+
+	record Note(String id) {
+	}
+
+	record NoteId(String id) {
+	}
+
+	static class Entities {
+
+		void jpa(@ShardKey @PathVariable Device id) {
+		}
+
+		void jdbc(@ShardKey @PathVariable Optional<Row> id) {
+		}
+
+		void unannotated(@ShardKey @PathVariable Note id) {
+		}
+
+		void id(@ShardKey @PathVariable NoteId id) {
 		}
 
 	}

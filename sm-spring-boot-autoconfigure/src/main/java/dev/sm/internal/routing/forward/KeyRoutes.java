@@ -28,7 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.BeanUtils;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.core.DefaultParameterNameDiscoverer;
@@ -63,6 +64,8 @@ public final class KeyRoutes {
 	private static final Map<Class<? extends Annotation>, String> PLACES = Map.of(PathVariable.class, "path",
 			RequestParam.class, "param", RequestHeader.class, "header", CookieValue.class, "cookie");
 
+	private static final String REPOSITORY = "org.springframework.data.repository.Repository";
+
 	private static final Logger logger = LoggerFactory.getLogger(KeyRoutes.class);
 
 	private final Map<Handler, Optional<KeyRoute>> routes = new ConcurrentHashMap<>();
@@ -73,7 +76,7 @@ public final class KeyRoutes {
 
 	private final List<PathRoute> configured;
 
-	private final ConfigurableBeanFactory beans;
+	private final ConfigurableListableBeanFactory beans;
 
 	private final ConversionService conversion;
 
@@ -81,7 +84,7 @@ public final class KeyRoutes {
 	 * Creates the routes.
 	 * @param conversion the name of the bean that converts the arguments of controllers
 	 */
-	public KeyRoutes(ConfigurableBeanFactory beans, String conversion, List<PathRoute> configured) {
+	public KeyRoutes(ConfigurableListableBeanFactory beans, String conversion, List<PathRoute> configured) {
 		this.configured = List.copyOf(configured);
 		this.beans = beans;
 		this.conversion = beans.containsBean(conversion) ? beans.getBean(conversion, ConversionService.class)
@@ -274,6 +277,10 @@ public final class KeyRoutes {
 				throw invalid(method, "must be on a @PathVariable, @RequestParam, @RequestHeader or @CookieValue, "
 						+ "and have no value there. The key cannot be in the body");
 			}
+			if (isEntity(parameter.nestedIfOptional().getNestedParameterType())) {
+				throw invalid(method, "is on an entity, whose toString() may change with its data. "
+						+ "Take its id as the parameter, or put @ShardKey(\"" + place + "\") on the method");
+			}
 			if (!isOneValue(parameter)) {
 				throw invalid(method, "is on a " + parameter.getGenericParameterType().getTypeName()
 						+ ". A key is one value, whose toString() is the same on every instance, such as a String");
@@ -333,6 +340,29 @@ public final class KeyRoutes {
 				return null;
 			}
 		};
+	}
+
+	/** Whether a type is mapped to a database, or has a repository of Spring Data. */
+	private boolean isEntity(Class<?> type) {
+		if (isSimple(type)) {
+			return false;
+		}
+		List<Annotation> annotations = new ArrayList<>(List.of(type.getAnnotations()));
+		ReflectionUtils.doWithFields(type, (field) -> annotations.addAll(List.of(field.getAnnotations())));
+		if (annotations.stream()
+			.anyMatch((each) -> each.annotationType()
+				.getName()
+				.matches(
+						"jakarta\\.persistence\\.(Entity|MappedSuperclass)|org\\.springframework\\.data\\..*\\.(Id|Table|Document)"))) {
+			return true;
+		}
+		if (!ClassUtils.isPresent(REPOSITORY, this.beans.getBeanClassLoader())) {
+			return false;
+		}
+		Class<?> repository = ClassUtils.resolveClassName(REPOSITORY, this.beans.getBeanClassLoader());
+		return Arrays.stream(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.beans, repository))
+			.map((name) -> ResolvableType.forClass(this.beans.getType(name)).as(repository).getGeneric(0).toClass())
+			.anyMatch((entity) -> entity != Object.class && entity.isAssignableFrom(type));
 	}
 
 	private static boolean isOneValue(MethodParameter parameter) {
