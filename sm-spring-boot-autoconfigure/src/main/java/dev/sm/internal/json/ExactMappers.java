@@ -2,8 +2,13 @@ package dev.sm.internal.json;
 
 import java.sql.Timestamp;
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.Date;
 import java.util.LinkedHashSet;
+import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import tools.jackson.core.JsonGenerator;
@@ -32,12 +37,13 @@ public final class ExactMappers {
 	}
 
 	static JsonMapper.Builder builder(JsonFactory factory) {
-		return JsonMapper.builder(factory)
+		return LazyObjects.refusedBy(JsonMapper.builder(factory))
 			// such as Kotlin's; Module beans are made for the web
 			.findAndAddModules()
 			.addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class)
 				// Jackson cuts a timestamp to milliseconds
 				.addSerializer(Timestamp.class, new TimestampSerializer())
+				.addDeserializer(Date.class, new DateDeserializer())
 				.addDeserializer(Timestamp.class, new TimestampDeserializer()))
 			.changeDefaultVisibility((visibility) -> visibility.withFieldVisibility(Visibility.ANY))
 			.enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
@@ -49,13 +55,33 @@ public final class ExactMappers {
 
 	private static final class TimestampSerializer extends StdScalarSerializer<Timestamp> {
 
+		private static final DateTimeFormatter NINE_DIGITS = new DateTimeFormatterBuilder().appendInstant(9)
+			.toFormatter(Locale.ROOT);
+
 		TimestampSerializer() {
 			super(Timestamp.class);
 		}
 
 		@Override
 		public void serialize(Timestamp value, JsonGenerator json, SerializationContext context) {
-			context.writeValue(json, value.toInstant());
+			json.writeString(NINE_DIGITS.format(value.toInstant()));
+		}
+
+	}
+
+	/** JPA puts timestamps into fields that are declared as {@code Date}. */
+	private static final class DateDeserializer extends StdScalarDeserializer<Date> {
+
+		private static final Pattern NINE_DIGITS = Pattern.compile("\\.\\d{9}Z$");
+
+		DateDeserializer() {
+			super(Date.class);
+		}
+
+		@Override
+		public Date deserialize(JsonParser json, DeserializationContext context) {
+			return NINE_DIGITS.matcher(json.getValueAsString("")).find() ? context.readValue(json, Timestamp.class)
+					: _parseDate(json, context);
 		}
 
 	}

@@ -197,11 +197,19 @@ public final class StateJson {
 				return json;
 			}
 		}
-		catch (JacksonException ex) {
-			difference = describe(ex);
-		}
 		catch (ConcurrentModificationException ex) {
 			difference = " changes";
+		}
+		catch (RuntimeException ex) {
+			String advice = LazyObjects.advice(ex);
+			if (advice != null) {
+				throw new IllegalArgumentException(
+						"a " + readAs.getTypeName() + " would not come back equal: value" + path(ex) + ": " + advice);
+			}
+			if (!(ex instanceof JacksonException failure)) {
+				throw ex;
+			}
+			difference = describe(failure);
 		}
 		throw new IllegalArgumentException("a " + readAs.getTypeName() + " would not come back equal: value"
 				+ difference + FIX + ". Copy what other threads change meanwhile");
@@ -272,13 +280,19 @@ public final class StateJson {
 		return null;
 	}
 
+	/** Returns the fields that lead to a failure, without the keys of maps. */
+	public static String path(RuntimeException failure) {
+		return !(failure instanceof JacksonException ex) ? ""
+				: ex.getPath()
+					.stream()
+					.limit(20)
+					.map((step) -> (step.getPropertyName() == null || step.from() instanceof Map) ? "[]"
+							: "." + step.getPropertyName())
+					.collect(Collectors.joining());
+	}
+
 	private static String describe(JacksonException ex) {
-		return ex.getPath()
-			.stream()
-			.limit(20)
-			.map((step) -> (step.getPropertyName() == null || step.from() instanceof Map) ? "[]"
-					: "." + step.getPropertyName())
-			.collect(Collectors.joining()) + " fails with " + ex.getClass().getSimpleName()
+		return path(ex) + " fails with " + ex.getClass().getSimpleName()
 				+ ((ex instanceof InvalidDefinitionException) ? " (" + ex.getOriginalMessage() + ")" : "");
 	}
 

@@ -202,7 +202,7 @@ class StateValuesTests {
 				{ 2, Duration.class }, { "1700000000000", ZonedDateTime.class },
 				{ new int[] { 2020, 1, 2 }, LocalDate.class }, { "007", int.class }, { "", Integer.class },
 				{ "", UUID.class }, { LocalDateTime.parse("2026-01-01T10:00"), LocalDate.class },
-				{ Instant.ofEpochSecond(0, 1), Date.class },
+				{ Instant.ofEpochSecond(0, 1000), Date.class },
 				{ OffsetDateTime.parse("2026-01-01T10:00+02:00"), Instant.class },
 				{ new double[] { Math.PI }, float[].class }, { new int[] { 2 }, boolean[].class },
 				{ new Integer[] { null }, int[].class },

@@ -1,6 +1,7 @@
 package dev.sm.internal.cache.json;
 
 import java.lang.reflect.Type;
+import java.util.Objects;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -9,6 +10,8 @@ import dev.sm.cache.CacheCodec;
 import dev.sm.cache.CacheCodecException;
 import dev.sm.internal.json.ExactMappers;
 import dev.sm.internal.json.Fingerprint;
+import dev.sm.internal.json.LazyObjects;
+import dev.sm.internal.json.StateJson;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.cfg.MapperConfig;
@@ -31,9 +34,12 @@ public final class JsonCacheCodec implements CacheCodec {
 		try {
 			return this.mapper.writeValueAsBytes(value);
 		}
-		catch (JacksonException ex) {
+		catch (RuntimeException ex) {
 			throw new CacheCodecException("a value of type " + value.getClass().getName()
-					+ " cannot be written as JSON (" + ex.getClass().getSimpleName() + ")", null);
+					+ " cannot be written as JSON: value" + StateJson.path(ex) + ": "
+					+ Objects.requireNonNullElse(LazyObjects.advice(ex),
+							ex.getClass().getSimpleName() + ". Copy what you need into a record, without cycles"),
+					null);
 		}
 	}
 

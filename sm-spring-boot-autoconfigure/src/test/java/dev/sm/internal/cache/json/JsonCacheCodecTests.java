@@ -24,12 +24,21 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.sm.cache.CacheCodec;
 import dev.sm.cache.CacheCodecException;
+import dev.sm.internal.state.StateValues;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.hibernate.bytecode.enhance.spi.interceptor.BytecodeLazyAttributeInterceptor;
+import org.hibernate.collection.spi.PersistentBag;
+import org.hibernate.engine.spi.PersistentAttributeInterceptable;
+import org.hibernate.engine.spi.PersistentAttributeInterceptor;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.core.ParameterizedTypeReference;
+import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
  * A value comes back as it was, or it is refused.
@@ -55,7 +64,47 @@ class JsonCacheCodecTests {
 		byte[] json = this.codec.encode(time, Timestamp.class);
 		assertThat(this.codec.<Timestamp>decode(json, Timestamp.class).getNanos()).isEqualTo(123_456_789);
 		// JPA puts timestamps into fields that are declared as Date
-		assertThat(this.codec.<Date>decode(json, Date.class)).hasTime(time.toInstant().toEpochMilli());
+		for (Date date : List.of(time, new Timestamp(0), new Date(1))) {
+			Made made = new Made(date);
+			assertThat(this.codec.<Made>decode(this.codec.encode(made, Made.class), Made.class)).isEqualTo(made);
+			assertThat(StateValues.decode(StateValues.encode(made, Made.class), Made.class)).isEqualTo(made);
+		}
+	}
+
+	@Test
+	void refusesAProxyOfSpring() {
+		Object proxy = new ProxyFactory(new Article()).getProxy();
+		assertRefused(proxy, Article.class, "its target");
+		assertRefused(new Box(List.of(proxy)), Box.class, "value.content[]: a proxy");
+	}
+
+	@Test
+	void keepsOnlyALoadedCollectionOfHibernate() {
+		PersistentBag<String> bag = new PersistentBag<>();
+		ReflectionTestUtils.setField(bag, "collection", List.of("a"));
+		bag.afterInitialize();
+		Tags loaded = new Tags(bag);
+		assertThat(this.codec.encode(loaded, Tags.class)).isEqualTo(StateValues.encode(loaded, Tags.class))
+			.asString()
+			.contains("[\"a\"]");
+		assertRefused(new Tags(new PersistentBag<>()), Tags.class, "value.all: Hibernate has not loaded");
+		assertRefused(new PersistentBag<>(), List.class, "Fetch it");
+	}
+
+	@Test
+	void refusesAFieldThatAnEnhancedEntityHasNotLoaded() {
+		Enhanced entity = new Enhanced();
+		assertThat(this.codec.encode(entity, Enhanced.class)).isNotEmpty();
+		entity.interceptor = ProxyFactory.getProxy(BytecodeLazyAttributeInterceptor.class,
+				(MethodInterceptor) (call) -> false);
+		assertRefused(entity, Enhanced.class, "value.text: Hibernate has not loaded");
+	}
+
+	private void assertRefused(Object value, Class<?> type, String advice) {
+		assertThatExceptionOfType(CacheCodecException.class).isThrownBy(() -> this.codec.encode(value))
+			.withMessageContaining(advice);
+		assertThatIllegalArgumentException().isThrownBy(() -> StateValues.encode(value, type))
+			.withMessageContaining(advice);
 	}
 
 	@Test
@@ -101,6 +150,32 @@ class JsonCacheCodecTests {
 	}
 
 	record Box(Object content) {
+
+	}
+
+	record Made(Date at) {
+
+	}
+
+	record Tags(List<String> all) {
+
+	}
+
+	static class Enhanced implements PersistentAttributeInterceptable {
+
+		String text;
+
+		transient PersistentAttributeInterceptor interceptor;
+
+		@Override
+		public PersistentAttributeInterceptor $$_hibernate_getInterceptor() {
+			return this.interceptor;
+		}
+
+		@Override
+		public void $$_hibernate_setInterceptor(PersistentAttributeInterceptor interceptor) {
+			this.interceptor = interceptor;
+		}
 
 	}
 

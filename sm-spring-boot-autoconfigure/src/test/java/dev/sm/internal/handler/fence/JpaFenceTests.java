@@ -2,10 +2,13 @@ package dev.sm.internal.handler.fence;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.internal.cache.json.JsonCacheCodec;
 import dev.sm.internal.schema.Schema;
+import dev.sm.internal.state.StateValues;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import jakarta.persistence.Entity;
@@ -15,6 +18,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.PostUpdate;
 import org.h2.jdbcx.JdbcDataSource;
 import org.hibernate.FlushMode;
+import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -43,7 +47,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
  * Fenced transactions with Hibernate. A former owner still believes that it holds its
@@ -167,6 +173,24 @@ class JpaFenceTests {
 		nested.setPropagationBehavior(TransactionTemplate.PROPAGATION_NESTED);
 		assertThatExceptionOfType(NestedTransactionNotSupportedException.class)
 			.isThrownBy(() -> this.fenced.run(this.shard, () -> nested.executeWithoutResult((status) -> write())));
+	}
+
+	/** See https://github.com/jhipster/generator-jhipster/issues/24550. */
+	@Test
+	void aProxyIsNoValue() {
+		Account proxy = openView().getReference(Account.class, 1);
+		JsonCacheCodec codec = new JsonCacheCodec();
+		assertThat(codec.encode(Hibernate.unproxy(proxy), Account.class)).asString().contains("10");
+		for (Object value : List.of(proxy, new Account[] { proxy }, Map.of("a", List.of(proxy)))) {
+			assertThatException().isThrownBy(() -> codec.encode(value)).withMessageContaining("Hibernate.unproxy");
+		}
+		record Ranks(Map<Account, Integer> all) {
+		}
+		Map.of(Account.class, proxy, Object.class, proxy, List.class, List.of(proxy), Ranks.class,
+				new Ranks(Map.of(proxy, 1)))
+			.forEach((type, value) -> assertThatIllegalArgumentException()
+				.isThrownBy(() -> StateValues.encodeEntry(value, type))
+				.withMessageContaining("Hibernate.unproxy"));
 	}
 
 	private void assertRefused(Way way, Runnable work) {
