@@ -38,7 +38,11 @@ record Count(long base, long added, Map<String, Long> recent) {
 	}
 
 	Count plus(long by) {
-		return new Count(this.base, Math.addExact(this.added, by), this.recent);
+		// leaves room for any base
+		if (this.added > Long.MAX_VALUE - MAX - by) {
+			throw new BadInputException("'by' would make the count too large (was " + by + ")");
+		}
+		return new Count(this.base, this.added + by, this.recent);
 	}
 
 	Count answered(String idempotencyKey) {

@@ -48,10 +48,11 @@ class Importer {
 		for (String line = lines.next(); line != null; line = lines.next()) {
 			number++;
 			try {
-				NamedCount parsed = parse(line);
+				// some editors begin a file with a byte order mark
+				NamedCount parsed = parse(line.startsWith("\uFEFF") ? line.substring(1) : line);
 				batch.computeIfAbsent(this.router.shardFor(parsed.name()), (shard) -> new HashMap<>())
 					.put(parsed.name(), parsed.count());
-				total += parsed.count();
+				total = Math.addExact(total, parsed.count());
 			}
 			catch (BadInputException ex) {
 				if (rejected.size() <= MAX_REJECTED) {

@@ -70,8 +70,12 @@ class ShardCounts {
 	Summary summary(int top) {
 		load();
 		List<NamedCount> counts = new ArrayList<>();
-		this.cells.forEach((name, cell) -> counts.add(new NamedCount(name, cell.value())));
-		return new Summary(Set.of(this.shard.id()), counts.size(), counts.stream().mapToLong(NamedCount::count).sum(),
+		this.cells.forEach((name, cell) -> {
+			Count known = cell.count;
+			counts.add((known != null) ? new NamedCount(name, known.value()) : get(name));
+		});
+		return new Summary(Set.of(this.shard.id()), counts.size(),
+				counts.stream().mapToLong(NamedCount::count).reduce(0, Math::addExact),
 				NamedCount.largest(counts, top));
 	}
 
@@ -91,9 +95,9 @@ class ShardCounts {
 			}
 			Count after = (idempotencyKey != null) ? before.plus(by).answered(idempotencyKey) : before.plus(by);
 			// unless the write is acknowledged, nobody knows what is stored
-			cell(name).count = null;
+			cell(name).unsure = true;
 			this.cache.set(key(name), after);
-			cell(name).count = after;
+			cell(name).stored(after);
 			return new NamedCount(name, after.value());
 		});
 	}
@@ -104,13 +108,13 @@ class ShardCounts {
 			Map<String, Count> changed = new HashMap<>();
 			bases.forEach((name, base) -> {
 				Count before = read(name);
-				if (before.base() != base) {
+				if (before.base() != base || before.equals(Count.ZERO)) {
 					changed.put(key(name), before.withBase(base));
-					cell(name).count = null;
+					cell(name).unsure = true;
 				}
 			});
 			this.cache.multiSet(changed, null);
-			changed.forEach((key, count) -> cell(name(key)).count = count);
+			changed.forEach((key, count) -> cell(name(key)).stored(count));
 			return changed;
 		});
 	}
@@ -138,10 +142,10 @@ class ShardCounts {
 	private Count read(String name) {
 		Cell cell = cell(name);
 		Count count = cell.count;
-		if (count == null) {
+		if (count == null || cell.unsure) {
 			Count stored = this.cache.get(key(name), Count.class);
 			count = (stored != null) ? stored : Count.ZERO;
-			cell.count = count;
+			cell.stored(count);
 		}
 		return count;
 	}
@@ -158,15 +162,19 @@ class ShardCounts {
 
 		private final ReentrantLock lock = new ReentrantLock();
 
+		/** The last count that was read, or whose write was acknowledged. */
 		private volatile @Nullable Count count;
+
+		/** Whether another count may be stored. Guarded by the lock. */
+		private boolean unsure;
 
 		Cell(@Nullable Count count) {
 			this.count = count;
 		}
 
-		long value() {
-			Count count = this.count;
-			return (count != null) ? count.value() : 0;
+		void stored(Count count) {
+			this.count = count;
+			this.unsure = false;
 		}
 
 	}

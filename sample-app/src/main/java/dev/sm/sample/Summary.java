@@ -28,7 +28,7 @@ record Summary(Set<String> shards, long names, long total, List<NamedCount> top)
 				shards.addAll(part.shards);
 				candidates.addAll(part.top);
 				names += part.names;
-				total += part.total;
+				total = Math.addExact(total, part.total);
 			}
 		}
 		return new Summary(shards, names, total, NamedCount.largest(candidates, top));

@@ -7,15 +7,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.cache.ShardedOperations;
+import dev.sm.cache.ShardedTemplate;
+import dev.sm.manager.ShardManager;
+import dev.sm.shard.Shard;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
+import org.springframework.util.Assert;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.within;
 
 /**
@@ -131,6 +140,28 @@ class SampleApplicationTests {
 		assertThat(body(this.client.add("test/left", 1))).containsEntry("count", 12);
 		this.client.post("/import", MediaType.TEXT_PLAIN, lines);
 		assertThat(body(this.client.get("/counts/test/left"))).containsEntry("count", 12);
+	}
+
+	@Test
+	void aByteOrderMarkIsNoPartOfAName() {
+		this.client.post("/import", MediaType.APPLICATION_FORM_URLENCODED, concat("\uFEFFtest/marked\t7\n"));
+		assertThat(body(this.client.get("/counts/test/marked"))).containsEntry("count", 7);
+	}
+
+	@Test
+	void aSummaryKeepsZerosAndCountsWhoseWriteFailed(@Autowired ShardManager manager,
+			@Autowired ShardedTemplate cache) {
+		Shard shard = manager.held("0").orElseThrow();
+		ShardedOperations failing = ProxyFactory.getProxy(ShardedOperations.class, (MethodInterceptor) (call) -> {
+			Assert.state(!call.getMethod().getName().equals("set"), "no response");
+			return call.getMethod().invoke(cache, call.getArguments());
+		});
+		ShardCounts counts = new ShardCounts(shard, failing);
+		counts.setBases(Map.of("test/zero", 0L, "test/five", 5L));
+		Summary before = counts.summary(0);
+		assertThatIllegalStateException().isThrownBy(() -> counts.add("test/five", 1, null));
+		assertThat(counts.summary(0)).isEqualTo(before);
+		assertThat(new ShardCounts(shard, cache).summary(0)).isEqualTo(before);
 	}
 
 	@Test
