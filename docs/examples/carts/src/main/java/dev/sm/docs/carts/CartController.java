@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
@@ -22,6 +21,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.multipart.MultipartFile;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 import org.springframework.web.servlet.view.RedirectView;
+import org.springframework.web.util.HtmlUtils;
 
 /**
  * Pages, forms, uploads and events of carts. The owner of a cart knows all who watch it.
@@ -30,7 +30,7 @@ import org.springframework.web.servlet.view.RedirectView;
 @CrossOrigin("https://partner.example")
 class CartController {
 
-	private final Map<String, Set<SseEmitter>> watchers = new ConcurrentHashMap<>();
+	private final Map<String, List<SseEmitter>> watchers = new ConcurrentHashMap<>();
 
 	private final KeyedState<Cart> carts;
 
@@ -44,14 +44,14 @@ class CartController {
 		return """
 				<p>%s</p>
 				<form method="post"><input name="_csrf" type="hidden" value="%s"/><input name="item"/></form>
-				""".formatted(items, token.getToken());
+				""".formatted(HtmlUtils.htmlEscape(items.toString()), token.getToken());
 	}
 
 	@PostMapping("/carts/{cart}")
 	RedirectView add(@ShardKey @PathVariable String cart, @RequestParam String item) {
 		this.carts.update(cart, (old) -> Objects.requireNonNullElse(old, Cart.EMPTY).with(item));
-		watchers(cart).forEach((watcher) -> send(watcher, item));
-		return new RedirectView("/carts/" + cart, true);
+		this.watchers.getOrDefault(cart, List.of()).forEach((watcher) -> send(watcher, item));
+		return new RedirectView("/carts/{cart}", true);
 	}
 
 	@PostMapping("/carts/{cart}/photo")
@@ -62,14 +62,14 @@ class CartController {
 	@GetMapping("/carts/{cart}/events")
 	SseEmitter watch(@ShardKey @PathVariable String cart) {
 		SseEmitter watcher = new SseEmitter(0L);
-		watcher.onCompletion(() -> watchers(cart).remove(watcher));
-		watchers(cart).add(watcher);
+		watcher.onCompletion(() -> this.watchers.computeIfPresent(cart, (key, all) -> {
+			List<SseEmitter> others = all.stream().filter((each) -> !each.equals(watcher)).toList();
+			return others.isEmpty() ? null : others;
+		}));
+		this.watchers.merge(cart, List.of(watcher),
+				(all, added) -> Stream.concat(all.stream(), added.stream()).toList());
 		send(watcher, "watching");
 		return watcher;
-	}
-
-	private Set<SseEmitter> watchers(String cart) {
-		return this.watchers.computeIfAbsent(cart, (absent) -> ConcurrentHashMap.newKeySet());
 	}
 
 	private static void send(SseEmitter watcher, String event) {

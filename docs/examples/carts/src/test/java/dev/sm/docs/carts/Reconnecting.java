@@ -120,7 +120,7 @@ abstract class Reconnecting {
 
 		@Override
 		String ask() {
-			return "data:item-" + (this.visitor.items() - 1);
+			return "data:<item-" + (this.visitor.items() - 1);
 		}
 
 		private void listen(HttpResponse<Stream<String>> answer) {

@@ -82,11 +82,11 @@ final class Visitor {
 	void add() throws IOException, InterruptedException {
 		String path = "/carts/" + this.cart;
 		String token = token(expect(200, send(path, null, null)));
-		String item = "item-" + this.items;
+		String item = "%3Citem-" + this.items;
 		redirected(send(path, "application/x-www-form-urlencoded", form("item=" + item + "&_csrf=", token)), path);
 		this.items++;
 		String page = expect(200, send(path, null, null));
-		List<String> all = IntStream.range(0, this.items).mapToObj((each) -> "item-" + each).toList();
+		List<String> all = IntStream.range(0, this.items).mapToObj((each) -> "&lt;item-" + each).toList();
 		if (!page.contains(all.toString())) {
 			throw new IllegalStateException("the " + this.items + " items are not exactly those in " + page);
 		}
