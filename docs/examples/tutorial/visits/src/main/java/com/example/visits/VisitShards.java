@@ -17,22 +17,17 @@ class VisitShards {
 	private final Map<String, Map<String, Long>> visits = new ConcurrentHashMap<>(); // by shard
 
 	@OnShardAdd
-	void add(Shard shard, String fromLastOwner) {
+	void add(Shard shard, Map<String, Long> fromLastOwner) {
 		Map<String, Long> pages = new ConcurrentHashMap<>();
 		if (fromLastOwner != null) {
-			fromLastOwner.lines()
-				.map((line) -> line.split("="))
-				.forEach((page) -> pages.put(page[0], Long.valueOf(page[1])));
+			pages.putAll(fromLastOwner);
 		}
 		this.visits.put(shard.id(), pages);
 	}
 
 	@OnShardDrop
-	String drop(Shard shard) {
-		StringBuilder forNextOwner = new StringBuilder();
-		this.visits.remove(shard.id())
-			.forEach((page, count) -> forNextOwner.append(page).append('=').append(count).append('\n'));
-		return forNextOwner.toString();
+	Map<String, Long> drop(Shard shard) {
+		return Map.copyOf(this.visits.remove(shard.id()));
 	}
 
 	long count(String shardId, String page) {

@@ -11,10 +11,10 @@ class VisitShardsTests {
 
 	@Test
 	void countsGoToTheNextOwner(SimulatedCluster cluster) {
-		cluster.holderOf("5").get().bean(VisitShards.class).count("5", "home");
+		cluster.holderOf("5").get().bean(VisitShards.class).count("5", "a=b");
 		cluster.drain(cluster.holderOf("5").get().id());
 		cluster.settle();
-		assertThat(cluster.holderOf("5").get().bean(VisitShards.class).count("5", "home")).isEqualTo(2);
+		assertThat(cluster.holderOf("5").get().bean(VisitShards.class).count("5", "a=b")).isEqualTo(2);
 	}
 
 }
