@@ -2,7 +2,9 @@ package dev.sm.autoconfigure;
 
 import java.util.UUID;
 
+import dev.sm.autoconfigure.properties.SmProperties;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
@@ -27,6 +29,22 @@ final class Identity {
 		String name = applicationName(environment).replaceAll("[^\\p{L}\\p{N}._\\-:@+=]", "-");
 		String random = UUID.randomUUID().toString().replace("-", "").substring(0, 12);
 		return name.substring(0, Math.min(name.length(), MAX_NAME)) + "-" + random;
+	}
+
+	static boolean isNamed(SmProperties properties, Environment environment) {
+		return StringUtils.hasText(properties.service())
+				|| StringUtils.hasText(environment.getProperty("spring.application.name"));
+	}
+
+	/** Stored state belongs to the name of the service, so a later name would hide it. */
+	static void warnIfUnnamed(String state, SmProperties properties, Environment environment) {
+		if (!isNamed(properties, environment)) {
+			String service = properties.determineService(environment);
+			LoggerFactory.getLogger(Identity.class)
+				.warn("This application has no name, so {} belongs to the service '{}'. "
+						+ "Under another name, it starts empty. Set 'spring.application.name' now. "
+						+ "To keep what is already stored, also set 'sm.service={}'", state, service, service);
+		}
 	}
 
 	private static String applicationName(Environment environment) {

@@ -93,13 +93,15 @@ class KeyedStatesConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	KeyedStates smKeyedStates(KeyShards shards, MemoryStates memory, StateKinds kinds,
-			ObjectProvider<DefaultKeyedStates.Durable> durable, ListableBeanFactory beans) {
+			ObjectProvider<DefaultKeyedStates.Durable> durable, ListableBeanFactory beans, SmProperties properties,
+			Environment environment) {
 		if (TestMode.of(beans) == TestMode.WEB_SLICE) {
 			return new DefaultKeyedStates(shards, memory, kinds::declared, null);
 		}
 		return new DefaultKeyedStates(shards, memory, kinds::declared, new DefaultKeyedStates.Durable() {
 			@Override
 			public <V> KeyedState<V> create(String name, Class<V> type) {
+				Identity.warnIfUnnamed("the durable state '" + name + "'", properties, environment);
 				return durable.getIfAvailable(() -> {
 					throw new StartFailureException(
 							"The durable state '" + name + "' needs a DataSource, its transaction manager and sm's own "

@@ -83,9 +83,11 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 		this.refreshTimers.forEach(this.runtime::addListener);
 		this.runtime.exited().thenAccept(this::exit);
 		Environment environment = this.context.getEnvironment();
-		boolean named = StringUtils.hasText(this.properties.service())
-				|| StringUtils.hasText(environment.getProperty("spring.application.name"));
-		if (!named && CoordinationChoice.of(this.context).type() != CoordinationType.LOCAL) {
+		if (StringUtils.hasText(this.properties.shards().stateStore())) {
+			Identity.warnIfUnnamed("its state in 'sm.shards.state-store'", this.properties, environment);
+		}
+		if (!Identity.isNamed(this.properties, environment)
+				&& CoordinationChoice.of(this.context).type() != CoordinationType.LOCAL) {
 			logger.warn(
 					"Neither 'spring.application.name' nor 'sm.service' is set. This application uses the service name '{}', "
 							+ "and shares its shards with every other application without a name",

@@ -18,9 +18,12 @@ import dev.sm.testkit.SimulatedParticipant;
 import dev.sm.testkit.SmTest;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -52,6 +55,17 @@ class DurableApplicationTests {
 						.queryForList("select 1 from sm_keyed_state where service = 'visits'")).hasSize(1);
 				});
 		}
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void warnsThatALaterNameHidesStoredState(CapturedOutput output) {
+		ApplicationContextRunner unnamed = this.runner.withUserConfiguration(Database.class)
+			.withPropertyValues("spring.application.name=", "sm.shards.count=1", "sm.shards.state-store=database");
+		unnamed.withPropertyValues("sm.service=application").run((context) -> assertThat(context).hasNotFailed());
+		assertThat(output).doesNotContain("has no name");
+		unnamed.run((context) -> assertThat(context).hasNotFailed());
+		assertThat(output).contains("so the durable state 'visits'", "so its state in", "'sm.service=application'");
 	}
 
 	@Test
