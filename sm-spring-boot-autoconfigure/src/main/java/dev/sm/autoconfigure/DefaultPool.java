@@ -13,4 +13,8 @@ interface DefaultPool {
 	/** Empty if the application has no suitable server. */
 	Optional<PoolSettings> settings();
 
+	/** Throws if this pool was chosen and can never work. Called only for its users. */
+	default void check() {
+	}
+
 }

@@ -15,8 +15,11 @@ import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.coordination.jdbc.PhysicalConnections;
+import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.schema.Schema;
+import dev.sm.internal.schema.SchemaException;
 import dev.sm.internal.storage.jdbc.JdbcNodeFactory;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -43,10 +46,8 @@ class JdbcNodesConfiguration {
 	JdbcNodeFactory smJdbcNodeFactory(SmProperties properties, ObjectProvider<Schema> tables,
 			ApplicationContext context) {
 		CacheProperties.Jdbc jdbc = properties.cache().jdbc();
-		CacheProperties.InitializeSchema schema = Objects.requireNonNullElse(jdbc.initializeSchema(),
-				properties.coordination().jdbc().initializeSchema());
 		return new JdbcNodeFactory(
-				new JdbcNodeFactory.Settings(schema.create(), jdbc.connections(), jdbc.sweepInterval()),
+				new JdbcNodeFactory.Settings(createTables(properties), jdbc.connections(), jdbc.sweepInterval()),
 				() -> tables.getObject().prefix(),
 				(node) -> (properties.cache().pools().isEmpty() && node.id().equals(DEFAULT_NODE))
 						? new PhysicalConnections(dataSource(properties, context), node.timeout().plusSeconds(1))
@@ -59,7 +60,49 @@ class JdbcNodesConfiguration {
 	 */
 	@Bean
 	DefaultPool smDatabasePool(SmProperties properties, ApplicationContext context) {
-		return () -> inDatabase(properties, context);
+		return new DefaultPool() {
+
+			private volatile boolean chosen;
+
+			@Override
+			public Optional<PoolSettings> settings() {
+				Optional<PoolSettings> settings = inDatabase(properties, context);
+				this.chosen = settings.isPresent() && !(dataSource(properties, context) instanceof EmbeddedDatabase);
+				return settings;
+			}
+
+			@Override
+			public void check() {
+				if (this.chosen) {
+					requireTables(properties, context);
+				}
+			}
+
+		};
+	}
+
+	private static @Nullable Boolean createTables(SmProperties properties) {
+		return Objects
+			.requireNonNullElse(properties.cache().jdbc().initializeSchema(),
+					properties.coordination().jdbc().initializeSchema())
+			.create();
+	}
+
+	private static void requireTables(SmProperties properties, ApplicationContext context) {
+		Schema schema = new Schema(context.getBean(Schema.class).prefix(), createTables(properties));
+		try (Connection connection = new PhysicalConnections(dataSource(properties, context), Duration.ofSeconds(5))
+			.getConnection()) {
+			schema.prepare(connection, Schema.Script.NODE);
+		}
+		catch (SchemaException ex) {
+			throw new StartFailureException("The cache is in the application's database, and " + ex.getMessage() + ".",
+					"Provide these tables, or configure a pool below 'sm.cache.pools'. "
+							+ "If you set 'sm.cache.jdbc.initialize-schema', it decides whether sm creates them.",
+					ex);
+		}
+		catch (SQLException ex) {
+			// a database that is down may come back
+		}
 	}
 
 	private static Optional<PoolSettings> inDatabase(SmProperties properties, ApplicationContext context) {

@@ -92,10 +92,11 @@ final class ShardedTemplateRegistrar implements ImportBeanDefinitionRegistrar {
 		private ShardedTemplateBean() {
 		}
 
-		static ShardedTemplate create(String pool, ShardedTemplates templates) {
+		static ShardedTemplate create(String pool, ShardedTemplates templates, BeanFactory beans) {
 			if (!templates.names().contains(pool)) {
 				throw PrivateNodesException.unconfigured(pool);
 			}
+			beans.getBeanProvider(DefaultPool.class).forEach(DefaultPool::check);
 			return templates.get(pool);
 		}
 

@@ -7,12 +7,16 @@ import dev.sm.cache.NodeCallback;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.internal.operations.diagnostics.MissingClientException;
 import dev.sm.internal.storage.jdbc.JdbcNodeFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.jdbc.core.JdbcOperations;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -40,6 +44,32 @@ class JdbcNodesTests {
 	}
 
 	@Test
+	@Tag("full")
+	void missingTablesOfTheDefaultPoolFailTheStartOfItsUsers() {
+		ApplicationContextRunner noTables = new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmSpringCacheAutoConfiguration.class))
+			.withBean(HikariDataSource.class, () -> {
+				HikariDataSource database = new HikariDataSource();
+				database.setJdbcUrl("jdbc:h2:mem:" + UUID.randomUUID());
+				return database;
+			})
+			.withPropertyValues("sm.coordination.type=jdbc", "sm.cache.jdbc.initialize-schema=never");
+		ApplicationContextRunner user = noTables.withBean(CacheUser.class);
+		String script = "dev/sm/storage/jdbc/schema-h2.sql";
+		noTables.run((context) -> assertThat(context).hasNotFailed());
+		user.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(script));
+		noTables.withPropertyValues("sm.cache.spring.enabled=true")
+			.withUserConfiguration(Caching.class)
+			.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class, CacheAutoConfiguration.class))
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(script));
+		user.withPropertyValues("sm.cache.jdbc.initialize-schema=always")
+			.run((context) -> assertThat(context).hasNotFailed());
+		user.withPropertyValues("sm.cache.pools.default.nodes.database.url=jdbc:postgresql://127.0.0.1:1/down",
+				"sm.cache.pools.default.timeout=100ms")
+			.run((context) -> assertThat(context).hasNotFailed());
+	}
+
+	@Test
 	void missingLibraryFailsTheStart() {
 		this.runner.withClassLoader(new FilteredClassLoader(HikariDataSource.class))
 			.run((context) -> assertThat(context).getFailure()
@@ -60,6 +90,14 @@ class JdbcNodesTests {
 		this.runner.withClassLoader(new FilteredClassLoader("com.zaxxer.hikari", "org.springframework.jdbc"))
 			.withPropertyValues("sm.cache.pools.p.nodes.n1.url=memory:")
 			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(JdbcNodeFactory.class));
+	}
+
+	record CacheUser(ShardedTemplate cache) {
+	}
+
+	@EnableCaching
+	static class Caching {
+
 	}
 
 }
