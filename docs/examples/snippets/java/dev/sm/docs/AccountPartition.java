@@ -6,9 +6,11 @@ import dev.sm.shard.Shard;
 
 import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.listener.DefaultErrorHandler;
 import org.springframework.kafka.listener.KafkaMessageListenerContainer;
 import org.springframework.kafka.listener.MessageListener;
 import org.springframework.kafka.support.TopicPartitionOffset;
+import org.springframework.util.backoff.FixedBackOff;
 
 // tag::container[]
 @ShardHandler("accounts") // as many shards as the topic has partitions
@@ -30,7 +32,10 @@ class AccountPartition {
 		properties.setStopImmediate(true); // after the message that is being handled
 		properties.setMessageListener(
 				(MessageListener<String, byte[]>) (message) -> this.bookkeeping.book(accounts, message.value()));
-		return new KafkaMessageListenerContainer<>(this.broker, properties);
+		var container = new KafkaMessageListenerContainer<>(this.broker, properties);
+		// the default skips a message after ten failures, as when the database is down
+		container.setCommonErrorHandler(new DefaultErrorHandler(new FixedBackOff(1000, Long.MAX_VALUE)));
+		return container;
 	}
 
 }

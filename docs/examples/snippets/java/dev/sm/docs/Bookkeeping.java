@@ -1,5 +1,7 @@
 package dev.sm.docs;
 
+import java.nio.charset.StandardCharsets;
+
 import dev.sm.shard.Shard;
 import dev.sm.transaction.FencedTransactions;
 
@@ -24,7 +26,7 @@ class Bookkeeping {
 	void book(Shard account, byte[] transfer) {
 		this.transactions.join(account); // this transaction commits only for the owner
 		this.jdbc.sql("insert into booking (account, epoch, transfer) values (?, ?, ?)")
-			.params(account.id(), account.epoch(), new String(transfer))
+			.params(account.id(), account.epoch(), new String(transfer, StandardCharsets.UTF_8))
 			.update(); // repositories, MyBatis and jOOQ join as well
 	}
 	// end::join[]

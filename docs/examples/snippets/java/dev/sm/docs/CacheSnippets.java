@@ -26,14 +26,14 @@ class CacheSnippets {
 		User user = this.cache.get("user:42", User.class);
 		// misses are absent
 		Map<String, User> found = this.cache.multiGet(List.of("user:42", "user:43"), User.class);
-		boolean first = this.cache.setIfAbsent("seen:" + user.name(), "yes", Duration.ofHours(1));
+		boolean first = user != null && this.cache.setIfAbsent("seen:" + user.name(), "yes", Duration.ofHours(1));
 		long visits = this.cache.increment("visits", found.size());
 		User loaded = this.cache.getOrLoad("user:44", User.class, Duration.ofMinutes(10), () -> new User("Grace"));
 		// refused once a newer owner has used fencedBy on this node
 		this.cache.fencedBy(shard).set("state:" + shard.id(), loaded);
 		// callbacks must not block
 		AsyncShardedOperations async = this.cache.async();
-		async.get("user:42", User.class).thenCompose((late) -> async.delete("seen:" + late.name()));
+		async.delete("user:43").thenCompose((deleted) -> async.delete("seen:Ada"));
 		try (Stream<String> keys = this.cache.scan("user:")) {
 			keys.limit(visits).forEach((key) -> this.cache.expire(key, Duration.ofMinutes(first ? 1 : 2)));
 		}

@@ -1,10 +1,12 @@
 package dev.sm.docs;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 import dev.sm.routing.client.ShardRequest;
 import dev.sm.routing.client.ShardRequestInterceptor;
 
+import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestAttribute;
@@ -36,6 +38,7 @@ class CartClients {
 		this.http.post()
 			.uri("http://owner/carts?user={user}", user)
 			.attributes(ShardRequest.key(user)) // scheme, host and port are the owner's
+			.contentType(new MediaType(MediaType.TEXT_PLAIN, StandardCharsets.UTF_8))
 			.body(item)
 			.retrieve()
 			.toBodilessEntity();

@@ -18,7 +18,8 @@ class Tokens {
 	}
 
 	String token(String user) { // loaded once for all instances
-		return this.cache.getOrLoad(user, String.class, Duration.ofHours(1), () -> UUID.randomUUID().toString());
+		return this.cache.getOrLoad("token:" + user, String.class, Duration.ofHours(1),
+				() -> UUID.randomUUID().toString());
 	}
 
 }
