@@ -3,6 +3,7 @@ package dev.sm.autoconfigure;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -117,7 +118,8 @@ class JdbcNodesConfiguration {
 		try {
 			// other applications may use the same tables
 			String keyPrefix = properties.determineService(context.getEnvironment()) + "|";
-			return url(dataSource).map((url) -> PoolSettingsMapper.defaultPool(DEFAULT_NODE, url, keyPrefix));
+			return url(dataSource)
+				.map((url) -> PoolSettingsMapper.defaultPool(DEFAULT_NODE, url, Map.of("key-prefix", keyPrefix)));
 		}
 		catch (SQLException | RuntimeException ex) {
 			// the store reports a data source that leads nowhere

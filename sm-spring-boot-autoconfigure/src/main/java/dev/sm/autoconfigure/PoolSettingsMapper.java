@@ -81,17 +81,17 @@ final class PoolSettingsMapper {
 	}
 
 	/** The default pool with one node, and with the defaults of all other properties. */
-	static PoolSettings defaultPool(String node, String url, String keyPrefix) {
+	static PoolSettings defaultPool(String node, String url, Map<String, ?> properties) {
 		int weight = defaults(CacheProperties.Node.class).weight();
-		CacheProperties.Pool pool = new Binder(new MapConfigurationPropertySource(Map.of("key-prefix", keyPrefix)))
-			.bindOrCreate("", CacheProperties.Pool.class);
+		CacheProperties.Pool pool = new Binder(new MapConfigurationPropertySource(properties)).bindOrCreate("",
+				CacheProperties.Pool.class);
 		return settings(DefaultPool.NAME, pool,
 				List.of(new NodeSettings(node, url, weight, null, null, null, null, null, null, List.of())));
 	}
 
 	/** Returns a pool with one private node. */
 	static PoolSettings inMemory(String name) {
-		return settings(name, defaults(CacheProperties.Pool.class), defaultPool("memory", "memory:", "").nodes());
+		return settings(name, defaults(CacheProperties.Pool.class), defaultPool("memory", "memory:", Map.of()).nodes());
 	}
 
 	private static <T> T defaults(Class<T> type) {

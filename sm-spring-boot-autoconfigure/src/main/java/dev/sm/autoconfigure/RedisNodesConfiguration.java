@@ -1,5 +1,7 @@
 package dev.sm.autoconfigure;
 
+import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
@@ -45,7 +48,7 @@ class RedisNodesConfiguration {
 	@Order(0)
 	DefaultPool smConfiguredRedis(ApplicationRedisFactory nodes, ConfigurableListableBeanFactory beans,
 			Environment environment) {
-		return () -> ApplicationRedis.isConfigured(beans, environment) ? nodes.settings() : Optional.empty();
+		return () -> ApplicationRedis.isConfigured(beans, environment) ? nodes.settings(environment) : Optional.empty();
 	}
 
 	/** Node factory for the application's own Redis, with Boot's connection settings. */
@@ -62,10 +65,15 @@ class RedisNodesConfiguration {
 		/**
 		 * Empty if it is not clear which Redis to use, or sm does not support its client.
 		 */
-		Optional<PoolSettings> settings() {
+		Optional<PoolSettings> settings(Environment environment) {
+			Duration timeout = Binder.get(environment)
+				.bind("spring.data.redis.timeout", Duration.class)
+				.orElseGet(() -> Duration.ZERO);
+			// zero means no timeout, but a pool always has one
+			Map<String, Duration> properties = (timeout.toMillis() > 0) ? Map.of("timeout", timeout) : Map.of();
 			RedisConnectionFactory redis = this.factory.get();
 			return (redis != null && RedisNodeFactory.supports(redis))
-					? Optional.of(PoolSettingsMapper.defaultPool("redis", SCHEME + ":", "")) : Optional.empty();
+					? Optional.of(PoolSettingsMapper.defaultPool("redis", SCHEME + ":", properties)) : Optional.empty();
 		}
 
 		@Override

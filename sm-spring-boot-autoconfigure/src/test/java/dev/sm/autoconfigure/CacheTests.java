@@ -15,6 +15,7 @@ import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumAlgorithm;
 import dev.sm.continuum.ContinuumSpec;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.internal.cache.template.DefaultShardedTemplate;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.storage.memory.MemoryNodeFactory;
 import dev.sm.storage.NodeConfig;
@@ -181,6 +182,15 @@ class CacheTests {
 			.withPropertyValues("spring.data.redis.masterreplica.nodes=127.0.0.1:1,127.0.0.1:2")
 			.run((context) -> assertThatThrownBy(() -> context.getBean(ShardedTemplate.class))
 				.hasMessageContaining("without static replicas"));
+	}
+
+	@Test
+	void keepsTheTimeoutOfTheApplicationsRedis() {
+		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
+			.withPropertyValues("spring.data.redis.port=1", "spring.data.redis.timeout=500ms")
+			.run((context) -> assertThat(
+					((DefaultShardedTemplate) context.getBean(ShardedTemplate.class)).pool().settings().timeout())
+				.hasMillis(500));
 	}
 
 	@Test
