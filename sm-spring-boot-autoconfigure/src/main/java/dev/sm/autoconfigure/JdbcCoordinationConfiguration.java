@@ -10,8 +10,10 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.jdbc.JdbcCoordinationStore;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.ownership.lifecycle.TestMode;
 import dev.sm.internal.schema.Schema;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -34,10 +36,16 @@ class JdbcCoordinationConfiguration {
 	JdbcCoordinationStore smCoordinationStore(SmProperties properties, Schema schema, ListableBeanFactory beans) {
 		CoordinationProperties coordination = properties.coordination();
 		CoordinationProperties.Jdbc jdbc = coordination.jdbc();
+		DataSource dataSource = dataSource(beans, jdbc.dataSource());
+		if (TestMode.of(beans) == TestMode.NONE
+				&& LocalCoordinationConfiguration.urls(dataSource).anyMatch((url) -> url.startsWith("jdbc:h2:mem:"))) {
+			LoggerFactory.getLogger(JdbcCoordinationConfiguration.class)
+				.warn("The coordination database is in the memory of this JVM, so every instance owns all shards. "
+						+ "Set 'spring.datasource.url' to a shared database before you start a second instance.");
+		}
 		try {
-			return new JdbcCoordinationStore(
-					new JdbcCoordinationStore.Settings(dataSource(beans, jdbc.dataSource()), schema.prefix(),
-							schema.create(), RequestTimeout.of(coordination.sessionTtl()), jdbc.pollInterval()));
+			return new JdbcCoordinationStore(new JdbcCoordinationStore.Settings(dataSource, schema.prefix(),
+					schema.create(), RequestTimeout.of(coordination.sessionTtl()), jdbc.pollInterval()));
 		}
 		catch (IllegalArgumentException ex) {
 			throw new InvalidPropertyException("sm.coordination.jdbc", String.valueOf(ex.getMessage()),

@@ -62,11 +62,15 @@ class LocalCoordinationConfiguration {
 	}
 
 	private static boolean isShared(DataSource dataSource) {
+		return urls(dataSource).anyMatch((url) -> url.startsWith("jdbc:") && !url.contains(":mem:"));
+	}
+
+	/** Returns what the data source tells without a connection. */
+	static Stream<String> urls(DataSource dataSource) {
 		BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(dataSource);
 		return Stream.of("jdbcUrl", "url")
 			.filter(properties::isReadableProperty)
-			.map((name) -> String.valueOf(properties.getPropertyValue(name)))
-			.anyMatch((url) -> url.startsWith("jdbc:") && !url.contains(":mem:"));
+			.map((name) -> String.valueOf(properties.getPropertyValue(name)));
 	}
 
 }

@@ -8,12 +8,14 @@ import javax.sql.DataSource;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.handler.fence.DurableStates;
 import dev.sm.internal.handler.fence.JdbcFencedTransactions;
+import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.HandoffBlockedException;
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.Tenure;
 import dev.sm.internal.ownership.lifecycle.TestMode;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.schema.Schema;
+import dev.sm.internal.schema.SchemaException;
 import dev.sm.internal.state.keyed.KeyShards;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
@@ -64,8 +66,14 @@ public final class SmTransactionAutoConfiguration {
 				&& beans.isTypeMatch(MANAGER, PlatformTransactionManager.class)) {
 			preferred = beans.getBean(MANAGER, PlatformTransactionManager.class);
 		}
-		return new Fence(new JdbcFencedTransactions(managers.stream().toList(), preferred, schema,
-				properties.shards().handlerTimeout().dividedBy(2)));
+		try {
+			return new Fence(new JdbcFencedTransactions(managers.stream().toList(), preferred, schema,
+					properties.shards().handlerTimeout().dividedBy(2)));
+		}
+		catch (SchemaException ex) {
+			throw new StartFailureException("Fenced transactions and durable states cannot start: " + ex.getMessage(),
+					"Provide the table, and let the application's user write to it.", ex);
+		}
 	}
 
 	@Bean

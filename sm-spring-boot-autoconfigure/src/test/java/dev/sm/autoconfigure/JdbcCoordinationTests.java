@@ -30,6 +30,10 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.mock;
 
 /**
  * Applications that coordinate through their database.
@@ -67,6 +71,28 @@ class JdbcCoordinationTests {
 							second.getBean(ShardManager.class).held().size()))
 						.containsExactly(2, 2)));
 		});
+	}
+
+	@Test
+	void databaseInMemoryIsReportedAsNotShared(CapturedOutput output) {
+		this.runner.run((context) -> assertThat(output).contains("is in the memory of this JVM"));
+	}
+
+	// https://github.com/lukas-krecan/ShedLock/issues/1642
+	@Test
+	void fenceWithoutItsTableOrOnAReadOnlyPoolIsRefused() throws Exception {
+		ApplicationContextRunner fenced = this.plain
+			.withConfiguration(AutoConfigurations.of(SmTransactionAutoConfiguration.class))
+			.withUserConfiguration(Transactions.class)
+			.withPropertyValues("sm.coordination.type=local", "sm.coordination.jdbc.initialize-schema=never");
+		fenced.withBean(DataSource.class, this::dataSource)
+			.run((context) -> assertThatThrownBy(() -> context.getBean(FencedTransactions.class))
+				.hasStackTraceContaining("StartFailureException: Fenced transactions"));
+		DataSource readOnly = mock(DataSource.class, RETURNS_DEEP_STUBS);
+		given(readOnly.getConnection().isReadOnly()).willReturn(true);
+		fenced.withBean(DataSource.class, () -> readOnly)
+			.run((context) -> assertThatThrownBy(() -> context.getBean(FencedTransactions.class))
+				.hasStackTraceContaining("is read-only"));
 	}
 
 	@Test

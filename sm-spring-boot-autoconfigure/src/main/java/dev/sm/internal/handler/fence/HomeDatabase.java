@@ -90,6 +90,11 @@ final class HomeDatabase {
 			if (connection == null) {
 				return null;
 			}
+			if (connection.isReadOnly()) {
+				throw new IllegalStateException(
+						"fenced transactions and durable states write, but the DataSource is read-only; "
+								+ "remove a setting such as 'spring.datasource.hikari.read-only'");
+			}
 			schema.prepare(connection, Schema.Script.FENCE);
 			return new HomeDatabase(dataSource, epochs, timeout);
 		}
