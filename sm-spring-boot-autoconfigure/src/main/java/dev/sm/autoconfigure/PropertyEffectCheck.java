@@ -202,12 +202,6 @@ final class PropertyEffectCheck implements SmartInitializingSingleton {
 				this.changed.report(WARN, ofNode, "zone", reason, fix);
 			}
 			checkZone(ofNode, "zone");
-			// on a ring, the index decides between nodes that have the same point
-			if (pool.continuum().equals("weighted")) {
-				this.changed.report(WARN, ofNode, "index", "the algorithm 'weighted' does not number its nodes",
-						"Keep it if the pool is in use or will migrate to one that does. Otherwise set '" + prefix
-								+ "continuum'");
-			}
 			if ((hasScheme(node, "redis:") || hasScheme(node, "redis-sentinel:"))
 					&& node.readFrom().stream().noneMatch((url) -> url.contains("rediss"))) {
 				this.changed.report(FAIL, ofNode, "ssl", "the URL of the node does not use TLS",

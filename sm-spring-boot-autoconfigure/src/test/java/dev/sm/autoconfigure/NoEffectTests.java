@@ -213,7 +213,7 @@ class NoEffectTests {
 	void harmlessLeftoversAreWarnings(CapturedOutput output) {
 		List<String> properties = List.of("sm.console.read-only=false", "sm.shards.refresh-interval=1s",
 				"sm.routing.forward.timeout=1s", "sm.coordination.jdbc.table-prefix=A_",
-				POOL + "near-cache.max-entries=5", POOL + "nodes.n.zone=a", POOL + "nodes.n.index=0");
+				POOL + "near-cache.max-entries=5", POOL + "nodes.n.zone=a");
 		with("sm.coordination.type=local " + String.join(" ", properties)).withBean(Snapshots.class)
 			.withBean(CronWithUnit.class)
 			.withClassLoader(new FilteredClassLoader("org.springframework.web"))
