@@ -54,8 +54,6 @@ public final class ConsoleBroadcaster extends UnpausedLifecycle implements Smart
 
 	private Frame frame = Frame.NOTHING;
 
-	private volatile boolean stopped;
-
 	/**
 	 * @param hello the first message to a browser, for JSON
 	 */
@@ -100,9 +98,9 @@ public final class ConsoleBroadcaster extends UnpausedLifecycle implements Smart
 	SseEmitter open() {
 		SseEmitter viewer = new SseEmitter(0L);
 		this.viewers.add(viewer);
-		if (this.viewers.size() > MAX_VIEWERS || this.stopped) {
+		if (this.viewers.size() > MAX_VIEWERS || isStopped()) {
 			this.viewers.remove(viewer);
-			throw RequestFailedException.unavailable(this.stopped ? "the application is stopping"
+			throw RequestFailedException.unavailable(isStopped() ? "the application is stopping"
 					: "at most " + MAX_VIEWERS + " browsers can use the console at the same time");
 		}
 		viewer.onCompletion(() -> this.viewers.remove(viewer));
@@ -153,17 +151,10 @@ public final class ConsoleBroadcaster extends UnpausedLifecycle implements Smart
 		}
 	}
 
-	@Override
-	public void start() {
-		super.start();
-		this.stopped = false;
-	}
-
 	/** Ends all streams, because the web server would wait for them. */
 	@Override
 	public void stop() {
 		super.stop();
-		this.stopped = true;
 		this.viewers.clear();
 		synchronized (this.frameLock) {
 			this.frameLock.notifyAll();

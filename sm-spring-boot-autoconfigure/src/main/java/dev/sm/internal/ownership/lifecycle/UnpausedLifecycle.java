@@ -8,26 +8,37 @@ import org.springframework.context.SmartLifecycle;
  */
 public abstract class UnpausedLifecycle implements SmartLifecycle {
 
-	private volatile boolean running;
+	private volatile State state = State.NEW;
 
 	@Override
 	public void start() {
-		this.running = true;
+		this.state = State.RUNNING;
 	}
 
 	@Override
 	public void stop() {
-		this.running = false;
+		this.state = State.STOPPED;
 	}
 
 	@Override
 	public final boolean isRunning() {
-		return this.running;
+		return this.state == State.RUNNING;
+	}
+
+	/** False before the first start, when the web server may take requests already. */
+	protected final boolean isStopped() {
+		return this.state == State.STOPPED;
 	}
 
 	@Override
 	public final boolean isPauseable() {
 		return false;
+	}
+
+	private enum State {
+
+		NEW, RUNNING, STOPPED
+
 	}
 
 }

@@ -30,8 +30,6 @@ public final class KeyWatches extends UnpausedLifecycle {
 	/** Threads that write to clients, at most one for each. */
 	private final ExecutorService writers = Executors.newCachedThreadPool(DaemonThreads.named("sm-raft-http-watch"));
 
-	private volatile boolean stopped;
-
 	public KeyWatches(CoordinationStore store) {
 		this.store = store;
 	}
@@ -45,9 +43,9 @@ public final class KeyWatches extends UnpausedLifecycle {
 		KeyWatch watch = new KeyWatch(this.writers, this.open::remove);
 		this.open.add(watch);
 		try {
-			if (this.stopped || this.open.size() > MAX_WATCHES) {
+			if (isStopped() || this.open.size() > MAX_WATCHES) {
 				throw new HttpFailure(HttpStatus.SERVICE_UNAVAILABLE,
-						this.stopped ? "the application is stopping" : "there are " + MAX_WATCHES + " watches already");
+						isStopped() ? "the application is stopping" : "there are " + MAX_WATCHES + " watches already");
 			}
 			long from;
 			if (seen != null) {
@@ -67,17 +65,10 @@ public final class KeyWatches extends UnpausedLifecycle {
 		return watch.emitter();
 	}
 
-	@Override
-	public void start() {
-		super.start();
-		this.stopped = false;
-	}
-
 	/** Ends all streams, because the web server would wait for them. */
 	@Override
 	public void stop() {
 		super.stop();
-		this.stopped = true;
 		this.open.forEach((watch) -> watch.onGap("the application is stopping"));
 	}
 
