@@ -10,6 +10,7 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.jdbc.JdbcCoordinationStore;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.lifecycle.TestMode;
 import dev.sm.internal.schema.Schema;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +20,10 @@ import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /** Configuration of coordination through a relational database. */
@@ -33,12 +36,20 @@ class JdbcCoordinationConfiguration {
 	private static final String DATA_SOURCE = "sm.coordination.jdbc.data-source";
 
 	@Bean(destroyMethod = "close")
-	JdbcCoordinationStore smCoordinationStore(SmProperties properties, Schema schema, ListableBeanFactory beans) {
+	JdbcCoordinationStore smCoordinationStore(SmProperties properties, Schema schema, ListableBeanFactory beans,
+			Environment environment) {
 		CoordinationProperties coordination = properties.coordination();
 		CoordinationProperties.Jdbc jdbc = coordination.jdbc();
 		DataSource dataSource = dataSource(beans, jdbc.dataSource());
 		if (TestMode.of(beans) == TestMode.NONE
 				&& LocalCoordinationConfiguration.urls(dataSource).anyMatch((url) -> url.startsWith("jdbc:h2:mem:"))) {
+			CloudPlatform platform = CloudPlatform.getActive(environment);
+			if (platform != null && platform != CloudPlatform.NONE) {
+				throw new StartFailureException("The application runs on the cloud platform " + platform
+						+ ", and the coordination database is in the memory of this JVM. Every instance would own all shards.",
+						"Set 'spring.datasource.url' to a shared database, or 'sm.coordination.type' to local if there is only one instance.",
+						null);
+			}
 			LoggerFactory.getLogger(JdbcCoordinationConfiguration.class)
 				.warn("The coordination database is in the memory of this JVM, so every instance owns all shards. "
 						+ "Set 'spring.datasource.url' to a shared database before you start a second instance.");

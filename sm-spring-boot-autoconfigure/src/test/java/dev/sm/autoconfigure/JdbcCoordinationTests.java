@@ -76,6 +76,8 @@ class JdbcCoordinationTests {
 	@Test
 	void databaseInMemoryIsReportedAsNotShared(CapturedOutput output) {
 		this.runner.run((context) -> assertThat(output).contains("is in the memory of this JVM"));
+		this.runner.withPropertyValues("spring.main.cloud-platform=kubernetes")
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("is in the memory of this JVM"));
 	}
 
 	// https://github.com/lukas-krecan/ShedLock/issues/1642
