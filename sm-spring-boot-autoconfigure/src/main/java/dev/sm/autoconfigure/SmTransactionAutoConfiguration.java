@@ -90,7 +90,11 @@ public final class SmTransactionAutoConfiguration {
 	DurableStates smDurableStates(Fence fence, Schema schema, KeyShards shards, ListableBeanFactory beans) {
 		// in tests, other contexts and scripts change the table too
 		long heap = (TestMode.of(beans) == TestMode.NONE) ? Runtime.getRuntime().maxMemory() / 8 : 0;
-		return new DurableStates(fence.transactions(), schema, shards::require, heap);
+		DurableStates states = new DurableStates(fence.transactions(), schema, shards::require, heap);
+		if (heap > 0) {
+			states.watchFence(shards.service());
+		}
+		return states;
 	}
 
 	/** Writes each new epoch to the table before the shard is added. */

@@ -26,6 +26,17 @@ public interface Tenure {
 		return null;
 	}
 
+	/**
+	 * Notes that a fence has a higher epoch. If the shard is still held, it is given up,
+	 * and assigned again.
+	 */
+	default void fencedOff() {
+	}
+
+	/** Runs an action, which must not block, at the first {@link #fencedOff()}. */
+	default void whenFencedOff(Runnable action) {
+	}
+
 	/** The name of its service in fences, if it has one; see {@link TestPrefix}. */
 	default @Nullable String fencedService() {
 		return null;

@@ -8,11 +8,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 import javax.sql.DataSource;
 
+import dev.sm.internal.concurrent.DaemonThreads;
 import dev.sm.internal.handler.fence.KeyedTable.RowKey;
 import dev.sm.internal.handler.fence.KeyedTable.Stored;
 import dev.sm.internal.handler.fence.LoadedValues.Access;
@@ -53,7 +57,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * </ul>
  * Thread-safe.
  */
-public final class DurableStates implements DefaultKeyedStates.Durable {
+public final class DurableStates implements DefaultKeyedStates.Durable, AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(DurableStates.class);
 
@@ -61,6 +65,11 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 
 	/** How long a read waits for a write whose outcome is unknown. */
 	private static final int SETTLE_SECONDS = 1;
+
+	private static final int WATCH_SECONDS = 5;
+
+	private final ScheduledExecutorService watch = Executors
+		.newSingleThreadScheduledExecutor(DaemonThreads.named("sm-fence"));
 
 	private final JdbcFencedTransactions fence;
 
@@ -112,6 +121,17 @@ public final class DurableStates implements DefaultKeyedStates.Durable {
 		this.owners = owners;
 		this.dataSource = dataSource;
 		this.memory = new LoadedValues(capacity);
+	}
+
+	/** Looks at the fence from now on, because a read from memory does not. */
+	public void watchFence(String service) {
+		this.watch.scheduleWithFixedDelay(() -> this.fence.compareEpochs(service), WATCH_SECONDS, WATCH_SECONDS,
+				TimeUnit.SECONDS);
+	}
+
+	@Override
+	public void close() {
+		this.watch.shutdown();
 	}
 
 	private static boolean routes(DataSource dataSource) {

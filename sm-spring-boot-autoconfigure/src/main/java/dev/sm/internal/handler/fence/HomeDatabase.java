@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -179,6 +180,30 @@ final class HomeDatabase {
 		catch (RuntimeException ex) {
 			logger.debug("Could not raise {} epochs together, so each is raised alone", shards.size(), ex);
 			shards.forEach((shard) -> this.raised.put(shard, false));
+		}
+	}
+
+	void compareEpochs(String service) {
+		List<Shard> held = this.raised.keySet()
+			.stream()
+			.filter((shard) -> shard.held() && Tenure.fencedService(shard).equals(service))
+			.toList();
+		if (held.isEmpty()) {
+			return;
+		}
+		Map<String, Long> stored = new HashMap<>();
+		try {
+			write((connection) -> this.epochs.list(connection, PortableName.of(service))
+				.forEach((row) -> stored.put(row.shard(), row.epoch())));
+		}
+		catch (RuntimeException ex) {
+			logger.debug("Could not read the epochs of service '{}'", service, ex);
+		}
+		for (Shard shard : held) {
+			if (stored.getOrDefault(PortableName.of(shard.id()), 0L) > shard.epoch()
+					&& shard instanceof Tenure tenure) {
+				tenure.fencedOff();
+			}
 		}
 	}
 

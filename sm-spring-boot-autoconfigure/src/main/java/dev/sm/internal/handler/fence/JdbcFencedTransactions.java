@@ -20,6 +20,7 @@ import javax.sql.DataSource;
 
 import dev.sm.internal.handler.fence.EpochTable.Row;
 import dev.sm.internal.handler.fence.OpenTransactions.Open;
+import dev.sm.internal.ownership.Tenure;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
@@ -227,6 +228,13 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 		return this.plainJdbc;
 	}
 
+	/** Tells the held shards of a service if the home database has a higher epoch. */
+	void compareEpochs(String service) {
+		if (this.home != null) {
+			this.home.compareEpochs(service);
+		}
+	}
+
 	boolean isRaisedAtHome(Shard shard) {
 		return this.home != null && this.home.isRaised(shard);
 	}
@@ -327,6 +335,9 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 		try {
 			if (latestOwner.holds()) {
 				return;
+			}
+			if (shard instanceof Tenure tenure) {
+				tenure.fencedOff();
 			}
 		}
 		catch (SQLException ex) {

@@ -326,6 +326,16 @@ final class LocalShard {
 		this.localShards.warn("the handler failed to add shard '" + this.id + "'. Retrying: " + error);
 	}
 
+	/** Releases the shard, unless that ownership is ending anyway. */
+	boolean giveUp(long epoch) {
+		if (this.shard == null || this.shard.epoch() != epoch || !this.shard.owned() || !stays(this.shard)) {
+			return false;
+		}
+		this.failed = true;
+		this.shard.release();
+		return true;
+	}
+
 	private void quarantine(String reason, long now) {
 		if (this.failed) {
 			return;

@@ -50,6 +50,9 @@ public final class LocalShards {
 
 	private static final Duration URGENT_STATUS_DELAY_PER_SHARD = Duration.ofNanos(5_000);
 
+	/** Limits how fast two copies of an application take a fence from each other. */
+	private static final Duration FENCED_OFF_QUARANTINE = Duration.ofSeconds(1);
+
 	private final HandlerRetrySettings settings;
 
 	private final SafetyInvariants rules;
@@ -183,6 +186,21 @@ public final class LocalShards {
 		LocalShard local = this.localShards.get(id);
 		if (local != null) {
 			local.quiesced(epoch);
+			activate(local);
+		}
+	}
+
+	/**
+	 * Gives up a shard whose fence is ahead. Only the controller gives it a new epoch,
+	 * which is above the clock. So a former owner gains nothing.
+	 */
+	public void fencedOff(String id, long epoch, long now) {
+		LocalShard local = this.localShards.get(id);
+		if (local != null && local.giveUp(epoch)) {
+			this.quarantines.begin(id, "the database has a higher epoch, so another instance has added it. "
+					+ "Give all copies of the application on this database the same coordination store and 'sm.coordination.prefix'",
+					FENCED_OFF_QUARANTINE.toNanos(), now);
+			urgent();
 			activate(local);
 		}
 	}

@@ -45,6 +45,8 @@ final class OwnedShard implements CountedShard, Tenure {
 
 	private final CompletableFuture<Boolean> acceptance = new CompletableFuture<>();
 
+	private final CompletableFuture<Boolean> fencedOff = new CompletableFuture<>();
+
 	/**
 	 * Creates a shard.
 	 * @param session the session that limits the ownership, or {@code null} if the shard
@@ -94,6 +96,16 @@ final class OwnedShard implements CountedShard, Tenure {
 
 	void accept() {
 		this.acceptance.complete(true);
+	}
+
+	@Override
+	public void fencedOff() {
+		this.fencedOff.complete(true);
+	}
+
+	@Override
+	public void whenFencedOff(Runnable action) {
+		this.fencedOff.thenRun(action);
 	}
 
 	@Override

@@ -38,11 +38,15 @@ final class Quarantines {
 		if (this.quarantines.containsKey(id)) {
 			return false;
 		}
-		long time = this.settings.quarantine(this.failures.merge(id, 1, Integer::sum));
+		begin(id, reason, this.settings.quarantine(this.failures.merge(id, 1, Integer::sum)), now);
+		return true;
+	}
+
+	/** Starts a quarantine that lasts a given time, in nanoseconds. */
+	void begin(String id, String reason, long time, long now) {
 		this.quarantines.put(id, new Quarantine(DocumentCodec.reason(reason), now + time));
 		this.out
 			.warn("shard '" + id + "' is quarantined here for " + Duration.ofNanos(time).toSeconds() + " s: " + reason);
-		return true;
 	}
 
 	/** Notes that the handler has added a shard, which ends its series of failures. */

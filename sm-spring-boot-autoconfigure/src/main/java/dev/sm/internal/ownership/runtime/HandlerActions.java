@@ -14,6 +14,7 @@ import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.coordination.session.SessionValidity;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.Tenure;
 import dev.sm.internal.ownership.state.ServiceAction;
 import dev.sm.internal.ownership.state.ServiceEvent;
 import dev.sm.shard.Shard;
@@ -99,6 +100,10 @@ final class HandlerActions {
 	private void invoke(ServiceAction.Invoke action) {
 		if (action.deferrable() && action.shard().held() && defers(action)) {
 			return;
+		}
+		Shard shard = action.shard();
+		if (action.call() == ServiceAction.Call.ADD && shard instanceof Tenure tenure) {
+			tenure.whenFencedOff(() -> this.post.accept(new ServiceEvent.FencedOff(shard.id(), shard.epoch())));
 		}
 		Invocation invocation = new Invocation(action, this.callback, this.shards,
 				(error) -> failed(action.call().name(), action.shard(), error),

@@ -194,6 +194,9 @@ public final class OwnershipStateMachine {
 		else if (event instanceof ServiceEvent.Quiesced quiesced && this.participant != null) {
 			this.participant.localShards().quiesced(quiesced.shardId(), quiesced.epoch());
 		}
+		else if (event instanceof ServiceEvent.FencedOff fenced && this.participant != null) {
+			this.participant.localShards().fencedOff(fenced.shardId(), fenced.epoch(), now);
+		}
 		else if (event instanceof ServiceEvent.LoadsMeasured measured && this.participant != null) {
 			this.participant.localShards().loads(measured.loads(), now);
 		}

@@ -111,6 +111,10 @@ public sealed interface ServiceEvent {
 	record Quiesced(String shardId, long epoch) implements ServiceEvent {
 	}
 
+	/** Event for a fence that has a higher epoch than the owner of a shard. */
+	record FencedOff(String shardId, long epoch) implements ServiceEvent {
+	}
+
 	/** Response to {@link ServiceAction.MeasureLoads}. */
 	record LoadsMeasured(Map<String, ShardLoad> loads) implements ServiceEvent {
 

@@ -2,6 +2,7 @@ package dev.sm.internal.handler.fence;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 
 import javax.sql.DataSource;
 
@@ -16,7 +17,9 @@ import dev.sm.state.KeyedStates;
 import dev.sm.testkit.SimulatedCluster;
 import dev.sm.testkit.SimulatedParticipant;
 import dev.sm.testkit.SmTest;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -66,6 +69,32 @@ class DurableApplicationTests {
 		assertThat(output).doesNotContain("has no name");
 		unnamed.run((context) -> assertThat(context).hasNotFailed());
 		assertThat(output).contains("so the durable state 'visits'", "so its state in", "'sm.service=application'");
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void writerRecoversFromACopyWithAnotherStore(CapturedOutput output) {
+		afterStrayCopy("writer", (visits) -> visits.add("ada"), 3);
+		assertThat(output).contains("the database has a higher epoch");
+	}
+
+	@Test
+	@Tag("full")
+	void readerRecoversFromACopyWithAnotherStore() {
+		afterStrayCopy("reader", (visits) -> visits.visits.get("ada"), 2);
+	}
+
+	private void afterStrayCopy(String service, Function<Visits, Integer> use, int expected) {
+		ApplicationContextRunner copy = this.runner.withUserConfiguration(Database.class)
+			.withPropertyValues("sm.shards.count=1", "sm.service=" + service);
+		ConditionFactory held = await().atMost(Duration.ofSeconds(30)).ignoreException(ShardNotHeldException.class);
+		copy.run((owner) -> {
+			Visits visits = owner.getBean(Visits.class);
+			held.until(() -> visits.add("ada") == 1);
+			copy.withPropertyValues("sm.coordination.prefix=/stray")
+				.run((stray) -> held.until(() -> stray.getBean(Visits.class).add("ada") == 2));
+			assertThat(held.until(() -> use.apply(visits), (value) -> value > 1)).isEqualTo(expected);
+		});
 	}
 
 	@Test
