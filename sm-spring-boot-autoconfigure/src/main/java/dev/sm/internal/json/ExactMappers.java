@@ -1,6 +1,7 @@
 package dev.sm.internal.json;
 
 import java.sql.Timestamp;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -15,8 +16,10 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.deser.std.StdScalarDeserializer;
@@ -43,6 +46,9 @@ public final class ExactMappers {
 			.addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class)
 				// Jackson cuts a timestamp to milliseconds
 				.addSerializer(Timestamp.class, new TimestampSerializer())
+				.addKeySerializer(Date.class, new DateKeySerializer())
+				.addKeyDeserializer(Date.class, new DateKeyDeserializer())
+				.addKeyDeserializer(Timestamp.class, new TimestampKeyDeserializer())
 				.addDeserializer(Date.class, new DateDeserializer())
 				.addDeserializer(Timestamp.class, new TimestampDeserializer()))
 			.changeDefaultVisibility((visibility) -> visibility.withFieldVisibility(Visibility.ANY))
@@ -82,6 +88,49 @@ public final class ExactMappers {
 		public Date deserialize(JsonParser json, DeserializationContext context) {
 			return NINE_DIGITS.matcher(json.getValueAsString("")).find() ? context.readValue(json, Timestamp.class)
 					: _parseDate(json, context);
+		}
+
+	}
+
+	private static final class DateKeySerializer extends ValueSerializer<Date> {
+
+		@Override
+		public void serialize(Date key, JsonGenerator json, SerializationContext context) {
+			if (key instanceof Timestamp time) {
+				json.writeName(TimestampSerializer.NINE_DIGITS.format(time.toInstant()));
+			}
+			else {
+				context.defaultSerializeDateKey(key, json);
+			}
+		}
+
+	}
+
+	private static final class DateKeyDeserializer extends KeyDeserializer {
+
+		@Override
+		public Object deserializeKey(String key, DeserializationContext context) {
+			try {
+				return DateDeserializer.NINE_DIGITS.matcher(key).find()
+						? new TimestampKeyDeserializer().deserializeKey(key, context) : context.parseDate(key);
+			}
+			catch (IllegalArgumentException ex) {
+				return context.handleWeirdKey(Date.class, key, "not a date");
+			}
+		}
+
+	}
+
+	private static final class TimestampKeyDeserializer extends KeyDeserializer {
+
+		@Override
+		public Object deserializeKey(String key, DeserializationContext context) {
+			try {
+				return Timestamp.from(Instant.parse(key));
+			}
+			catch (DateTimeException | IllegalArgumentException ex) {
+				return context.handleWeirdKey(Timestamp.class, key, "not a timestamp");
+			}
 		}
 
 	}

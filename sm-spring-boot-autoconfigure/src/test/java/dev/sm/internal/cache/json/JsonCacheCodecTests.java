@@ -72,6 +72,16 @@ class JsonCacheCodecTests {
 	}
 
 	@Test
+	void keepsTheNanosecondsOfAKey() {
+		record Series(Map<Timestamp, Integer> times, Map<Date, Integer> dates) {
+		}
+		Timestamp time = Timestamp.valueOf("2026-01-01 10:00:00.123456789");
+		Timestamp next = Timestamp.from(time.toInstant().plusNanos(1));
+		Series series = new Series(Map.of(time, 1, next, 2), Map.of(time, 1, next, 2, new Date(1), 3));
+		assertThat(this.codec.<Series>decode(this.codec.encode(series), Series.class)).isEqualTo(series);
+	}
+
+	@Test
 	void refusesAProxyOfSpring() {
 		Object proxy = new ProxyFactory(new Article()).getProxy();
 		assertRefused(proxy, Article.class, "its target");
