@@ -145,7 +145,8 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	 * without keys) to 1000000.
 	 * @param label Name of the node in the hash function. Its id by default.
 	 * @param index Position of the node, 0 or more, for algorithms that number their
-	 * nodes, such as jump.
+	 * nodes, such as jump. The algorithm weighted ignores it, but a pool that has
+	 * migrated to weighted must keep it.
 	 * @param username User name. Taken from the URL by default.
 	 * @param password Password. Taken from the URL by default.
 	 * @param ssl TLS settings.
