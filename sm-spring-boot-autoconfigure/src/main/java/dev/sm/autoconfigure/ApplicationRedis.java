@@ -21,8 +21,8 @@ final class ApplicationRedis {
 
 	private static final String BOOT = DataRedisConnectionDetails.class.getPackageName() + ".";
 
-	private static final List<String> CONNECTION_PROPERTIES = List.of("host", "port", "url", "password", "sentinel",
-			"cluster", "masterreplica");
+	private static final List<String> CONNECTION_PROPERTIES = List.of("host", "port", "url", "database", "password",
+			"sentinel", "cluster", "masterreplica");
 
 	private ApplicationRedis() {
 	}

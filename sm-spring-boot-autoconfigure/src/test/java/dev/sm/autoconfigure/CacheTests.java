@@ -23,6 +23,8 @@ import dev.sm.storage.NodeFactory;
 import dev.sm.storage.NodeStorage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -160,10 +162,11 @@ class CacheTests {
 			.run((context) -> assertThat(node(context.getBean(ShardedTemplates.class))).isEqualTo("memory"));
 	}
 
-	@Test
-	void usesTheRedisThatPropertiesConfigure() {
+	@ParameterizedTest
+	@ValueSource(strings = { "url=redis://127.0.0.1:1", "database=9999" })
+	void usesTheRedisThatPropertiesConfigure(String property) {
 		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
-			.withPropertyValues("spring.data.redis.url=redis://127.0.0.1:1")
+			.withPropertyValues("spring.data.redis." + property)
 			.run((context) -> assertThat(node(context.getBean(ShardedTemplates.class))).isEqualTo("redis"));
 	}
 
