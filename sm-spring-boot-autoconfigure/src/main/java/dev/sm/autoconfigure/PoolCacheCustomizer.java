@@ -113,7 +113,6 @@ final class PoolCacheCustomizer implements RedisCacheManagerBuilderCustomizer,
 	public void afterSingletonsInstantiated() {
 		// a wrong name of a pool fails the start
 		this.pools.obtain();
-		this.beans.getBeanProvider(DefaultPool.class).forEach(DefaultPool::check);
 		// this creates lazy managers too
 		Map<String, CacheManager> managers = this.beans.getBeansOfType(CacheManager.class);
 		if (this.injected || managers.values().stream().anyMatch(NoOpCacheManager.class::isInstance)) {

@@ -60,7 +60,8 @@ final class PoolsFactory {
 		return new Pools(settings(),
 				new PoolCoordination(this.store, coordination.prefix(), this.shared, coordination.startTimeout(),
 						this.context.getEnvironment().getProperty("spring.application.name", "application"),
-						participantId, coordination.sessionTtl()),
+						this.properties.determineService(this.context.getEnvironment()), participantId,
+						coordination.sessionTtl()),
 				components());
 	}
 
@@ -81,6 +82,10 @@ final class PoolsFactory {
 			.flatMap((pool) -> pool.settings().stream())
 			.findFirst();
 		if (onServer.isPresent()) {
+			// later, the console may ask for a pool that the application does not use
+			if (!this.context.isRunning()) {
+				all(DefaultPool.class).forEach(DefaultPool::check);
+			}
 			return List.of(onServer.get());
 		}
 		// instances that share a store or a Redis would each have their own pool in

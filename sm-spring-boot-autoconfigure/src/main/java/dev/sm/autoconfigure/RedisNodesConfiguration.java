@@ -23,6 +23,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
  * Configuration of Redis nodes, and of the default pool on the application's own Redis.
@@ -72,8 +73,13 @@ class RedisNodesConfiguration {
 			// zero means no timeout, but a pool always has one
 			Map<String, Duration> properties = (timeout.toMillis() > 0) ? Map.of("timeout", timeout) : Map.of();
 			RedisConnectionFactory redis = this.factory.get();
-			return (redis != null && RedisNodeFactory.supports(redis))
-					? Optional.of(PoolSettingsMapper.defaultPool("redis", SCHEME + ":", properties)) : Optional.empty();
+			return (redis instanceof LettuceConnectionFactory lettuce && RedisNodeFactory.supports(redis))
+					? Optional.of(PoolSettingsMapper.defaultPool("redis", url(lettuce), properties)) : Optional.empty();
+		}
+
+		/** Instances only compare it. The factory makes the connections. */
+		private static String url(LettuceConnectionFactory redis) {
+			return SCHEME + "://" + redis.getHostName() + ":" + redis.getPort() + "/" + redis.getDatabase();
 		}
 
 		@Override

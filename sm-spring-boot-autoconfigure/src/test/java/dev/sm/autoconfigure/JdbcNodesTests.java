@@ -5,6 +5,7 @@ import java.util.UUID;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.cache.NodeCallback;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.ShardedTemplates;
 import dev.sm.internal.operations.diagnostics.MissingClientException;
 import dev.sm.internal.storage.jdbc.JdbcNodeFactory;
 import org.junit.jupiter.api.Tag;
@@ -58,6 +59,8 @@ class JdbcNodesTests {
 		String script = "dev/sm/storage/jdbc/schema-h2.sql";
 		noTables.run((context) -> assertThat(context).hasNotFailed());
 		user.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(script));
+		noTables.withBean(PoolsUser.class)
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(script));
 		noTables.withPropertyValues("sm.cache.spring.enabled=true")
 			.withUserConfiguration(Caching.class)
 			.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class, CacheAutoConfiguration.class))
@@ -90,6 +93,9 @@ class JdbcNodesTests {
 		this.runner.withClassLoader(new FilteredClassLoader("com.zaxxer.hikari", "org.springframework.jdbc"))
 			.withPropertyValues("sm.cache.pools.p.nodes.n1.url=memory:")
 			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(JdbcNodeFactory.class));
+	}
+
+	record PoolsUser(ShardedTemplates pools) {
 	}
 
 	record CacheUser(ShardedTemplate cache) {

@@ -117,7 +117,7 @@ public final class PoolsBuilder {
 		all.add(new MemoryNodeFactory());
 		return new Pools(this.settings,
 				new PoolCoordination(this.store, this.prefix, true, this.startTimeout, this.application,
-						this.participant, this.sessionTtl),
+						this.application, this.participant, this.sessionTtl),
 				new PoolComponents(all, List.of(), this.codec, this.listener, this.near, NodeDecorator.NONE,
 						this.loadExecutor, this.zone, this.clock));
 	}

@@ -13,8 +13,9 @@ import dev.sm.coordination.CoordinationStore;
  * migrations
  * @param startTimeout how long the start waits for the store
  * @param application the name of this application
+ * @param service the name that the instances of this application share
  */
 public record PoolCoordination(CoordinationStore store, String prefix, boolean shared, Duration startTimeout,
-		String application, String participantId, Duration sessionTtl) {
+		String application, String service, String participantId, Duration sessionTtl) {
 
 }

@@ -73,10 +73,15 @@ final class PoolFactory {
 	}
 
 	Pool create(PoolSettings settings) {
+		if (this.coordination.shared()) {
+			PoolInstances instances = new PoolInstances(settings, this.coordination);
+			instances.check();
+			this.runtime.addListener(instances);
+		}
 		return (settings.type() == PoolSettings.Type.REPLICATED) ? replicated(settings) : sharded(settings);
 	}
 
-	/** Every node has every key, so nothing migrates and the store is not needed. */
+	/** Every node has every key, so nothing migrates. */
 	private Pool replicated(PoolSettings settings) {
 		Map<String, Integer> weights = InitialWeights.configured(settings);
 		Continuum continuum = this.factory.continuum(settings, weights);

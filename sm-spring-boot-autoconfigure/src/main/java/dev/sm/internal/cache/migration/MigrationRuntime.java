@@ -71,6 +71,10 @@ public final class MigrationRuntime implements AutoCloseable {
 		guard.participant.complete(participant);
 	}
 
+	public void addListener(MembershipListener listener) {
+		this.sessions.addListener(listener);
+	}
+
 	public void start() {
 		this.participants.values().forEach(MigrationParticipant::start);
 		this.sessions.addListener(new MembershipListener() {

@@ -62,7 +62,7 @@ public final class PlacementDocument {
 		return differences;
 	}
 
-	private static Map<String, String> values(String text) {
+	public static Map<String, String> values(String text) {
 		Map<String, String> values = new TreeMap<>();
 		for (String line : text.split("\n", -1)) {
 			int equals = line.indexOf('=');

@@ -54,6 +54,13 @@ public record PoolNames(String root, String encoded) {
 		return Keys.child(this.root, "application");
 	}
 
+	/**
+	 * Returns the key prefix under which the instances of a service describe the pool.
+	 */
+	public String instances(String service) {
+		return Keys.child(Keys.child(this.root, "instances"), service);
+	}
+
 	/** Returns the key of the migration's phase. */
 	public String phase() {
 		return Keys.child(this.root, "phase");

@@ -1,6 +1,8 @@
 package dev.sm.internal.cache.bootstrap;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import dev.sm.cache.Placement;
@@ -12,14 +14,21 @@ import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettingsBuilder;
+import dev.sm.internal.cache.PoolsBuilder;
 import dev.sm.internal.cache.ScriptedNodes;
 import dev.sm.internal.cache.SwitchedNodes;
 import dev.sm.internal.cache.TestPools;
+import dev.sm.internal.cache.topology.PoolNames;
+import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.storage.InvalidNodeException;
 import dev.sm.storage.NodeCommand;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -32,6 +41,8 @@ import static org.awaitility.Awaitility.await;
  */
 class PoolsTests {
 
+	private static final LocalCoordinationStore STORE = LocalCoordinationStore.shared("test-pools");
+
 	@Test
 	void poolsAreFoundByName() {
 		PoolSettings other = PoolSettingsBuilder.named("other")
@@ -43,6 +54,44 @@ class PoolsTests {
 			assertThatIllegalArgumentException().isThrownBy(() -> pools.get("nobody"))
 				.withMessageContainingAll("'nobody'", "other, p");
 		}
+	}
+
+	@Test
+	void anotherPrefixOrTypeIsRefusedWhileAnInstanceRuns() {
+		String prefix = "/" + UUID.randomUUID();
+		PoolSettings changed = TestPools.memory(1);
+		try (Pools first = instance(prefix, TestPools.memory(1, (pool) -> pool.keyPrefix("app|"))).build()) {
+			awaitDescribed(prefix, first);
+			for (PoolSettings other : List.of(changed,
+					TestPools.memory(1, (pool) -> pool.keyPrefix("app|").type(PoolSettings.Type.REPLICATED)))) {
+				assertThatExceptionOfType(InvalidPoolException.class).isThrownBy(instance(prefix, other)::build)
+					.withMessageContaining("sharded with key-prefix 'app|' on [n1] in the running instance");
+			}
+			instance(prefix, changed).application("other").build().close();
+		}
+		instance(prefix, changed).build().close();
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void anotherAddressOfANodeIsLogged(CapturedOutput output) {
+		String prefix = "/" + UUID.randomUUID();
+		String url = "memory:" + UUID.randomUUID();
+		try (Pools first = instance(prefix, TestPools.settings(List.of(url, "memory:"), (pool) -> pool)).build();
+				Pools second = instance(prefix, TestPools.settings(List.of(url, "memory:moved"), (pool) -> pool))
+					.build()) {
+			assertThat(second.names()).isEqualTo(first.names());
+			await().untilAsserted(() -> assertThat(output).contains("other addresses for [n2]"));
+		}
+	}
+
+	private static PoolsBuilder instance(String prefix, PoolSettings pool) {
+		return TestPools.builder().coordinationStore(STORE, prefix, Duration.ofSeconds(10)).pools(List.of(pool));
+	}
+
+	private static void awaitDescribed(String prefix, Pools pools) {
+		String root = PoolNames.of(prefix, pools.names().iterator().next()).instances("application");
+		await().until(() -> !STORE.list(root).toCompletableFuture().join().entries().isEmpty());
 	}
 
 	@Test

@@ -12,6 +12,7 @@ import dev.sm.coordination.CommitResult;
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
+import dev.sm.coordination.Keys;
 import dev.sm.coordination.Operation;
 import dev.sm.coordination.Session;
 import dev.sm.coordination.Snapshot;
@@ -179,7 +180,8 @@ class StoredWeightsTests {
 
 		@Override
 		public CompletionStage<Snapshot> list(String prefix) {
-			return CompletableFuture.completedFuture(new Snapshot(2, List.copyOf(this.entries.values())));
+			return CompletableFuture.completedFuture(new Snapshot(2,
+					this.entries.values().stream().filter((entry) -> Keys.covers(prefix, entry.key())).toList()));
 		}
 
 		@Override

@@ -1,0 +1,146 @@
+package dev.sm.internal.cache.bootstrap;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+import dev.sm.coordination.CoordinationException;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.Entry;
+import dev.sm.coordination.Keys;
+import dev.sm.coordination.Transaction;
+import dev.sm.internal.cache.InvalidPoolException;
+import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.migration.PlacementDocument;
+import dev.sm.internal.cache.topology.PoolNames;
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.coordination.session.BlockingStore;
+import dev.sm.internal.coordination.session.MembershipListener;
+import dev.sm.internal.coordination.session.SessionValidity;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares a pool with the pool of that name in the other running instances of the
+ * application. Each instance describes its pool in the store, for as long as its session
+ * lasts.
+ */
+final class PoolInstances implements MembershipListener {
+
+	private static final Logger logger = LoggerFactory.getLogger(PoolInstances.class);
+
+	private final PoolSettings settings;
+
+	private final PoolCoordination coordination;
+
+	private final String root;
+
+	private final String key;
+
+	PoolInstances(PoolSettings settings, PoolCoordination coordination) {
+		this.settings = settings;
+		this.coordination = coordination;
+		this.root = PoolNames.of(coordination.prefix(), settings.name()).instances(coordination.service());
+		this.key = Keys.child(this.root, UUID.randomUUID().toString());
+	}
+
+	/** Call it before the pool leaves anything in the store or on its nodes. */
+	void check() {
+		BlockingStore store = BlockingStore.retrying(this.coordination.store(), this.coordination.startTimeout(),
+				(reason, cause) -> new CoordinationException("could not read the weights of pools: " + reason, cause));
+		for (Entry entry : store.list(this.root).entries()) {
+			Map<String, String> other = PlacementDocument.values(entry.value());
+			if (isAnotherPool(other)) {
+				throw new InvalidPoolException(this.settings.name(), difference(other), "Configure 'sm.cache.pools."
+						+ this.settings.name() + "' like the running instance. Without it, adding"
+						+ " 'spring.data.redis' moves the default pool to Redis. To change the pool on purpose, stop all"
+						+ " instances first (after a crash, wait for 'sm.coordination.session-ttl'), or configure it under"
+						+ " a new name, as in 'sm.cache.pools.NEW.nodes.n1.url'. Its values do not move.");
+			}
+		}
+	}
+
+	/** Compares again, because another instance may have started at the same time. */
+	@Override
+	public void began(SessionValidity session) {
+		if (!session.validAt(System.nanoTime())) {
+			return;
+		}
+		CoordinationStore store = this.coordination.store();
+		Futures.send(() -> store.commit(Transaction.builder().put(this.key, document(), session.id()).build()))
+			.thenCompose((written) -> store.list(this.root))
+			.whenComplete((all, failure) -> {
+				if (failure != null) {
+					CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> began(session));
+					return;
+				}
+				all.entries()
+					.stream()
+					.map((entry) -> PlacementDocument.values(entry.value()))
+					.filter((other) -> isAnotherPool(other) || hasOtherServers(other))
+					.findFirst()
+					.ifPresent((other) -> logger.warn("Pool '{}': {}. Configure all instances alike",
+							this.settings.name(), difference(other)));
+			});
+	}
+
+	private boolean isAnotherPool(Map<String, String> other) {
+		return !Objects.equals(other.get("pool"), PlacementDocument.values(document()).get("pool"));
+	}
+
+	/**
+	 * No reason to refuse: a server may have two addresses, or replace a dead one. The
+	 * stored weights decide which nodes a sharded pool must have.
+	 */
+	private boolean hasOtherServers(Map<String, String> other) {
+		return !moved(other).isEmpty()
+				|| (this.settings.type() == PoolSettings.Type.REPLICATED && !nodes().equals(other.get("nodes")));
+	}
+
+	private List<String> moved(Map<String, String> other) {
+		return this.settings.nodes()
+			.stream()
+			.filter((node) -> !address(node).equals(other.getOrDefault("node." + node.id(), address(node))))
+			.map(NodeSettings::id)
+			.toList();
+	}
+
+	private String difference(Map<String, String> other) {
+		List<String> moved = moved(other);
+		return "it is " + pool() + " on the nodes " + nodes() + " here, and " + other.get("pool") + " on "
+				+ other.get("nodes") + " in the running instance '" + other.get("instance") + "'"
+				+ (moved.isEmpty() ? "" : ", which has other addresses for " + moved)
+				+ ". The two can see different values";
+	}
+
+	private String document() {
+		return "sm-pool-instance 1\ninstance=" + this.coordination.participantId() + "\npool=" + pool() + "\nnodes="
+				+ nodes()
+				+ this.settings.nodes()
+					.stream()
+					.map((node) -> "\nnode." + node.id() + "=" + address(node))
+					.collect(Collectors.joining());
+	}
+
+	/** Other releases compare this text, so it must not change. */
+	private String pool() {
+		return this.settings.type().name().toLowerCase(Locale.ROOT) + " with key-prefix '" + this.settings.keyPrefix()
+				+ "'";
+	}
+
+	private String nodes() {
+		return this.settings.nodes().stream().map(NodeSettings::id).sorted().toList().toString();
+	}
+
+	/** Without login and options, and too short to reveal a password that remains. */
+	private static String address(NodeSettings node) {
+		return PoolNames.digest(node.url().replaceAll("(?<=//)[^/]*@|[?;][^#]*", "")).substring(0, 4);
+	}
+
+}
