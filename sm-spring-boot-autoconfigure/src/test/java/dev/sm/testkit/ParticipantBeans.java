@@ -186,6 +186,10 @@ final class ParticipantBeans implements AutoCloseable {
 		}
 		environment.setConversionService(new ApplicationConversionService());
 		this.context.getBeanFactory().setConversionService(environment.getConversionService());
+		this.context.setAllowCircularReferences(
+				environment.getProperty("spring.main.allow-circular-references", Boolean.class, false));
+		this.context.setAllowBeanDefinitionOverriding(
+				environment.getProperty("spring.main.allow-bean-definition-overriding", Boolean.class, false));
 	}
 
 	/** Registers a lazy bean that wins over one of the test's context. */

@@ -1,7 +1,5 @@
 package dev.sm.testkit;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -11,11 +9,16 @@ import org.springframework.transaction.support.SmartTransactionObject;
 @SuppressWarnings("serial")
 final class ResourcelessTransactionManager extends AbstractPlatformTransactionManager {
 
-	/** Whether the thread's transaction must roll back; unset without a transaction. */
-	private static final ThreadLocal<AtomicBoolean> current = new ThreadLocal<>();
+	/** Unset without a transaction. */
+	private static final ThreadLocal<State> current = new ThreadLocal<>();
 
 	ResourcelessTransactionManager() {
 		setNestedTransactionAllowed(true);
+	}
+
+	/** Spring calls a transaction active until its last listener has returned. */
+	static boolean hasEnded() {
+		return current.get() != null && current.get().ended;
 	}
 
 	@Override
@@ -35,7 +38,7 @@ final class ResourcelessTransactionManager extends AbstractPlatformTransactionMa
 
 	@Override
 	protected void doBegin(Object transaction, TransactionDefinition definition) {
-		current.set(new AtomicBoolean());
+		current.set(new State());
 	}
 
 	@Override
@@ -46,20 +49,22 @@ final class ResourcelessTransactionManager extends AbstractPlatformTransactionMa
 
 	@Override
 	protected void doResume(Object transaction, Object suspended) {
-		current.set((AtomicBoolean) suspended);
+		current.set((State) suspended);
 	}
 
 	@Override
 	protected void doCommit(DefaultTransactionStatus status) {
+		current.get().ended = true;
 	}
 
 	@Override
 	protected void doRollback(DefaultTransactionStatus status) {
+		current.get().ended = true;
 	}
 
 	@Override
 	protected void doSetRollbackOnly(DefaultTransactionStatus status) {
-		current.get().set(true);
+		current.get().rollbackOnly = true;
 	}
 
 	@Override
@@ -67,11 +72,19 @@ final class ResourcelessTransactionManager extends AbstractPlatformTransactionMa
 		current.set(((Transaction) transaction).outer());
 	}
 
-	private record Transaction(AtomicBoolean outer) implements SmartTransactionObject {
+	private static final class State {
+
+		private boolean rollbackOnly;
+
+		private boolean ended;
+
+	}
+
+	private record Transaction(State outer) implements SmartTransactionObject {
 
 		@Override
 		public boolean isRollbackOnly() {
-			return current.get() != null && current.get().get();
+			return current.get() != null && current.get().rollbackOnly;
 		}
 
 	}

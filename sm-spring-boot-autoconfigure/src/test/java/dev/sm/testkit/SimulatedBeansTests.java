@@ -32,6 +32,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.ApplicationContext;
@@ -45,10 +46,15 @@ import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import org.springframework.test.context.jdbc.Sql;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 /** Several services, events, the cache, and failures that must not go unnoticed. */
 class SimulatedBeansTests {
@@ -129,6 +135,40 @@ class SimulatedBeansTests {
 	}
 
 	@Test
+	void fenceAfterACommitNeedsANewTransaction() {
+		try (SimulatedCluster cluster = start(null, Devices.class, AfterCommit.class)) {
+			cluster.settle();
+			SimulatedParticipant owner = cluster.participant("p1");
+			Shard shard = owner.shard("b");
+			FencedTransactions fence = owner.bean(FencedTransactions.class);
+			TransactionTemplate fresh = new TransactionTemplate(owner.bean(PlatformTransactionManager.class));
+			fresh.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+			List<Throwable> thrown = new ArrayList<>();
+			Runnable listener = () -> {
+				thrown.add(catchThrowable(() -> fresh.executeWithoutResult((status) -> fence.join(shard))));
+				thrown.add(catchThrowable(() -> fence.join(shard)));
+			};
+			fence.run(shard, () -> owner.bean(AfterCommit.class).events().publishEvent(listener));
+			assertThat(thrown.get(0)).isNull();
+			assertThat(thrown.get(1)).hasMessageContaining("REQUIRES_NEW");
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { Circular.class, Overriding.class })
+	void beansThatSpringBootRefusesNeedItsProperties(Class<?> bean) {
+		ClusterBuilder builder = SimulatedCluster.builder().beans(null, Outbox.class, bean);
+		try (SimulatedCluster cluster = builder.build()) {
+			assertThatExceptionOfType(BeansException.class).isThrownBy(() -> cluster.start("p1"));
+		}
+		builder.properties("spring.main.allow-circular-references=true",
+				"spring.main.allow-bean-definition-overriding=true");
+		try (SimulatedCluster cluster = builder.build()) {
+			assertThat(cluster.start("p1").running()).isTrue();
+		}
+	}
+
+	@Test
 	void timeWithoutAnyParticipantFailsTheTest() {
 		SimulatedCluster cluster = SimulatedCluster.builder().beans(null, Outbox.class).build();
 		cluster.settle();
@@ -202,6 +242,32 @@ class SimulatedBeansTests {
 				assertThat(cluster.participant("p1").bean(Outbox.class).runs).isEqualTo(1 + minutes);
 			}
 
+		}
+
+	}
+
+	record AfterCommit(ApplicationEventPublisher events) {
+
+		@TransactionalEventListener
+		void on(Runnable work) {
+			work.run();
+		}
+
+	}
+
+	static class Circular {
+
+		@Autowired
+		Circular self;
+
+	}
+
+	@Import(Database.class)
+	static class Overriding {
+
+		@Bean("dataSource")
+		String other() {
+			return "other";
 		}
 
 	}

@@ -48,9 +48,11 @@ final class SimulatedTransactions implements FencedTransactions {
 
 	@Override
 	public void join(Shard shard) {
-		if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+		if (!TransactionSynchronizationManager.isActualTransactionActive()
+				|| ResourcelessTransactionManager.hasEnded()) {
 			throw new IllegalTransactionStateException("shard '" + shard.id() + "' needs an open transaction; "
-					+ "annotate the method with @Transactional, or use run(Shard, Runnable)");
+					+ "annotate the method with @Transactional, or use run(Shard, Runnable). "
+					+ "After a commit, use the propagation REQUIRES_NEW");
 		}
 		shard.requireHeld();
 		if (this.epochs.getOrDefault(List.of(shard.service(), shard.id()), 0L) > shard.epoch()) {
