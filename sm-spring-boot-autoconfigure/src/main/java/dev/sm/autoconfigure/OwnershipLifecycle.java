@@ -101,8 +101,11 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 			await(this.stopped);
 			this.stopping = false;
 		}
-		this.stopped = new CountDownLatch(1);
 		URI address = ParticipantAddress.of(this.properties.participant().address(), this.context.getEnvironment());
+		if (!this.test) {
+			new AddressCheck(this.properties, this.runtime, this.context).check(address);
+		}
+		this.stopped = new CountDownLatch(1);
 		this.states.repository().start();
 		this.states.serveAt(StatesConfiguration.source(address, this.context));
 		this.states.recordOwnersIn(this.runtime.store(), this.runtime.prefix());

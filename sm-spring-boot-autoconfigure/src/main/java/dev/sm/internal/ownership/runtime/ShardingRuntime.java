@@ -228,6 +228,10 @@ public final class ShardingRuntime implements AutoCloseable {
 		return !this.callbacks.isEmpty() || !this.demanded.isEmpty();
 	}
 
+	public synchronized boolean mayOwn(String service) {
+		return this.callbacks.containsKey(service) || this.demanded.contains(service);
+	}
+
 	private @Nullable Collection<ShardSpec> shards(String service) throws Exception {
 		ShardCallback callback = this.callbacks.get(service);
 		return (callback != null) ? callback.shards() : null;
