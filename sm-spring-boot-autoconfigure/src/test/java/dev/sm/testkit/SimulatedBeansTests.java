@@ -316,7 +316,8 @@ class SimulatedBeansTests {
 
 		@OnShardDrop
 		void drop(Shard shard) {
-			this.fence.call(shard, () -> null);
+			// wraps the refusal, as an application's code may do
+			CompletableFuture.runAsync(() -> this.fence.call(shard, () -> null), Runnable::run).join();
 		}
 
 	}

@@ -50,6 +50,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.Assert;
+import org.springframework.util.ExceptionTypeFilter;
 
 /**
  * A cluster in one thread and virtual time: the machines of production over a simulated
@@ -254,7 +255,8 @@ public final class SimulatedCluster implements AutoCloseable {
 	void failed(String participant, String what, Shard shard, Throwable error) {
 		boolean lost = shard != null && shard.epoch() > 0 && !shard.held();
 		// a fence that stops a former owner does its work
-		if (!lost || !(error instanceof ShardNotHeldException || error instanceof StaleEpochException)) {
+		if (!lost || !new ExceptionTypeFilter(List.of(ShardNotHeldException.class, StaleEpochException.class), null)
+			.match(error, true)) {
 			this.failures.add(new Failure(participant, what, (shard != null) ? shard.id() : null, error));
 		}
 	}
