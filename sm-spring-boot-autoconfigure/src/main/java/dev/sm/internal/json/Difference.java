@@ -43,7 +43,7 @@ import org.springframework.util.ReflectionUtils;
  * because {@code equals} may compare only an id. Its result names fields and types, and
  * never contents.
  */
-final class Difference {
+public final class Difference {
 
 	static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
 
@@ -324,7 +324,8 @@ final class Difference {
 				|| value instanceof PriorityBlockingQueue;
 	}
 
-	private static @Nullable Comparator<?> comparator(Object value) {
+	/** The comparator of a collection or map, also behind a wrapper of the JDK. */
+	public static @Nullable Comparator<?> comparator(Object value) {
 		if (value instanceof SortedMap<?, ?> map) {
 			return map.comparator();
 		}

@@ -77,12 +77,12 @@ public final class Fingerprint {
 		return hash[0];
 	}
 
-	static boolean isState(Field field) {
+	public static boolean isState(Field field) {
 		return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0 && !isGenerated(field)
 				&& field.trySetAccessible();
 	}
 
-	static boolean isOfJdk(Class<?> type) {
+	public static boolean isOfJdk(Class<?> type) {
 		return type.getName().startsWith("java.") || type.getName().startsWith("sun.");
 	}
 

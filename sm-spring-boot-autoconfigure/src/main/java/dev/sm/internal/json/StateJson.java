@@ -2,8 +2,6 @@ package dev.sm.internal.json;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
-import java.sql.Date;
-import java.sql.Time;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -14,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
@@ -57,7 +54,6 @@ import tools.jackson.databind.annotation.JsonNaming;
 import tools.jackson.databind.cfg.ConstructorDetector;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperConfig;
-import tools.jackson.databind.deser.std.FromStringDeserializer;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedMember;
@@ -67,7 +63,6 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleKeyDeserializers;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.ValueSerializerModifier;
-import tools.jackson.databind.ser.std.ToStringSerializer;
 import tools.jackson.databind.type.TypeFactory;
 
 import org.springframework.core.ResolvableType;
@@ -123,23 +118,10 @@ public final class StateJson {
 			.addModule(new SimpleModule("keys").setSerializerModifier(new KeyWriters())
 				.setKeyDeserializers(new KeyReaders()))
 			.addModule(new Conversions(StateJson::text).module())
-			// as instants, these would depend on the time zone of the reader
-			.addModule(asText(Date.class, Date::valueOf))
-			.addModule(asText(Time.class, Time::valueOf))
 			.enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
 			// another release may have more fields, but must not round one
 			.disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
 			.build();
-	}
-
-	private static <T> SimpleModule asText(Class<T> type, Function<String, T> parser) {
-		return new SimpleModule(type.getName()).addSerializer(type, ToStringSerializer.instance)
-			.addDeserializer(type, new FromStringDeserializer<T>(type) {
-				@Override
-				protected T _deserialize(String text, DeserializationContext context) {
-					return parser.apply(text);
-				}
-			});
 	}
 
 	/** The text of a value that is stored as one token, without quotes and escapes. */

@@ -1,24 +1,43 @@
 package dev.sm.internal.cache.json;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.Type;
+import java.util.Calendar;
+import java.util.Comparator;
 import java.util.Objects;
 
+import javax.xml.datatype.XMLGregorianCalendar;
+
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import dev.sm.cache.CacheCodec;
 import dev.sm.cache.CacheCodecException;
+import dev.sm.internal.json.Difference;
 import dev.sm.internal.json.ExactMappers;
 import dev.sm.internal.json.Fingerprint;
 import dev.sm.internal.json.LazyObjects;
 import dev.sm.internal.json.StateJson;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonGeneratorDelegate;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.AnnotatedParameter;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Codec that stores values as JSON. Whole numbers become decimal digits. It has a mapper
@@ -27,7 +46,13 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class JsonCacheCodec implements CacheCodec {
 
-	private final JsonMapper mapper = ExactMappers.builder().annotationIntrospector(new Whole()).build();
+	private final JsonMapper mapper = ExactMappers
+		.builder(JsonFactory.builder().addDecorator((factory, json) -> new OrderCheck(json)).build())
+		.annotationIntrospector(new Whole())
+		.accessorNaming(new FieldsFirst())
+		.addModule(new SimpleModule("calendars").addSerializer(Calendar.class, new CalendarRefusal())
+			.addSerializer(XMLGregorianCalendar.class, new CalendarRefusal()))
+		.build();
 
 	@Override
 	public byte[] encode(Object value) {
@@ -35,9 +60,11 @@ public final class JsonCacheCodec implements CacheCodec {
 			return this.mapper.writeValueAsBytes(value);
 		}
 		catch (RuntimeException ex) {
+			String advice = (NestedExceptionUtils.getMostSpecificCause(ex) instanceof CacheCodecException refusal)
+					? refusal.getMessage() : LazyObjects.advice(ex);
 			throw new CacheCodecException("a value of type " + value.getClass().getName()
 					+ " cannot be written as JSON: value" + StateJson.path(ex) + ": "
-					+ Objects.requireNonNullElse(LazyObjects.advice(ex),
+					+ Objects.requireNonNullElse(advice,
 							ex.getClass().getSimpleName() + ". Copy what you need into a record, without cycles"),
 					null);
 		}
@@ -63,9 +90,48 @@ public final class JsonCacheCodec implements CacheCodec {
 			return this.mapper.readValue(bytes, this.mapper.constructType(type));
 		}
 		catch (JacksonException ex) {
-			throw new CacheCodecException(
-					"JSON cannot be read as " + type.getTypeName() + " (" + ex.getClass().getSimpleName() + ")", null);
+			throw new CacheCodecException("JSON cannot be read as " + type.getTypeName() + " ("
+					+ ex.getClass().getSimpleName() + ") at value" + StateJson.path(ex), null);
 		}
+	}
+
+	private static final class CalendarRefusal extends ValueSerializer<Object> {
+
+		@Override
+		public void serialize(Object value, JsonGenerator json, SerializationContext context) {
+			throw new CacheCodecException("a calendar would lose its zone. Use ZonedDateTime", null);
+		}
+
+	}
+
+	/** Generator that refuses a collection or a map with a comparator. */
+	private static final class OrderCheck extends JsonGeneratorDelegate {
+
+		OrderCheck(JsonGenerator json) {
+			super(json);
+		}
+
+		@Override
+		public JsonGenerator writeStartObject(@Nullable Object value) {
+			return super.writeStartObject(checked(value));
+		}
+
+		@Override
+		public JsonGenerator writeStartArray(@Nullable Object value, int size) {
+			return super.writeStartArray(checked(value), size);
+		}
+
+		private static @Nullable Object checked(@Nullable Object value) {
+			// a subclass may set its comparator itself
+			Comparator<?> order = (value != null && Fingerprint.isOfJdk(value.getClass()))
+					? Difference.comparator(value) : null;
+			if (order != null && !order.equals(Comparator.naturalOrder())) {
+				throw new CacheCodecException("it would lose its comparator. Copy it into a List or a LinkedHashMap",
+						null);
+			}
+			return value;
+		}
+
 	}
 
 	/** Introspector that ignores the annotations that shorten a value for the web. */
@@ -86,6 +152,19 @@ public final class JsonCacheCodec implements CacheCodec {
 		public JsonProperty.@Nullable Access findPropertyAccess(MapperConfig<?> config, Annotated annotated) {
 			JsonProperty.Access access = super.findPropertyAccess(config, annotated);
 			return (access == JsonProperty.Access.READ_ONLY) ? JsonProperty.Access.READ_WRITE : access;
+		}
+
+		/** Else a record could not be read without a primitive that it never stores. */
+		@Override
+		public JsonSetter.Value findSetterInfo(MapperConfig<?> config, Annotated annotated) {
+			if (annotated instanceof AnnotatedParameter parameter && parameter.getRawType().isPrimitive()) {
+				String name = findImplicitPropertyName(config, parameter);
+				Field field = (name != null) ? ReflectionUtils.findField(parameter.getDeclaringClass(), name) : null;
+				if (field != null && field.isAnnotationPresent(JsonIgnore.class)) {
+					return JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY);
+				}
+			}
+			return super.findSetterInfo(config, annotated);
 		}
 
 		@Override

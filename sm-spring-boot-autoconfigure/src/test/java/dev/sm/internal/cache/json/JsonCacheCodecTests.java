@@ -1,6 +1,7 @@
 package dev.sm.internal.cache.json;
 
 import java.math.BigDecimal;
+import java.sql.Time;
 import java.sql.Timestamp;
 import java.time.DayOfWeek;
 import java.time.Duration;
@@ -8,13 +9,16 @@ import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Date;
+import java.util.GregorianCalendar;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -79,6 +83,56 @@ class JsonCacheCodecTests {
 		Timestamp next = Timestamp.from(time.toInstant().plusNanos(1));
 		Series series = new Series(Map.of(time, 1, next, 2), Map.of(time, 1, next, 2, new Date(1), 3));
 		assertThat(this.codec.<Series>decode(this.codec.encode(series), Series.class)).isEqualTo(series);
+	}
+
+	@Test
+	void keepsTheDaysAndTimesOfJdbc() {
+		for (Date local : List.of(java.sql.Date.valueOf("2020-01-01"), Time.valueOf("10:00:00"))) {
+			assertThat(this.codec.encode(new Made(local), Made.class)).asString()
+				.isEqualTo("{\"at\":\"" + local + "\"}");
+		}
+		for (Date exact : List.of(new java.sql.Date(1), new Time(1))) {
+			assertThat(this.codec.<Date>decode(this.codec.encode(exact), exact.getClass())).isEqualTo(exact);
+		}
+	}
+
+	// https://github.com/spring-projects/spring-data-redis/issues/1572
+	@Test
+	void refusesACalendar() {
+		assertThatExceptionOfType(CacheCodecException.class)
+			.isThrownBy(() -> this.codec.encode(new Box(new GregorianCalendar())))
+			.withMessageContaining("value.content: a calendar");
+	}
+
+	@Test
+	void refusesAComparator() {
+		Map<String, String> map = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+		map.put("a", "b");
+		record Names(Set<String> all) {
+		}
+		for (Object value : List.of(map, new Box(Collections.unmodifiableMap(map)), map.keySet(),
+				new Names(map.keySet()))) {
+			assertThatExceptionOfType(CacheCodecException.class).isThrownBy(() -> this.codec.encode(value))
+				.withMessageContaining("comparator");
+		}
+		assertThat(this.codec.encode(new TreeMap<>(Map.of("a", "b")))).isNotEmpty();
+	}
+
+	@Test
+	void bypassesGettersAndSettersWithoutAnnotations() {
+		Account account = new Account();
+		account.setPassword("x");
+		byte[] json = this.codec.encode(account);
+		assertThat(json).asString().doesNotContain("secret");
+		assertThat(this.codec.<Account>decode(json, Account.class).password).isEqualTo("hash of x");
+	}
+
+	@Test
+	void readsARecordWithoutItsIgnoredPrimitive() {
+		record User(String name, @JsonIgnore boolean admin) {
+		}
+		assertThat(this.codec.<User>decode(this.codec.encode(new User("a", true)), User.class))
+			.isEqualTo(new User("a", false));
 	}
 
 	@Test
@@ -185,6 +239,27 @@ class JsonCacheCodecTests {
 		@Override
 		public void $$_hibernate_setInterceptor(PersistentAttributeInterceptor interceptor) {
 			this.interceptor = interceptor;
+		}
+
+	}
+
+	static class Account {
+
+		private String password;
+
+		private String token = "secret";
+
+		public String getPassword() {
+			return "***";
+		}
+
+		public void setPassword(String password) {
+			this.password = "hash of " + password;
+		}
+
+		@JsonIgnore
+		public String getToken() {
+			return this.token;
 		}
 
 	}
