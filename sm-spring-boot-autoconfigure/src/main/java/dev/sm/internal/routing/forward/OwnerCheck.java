@@ -109,7 +109,17 @@ public final class OwnerCheck implements AutoCloseable {
 		throw targets.isUnknown(target) ? refuse(HttpStatus.NOT_FOUND, TargetResolver.UNKNOWN)
 				: refuse(HttpStatus.MISDIRECTED_REQUEST, "this instance does not serve shard " + id
 						+ ", and found the key too late to forward the request; send the key once, as the method "
-						+ "gets it, in the path, the query, a header or a cookie, and not in a form");
+						+ "gets it, in the path, the query, a header or a cookie, and not in a form. "
+						+ "A method that forwards to another with @ShardKey needs @ShardKey too");
+	}
+
+	/**
+	 * Whether a failure means that a routed request has lost a shard. To ask for another
+	 * shard that was never here is a mistake of the application.
+	 */
+	public static boolean isLoss(Throwable failure, TargetResolver.@Nullable Target routed) {
+		return routed != null && failure instanceof ShardNotHeldException ex && (ex.getEpoch() != 0
+				|| (ex.getService().equals(routed.service()) && ex.getShardId().equals(routed.shardId())));
 	}
 
 	/** Whether the state of the shard has left while the handler ran. */

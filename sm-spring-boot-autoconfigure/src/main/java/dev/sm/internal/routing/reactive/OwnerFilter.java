@@ -87,8 +87,7 @@ public final class OwnerFilter implements WebFilter, Ordered {
 					return ReactiveProxiedRequest.refuse(exchange.getResponse(), refused.getStatusCode().value(),
 							String.valueOf(refused.getReason()));
 				}
-				return (ex instanceof ShardNotHeldException && local.target() != null) ? local.forwardAfterLoss().get()
-						: Mono.error(ex);
+				return OwnerCheck.isLoss(ex, local.target()) ? local.forwardAfterLoss().get() : Mono.error(ex);
 			})
 			.doFinally((signal) -> check.close());
 	}

@@ -99,7 +99,7 @@ public final class KeyFinder {
 		}
 		catch (RuntimeException ex) {
 			// not its message, which may have the key
-			this.failures.atLevel(Level.WARN, ex.getClass().getName())
+			this.failures.atLevel(this.routes.hasConfigured() ? Level.WARN : Level.DEBUG, ex.getClass().getName())
 				.log("Could not read the key of a request: {}. A controller does not run such a request, "
 						+ "but other servlets and WebSockets do, on any instance", ex.getClass().getName());
 			return null;

@@ -81,7 +81,7 @@ public final class OwnerInterceptor implements HandlerInterceptor, HandlerExcept
 	@Override
 	public @Nullable ModelAndView resolveException(HttpServletRequest request, HttpServletResponse response,
 			@Nullable Object handler, Exception ex) {
-		boolean lost = ex instanceof ShardNotHeldException && request.getAttribute(ForwardingFilter.TARGET) != null;
+		boolean lost = OwnerCheck.isLoss(ex, (TargetResolver.Target) request.getAttribute(ForwardingFilter.TARGET));
 		if (!(lost || ex instanceof OwnerCheck.RefusedException) || response.isCommitted()) {
 			return null;
 		}

@@ -247,6 +247,11 @@ class ForwardingTests {
 	}
 
 	@Test
+	void aMethodThatUsesAnotherShardHasNotLostItsOwn() throws Exception {
+		assertThat(get(wrong("6"), "/mistaken/6").statusCode()).isEqualTo(500);
+	}
+
+	@Test
 	void aClientThatGoesAwayEndsTheRequestAtTheOwner() throws Exception {
 		try (InputStream stream = client.send(request(wrong("7"), "/stream/7").build(), BodyHandlers.ofInputStream())
 			.body()) {

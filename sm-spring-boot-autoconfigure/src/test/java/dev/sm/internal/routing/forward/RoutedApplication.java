@@ -327,6 +327,11 @@ final class RoutedApplication implements AutoCloseable {
 			return this.self;
 		}
 
+		@GetMapping("/mistaken/{id}")
+		String mistaken(@ShardKey(shardId = true) @PathVariable String id) {
+			throw new ShardNotHeldException("routed", "another", 0);
+		}
+
 		@RequestMapping("/any/{id}")
 		String any(@ShardKey(shardId = true) @PathVariable String id) {
 			if (this.notHeldFor.equals(id)) {
