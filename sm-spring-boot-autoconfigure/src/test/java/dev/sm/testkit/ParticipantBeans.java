@@ -43,6 +43,7 @@ import dev.sm.state.KeyedStates;
 import dev.sm.transaction.FencedTransactions;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.autoconfigure.context.ConfigurationPropertiesAutoConfiguration;
@@ -59,6 +60,7 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.test.context.support.TestPropertySourceUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -290,6 +292,26 @@ final class ParticipantBeans implements AutoCloseable {
 		this.context.close();
 	}
 
+	/** A named class hides its shared bean, even if that has another name. */
+	@SuppressWarnings("serial")
+	private static final class OwnBeansFirst extends DefaultListableBeanFactory {
+
+		private final List<Class<?>> named;
+
+		private OwnBeansFirst(ClusterBuilder builder) {
+			super((builder.parent != null) ? builder.parent.getAutowireCapableBeanFactory() : null);
+			this.named = builder.classes;
+		}
+
+		@Override
+		public boolean isAutowireCandidate(String name, DependencyDescriptor descriptor) {
+			Class<?> shared = containsLocalBean(name) ? null : getType(name, false);
+			boolean hidden = shared != null && this.named.contains(ClassUtils.getUserClass(shared));
+			return !hidden && super.isAutowireCandidate(name, descriptor);
+		}
+
+	}
+
 	/** Avoids {@code setParent}, which would publish every event in the parent too. */
 	private final class Context extends AnnotationConfigApplicationContext {
 
@@ -300,8 +322,7 @@ final class ParticipantBeans implements AutoCloseable {
 		private String configured;
 
 		private Context(ClusterBuilder builder) {
-			super(new DefaultListableBeanFactory(
-					(builder.parent != null) ? builder.parent.getAutowireCapableBeanFactory() : null));
+			super(new OwnBeansFirst(builder));
 			this.builder = builder;
 			for (ApplicationContext each = builder.parent; each instanceof AbstractApplicationContext shared; each = each
 				.getParent()) {

@@ -19,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.context.ApplicationContext;
@@ -35,7 +37,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** A simulated cluster beside the context of the test. */
-@SmTest(value = SimulatedContextTests.Tokens.class, participants = 1)
+@SmTest(value = SimulatedContextTests.Tokens.class, participants = 1, properties = "limits.most=7")
+@EnableConfigurationProperties(SimulatedContextTests.Limits.class)
 @SpringBootTest(classes = SimulatedContextTests.Tokens.class, webEnvironment = SpringBootTest.WebEnvironment.NONE)
 @ImportAutoConfiguration(SmAutoConfiguration.class)
 @RecordApplicationEvents
@@ -63,6 +66,20 @@ class SimulatedContextTests {
 		}
 		finally {
 			LocaleContextHolder.resetLocaleContext();
+		}
+	}
+
+	@Test
+	void propertiesReachASharedBean(SimulatedCluster cluster) {
+		assertThat(cluster.participant("p1").bean(Limits.class).most).isEqualTo(7);
+	}
+
+	@Test
+	void namedClassHidesItsSharedBeanOfAnotherName(ApplicationContext context, @Autowired Limits shared) {
+		try (SimulatedCluster cluster = SimulatedCluster.builder()
+			.beans(context, Tokens.class, Limits.class, Limited.class)
+			.build()) {
+			assertThat(cluster.start("p1").bean(Limited.class).settings()).isNotSameAs(shared);
 		}
 	}
 
@@ -154,6 +171,20 @@ class SimulatedContextTests {
 			this.context.publishEvent("drop " + LocaleContextHolder.getLocaleContext());
 		}
 
+	}
+
+	@ConfigurationProperties("limits")
+	static class Limits {
+
+		private int most;
+
+		void setMost(int most) {
+			this.most = most;
+		}
+
+	}
+
+	record Limited(Limits settings) {
 	}
 
 	@ShardHandler

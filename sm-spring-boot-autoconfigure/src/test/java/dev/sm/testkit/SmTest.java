@@ -29,7 +29,7 @@ import org.springframework.test.context.TestPropertySource;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(SmTestExtension.class)
 @TestPropertySource(properties = "sm.participant.enabled=false")
-@ContextCustomizerFactories(SharedPoolClock.Factory.class)
+@ContextCustomizerFactories({ SharedPoolClock.Factory.class, SharedProperties.Factory.class })
 public @interface SmTest {
 
 	/**
@@ -39,8 +39,8 @@ public @interface SmTest {
 	Class<?>[] value();
 
 	/**
-	 * Properties for these beans. They override those of the test's application context
-	 * and of {@code application.properties}.
+	 * Properties for these beans, and for those of the test's application context. They
+	 * override those of that context and of {@code application.properties}.
 	 * @return each as {@code key=value}
 	 */
 	String[] properties() default {};
