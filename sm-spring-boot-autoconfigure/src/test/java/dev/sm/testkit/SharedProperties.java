@@ -1,21 +1,29 @@
 package dev.sm.testkit;
 
 import java.util.List;
+import java.util.Map;
 
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContextAnnotationUtils;
 import org.springframework.test.context.support.TestPropertySourceUtils;
+import org.springframework.util.Assert;
 
 /** Gives the properties of an {@link SmTest} to the beans of the test's context too. */
 record SharedProperties(List<String> properties) implements ContextCustomizer {
 
 	@Override
 	public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration test) {
-		TestPropertySourceUtils.addInlinedPropertiesToEnvironment(context, this.properties.toArray(String[]::new));
+		Map<String, Object> values = TestPropertySourceUtils
+			.convertInlinedPropertiesToMap(this.properties.toArray(String[]::new));
+		values.keySet()
+			.forEach((key) -> Assert.state(!key.matches("spring\\.(profiles|config)\\..*"), () -> "'" + key
+					+ "' in @SmTest comes too late for the test's context. Use @ActiveProfiles or @TestPropertySource"));
+		context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("smTestProperties", values));
 	}
 
 	static final class Factory implements ContextCustomizerFactory {
