@@ -45,7 +45,7 @@ import org.springframework.util.ReflectionUtils;
  */
 public final class Difference {
 
-	static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+	public static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
 
 		@Override
 		protected List<Field> computeValue(Class<?> type) {
@@ -106,7 +106,7 @@ public final class Difference {
 	 * Returns a text such as {@code .items[].price changes}, or {@code null}.
 	 * @param content the value, or its elements at the time when it was written
 	 */
-	static @Nullable String between(Object value, Object content, @Nullable Object copy) {
+	public static @Nullable String between(Object value, Object content, @Nullable Object copy) {
 		return new Difference().find(value, content, copy);
 	}
 
@@ -229,7 +229,7 @@ public final class Difference {
 		if (((isSorted(value) && !isSorted(copy)) || (isThreadSafe(value) && !isThreadSafe(copy)))
 				&& warned.add(value.getClass())) {
 			LoggerFactory.getLogger(StateJson.class)
-				.warn("A {} in a state comes back as a {}, with the same elements. If it must stay {}, declare it so, or copy it when you get it",
+				.warn("A {} in a stored value comes back as a {}, with the same elements. If it must stay {}, declare it so, or copy it when you get it",
 						type(value), type(copy), isSorted(value) ? "sorted" : "thread-safe");
 		}
 		return null;

@@ -51,7 +51,6 @@ import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.annotation.JsonNaming;
-import tools.jackson.databind.cfg.ConstructorDetector;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.exc.InvalidDefinitionException;
@@ -112,16 +111,18 @@ public final class StateJson {
 				.withIsGetterVisibility(Visibility.NONE)
 				.withSetterVisibility(Visibility.NONE)
 				.withCreatorVisibility(Visibility.ANY))
-			// so that a new field keeps the value of its initializer
-			.constructorDetector(ConstructorDetector.DEFAULT.withAllowImplicitWithDefaultConstructor(false))
 			.setDefaultTyping(new Subtypes())
-			.addModule(new SimpleModule("keys").setSerializerModifier(new KeyWriters())
-				.setKeyDeserializers(new KeyReaders()))
+			.addModule(keys())
 			.addModule(new Conversions(StateJson::text).module())
 			.enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
 			// another release may have more fields, but must not round one
 			.disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
 			.build();
+	}
+
+	/** Jackson would write the text of a key that is an object. */
+	public static SimpleModule keys() {
+		return new SimpleModule("keys").setSerializerModifier(new KeyWriters()).setKeyDeserializers(new KeyReaders());
 	}
 
 	/** The text of a value that is stored as one token, without quotes and escapes. */

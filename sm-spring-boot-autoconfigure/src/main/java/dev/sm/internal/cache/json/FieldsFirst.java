@@ -15,7 +15,7 @@ import tools.jackson.databind.introspect.DefaultAccessorNamingStrategy;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Hides the getter and the setter of a field from Jackson, because they may mask, hash or
+ * Hides setters, and the getters of fields, from Jackson, because they may mask, hash or
  * append. One with an annotation of Jackson still counts.
  */
 @SuppressWarnings("serial")
@@ -37,7 +37,8 @@ final class FieldsFirst extends DefaultAccessorNamingStrategy.Provider {
 
 			@Override
 			public @Nullable String findNameForMutator(AnnotatedMethod method, String name) {
-				return unlessField(type, method, standard.findNameForMutator(method, name));
+				// a setter may write a field of another name
+				return counts(type, method) ? standard.findNameForMutator(method, name) : null;
 			}
 
 		};
@@ -46,11 +47,14 @@ final class FieldsFirst extends DefaultAccessorNamingStrategy.Provider {
 	private static @Nullable String unlessField(AnnotatedClass type, AnnotatedMethod method,
 			@Nullable String property) {
 		Field field = (property != null) ? ReflectionUtils.findField(type.getRawType(), property) : null;
-		boolean annotated = method.annotations()
-			.anyMatch((each) -> each.annotationType().isAnnotationPresent(JacksonAnnotation.class));
-		// JsonAutoDetect may hide the fields
-		return (field != null && Fingerprint.isState(field) && !annotated && !type.hasAnnotation(JsonAutoDetect.class))
-				? null : property;
+		return (field != null && Fingerprint.isState(field) && !counts(type, method)) ? null : property;
+	}
+
+	/** The JDK hides its fields, and so may {@link JsonAutoDetect}. */
+	private static boolean counts(AnnotatedClass type, AnnotatedMethod method) {
+		return Fingerprint.isOfJdk(method.getDeclaringClass()) || type.hasAnnotation(JsonAutoDetect.class)
+				|| method.annotations()
+					.anyMatch((each) -> each.annotationType().isAnnotationPresent(JacksonAnnotation.class));
 	}
 
 }

@@ -2,8 +2,11 @@ package dev.sm.internal.cache.json;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.Calendar;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Objects;
 
 import javax.xml.datatype.XMLGregorianCalendar;
@@ -47,9 +50,10 @@ import org.springframework.util.ReflectionUtils;
 public final class JsonCacheCodec implements CacheCodec {
 
 	private final JsonMapper mapper = ExactMappers
-		.builder(JsonFactory.builder().addDecorator((factory, json) -> new OrderCheck(json)).build())
+		.builder(JsonFactory.builder().addDecorator((factory, json) -> new ContainerCheck(json)).build())
 		.annotationIntrospector(new Whole())
 		.accessorNaming(new FieldsFirst())
+		.addModule(StateJson.keys())
 		.addModule(new SimpleModule("calendars").addSerializer(Calendar.class, new CalendarRefusal())
 			.addSerializer(XMLGregorianCalendar.class, new CalendarRefusal()))
 		.build();
@@ -73,12 +77,12 @@ public final class JsonCacheCodec implements CacheCodec {
 	@Override
 	public byte[] encode(Object value, Type type) {
 		byte[] bytes = encode(value);
-		if (Fingerprint.of(value) != Fingerprint.of(decode(bytes, type))) {
-			throw new CacheCodecException(
-					"a value of type " + value.getClass().getTypeName() + " changes when its JSON is read as "
-							+ type.getTypeName() + ": request the stored type, declare the exact types of its parts,"
-							+ " and make fields that Jackson ignores transient; or add a CacheCodec bean",
-					null);
+		String difference = Difference.between(value, value, decode(bytes, type));
+		if (difference != null) {
+			throw new CacheCodecException("a value of type " + value.getClass().getTypeName()
+					+ " changes when its JSON is read as " + type.getTypeName() + " (value" + difference
+					+ "): request the stored type, declare the exact types of its parts,"
+					+ " and make fields that Jackson ignores transient; or add a CacheCodec bean", null);
 		}
 		return bytes;
 	}
@@ -104,10 +108,10 @@ public final class JsonCacheCodec implements CacheCodec {
 
 	}
 
-	/** Generator that refuses a collection or a map with a comparator. */
-	private static final class OrderCheck extends JsonGeneratorDelegate {
+	/** Generator that refuses a collection or a map with more than its elements. */
+	private static final class ContainerCheck extends JsonGeneratorDelegate {
 
-		OrderCheck(JsonGenerator json) {
+		ContainerCheck(JsonGenerator json) {
 			super(json);
 		}
 
@@ -122,6 +126,10 @@ public final class JsonCacheCodec implements CacheCodec {
 		}
 
 		private static @Nullable Object checked(@Nullable Object value) {
+			if ((value instanceof ArrayList || value instanceof HashSet || value instanceof HashMap)
+					&& !Difference.FIELDS.get(value.getClass()).isEmpty()) {
+				throw new CacheCodecException("a collection would lose its own fields. Put both into a record", null);
+			}
 			// a subclass may set its comparator itself
 			Comparator<?> order = (value != null && Fingerprint.isOfJdk(value.getClass()))
 					? Difference.comparator(value) : null;

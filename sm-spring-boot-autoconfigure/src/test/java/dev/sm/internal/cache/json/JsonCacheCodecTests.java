@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.util.LinkedCaseInsensitiveMap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -102,6 +103,32 @@ class JsonCacheCodecTests {
 		assertThatExceptionOfType(CacheCodecException.class)
 			.isThrownBy(() -> this.codec.encode(new Box(new GregorianCalendar())))
 			.withMessageContaining("value.content: a calendar");
+	}
+
+	// https://github.com/redisson/redisson/issues/3792
+	@Test
+	void keepsKeysThatAreRecords() {
+		record Id(String text) {
+		}
+		record Index(Map<Id, Integer> all) {
+		}
+		Index index = new Index(Map.of(new Id("a"), 1));
+		assertThat(this.codec.<Index>decode(this.codec.encode(index), Index.class)).isEqualTo(index);
+	}
+
+	@Test
+	void refusesWhatAContainerHasBesideItsElements() {
+		@SuppressWarnings({ "serial", "unused" })
+		class Page extends ArrayList<String> {
+
+			int total = 500;
+
+		}
+		assertThatExceptionOfType(CacheCodecException.class).isThrownBy(() -> this.codec.encode(new Page()))
+			.withMessageContaining("its own fields");
+		assertThatExceptionOfType(CacheCodecException.class)
+			.isThrownBy(() -> this.codec.encode(new LinkedCaseInsensitiveMap<>(), Map.class))
+			.withMessageContaining("changes from");
 	}
 
 	@Test
@@ -248,6 +275,21 @@ class JsonCacheCodecTests {
 		private String password;
 
 		private String token = "secret";
+
+		Account() {
+		}
+
+		public Account(String password) {
+			setPassword(password);
+		}
+
+		public String getPin() {
+			return "***";
+		}
+
+		public void setPin(String pin) {
+			setPassword(pin);
+		}
 
 		public String getPassword() {
 			return "***";
