@@ -1,18 +1,20 @@
 package dev.sm.internal.cache.json;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
-import java.util.ArrayList;
 import java.util.Calendar;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Map;
 import java.util.Objects;
 
 import javax.xml.datatype.XMLGregorianCalendar;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
@@ -60,8 +62,12 @@ public final class JsonCacheCodec implements CacheCodec {
 
 	@Override
 	public byte[] encode(Object value) {
+		return write(value, Object.class);
+	}
+
+	private byte[] write(Object value, Type type) {
 		try {
-			return this.mapper.writeValueAsBytes(value);
+			return this.mapper.writerFor(this.mapper.constructType(type)).writeValueAsBytes(value);
 		}
 		catch (RuntimeException ex) {
 			String advice = (NestedExceptionUtils.getMostSpecificCause(ex) instanceof CacheCodecException refusal)
@@ -76,7 +82,8 @@ public final class JsonCacheCodec implements CacheCodec {
 
 	@Override
 	public byte[] encode(Object value, Type type) {
-		byte[] bytes = encode(value);
+		// only the type arguments tell Jackson that elements need their type ids
+		byte[] bytes = write(value, (type instanceof ParameterizedType) ? type : Object.class);
 		String difference = Difference.between(value, value, decode(bytes, type));
 		if (difference != null) {
 			throw new CacheCodecException("a value of type " + value.getClass().getTypeName()
@@ -125,8 +132,16 @@ public final class JsonCacheCodec implements CacheCodec {
 			return super.writeStartArray(checked(value), size);
 		}
 
+		/**
+		 * Whether a class of the JDK keeps the elements, so that other fields are extra.
+		 */
+		private static boolean inheritsElements(Class<?> type) {
+			return Fingerprint.isOfJdk(type) ? type != Object.class && !Modifier.isAbstract(type.getModifiers())
+					: inheritsElements(type.getSuperclass());
+		}
+
 		private static @Nullable Object checked(@Nullable Object value) {
-			if ((value instanceof ArrayList || value instanceof HashSet || value instanceof HashMap)
+			if ((value instanceof Collection || value instanceof Map) && inheritsElements(value.getClass())
 					&& !Difference.FIELDS.get(value.getClass()).isEmpty()) {
 				throw new CacheCodecException("a collection would lose its own fields. Put both into a record", null);
 			}
@@ -160,6 +175,12 @@ public final class JsonCacheCodec implements CacheCodec {
 		public JsonProperty.@Nullable Access findPropertyAccess(MapperConfig<?> config, Annotated annotated) {
 			JsonProperty.Access access = super.findPropertyAccess(config, annotated);
 			return (access == JsonProperty.Access.READ_ONLY) ? JsonProperty.Access.READ_WRITE : access;
+		}
+
+		@Override
+		public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated annotated) {
+			JsonIgnoreProperties.Value ignored = super.findPropertyIgnoralByName(config, annotated);
+			return ignored.getAllowGetters() ? ignored.withAllowSetters() : ignored;
 		}
 
 		/** Else a record could not be read without a primitive that it never stores. */

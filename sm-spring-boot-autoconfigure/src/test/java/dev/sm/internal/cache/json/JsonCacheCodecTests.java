@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.json;
 
+import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.sql.Time;
 import java.sql.Timestamp;
@@ -25,7 +26,9 @@ import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.sm.cache.CacheCodec;
 import dev.sm.cache.CacheCodecException;
 import dev.sm.internal.state.StateValues;
@@ -119,7 +122,7 @@ class JsonCacheCodecTests {
 	@Test
 	void refusesWhatAContainerHasBesideItsElements() {
 		@SuppressWarnings({ "serial", "unused" })
-		class Page extends ArrayList<String> {
+		class Page extends TreeMap<String, String> {
 
 			int total = 500;
 
@@ -129,6 +132,14 @@ class JsonCacheCodecTests {
 		assertThatExceptionOfType(CacheCodecException.class)
 			.isThrownBy(() -> this.codec.encode(new LinkedCaseInsensitiveMap<>(), Map.class))
 			.withMessageContaining("changes from");
+	}
+
+	@Test
+	void keepsSubtypesInAGenericValue() {
+		Type type = new ParameterizedTypeReference<List<Animal>>() {
+		}.getType();
+		assertThat(this.codec.<List<Animal>>decode(this.codec.encode(List.of(new Cat(5L)), type), type))
+			.containsExactly(new Cat(5L));
 	}
 
 	@Test
@@ -238,6 +249,15 @@ class JsonCacheCodecTests {
 
 	record Login(@JsonIgnore String hash) {
 
+	}
+
+	@JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+	sealed interface Animal {
+
+	}
+
+	@JsonIgnoreProperties(value = "id", allowGetters = true)
+	record Cat(Long id) implements Animal {
 	}
 
 	record Box(Object content) {
