@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 
+import org.springframework.beans.factory.annotation.ParameterResolutionDelegate;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.context.ApplicationContext;
@@ -70,7 +71,14 @@ final class SmTestExtension
 	@Override
 	public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
 		Class<?> type = parameter.getParameter().getType();
-		return context.getTestMethod().isPresent() && (type == SimulatedCluster.class || type == VirtualClock.class);
+		boolean supported = context.getTestMethod().isPresent()
+				&& (type == SimulatedCluster.class || type == VirtualClock.class);
+		Assert.state(
+				!supported
+						|| !ParameterResolutionDelegate.isAutowirable(parameter.getParameter(), parameter.getIndex()),
+				() -> "The " + type.getSimpleName()
+						+ " of an @SmTest is no bean. Remove @Autowired from the parameter");
+		return supported;
 	}
 
 	@Override

@@ -28,12 +28,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
@@ -45,7 +47,7 @@ import org.springframework.util.ReflectionUtils;
  */
 public final class Difference {
 
-	public static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+	static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
 
 		@Override
 		protected List<Field> computeValue(Class<?> type) {
@@ -99,7 +101,11 @@ public final class Difference {
 
 	private final IdentityHashMap<Object, Object> compared = new IdentityHashMap<>(4);
 
-	private Difference() {
+	private final BiPredicate<Object, Field> counts;
+
+	/** Creates a search that compares only some fields of each object. */
+	Difference(BiPredicate<Object, Field> counts) {
+		this.counts = counts;
 	}
 
 	/**
@@ -107,10 +113,10 @@ public final class Difference {
 	 * @param content the value, or its elements at the time when it was written
 	 */
 	public static @Nullable String between(Object value, Object content, @Nullable Object copy) {
-		return new Difference().find(value, content, copy);
+		return new Difference((owner, field) -> true).find(value, content, copy);
 	}
 
-	private @Nullable String find(@Nullable Object value, @Nullable Object copy) {
+	@Nullable String find(@Nullable Object value, @Nullable Object copy) {
 		return find(value, value, copy);
 	}
 
@@ -134,6 +140,10 @@ public final class Difference {
 	}
 
 	private @Nullable String inContent(Object value, Object copy) {
+		if (value instanceof JsonNode) {
+			// a number is the same in a node of any width
+			return value.toString().equals(copy.toString()) ? null : " changes";
+		}
 		if (value instanceof Optional<?> optional) {
 			return find(optional.orElse(null), ((Optional<?>) copy).orElse(null));
 		}
@@ -189,6 +199,9 @@ public final class Difference {
 			return null;
 		}
 		for (Field field : FIELDS.get(value.getClass())) {
+			if (!this.counts.test(value, field)) {
+				continue;
+			}
 			String found = find(ReflectionUtils.getField(field, value), ReflectionUtils.getField(field, copy));
 			if (found != null) {
 				this.compared.remove(value);
@@ -199,7 +212,7 @@ public final class Difference {
 	}
 
 	/** Compares what a container has besides its elements. */
-	private @Nullable String inContainer(Object value, Object copy, @Nullable String inElements) {
+	@Nullable String inSettings(Object value, Object copy) {
 		if (!isSameOrder(comparator(value), comparator(copy))) {
 			return " loses its comparator";
 		}
@@ -214,8 +227,13 @@ public final class Difference {
 				|| (value instanceof LinkedHashSet && copy.getClass() == HashSet.class)) {
 			return " loses its order";
 		}
-		if (ordersByAccess(value) && !ordersByAccess(copy)) {
-			return " loses its order by access";
+		return (ordersByAccess(value) && !ordersByAccess(copy)) ? " loses its order by access" : null;
+	}
+
+	private @Nullable String inContainer(Object value, Object copy, @Nullable String inElements) {
+		String inSettings = inSettings(value, copy);
+		if (inSettings != null) {
+			return inSettings;
 		}
 		if (inElements != null) {
 			return inElements;
@@ -237,6 +255,9 @@ public final class Difference {
 
 	/** The fields of the JDK's comparators are hidden: only the elements show these. */
 	private boolean isSameOrder(@Nullable Comparator<?> order, @Nullable Comparator<?> copy) {
+		if (copy == null && Comparator.naturalOrder().equals(order)) {
+			return true;
+		}
 		return type(order).equals(type(copy))
 				&& (order == null || copy == null || order.equals(copy) || inFields(order, copy) == null);
 	}
@@ -259,7 +280,7 @@ public final class Difference {
 	}
 
 	/** Whether a class is a plain collection, or adds nothing to one. */
-	private static boolean isPlain(Class<?> type) {
+	static boolean isPlain(Class<?> type) {
 		return PLAIN_COLLECTIONS.matcher(type.getName()).lookingAt()
 				|| (FIELDS.get(type).isEmpty() && Stream.of(type.getDeclaredMethods()).allMatch(Method::isSynthetic)
 						&& !Fingerprint.isOfJdk(type) && isPlain(type.getSuperclass()));
@@ -325,7 +346,7 @@ public final class Difference {
 	}
 
 	/** The comparator of a collection or map, also behind a wrapper of the JDK. */
-	public static @Nullable Comparator<?> comparator(Object value) {
+	private static @Nullable Comparator<?> comparator(Object value) {
 		if (value instanceof SortedMap<?, ?> map) {
 			return map.comparator();
 		}

@@ -31,7 +31,7 @@ public final class Fingerprint {
 	}
 
 	/** Whether a compiler or a library added a field, as Kotlin does for a lazy value. */
-	public static boolean isGenerated(@Nullable Member member) {
+	static boolean isGenerated(@Nullable Member member) {
 		return member instanceof Field && !member.getDeclaringClass().isRecord()
 				&& (member.isSynthetic() || member.getName().lastIndexOf('$', member.getName().length() - 2) > 0);
 	}
@@ -77,12 +77,12 @@ public final class Fingerprint {
 		return hash[0];
 	}
 
-	public static boolean isState(Field field) {
+	static boolean isState(Field field) {
 		return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0 && !isGenerated(field)
 				&& field.trySetAccessible();
 	}
 
-	public static boolean isOfJdk(Class<?> type) {
+	static boolean isOfJdk(Class<?> type) {
 		return type.getName().startsWith("java.") || type.getName().startsWith("sun.");
 	}
 

@@ -17,9 +17,7 @@ import java.util.stream.Collectors;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonFilter;
-import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonGetter;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -45,7 +43,6 @@ import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
@@ -57,7 +54,6 @@ import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.AnnotatedParameter;
-import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleKeyDeserializers;
 import tools.jackson.databind.module.SimpleModule;
@@ -107,12 +103,7 @@ public final class StateJson {
 		return ExactMappers.builder(factory())
 			.typeFactory(TypeFactory.createDefaultInstance().withClassLoader(loader))
 			.annotationIntrospector(new FieldsOnly())
-			.changeDefaultVisibility((visibility) -> visibility.withGetterVisibility(Visibility.NONE)
-				.withIsGetterVisibility(Visibility.NONE)
-				.withSetterVisibility(Visibility.NONE)
-				.withCreatorVisibility(Visibility.ANY))
 			.setDefaultTyping(new Subtypes())
-			.addModule(keys())
 			.addModule(new Conversions(StateJson::text).module())
 			.enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
 			// another release may have more fields, but must not round one
@@ -121,7 +112,7 @@ public final class StateJson {
 	}
 
 	/** Jackson would write the text of a key that is an object. */
-	public static SimpleModule keys() {
+	static SimpleModule keys() {
 		return new SimpleModule("keys").setSerializerModifier(new KeyWriters()).setKeyDeserializers(new KeyReaders());
 	}
 
@@ -286,13 +277,12 @@ public final class StateJson {
 
 	/** Introspector that ignores the annotations that shape a value for the web. */
 	@SuppressWarnings("serial")
-	private static final class FieldsOnly extends JacksonAnnotationIntrospector {
+	private static final class FieldsOnly extends ExactMappers.Introspector {
 
 		private static final Set<Class<?>> IGNORED = Set.of(JsonAnyGetter.class, JsonAnySetter.class,
-				JsonAutoDetect.class, JsonFilter.class, JsonFormat.class, JsonGetter.class, JsonIgnore.class,
-				JsonIgnoreProperties.class, JsonIgnoreType.class, JsonInclude.class, JsonIncludeProperties.class,
-				JsonNaming.class, JsonProperty.class, JsonRawValue.class, JsonSetter.class, JsonUnwrapped.class,
-				JsonView.class);
+				JsonAutoDetect.class, JsonFilter.class, JsonGetter.class, JsonIgnore.class, JsonIgnoreProperties.class,
+				JsonIgnoreType.class, JsonInclude.class, JsonIncludeProperties.class, JsonNaming.class,
+				JsonProperty.class, JsonRawValue.class, JsonSetter.class, JsonUnwrapped.class, JsonView.class);
 
 		@Override
 		protected <A extends Annotation> @Nullable A _findAnnotation(Annotated annotated, Class<A> type) {
@@ -311,20 +301,6 @@ public final class StateJson {
 					: null;
 			return (named != null && ReflectionUtils.findField(member.getDeclaringClass(), named.value()) != null)
 					? named.value() : super.findImplicitPropertyName(config, member);
-		}
-
-		/** A stored {@code null} would come back as the empty value of such a type. */
-		@Override
-		public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated part) {
-			return (part instanceof AnnotatedMember
-					&& (part.getType().isReferenceType() || part.getRawType() == JsonNode.class))
-							? JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS)
-							: JsonInclude.Value.empty();
-		}
-
-		@Override
-		public boolean hasIgnoreMarker(MapperConfig<?> config, AnnotatedMember member) {
-			return Fingerprint.isGenerated(member.getMember());
 		}
 
 	}

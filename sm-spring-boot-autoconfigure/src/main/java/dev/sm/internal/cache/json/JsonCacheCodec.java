@@ -1,21 +1,18 @@
 package dev.sm.internal.cache.json;
 
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
-import java.util.Calendar;
-import java.util.Collection;
-import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
-import javax.xml.datatype.XMLGregorianCalendar;
-
-import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
@@ -23,25 +20,29 @@ import dev.sm.cache.CacheCodec;
 import dev.sm.cache.CacheCodecException;
 import dev.sm.internal.json.Difference;
 import dev.sm.internal.json.ExactMappers;
-import dev.sm.internal.json.Fingerprint;
 import dev.sm.internal.json.LazyObjects;
+import dev.sm.internal.json.RoundTrip;
 import dev.sm.internal.json.StateJson;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.util.JsonGeneratorDelegate;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.AnnotatedParameter;
-import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.BeanSerializerBuilder;
+import tools.jackson.databind.ser.ValueSerializerModifier;
 
-import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -51,18 +52,43 @@ import org.springframework.util.ReflectionUtils;
  */
 public final class JsonCacheCodec implements CacheCodec {
 
-	private final JsonMapper mapper = ExactMappers
-		.builder(JsonFactory.builder().addDecorator((factory, json) -> new ContainerCheck(json)).build())
+	private static final String FIX = ". Copy what you need into records, lists and maps, and declare the exact types of their parts; or add a CacheCodec bean";
+
+	private final IgnoredFields ignored = new IgnoredFields();
+
+	private final JsonMapper mapper = ExactMappers.builder(new JsonFactory())
 		.annotationIntrospector(new Whole())
-		.accessorNaming(new FieldsFirst())
-		.addModule(StateJson.keys())
-		.addModule(new SimpleModule("calendars").addSerializer(Calendar.class, new CalendarRefusal())
-			.addSerializer(XMLGregorianCalendar.class, new CalendarRefusal()))
+		.addModule(new SimpleModule("ignored").setSerializerModifier(this.ignored))
 		.build();
 
 	@Override
+	@SuppressWarnings("ReferenceEquality") // the value itself is written only once
 	public byte[] encode(Object value) {
-		return write(value, Object.class);
+		// Jackson would omit the type id inside an Optional
+		byte[] bytes = write((value instanceof Optional<?> optional && optional.isPresent()) ? optional.get() : value,
+				Object.class);
+		RoundTrip trip = new RoundTrip(
+				(part, type) -> readBack((part == value) ? bytes : write(part, Object.class), type),
+				this.ignored::isStored);
+		String difference = trip.difference(value);
+		if (difference != null) {
+			throw new CacheCodecException("a value of type " + value.getClass().getTypeName()
+					+ " changes when its JSON is read: value" + difference + FIX, null);
+		}
+		return bytes;
+	}
+
+	@Override
+	public byte[] encode(Object value, Type type) {
+		// only the type arguments tell Jackson the declared types of keys and elements
+		byte[] bytes = write(value, (type instanceof ParameterizedType) ? type : Object.class);
+		String difference = Difference.between(value, value, readBack(bytes, type));
+		if (difference != null) {
+			throw new CacheCodecException("a value of type " + value.getClass().getTypeName()
+					+ " changes when its JSON is read as " + type.getTypeName() + " (value" + difference
+					+ "): request the stored type, and make fields that Jackson ignores transient" + FIX, null);
+		}
+		return bytes;
 	}
 
 	private byte[] write(Object value, Type type) {
@@ -70,28 +96,21 @@ public final class JsonCacheCodec implements CacheCodec {
 			return this.mapper.writerFor(this.mapper.constructType(type)).writeValueAsBytes(value);
 		}
 		catch (RuntimeException ex) {
-			String advice = (NestedExceptionUtils.getMostSpecificCause(ex) instanceof CacheCodecException refusal)
-					? refusal.getMessage() : LazyObjects.advice(ex);
 			throw new CacheCodecException("a value of type " + value.getClass().getName()
 					+ " cannot be written as JSON: value" + StateJson.path(ex) + ": "
-					+ Objects.requireNonNullElse(advice,
+					+ Objects.requireNonNullElse(LazyObjects.advice(ex),
 							ex.getClass().getSimpleName() + ". Copy what you need into a record, without cycles"),
 					null);
 		}
 	}
 
-	@Override
-	public byte[] encode(Object value, Type type) {
-		// only the type arguments tell Jackson that elements need their type ids
-		byte[] bytes = write(value, (type instanceof ParameterizedType) ? type : Object.class);
-		String difference = Difference.between(value, value, decode(bytes, type));
-		if (difference != null) {
-			throw new CacheCodecException("a value of type " + value.getClass().getTypeName()
-					+ " changes when its JSON is read as " + type.getTypeName() + " (value" + difference
-					+ "): request the stored type, declare the exact types of its parts,"
-					+ " and make fields that Jackson ignores transient; or add a CacheCodec bean", null);
+	private Object readBack(byte[] bytes, Type type) {
+		try {
+			return decode(bytes, type);
 		}
-		return bytes;
+		catch (CacheCodecException ex) {
+			throw new CacheCodecException(ex.getMessage() + FIX, null);
+		}
 	}
 
 	@Override
@@ -106,75 +125,59 @@ public final class JsonCacheCodec implements CacheCodec {
 		}
 	}
 
-	private static final class CalendarRefusal extends ValueSerializer<Object> {
+	/** Record of the fields that Jackson leaves out, whichever annotation asks for it. */
+	@SuppressWarnings("serial")
+	private static final class IgnoredFields extends ValueSerializerModifier {
+
+		private final Map<Class<?>, Set<String>> written = new ConcurrentHashMap<>();
+
+		@Override
+		public BeanSerializerBuilder updateBuilder(SerializationConfig config, BeanDescription.Supplier bean,
+				BeanSerializerBuilder builder) {
+			List<String> names = builder.getProperties().stream().map(BeanPropertyWriter::getName).toList();
+			// what an any-getter writes has no name
+			if (bean.get().findAnyGetter() == null) {
+				this.written.put(bean.getBeanClass(), bean.get()
+					.findProperties()
+					.stream()
+					.filter((property) -> names.contains(property.getName()))
+					.map((property) -> property.hasField() ? property.getField().getName() : property.getInternalName())
+					.collect(Collectors.toSet()));
+			}
+			return builder;
+		}
+
+		boolean isStored(Object owner, Field field) {
+			Set<String> names = this.written.get(owner.getClass());
+			return (names != null) ? names.contains(field.getName()) : !field.isAnnotationPresent(JsonIgnore.class);
+		}
+
+	}
+
+	/** Serializer of a part without a declared type. Jackson would omit its type id. */
+	private static final class WithOwnTypeId extends ValueSerializer<Object> {
 
 		@Override
 		public void serialize(Object value, JsonGenerator json, SerializationContext context) {
-			throw new CacheCodecException("a calendar would lose its zone. Use ZonedDateTime", null);
+			context.writeValue(json, value);
+		}
+
+		@Override
+		public void serializeWithType(Object value, JsonGenerator json, SerializationContext context,
+				TypeSerializer ids) {
+			context.findValueSerializer(value.getClass()).serializeWithType(value, json, context, ids);
 		}
 
 	}
 
-	/** Generator that refuses a collection or a map with more than its elements. */
-	private static final class ContainerCheck extends JsonGeneratorDelegate {
-
-		ContainerCheck(JsonGenerator json) {
-			super(json);
-		}
-
-		@Override
-		public JsonGenerator writeStartObject(@Nullable Object value) {
-			return super.writeStartObject(checked(value));
-		}
-
-		@Override
-		public JsonGenerator writeStartArray(@Nullable Object value, int size) {
-			return super.writeStartArray(checked(value), size);
-		}
-
-		/**
-		 * Whether a class of the JDK keeps the elements, so that other fields are extra.
-		 */
-		private static boolean inheritsElements(Class<?> type) {
-			return Fingerprint.isOfJdk(type) ? type != Object.class && !Modifier.isAbstract(type.getModifiers())
-					: inheritsElements(type.getSuperclass());
-		}
-
-		private static @Nullable Object checked(@Nullable Object value) {
-			if ((value instanceof Collection || value instanceof Map) && inheritsElements(value.getClass())
-					&& !Difference.FIELDS.get(value.getClass()).isEmpty()) {
-				throw new CacheCodecException("a collection would lose its own fields. Put both into a record", null);
-			}
-			// a subclass may set its comparator itself
-			Comparator<?> order = (value != null && Fingerprint.isOfJdk(value.getClass()))
-					? Difference.comparator(value) : null;
-			if (order != null && !order.equals(Comparator.naturalOrder())) {
-				throw new CacheCodecException("it would lose its comparator. Copy it into a List or a LinkedHashMap",
-						null);
-			}
-			return value;
-		}
-
-	}
-
-	/** Introspector that ignores the annotations that shorten a value for the web. */
+	/** Introspector that reads whatever it writes. */
 	@SuppressWarnings("serial")
-	private static final class Whole extends JacksonAnnotationIntrospector {
-
-		@Override
-		public JsonFormat.@Nullable Value findFormat(MapperConfig<?> config, Annotated annotated) {
-			return null;
-		}
-
-		@Override
-		public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated annotated) {
-			return JsonInclude.Value.empty();
-		}
+	private static final class Whole extends ExactMappers.Introspector {
 
 		@Override
 		public JsonProperty.@Nullable Access findPropertyAccess(MapperConfig<?> config, Annotated annotated) {
 			JsonProperty.Access access = super.findPropertyAccess(config, annotated);
-			return (access == JsonProperty.Access.READ_ONLY) ? JsonProperty.Access.READ_WRITE : access;
+			return (access == JsonProperty.Access.WRITE_ONLY) ? access : null;
 		}
 
 		@Override
@@ -197,8 +200,20 @@ public final class JsonCacheCodec implements CacheCodec {
 		}
 
 		@Override
-		public boolean hasIgnoreMarker(MapperConfig<?> config, AnnotatedMember member) {
-			return Fingerprint.isGenerated(member.getMember()) || super.hasIgnoreMarker(config, member);
+		public @Nullable Object findSerializer(MapperConfig<?> config, Annotated part) {
+			return orUntyped(super.findSerializer(config, part),
+					(part instanceof AnnotatedMember) ? part.getType() : null);
+		}
+
+		@Override
+		public @Nullable Object findContentSerializer(MapperConfig<?> config, Annotated container) {
+			JavaType type = container.getType();
+			return orUntyped(super.findContentSerializer(config, container),
+					(type != null) ? type.getContentType() : null);
+		}
+
+		private static @Nullable Object orUntyped(@Nullable Object declared, @Nullable JavaType type) {
+			return (declared == null && type != null && type.isJavaLangObject()) ? new WithOwnTypeId() : declared;
 		}
 
 	}

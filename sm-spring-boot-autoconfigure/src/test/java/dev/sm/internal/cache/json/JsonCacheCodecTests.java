@@ -2,28 +2,43 @@ package dev.sm.internal.cache.json;
 
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.sql.Time;
 import java.sql.Timestamp;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
+import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Date;
+import java.util.EnumSet;
 import java.util.GregorianCalendar;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Random;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -38,6 +53,10 @@ import org.hibernate.collection.spi.PersistentBag;
 import org.hibernate.engine.spi.PersistentAttributeInterceptable;
 import org.hibernate.engine.spi.PersistentAttributeInterceptor;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonPOJOBuilder;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.core.ParameterizedTypeReference;
@@ -104,8 +123,8 @@ class JsonCacheCodecTests {
 	@Test
 	void refusesACalendar() {
 		assertThatExceptionOfType(CacheCodecException.class)
-			.isThrownBy(() -> this.codec.encode(new Box(new GregorianCalendar())))
-			.withMessageContaining("value.content: a calendar");
+			.isThrownBy(() -> this.codec.encode(new GregorianCalendar(TimeZone.getTimeZone("Asia/Tokyo"))))
+			.withMessageContaining("changes");
 	}
 
 	// https://github.com/redisson/redisson/issues/3792
@@ -128,7 +147,7 @@ class JsonCacheCodecTests {
 
 		}
 		assertThatExceptionOfType(CacheCodecException.class).isThrownBy(() -> this.codec.encode(new Page()))
-			.withMessageContaining("its own fields");
+			.withMessageContaining("into records");
 		assertThatExceptionOfType(CacheCodecException.class)
 			.isThrownBy(() -> this.codec.encode(new LinkedCaseInsensitiveMap<>(), Map.class))
 			.withMessageContaining("changes from");
@@ -140,6 +159,59 @@ class JsonCacheCodecTests {
 		}.getType();
 		assertThat(this.codec.<List<Animal>>decode(this.codec.encode(List.of(new Cat(5L)), type), type))
 			.containsExactly(new Cat(5L));
+	}
+
+	@Test
+	void keepsSubtypesWithoutKnowingTheType() {
+		Cat cat = new Cat(5L);
+		assertKept(List.of(cat), new ParameterizedTypeReference<List<Animal>>() {
+		});
+		assertKept(new HashMap<>(Map.of("a", new ArrayList<Animal>(List.of(cat)))),
+				new ParameterizedTypeReference<Map<String, List<Animal>>>() {
+				});
+		assertKept(new Result<>(cat, Set.of(cat)), new ParameterizedTypeReference<Result<Animal>>() {
+		});
+		assertKept(Optional.of(cat), new ParameterizedTypeReference<Optional<Animal>>() {
+		});
+	}
+
+	private <T> void assertKept(T value, ParameterizedTypeReference<T> type) {
+		assertThat(this.codec.<T>decode(this.codec.encode(value), type.getType())).isEqualTo(value);
+	}
+
+	@Test
+	void refusesWhatWouldChangeWithoutKnowingTheType() {
+		record Cents(long amount) {
+			Cents {
+				amount *= 100;
+			}
+		}
+		record Work(Queue<Integer> due) {
+		}
+		for (Object part : List.of(Pattern.compile("a", Pattern.CASE_INSENSITIVE), new Cents(3), new Box(1L),
+				new LinkedCaseInsensitiveMap<>(), new Work(new PriorityQueue<>()), new Shadowing(), new Random())) {
+			for (Object value : List.of(part, List.of(part), Map.of("a", Optional.of(part)),
+					new Result<>(part, Set.of()))) {
+				assertThatExceptionOfType(CacheCodecException.class).as("%s", value)
+					.isThrownBy(() -> this.codec.encode(value))
+					.withMessageContaining("Copy what you need");
+			}
+		}
+	}
+
+	@Test
+	void acceptsEverydayValuesWithoutKnowingTheType() {
+		for (Object part : List.of(1L, 'c', BigDecimal.TEN, ZoneId.of("Europe/Paris"), StandardCharsets.UTF_8,
+				Locale.UK, UUID.randomUUID(), new int[] { 1 }, new Object[] { 1L },
+				new Made[] { new Made(new Date(1)) }, Map.entry("a", 1L),
+				new TreeSet<>(Comparator.<String>naturalOrder()), EnumSet.of(DayOfWeek.MONDAY), new Login("secret"),
+				new Article(), new Extensible(), JsonNodeFactory.instance.objectNode().put("id", 1L),
+				new Built.Builder().size(2).build())) {
+			for (Object value : List.of(part, Map.of("a", part, "b", "text"), new Result<>(part, Set.of(part)))) {
+				assertThat(this.codec.encode(value)).asString().doesNotContain("secret");
+			}
+		}
+		assertThat(StateValues.encode(new Built.Builder().size(2).build(), Built.class)).isNotEmpty();
 	}
 
 	@Test
@@ -261,6 +333,61 @@ class JsonCacheCodecTests {
 	}
 
 	record Box(Object content) {
+
+	}
+
+	record Result<T>(T first, Set<T> all) {
+	}
+
+	static class Shadowing extends Account {
+
+		String password;
+
+		Shadowing() {
+			super(UUID.randomUUID().toString());
+		}
+
+	}
+
+	static class Extensible {
+
+		@JsonAnyGetter
+		@JsonAnySetter
+		Map<String, Object> others = new HashMap<>(Map.of("a", 1));
+
+		Optional<String> note;
+
+		JsonNode details;
+
+		public int getTotal() {
+			throw new IllegalStateException();
+		}
+
+	}
+
+	/** As Lombok writes a builder with a default. */
+	@JsonDeserialize(builder = Built.Builder.class)
+	static class Built {
+
+		int size;
+
+		@JsonPOJOBuilder(withPrefix = "")
+		static class Builder {
+
+			private int sizeValue;
+
+			Builder size(int size) {
+				this.sizeValue = size;
+				return this;
+			}
+
+			Built build() {
+				Built built = new Built();
+				built.size = this.sizeValue;
+				return built;
+			}
+
+		}
 
 	}
 
