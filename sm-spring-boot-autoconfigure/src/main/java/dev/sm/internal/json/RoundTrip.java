@@ -1,6 +1,10 @@
 package dev.sm.internal.json;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.lang.reflect.WildcardType;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
@@ -21,7 +25,9 @@ import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -35,7 +41,7 @@ public final class RoundTrip {
 	private static final List<Class<?>> ABSTRACT_TYPES = List.of(ZoneId.class, TimeZone.class, Charset.class,
 			Path.class, InetAddress.class, ByteBuffer.class);
 
-	private final BiFunction<Object, Class<?>, Object> copier;
+	private final BiFunction<Object, Type, Object> copier;
 
 	private final BiPredicate<Object, Field> stored;
 
@@ -43,10 +49,10 @@ public final class RoundTrip {
 
 	/**
 	 * Creates a search.
-	 * @param copier writes an object and reads it as a class
+	 * @param copier writes an object and reads it as a type
 	 * @param stored whether a field of an object is meant to come back
 	 */
-	public RoundTrip(BiFunction<Object, Class<?>, Object> copier, BiPredicate<Object, Field> stored) {
+	public RoundTrip(BiFunction<Object, Type, Object> copier, BiPredicate<Object, Field> stored) {
 		this.copier = copier;
 		this.stored = stored;
 	}
@@ -66,16 +72,15 @@ public final class RoundTrip {
 		if (value.getClass() == Object[].class) {
 			return inEach((Object[]) value);
 		}
-		boolean generic = value.getClass().getTypeParameters().length > 0;
 		if (value instanceof Collection || value instanceof Map) {
 			if (Difference.isPlain(value.getClass())) {
 				return inContainer(value);
 			}
-			if (generic) {
+			if (value.getClass().getTypeParameters().length > 0) {
 				return " is a " + value.getClass().getName() + ", and would become a plain collection or map";
 			}
 		}
-		return inObject(value, generic);
+		return inObject(value);
 	}
 
 	private @Nullable String inContainer(Object value) {
@@ -99,11 +104,12 @@ public final class RoundTrip {
 
 	@SuppressWarnings("ReferenceEquality") // only the outermost object lacks its type
 											// arguments
-	private @Nullable String inObject(Object value, boolean generic) {
-		List<Field> untyped = !generic ? List.of()
+	private @Nullable String inObject(Object value) {
+		TypeVariable<?>[] variables = value.getClass().getTypeParameters();
+		List<Field> untyped = (variables.length == 0) ? List.of()
 				: Difference.FIELDS.get(value.getClass())
 					.stream()
-					.filter((field) -> !(field.getGenericType() instanceof Class) && this.stored.test(value, field))
+					.filter((field) -> hasVariable(field.getGenericType()) && this.stored.test(value, field))
 					.toList();
 		for (Field field : untyped) {
 			String found = difference(ReflectionUtils.getField(field, value));
@@ -111,9 +117,44 @@ public final class RoundTrip {
 				return "." + field.getName() + found;
 			}
 		}
+		Type type = untyped.isEmpty() ? publicType(value) : ResolvableType
+			.forClassWithGenerics(value.getClass(),
+					Stream.of(variables).map((variable) -> argument(variable, value, untyped)).toArray(Class<?>[]::new))
+			.getType();
 		return new Difference(
 				(owner, field) -> this.stored.test(owner, field) && !(owner == value && untyped.contains(field)))
-			.find(value, this.copier.apply(value, publicType(value)));
+			.find(value, this.copier.apply(value, type));
+	}
+
+	private static boolean hasVariable(Type type) {
+		if (type instanceof ParameterizedType generic) {
+			return Stream.of(generic.getActualTypeArguments()).anyMatch(RoundTrip::hasVariable);
+		}
+		return (type instanceof WildcardType wildcard) ? hasVariable(wildcard.getUpperBounds()[0])
+				: !(type instanceof Class);
+	}
+
+	/** A bound may be abstract. Then the class of the parts stands in for it. */
+	private static Class<?> argument(TypeVariable<?> variable, Object value, List<Field> fields) {
+		Class<?> bound = ResolvableType.forType(variable).toClass();
+		if (bound == Object.class) {
+			return bound;
+		}
+		List<Class<?>> found = fields.stream()
+			.filter((field) -> !(field.getGenericType() instanceof TypeVariable<?> other) || other.equals(variable)
+					|| field.getDeclaringClass() != value.getClass())
+			.flatMap((field) -> leaves(ReflectionUtils.getField(field, value)))
+			.filter(bound::isInstance)
+			.<Class<?>>map(RoundTrip::publicType)
+			.distinct()
+			.toList();
+		return (found.size() == 1) ? found.get(0) : bound;
+	}
+
+	private static Stream<?> leaves(@Nullable Object part) {
+		Object content = (part instanceof Map<?, ?> map) ? map.values() : ObjectUtils.unwrapOptional(part);
+		return (content instanceof Collection<?> all) ? all.stream().flatMap(RoundTrip::leaves)
+				: Stream.ofNullable(content);
 	}
 
 	private static Class<?> publicType(Object value) {

@@ -3,6 +3,7 @@ package dev.sm.internal.cache.json;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,13 +27,18 @@ import dev.sm.internal.json.StateJson;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.deser.jdk.NumberDeserializers.NumberDeserializer;
+import tools.jackson.databind.deser.std.StdScalarDeserializer;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.AnnotatedParameter;
@@ -58,7 +64,8 @@ public final class JsonCacheCodec implements CacheCodec {
 
 	private final JsonMapper mapper = ExactMappers.builder(new JsonFactory())
 		.annotationIntrospector(new Whole())
-		.addModule(new SimpleModule("ignored").setSerializerModifier(this.ignored))
+		.addModule(new SimpleModule("cache").setSerializerModifier(this.ignored)
+			.addDeserializer(Number.class, new WideEnough()))
 		.build();
 
 	@Override
@@ -140,7 +147,7 @@ public final class JsonCacheCodec implements CacheCodec {
 				this.written.put(bean.getBeanClass(), bean.get()
 					.findProperties()
 					.stream()
-					.filter((property) -> names.contains(property.getName()))
+					.filter((property) -> names.contains(property.getName()) || property.findReferenceType() != null)
 					.map((property) -> property.hasField() ? property.getField().getName() : property.getInternalName())
 					.collect(Collectors.toSet()));
 			}
@@ -170,6 +177,26 @@ public final class JsonCacheCodec implements CacheCodec {
 
 	}
 
+	/** Reader of a number without a declared type. A {@code Double} may be too narrow. */
+	private static final class WideEnough extends StdScalarDeserializer<Number> {
+
+		WideEnough() {
+			super(Number.class);
+		}
+
+		@Override
+		public Number deserialize(JsonParser json, DeserializationContext context) {
+			if (!json.hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
+				return (Number) NumberDeserializer.instance.deserialize(json, context);
+			}
+			double rounded = Double.parseDouble(json.getString());
+			BigDecimal exact = json.getDecimalValue();
+			return (Double.isFinite(rounded) && BigDecimal.valueOf(rounded).compareTo(exact) == 0) ? (Number) rounded
+					: exact;
+		}
+
+	}
+
 	/** Introspector that reads whatever it writes. */
 	@SuppressWarnings("serial")
 	private static final class Whole extends ExactMappers.Introspector {
@@ -192,7 +219,7 @@ public final class JsonCacheCodec implements CacheCodec {
 			if (annotated instanceof AnnotatedParameter parameter && parameter.getRawType().isPrimitive()) {
 				String name = findImplicitPropertyName(config, parameter);
 				Field field = (name != null) ? ReflectionUtils.findField(parameter.getDeclaringClass(), name) : null;
-				if (field != null && field.isAnnotationPresent(JsonIgnore.class)) {
+				if (field != null && isLeftOut(field)) {
 					return JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY);
 				}
 			}
@@ -210,6 +237,12 @@ public final class JsonCacheCodec implements CacheCodec {
 			JavaType type = container.getType();
 			return orUntyped(super.findContentSerializer(config, container),
 					(type != null) ? type.getContentType() : null);
+		}
+
+		private static boolean isLeftOut(Field field) {
+			JsonProperty property = field.getAnnotation(JsonProperty.class);
+			return field.isAnnotationPresent(JsonIgnore.class)
+					|| (property != null && property.access() == JsonProperty.Access.WRITE_ONLY);
 		}
 
 		private static @Nullable Object orUntyped(@Nullable Object declared, @Nullable JavaType type) {

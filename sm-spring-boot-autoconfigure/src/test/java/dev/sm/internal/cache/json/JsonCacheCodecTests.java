@@ -39,9 +39,11 @@ import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonManagedReference;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.sm.cache.CacheCodec;
@@ -175,6 +177,36 @@ class JsonCacheCodecTests {
 		});
 	}
 
+	@Test
+	void checksAGenericValueAsFarAsItsTypesAreDeclared() {
+		record Range<T extends Comparable<T>>(T from, List<T> steps, Map<String, Object> notes) {
+		}
+		assertKept(new Range<>(Duration.ZERO, List.of(Duration.ofDays(1)), Map.of()),
+				new ParameterizedTypeReference<Range<Duration>>() {
+				});
+		assertThatExceptionOfType(CacheCodecException.class)
+			.isThrownBy(() -> this.codec.encode(new Range<>(1, List.of(), Map.of("a", 1L))))
+			.withMessageContaining("value.notes[] changes");
+	}
+
+	@Test
+	void roundsNoNumberWithoutADeclaredType() {
+		assertKept(Map.of("a", List.of(new BigDecimal("12345678901234567.10"), 0.1, -0.0, 1)),
+				new ParameterizedTypeReference<Object>() {
+				});
+	}
+
+	// https://github.com/redisson/redisson/issues/2798
+	@Test
+	void refusesAChildWithoutItsParent() {
+		Category parent = new Category();
+		parent.child = new Category();
+		parent.child.parent = parent;
+		assertThat(this.codec.encode(parent)).isNotEmpty();
+		assertThatExceptionOfType(CacheCodecException.class).isThrownBy(() -> this.codec.encode(parent.child))
+			.withMessageContaining("value.parent changes");
+	}
+
 	private <T> void assertKept(T value, ParameterizedTypeReference<T> type) {
 		assertThat(this.codec.<T>decode(this.codec.encode(value), type.getType())).isEqualTo(value);
 	}
@@ -239,10 +271,11 @@ class JsonCacheCodecTests {
 
 	@Test
 	void readsARecordWithoutItsIgnoredPrimitive() {
-		record User(String name, @JsonIgnore boolean admin) {
+		record User(String name, @JsonIgnore boolean admin,
+				@JsonProperty(access = JsonProperty.Access.WRITE_ONLY) int pin) {
 		}
-		assertThat(this.codec.<User>decode(this.codec.encode(new User("a", true)), User.class))
-			.isEqualTo(new User("a", false));
+		assertThat(this.codec.<User>decode(this.codec.encode(new User("a", true, 1)), User.class))
+			.isEqualTo(new User("a", false, 0));
 	}
 
 	@Test
@@ -337,6 +370,16 @@ class JsonCacheCodecTests {
 	}
 
 	record Result<T>(T first, Set<T> all) {
+	}
+
+	static class Category {
+
+		@JsonBackReference
+		Category parent;
+
+		@JsonManagedReference
+		Category child;
+
 	}
 
 	static class Shadowing extends Account {
