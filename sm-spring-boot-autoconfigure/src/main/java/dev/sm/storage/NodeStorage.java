@@ -14,7 +14,8 @@ import java.util.concurrent.CompletionStage;
 public interface NodeStorage extends AutoCloseable {
 
 	/**
-	 * Executes a command, which takes effect at most once.
+	 * Executes a command, which takes effect at most once. While none fails, commands for
+	 * one key take effect in the order of the calls.
 	 * @param command the command
 	 * @param <R> the type of its response
 	 * @return the response; it fails with {@link FencedOffException} if the command is

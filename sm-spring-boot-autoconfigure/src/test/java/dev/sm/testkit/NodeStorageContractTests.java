@@ -95,6 +95,20 @@ public abstract class NodeStorageContractTests {
 		assertThat(get("k")).isEqualTo("new");
 	}
 
+	/** On an event loop, Spring's cache does not wait for a write. */
+	@Test
+	void commandsForOneKeyKeepTheirOrder() {
+		for (int round = 0; round < 10; round++) {
+			NodeStorage node = node();
+			node.execute(NodeCommand.Put.of(bytes("k"), bytes("old")));
+			node.execute(NodeCommand.Put.of(bytes("k"), bytes("new")));
+			var between = node.execute(NodeCommand.Get.of(bytes("k")));
+			node.execute(new NodeCommand.Delete(keys("k", "k"), null));
+			assertThat(get("k")).isNull();
+			assertThat(text(between.toCompletableFuture().join().get(0))).isEqualTo("new");
+		}
+	}
+
 	@Test
 	void valuesComeInTheOrderOfTheirKeys() {
 		run(new NodeCommand.Put(List.of(entry("a", "1"), entry("b", "2"), entry("c", "3")), null, null));

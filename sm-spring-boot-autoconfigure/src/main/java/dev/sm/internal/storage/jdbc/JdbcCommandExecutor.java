@@ -48,6 +48,8 @@ final class JdbcCommandExecutor implements AutoCloseable {
 
 	private final Set<JdbcCall<?>> pending = ConcurrentHashMap.newKeySet();
 
+	private final KeyOrder order = new KeyOrder();
+
 	private final Reconnector<byte[]> leases;
 
 	private volatile boolean closed;
@@ -83,8 +85,8 @@ final class JdbcCommandExecutor implements AutoCloseable {
 			call.completeExceptionally(NodeErrors.closed(this.node));
 			return call;
 		}
-		Collection<JdbcCall<?>> earlier = (command instanceof MigrationCommand.Drain) ? List.copyOf(this.pending)
-				: List.of();
+		Collection<CompletableFuture<?>> earlier = (command instanceof MigrationCommand.Drain)
+				? List.copyOf(this.pending) : this.order.append(call);
 		this.pending.add(call);
 		call.orTimeout(this.timeout.toMillis(), TimeUnit.MILLISECONDS)
 			.whenComplete((result, error) -> this.pending.remove(call));
@@ -92,8 +94,9 @@ final class JdbcCommandExecutor implements AutoCloseable {
 		if (this.closed) {
 			call.completeExceptionally(NodeErrors.closed(this.node));
 		}
-		CompletableFuture.allOf(earlier.toArray(CompletableFuture<?>[]::new))
-			.whenComplete((done, error) -> begin(call));
+		CompletableFuture<?> turn = CompletableFuture.allOf(earlier.toArray(CompletableFuture<?>[]::new));
+		// Async, or a long row of calls that fail at once would overflow the stack.
+		turn.whenCompleteAsync((done, error) -> begin(call), turn.isDone() ? Runnable::run : this.workers);
 		return call;
 	}
 
