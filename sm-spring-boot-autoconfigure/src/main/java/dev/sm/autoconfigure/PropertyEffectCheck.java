@@ -106,7 +106,9 @@ final class PropertyEffectCheck implements SmartInitializingSingleton {
 					STORES, "etcd.ssl", "the endpoints do not use TLS", "Begin them with 'https'");
 		}
 		Collection<Pool> pools = this.properties.cache().pools().values();
-		if (pools.isEmpty() ? used != CoordinationType.JDBC
+		if (pools.isEmpty()
+				? used != CoordinationType.JDBC || (has(ServerConnectionFactory.DETAILS)
+						&& ApplicationRedis.isConfigured(this.context.getBeanFactory(), this.context.getEnvironment()))
 				: pools.stream()
 					.flatMap((pool) -> pool.nodes().values().stream())
 					.noneMatch((node) -> node.url() == null || hasScheme(node, "jdbc:"))) {

@@ -1,6 +1,7 @@
 package dev.sm.testkit;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
@@ -25,6 +26,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.i18n.LocaleContextHolder;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.test.context.ActiveProfiles;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
@@ -39,7 +41,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 /** A simulated cluster beside the context of the test. */
 @SmTest(value = SimulatedContextTests.Tokens.class, participants = 1, properties = "limits.most=7")
 @EnableConfigurationProperties(SimulatedContextTests.Limits.class)
-@SpringBootTest(classes = SimulatedContextTests.Tokens.class, webEnvironment = SpringBootTest.WebEnvironment.NONE)
+@SpringBootTest(classes = SimulatedContextTests.Tokens.class, properties = "limits.most=1",
+		webEnvironment = SpringBootTest.WebEnvironment.NONE)
 @ImportAutoConfiguration(SmAutoConfiguration.class)
 @RecordApplicationEvents
 class SimulatedContextTests {
@@ -81,6 +84,14 @@ class SimulatedContextTests {
 			.build()) {
 			assertThat(cluster.start("p1").bean(Limited.class).settings()).isNotSameAs(shared);
 		}
+	}
+
+	@Test
+	void profileInThePropertiesIsRefused() {
+		assertThatIllegalStateException()
+			.isThrownBy(() -> new SharedProperties(List.of("spring.profiles.active=a"))
+				.customizeContext(new GenericApplicationContext(), null))
+			.withMessageContaining("@ActiveProfiles");
 	}
 
 	@Test
