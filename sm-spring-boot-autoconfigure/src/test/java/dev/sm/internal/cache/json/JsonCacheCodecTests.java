@@ -166,12 +166,12 @@ class JsonCacheCodecTests {
 	@Test
 	void keepsSubtypesWithoutKnowingTheType() {
 		Cat cat = new Cat(5L);
-		assertKept(List.of(cat), new ParameterizedTypeReference<List<Animal>>() {
+		assertKept(List.of(cat, new Dog()), new ParameterizedTypeReference<List<Animal>>() {
 		});
 		assertKept(new HashMap<>(Map.of("a", new ArrayList<Animal>(List.of(cat)))),
 				new ParameterizedTypeReference<Map<String, List<Animal>>>() {
 				});
-		assertKept(new Result<>(cat, Set.of(cat)), new ParameterizedTypeReference<Result<Animal>>() {
+		assertKept(new Result<>(cat, Set.of(new Dog())), new ParameterizedTypeReference<Result<Animal>>() {
 		});
 		assertKept(Optional.of(cat), new ParameterizedTypeReference<Optional<Animal>>() {
 		});
@@ -187,6 +187,22 @@ class JsonCacheCodecTests {
 		assertThatExceptionOfType(CacheCodecException.class)
 			.isThrownBy(() -> this.codec.encode(new Range<>(1, List.of(), Map.of("a", 1L))))
 			.withMessageContaining("value.notes[] changes");
+	}
+
+	@Test
+	void infersTypeArgumentsFromKeysArraysAndNestedValues() {
+		record Mixed<K extends Enum<K>, A extends Comparable<A>, B>(Map<K, Article> byKey, A[] array,
+				Result<? extends B> nested) {
+		}
+		Result<Object> nested = new Result<>(List.of(1L), Set.of());
+		Duration[] array = { Duration.ZERO };
+		assertThat(this.codec.encode(new Mixed<>(Map.of(DayOfWeek.MONDAY, new Article()), array, nested))).isNotEmpty();
+		assertThat(this.codec.encode(new Mixed<>(Map.<DayOfWeek, Article>of(), new Duration[0], null))).isNotEmpty();
+		for (Object value : List.of(new Mixed<>(Map.of(DayOfWeek.MONDAY, new Book()), array, nested),
+				List.of(new Article(), new Book()))) {
+			assertThatExceptionOfType(CacheCodecException.class).isThrownBy(() -> this.codec.encode(value))
+				.withMessageContaining("Book to");
+		}
 	}
 
 	@Test
@@ -234,11 +250,10 @@ class JsonCacheCodecTests {
 	@Test
 	void acceptsEverydayValuesWithoutKnowingTheType() {
 		for (Object part : List.of(1L, 'c', BigDecimal.TEN, ZoneId.of("Europe/Paris"), StandardCharsets.UTF_8,
-				Locale.UK, UUID.randomUUID(), new int[] { 1 }, new Object[] { 1L },
-				new Made[] { new Made(new Date(1)) }, Map.entry("a", 1L),
-				new TreeSet<>(Comparator.<String>naturalOrder()), EnumSet.of(DayOfWeek.MONDAY), new Login("secret"),
-				new Article(), new Extensible(), JsonNodeFactory.instance.objectNode().put("id", 1L),
-				new Built.Builder().size(2).build())) {
+				Locale.UK, UUID.randomUUID(), new int[] { 1 }, new Object[] { 1 }, new Made[] { new Made(new Date(1)) },
+				Map.entry("a", 1L), new TreeSet<>(Comparator.<String>naturalOrder()), EnumSet.of(DayOfWeek.MONDAY),
+				new Login("secret"), new Article(), new Extensible(),
+				JsonNodeFactory.instance.objectNode().put("id", 1L), new Built.Builder().size(2).build())) {
 			for (Object value : List.of(part, Map.of("a", part, "b", "text"), new Result<>(part, Set.of(part)))) {
 				assertThat(this.codec.encode(value)).asString().doesNotContain("secret");
 			}
@@ -370,6 +385,13 @@ class JsonCacheCodecTests {
 	}
 
 	record Result<T>(T first, Set<T> all) {
+	}
+
+	static class Book extends Article {
+
+	}
+
+	record Dog() implements Animal {
 	}
 
 	static class Category {
