@@ -14,7 +14,8 @@ public interface CacheCodec {
 	 * Encodes a value.
 	 * @param value the value
 	 * @return its bytes
-	 * @throws CacheCodecException if it cannot be encoded
+	 * @throws CacheCodecException if it cannot be encoded. The default codec also refuses
+	 * a value that would change when it is decoded as its own type
 	 */
 	byte[] encode(Object value);
 

@@ -184,7 +184,8 @@ public final class SimulatedCluster implements AutoCloseable {
 	 */
 	public SimulatedParticipant start(String id, String zone, double weight, String... tags) {
 		if (this.all.stream().anyMatch((other) -> other.id().equals(id) && other.running())) {
-			throw new IllegalArgumentException("participant '" + id + "' runs already");
+			throw new IllegalArgumentException(
+					"participant '" + id + "' runs already. After stop(), call settle() first");
 		}
 		OwnershipSettings defaults = TestSettings.participant(this.prefix, id);
 		OwnershipSettings settings = new OwnershipSettings(this.prefix, id, null, zone, weight, null, Set.of(tags),

@@ -159,7 +159,7 @@ class SimulatedClusterTests {
 	void wrongUseIsTold() {
 		this.cluster.start("p1");
 		assertThatIllegalArgumentException().isThrownBy(() -> this.cluster.start("p1"))
-			.withMessage("participant 'p1' runs already");
+			.withMessageStartingWith("participant 'p1' runs already");
 		assertThatIllegalArgumentException().isThrownBy(() -> this.cluster.participant("p2"))
 			.withMessage("participant 'p2' was never started");
 		assertThatIllegalArgumentException().isThrownBy(() -> this.cluster.participant("p1").shard("9"))

@@ -103,8 +103,7 @@ public final class Difference {
 
 	private final BiPredicate<Object, Field> counts;
 
-	/** Creates a search that compares only some fields of each object. */
-	Difference(BiPredicate<Object, Field> counts) {
+	private Difference(BiPredicate<Object, Field> counts) {
 		this.counts = counts;
 	}
 
@@ -113,10 +112,16 @@ public final class Difference {
 	 * @param content the value, or its elements at the time when it was written
 	 */
 	public static @Nullable String between(Object value, Object content, @Nullable Object copy) {
-		return new Difference((owner, field) -> true).find(value, content, copy);
+		return between(value, content, copy, (owner, field) -> true);
 	}
 
-	@Nullable String find(@Nullable Object value, @Nullable Object copy) {
+	/** Compares only the fields of an object that count. */
+	public static @Nullable String between(Object value, Object content, @Nullable Object copy,
+			BiPredicate<Object, Field> counts) {
+		return new Difference(counts).find(value, content, copy);
+	}
+
+	private @Nullable String find(@Nullable Object value, @Nullable Object copy) {
 		return find(value, value, copy);
 	}
 
@@ -212,7 +217,7 @@ public final class Difference {
 	}
 
 	/** Compares what a container has besides its elements. */
-	@Nullable String inSettings(Object value, Object copy) {
+	private @Nullable String inContainer(Object value, Object copy, @Nullable String inElements) {
 		if (!isSameOrder(comparator(value), comparator(copy))) {
 			return " loses its comparator";
 		}
@@ -227,13 +232,8 @@ public final class Difference {
 				|| (value instanceof LinkedHashSet && copy.getClass() == HashSet.class)) {
 			return " loses its order";
 		}
-		return (ordersByAccess(value) && !ordersByAccess(copy)) ? " loses its order by access" : null;
-	}
-
-	private @Nullable String inContainer(Object value, Object copy, @Nullable String inElements) {
-		String inSettings = inSettings(value, copy);
-		if (inSettings != null) {
-			return inSettings;
+		if (ordersByAccess(value) && !ordersByAccess(copy)) {
+			return " loses its order by access";
 		}
 		if (inElements != null) {
 			return inElements;

@@ -11,10 +11,8 @@ import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,12 +36,12 @@ import org.springframework.util.ReflectionUtils;
  * Inference of the type that objects have in common. Type arguments are erased, so it
  * takes them from the parts that they stand for.
  */
-final class RuntimeTypes {
+public final class RuntimeTypes {
 
 	/** Implementations of these are hidden in the JDK, or all have the same JSON. */
-	private static final List<Class<?>> ABSTRACT_TYPES = List.of(Map.class, Set.class, List.class, Deque.class,
-			Collection.class, Map.Entry.class, ZoneId.class, TimeZone.class, Charset.class, Path.class,
-			InetAddress.class, ByteBuffer.class);
+	private static final List<Class<?>> ABSTRACT_TYPES = List.of(Map.class, Set.class, List.class, Collection.class,
+			Map.Entry.class, ZoneId.class, TimeZone.class, Charset.class, Path.class, InetAddress.class,
+			ByteBuffer.class);
 
 	private static final ClassValue<Class<?>> DECLARED = new ClassValue<>() {
 		@Override
@@ -66,14 +64,14 @@ final class RuntimeTypes {
 	private RuntimeTypes() {
 	}
 
-	static Type of(Object value) {
+	public static Type of(Object value) {
 		Class<?> type = classOf(value);
 		return (type.getTypeParameters().length == 0) ? type
 				: new RuntimeTypes().infer(List.of(value), Object.class, 0).getType();
 	}
 
 	/** Returns the nearest class of all values, or an interface that has type ids. */
-	static Optional<Class<?>> commonClass(List<?> values) {
+	private static Optional<Class<?>> commonClass(List<?> values) {
 		List<Class<?>> classes = values.stream()
 			.filter(Objects::nonNull)
 			.<Class<?>>map(RuntimeTypes::classOf)
@@ -167,7 +165,7 @@ final class RuntimeTypes {
 	}
 
 	/** Returns the parts of a container, for each of its type variables. */
-	static List<List<?>> contents(Object value) {
+	private static List<List<?>> contents(Object value) {
 		if (value instanceof Map<?, ?> map) {
 			return List.of(new ArrayList<>(map.keySet()), new ArrayList<>(map.values()));
 		}
@@ -177,9 +175,7 @@ final class RuntimeTypes {
 		if (value instanceof Optional<?> optional) {
 			return List.of(optional.stream().toList());
 		}
-		if (value instanceof Object[] elements) {
-			return List.of(Arrays.asList(elements));
-		}
+
 		return (value instanceof Collection<?> elements) ? List.of(new ArrayList<>(elements)) : List.of();
 	}
 

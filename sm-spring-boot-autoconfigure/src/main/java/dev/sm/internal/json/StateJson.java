@@ -193,7 +193,7 @@ public final class StateJson {
 	 * Copies the elements of a map or a collection that other threads may change. Each
 	 * thread-safe one allows these calls. Returns the value itself if a copy merges some.
 	 */
-	private static Object elements(Object value) {
+	public static Object elements(Object value) {
 		// a key that is removed and added meanwhile may be seen twice
 		for (int attempt = 0; attempt < 3; attempt++) {
 			List<Object> seen = new ArrayList<>();

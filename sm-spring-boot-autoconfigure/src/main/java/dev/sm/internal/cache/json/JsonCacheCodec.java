@@ -4,12 +4,14 @@ import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
@@ -22,11 +24,10 @@ import dev.sm.cache.CacheCodecException;
 import dev.sm.internal.json.Difference;
 import dev.sm.internal.json.ExactMappers;
 import dev.sm.internal.json.LazyObjects;
-import dev.sm.internal.json.RoundTrip;
+import dev.sm.internal.json.RuntimeTypes;
 import dev.sm.internal.json.StateJson;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.json.JsonFactory;
@@ -34,16 +35,12 @@ import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.SerializationConfig;
-import tools.jackson.databind.SerializationContext;
-import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.deser.jdk.NumberDeserializers.NumberDeserializer;
 import tools.jackson.databind.deser.std.StdScalarDeserializer;
 import tools.jackson.databind.introspect.Annotated;
-import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.AnnotatedParameter;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.BeanSerializerBuilder;
@@ -58,7 +55,10 @@ import org.springframework.util.ReflectionUtils;
  */
 public final class JsonCacheCodec implements CacheCodec {
 
-	private static final String FIX = ". Copy what you need into records, lists and maps, and declare the exact types of their parts; or add a CacheCodec bean";
+	private static final String FIX = ". Copy what you need into records that declare the exact types of their parts."
+			+ " For a load, request the stored type, and make ignored fields transient. Or add a CacheCodec bean";
+
+	private static final Set<Type> CONTAINERS = Set.of(Map.class, Set.class, List.class, Collection.class);
 
 	private final IgnoredFields ignored = new IgnoredFields();
 
@@ -69,38 +69,38 @@ public final class JsonCacheCodec implements CacheCodec {
 		.build();
 
 	@Override
-	@SuppressWarnings("ReferenceEquality") // the value itself is written only once
 	public byte[] encode(Object value) {
-		// Jackson would omit the type id inside an Optional
-		byte[] bytes = write((value instanceof Optional<?> optional && optional.isPresent()) ? optional.get() : value,
-				Object.class);
-		RoundTrip trip = new RoundTrip(
-				(part, type) -> readBack((part == value) ? bytes : write(part, Object.class), type),
-				this.ignored::isStored);
-		String difference = trip.difference(value);
-		if (difference != null) {
-			throw new CacheCodecException("a value of type " + value.getClass().getTypeName()
-					+ " changes when its JSON is read: value" + difference + FIX, null);
-		}
-		return bytes;
+		return encode(value, writing(value, () -> RuntimeTypes.of(value)), this.ignored::isStored);
 	}
 
+	/**
+	 * The caller of a load gets the value itself, so ignored fields must not differ
+	 * either.
+	 */
 	@Override
 	public byte[] encode(Object value, Type type) {
-		// only the type arguments tell Jackson the declared types of keys and elements
-		byte[] bytes = write(value, (type instanceof ParameterizedType) ? type : Object.class);
-		String difference = Difference.between(value, value, readBack(bytes, type));
+		return encode(value, type, (owner, field) -> true);
+	}
+
+	private byte[] encode(Object value, Type type, BiPredicate<Object, Field> counts) {
+		Object content = (type instanceof ParameterizedType generic && CONTAINERS.contains(generic.getRawType()))
+				? writing(value, () -> StateJson.elements(value)) : value;
+		// only the type arguments tell Jackson that elements need their type ids
+		JavaType written = this.mapper.constructType((type instanceof ParameterizedType) ? type : Object.class);
+		byte[] bytes = writing(value, () -> this.mapper.writerFor(written).writeValueAsBytes(content));
+		String difference = Difference.between(value, content, readBack(bytes, type), counts);
 		if (difference != null) {
 			throw new CacheCodecException("a value of type " + value.getClass().getTypeName()
-					+ " changes when its JSON is read as " + type.getTypeName() + " (value" + difference
-					+ "): request the stored type, and make fields that Jackson ignores transient" + FIX, null);
+					+ " changes when its JSON is read as " + type.getTypeName() + " (value" + difference + ")" + FIX,
+					null);
 		}
 		return bytes;
 	}
 
-	private byte[] write(Object value, Type type) {
+	/** Any step may be the first to touch a lazy part. */
+	private static <T> T writing(Object value, Supplier<T> step) {
 		try {
-			return this.mapper.writerFor(this.mapper.constructType(type)).writeValueAsBytes(value);
+			return step.get();
 		}
 		catch (RuntimeException ex) {
 			throw new CacheCodecException("a value of type " + value.getClass().getName()
@@ -161,22 +161,6 @@ public final class JsonCacheCodec implements CacheCodec {
 
 	}
 
-	/** Serializer of a part without a declared type. Jackson would omit its type id. */
-	private static final class WithOwnTypeId extends ValueSerializer<Object> {
-
-		@Override
-		public void serialize(Object value, JsonGenerator json, SerializationContext context) {
-			context.writeValue(json, value);
-		}
-
-		@Override
-		public void serializeWithType(Object value, JsonGenerator json, SerializationContext context,
-				TypeSerializer ids) {
-			context.findValueSerializer(value.getClass()).serializeWithType(value, json, context, ids);
-		}
-
-	}
-
 	/** Reader of a number without a declared type. A {@code Double} may be too narrow. */
 	private static final class WideEnough extends StdScalarDeserializer<Number> {
 
@@ -226,27 +210,10 @@ public final class JsonCacheCodec implements CacheCodec {
 			return super.findSetterInfo(config, annotated);
 		}
 
-		@Override
-		public @Nullable Object findSerializer(MapperConfig<?> config, Annotated part) {
-			return orUntyped(super.findSerializer(config, part),
-					(part instanceof AnnotatedMember) ? part.getType() : null);
-		}
-
-		@Override
-		public @Nullable Object findContentSerializer(MapperConfig<?> config, Annotated container) {
-			JavaType type = container.getType();
-			return orUntyped(super.findContentSerializer(config, container),
-					(type != null) ? type.getContentType() : null);
-		}
-
 		private static boolean isLeftOut(Field field) {
 			JsonProperty property = field.getAnnotation(JsonProperty.class);
 			return field.isAnnotationPresent(JsonIgnore.class)
 					|| (property != null && property.access() == JsonProperty.Access.WRITE_ONLY);
-		}
-
-		private static @Nullable Object orUntyped(@Nullable Object declared, @Nullable JavaType type) {
-			return (declared == null && type != null && type.isJavaLangObject()) ? new WithOwnTypeId() : declared;
 		}
 
 	}

@@ -237,7 +237,8 @@ class JsonCacheCodecTests {
 		record Work(Queue<Integer> due) {
 		}
 		for (Object part : List.of(Pattern.compile("a", Pattern.CASE_INSENSITIVE), new Cents(3), new Box(1L),
-				new LinkedCaseInsensitiveMap<>(), new Work(new PriorityQueue<>()), new Shadowing(), new Random())) {
+				new LinkedCaseInsensitiveMap<>(), new Work(new PriorityQueue<>()), new Shadowing(),
+				Map.of("id", 5L, "name", "a"), new Random())) {
 			for (Object value : List.of(part, List.of(part), Map.of("a", Optional.of(part)),
 					new Result<>(part, Set.of()))) {
 				assertThatExceptionOfType(CacheCodecException.class).as("%s", value)
@@ -251,10 +252,12 @@ class JsonCacheCodecTests {
 	void acceptsEverydayValuesWithoutKnowingTheType() {
 		for (Object part : List.of(1L, 'c', BigDecimal.TEN, ZoneId.of("Europe/Paris"), StandardCharsets.UTF_8,
 				Locale.UK, UUID.randomUUID(), new int[] { 1 }, new Object[] { 1 }, new Made[] { new Made(new Date(1)) },
-				Map.entry("a", 1L), new TreeSet<>(Comparator.<String>naturalOrder()), EnumSet.of(DayOfWeek.MONDAY),
-				new Login("secret"), new Article(), new Extensible(),
-				JsonNodeFactory.instance.objectNode().put("id", 1L), new Built.Builder().size(2).build())) {
-			for (Object value : List.of(part, Map.of("a", part, "b", "text"), new Result<>(part, Set.of(part)))) {
+				Map.entry("a", 1L), Map.of("id", 5, "tags", List.of("a")), Optional.empty(),
+				new TreeSet<>(Comparator.<String>naturalOrder()), EnumSet.of(DayOfWeek.MONDAY), new Login("secret"),
+				new Article(), new Extensible(), JsonNodeFactory.instance.objectNode().put("id", 1L),
+				new Built.Builder().size(2).build())) {
+			for (Object value : List.of(part, Map.of("a", List.of(part), "b", List.of()),
+					new Result<>(part, Set.of(part)))) {
 				assertThat(this.codec.encode(value)).asString().doesNotContain("secret");
 			}
 		}
