@@ -247,7 +247,7 @@ public final class Difference {
 		if (((isSorted(value) && !isSorted(copy)) || (isThreadSafe(value) && !isThreadSafe(copy)))
 				&& warned.add(value.getClass())) {
 			LoggerFactory.getLogger(StateJson.class)
-				.warn("A {} in a stored value comes back as a {}, with the same elements. If it must stay {}, declare it so, or copy it when you get it",
+				.warn("A {} in a stored value comes back as a {}, with the same elements. If it must stay {}, declare or request it so, or copy it when you get it",
 						type(value), type(copy), isSorted(value) ? "sorted" : "thread-safe");
 		}
 		return null;

@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TimeZone;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -39,9 +42,9 @@ import org.springframework.util.ReflectionUtils;
 public final class RuntimeTypes {
 
 	/** Implementations of these are hidden in the JDK, or all have the same JSON. */
-	private static final List<Class<?>> ABSTRACT_TYPES = List.of(Map.class, Set.class, List.class, Collection.class,
-			Map.Entry.class, ZoneId.class, TimeZone.class, Charset.class, Path.class, InetAddress.class,
-			ByteBuffer.class);
+	private static final List<Class<?>> ABSTRACT_TYPES = List.of(SortedMap.class, SortedSet.class, Map.class, Set.class,
+			List.class, Collection.class, Map.Entry.class, ZoneId.class, TimeZone.class, Charset.class, Path.class,
+			InetAddress.class, ByteBuffer.class);
 
 	private static final ClassValue<Class<?>> DECLARED = new ClassValue<>() {
 		@Override
@@ -82,17 +85,19 @@ public final class RuntimeTypes {
 		}
 		Class<?> first = classes.get(0);
 		return Stream
-			.concat(MergedAnnotations.from(first, SearchStrategy.TYPE_HIERARCHY)
+			.of(MergedAnnotations.from(first, SearchStrategy.TYPE_HIERARCHY)
 				.stream(JsonTypeInfo.class)
 				.<Class<?>>map((ids) -> (Class<?>) ids.getSource()),
-					Stream.<Class<?>>iterate(first, (type) -> !Fingerprint.isOfJdk(type), Class::getSuperclass))
+					Stream.<Class<?>>iterate(first, (type) -> !Fingerprint.isOfJdk(type), Class::getSuperclass),
+					ABSTRACT_TYPES.stream())
+			.flatMap(Function.identity())
 			.filter((type) -> classes.stream().allMatch(type::isAssignableFrom))
 			.findFirst();
 	}
 
 	private static Class<?> classOf(Object value) {
-		if (value instanceof NoElement none) {
-			return none.type();
+		if (value instanceof OnlyType known) {
+			return known.type();
 		}
 		return (value instanceof Enum<?> constant) ? constant.getDeclaringClass() : DECLARED.get(value.getClass());
 	}
@@ -125,19 +130,54 @@ public final class RuntimeTypes {
 					collect(variables[i], part, parts);
 				}
 			}
-			return;
 		}
-		collect(type.getGenericSuperclass(), value, parts);
-		if (this.path.add(value)) {
-			Difference.FIELDS.get(type)
-				.stream()
-				.filter((field) -> field.getDeclaringClass() == type)
-				.forEach((field) -> collect(field.getGenericType(), ReflectionUtils.getField(field, value), parts));
+		else if (this.path.add(value)) {
+			collectInherited(type, value, parts);
+			if (value.getClass() != type) {
+				collectOfSubtype(type, value, parts);
+			}
 			this.path.remove(value);
 		}
 	}
 
-	private void collect(@Nullable Type declared, @Nullable Object value, MultiValueMap<Type, Object> parts) {
+	private void collectInherited(Class<?> type, Object value, MultiValueMap<Type, Object> parts) {
+		collectDeclared(type, value, parts);
+		if (type.getGenericSuperclass() instanceof ParameterizedType parent) {
+			MultiValueMap<Type, Object> inner = new LinkedMultiValueMap<>();
+			collectInherited(type.getSuperclass(), value, inner);
+			collectArguments(parent, inner, parts);
+		}
+	}
+
+	/** A subtype passes a variable of its own to the type, or a class. */
+	private void collectOfSubtype(Class<?> type, Object value, MultiValueMap<Type, Object> parts) {
+		MultiValueMap<Type, Object> inner = new LinkedMultiValueMap<>();
+		collectDeclared(value.getClass(), value, inner);
+		ResolvableType[] arguments = ResolvableType.forClass(type, value.getClass()).getGenerics();
+		for (int i = 0; i < arguments.length; i++) {
+			Type argument = arguments[i].getType();
+			parts.addAll(type.getTypeParameters()[i], (argument instanceof Class<?> fixed)
+					? List.of(new OnlyType(fixed)) : inner.getOrDefault(argument, List.of()));
+		}
+	}
+
+	private void collectDeclared(Class<?> type, Object value, MultiValueMap<Type, Object> parts) {
+		Difference.FIELDS.get(type)
+			.stream()
+			.filter((field) -> field.getDeclaringClass() == type)
+			.forEach((field) -> collect(field.getGenericType(), ReflectionUtils.getField(field, value), parts));
+	}
+
+	private void collectArguments(ParameterizedType generic, MultiValueMap<Type, Object> inner,
+			MultiValueMap<Type, Object> parts) {
+		Type[] variables = ((Class<?>) generic.getRawType()).getTypeParameters();
+		for (int i = 0; i < variables.length; i++) {
+			Type argument = generic.getActualTypeArguments()[i];
+			inner.getOrDefault(variables[i], List.of()).forEach((part) -> collect(argument, part, parts));
+		}
+	}
+
+	private void collect(Type declared, @Nullable Object value, MultiValueMap<Type, Object> parts) {
 		if (value == null) {
 			return;
 		}
@@ -149,18 +189,14 @@ public final class RuntimeTypes {
 		}
 		else if (declared instanceof GenericArrayType array && value instanceof Object[] elements) {
 			if (elements.length == 0) {
-				parts.add(array.getGenericComponentType(), new NoElement(value.getClass().getComponentType()));
+				parts.add(array.getGenericComponentType(), new OnlyType(value.getClass().getComponentType()));
 			}
 			Stream.of(elements).forEach((element) -> collect(array.getGenericComponentType(), element, parts));
 		}
 		else if (declared instanceof ParameterizedType generic && generic.getRawType() instanceof Class<?> raw) {
 			MultiValueMap<Type, Object> inner = new LinkedMultiValueMap<>();
 			collectParts(raw, value, inner);
-			for (int i = 0; i < raw.getTypeParameters().length; i++) {
-				for (Object part : inner.getOrDefault(raw.getTypeParameters()[i], List.of())) {
-					collect(generic.getActualTypeArguments()[i], part, parts);
-				}
-			}
+			collectArguments(generic, inner, parts);
 		}
 	}
 
@@ -179,8 +215,8 @@ public final class RuntimeTypes {
 		return (value instanceof Collection<?> elements) ? List.of(new ArrayList<>(elements)) : List.of();
 	}
 
-	/** An empty array still tells the type of its elements. */
-	private record NoElement(Class<?> type) {
+	/** Part of which only the class is known, as for an empty array. */
+	private record OnlyType(Class<?> type) {
 	}
 
 }

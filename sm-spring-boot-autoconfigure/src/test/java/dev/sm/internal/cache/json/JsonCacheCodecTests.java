@@ -206,6 +206,14 @@ class JsonCacheCodecTests {
 	}
 
 	@Test
+	void infersTypeArgumentsFromSubtypes() {
+		assertKept(List.of(new Found<>(1L), new Missing<>(), new Counted(2)),
+				new ParameterizedTypeReference<List<Outcome<Long>>>() {
+				});
+		assertThat(this.codec.encode(Map.of("a", List.of(1L), "b", Map.of("c", 2L).values()))).isNotEmpty();
+	}
+
+	@Test
 	void roundsNoNumberWithoutADeclaredType() {
 		assertKept(Map.of("a", List.of(new BigDecimal("12345678901234567.10"), 0.1, -0.0, 1)),
 				new ParameterizedTypeReference<Object>() {
@@ -395,6 +403,20 @@ class JsonCacheCodecTests {
 	}
 
 	record Dog() implements Animal {
+	}
+
+	@JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+	sealed interface Outcome<T> {
+
+	}
+
+	record Found<V>(V value) implements Outcome<V> {
+	}
+
+	record Missing<V>() implements Outcome<V> {
+	}
+
+	record Counted(long count) implements Outcome<Long> {
 	}
 
 	static class Category {
