@@ -75,7 +75,13 @@ public final class ValueSerializer {
 			throw new IllegalArgumentException("the value of key '" + KeyText.abbreviate(key) + "' must not be null");
 		}
 		if (value instanceof String text) {
-			return text.getBytes(StandardCharsets.UTF_8);
+			byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+			if (!new String(utf8, StandardCharsets.UTF_8).equals(text)) {
+				throw new CacheCodecException("the value of key '" + KeyText.abbreviate(key)
+						+ "' has half a surrogate pair, which UTF-8 cannot hold: cut the text between code points",
+						null);
+			}
+			return utf8;
 		}
 		if (value instanceof byte[] bytes) {
 			return bytes.clone();

@@ -34,6 +34,15 @@ class ValueSerializerTests {
 	}
 
 	@Test
+	void textThatIsCutInsideACharacterIsRefused() {
+		String emoji = Character.toString(0x1F600);
+		assertThat(this.json.encode("k", emoji)).hasSize(4);
+		assertThatExceptionOfType(CacheCodecException.class)
+			.isThrownBy(() -> this.json.encode("k", emoji.substring(0, 1)))
+			.withMessageContaining("half a surrogate pair");
+	}
+
+	@Test
 	void plainCodecKnowsNumbersAndBooleans() {
 		assertThat(this.plain.<Double>decode("k", this.plain.encode("k", 1.5), Double.class)).isEqualTo(1.5);
 		assertThat(this.plain.<BigDecimal>decode("k", this.plain.encode("k", new BigDecimal("1.20")), BigDecimal.class))
