@@ -112,8 +112,11 @@ public final class ClusterBuilder {
 	 */
 	public ClusterBuilder properties(String... properties) {
 		for (String property : properties) {
-			Assert.isTrue(!property.startsWith("sm."), () -> "A simulated cluster does not read '" + property
-					+ "'; use the attributes of @SmTest, or the methods of its builder");
+			Assert.isTrue(
+					!property.startsWith("sm.")
+							|| property.matches("sm\\.(shards\\.state-store|cache\\.pools\\.[^=]+\\.url)\\b.*"),
+					() -> "A simulated cluster does not read '" + property
+							+ "'; use the attributes of @SmTest, or the methods of its builder");
 		}
 		this.properties = List.of(properties);
 		return this;

@@ -43,11 +43,16 @@ import dev.sm.state.KeyedStates;
 import dev.sm.transaction.FencedTransactions;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.DependencyDescriptor;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.beans.factory.support.AutowireCandidateQualifier;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.autoconfigure.context.ConfigurationPropertiesAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.ConfigDataApplicationContextInitializer;
@@ -61,6 +66,7 @@ import org.springframework.test.context.support.TestPropertySourceUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -269,6 +275,10 @@ final class ParticipantBeans implements AutoCloseable {
 				true, false).length > 0;
 	}
 
+	boolean hasStateStore() {
+		return StringUtils.hasText(this.context.getEnvironment().getProperty("sm.shards.state-store"));
+	}
+
 	void belongTo(SimulatedParticipant participant) {
 		this.participant = participant;
 		this.jobs.start();
@@ -298,9 +308,21 @@ final class ParticipantBeans implements AutoCloseable {
 
 		private final List<Class<?>> named;
 
-		private OwnBeansFirst(ClusterBuilder builder) {
+		private final VirtualClock clock;
+
+		private OwnBeansFirst(ClusterBuilder builder, VirtualClock clock) {
 			super((builder.parent != null) ? builder.parent.getAutowireCapableBeanFactory() : null);
 			this.named = builder.classes;
+			this.clock = clock;
+		}
+
+		/** A clock that is requested by its name or qualifier has virtual time too. */
+		@Override
+		@SuppressWarnings("unchecked")
+		protected <T> T doGetBean(String name, Class<T> type, Object[] arguments, boolean typeCheckOnly) {
+			T bean = super.doGetBean(name, type, arguments, typeCheckOnly);
+			return (bean instanceof Clock real && real.getClass().getEnclosingClass() == Clock.class)
+					? (T) this.clock.withZone(real.getZone()) : bean;
 		}
 
 		@Override
@@ -322,7 +344,7 @@ final class ParticipantBeans implements AutoCloseable {
 		private String configured;
 
 		private Context(ClusterBuilder builder) {
-			super(new OwnBeansFirst(builder));
+			super(new OwnBeansFirst(builder, ParticipantBeans.this.cluster.clock()));
 			this.builder = builder;
 			for (ApplicationContext each = builder.parent; each instanceof AbstractApplicationContext shared; each = each
 				.getParent()) {
@@ -353,9 +375,23 @@ final class ParticipantBeans implements AutoCloseable {
 			cluster.define(getBeanFactory(), this.configured);
 			this.identity.put("sm.service", cluster.services().own());
 			if (!hasCache(this)) {
-				ParticipantBeans.this.register("default", ShardedTemplate.class, cluster::cache);
+				Set<String> pools = Binder.get(getEnvironment())
+					.bind("sm.cache.pools", Bindable.mapOf(String.class, Object.class))
+					.map(Map::keySet)
+					.orElse(Set.of("default"));
+				pools.forEach((pool) -> registerTemplate(pool, pools));
 			}
 			replaceClock(cluster.clock());
+		}
+
+		private void registerTemplate(String pool, Set<String> pools) {
+			registerBean(containsBean(pool) ? "sm.cache.pools." + pool : pool, ShardedTemplate.class,
+					() -> ParticipantBeans.this.cluster.cache(pool, pools), (definition) -> {
+						((AbstractBeanDefinition) definition)
+							.addQualifier(new AutowireCandidateQualifier(Qualifier.class, pool));
+						definition.setFallback(!pool.equals("default"));
+						definition.setLazyInit(true);
+					});
 		}
 
 		private void replaceClock(VirtualClock clock) {

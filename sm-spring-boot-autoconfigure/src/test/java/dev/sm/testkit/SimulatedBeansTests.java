@@ -1,6 +1,9 @@
 package dev.sm.testkit;
 
+import java.time.Clock;
 import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -30,10 +33,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
@@ -79,6 +84,39 @@ class SimulatedBeansTests {
 			assertThat(next.bean(ShardRouter.class).forService("devices").isOwner("b")).isTrue();
 			assertThat(next.bean(Notes.class).state.get("a")).isEqualTo(large);
 			assertThat(next.bean(Outbox.class).runs).isOne();
+		}
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "'',", "database, kept" })
+	void stateOutlivesTheLastParticipantOnlyWithAStateStore(String store, String expected) {
+		try (SimulatedCluster cluster = SimulatedCluster.builder()
+			.beans(null, Notes.class)
+			.properties("sm.shards.state-store=" + store)
+			.build()) {
+			SimulatedParticipant first = cluster.start("p1");
+			cluster.settle();
+			first.bean(Notes.class).state.update("a", (none) -> "kept");
+			first.stop();
+			cluster.settle();
+			cluster.start("p1");
+			cluster.settle();
+			assertThat(cluster.participant("p1").bean(Notes.class).state.get("a")).isEqualTo(expected);
+		}
+	}
+
+	@Test
+	void clocksAndPoolsCanBeInjectedByName() {
+		try (SimulatedCluster cluster = SimulatedCluster.builder()
+			.beans(null, Notes.class, TokyoClock.class, ByName.class)
+			.properties("sm.cache.pools.default.nodes.a.url=redis://a", "sm.cache.pools.sessions.nodes.b.url=redis://b")
+			.build()) {
+			ByName bean = cluster.start("p1").bean(ByName.class);
+			assertThat(ZonedDateTime.now(bean.clock).toString())
+				.isEqualTo(cluster.clock().instant().atZone(ZoneId.of("Asia/Tokyo")).toString());
+			bean.named.set("a", "b");
+			assertThat(bean.named.get("a", String.class)).isEqualTo("b");
+			assertThat(bean.unnamed.get("a", String.class)).isNull();
 		}
 	}
 
@@ -194,7 +232,7 @@ class SimulatedBeansTests {
 	void noTestFencesTheNextInTheCacheOfItsContext() {
 		try (SimulatedCluster pool = SimulatedCluster.builder().build();
 				var parent = new AnnotationConfigApplicationContext()) {
-			parent.registerBean(ShardedTemplate.class, pool::cache);
+			parent.registerBean(ShardedTemplate.class, () -> pool.cache("default", Set.of("default")));
 			parent.refresh();
 			List<Long> counts = new ArrayList<>();
 			for (int minutes : List.of(1, 0)) {
@@ -416,6 +454,19 @@ class SimulatedBeansTests {
 			return CompletableFuture.completedFuture("future").thenApply(this::at);
 		}
 
+	}
+
+	static class TokyoClock {
+
+		@Bean
+		Clock tokyo() {
+			return Clock.system(ZoneId.of("Asia/Tokyo"));
+		}
+
+	}
+
+	record ByName(@Qualifier("tokyo") Clock clock, @Qualifier("sessions") ShardedTemplate named,
+			ShardedTemplate unnamed) {
 	}
 
 }

@@ -194,6 +194,9 @@ public final class SimulatedCluster implements AutoCloseable {
 		ContextHolders.runWithout(() -> {
 			ParticipantBeans beans = this.builder.classes.isEmpty() ? null
 					: new ParticipantBeans(settings, this, this.builder);
+			if (beans != null && !beans.hasStateStore() && this.all.stream().noneMatch(SimulatedParticipant::running)) {
+				this.states.discardKept(true);
+			}
 			this.all.add(new SimulatedParticipant(this, settings, id + "." + this.lives.merge(id, 1, Integer::sum),
 					beans,
 					(beans != null) ? beans.callbacks() : Map.of(services().own(), this.builder.callbacks.apply(id))));
@@ -537,17 +540,19 @@ public final class SimulatedCluster implements AutoCloseable {
 	}
 
 	/** A pool in memory for all participants, whose values expire by virtual time. */
-	ShardedTemplate cache() {
+	ShardedTemplate cache(String pool, Set<String> pools) {
 		if (this.cache == null) {
 			this.cache = new AnnotationConfigApplicationContext();
-			this.cache.setEnvironment(new MockEnvironment().withProperty("sm.coordination.type", "local")
-				.withProperty("sm.coordination.prefix", TestPrefix.create("/sm")));
+			MockEnvironment environment = new MockEnvironment().withProperty("sm.coordination.type", "local")
+				.withProperty("sm.coordination.prefix", TestPrefix.create("/sm"));
+			pools.forEach((name) -> environment.setProperty("sm.cache.pools." + name + ".nodes.memory.url", "memory:"));
+			this.cache.setEnvironment(environment);
 			TestMode.WEB_SLICE.registerWith(this.cache.getBeanFactory());
 			this.cache.registerBean(MemoryNodeFactory.class, () -> new MemoryNodeFactory(this.clock::millis));
 			this.cache.register(SmAutoConfiguration.class);
 			this.cache.refresh();
 		}
-		return this.cache.getBean(ShardedTemplate.class);
+		return this.cache.getBean(pool, ShardedTemplate.class);
 	}
 
 	/**
@@ -558,6 +563,7 @@ public final class SimulatedCluster implements AutoCloseable {
 	@Override
 	public void close() {
 		this.all.forEach(SimulatedParticipant::close);
+		this.states.discardKept(true);
 		Optional.ofNullable(this.wishes).ifPresent(ShardingRuntime::close);
 		Optional.ofNullable(this.cache).ifPresent(AnnotationConfigApplicationContext::close);
 		reportFailures();
