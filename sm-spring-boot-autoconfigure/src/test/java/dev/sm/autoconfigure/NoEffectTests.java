@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -162,6 +163,11 @@ class NoEffectTests {
 			Negative | must not be negative
 			KeyInBody | inside an argument
 			KeyInService | no request mapping
+			KeyInConstructor | no effect in a constructor
+			Injected | gets nothing injected
+			InjectedHandler | gets nothing injected
+			Misspelt | must use one of
+			UnknownBean | no such bean
 			""")
 	void aMisplacedAnnotationIsExplained(String bean, String message, CapturedOutput output) throws Exception {
 		assertThat(FailedStart.of(output, Class.forName(getClass().getName() + "$" + bean),
@@ -404,6 +410,46 @@ class NoEffectTests {
 		Runnable job() {
 			return () -> {
 			};
+		}
+
+	}
+
+	static class KeyInConstructor {
+
+		KeyInConstructor(@ShardKey @Value("a") String key) {
+		}
+
+	}
+
+	static class Injected {
+
+		@ShardScheduled(fixedDelay = 1)
+		void run(@Value("a") String text) {
+		}
+
+	}
+
+	@ShardHandler
+	static class InjectedHandler {
+
+		@OnShardAdd
+		void add(@Value("a") String text) {
+		}
+
+	}
+
+	static class Misspelt {
+
+		@ShardScheduled(shardSchedule = "taks()?.trim() ?: '1m'")
+		void run(String id) {
+		}
+
+	}
+
+	static class UnknownBean {
+
+		@ShardScheduled(shardSchedule = "@plans.of(id)")
+		void run(String id) {
 		}
 
 	}

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import dev.sm.internal.ownership.ApplicationClasses;
 import dev.sm.internal.state.StateValues;
 
 import org.springframework.aop.support.AopUtils;
@@ -168,6 +169,9 @@ final class HandlerMethods {
 
 	private HandlerMethod checked(HandlerEvent event, Method method) {
 		HandlerMethod callable = callable(method);
+		if (ApplicationClasses.expectsInjection(method)) {
+			throw invalid(method, "gets nothing injected. Move that parameter to the constructor");
+		}
 		if (event == HandlerEvent.PREPARE && method.getParameterCount() == 2) {
 			throw invalid(method, "must not take a state. For a snapshot that moves before its changes, use "
 					+ "KeyedStates.inMemory. Or take the whole state in @OnShardAdd");

@@ -16,6 +16,7 @@ import java.util.function.Function;
 
 import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.job.machine.Job;
+import dev.sm.internal.ownership.ApplicationClasses;
 import dev.sm.job.JobRun;
 import dev.sm.shard.Shard;
 import io.micrometer.observation.Observation;
@@ -57,6 +58,9 @@ public final class JobMethod {
 	 */
 	JobMethod(Object bean, Method method, ShardScheduled annotation, String defaultName, String service,
 			ConfigurableBeanFactory beans, ZoneId zone, boolean enabled) {
+		if (ApplicationClasses.expectsInjection(method)) {
+			throw new InvalidJobException(method, "gets nothing injected; move that parameter to the constructor");
+		}
 		List<Class<?>> types = List.of(method.getParameterTypes());
 		long shardParameters = types.stream().filter((type) -> type != JobRun.class).count();
 		if (!ARGUMENTS.keySet().containsAll(types) || shardParameters > 1) {
@@ -141,6 +145,12 @@ public final class JobMethod {
 	 * @throws InvalidJobException if not
 	 */
 	public void checkFixedShards() {
+		// no error, because the application may add shards with tasks beside them
+		if (this.schedules.readsTask()) {
+			LoggerFactory.getLogger(ShardScheduled.class)
+				.warn("'shardSchedule' of job '{}' has no effect on the fixed shards of service '{}', which have no task. Name the shards with @ShardIds.",
+						this.name, this.service);
+		}
 		if (List.of(this.method.getParameterTypes()).contains(UUID.class)) {
 			throw new InvalidJobException(this.method, "takes a UUID, but the shards of service '" + this.service
 					+ "' are numbered; take a long, or name the shards with @ShardIds");

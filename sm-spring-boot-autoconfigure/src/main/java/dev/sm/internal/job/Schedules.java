@@ -11,6 +11,7 @@ import dev.sm.internal.job.machine.Schedule;
 import dev.sm.internal.job.machine.Schedule.Periodic;
 import dev.sm.internal.job.machine.Schedule.Periodic.Kind;
 import dev.sm.internal.job.machine.Time;
+import dev.sm.internal.ownership.Expressions;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,7 +21,6 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.expression.Expression;
-import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
 import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
@@ -55,7 +55,7 @@ final class Schedules {
 		String zone = resolve(annotation.zone());
 		this.zone = zone.isEmpty() ? defaultZone : zone(zone);
 		String own = Objects.requireNonNullElse(beans.resolveEmbeddedValue(annotation.shardSchedule()), "");
-		this.own = own.isBlank() ? null : new SpelExpressionParser().parseExpression(own);
+		this.own = own.isBlank() ? null : Expressions.parse(own, Shard.class, beans);
 		String cron = resolve(annotation.cron());
 		Duration delay = duration("fixedDelay", annotation.fixedDelay(), annotation.fixedDelayString());
 		Duration rate = duration("fixedRate", annotation.fixedRate(), annotation.fixedRateString());
@@ -93,6 +93,10 @@ final class Schedules {
 	/** Whether a shard may have a schedule of its own. */
 	boolean varies() {
 		return this.own != null;
+	}
+
+	boolean readsTask() {
+		return this.own != null && this.own.getExpressionString().matches("(?s).*\\btask\\b.*");
 	}
 
 	/** Whether the job is switched off for all shards. */

@@ -1,8 +1,11 @@
 package dev.sm.internal.ownership;
 
 import java.io.IOException;
+import java.lang.reflect.Method;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import org.springframework.beans.factory.annotation.ParameterResolutionDelegate;
 import org.springframework.core.type.classreading.SimpleMetadataReaderFactory;
 import org.springframework.util.ReflectionUtils;
 
@@ -54,6 +57,12 @@ public final class ApplicationClasses {
 			// a generated class has no file
 			return false;
 		}
+	}
+
+	/** Whether a parameter has {@code @Value}, {@code @Autowired} or a qualifier. */
+	public static boolean expectsInjection(Method method) {
+		return IntStream.range(0, method.getParameterCount())
+			.anyMatch((i) -> ParameterResolutionDelegate.isAutowirable(method.getParameters()[i], i));
 	}
 
 }

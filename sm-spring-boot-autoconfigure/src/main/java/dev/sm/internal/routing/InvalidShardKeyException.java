@@ -1,5 +1,6 @@
 package dev.sm.internal.routing;
 
+import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 
 import org.springframework.util.ClassUtils;
@@ -8,11 +9,13 @@ import org.springframework.util.ClassUtils;
 @SuppressWarnings("serial")
 public final class InvalidShardKeyException extends IllegalStateException {
 
-	public InvalidShardKeyException(Method method, String problem) {
-		super("@ShardKey of " + ClassUtils.getQualifiedMethodName(method) + " " + problem);
+	public InvalidShardKeyException(Executable method, String problem) {
+		super("@ShardKey of "
+				+ ((method instanceof Method named) ? ClassUtils.getQualifiedMethodName(named) : method.getName()) + " "
+				+ problem);
 	}
 
-	public InvalidShardKeyException(Method method, String problem, String action) {
+	public InvalidShardKeyException(Executable method, String problem, String action) {
 		this(method, problem + ". " + action);
 	}
 

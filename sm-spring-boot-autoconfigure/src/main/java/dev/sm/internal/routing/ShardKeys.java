@@ -1,6 +1,7 @@
 package dev.sm.internal.routing;
 
 import java.lang.annotation.Annotation;
+import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,6 +52,10 @@ public record ShardKeys(Set<String> services, Map<String, Method> standbys, List
 			Class<?> type = beans.getBeanDefinition(name).isAbstract() ? null : beans.getType(name, false);
 			Class<?> user = ClassUtils.getUserClass((type != null) ? type : Object.class);
 			boolean controller = AnnotatedElementUtils.hasAnnotation(user, Controller.class);
+			constructors(user).filter((each) -> keys(each).findAny().isPresent()).findFirst().ifPresent((each) -> {
+				throw new InvalidShardKeyException(each, "has no effect in a constructor",
+						"Move it to the controller's method that receives the request.");
+			});
 			for (Method method : methods(user)) {
 				if (controller && isMapping(method)) {
 					refuseKeysInArguments(method);
@@ -91,7 +96,7 @@ public record ShardKeys(Set<String> services, Map<String, Method> standbys, List
 
 	private static void refuseKeysInArguments(Method mapping) {
 		Stream.of(mapping.getParameterTypes())
-			.flatMap((type) -> methods(type).stream())
+			.flatMap((type) -> Stream.concat(methods(type).stream(), constructors(type)))
 			.filter((method) -> keys(method).findAny().isPresent())
 			.findFirst()
 			.ifPresent((method) -> {
@@ -112,7 +117,17 @@ public record ShardKeys(Set<String> services, Map<String, Method> standbys, List
 		return methods;
 	}
 
-	private static Stream<ShardKey> keys(Method method) {
+	private static Stream<Executable> constructors(Class<?> type) {
+		try {
+			return ApplicationClasses.mayBeOne(type) ? Stream.of(type.getDeclaredConstructors()) : Stream.empty();
+		}
+		catch (NoClassDefFoundError ex) {
+			// an unused constructor may need an optional library
+			return Stream.empty();
+		}
+	}
+
+	private static Stream<ShardKey> keys(Executable method) {
 		Stream<Annotation> onParameters = Arrays.stream(method.getParameterAnnotations()).flatMap(Arrays::stream);
 		return Stream.concat(Stream.ofNullable(method.getAnnotation(ShardKey.class)),
 				onParameters.filter(ShardKey.class::isInstance).map(ShardKey.class::cast));

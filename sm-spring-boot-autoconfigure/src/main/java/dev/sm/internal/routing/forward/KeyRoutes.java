@@ -31,7 +31,6 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
-import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ReactiveAdapterRegistry;
@@ -296,13 +295,17 @@ public final class KeyRoutes {
 	private KeyRoute route(HandlerMethod method, ShardKey key, String place, @Nullable MethodParameter parameter) {
 		RequestKey sent;
 		try {
-			sent = RequestKey.parse(place, new BeanFactoryResolver(this.beans));
+			sent = RequestKey.parse(place, this.beans);
 		}
 		catch (IllegalArgumentException ex) {
 			throw invalid(method, "does not say where the key is: " + ex.getMessage());
 		}
+		String header = resolve(key.idempotencyKey());
+		if (!header.isEmpty() && !KeyPlace.isToken(header)) {
+			throw invalid(method, "has the idempotencyKey '" + header + "'. Name a header, such as 'Idempotency-Key'");
+		}
 		return new KeyRoute(resolve(key.service()), (parameter != null) ? asGiven(sent, parameter) : sent,
-				key.shardId(), key.standbys(), resolve(key.idempotencyKey()), KeyPlace.of(place), parameter, null);
+				key.shardId(), key.standbys(), header, KeyPlace.of(place), parameter, null);
 	}
 
 	private String resolve(String placeholders) {

@@ -1,12 +1,13 @@
 package dev.sm.internal.routing.key;
 
+import dev.sm.internal.ownership.Expressions;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.expression.BeanResolver;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.expression.EvaluationContext;
 import org.springframework.expression.Expression;
 import org.springframework.expression.ExpressionException;
-import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.expression.spel.support.SimpleEvaluationContext;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
 
@@ -17,9 +18,9 @@ import org.springframework.expression.spel.support.StandardEvaluationContext;
  */
 record ExpressionKey(Expression expression, EvaluationContext context) implements RequestKey {
 
-	static RequestKey parse(String text, @Nullable BeanResolver beans) {
+	static RequestKey parse(String text, @Nullable BeanFactory beans) {
 		try {
-			return new ExpressionKey(new SpelExpressionParser().parseExpression(text), context(beans));
+			return new ExpressionKey(Expressions.parse(text, RequestView.class, beans), context(beans));
 		}
 		catch (ExpressionException ex) {
 			throw new IllegalArgumentException("'#{" + text + "}' must be an expression: " + ex.getSimpleMessage(), ex);
@@ -33,12 +34,12 @@ record ExpressionKey(Expression expression, EvaluationContext context) implement
 		}
 	}
 
-	private static EvaluationContext context(@Nullable BeanResolver beans) {
+	private static EvaluationContext context(@Nullable BeanFactory beans) {
 		if (beans == null) {
 			return SimpleEvaluationContext.forReadOnlyDataBinding().withInstanceMethods().build();
 		}
 		StandardEvaluationContext context = new StandardEvaluationContext();
-		context.setBeanResolver(beans);
+		context.setBeanResolver(new BeanFactoryResolver(beans));
 		return context;
 	}
 

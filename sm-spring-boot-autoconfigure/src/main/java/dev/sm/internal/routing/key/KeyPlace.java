@@ -25,6 +25,11 @@ public record KeyPlace(String kind, String name) {
 				: new KeyPlace(parts[0].toLowerCase(Locale.ROOT), (parts.length > 1) ? parts[1].strip() : "");
 	}
 
+	/** Whether a text can name a header or a cookie (RFC 9110, section 5.6.2). */
+	public static boolean isToken(String name) {
+		return name.matches("[\\w!#$%&'*+.^`|~-]+");
+	}
+
 	/** Whether it is a segment of the path, by its number. */
 	public boolean isSegment() {
 		return this.kind.equals("path") && this.name.matches("[-+]?\\d+");

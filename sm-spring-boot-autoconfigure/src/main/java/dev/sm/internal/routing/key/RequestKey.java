@@ -2,7 +2,7 @@ package dev.sm.internal.routing.key;
 
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.expression.BeanResolver;
+import org.springframework.beans.factory.BeanFactory;
 
 /**
  * Function that extracts the key from a request. Configuration and annotations accept
@@ -34,7 +34,7 @@ public interface RequestKey {
 	 * @param beans resolves the beans, or {@code null} if there are none
 	 * @throws IllegalArgumentException if the form is invalid
 	 */
-	static RequestKey parse(String text, @Nullable BeanResolver beans) {
+	static RequestKey parse(String text, @Nullable BeanFactory beans) {
 		if (text.startsWith("#{") && text.endsWith("}")) {
 			return ExpressionKey.parse(text.substring(2, text.length() - 1), beans);
 		}
@@ -48,6 +48,9 @@ public interface RequestKey {
 		}
 		if (place.isSegment() && !name.matches("[1-9][0-9]?")) {
 			throw new IllegalArgumentException("'" + text + "' must name a segment from 1 to 99");
+		}
+		if (place.kind().matches("header|cookie") && !KeyPlace.isToken(name)) {
+			throw new IllegalArgumentException("'" + text + "' must name a " + place.kind() + ", such as 'X-Tenant'");
 		}
 		return switch (place.kind()) {
 			case "path" ->

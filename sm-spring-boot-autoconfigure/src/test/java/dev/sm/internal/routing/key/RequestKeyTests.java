@@ -30,6 +30,12 @@ class RequestKeyTests {
 	}
 
 	@ParameterizedTest
+	@ValueSource(strings = { "header:X Tenant", "#{haeder('a')}", "#{@keys.of(path)}" })
+	void refusesANameThatNoRequestCanHave(String text) {
+		assertThatIllegalArgumentException().isThrownBy(() -> RequestKey.parse(text)).withMessageContaining("name");
+	}
+
+	@ParameterizedTest
 	@ValueSource(strings = { "", "user", "header", "header:", "session:id", "path:0", "path:-1", "path:100", "#{",
 			"#{1 +}", "#{1e}" })
 	void refusesWhatIsNoKey(String text) {

@@ -1,0 +1,59 @@
+package dev.sm.internal.ownership;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.expression.Expression;
+import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.ast.BeanReference;
+import org.springframework.expression.spel.ast.CompoundExpression;
+import org.springframework.expression.spel.ast.InlineMap;
+import org.springframework.expression.spel.ast.MethodReference;
+import org.springframework.expression.spel.ast.PropertyOrFieldReference;
+import org.springframework.expression.spel.standard.SpelExpression;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
+
+/** Parser of SpEL that finds a misspelt name before the first evaluation. */
+public final class Expressions {
+
+	private Expressions() {
+	}
+
+	/**
+	 * Parses an expression.
+	 * @throws IllegalArgumentException if it names an unknown bean, or an unknown member
+	 * of the root
+	 */
+	public static Expression parse(String text, Class<?> root, @Nullable BeanFactory beans) {
+		SpelExpression expression = new SpelExpressionParser().parseRaw(text);
+		check(expression.getAST(), root, beans);
+		return expression;
+	}
+
+	private static void check(SpelNode node, @Nullable Class<?> target, @Nullable BeanFactory beans) {
+		if (node instanceof BeanReference bean && (beans == null || !beans.containsBean(bean.getName()))) {
+			throw new IllegalArgumentException("the expression names '@" + bean.getName() + "', but "
+					+ ((beans != null) ? "there is no such bean" : "only one in an annotation can use beans"));
+		}
+		String member = (node instanceof MethodReference method) ? method.getName()
+				: (node instanceof PropertyOrFieldReference property) ? property.getName() : null;
+		if (member != null && target != null && !ClassUtils.hasAtLeastOneMethodWithName(Object.class, member)) {
+			List<String> known = Stream.of(target.getMethods()).map(Method::getName).distinct().sorted().toList();
+			Assert.isTrue(known.contains(member),
+					() -> "the expression names '" + member + "', but must use one of " + known);
+		}
+		for (int i = 0; i < node.getChildCount(); i++) {
+			// the later steps of 'a.b' and the keys of '{a: 1}' are no members of the
+			// root
+			boolean onTarget = !(node instanceof InlineMap) && (i == 0 || !(node instanceof CompoundExpression));
+			check(node.getChild(i), onTarget ? target : null, beans);
+		}
+	}
+
+}
