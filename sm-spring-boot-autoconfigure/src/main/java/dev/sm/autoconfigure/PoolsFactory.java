@@ -28,6 +28,7 @@ import dev.sm.internal.storage.memory.MemoryNodeFactory;
 import dev.sm.storage.NodeFactory;
 import io.etcd.jetcd.api.Event;
 
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.thread.Threading;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -69,7 +70,7 @@ final class PoolsFactory {
 		if (TestMode.of(this.context) == TestMode.WEB_SLICE) {
 			Set<String> names = ShardedTemplateRegistrar.configuredPools(this.context.getEnvironment());
 			return (names.isEmpty() ? Set.of(DefaultPool.NAME) : names).stream()
-				.map(PoolSettingsMapper::inMemory)
+				.map((name) -> PoolSettingsMapper.inMemory(name, Binder.get(this.context.getEnvironment())))
 				.toList();
 		}
 		List<PoolSettings> configured = new PoolSettingsMapper(this.context.getBeanProvider(SslBundles.class),

@@ -113,8 +113,7 @@ public final class ClusterBuilder {
 	public ClusterBuilder properties(String... properties) {
 		for (String property : properties) {
 			Assert.isTrue(
-					!property.startsWith("sm.")
-							|| property.matches("sm\\.(shards\\.state-store|cache\\.pools\\.[^=]+\\.url)\\b.*"),
+					!property.startsWith("sm.") || property.matches("sm\\.(shards\\.state-store|cache\\.pools)\\b.*"),
 					() -> "A simulated cluster does not read '" + property
 							+ "'; use the attributes of @SmTest, or the methods of its builder");
 		}

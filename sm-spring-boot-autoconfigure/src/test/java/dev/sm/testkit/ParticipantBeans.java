@@ -18,6 +18,7 @@ import javax.sql.DataSource;
 
 import dev.sm.cache.ShardedOperations;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.ShardedTemplates;
 import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.handler.fence.DurableStates;
 import dev.sm.internal.handler.fence.JdbcFencedTransactions;
@@ -321,8 +322,10 @@ final class ParticipantBeans implements AutoCloseable {
 		@SuppressWarnings("unchecked")
 		protected <T> T doGetBean(String name, Class<T> type, Object[] arguments, boolean typeCheckOnly) {
 			T bean = super.doGetBean(name, type, arguments, typeCheckOnly);
-			return (bean instanceof Clock real && real.getClass().getEnclosingClass() == Clock.class)
-					? (T) this.clock.withZone(real.getZone()) : bean;
+			// only its text shows what a clock of the JDK is derived from
+			return (bean instanceof Clock real && real.getClass().getEnclosingClass() == Clock.class
+					&& !real.toString().contains(VirtualClock.class.getName()))
+							? (T) this.clock.withZone(real.getZone()) : bean;
 		}
 
 		@Override
@@ -379,14 +382,22 @@ final class ParticipantBeans implements AutoCloseable {
 					.bind("sm.cache.pools", Bindable.mapOf(String.class, Object.class))
 					.map(Map::keySet)
 					.orElse(Set.of("default"));
-				pools.forEach((pool) -> registerTemplate(pool, pools));
+				pools.forEach(this::registerTemplate);
+				registerBean("smShardedTemplates", ShardedTemplates.class,
+						() -> cluster.cache(getEnvironment()).getBean(ShardedTemplates.class), (definition) -> {
+							// the other participants go on using it
+							definition.setDestroyMethodName("");
+							definition.setFallback(true);
+							definition.setLazyInit(true);
+						});
 			}
 			replaceClock(cluster.clock());
 		}
 
-		private void registerTemplate(String pool, Set<String> pools) {
+		private void registerTemplate(String pool) {
 			registerBean(containsBean(pool) ? "sm.cache.pools." + pool : pool, ShardedTemplate.class,
-					() -> ParticipantBeans.this.cluster.cache(pool, pools), (definition) -> {
+					() -> ParticipantBeans.this.cluster.cache(getEnvironment()).getBean(pool, ShardedTemplate.class),
+					(definition) -> {
 						((AbstractBeanDefinition) definition)
 							.addQualifier(new AutowireCandidateQualifier(Qualifier.class, pool));
 						definition.setFallback(!pool.equals("default"));

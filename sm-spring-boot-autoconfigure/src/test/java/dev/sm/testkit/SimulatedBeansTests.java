@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.cache.ShardedTemplates;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.OnShardLoad;
@@ -49,6 +50,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
+import org.springframework.mock.env.MockEnvironment;
 import org.springframework.test.context.jdbc.Sql;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -109,7 +111,8 @@ class SimulatedBeansTests {
 	void clocksAndPoolsCanBeInjectedByName() {
 		try (SimulatedCluster cluster = SimulatedCluster.builder()
 			.beans(null, Notes.class, TokyoClock.class, ByName.class)
-			.properties("sm.cache.pools.default.nodes.a.url=redis://a", "sm.cache.pools.sessions.nodes.b.url=redis://b")
+			.properties("sm.cache.pools.default.nodes.a.url=redis://a", "sm.cache.pools.sessions.nodes.b.url=redis://b",
+					"sm.cache.pools.sessions.default-ttl=1m")
 			.build()) {
 			ByName bean = cluster.start("p1").bean(ByName.class);
 			assertThat(ZonedDateTime.now(bean.clock).toString())
@@ -117,6 +120,9 @@ class SimulatedBeansTests {
 			bean.named.set("a", "b");
 			assertThat(bean.named.get("a", String.class)).isEqualTo("b");
 			assertThat(bean.unnamed.get("a", String.class)).isNull();
+			cluster.advance(Duration.ofSeconds(61));
+			assertThat(bean.named.get("a", String.class)).isNull();
+			assertThat(Duration.between(bean.clock.instant(), bean.ahead.instant())).hasDays(1);
 		}
 	}
 
@@ -232,7 +238,8 @@ class SimulatedBeansTests {
 	void noTestFencesTheNextInTheCacheOfItsContext() {
 		try (SimulatedCluster pool = SimulatedCluster.builder().build();
 				var parent = new AnnotationConfigApplicationContext()) {
-			parent.registerBean(ShardedTemplate.class, () -> pool.cache("default", Set.of("default")));
+			parent.registerBean(ShardedTemplate.class,
+					() -> pool.cache(new MockEnvironment()).getBean(ShardedTemplate.class));
 			parent.refresh();
 			List<Long> counts = new ArrayList<>();
 			for (int minutes : List.of(1, 0)) {
@@ -459,6 +466,11 @@ class SimulatedBeansTests {
 	static class TokyoClock {
 
 		@Bean
+		Clock tomorrow(@Qualifier("tokyo") Clock today) {
+			return Clock.offset(today, Duration.ofDays(1));
+		}
+
+		@Bean
 		Clock tokyo() {
 			return Clock.system(ZoneId.of("Asia/Tokyo"));
 		}
@@ -466,7 +478,7 @@ class SimulatedBeansTests {
 	}
 
 	record ByName(@Qualifier("tokyo") Clock clock, @Qualifier("sessions") ShardedTemplate named,
-			ShardedTemplate unnamed) {
+			ShardedTemplate unnamed, ShardedTemplates all, @Qualifier("tomorrow") Clock ahead) {
 	}
 
 }

@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
-import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.StaleEpochException;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
@@ -46,7 +45,11 @@ import dev.sm.shard.ShardSpec;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.env.Environment;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.Assert;
@@ -540,19 +543,22 @@ public final class SimulatedCluster implements AutoCloseable {
 	}
 
 	/** A pool in memory for all participants, whose values expire by virtual time. */
-	ShardedTemplate cache(String pool, Set<String> pools) {
+	ApplicationContext cache(Environment application) {
 		if (this.cache == null) {
 			this.cache = new AnnotationConfigApplicationContext();
 			MockEnvironment environment = new MockEnvironment().withProperty("sm.coordination.type", "local")
 				.withProperty("sm.coordination.prefix", TestPrefix.create("/sm"));
-			pools.forEach((name) -> environment.setProperty("sm.cache.pools." + name + ".nodes.memory.url", "memory:"));
+			Binder.get(application)
+				.bind("sm.cache.pools", Bindable.mapOf(String.class, String.class))
+				.orElse(Map.of())
+				.forEach((key, value) -> environment.setProperty("sm.cache.pools." + key, value));
 			this.cache.setEnvironment(environment);
 			TestMode.WEB_SLICE.registerWith(this.cache.getBeanFactory());
 			this.cache.registerBean(MemoryNodeFactory.class, () -> new MemoryNodeFactory(this.clock::millis));
 			this.cache.register(SmAutoConfiguration.class);
 			this.cache.refresh();
 		}
-		return this.cache.getBean(pool, ShardedTemplate.class);
+		return this.cache;
 	}
 
 	/**
