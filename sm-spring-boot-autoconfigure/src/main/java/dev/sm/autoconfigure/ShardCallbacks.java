@@ -127,6 +127,13 @@ final class ShardCallbacks {
 			.forEach((service) -> handlers.checkShards(service.service(), service.count() > 0,
 					services.refreshIntervals().containsKey(service.service())));
 		this.beanFactory.getBean(PropertyEffectCheck.class).checkShards(handlers, owned, runtime.mayOwn());
+		this.beanFactory.getBean(ShardKeys.class).uuids().forEach((service, method) -> {
+			if (!TestMode.of(this.beanFactory).lacksBeans() && services.settings(service).count() > 0) {
+				throw new InvalidShardKeyException(method,
+						"takes a UUID as the id of a shard, but fixed shards are numbered",
+						"Remove 'shardId', name the shards with @ShardIds, or set their 'count' to 0.");
+			}
+		});
 		this.beanFactory.getBean(ShardKeys.class).standbys().forEach((service, method) -> {
 			if (handlers.services().contains(service)
 					&& !handlers.servicesWith(OnShardPrepare.class).contains(service)) {

@@ -53,6 +53,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
@@ -168,6 +169,8 @@ class NoEffectTests {
 			InjectedHandler | gets nothing injected
 			Misspelt | must use one of
 			UnknownBean | no such bean
+			UnknownMethod | no such public method
+			UuidKey | fixed shards are numbered
 			""")
 	void aMisplacedAnnotationIsExplained(String bean, String message, CapturedOutput output) throws Exception {
 		assertThat(FailedStart.of(output, Class.forName(getClass().getName() + "$" + bean),
@@ -450,6 +453,23 @@ class NoEffectTests {
 
 		@ShardScheduled(shardSchedule = "@plans.of(id)")
 		void run(String id) {
+		}
+
+	}
+
+	static class UnknownMethod {
+
+		@ShardScheduled(shardSchedule = "@environment.property(id)")
+		void run(String id) {
+		}
+
+	}
+
+	@RestController
+	static class UuidKey {
+
+		@PostMapping("/{id}")
+		void post(@PathVariable @ShardKey(shardId = true) UUID id) {
 		}
 
 	}

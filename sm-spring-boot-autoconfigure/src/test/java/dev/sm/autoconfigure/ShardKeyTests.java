@@ -20,6 +20,7 @@ import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
 import dev.sm.internal.routing.forward.KeyRoute;
 import dev.sm.internal.routing.forward.KeyRoutes;
+import dev.sm.internal.routing.key.RequestView;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 import dev.sm.routing.web.ShardKey;
@@ -28,18 +29,23 @@ import jakarta.persistence.Entity;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.propertyeditors.StringTrimmerEditor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.boot.webmvc.autoconfigure.WebMvcAutoConfiguration;
 import org.springframework.context.ApplicationContext;
@@ -166,6 +172,18 @@ class ShardKeyTests {
 				.withPropertyValues(this.name)
 				.withBean(type)
 				.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(message)));
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void theFirstRequestWithoutAKeyIsLogged(CapturedOutput output) throws NoSuchMethodException {
+		KeyRoute route = new KeyRoutes(new DefaultListableBeanFactory(), "none", List.of())
+			.of(new HandlerMethod(new Misspelt(), Misspelt.class.getDeclaredMethod("get")));
+		RequestView request = ProxyFactory.getProxy(RequestView.class,
+				(MethodInterceptor) (call) -> call.getMethod().getName().equals("method") ? "GET" : null);
+		route.find(request);
+		route.find(request);
+		assertThat(output).containsOnlyOnce("has no key in 'param:usr'");
 	}
 
 	@Test
@@ -487,6 +505,14 @@ class ShardKeyTests {
 
 		@GetMapping("/")
 		void get(@ShardKey(service = "other") @RequestParam String key) {
+		}
+
+	}
+
+	static class Misspelt {
+
+		@ShardKey("param:usr")
+		void get() {
 		}
 
 	}

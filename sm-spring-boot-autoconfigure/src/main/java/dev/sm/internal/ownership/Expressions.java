@@ -1,6 +1,7 @@
 package dev.sm.internal.ownership;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -11,9 +12,11 @@ import org.springframework.expression.Expression;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.BeanReference;
 import org.springframework.expression.spel.ast.CompoundExpression;
+import org.springframework.expression.spel.ast.FunctionReference;
 import org.springframework.expression.spel.ast.InlineMap;
 import org.springframework.expression.spel.ast.MethodReference;
 import org.springframework.expression.spel.ast.PropertyOrFieldReference;
+import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.util.Assert;
@@ -27,8 +30,8 @@ public final class Expressions {
 
 	/**
 	 * Parses an expression.
-	 * @throws IllegalArgumentException if it names an unknown bean, or an unknown member
-	 * of the root
+	 * @throws IllegalArgumentException if it names a variable, an unknown bean, or an
+	 * unknown member of the root
 	 */
 	public static Expression parse(String text, Class<?> root, @Nullable BeanFactory beans) {
 		SpelExpression expression = new SpelExpressionParser().parseRaw(text);
@@ -41,10 +44,24 @@ public final class Expressions {
 			throw new IllegalArgumentException("the expression names '@" + bean.getName() + "', but "
 					+ ((beans != null) ? "there is no such bean" : "only one in an annotation can use beans"));
 		}
+		if (node instanceof VariableReference || node instanceof FunctionReference) {
+			Assert.isTrue(node.toStringAST().matches("#root|#this"), () -> "the expression names '" + node.toStringAST()
+					+ "', but it has no variables; it may use " + ((target != null) ? members(target) : "#root"));
+		}
+		if (node instanceof CompoundExpression && beans != null && node.getChild(0) instanceof BeanReference bean
+				&& node.getChild(1) instanceof MethodReference call && beans.containsBean(bean.getName())) {
+			Class<?> type = beans.getType(bean.getName(), false);
+			// the bean may have more methods than the interface that declares it
+			Assert.isTrue(
+					type == null || Modifier.isAbstract(type.getModifiers()) || type == Object.class
+							|| members(type).contains(call.getName()),
+					() -> "the expression names '" + call.getName() + "', but '@" + bean.getName()
+							+ "' has no such public method");
+		}
 		String member = (node instanceof MethodReference method) ? method.getName()
 				: (node instanceof PropertyOrFieldReference property) ? property.getName() : null;
 		if (member != null && target != null && !ClassUtils.hasAtLeastOneMethodWithName(Object.class, member)) {
-			List<String> known = Stream.of(target.getMethods()).map(Method::getName).distinct().sorted().toList();
+			List<String> known = members(target);
 			Assert.isTrue(known.contains(member),
 					() -> "the expression names '" + member + "', but must use one of " + known);
 		}
@@ -54,6 +71,10 @@ public final class Expressions {
 			boolean onTarget = !(node instanceof InlineMap) && (i == 0 || !(node instanceof CompoundExpression));
 			check(node.getChild(i), onTarget ? target : null, beans);
 		}
+	}
+
+	private static List<String> members(Class<?> type) {
+		return Stream.of(type.getMethods()).map(Method::getName).distinct().sorted().toList();
 	}
 
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 import dev.sm.internal.ownership.ApplicationClasses;
@@ -34,9 +35,11 @@ import org.springframework.util.StringUtils;
  *
  * @param services the services that the annotations name; empty if there is none
  * @param standbys by service, a method that standbys may serve
+ * @param uuids by service, a method that takes the id of a shard as a UUID
  * @param needRoutes the request mappings that need a {@link Shard} and have no annotation
  */
-public record ShardKeys(Set<String> services, Map<String, Method> standbys, List<Method> needRoutes) {
+public record ShardKeys(Set<String> services, Map<String, Method> standbys, Map<String, Method> uuids,
+		List<Method> needRoutes) {
 
 	/**
 	 * Finds the annotations.
@@ -47,6 +50,7 @@ public record ShardKeys(Set<String> services, Map<String, Method> standbys, List
 	public static ShardKeys of(ConfigurableListableBeanFactory beans, String own, @Nullable Set<String> known) {
 		Set<String> services = new TreeSet<>();
 		Map<String, Method> standbys = new TreeMap<>();
+		Map<String, Method> uuids = new TreeMap<>();
 		List<Method> needRoutes = new ArrayList<>();
 		for (String name : beans.getBeanDefinitionNames()) {
 			Class<?> type = beans.getBeanDefinition(name).isAbstract() ? null : beans.getType(name, false);
@@ -81,10 +85,14 @@ public record ShardKeys(Set<String> services, Map<String, Method> standbys, List
 					if (key.standbys()) {
 						standbys.put(service, method);
 					}
+					if (key.shardId() && Stream.of(method.getParameters())
+						.anyMatch((each) -> each.getType() == UUID.class && each.isAnnotationPresent(ShardKey.class))) {
+						uuids.put(service, method);
+					}
 				});
 			}
 		}
-		return new ShardKeys(services, standbys, needRoutes);
+		return new ShardKeys(services, standbys, uuids, needRoutes);
 	}
 
 	private static boolean needsRoute(AnnotatedMethod mapping) {

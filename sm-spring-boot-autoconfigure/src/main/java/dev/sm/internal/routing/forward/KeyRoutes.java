@@ -138,10 +138,8 @@ public final class KeyRoutes {
 			}
 			first = (first != null) ? first : match;
 		}
-		// a preflight request has neither cookies nor headers of the application
-		if (first != null && !first.request().method().equals("OPTIONS") && this.warned.add(first.route().place())) {
-			logger.warn("A request matches a route of 'sm.routing.forward.routes', but has no key in '{}'. "
-					+ "Any instance serves such requests", first.route().place());
+		if (first != null) {
+			warnOfMissingKey(first.request(), "a route of 'sm.routing.forward.routes'", first.route().place());
 		}
 		return first;
 	}
@@ -304,8 +302,28 @@ public final class KeyRoutes {
 		if (!header.isEmpty() && !KeyPlace.isToken(header)) {
 			throw invalid(method, "has the idempotencyKey '" + header + "'. Name a header, such as 'Idempotency-Key'");
 		}
-		return new KeyRoute(resolve(key.service()), (parameter != null) ? asGiven(sent, parameter) : sent,
-				key.shardId(), key.standbys(), header, KeyPlace.of(place), parameter, null);
+		return new KeyRoute(resolve(key.service()),
+				(parameter != null) ? asGiven(sent, parameter) : warningIfMissing(sent, place), key.shardId(),
+				key.standbys(), header, KeyPlace.of(place), parameter, null);
+	}
+
+	/** Only a request shows that the name of a header or parameter is misspelt. */
+	private RequestKey warningIfMissing(RequestKey sent, String place) {
+		return (request) -> {
+			String key = sent.of(request);
+			if (key == null) {
+				warnOfMissingKey(request, "a method with @ShardKey", KeyPlace.of(place));
+			}
+			return key;
+		};
+	}
+
+	private void warnOfMissingKey(RequestView request, String source, KeyPlace place) {
+		// a preflight request has neither cookies nor headers of the application
+		if (!request.method().equals("OPTIONS") && this.warned.add(place)) {
+			logger.warn("A request matches {}, but has no key in '{}'. Any instance serves such requests", source,
+					place);
+		}
 	}
 
 	private String resolve(String placeholders) {

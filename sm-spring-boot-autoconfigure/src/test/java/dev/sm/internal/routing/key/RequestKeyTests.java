@@ -30,7 +30,7 @@ class RequestKeyTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "header:X Tenant", "#{haeder('a')}", "#{@keys.of(path)}" })
+	@ValueSource(strings = { "header:X Tenant", "#{haeder('a')}", "#{@keys.of(path)}", "#{#id}" })
 	void refusesANameThatNoRequestCanHave(String text) {
 		assertThatIllegalArgumentException().isThrownBy(() -> RequestKey.parse(text)).withMessageContaining("name");
 	}
