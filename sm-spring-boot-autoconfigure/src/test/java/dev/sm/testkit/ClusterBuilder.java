@@ -11,6 +11,7 @@ import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 
 import org.springframework.context.ApplicationContext;
+import org.springframework.test.context.support.TestPropertySourceUtils;
 import org.springframework.util.Assert;
 
 /** Makes a {@link SimulatedCluster}. */
@@ -106,12 +107,12 @@ public final class ClusterBuilder {
 	}
 
 	/**
-	 * Sets properties for the beans of each participant.
+	 * Sets the properties for the beans of each participant, in place of earlier ones.
 	 * @param properties each as {@code key=value}
 	 * @return this
 	 */
 	public ClusterBuilder properties(String... properties) {
-		for (String property : properties) {
+		for (String property : TestPropertySourceUtils.convertInlinedPropertiesToMap(properties).keySet()) {
 			Assert.isTrue(
 					!property.startsWith("sm.") || property.matches("sm\\.(shards\\.state-store|cache\\.pools)\\b.*"),
 					() -> "A simulated cluster does not read '" + property

@@ -45,6 +45,7 @@ import dev.sm.transaction.FencedTransactions;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.AutowireCandidateQualifier;
@@ -63,6 +64,7 @@ import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.scheduling.config.TaskManagementConfigUtils;
 import org.springframework.test.context.support.TestPropertySourceUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.Assert;
@@ -88,6 +90,8 @@ final class ParticipantBeans implements AutoCloseable {
 
 	private final String id;
 
+	private final String zone;
+
 	private final Map<String, ShardCallback> callbacks = new TreeMap<>();
 
 	private final JobRuntime jobs;
@@ -99,10 +103,9 @@ final class ParticipantBeans implements AutoCloseable {
 	ParticipantBeans(OwnershipSettings settings, SimulatedCluster cluster, ClusterBuilder builder) {
 		this.cluster = cluster;
 		this.id = settings.participantId();
+		this.zone = settings.zone();
 		this.context = new Context(builder);
-		this.jobs = new JobRuntime(
-				new ParticipantStore(cluster.site().store(),
-						() -> this.participant.connected() && !cluster.site().network().isDown()),
+		this.jobs = new JobRuntime(new ParticipantStore(cluster.site().store(), () -> this.participant.connected()),
 				settings, new VirtualPlatform(cluster),
 				(name) -> Optional.ofNullable(this.participant).map((known) -> known.describe(name)), true);
 		prepareEnvironment(builder.parent, builder.properties);
@@ -112,6 +115,8 @@ final class ParticipantBeans implements AutoCloseable {
 				ConfigurationPropertiesAutoConfiguration.class, ParticipantTransactions.class);
 		this.context.refresh();
 		try {
+			// a lazy one may be the only bean with a keyed state
+			builder.classes.forEach((type) -> this.context.getBeansOfType(type, false, true));
 			findCallbacks(builder.classes);
 		}
 		catch (RuntimeException ex) {
@@ -367,8 +372,20 @@ final class ParticipantBeans implements AutoCloseable {
 					? environment.getProperty("sm.service", environment.getProperty("spring.application.name", ""))
 					: this.builder.service;
 			this.identity.put("sm.participant.id", ParticipantBeans.this.id);
+			if (!ParticipantBeans.this.zone.isEmpty()) {
+				this.identity.put("sm.participant.zone", ParticipantBeans.this.zone);
+			}
 			this.identity.put("sm.service", this.configured.isEmpty() ? SimulatedServices.DEFAULT : this.configured);
 			environment.getPropertySources().addFirst(new MapPropertySource("participant", this.identity));
+		}
+
+		/** A {@code @Scheduled} method would run by real time, also after a kill. */
+		@Override
+		protected void registerBeanPostProcessors(ConfigurableListableBeanFactory beans) {
+			if (containsBeanDefinition(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME)) {
+				removeBeanDefinition(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME);
+			}
+			super.registerBeanPostProcessors(beans);
 		}
 
 		/** All beans are defined by now, and not yet created. */
@@ -384,7 +401,7 @@ final class ParticipantBeans implements AutoCloseable {
 					.orElse(Set.of("default"));
 				pools.forEach(this::registerTemplate);
 				registerBean("smShardedTemplates", ShardedTemplates.class,
-						() -> cluster.cache(getEnvironment()).getBean(ShardedTemplates.class), (definition) -> {
+						() -> cluster.cache(this).getBean(ShardedTemplates.class), (definition) -> {
 							// the other participants go on using it
 							definition.setDestroyMethodName("");
 							definition.setFallback(true);
@@ -396,7 +413,7 @@ final class ParticipantBeans implements AutoCloseable {
 
 		private void registerTemplate(String pool) {
 			registerBean(containsBean(pool) ? "sm.cache.pools." + pool : pool, ShardedTemplate.class,
-					() -> ParticipantBeans.this.cluster.cache(getEnvironment()).getBean(pool, ShardedTemplate.class),
+					() -> ParticipantBeans.this.cluster.cache(this).getBean(pool, ShardedTemplate.class),
 					(definition) -> {
 						((AbstractBeanDefinition) definition)
 							.addQualifier(new AutowireCandidateQualifier(Qualifier.class, pool));

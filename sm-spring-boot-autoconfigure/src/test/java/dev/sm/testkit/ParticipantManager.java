@@ -4,11 +4,15 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
+import dev.sm.manager.ShardManagerException;
 import dev.sm.shard.Assignment;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
@@ -63,48 +67,62 @@ final class ParticipantManager implements ShardManager {
 	}
 
 	@Override
+	public OptionalInt fixedShards() {
+		return Stream.ofNullable(describe().fixedShards()).mapToInt((fixed) -> fixed.count()).findFirst();
+	}
+
+	private ShardManager connected() {
+		if (this.participant.get() != null && !this.participant.get().connected()) {
+			throw new ShardManagerException(ShardManagerException.Kind.UNAVAILABLE, "no connection");
+		}
+		return this.wishes;
+	}
+
+	@Override
 	public void add(ShardSpec spec) {
-		this.wishes.add(spec);
+		connected().add(spec);
 	}
 
 	@Override
 	public void ensure(Collection<ShardSpec> specs) {
-		this.wishes.ensure(specs);
+		connected().ensure(specs);
 	}
 
 	@Override
 	public void refresh() {
-		this.wishes.refresh();
+		ShardManager wishes = connected();
+		Optional.ofNullable(this.participant.get())
+			.ifPresentOrElse((caller) -> caller.refresh(wishes), wishes::refresh);
 	}
 
 	@Override
 	public void update(ShardSpec spec) {
-		this.wishes.update(spec);
+		connected().update(spec);
 	}
 
 	@Override
 	public void remove(String shardId) {
-		this.wishes.remove(shardId);
+		connected().remove(shardId);
 	}
 
 	@Override
 	public void move(String shardId, String participantId) {
-		this.wishes.move(shardId, participantId);
+		connected().move(shardId, participantId);
 	}
 
 	@Override
 	public void drain(String participantId) {
-		this.wishes.drain(participantId);
+		connected().drain(participantId);
 	}
 
 	@Override
 	public void resume(String participantId) {
-		this.wishes.resume(participantId);
+		connected().resume(participantId);
 	}
 
 	@Override
 	public void resumeShard(String shardId) {
-		this.wishes.resumeShard(shardId);
+		connected().resumeShard(shardId);
 	}
 
 	@Override

@@ -10,10 +10,13 @@ import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.annotation.AbstractTransactionManagementConfiguration;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionOperations;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Makes {@code @Transactional} work in a participant's context. Spring Boot's
@@ -22,6 +25,13 @@ import org.springframework.transaction.annotation.Transactional;
 @Import({ ParticipantTransactions.Jdbc.class, ParticipantTransactions.NoDatabase.class,
 		ParticipantTransactions.Proxies.class })
 class ParticipantTransactions {
+
+	@Bean
+	@ConditionalOnSingleCandidate(PlatformTransactionManager.class)
+	@ConditionalOnMissingBean(TransactionOperations.class)
+	TransactionTemplate transactionTemplate(PlatformTransactionManager manager) {
+		return new TransactionTemplate(manager);
+	}
 
 	@ConditionalOnBean(TransactionManager.class)
 	@ConditionalOnMissingBean(value = AbstractTransactionManagementConfiguration.class, search = SearchStrategy.CURRENT)

@@ -189,7 +189,7 @@ class SimulatedApplicationTests {
 		assertThatException().isThrownBy(() -> start(null, Configured.class))
 			.withStackTraceContaining("Could not resolve placeholder 'a'");
 		assertThatException().isThrownBy(() -> start(null, Configured.class, "sm.shards.count=2"))
-			.withMessageContaining("does not read 'sm.shards.count=2'");
+			.withMessageContaining("does not read 'sm.shards.count'");
 	}
 
 	@Test

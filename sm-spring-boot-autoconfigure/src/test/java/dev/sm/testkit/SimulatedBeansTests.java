@@ -23,8 +23,10 @@ import dev.sm.handler.OnShardSnapshot;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
 import dev.sm.handler.ShardScheduled;
+import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 import dev.sm.shard.Shard;
+import dev.sm.shard.ShardNotHeldException;
 import dev.sm.shard.ShardSpec;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
@@ -50,7 +52,8 @@ import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
-import org.springframework.mock.env.MockEnvironment;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.test.context.jdbc.Sql;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -104,6 +107,37 @@ class SimulatedBeansTests {
 			cluster.start("p1");
 			cluster.settle();
 			assertThat(cluster.participant("p1").bean(Notes.class).state.get("a")).isEqualTo(expected);
+		}
+	}
+
+	@Test
+	void participantHasOnlyWhatItWouldHaveInProduction() {
+		try (SimulatedCluster cluster = start(null, Notes.class, Scheduling.class)) {
+			cluster.settle();
+			SimulatedParticipant first = cluster.participant("p1");
+			assertThat(first.bean(ShardRouter.class).fixedShards()).hasValue(8);
+			assertThatException().isThrownBy(() -> first.bean(ScheduledTaskHolder.class));
+			KeyedState<String> durable = first.bean(KeyedStates.class).durable("texts", String.class);
+			TransactionTemplate reading = first.bean(TransactionTemplate.class);
+			reading.setReadOnly(true);
+			assertThatException().isThrownBy(() -> reading.executeWithoutResult((status) -> durable.remove("a")))
+				.withMessageContaining("read-only");
+			first.cutOff(true);
+			assertThatException().isThrownBy(() -> first.bean(ShardManager.class).drain("p1"))
+				.withMessageContaining("no connection");
+			first.kill();
+			assertThatException().isThrownBy(() -> durable.remove("a")).isInstanceOf(ShardNotHeldException.class);
+		}
+	}
+
+	@Test
+	void settlesOnlyAfterAStopWithoutTheStore() {
+		try (SimulatedCluster cluster = start(null, Notes.class)) {
+			cluster.settle();
+			cluster.participant("p1").cutOff(true);
+			cluster.participant("p1").stop();
+			cluster.settle();
+			assertThat(cluster.participant("p1").running()).isFalse();
 		}
 	}
 
@@ -239,7 +273,8 @@ class SimulatedBeansTests {
 		try (SimulatedCluster pool = SimulatedCluster.builder().build();
 				var parent = new AnnotationConfigApplicationContext()) {
 			parent.registerBean(ShardedTemplate.class,
-					() -> pool.cache(new MockEnvironment()).getBean(ShardedTemplate.class));
+					() -> pool.cache(new AnnotationConfigApplicationContext(Object.class))
+						.getBean(ShardedTemplate.class));
 			parent.refresh();
 			List<Long> counts = new ArrayList<>();
 			for (int minutes : List.of(1, 0)) {
@@ -460,6 +495,11 @@ class SimulatedBeansTests {
 			}
 			return CompletableFuture.completedFuture("future").thenApply(this::at);
 		}
+
+	}
+
+	@EnableScheduling
+	static class Scheduling {
 
 	}
 

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.cache.CacheCodec;
 import dev.sm.cache.StaleEpochException;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
@@ -49,7 +50,6 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.core.env.Environment;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.Assert;
@@ -104,6 +104,11 @@ public final class SimulatedCluster implements AutoCloseable {
 	private SimulatedServices services;
 
 	private ShardingRuntime wishes;
+
+	/** Whose {@code @ShardIds} method the running refresh calls. */
+	private SimulatedParticipant refreshing;
+
+	private boolean closed;
 
 	private AnnotationConfigApplicationContext cache;
 
@@ -186,6 +191,9 @@ public final class SimulatedCluster implements AutoCloseable {
 	 * @return the participant, which registers when time goes on
 	 */
 	public SimulatedParticipant start(String id, String zone, double weight, String... tags) {
+		Assert.state(!this.closed, "The cluster is closed");
+		Assert.isTrue(weight >= 0, () -> "The weight must be 0 or more (was " + weight + ")");
+		Assert.isTrue(id.matches("[^/]+"), () -> "The id must not be empty or have a slash (was '" + id + "')");
 		if (this.all.stream().anyMatch((other) -> other.id().equals(id) && other.running())) {
 			throw new IllegalArgumentException(
 					"participant '" + id + "' runs already. After stop(), call settle() first");
@@ -213,6 +221,7 @@ public final class SimulatedCluster implements AutoCloseable {
 	 * @throws AssertionError if two participants hold a shard, or a job or handler fails
 	 */
 	public void advance(Duration time) {
+		Assert.state(!this.closed, "The cluster is closed");
 		Assert.isTrue(!time.isNegative(), () -> "Time cannot go back: " + time);
 		Assert.state(!TransactionSynchronizationManager.isActualTransactionActive(),
 				"The test has a transaction open, which all handlers and jobs would join. Remove @Transactional "
@@ -283,10 +292,11 @@ public final class SimulatedCluster implements AutoCloseable {
 	/**
 	 * Lets time go on until nothing has changed for a second: everybody who can has
 	 * registered, and every shard that somebody can hold is held.
-	 * @throws AssertionError if that is not so after five minutes
+	 * @throws AssertionError if that is not so five minutes after a session's TTL
 	 */
 	public void settle() {
-		long until = this.time.now() + SETTLE_TIMEOUT.toNanos();
+
+		long until = this.time.now() + SETTLE_TIMEOUT.plus(this.builder.sessionTtl).toNanos();
 		long generation = -1;
 		int quiet = 0;
 		while (quiet < QUIET_STEPS) {
@@ -297,10 +307,12 @@ public final class SimulatedCluster implements AutoCloseable {
 				.toList();
 			long before = generation;
 			generation = seen.stream().mapToLong(ServiceDescription::generation).sum();
-			quiet = (generation == before && seen.stream().allMatch(this::isSettled)) ? quiet + 1 : 0;
+			quiet = (generation == before && this.all.stream().noneMatch(SimulatedParticipant::busy)
+					&& seen.stream().allMatch(this::isSettled)) ? quiet + 1 : 0;
 
 			if (this.time.now() > until) {
-				throw new AssertionError("not settled after " + SETTLE_TIMEOUT.toSeconds() + " s: " + this.all + ", "
+				throw new AssertionError("not settled after " + SETTLE_TIMEOUT.toSeconds() + " s"
+						+ (this.site.network().isDown() ? ", because the store is away: " : ": ") + this.all + ", "
 						+ seen.stream().map(ServiceDescription::shards).toList());
 			}
 		}
@@ -321,8 +333,8 @@ public final class SimulatedCluster implements AutoCloseable {
 		Set<String> known = seen.participants().stream().map(ParticipantInfo::id).collect(Collectors.toSet());
 		Map<String, Set<String>> held = held(seen.service());
 		return this.all.stream()
-			.allMatch((participant) -> !participant.busy() && (!participant.reachable()
-					|| !participant.services().contains(seen.service()) || known.contains(participant.id())))
+			.allMatch((participant) -> !participant.reachable() || !participant.services().contains(seen.service())
+					|| known.contains(participant.id()))
 				&& seen.shards()
 					.stream()
 					.allMatch((shard) -> shard.owner() == null || shard.state() == ShardState.HELD
@@ -465,6 +477,16 @@ public final class SimulatedCluster implements AutoCloseable {
 		return manager(services().tested());
 	}
 
+	void refresh(SimulatedParticipant caller, ShardManager manager) {
+		this.refreshing = caller;
+		try {
+			manager.refresh();
+		}
+		finally {
+			this.refreshing = null;
+		}
+	}
+
 	ShardManager manager(String service) {
 		return this.wishes.manager(service);
 	}
@@ -543,18 +565,20 @@ public final class SimulatedCluster implements AutoCloseable {
 	}
 
 	/** A pool in memory for all participants, whose values expire by virtual time. */
-	ApplicationContext cache(Environment application) {
+	ApplicationContext cache(ApplicationContext application) {
 		if (this.cache == null) {
 			this.cache = new AnnotationConfigApplicationContext();
 			MockEnvironment environment = new MockEnvironment().withProperty("sm.coordination.type", "local")
 				.withProperty("sm.coordination.prefix", TestPrefix.create("/sm"));
-			Binder.get(application)
+			Binder.get(application.getEnvironment())
 				.bind("sm.cache.pools", Bindable.mapOf(String.class, String.class))
 				.orElse(Map.of())
 				.forEach((key, value) -> environment.setProperty("sm.cache.pools." + key, value));
 			this.cache.setEnvironment(environment);
 			TestMode.WEB_SLICE.registerWith(this.cache.getBeanFactory());
 			this.cache.registerBean(MemoryNodeFactory.class, () -> new MemoryNodeFactory(this.clock::millis));
+			application.getBeanProvider(CacheCodec.class)
+				.ifAvailable((codec) -> this.cache.getBeanFactory().registerSingleton("codec", codec));
 			this.cache.register(SmAutoConfiguration.class);
 			this.cache.refresh();
 		}
@@ -568,6 +592,7 @@ public final class SimulatedCluster implements AutoCloseable {
 	 */
 	@Override
 	public void close() {
+		this.closed = true;
 		this.all.forEach(SimulatedParticipant::close);
 		this.states.discardKept(true);
 		Optional.ofNullable(this.wishes).ifPresent(ShardingRuntime::close);
@@ -606,11 +631,12 @@ public final class SimulatedCluster implements AutoCloseable {
 		private void refresh() {
 			Timeline time = SimulatedCluster.this.time;
 			String controller = seen(this.service).map(ServiceDescription::controller).orElse(null);
-			if (controller != null && (!controller.equals(this.asked) || time.now() >= this.refreshAt)) {
+			if (controller != null && participant(controller).connected()
+					&& (!controller.equals(this.asked) || time.now() >= this.refreshAt)) {
 				this.asked = controller;
 				this.refreshAt = time.now() + REFRESH_INTERVAL.toNanos();
 				try {
-					manager(this.service).refresh();
+					participant(controller).refresh(manager(this.service));
 				}
 				catch (ShardManagerException ex) {
 					note(controller, ex.getMessage());
@@ -621,12 +647,8 @@ public final class SimulatedCluster implements AutoCloseable {
 
 		@Override
 		public Collection<ShardSpec> shards() throws Exception {
-			for (SimulatedParticipant participant : SimulatedCluster.this.all) {
-				if (participant.reachable()) {
-					return participant.watch("@ShardIds", null, participant.callback(this.service)::shards);
-				}
-			}
-			return null;
+			SimulatedParticipant caller = SimulatedCluster.this.refreshing;
+			return (caller != null) ? caller.watch("@ShardIds", null, caller.callback(this.service)::shards) : null;
 		}
 
 	}

@@ -13,6 +13,9 @@ import dev.sm.internal.state.keyed.KeyShards;
 import dev.sm.shard.Shard;
 import dev.sm.state.KeyedState;
 
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
 /**
  * Durable states of one participant in a test without a database.
  *
@@ -45,6 +48,12 @@ record SimulatedDurableStates(Map<List<String>, byte[]> values,
 			@SuppressWarnings("try")
 			private V write(String key, Supplier<V> next) {
 				Shard shard = shards().require(key);
+				if (TransactionSynchronizationManager.isActualTransactionActive()
+						&& (TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+								|| ResourcelessTransactionManager.hasEnded())) {
+					throw new IllegalTransactionStateException("State '" + name
+							+ "' cannot be updated in a transaction that is read-only or has ended. Remove 'readOnly', or use REQUIRES_NEW");
+				}
 				try (KeyLocks.Lock lock = shards().locks().lock(name, key, Duration.ofSeconds(30))) {
 					V value = next.get();
 					shard.requireHeld();

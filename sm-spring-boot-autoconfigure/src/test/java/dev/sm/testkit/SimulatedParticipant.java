@@ -25,8 +25,11 @@ import dev.sm.internal.simulation.SimulatedProcess;
 import dev.sm.internal.simulation.SimulatedService;
 import dev.sm.internal.simulation.SimulatedSite;
 import dev.sm.manager.ServiceDescription;
+import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
+
+import org.springframework.util.Assert;
 
 /**
  * One participant of a {@link SimulatedCluster}, from its start to its end: the machines
@@ -167,6 +170,7 @@ public final class SimulatedParticipant {
 	 * @param time how long
 	 */
 	public void handlerTakes(Duration time) {
+		Assert.isTrue(!time.isNegative(), () -> "A handler cannot take " + time);
 		this.handlerTime = time;
 	}
 
@@ -208,7 +212,11 @@ public final class SimulatedParticipant {
 	}
 
 	boolean connected() {
-		return this.process.reachable();
+		return this.process.reachable() && !this.cluster.site().network().isDown();
+	}
+
+	void refresh(ShardManager wishes) {
+		this.cluster.refresh(this, wishes);
 	}
 
 	ServiceDescription describe(String service) {
@@ -224,9 +232,10 @@ public final class SimulatedParticipant {
 		return new ArrayList<>(this.services.get(service).given.values());
 	}
 
-	/** Whether a call of a handler has not returned. */
+	/** Whether it is stopping, or a call of a handler has not returned. */
 	boolean busy() {
-		return running() && this.services.values().stream().anyMatch((calls) -> !calls.running.isEmpty());
+		return running() && !this.process.paused() && (this.process.stopping()
+				|| this.services.values().stream().anyMatch((calls) -> !calls.running.isEmpty()));
 	}
 
 	void close() {
@@ -245,6 +254,15 @@ public final class SimulatedParticipant {
 
 		private Process(SimulatedSite site, String name) {
 			super(site, name, 1, 0);
+		}
+
+		/**
+		 * The test can still call the beans of a process that is gone. Its leases must
+		 * have ended.
+		 */
+		@Override
+		public long clock() {
+			return super.clock() + (running() ? 0 : Duration.ofDays(365).toNanos());
 		}
 
 		@Override
