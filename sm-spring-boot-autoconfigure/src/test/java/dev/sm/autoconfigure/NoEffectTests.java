@@ -1,5 +1,6 @@
 package dev.sm.autoconfigure;
 
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import reactor.core.publisher.Mono;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
@@ -169,6 +171,8 @@ class NoEffectTests {
 			InjectedHandler | gets nothing injected
 			Misspelt | must use one of
 			UnknownBean | no such bean
+			TwoStates | not both
+			ReactiveDrop | (was Mono)
 			UnknownMethod | no such public method
 			UuidKey | fixed shards are numbered
 			""")
@@ -470,6 +474,26 @@ class NoEffectTests {
 
 		@PostMapping("/{id}")
 		void post(@PathVariable @ShardKey(shardId = true) UUID id) {
+		}
+
+	}
+
+	@ShardHandler
+	static class TwoStates {
+
+		@OnShardDrop
+		String drop(String id, OutputStream state) {
+			return id;
+		}
+
+	}
+
+	@ShardHandler
+	static class ReactiveDrop {
+
+		@OnShardDrop
+		Mono<Void> drop() {
+			return Mono.empty();
 		}
 
 	}

@@ -187,6 +187,20 @@ class ShardKeyTests {
 	}
 
 	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void aRouteWithoutAControllerIsLogged(CapturedOutput output) {
+		String routes = "sm.routing.forward.routes.";
+		new WebApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmWebRoutingAutoConfiguration.class,
+					WebMvcAutoConfiguration.class))
+			.withPropertyValues(this.name, routes + "a.path=/carts/{id}/**", routes + "a.key=path:id",
+					routes + "b.path=/api/carts/{id}", routes + "b.key=path:id")
+			.withBean(Unkeyed.class)
+			.run((context) -> context.getBean("smKeyFinder"));
+		assertThat(output).containsOnlyOnce("matches no method").contains("The route '/api/carts/{id}'");
+	}
+
+	@Test
 	void anEntityIsNoKey() {
 		DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
 		beans.registerSingleton("notes", new Repository<Note, String>() {
@@ -505,6 +519,15 @@ class ShardKeyTests {
 
 		@GetMapping("/")
 		void get(@ShardKey(service = "other") @RequestParam String key) {
+		}
+
+	}
+
+	@RestController
+	static class Unkeyed {
+
+		@GetMapping("/carts/{cart}")
+		void get() {
 		}
 
 	}

@@ -5,6 +5,7 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 
 import dev.sm.handler.OnShardAdd;
@@ -16,6 +17,7 @@ import dev.sm.handler.ShardIds;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardLoad;
 
+import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
@@ -45,8 +47,9 @@ enum HandlerEvent {
 	boolean accepts(Class<?> returnType) {
 		return switch (this) {
 			case LOAD -> isLoad(ClassUtils.resolvePrimitiveIfNecessary(returnType));
-			case DROP, SNAPSHOT ->
-				!AutoCloseable.class.isAssignableFrom(returnType) && !Future.class.isAssignableFrom(returnType);
+			case DROP, SNAPSHOT -> !AutoCloseable.class.isAssignableFrom(returnType)
+					&& !Future.class.isAssignableFrom(returnType) && !CompletionStage.class.isAssignableFrom(returnType)
+					&& ReactiveAdapterRegistry.getSharedInstance().getAdapter(returnType) == null;
 			case ADD -> returnType == void.class || ShardResources.accepts(returnType);
 			case IDS -> ShardIdsMethod.accepts(returnType);
 			default -> returnType == void.class;

@@ -183,6 +183,9 @@ final class HandlerMethods {
 			throw invalid(method, event + " must return " + event.expectedReturn() + " (was "
 					+ method.getReturnType().getSimpleName() + ")");
 		}
+		if (event != HandlerEvent.ADD && method.getParameterCount() == 2 && method.getReturnType() != void.class) {
+			throw invalid(method, "must either write its state to the OutputStream or return it, not both");
+		}
 		return callable;
 	}
 

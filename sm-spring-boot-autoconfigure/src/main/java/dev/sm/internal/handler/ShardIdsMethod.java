@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.BaseStream;
 
@@ -52,6 +53,9 @@ final class ShardIdsMethod {
 
 	/** The text of {@link Object#toString()} would name a new shard at each call. */
 	private static String text(Object id) {
+		if (id instanceof Map) {
+			throw new IllegalArgumentException("a row is not an id; return its id as a String, number or UUID");
+		}
 		String text = id.toString();
 		if (text.startsWith(id.getClass().getName() + "@")) {
 			throw new IllegalArgumentException("a " + id.getClass().getTypeName()

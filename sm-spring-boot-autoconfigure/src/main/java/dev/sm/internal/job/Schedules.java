@@ -21,6 +21,7 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.expression.Expression;
+import org.springframework.expression.ParseException;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
 import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
@@ -55,7 +56,7 @@ final class Schedules {
 		String zone = resolve(annotation.zone());
 		this.zone = zone.isEmpty() ? defaultZone : zone(zone);
 		String own = Objects.requireNonNullElse(beans.resolveEmbeddedValue(annotation.shardSchedule()), "");
-		this.own = own.isBlank() ? null : Expressions.parse(own, Shard.class, beans);
+		this.own = own.isBlank() ? null : expression(own, beans);
 		String cron = resolve(annotation.cron());
 		Duration delay = duration("fixedDelay", annotation.fixedDelay(), annotation.fixedDelayString());
 		Duration rate = duration("fixedRate", annotation.fixedRate(), annotation.fixedRateString());
@@ -87,6 +88,16 @@ final class Schedules {
 		else {
 			this.common = (this.own != null) ? Schedule.Off.DISABLED
 					: new Periodic(Kind.ONCE, Duration.ZERO, this.initialDelay);
+		}
+	}
+
+	private static Expression expression(String text, ConfigurableBeanFactory beans) {
+		try {
+			return Expressions.parse(text, Shard.class, beans);
+		}
+		catch (ParseException ex) {
+			throw new IllegalArgumentException(
+					"'shardSchedule' must be an expression without '#{...}', such as task(): " + ex.getMessage(), ex);
 		}
 	}
 

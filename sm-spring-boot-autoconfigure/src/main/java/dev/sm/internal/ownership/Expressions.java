@@ -1,13 +1,13 @@
 package dev.sm.internal.ownership;
 
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.expression.Expression;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.BeanReference;
@@ -48,15 +48,13 @@ public final class Expressions {
 			Assert.isTrue(node.toStringAST().matches("#root|#this"), () -> "the expression names '" + node.toStringAST()
 					+ "', but it has no variables; it may use " + ((target != null) ? members(target) : "#root"));
 		}
-		if (node instanceof CompoundExpression && beans != null && node.getChild(0) instanceof BeanReference bean
-				&& node.getChild(1) instanceof MethodReference call && beans.containsBean(bean.getName())) {
+		if (node instanceof CompoundExpression && beans instanceof SingletonBeanRegistry created
+				&& node.getChild(0) instanceof BeanReference bean && node.getChild(1) instanceof MethodReference call
+				&& created.containsSingleton(bean.getName())) {
 			Class<?> type = beans.getType(bean.getName(), false);
-			// the bean may have more methods than the interface that declares it
-			Assert.isTrue(
-					type == null || Modifier.isAbstract(type.getModifiers()) || type == Object.class
-							|| members(type).contains(call.getName()),
-					() -> "the expression names '" + call.getName() + "', but '@" + bean.getName()
-							+ "' has no such public method");
+			// only a bean that exists shows all its methods
+			Assert.isTrue(type == null || members(type).contains(call.getName()), () -> "the expression names '"
+					+ call.getName() + "', but '@" + bean.getName() + "' has no such public method");
 		}
 		String member = (node instanceof MethodReference method) ? method.getName()
 				: (node instanceof PropertyOrFieldReference property) ? property.getName() : null;
@@ -64,6 +62,11 @@ public final class Expressions {
 			List<String> known = members(target);
 			Assert.isTrue(known.contains(member),
 					() -> "the expression names '" + member + "', but must use one of " + known);
+			Assert.isTrue(
+					Stream.of(target.getMethods())
+						.anyMatch((each) -> each.getName().equals(member)
+								&& each.getParameterCount() == node.getChildCount()),
+					() -> "the expression names '" + member + "' with the wrong number of arguments");
 		}
 		for (int i = 0; i < node.getChildCount(); i++) {
 			// the later steps of 'a.b' and the keys of '{a: 1}' are no members of the

@@ -75,6 +75,8 @@ public final class KeyRoutes {
 
 	private final List<PathRoute> configured;
 
+	private final Set<PathRoute> used = ConcurrentHashMap.newKeySet();
+
 	private final ConfigurableListableBeanFactory beans;
 
 	private final ConversionService conversion;
@@ -219,6 +221,10 @@ public final class KeyRoutes {
 	 * @throws IllegalStateException if they are invalid
 	 */
 	public void check(HandlerMethod method, Collection<String> patterns) {
+		this.configured.stream()
+			.filter((each) -> patterns.stream()
+				.anyMatch((pattern) -> KeyPlace.mayOverlap(pattern, each.pattern().getPatternString())))
+			.forEach(this.used::add);
 		KeyRoute route = of(method);
 		if (route == null) {
 			return;
@@ -256,6 +262,18 @@ public final class KeyRoutes {
 			needed--;
 		}
 		return List.copyOf(mappings.subList(0, needed));
+	}
+
+	/**
+	 * Warns of the routes that apply to none of the {@linkplain #check checked} methods.
+	 */
+	public void warnOfUnused() {
+		this.configured.stream()
+			.filter((route) -> !this.used.contains(route))
+			.forEach((route) -> logger
+				.warn("The route '{}' of 'sm.routing.forward.routes' matches no method of a controller. "
+						+ "Correct its path, and leave out the context path. Ignore this if it is for a servlet, a router function or a WebSocket",
+						route.pattern().getPatternString()));
 	}
 
 	private @Nullable KeyRoute read(HandlerMethod method) {

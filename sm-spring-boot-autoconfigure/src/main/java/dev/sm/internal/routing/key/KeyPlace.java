@@ -98,6 +98,25 @@ public record KeyPlace(String kind, String name) {
 	}
 
 	/** Whether a pattern matches any number of segments. */
+	/**
+	 * Whether a path may match two patterns. Any segment that is not plain text counts as
+	 * a match.
+	 */
+	public static boolean mayOverlap(String one, String other) {
+		String[] first = one.split("/", -1);
+		String[] second = other.split("/", -1);
+		for (int i = 0; i < Math.max(first.length, second.length); i++) {
+			String both = ((i < first.length) ? first[i] : "") + "/" + ((i < second.length) ? second[i] : "");
+			if (isOpen(both)) {
+				return true;
+			}
+			if (i >= first.length || i >= second.length || !(first[i].equals(second[i]) || both.matches(".*[*?{].*"))) {
+				return false;
+			}
+		}
+		return true;
+	}
+
 	private static boolean isOpen(String pattern) {
 		return pattern.contains("**") || pattern.contains("{*");
 	}

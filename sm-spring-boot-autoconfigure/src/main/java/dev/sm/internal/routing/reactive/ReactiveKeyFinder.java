@@ -55,6 +55,7 @@ public final class ReactiveKeyFinder {
 			.map((mapping) -> (mapping instanceof RequestMappingInfoHandlerMapping methods)
 					? new MethodLookup(methods, context, routes, hiddenMethods) : mapping)
 			.toList();
+		routes.warnOfUnused();
 	}
 
 	private static Collection<HandlerMethod> methods(HandlerMapping mapping) {

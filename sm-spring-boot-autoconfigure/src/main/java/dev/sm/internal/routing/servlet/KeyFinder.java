@@ -70,6 +70,7 @@ public final class KeyFinder {
 			.map((mapping) -> (mapping instanceof RequestMappingInfoHandlerMapping methods)
 					? new MethodLookup(methods, context, routes, hiddenMethods) : mapping)
 			.toList();
+		routes.warnOfUnused();
 	}
 
 	private static Collection<HandlerMethod> methods(HandlerMapping mapping) {

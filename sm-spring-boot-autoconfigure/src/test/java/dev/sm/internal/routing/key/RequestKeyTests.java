@@ -30,7 +30,7 @@ class RequestKeyTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "header:X Tenant", "#{haeder('a')}", "#{@keys.of(path)}", "#{#id}" })
+	@ValueSource(strings = { "header:X Tenant", "#{haeder('a')}", "#{@keys.of(path)}", "#{#id}", "#{header}" })
 	void refusesANameThatNoRequestCanHave(String text) {
 		assertThatIllegalArgumentException().isThrownBy(() -> RequestKey.parse(text)).withMessageContaining("name");
 	}
