@@ -1,5 +1,6 @@
 package dev.sm.autoconfigure;
 
+import java.lang.reflect.Proxy;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -73,6 +74,24 @@ class JobDeclarationTests {
 		context.refresh();
 		assertThatExceptionOfType(InvalidJobException.class).isThrownBy(() -> find(context))
 			.withMessageContaining("must not be private, since the bean is proxied");
+	}
+
+	// https://github.com/apache/shardingsphere-elasticjob/issues/2012
+	@Test
+	void jobOfAGeneratedClassHasTheNameOfItsBean() {
+		interface Task {
+
+			@ShardScheduled(fixedDelay = 1)
+			void run();
+
+		}
+		GenericApplicationContext context = new GenericApplicationContext();
+		context.registerBean("lambda", Task.class, () -> () -> {
+		});
+		context.registerBean("proxy", Task.class, () -> (Task) Proxy.newProxyInstance(getClass().getClassLoader(),
+				new Class<?>[] { Task.class }, (proxy, method, arguments) -> method.invoke(this, arguments)));
+		context.refresh();
+		assertThat(find(context)).extracting(JobMethod::name).containsExactly("lambda.run", "proxy.run");
 	}
 
 	@Test

@@ -2,6 +2,7 @@ package dev.sm.internal.job;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -171,7 +172,9 @@ public final class JobMethods {
 		List<JobMethod> jobs = new ArrayList<>();
 		beans.forEach((name, bean) -> {
 			Class<?> type = Objects.requireNonNull(this.types.get(name));
-			boolean named = !type.isAnonymousClass() && namesakes.getOrDefault(type, 0) == 1;
+			// the name of a generated class differs between instances
+			boolean named = !type.isAnonymousClass() && !type.isHidden() && !Proxy.isProxyClass(type)
+					&& namesakes.getOrDefault(type, 0) == 1;
 			for (Method method : methods(type)) {
 				boolean single = Stream.of(method.getParameterTypes()).allMatch(JobRun.class::equals);
 				jobs.add(new JobMethod(bean, invocable(bean, type, method), annotation(method),
