@@ -1,7 +1,6 @@
 package dev.sm.autoconfigure;
 
 import java.lang.reflect.Executable;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.stream.Stream;
@@ -9,10 +8,12 @@ import java.util.stream.Stream;
 import dev.sm.internal.ownership.ApplicationClasses;
 import dev.sm.state.KeyedStates;
 
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * The beans that declare keyed states. They must exist before this instance tells the
@@ -42,9 +43,11 @@ final class KeyedStateBeans {
 		try {
 			return ApplicationClasses.mayBeOne(type) && (Stream.of(type.getDeclaredConstructors())
 				.anyMatch(KeyedStateBeans::takesStates)
-					|| Stream.of(type.getDeclaredFields()).map(Field::getType).anyMatch(KeyedStates.class::equals));
+					|| ReflectionUtils.findField(/* clazz= */ type, null, /* type= */ KeyedStates.class) != null
+					|| Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
+						.anyMatch((method) -> takesStates(method) && method.isAnnotationPresent(Autowired.class)));
 		}
-		catch (NoClassDefFoundError ex) {
+		catch (NoClassDefFoundError | IllegalStateException ex) {
 			// a lazy bean may name a library that is missing
 			return false;
 		}

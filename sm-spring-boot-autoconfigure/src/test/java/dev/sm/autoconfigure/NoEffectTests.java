@@ -3,6 +3,7 @@ package dev.sm.autoconfigure;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
@@ -171,6 +172,8 @@ class NoEffectTests {
 			InjectedHandler | gets nothing injected
 			Misspelt | must use one of
 			UnknownBean | no such bean
+			OptionalText | would get as JSON
+			Deferred | nobody runs
 			TwoStates | not both
 			ReactiveDrop | (was Mono)
 			UnknownMethod | no such public method
@@ -494,6 +497,29 @@ class NoEffectTests {
 		@OnShardDrop
 		Mono<Void> drop() {
 			return Mono.empty();
+		}
+
+	}
+
+	@ShardHandler
+	static class OptionalText {
+
+		@OnShardAdd
+		void add(String id, String state) {
+		}
+
+		@OnShardDrop
+		Optional<String> drop() {
+			return Optional.empty();
+		}
+
+	}
+
+	static class Deferred {
+
+		@ShardScheduled(fixedDelay = 1)
+		Runnable run() {
+			return this::run;
 		}
 
 	}

@@ -410,7 +410,8 @@ public final class SimulatedCluster implements AutoCloseable {
 			.filter((participant) -> participant.running()
 					&& participant.bean(ShardRouter.class).forService(participant.serviceOfKeys()).isOwner(key))
 			.findFirst()
-			.orElseThrow(() -> new IllegalStateException("nobody owns the key '" + key + "'; call settle() first"));
+			.orElseThrow(() -> new IllegalStateException(
+					"nobody owns the key '" + key + "'; start a participant, and call settle() first"));
 	}
 
 	/**

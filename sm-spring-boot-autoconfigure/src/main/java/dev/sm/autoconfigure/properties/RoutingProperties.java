@@ -52,7 +52,7 @@ public record RoutingProperties(@DefaultValue Map<String, Service> services, @De
 		PropertyChecks.require(route.key() != null, prefix + "key", null,
 				"the source of the key, such as 'path:id' or 'header:X-Tenant'");
 		checkKey(prefix + "key", String.valueOf(route.key()));
-		PropertyChecks.require(route.idempotencyKey().isEmpty() || KeyPlace.isToken(route.idempotencyKey()),
+		PropertyChecks.require(route.idempotencyKey().isEmpty() || KeyPlace.isHeader(route.idempotencyKey()),
 				prefix + "idempotency-key", route.idempotencyKey(), "the name of a header, such as 'Idempotency-Key'");
 		try {
 			KeyPlace.of(String.valueOf(route.key())).check(List.of(String.valueOf(path)));

@@ -102,6 +102,10 @@ final class HandlerMethods {
 		}
 		for (HandlerEvent event : List.of(HandlerEvent.DROP, HandlerEvent.SNAPSHOT)) {
 			HandlerMethod method = this.byEvent.get(event);
+			if (method != null && taken != null && !takesValue && method.method().getReturnType() == Optional.class) {
+				throw invalid(method.method(),
+						"returns an Optional, which @OnShardAdd would get as JSON. Return its content, and null for no state");
+			}
 			if (method != null && method.returnsValue() && !takesValue) {
 				require(method, method.returnType());
 			}

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -60,6 +61,9 @@ public final class JobMethod {
 			ConfigurableBeanFactory beans, ZoneId zone, boolean enabled) {
 		if (ApplicationClasses.expectsInjection(method)) {
 			throw new InvalidJobException(method, "gets nothing injected; move that parameter to the constructor");
+		}
+		if (method.getReturnType() == Runnable.class || method.getReturnType() == Callable.class) {
+			throw new InvalidJobException(method, "returns work that nobody runs; do it in the method");
 		}
 		List<Class<?>> types = List.of(method.getParameterTypes());
 		long shardParameters = types.stream().filter((type) -> type != JobRun.class).count();

@@ -171,6 +171,9 @@ final class Schedules {
 	}
 
 	private Duration parse(String name, String text) {
+		if (text.equals(Scheduled.CRON_DISABLED)) {
+			throw new IllegalArgumentException("'" + name + "' must be a duration; only 'cron' takes '-'");
+		}
 		Duration duration = DurationFormatterUtils.detectAndParse(text,
 				DurationFormat.Unit.fromChronoUnit(this.unit.toChronoUnit()));
 		if (duration.isNegative()) {

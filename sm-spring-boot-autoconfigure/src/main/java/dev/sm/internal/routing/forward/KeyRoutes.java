@@ -317,7 +317,7 @@ public final class KeyRoutes {
 			throw invalid(method, "does not say where the key is: " + ex.getMessage());
 		}
 		String header = resolve(key.idempotencyKey());
-		if (!header.isEmpty() && !KeyPlace.isToken(header)) {
+		if (!header.isEmpty() && !KeyPlace.isHeader(header)) {
 			throw invalid(method, "has the idempotencyKey '" + header + "'. Name a header, such as 'Idempotency-Key'");
 		}
 		return new KeyRoute(resolve(key.service()),

@@ -26,7 +26,7 @@ public record KeyPlace(String kind, String name) {
 	}
 
 	/** Whether a text can name a header or a cookie (RFC 9110, section 5.6.2). */
-	public static boolean isToken(String name) {
+	static boolean isToken(String name) {
 		return name.matches("[\\w!#$%&'*+.^`|~-]+");
 	}
 
@@ -90,6 +90,11 @@ public record KeyPlace(String kind, String name) {
 			}
 		}
 		return -1;
+	}
+
+	/** Whether a text is the name of a header, and no switch or expression by mistake. */
+	public static boolean isHeader(String name) {
+		return isToken(name) && !name.matches("true|false|#.*");
 	}
 
 	private boolean isIn(String pattern) {

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 class RequestKeyTests {
 
@@ -61,6 +62,12 @@ class RequestKeyTests {
 		for (String part : List.of("[", "(", "!", "-")) {
 			assertThatIllegalArgumentException().isThrownBy(() -> RequestKey.parse("#{" + part.repeat(9_000) + "}"));
 		}
+	}
+
+	@Test
+	void anExpressionMustReturnTheSameTextEachTime() {
+		RequestKey key = RequestKey.parse("#{path().split('/')}");
+		assertThatIllegalStateException().isThrownBy(() -> key.of(this.request)).withMessageContaining("differs");
 	}
 
 	@Test
