@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -44,6 +45,7 @@ import dev.sm.state.KeyedStates;
 import dev.sm.transaction.FencedTransactions;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
@@ -308,17 +310,14 @@ final class ParticipantBeans implements AutoCloseable {
 		this.context.close();
 	}
 
-	/** A named class hides its shared bean, even if that has another name. */
+	/** A named or imported class hides its shared bean, even if that has another name. */
 	@SuppressWarnings("serial")
 	private static final class OwnBeansFirst extends DefaultListableBeanFactory {
-
-		private final List<Class<?>> named;
 
 		private final VirtualClock clock;
 
 		private OwnBeansFirst(ClusterBuilder builder, VirtualClock clock) {
 			super((builder.parent != null) ? builder.parent.getAutowireCapableBeanFactory() : null);
-			this.named = builder.classes;
 			this.clock = clock;
 		}
 
@@ -336,8 +335,15 @@ final class ParticipantBeans implements AutoCloseable {
 		@Override
 		public boolean isAutowireCandidate(String name, DependencyDescriptor descriptor) {
 			Class<?> shared = containsLocalBean(name) ? null : getType(name, false);
-			boolean hidden = shared != null && this.named.contains(ClassUtils.getUserClass(shared));
+			boolean hidden = shared != null
+					&& Stream.of(getBeanNamesForType(ClassUtils.getUserClass(shared), true, false))
+						.anyMatch((own) -> isComponent(own, ClassUtils.getUserClass(shared)));
 			return !hidden && super.isAutowireCandidate(name, descriptor);
+		}
+
+		private boolean isComponent(String name, Class<?> type) {
+			return containsBeanDefinition(name) && getBeanDefinition(name) instanceof AnnotatedBeanDefinition bean
+					&& bean.getFactoryMethodName() == null && bean.getMetadata().getClassName().equals(type.getName());
 		}
 
 	}

@@ -25,6 +25,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.i18n.LocaleContextHolder;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.test.context.ActiveProfiles;
@@ -77,10 +78,12 @@ class SimulatedContextTests {
 		assertThat(cluster.participant("p1").bean(Limits.class).most).isEqualTo(7);
 	}
 
-	@Test
-	void namedClassHidesItsSharedBeanOfAnotherName(ApplicationContext context, @Autowired Limits shared) {
+	@ParameterizedTest
+	@ValueSource(classes = { Limits.class, ImportsLimits.class })
+	void ownClassHidesItsSharedBeanOfAnotherName(Class<?> source, ApplicationContext context,
+			@Autowired Limits shared) {
 		try (SimulatedCluster cluster = SimulatedCluster.builder()
-			.beans(context, Tokens.class, Limits.class, Limited.class)
+			.beans(context, Tokens.class, source, Limited.class)
 			.build()) {
 			assertThat(cluster.start("p1").bean(Limited.class).settings()).isNotSameAs(shared);
 		}
@@ -124,6 +127,11 @@ class SimulatedContextTests {
 	void annotationThatNeedsAContextFailsWithoutOne(Class<?> test) {
 		assertThatIllegalStateException().isThrownBy(() -> SmTestExtension.refuseSpringAnnotations(test))
 			.withMessageContaining("Add @SpringJUnitConfig");
+	}
+
+	@Import(Limits.class)
+	static class ImportsLimits {
+
 	}
 
 	@SmTest(Tokens.class)

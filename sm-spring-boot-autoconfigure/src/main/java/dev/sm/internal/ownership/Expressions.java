@@ -69,8 +69,7 @@ public final class Expressions {
 					() -> "the expression names '" + member + "' with the wrong number of arguments");
 		}
 		for (int i = 0; i < node.getChildCount(); i++) {
-			// the later steps of 'a.b' and the keys of '{a: 1}' are no members of the
-			// root
+			// 'b' is no member of the root in 'a.b' and in '{b: 1}'
 			boolean onTarget = !(node instanceof InlineMap) && (i == 0 || !(node instanceof CompoundExpression));
 			check(node.getChild(i), onTarget ? target : null, beans);
 		}

@@ -102,7 +102,6 @@ public record KeyPlace(String kind, String name) {
 				|| pattern.contains("{*" + this.name + "}");
 	}
 
-	/** Whether a pattern matches any number of segments. */
 	/**
 	 * Whether a path may match two patterns. Any segment that is not plain text counts as
 	 * a match.
@@ -122,6 +121,7 @@ public record KeyPlace(String kind, String name) {
 		return true;
 	}
 
+	/** Whether a pattern matches any number of segments. */
 	private static boolean isOpen(String pattern) {
 		return pattern.contains("**") || pattern.contains("{*");
 	}
