@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,9 @@ import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.ConfigDataApplicationContextInitializer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.support.AbstractApplicationContext;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
@@ -355,6 +358,8 @@ final class ParticipantBeans implements AutoCloseable {
 
 		private final Map<String, Object> identity = new HashMap<>();
 
+		private final List<SharedListeners> shared = new ArrayList<>();
+
 		private String configured;
 
 		private Context(ClusterBuilder builder) {
@@ -362,8 +367,16 @@ final class ParticipantBeans implements AutoCloseable {
 			this.builder = builder;
 			for (ApplicationContext each = builder.parent; each instanceof AbstractApplicationContext shared; each = each
 				.getParent()) {
-				addApplicationListener(new SharedListeners(this, shared));
+				this.shared.add(new SharedListeners(this, shared));
 			}
+		}
+
+		@Override
+		protected void publishEvent(Object event, ResolvableType type) {
+			if (!(event instanceof ApplicationContextEvent)) {
+				this.shared.forEach(SharedListeners::update);
+			}
+			super.publishEvent(event, type);
 		}
 
 		@Override

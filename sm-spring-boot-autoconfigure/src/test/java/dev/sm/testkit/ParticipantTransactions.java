@@ -2,11 +2,13 @@ package dev.sm.testkit;
 
 import javax.sql.DataSource;
 
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -37,6 +39,17 @@ class ParticipantTransactions {
 	@ConditionalOnMissingBean(value = AbstractTransactionManagementConfiguration.class, search = SearchStrategy.CURRENT)
 	@EnableTransactionManagement(proxyTargetClass = true)
 	static class Proxies {
+
+		/** Keeps the application's rules, such as {@code rollbackOn}. */
+		@Bean
+		static BeanDefinitionRegistryPostProcessor sharedTransactionAttributes(ApplicationContext context) {
+			String name = "transactionAttributeSource";
+			return (beans) -> {
+				if (context.getParent() != null && context.getParent().containsBean(name)) {
+					beans.removeBeanDefinition(name);
+				}
+			};
+		}
 
 	}
 

@@ -1,18 +1,19 @@
 package dev.sm.testkit;
 
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Set;
 
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
-import org.springframework.context.ApplicationContext;
-import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ApplicationContextEvent;
-import org.springframework.context.event.ApplicationEventMulticaster;
 import org.springframework.context.event.ApplicationListenerMethodAdapter;
-import org.springframework.context.event.SimpleApplicationEventMulticaster;
+import org.springframework.context.event.GenericApplicationListenerAdapter;
 import org.springframework.context.support.AbstractApplicationContext;
+import org.springframework.core.Ordered;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.OrderUtils;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.util.ClassUtils;
 
@@ -21,42 +22,34 @@ import org.springframework.util.ClassUtils;
  * out the start and end of the participant's context, and the listeners that the
  * participant has itself.
  */
-final class SharedListeners implements ApplicationListener<ApplicationEvent> {
+final class SharedListeners {
 
-	private final ApplicationContext participant;
+	private final AbstractApplicationContext participant;
 
 	private final AbstractApplicationContext shared;
 
-	private List<ApplicationListener<?>> known;
+	private Set<ApplicationListener<?>> known = Set.of();
 
-	private ApplicationEventMulticaster multicaster;
+	private List<Adapter> added = List.of();
 
-	SharedListeners(ApplicationContext participant, AbstractApplicationContext shared) {
+	SharedListeners(AbstractApplicationContext participant, AbstractApplicationContext shared) {
 		this.participant = participant;
 		this.shared = shared;
 	}
 
-	@Override
-	public void onApplicationEvent(ApplicationEvent event) {
-		if (!(event instanceof ApplicationContextEvent)) {
-			multicaster().multicastEvent(event);
-		}
-	}
-
-	private synchronized ApplicationEventMulticaster multicaster() {
-		List<ApplicationListener<?>> listeners = List.copyOf(this.shared.getApplicationListeners());
+	/** A test may add and remove listeners at any time. */
+	synchronized void update() {
+		Set<ApplicationListener<?>> listeners = new LinkedHashSet<>(this.shared.getApplicationListeners());
+		this.shared.getBeansOfType(ApplicationListener.class, true, false).values().forEach(listeners::add);
 		if (!listeners.equals(this.known)) {
 			this.known = listeners;
-			this.multicaster = new SimpleApplicationEventMulticaster(this.shared.getBeanFactory());
-			listeners.stream()
+			this.added.forEach(this.participant::removeApplicationListener);
+			this.added = listeners.stream()
 				.filter((listener) -> isOnlyShared(beanType(listener)))
-				.forEach(this.multicaster::addApplicationListener);
-			Stream.of(this.shared.getBeanNamesForType(ApplicationListener.class, true, false))
-				.filter((name) -> !this.shared.getBeanFactory().containsSingleton(name)
-						&& isOnlyShared(this.shared.getType(name)))
-				.forEach(this.multicaster::addApplicationListenerBean);
+				.map(Adapter::new)
+				.toList();
+			this.added.forEach(this.participant::addApplicationListener);
 		}
-		return this.multicaster;
 	}
 
 	private Class<?> beanType(ApplicationListener<?> listener) {
@@ -70,6 +63,33 @@ final class SharedListeners implements ApplicationListener<ApplicationEvent> {
 	private boolean isOnlyShared(Class<?> type) {
 		return type == null
 				|| this.participant.getBeanNamesForType(ClassUtils.getUserClass(type), true, false).length == 0;
+	}
+
+	private static final class Adapter extends GenericApplicationListenerAdapter {
+
+		private final ApplicationListener<?> listener;
+
+		private Adapter(ApplicationListener<?> listener) {
+			super(listener);
+			this.listener = listener;
+		}
+
+		@Override
+		public boolean supportsEventType(ResolvableType type) {
+			return !ApplicationContextEvent.class.isAssignableFrom(type.toClass()) && super.supportsEventType(type);
+		}
+
+		@Override
+		public boolean supportsAsyncExecution() {
+			return this.listener.supportsAsyncExecution();
+		}
+
+		@Override
+		public int getOrder() {
+			return (this.listener instanceof Ordered) ? super.getOrder()
+					: OrderUtils.getOrder(AopProxyUtils.ultimateTargetClass(this.listener), LOWEST_PRECEDENCE);
+		}
+
 	}
 
 }

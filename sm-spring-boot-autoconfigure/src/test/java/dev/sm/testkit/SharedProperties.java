@@ -11,9 +11,12 @@ import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContextAnnotationUtils;
 import org.springframework.test.context.support.TestPropertySourceUtils;
+import org.springframework.transaction.event.TransactionalEventListenerFactory;
 import org.springframework.util.Assert;
 
-/** Gives the properties of an {@link SmTest} to the beans of the test's context too. */
+/**
+ * Gives the test's context the properties and transaction events of an {@link SmTest}.
+ */
 record SharedProperties(List<String> properties) implements ContextCustomizer {
 
 	@Override
@@ -24,6 +27,10 @@ record SharedProperties(List<String> properties) implements ContextCustomizer {
 			.forEach((key) -> Assert.state(!key.matches("spring\\.(profiles|config)\\..*"), () -> "'" + key
 					+ "' in @SmTest comes too late for the test's context. Use @ActiveProfiles or @TestPropertySource"));
 		context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("smTestProperties", values));
+		// participants have transactions, even if this context does not enable them
+		TransactionalEventListenerFactory listeners = new TransactionalEventListenerFactory();
+		listeners.setOrder(listeners.getOrder() + 1);
+		context.getBeanFactory().registerSingleton("smTransactionalEventListenerFactory", listeners);
 	}
 
 	static final class Factory implements ContextCustomizerFactory {
