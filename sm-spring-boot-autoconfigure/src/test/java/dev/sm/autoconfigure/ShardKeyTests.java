@@ -7,6 +7,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.time.LocalDate;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -143,6 +145,7 @@ class ShardKeyTests {
 		// the rest of the path is also that of a controller
 		assertThat(ask(first, "/own/long/9?key=" + key, null)).isEqualTo("200 owner of " + key);
 		assertRefusedOrOwned(List.of(first), "/routed/path/9/optional", "key=" + key, "" + key);
+		assertThat(ask(first, "/day/0" + key + ".11.21", null)).isEqualTo("200 owner of 2021-11-0" + key);
 		assertThat(ask(first, "/save/" + key, "save=1")).isEqualTo("200 owner of " + key);
 		assertThat(ask(first, "/delete/" + key, "_method=DELETE")).isEqualTo("200 owner of " + key);
 		assertRefusedOrOwned(List.of(first), "/form?key=a", "key=" + key, "a," + key);
@@ -165,7 +168,8 @@ class ShardKeyTests {
 	void aMisplacedKeyFailsTheStart() {
 		Map.of(Body.class, "cannot be in the body", NoController.class, "no request mapping", NoMapping.class,
 				"no request mapping", Twice.class, "2 times", Many.class, "one value", Misspelled.class,
-				"path variable 'user'", OtherService.class, "service 'other'", NoSegment.class, "segment 3")
+				"path variable 'user'", OtherService.class, "service 'other'", NoSegment.class, "segment 3",
+				Dated.class, "time zone", Repeated.class, "Name a header")
 			.forEach((type, message) -> new WebApplicationContextRunner()
 				.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmWebRoutingAutoConfiguration.class,
 						WebMvcAutoConfiguration.class))
@@ -194,10 +198,11 @@ class ShardKeyTests {
 			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmWebRoutingAutoConfiguration.class,
 					WebMvcAutoConfiguration.class))
 			.withPropertyValues(this.name, routes + "a.path=/carts/{id}/**", routes + "a.key=path:id",
-					routes + "b.path=/api/carts/{id}", routes + "b.key=path:id")
+					routes + "b.path=/api/carts/{id}", routes + "b.key=path:2")
 			.withBean(Unkeyed.class)
 			.run((context) -> context.getBean("smKeyFinder"));
-		assertThat(output).containsOnlyOnce("matches no method").contains("The route '/api/carts/{id}'");
+		assertThat(output).containsOnlyOnce("matches no method")
+			.contains("The route '/api/carts/{id}'", "'path:2' is the same for all requests");
 	}
 
 	@Test
@@ -235,6 +240,7 @@ class ShardKeyTests {
 	private static String ask(ApplicationContext context, String path, String form) throws Exception {
 		HttpRequest.Builder request = HttpRequest.newBuilder(URI
 			.create("http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port") + "/app" + path));
+		request.header("Accept-Language", "de");
 		if (form != null) {
 			request.header("Content-Type", "application/x-www-form-urlencoded").POST(BodyPublishers.ofString(form));
 		}
@@ -255,6 +261,11 @@ class ShardKeyTests {
 		@InitBinder
 		void trim(WebDataBinder binder) {
 			binder.registerCustomEditor(String.class, new StringTrimmerEditor(false));
+		}
+
+		@GetMapping("/day/{key}")
+		String day(@ShardKey @PathVariable LocalDate key) {
+			return ran(key);
 		}
 
 		String ran(Object key) {
@@ -536,6 +547,27 @@ class ShardKeyTests {
 
 		@ShardKey("param:usr")
 		void get() {
+		}
+
+	}
+
+	@RestController
+	static class Dated {
+
+		@GetMapping("/{day}")
+		void get(@ShardKey @PathVariable Day day) {
+		}
+
+		record Day(int site, Date date) {
+		}
+
+	}
+
+	@RestController
+	static class Repeated {
+
+		@PostMapping("/{key}")
+		void post(@ShardKey(idempotencyKey = "true") @PathVariable String key) {
 		}
 
 	}

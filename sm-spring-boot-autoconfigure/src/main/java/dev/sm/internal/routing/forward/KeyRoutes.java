@@ -6,8 +6,10 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Calendar;
 import java.util.Collection;
 import java.util.Date;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -298,7 +300,7 @@ public final class KeyRoutes {
 			}
 			if (!isOneValue(parameter)) {
 				throw invalid(method, "is on a " + parameter.getGenericParameterType().getTypeName()
-						+ ". A key is one value, whose toString() is the same on every instance, such as a String");
+						+ ". A key is one value, whose toString() is the same on every instance and in every time zone, such as a String or a LocalDate");
 			}
 			found.add(route(method, key, place.toString(), parameter));
 		}
@@ -406,13 +408,23 @@ public final class KeyRoutes {
 
 	private static boolean isOneValue(MethodParameter parameter) {
 		Class<?> type = parameter.nestedIfOptional().getNestedParameterType();
-		if (type.isPrimitive() || type == Object.class) {
+		boolean many = Iterable.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
+		boolean wrapped = type.getName().matches("(jakarta|org\\.springframework)\\..*(Cookie|Part|File|Headers)");
+		return !many && !wrapped && hasStableText(type, new HashSet<>());
+	}
+
+	private static boolean hasStableText(Class<?> type, Set<Class<?>> seen) {
+		if (type.isArray() || type == Date.class || Calendar.class.isAssignableFrom(type)) {
+			return false;
+		}
+		if (type == Object.class || Modifier.isAbstract(type.getModifiers()) || !seen.add(type)) {
 			return true;
 		}
-		boolean many = type.isArray() || Iterable.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
-		boolean wrapped = type.getName().matches("(jakarta|org\\.springframework)\\..*(Cookie|Part|File|Headers)");
-		return !many && !wrapped && (Modifier.isAbstract(type.getModifiers())
-				|| ClassUtils.getMethod(type, "toString").getDeclaringClass() != Object.class);
+		Method toString = ClassUtils.getMethod(type, "toString");
+		// the compiler's method is final, and prints each component
+		return (type.isRecord() && Modifier.isFinal(toString.getModifiers()))
+				? Arrays.stream(type.getRecordComponents()).allMatch((each) -> hasStableText(each.getType(), seen))
+				: toString.getDeclaringClass() != Object.class;
 	}
 
 	private @Nullable KeyPlace place(MethodParameter parameter) {

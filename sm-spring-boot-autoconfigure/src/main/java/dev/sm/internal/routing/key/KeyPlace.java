@@ -5,6 +5,8 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import org.slf4j.LoggerFactory;
+
 /**
  * Part of a request that has a key, as a form of {@link RequestKey} names it.
  *
@@ -59,6 +61,15 @@ public record KeyPlace(String kind, String name) {
 			.noneMatch((pattern) -> isOpen(pattern) || Integer.parseInt(this.name) < pattern.split("/", 0).length)) {
 			throw new IllegalArgumentException("names segment " + this.name + ", but the path is " + patterns
 					+ ". Count its segments from 1, without the context path");
+		}
+		if (isSegment() && patterns.size() == 1
+				&& patterns.iterator()
+					.next()
+					.matches("(/[^/]*){" + (Integer.parseInt(this.name) - 1) + "}/[^/*?{}]+(/.*)?")) {
+			// no error, because one owner for all may be meant
+			LoggerFactory.getLogger(KeyPlace.class)
+				.warn("The key '{}' is the same for all requests to {}, so one instance serves them. Count the segments from 1",
+						this, patterns);
 		}
 	}
 

@@ -25,6 +25,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.i18n.LocaleContext;
+import org.springframework.context.i18n.LocaleContextHolder;
 import org.springframework.http.server.PathContainer;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
@@ -33,6 +35,8 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.DispatcherServlet;
 import org.springframework.web.servlet.HandlerMapping;
+import org.springframework.web.servlet.LocaleResolver;
+import org.springframework.web.servlet.i18n.AcceptHeaderLocaleResolver;
 import org.springframework.web.servlet.mvc.method.RequestMappingInfo;
 import org.springframework.web.servlet.mvc.method.RequestMappingInfoHandlerMapping;
 import org.springframework.web.util.ServletRequestPathUtils;
@@ -56,6 +60,8 @@ public final class KeyFinder {
 
 	private final KeyRoutes routes;
 
+	private final LocaleResolver locales;
+
 	/**
 	 * Creates a finder.
 	 * @param mappings the mappings of Spring MVC in their order
@@ -65,6 +71,9 @@ public final class KeyFinder {
 	public KeyFinder(ApplicationContext context, KeyRoutes routes, List<HandlerMapping> mappings,
 			boolean hiddenMethods) {
 		this.routes = routes;
+		this.locales = context.containsBean(DispatcherServlet.LOCALE_RESOLVER_BEAN_NAME)
+				? context.getBean(DispatcherServlet.LOCALE_RESOLVER_BEAN_NAME, LocaleResolver.class)
+				: new AcceptHeaderLocaleResolver();
 		this.mappings = routes.needed(mappings, KeyFinder::methods)
 			.stream()
 			.map((mapping) -> (mapping instanceof RequestMappingInfoHandlerMapping methods)
@@ -85,6 +94,9 @@ public final class KeyFinder {
 	 * @throws UnclearKeyException if its handler may read another key
 	 */
 	KeyRoute.@Nullable Found find(LookupRequest request) {
+		LocaleContext before = LocaleContextHolder.getLocaleContext();
+		// formatters of dates and numbers read it
+		LocaleContextHolder.setLocaleContext(() -> this.locales.resolveLocale(request));
 		try {
 			boolean parsed = parse(request);
 			if (isForOtherServlet(request)) {
@@ -104,6 +116,9 @@ public final class KeyFinder {
 				.log("Could not read the key of a request: {}. A controller does not run such a request, "
 						+ "but other servlets and WebSockets do, on any instance", ex.getClass().getName());
 			return null;
+		}
+		finally {
+			LocaleContextHolder.setLocaleContext(before);
 		}
 	}
 
