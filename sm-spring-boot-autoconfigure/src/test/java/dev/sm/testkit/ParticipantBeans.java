@@ -45,6 +45,7 @@ import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import dev.sm.transaction.FencedTransactions;
 
+import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -211,12 +212,23 @@ final class ParticipantBeans implements AutoCloseable {
 				environment.getProperty("spring.main.allow-bean-definition-overriding", Boolean.class, false));
 	}
 
-	/** Registers a lazy bean that wins over one of the test's context. */
+	/**
+	 * Registers a lazy bean that wins over one of the test's context, unless that is a
+	 * mock.
+	 */
 	private <T> void register(String name, Class<T> type, Supplier<T> bean) {
-		this.context.registerBean(name, type, bean, (definition) -> {
+		this.context.registerBean(name, type, () -> sharedMock(type).orElseGet(bean), (definition) -> {
 			definition.setPrimary(true);
 			definition.setLazyInit(true);
 		});
+	}
+
+	private <T> Optional<T> sharedMock(Class<T> type) {
+		// by its name, because a test need not have Mockito
+		return Optional.ofNullable(this.context.getParent())
+			.flatMap((parent) -> parent.getBeanProvider(type)
+				.stream((each) -> each.getName().contains("$MockitoMock$"))
+				.findFirst());
 	}
 
 	/** Real ones where the test brings a database, else ones for fakes. */
@@ -319,6 +331,9 @@ final class ParticipantBeans implements AutoCloseable {
 
 		private final VirtualClock clock;
 
+		/** Whether the application has no primary clock, so that names decide. */
+		private boolean clocksByName;
+
 		private OwnBeansFirst(ClusterBuilder builder, VirtualClock clock) {
 			super((builder.parent != null) ? builder.parent.getAutowireCapableBeanFactory() : null);
 			this.clock = clock;
@@ -342,6 +357,13 @@ final class ParticipantBeans implements AutoCloseable {
 					&& Stream.of(getBeanNamesForType(ClassUtils.getUserClass(shared), true, false))
 						.anyMatch((own) -> isComponent(own, ClassUtils.getUserClass(shared)));
 			return !hidden && super.isAutowireCandidate(name, descriptor);
+		}
+
+		@Override
+		protected String determineAutowireCandidate(Map<String, Object> candidates, DependencyDescriptor descriptor) {
+			String name = descriptor.getDependencyName();
+			return (this.clocksByName && descriptor.getDependencyType() == Clock.class && candidates.containsKey(name))
+					? name : super.determineAutowireCandidate(candidates, descriptor);
 		}
 
 		private boolean isComponent(String name, Class<?> type) {
@@ -368,6 +390,9 @@ final class ParticipantBeans implements AutoCloseable {
 			for (ApplicationContext each = builder.parent; each instanceof AbstractApplicationContext shared; each = each
 				.getParent()) {
 				this.shared.add(new SharedListeners(this, shared));
+				for (String scope : shared.getBeanFactory().getRegisteredScopeNames()) {
+					getBeanFactory().registerScope(scope, shared.getBeanFactory().getRegisteredScope(scope));
+				}
 			}
 		}
 
@@ -391,6 +416,7 @@ final class ParticipantBeans implements AutoCloseable {
 					? environment.getProperty("sm.service", environment.getProperty("spring.application.name", ""))
 					: this.builder.service;
 			this.identity.put("sm.participant.id", ParticipantBeans.this.id);
+			this.identity.put("sm.participant.enabled", true);
 			if (!ParticipantBeans.this.zone.isEmpty()) {
 				this.identity.put("sm.participant.zone", ParticipantBeans.this.zone);
 			}
@@ -398,11 +424,14 @@ final class ParticipantBeans implements AutoCloseable {
 			environment.getPropertySources().addFirst(new MapPropertySource("participant", this.identity));
 		}
 
-		/** A {@code @Scheduled} method would run by real time, also after a kill. */
 		@Override
 		protected void registerBeanPostProcessors(ConfigurableListableBeanFactory beans) {
+			// a @Scheduled method would run by real time, also after a kill
 			if (containsBeanDefinition(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME)) {
 				removeBeanDefinition(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME);
+			}
+			if (getEnvironment().getProperty("spring.aop.proxy-target-class", Boolean.class, true)) {
+				AopConfigUtils.forceAutoProxyCreatorToUseClassProxying(this);
 			}
 			super.registerBeanPostProcessors(beans);
 		}
@@ -442,10 +471,10 @@ final class ParticipantBeans implements AutoCloseable {
 		}
 
 		private void replaceClock(VirtualClock clock) {
+			Clock unique = getBeanProvider(Clock.class).getIfUnique();
+			((OwnBeansFirst) getBeanFactory()).clocksByName = unique == null;
 			// a mock has no zone
-			Optional.ofNullable(getBeanProvider(Clock.class).getIfUnique())
-				.map(Clock::getZone)
-				.ifPresent(clock::setZone);
+			Optional.ofNullable(unique).map(Clock::getZone).ifPresent(clock::setZone);
 			for (String name : getBeanNamesForType(Clock.class)) {
 				getBeanDefinition(name).setPrimary(false);
 				getBeanFactory().getMergedBeanDefinition(name).setPrimary(false);

@@ -37,7 +37,7 @@ class ParticipantTransactions {
 
 	@ConditionalOnBean(TransactionManager.class)
 	@ConditionalOnMissingBean(value = AbstractTransactionManagementConfiguration.class, search = SearchStrategy.CURRENT)
-	@EnableTransactionManagement(proxyTargetClass = true)
+	@EnableTransactionManagement
 	static class Proxies {
 
 		/** Keeps the application's rules, such as {@code rollbackOn}. */

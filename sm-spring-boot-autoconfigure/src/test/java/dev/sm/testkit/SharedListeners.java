@@ -3,6 +3,7 @@ package dev.sm.testkit;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
@@ -62,7 +63,9 @@ final class SharedListeners {
 
 	private boolean isOnlyShared(Class<?> type) {
 		return type == null
-				|| this.participant.getBeanNamesForType(ClassUtils.getUserClass(type), true, false).length == 0;
+				|| Stream.of(this.participant.getBeanNamesForType(ClassUtils.getUserClass(type), true, false))
+					.map(this.participant::getType)
+					.noneMatch((own) -> ClassUtils.getUserClass(own) == ClassUtils.getUserClass(type));
 	}
 
 	private static final class Adapter extends GenericApplicationListenerAdapter {

@@ -3,6 +3,11 @@ package dev.sm.testkit;
 import java.util.List;
 import java.util.Map;
 
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.boot.test.context.ConfigDataApplicationContextInitializer;
+import org.springframework.boot.test.context.SpringBootContextLoader;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.test.context.ContextConfigurationAttributes;
@@ -27,6 +32,11 @@ record SharedProperties(List<String> properties) implements ContextCustomizer {
 			.forEach((key) -> Assert.state(!key.matches("spring\\.(profiles|config)\\..*"), () -> "'" + key
 					+ "' in @SmTest comes too late for the test's context. Use @ActiveProfiles or @TestPropertySource"));
 		context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("smTestProperties", values));
+		if (!(test.getContextLoader() instanceof SpringBootContextLoader)) {
+			new ConfigDataApplicationContextInitializer().initialize(context);
+			ConfigurationPropertiesBindingPostProcessor.register((BeanDefinitionRegistry) context.getBeanFactory());
+			context.getBeanFactory().setConversionService(ApplicationConversionService.getSharedInstance());
+		}
 		// participants have transactions, even if this context does not enable them
 		TransactionalEventListenerFactory listeners = new TransactionalEventListenerFactory();
 		listeners.setOrder(listeners.getOrder() + 1);

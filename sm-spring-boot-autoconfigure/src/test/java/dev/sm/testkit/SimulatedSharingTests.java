@@ -1,17 +1,25 @@
 package dev.sm.testkit;
 
 import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 
 import dev.sm.handler.ShardScheduled;
+import dev.sm.transaction.FencedTransactions;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.Order;
+import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.RollbackOn;
@@ -21,10 +29,22 @@ import org.springframework.transaction.event.TransactionalEventListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-/** Events and transactions between a participant and the context of the test. */
-@SmTest(value = SimulatedEventsTests.Orders.class, participants = 1)
-@SpringJUnitConfig(SimulatedEventsTests.Audit.class)
-class SimulatedEventsTests {
+/** A participant beside a context that Spring Boot has not started. */
+@SmTest(value = SimulatedSharingTests.Orders.class, participants = 1, properties = "audit.keep=2d")
+@SpringJUnitConfig(SimulatedSharingTests.Audit.class)
+class SimulatedSharingTests {
+
+	@MockitoBean
+	private FencedTransactions fence;
+
+	@Test
+	void participantGetsSharedMocksSettingsAndClocks(SimulatedCluster cluster) {
+		SimulatedParticipant participant = cluster.participant("p1");
+		assertThat(participant.bean(FencedTransactions.class)).isSameAs(this.fence);
+		assertThat(participant.bean(Audit.class).keep).hasDays(2);
+		assertThat(participant.bean(Orders.class).now())
+			.hasToString(cluster.clock().instant().atZone(ZoneOffset.ofHours(9)).toString());
+	}
 
 	@Test
 	void ownAndSharedListenersAreCalledInOneOrder(SimulatedCluster cluster) {
@@ -58,6 +78,13 @@ class SimulatedEventsTests {
 		@Autowired
 		private ApplicationEventPublisher events;
 
+		@Autowired
+		private Clock tokyo;
+
+		ZonedDateTime now() {
+			return ZonedDateTime.now(this.tokyo);
+		}
+
 		@ShardScheduled(cron = "@daily")
 		void bill() {
 		}
@@ -76,7 +103,24 @@ class SimulatedEventsTests {
 
 	}
 
+	@ConfigurationProperties("audit")
 	static class Audit {
+
+		private Duration keep;
+
+		void setKeep(Duration keep) {
+			this.keep = keep;
+		}
+
+		@Bean
+		Clock utc() {
+			return Clock.systemUTC();
+		}
+
+		@Bean
+		Clock tokyo() {
+			return Clock.system(ZoneOffset.ofHours(9));
+		}
 
 		@EventListener
 		@Order(1)
