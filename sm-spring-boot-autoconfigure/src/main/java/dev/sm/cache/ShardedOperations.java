@@ -137,8 +137,9 @@ public interface ShardedOperations {
 	 * {@code load.deadline} if the loading instance dies. An interrupt ends the wait with
 	 * a {@link DataAccessException}.
 	 * <p>
-	 * If the key is deleted or written during a load, only the loading caller gets the
-	 * loaded value, and it is not stored. A loader may call this method itself.
+	 * If the key is deleted during a load, or has a value at its end, only the loading
+	 * caller gets the loaded value, and it is not stored. A loader may call this method
+	 * itself.
 	 * @param key the key
 	 * @param type the type of the value
 	 * @param ttl the TTL of a loaded value
@@ -159,8 +160,9 @@ public interface ShardedOperations {
 	 * {@code load.deadline} if the loading instance dies. An interrupt ends the wait with
 	 * a {@link DataAccessException}.
 	 * <p>
-	 * If the key is deleted or written during a load, only the loading caller gets the
-	 * loaded value, and it is not stored. A loader may call this method itself.
+	 * If the key is deleted during a load, or has a value at its end, only the loading
+	 * caller gets the loaded value, and it is not stored. A loader may call this method
+	 * itself.
 	 * @param key the key
 	 * @param type the type of the value
 	 * @param ttl the TTL of a loaded value

@@ -1,12 +1,17 @@
 package dev.sm.internal.cache.loading;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.Operation;
@@ -26,8 +31,8 @@ import org.springframework.dao.DataAccessResourceFailureException;
 /**
  * Deletes that also cancel the loads of their keys, on any instance. A read of the
  * {@linkplain Lease leases} goes out together with the delete, so without a load this
- * takes one round trip. A key with a lease is deleted again once its load can no longer
- * store a value. Thread-safe.
+ * takes one round trip. A key with a lease is read once its load can no longer store a
+ * value, and deleted again if it has the loaded one. Thread-safe.
  */
 public final class Evictions {
 
@@ -101,25 +106,51 @@ public final class Evictions {
 			return (this.pool.dispatcher().replicas() != null) ? CompletableFuture.completedFuture(true)
 					: CompletableFuture.failedFuture(Objects.requireNonNull(found.failure()));
 		}
-		List<byte[]> loaded = new ArrayList<>();
+		Map<ByteBuffer, String> traces = new ConcurrentHashMap<>();
 		List<CompletableFuture<?>> cancelled = new ArrayList<>();
 		for (int i = 0; i < leases.size(); i++) {
 			byte[] content = leases.get(i);
 			if (content != null) {
 				byte[] key = found.group().stored().get(i);
-				loaded.add(key);
-				cancelled.add(new Lease(this.pool, key, fence).cancel(content));
+				cancelled.add(new Lease(this.pool, key, fence).cancel(content)
+					.thenAccept((trace) -> traces.put(ByteBuffer.wrap(key), trace)));
 			}
 		}
-		return loaded.isEmpty() ? CompletableFuture.completedFuture(true)
-				: CompletableFuture.allOf(cancelled.toArray(CompletableFuture<?>[]::new))
-					.thenCompose((done) -> deleteAgain(loaded, fence));
+		return CompletableFuture.allOf(cancelled.toArray(CompletableFuture<?>[]::new))
+			.thenCompose((done) -> findLoaded(traces, fence))
+			.thenCompose((loaded) -> loaded.isEmpty() ? CompletableFuture.completedFuture(0L)
+					: this.pool.dispatcher()
+						.multi()
+						.async(this.pool.requests().multiDelete(texts(loaded), loaded, fence)));
 	}
 
-	private CompletableFuture<Long> deleteAgain(List<byte[]> stored, @Nullable Fence fence) {
+	/** Returns the keys that may still have a loaded value. */
+	private CompletableFuture<List<byte[]>> findLoaded(Map<ByteBuffer, String> traces, @Nullable Fence fence) {
+		traces.values().removeIf(Lease.NO_VALUE::equals);
+		List<byte[]> keys = traces.keySet().stream().map(ByteBuffer::array).toList();
+		// one replica cannot tell what the others have
+		if (keys.isEmpty() || this.pool.dispatcher().replicas() != null) {
+			return CompletableFuture.completedFuture(keys);
+		}
 		return this.pool.dispatcher()
 			.multi()
-			.async(this.pool.requests().multiDelete(stored.stream().map(KeyText::of).toList(), stored, fence));
+			.async(new MultiRequest<List<byte @Nullable []>, List<byte[]>>(Operation.READ_LEASE, texts(keys), keys,
+					(group) -> new NodeCommand.Get(group.stored()), fence,
+					(responses) -> responses.stream().flatMap((found) -> loaded(found, traces)).toList()));
+	}
+
+	private static Stream<byte[]> loaded(NodeResponse<List<byte @Nullable []>> found, Map<ByteBuffer, String> traces) {
+		List<byte[]> keys = found.group().stored();
+		List<byte @Nullable []> values = found.response();
+		return (values == null) ? keys.stream() : IntStream.range(0, keys.size()).filter((i) -> {
+			byte[] value = values.get(i);
+			String trace = traces.get(ByteBuffer.wrap(keys.get(i)));
+			return Lease.ANY_VALUE.equals(trace) || (value != null && Lease.traceOf(value).equals(trace));
+		}).mapToObj(keys::get);
+	}
+
+	private static List<String> texts(List<byte[]> stored) {
+		return stored.stream().map(KeyText::of).toList();
 	}
 
 }

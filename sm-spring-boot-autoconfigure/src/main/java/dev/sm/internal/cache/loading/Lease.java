@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.zip.CRC32C;
 
 import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.Operation;
@@ -15,6 +16,8 @@ import dev.sm.storage.KeyValue;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.ReservedKeys;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.StringUtils;
 
 /**
  * Right to load one key. It is a key of its own, placed like the key that it belongs to.
@@ -27,9 +30,17 @@ import org.jspecify.annotations.Nullable;
  * <li><i>ended</i>: free. It stays for the pool's timeout, so that an eviction whose
  * commands are under way sees that there was a load.
  * </ul>
- * Each of them expires. One object makes at most one claim. Thread-safe.
+ * All but <i>nothing</i> end with a <i>trace</i>: the checksum of the last value that a
+ * load has stored. So an eviction can tell that value from a later write. Each of them
+ * expires. One object makes at most one claim. Thread-safe.
  */
 final class Lease {
+
+	/** The trace if no load has stored a value lately. */
+	static final String NO_VALUE = "-";
+
+	/** The trace if a load may have stored an unknown value. */
+	static final String ANY_VALUE = "*";
 
 	private static final String LOADING = "loading ";
 
@@ -37,7 +48,7 @@ final class Lease {
 
 	private static final byte[] NOTHING = bytes("nothing");
 
-	private static final byte[] ENDED = bytes("ended");
+	private static final String ENDED = "ended ";
 
 	private static final Duration STORE_POLL_INTERVAL = Duration.ofMillis(5);
 
@@ -49,11 +60,11 @@ final class Lease {
 
 	private final byte[] name;
 
-	private final byte[] loading;
-
-	private final byte[] storing;
+	private final String owner;
 
 	private final int replacements;
+
+	private volatile String trace = NO_VALUE;
 
 	private volatile boolean over;
 
@@ -66,9 +77,13 @@ final class Lease {
 		this.fence = fence;
 		this.name = nameOf(key);
 		this.replacements = pool.dispatcher().replacements();
-		String owner = pool.dispatcher().unique();
-		this.loading = bytes(LOADING + owner);
-		this.storing = bytes(STORING + owner);
+		this.owner = pool.dispatcher().unique();
+	}
+
+	static String traceOf(byte[] value) {
+		CRC32C checksum = new CRC32C();
+		checksum.update(value);
+		return Long.toHexString(checksum.getValue());
 	}
 
 	static byte[] nameOf(byte[] key) {
@@ -79,7 +94,7 @@ final class Lease {
 
 	/** Acquires the lease if it is free, and renews it from then on. */
 	CompletableFuture<Claim> claim() {
-		return send(new NodeCommand.PutIfAbsent(new KeyValue(this.name, this.loading), term(), this.fence))
+		return send(new NodeCommand.PutIfAbsent(new KeyValue(this.name, content(LOADING)), term(), this.fence))
 			.thenCompose((absent) -> absent ? done(Claim.ACQUIRED) : read(this.name).thenCompose(this::claimFrom))
 			.whenComplete((claim, failure) -> {
 				if (failure != null) {
@@ -93,8 +108,9 @@ final class Lease {
 	}
 
 	private CompletableFuture<Claim> claimFrom(byte @Nullable [] content) {
-		if (Arrays.equals(content, ENDED)) {
-			return change(ENDED, this.loading, term()).thenApply((mine) -> mine ? Claim.ACQUIRED : Claim.TAKEN);
+		if (content != null && text(content).startsWith(ENDED)) {
+			this.trace = traceIn(content);
+			return change(content, content(LOADING), term()).thenApply((mine) -> mine ? Claim.ACQUIRED : Claim.TAKEN);
 		}
 		return done(Arrays.equals(content, NOTHING) ? Claim.NOTHING : Claim.TAKEN);
 	}
@@ -102,7 +118,7 @@ final class Lease {
 	private void renewLater() {
 		this.pool.dispatcher().later(term().toNanos() / 3, () -> {
 			if (!this.over) {
-				change(this.loading, this.loading, term());
+				change(content(LOADING), content(LOADING), term());
 				renewLater();
 			}
 		});
@@ -125,20 +141,21 @@ final class Lease {
 		this.over = true;
 		if (value == null) {
 			Duration negativeTtl = this.pool.settings().load().negativeTtl();
-			return (negativeTtl != null) ? change(this.loading, NOTHING, negativeTtl) : end(this.loading);
+			return (negativeTtl != null) ? change(content(LOADING), NOTHING, negativeTtl)
+					: end(content(LOADING), this.trace);
 		}
-		return change(this.loading, this.storing, this.pool.settings().timeout().multipliedBy(2))
+		return change(content(LOADING), content(STORING), this.pool.settings().timeout().multipliedBy(2))
 			.thenCompose((mine) -> mine ? write(value, ttl) : done(false))
 			.whenComplete((stored, failure) -> {
 				if (failure != null) {
-					end(this.storing);
+					end(content(STORING), ANY_VALUE);
 				}
 			});
 	}
 
 	private CompletableFuture<Boolean> write(byte[] value, @Nullable Duration ttl) {
 		return send(new NodeCommand.PutIfAbsent(new KeyValue(this.key, value), ttl, this.fence))
-			.thenCompose((written) -> end(this.storing)
+			.thenCompose((written) -> end(content(STORING), written ? traceOf(value) : this.trace)
 				.thenCompose((inTime) -> (written && !inTime) ? takeBack(value) : done(written)));
 	}
 
@@ -152,26 +169,30 @@ final class Lease {
 	/** Ends the load without a result. Never fails, because the lease also expires. */
 	CompletableFuture<Boolean> release() {
 		this.over = true;
-		return end(this.loading).exceptionally((failure) -> false);
+		return end(content(LOADING), this.trace).exceptionally((failure) -> false);
 	}
 
 	/**
 	 * Completes when the load that had the lease can no longer store a value.
 	 * @param seen the content that the lease had
+	 * @return the trace of what loads may have stored until then
 	 */
-	CompletableFuture<Boolean> cancel(byte[] seen) {
-		String content = new String(seen, StandardCharsets.UTF_8);
+	CompletableFuture<String> cancel(byte[] seen) {
+		String content = text(seen);
 		if (content.startsWith(STORING)) {
 			CompletableFuture<Boolean> stored = new CompletableFuture<>();
 			awaitChange(seen, stored);
-			return stored;
+			return stored.thenApply((changed) -> ANY_VALUE);
 		}
+		String trace = traceIn(seen);
 		if (content.startsWith(LOADING)) {
-			return end(seen).thenCompose(
-					(ended) -> ended ? done(true) : cancel(bytes(STORING + content.substring(LOADING.length())))
-						.thenCompose((stored) -> end(NOTHING)));
+			return end(seen, trace).thenCompose((ended) -> ended ? done(trace)
+					: cancel(bytes(STORING + content.substring(LOADING.length())))
+						.thenCompose((stored) -> cancel(NOTHING))
+						.thenApply((cancelled) -> ANY_VALUE));
 		}
-		return Arrays.equals(seen, NOTHING) ? end(NOTHING) : done(true);
+		// a loader only runs if the key has no value
+		return Arrays.equals(seen, NOTHING) ? end(NOTHING, NO_VALUE).thenApply((ended) -> NO_VALUE) : done(trace);
 	}
 
 	private void awaitChange(byte[] seen, CompletableFuture<Boolean> changed) {
@@ -188,8 +209,8 @@ final class Lease {
 		});
 	}
 
-	private CompletableFuture<Boolean> end(byte[] expected) {
-		return change(expected, ENDED, this.pool.settings().timeout());
+	private CompletableFuture<Boolean> end(byte[] expected, String trace) {
+		return change(expected, bytes(ENDED + trace), this.pool.settings().timeout());
 	}
 
 	private CompletableFuture<Boolean> change(byte[] expected, byte[] content, Duration ttl) {
@@ -212,6 +233,18 @@ final class Lease {
 
 	private static <T> CompletableFuture<T> done(T value) {
 		return CompletableFuture.completedFuture(value);
+	}
+
+	private byte[] content(String state) {
+		return bytes(state + this.owner + " " + this.trace);
+	}
+
+	private static String traceIn(byte[] content) {
+		return StringUtils.unqualify(text(content), ' ');
+	}
+
+	private static String text(byte[] content) {
+		return new String(content, StandardCharsets.UTF_8);
 	}
 
 	private static byte[] bytes(String text) {

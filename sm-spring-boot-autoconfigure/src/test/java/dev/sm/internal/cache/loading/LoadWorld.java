@@ -148,14 +148,14 @@ final class LoadWorld {
 			if (this.plant == Plant.LEASE_NEVER_EXPIRES && to.startsWith("loading")) {
 				return (R) now(new NodeCommand.Replace(change.key(), change.expected(), change.value(), null, null));
 			}
-			if (this.plant == Plant.END_LEAVES_NO_TRACE && to.equals("ended")) {
+			if (this.plant == Plant.END_LEAVES_NO_TRACE && to.startsWith("ended")) {
 				return (R) now(new NodeCommand.Replace(change.key(), change.expected(), null, null, null));
 			}
 		}
 		if (this.plant == Plant.NO_WAIT_FOR_THE_STORE && command instanceof NodeCommand.Get get) {
 			byte[] content = now(get).get(0);
 			if (content != null && text(content).startsWith("storing")) {
-				return (R) List.of("unknown".getBytes(StandardCharsets.UTF_8));
+				return (R) List.of("ended *".getBytes(StandardCharsets.UTF_8));
 			}
 		}
 		return now(command);

@@ -111,6 +111,17 @@ abstract class LoadContractTests {
 	}
 
 	@Test
+	void evictionAfterALoadLeavesTheNextWrite() {
+		ShardedTemplate template = open(PLAIN);
+		for (int round = 0; round < 10; round++) {
+			String key = "k" + round;
+			template.getOrLoad(key, String.class, TTL, () -> "loaded");
+			CompletableFuture.allOf(template.async().delete(key), template.async().set(key, "written", TTL)).join();
+			assertThat(template.get(key, String.class)).isEqualTo("written");
+		}
+	}
+
+	@Test
 	void nobodyKeepsALeaseAfterALoad() {
 		ShardedTemplate first = open(PLAIN);
 		ShardedTemplate second = open(PLAIN);
