@@ -115,7 +115,7 @@ final class PoolCacheCustomizer implements RedisCacheManagerBuilderCustomizer,
 		this.pools.obtain();
 		// this creates lazy managers too
 		Map<String, CacheManager> managers = this.beans.getBeansOfType(CacheManager.class);
-		if (this.injected || managers.values().stream().anyMatch(NoOpCacheManager.class::isInstance)) {
+		if (this.injected || this.beans.getBeanProvider(CacheManager.class).getIfUnique() instanceof NoOpCacheManager) {
 			return;
 		}
 		RedisCacheManager manager = this.ofBoot;

@@ -178,6 +178,8 @@ class NoEffectTests {
 			ReactiveDrop | (was Mono)
 			UnknownMethod | no such public method
 			UuidKey | fixed shards are numbered
+			Rows | returns rows
+			OtherIds | Take a UUID
 			""")
 	void aMisplacedAnnotationIsExplained(String bean, String message, CapturedOutput output) throws Exception {
 		assertThat(FailedStart.of(output, Class.forName(getClass().getName() + "$" + bean),
@@ -641,6 +643,30 @@ class NoEffectTests {
 		@GetMapping("/")
 		String get(Shard shard) {
 			return shard.id();
+		}
+
+	}
+
+	@ShardHandler
+	static class Rows {
+
+		@ShardIds
+		List<Map<String, Object>> ids() {
+			return List.of();
+		}
+
+	}
+
+	@ShardHandler
+	static class OtherIds {
+
+		@ShardIds
+		UUID[] ids() {
+			return new UUID[0];
+		}
+
+		@ShardScheduled(fixedDelay = 1000)
+		void run(long id) {
 		}
 
 	}

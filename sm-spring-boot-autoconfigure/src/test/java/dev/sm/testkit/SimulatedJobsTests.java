@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.handler.OnShardAdd;
+import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardScheduled;
 import dev.sm.job.JobRun;
 import dev.sm.job.JobStatus;
@@ -32,7 +34,7 @@ class SimulatedJobsTests {
 		parent.registerBean(Runs.class, () -> this.runs);
 		parent.refresh();
 		this.cluster = SimulatedCluster.builder().service("test", 0).beans(parent, bean).build();
-		if (bean == Failing.class) {
+		if (bean == Failing.class || bean == Unowned.class) {
 			this.cluster.allowFailures();
 		}
 		List.of(participants).forEach(this.cluster::start);
@@ -136,6 +138,36 @@ class SimulatedJobsTests {
 	}
 
 	@Test
+	void laterRequestHasRetriesOfItsOwn() {
+		start(Failing.class, "p1");
+		advance(60);
+		this.runs.all().clear();
+		jobs("p1").runNow("failing");
+		advance(2);
+		jobs("p1").runNow("failing");
+		advance(60);
+		assertThat(this.runs.all()).extracting(JobRun::attempt).containsExactly(1, 2, 1, 2, 3, 4);
+	}
+
+	@Test
+	void shardThatNeverHadAnOwnerBecomesOverdue() {
+		start(Unowned.class, "p1");
+		this.cluster.add(ShardSpec.of("1"));
+		advance(30);
+		assertThat(jobs("p1").status("report").overdue()).isFalse();
+		advance(61);
+		assertThat(jobs("p1").status("report").overdue()).isTrue();
+	}
+
+	@Test
+	void scheduleWithoutAUnitFails() {
+		start(PerShard.class, "p1");
+		this.cluster.allowFailures();
+		add("1", "8");
+		assertThat(jobs("p1").status("report").failing()).isTrue();
+	}
+
+	@Test
 	void cronRunsAfterHoursWithoutAnEvent() {
 		start(PerShard.class, "p1");
 		add("1", "0 0 3 * * *");
@@ -213,6 +245,20 @@ class SimulatedJobsTests {
 		@ShardScheduled(name = "report", cron = "0 * * * * *", shardSchedule = "task()")
 		void run(long id, JobRun run) {
 			this.runs.all().add(run);
+		}
+
+	}
+
+	@ShardHandler
+	static class Unowned {
+
+		@OnShardAdd
+		void add(String id) {
+			throw new IllegalStateException("broken");
+		}
+
+		@ShardScheduled(name = "report", fixedDelay = 1000)
+		void run(String id) {
 		}
 
 	}

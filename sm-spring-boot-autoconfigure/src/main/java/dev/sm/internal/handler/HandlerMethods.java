@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.ownership.ApplicationClasses;
 import dev.sm.internal.state.StateValues;
 
@@ -52,6 +53,7 @@ final class HandlerMethods {
 		this.byEvent = findByEvent();
 		checkValues();
 		checkBothEndsOfState();
+		checkIds();
 	}
 
 	Class<?> type() {
@@ -69,6 +71,26 @@ final class HandlerMethods {
 			if (fixed && List.of(each.method().getParameterTypes()).indexOf(UUID.class) == 0) {
 				throw invalid(each.method(),
 						"takes a UUID, but fixed shards are numbered. Take a long, or name the shards with @ShardIds");
+			}
+		}
+	}
+
+	private void checkIds() {
+		HandlerMethod ids = this.byEvent.get(HandlerEvent.IDS);
+		if (ids == null) {
+			return;
+		}
+		Class<?> id = ResolvableType.forType(ids.returnType()).getNested(2).toClass();
+		if (Map.class.isAssignableFrom(id)) {
+			throw invalid(ids.method(), "returns rows. Return their ids, each as a String, number or UUID");
+		}
+		List<Class<?>> unfit = (id == UUID.class) ? List.of(long.class, Long.class)
+				: Number.class.isAssignableFrom(id) ? List.of(UUID.class) : List.of();
+		for (Method method : annotatedWith((each) -> AnnotatedElementUtils.hasAnnotation(each, ShardScheduled.class)
+				|| Stream.of(HandlerEvent.values()).anyMatch((event) -> event.isOn(each)))) {
+			if (method.getParameterCount() > 0 && unfit.contains(method.getParameterTypes()[0])) {
+				throw invalid(method, "cannot take the " + id.getSimpleName() + " that @ShardIds returns. Take a "
+						+ ((id == UUID.class) ? "UUID" : "long"));
 			}
 		}
 	}

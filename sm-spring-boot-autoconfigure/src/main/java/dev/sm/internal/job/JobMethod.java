@@ -14,6 +14,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.job.machine.Job;
@@ -62,7 +64,7 @@ public final class JobMethod {
 		if (ApplicationClasses.expectsInjection(method)) {
 			throw new InvalidJobException(method, "gets nothing injected; move that parameter to the constructor");
 		}
-		if (method.getReturnType() == Runnable.class || method.getReturnType() == Callable.class) {
+		if (List.of(Runnable.class, Callable.class, Supplier.class, Stream.class).contains(method.getReturnType())) {
 			throw new InvalidJobException(method, "returns work that nobody runs; do it in the method");
 		}
 		List<Class<?>> types = List.of(method.getParameterTypes());

@@ -209,8 +209,9 @@ public final class JobRuntime implements AutoCloseable {
 			List<JobStatus> statuses = new ArrayList<>();
 			shards.forEach((shardId, epoch) -> {
 				JobKey key = new JobKey(method.job().id(), shardId);
-				statuses.add(JobStatuses.of(method.name(), shardId, machine.progress(key), epoch, machine.isPaused(key),
-						wall));
+				statuses.add(JobStatuses.of(method.name(), shardId, machine.progress(key), epoch,
+						method.schedules().isDisabled() ? Duration.ZERO : service(method).knownFor(shardId),
+						machine.isPaused(key), wall));
 			});
 			return statuses;
 		});
@@ -366,6 +367,12 @@ public final class JobRuntime implements AutoCloseable {
 					runtime.settings.sessionTtl(), this::shards);
 		}
 
+		private Duration knownFor(String shardId) {
+			Shards known = this.shards;
+			long now = JobRuntime.this.platform.now();
+			return Duration.ofNanos((known != null) ? now - known.firstSeen().getOrDefault(shardId, now) : 0);
+		}
+
 		private static Set<String> ids(Stream<JobMethod> methods) {
 			return methods.map((method) -> method.job().id()).collect(Collectors.toSet());
 		}
@@ -377,7 +384,13 @@ public final class JobRuntime implements AutoCloseable {
 			if (description != null && (known == null || known.description() != description)) {
 				Map<String, Long> epochs = new LinkedHashMap<>();
 				description.shards().forEach((shard) -> epochs.put(shard.id(), shard.epoch()));
-				known = new Shards(description, epochs);
+				Map<String, Long> before = (known != null) ? known.firstSeen() : Map.of();
+				Long now = JobRuntime.this.platform.now();
+				known = new Shards(description, epochs,
+						before.keySet().equals(epochs.keySet()) ? before
+								: epochs.keySet()
+									.stream()
+									.collect(Collectors.toMap((id) -> id, (id) -> before.getOrDefault(id, now))));
 				this.shards = known;
 			}
 			return (description != null && known != null) ? known.epochs() : null;
@@ -385,7 +398,7 @@ public final class JobRuntime implements AutoCloseable {
 
 	}
 
-	private record Shards(ServiceDescription description, Map<String, Long> epochs) {
+	private record Shards(ServiceDescription description, Map<String, Long> epochs, Map<String, Long> firstSeen) {
 	}
 
 }

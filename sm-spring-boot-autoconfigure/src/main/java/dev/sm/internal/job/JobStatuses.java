@@ -30,11 +30,14 @@ final class JobStatuses {
 	/**
 	 * Describes a job for one shard.
 	 * @param epoch the epoch of the shard's owner; 0 if it has none
+	 * @param known for how long this instance has known the shard
 	 */
-	static JobStatus of(String job, String shardId, @Nullable Progress progress, long epoch, boolean paused,
-			long wall) {
+	static JobStatus of(String job, String shardId, @Nullable Progress progress, long epoch, Duration known,
+			boolean paused, long wall) {
 		if (progress == null) {
-			return new JobStatus(job, shardId, null, null, null, null, false, paused, false, false);
+			// it has no owner, or one without this job
+			return new JobStatus(job, shardId, null, null, null, null, false, paused, false,
+					!paused && known.toMillis() > OVERDUE_AFTER);
 		}
 		// a run that has died with its instance is due again
 		boolean running = progress.running() && epoch > 0 && progress.epoch() >= epoch;

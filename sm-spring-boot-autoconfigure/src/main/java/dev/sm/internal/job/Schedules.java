@@ -126,6 +126,10 @@ final class Schedules {
 		if (text.isEmpty()) {
 			return this.common;
 		}
+		if (text.matches("\\d+") && this.unit == TimeUnit.MILLISECONDS) {
+			throw new IllegalArgumentException(
+					"'" + text + "' has no unit; write it as '" + text + "s' or '" + text + "h'");
+		}
 		int fields = StringUtils.tokenizeToStringArray(text, " ").length;
 		boolean macro = text.startsWith("@");
 		if (fields == (macro ? 2 : 7)) {

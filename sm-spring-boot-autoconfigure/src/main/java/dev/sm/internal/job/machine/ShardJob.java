@@ -304,6 +304,10 @@ final class ShardJob {
 			// a requested run that failed must not use up the retries of this one
 			this.failures = 0;
 		}
+		else if (!turn.scheduled() && this.triedRequest > 0 && turn.requestRevision() > this.triedRequest) {
+			// nor those of a later request
+			this.failures = 0;
+		}
 		this.triedRequest = turn.requestRevision();
 		this.retryAt = Time.NONE;
 		this.sequence++;
@@ -327,7 +331,9 @@ final class ShardJob {
 				recordFailure(error, time);
 				if (this.failures < this.job.retries()) {
 					this.failures++;
-					this.retryAt = Math.min(time.now() + backoff(), followingAt(run.startedAt, time));
+					boolean waits = !run.turn.scheduled() && isScheduled();
+					this.retryAt = Math.min(time.now() + backoff(),
+							waits ? this.dueAt : followingAt(run.startedAt, time));
 				}
 				else {
 					complete(run, time);
