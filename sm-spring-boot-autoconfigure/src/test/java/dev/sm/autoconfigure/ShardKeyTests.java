@@ -146,6 +146,8 @@ class ShardKeyTests {
 		assertThat(ask(first, "/own/long/9?key=" + key, null)).isEqualTo("200 owner of " + key);
 		assertRefusedOrOwned(List.of(first), "/routed/path/9/optional", "key=" + key, "" + key);
 		assertThat(ask(first, "/day/0" + key + ".11.21", null)).isEqualTo("200 owner of 2021-11-0" + key);
+		assertThat(ask(first, "/either/" + key, "save=1")).isEqualTo("200 owner of " + key);
+		assertThat(ask(first, "/either/" + key, "other=1")).isEqualTo("200 any");
 		assertThat(ask(first, "/save/" + key, "save=1")).isEqualTo("200 owner of " + key);
 		assertThat(ask(first, "/delete/" + key, "_method=DELETE")).isEqualTo("200 owner of " + key);
 		assertRefusedOrOwned(List.of(first), "/form?key=a", "key=" + key, "a," + key);
@@ -266,6 +268,16 @@ class ShardKeyTests {
 		@GetMapping("/day/{key}")
 		String day(@ShardKey @PathVariable LocalDate key) {
 			return ran(key);
+		}
+
+		@PostMapping(path = "/either/{key}", params = "save")
+		String keyed(@ShardKey @PathVariable long key) {
+			return ran(key);
+		}
+
+		@PostMapping("/either/{key}")
+		String unkeyed() {
+			return "any";
 		}
 
 		String ran(Object key) {

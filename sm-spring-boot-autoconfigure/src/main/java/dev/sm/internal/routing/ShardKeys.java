@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodParameter;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotatedMethod;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -62,7 +64,7 @@ public record ShardKeys(Set<String> services, Map<String, Method> standbys, Map<
 			});
 			for (Method method : methods(user)) {
 				if (controller && isMapping(method)) {
-					refuseKeysInArguments(method);
+					checkArguments(method);
 					if (needsRoute(new AnnotatedMethod(AopUtils.getMostSpecificMethod(method, user)))) {
 						needRoutes.add(method);
 					}
@@ -102,7 +104,12 @@ public record ShardKeys(Set<String> services, Map<String, Method> standbys, Map<
 				&& parameters.stream().noneMatch((each) -> each.hasParameterAnnotation(ShardKey.class));
 	}
 
-	private static void refuseKeysInArguments(Method mapping) {
+	private static void checkArguments(Method mapping) {
+		if (Stream.of(mapping.getParameters())
+			.anyMatch((each) -> each.getType() == Optional.class
+					&& ResolvableType.forType(each.getParameterizedType()).resolveGeneric() == Shard.class)) {
+			throw new InvalidShardKeyException(mapping, "supplies no Optional<Shard>", "Take a @Nullable Shard.");
+		}
 		Stream.of(mapping.getParameterTypes())
 			.flatMap((type) -> Stream.concat(methods(type).stream(), constructors(type)))
 			.filter((method) -> keys(method).findAny().isPresent())

@@ -1,7 +1,6 @@
 package dev.sm.internal.routing.forward;
 
 import java.lang.reflect.Field;
-import java.util.Objects;
 import java.util.function.Function;
 
 import dev.sm.internal.routing.key.KeyPlace;
@@ -47,11 +46,6 @@ public record KeyRoute(String service, RequestKey key, boolean shardId, boolean 
 		return this.parameter != null && this.field == null;
 	}
 
-	/** Returns the key that an argument stands for, or {@code null} if it is absent. */
-	static @Nullable String keyOf(@Nullable Object argument) {
-		return Objects.toString(ObjectUtils.unwrapOptional(argument), null);
-	}
-
 	/**
 	 * Extracts the key of a request.
 	 * @return the key, or {@code null} if it has none; the method then decides how to
@@ -63,7 +57,7 @@ public record KeyRoute(String service, RequestKey key, boolean shardId, boolean 
 
 	/** Returns the key of an argument, or {@code null} if it is absent. */
 	public @Nullable Found found(@Nullable Object argument) {
-		String key = keyOf(argument);
+		String key = RequestKey.textOf(argument);
 		return (key != null) ? new Found(this, key) : null;
 	}
 

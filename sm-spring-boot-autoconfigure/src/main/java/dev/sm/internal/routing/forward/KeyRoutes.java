@@ -374,7 +374,8 @@ public final class KeyRoutes {
 			}
 			String given = (missing != null && !StringUtils.hasLength(text)) ? missing : text;
 			try {
-				return (converts && given != null) ? KeyRoute.keyOf(this.conversion.convert(given, from, to)) : given;
+				return (converts && given != null) ? RequestKey.textOf(this.conversion.convert(given, from, to))
+						: given;
 			}
 			catch (ConversionException ex) {
 				// any instance can answer with status 400
@@ -414,7 +415,8 @@ public final class KeyRoutes {
 	}
 
 	private static boolean hasStableText(Class<?> type, Set<Class<?>> seen) {
-		if (type.isArray() || type == Date.class || Calendar.class.isAssignableFrom(type)) {
+		if (type.isArray() || type == Date.class || type == Set.class || type == Map.class
+				|| Calendar.class.isAssignableFrom(type)) {
 			return false;
 		}
 		if (type == Object.class || Modifier.isAbstract(type.getModifiers()) || !seen.add(type)) {

@@ -1,7 +1,5 @@
 package dev.sm.internal.routing.key;
 
-import java.util.Objects;
-
 import dev.sm.internal.ownership.Expressions;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +10,6 @@ import org.springframework.expression.Expression;
 import org.springframework.expression.ExpressionException;
 import org.springframework.expression.spel.support.SimpleEvaluationContext;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
-import org.springframework.util.ObjectUtils;
 
 /**
  * Key that a SpEL expression returns for the request.
@@ -48,14 +45,7 @@ record ExpressionKey(Expression expression, EvaluationContext context) implement
 
 	@Override
 	public @Nullable String of(RequestView request) {
-		Object value = this.expression.getValue(this.context, request);
-		String key = Objects.toString(ObjectUtils.unwrapOptional(value), null);
-		if (value != null && key != null && key.startsWith(value.getClass().getName() + "@")) {
-			throw new IllegalStateException(
-					"'#{" + this.expression.getExpressionString() + "}' returns a " + value.getClass().getTypeName()
-							+ ", whose text differs each time. Return a String, number or UUID");
-		}
-		return key;
+		return RequestKey.textOf(this.expression.getValue(this.context, request));
 	}
 
 }

@@ -3,6 +3,7 @@ package dev.sm.internal.routing.key;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.util.ObjectUtils;
 
 /**
  * Function that extracts the key from a request. Configuration and annotations accept
@@ -60,6 +61,24 @@ public interface RequestKey {
 			case "param" -> (request) -> param(request, name);
 			default -> throw invalid(text);
 		};
+	}
+
+	/**
+	 * Returns the key that a value stands for, or {@code null} if it is absent.
+	 * @throws IllegalStateException if it has the text of {@link Object#toString()}
+	 */
+	static @Nullable String textOf(@Nullable Object value) {
+		Object present = ObjectUtils.unwrapOptional(value);
+		if (present == null) {
+			return null;
+		}
+		String key = present.toString();
+		String type = present.getClass().getName();
+		if (!(present instanceof CharSequence) && key.startsWith(type) && key.startsWith("@", type.length())) {
+			throw new IllegalStateException("The key is a " + present.getClass().getTypeName()
+					+ ", whose text differs each time. Use a String, number or UUID");
+		}
+		return key;
 	}
 
 	/** Spring gives a method the value of {@code name[]} if there is no {@code name}. */

@@ -8,7 +8,9 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import dev.sm.internal.concurrent.ThrottledLogger;
@@ -241,8 +243,11 @@ public final class KeyFinder {
 		/** Mappings with a key that a form may select, without their conditions on it. */
 		private final List<Map.Entry<RequestMappingInfo, HandlerMethod>> byForm = new ArrayList<>();
 
+		private final KeyRoutes routes;
+
 		private MethodLookup(RequestMappingInfoHandlerMapping original, ApplicationContext context, KeyRoutes routes,
 				boolean hiddenMethods) {
+			this.routes = routes;
 			setPatternParser(original.getPatternParser());
 			setApiVersionStrategy(original.getApiVersionStrategy());
 			setApplicationContext(context);
@@ -253,7 +258,9 @@ public final class KeyFinder {
 					RequestMappingInfo.Builder loose = mapping.mutate().params();
 					boolean hidden = hiddenMethods && !Collections.disjoint(mapping.getMethodsCondition().getMethods(),
 							List.of(RequestMethod.PUT, RequestMethod.PATCH, RequestMethod.DELETE));
-					this.byForm.add(Map.entry((hidden ? loose.methods() : loose).build(), method));
+					if (hidden || !mapping.getParamsCondition().isEmpty()) {
+						this.byForm.add(Map.entry((hidden ? loose.methods() : loose).build(), method));
+					}
 				}
 			});
 		}
@@ -273,29 +280,38 @@ public final class KeyFinder {
 		private @Nullable HandlerMethod lookUp(LookupRequest request) throws Exception {
 			String path = initLookupPath(request);
 			try {
-				return lookupHandlerMethod(path, request);
+				HandlerMethod found = lookupHandlerMethod(path, request);
+				if (found == null || this.routes.of(found) != null) {
+					return found;
+				}
+				// the form may select another method of the same path
+				Object pattern = request.getAttribute(BEST_MATCHING_PATTERN_ATTRIBUTE);
+				return byForm(path, request, (match) -> match.getPatternValues().contains(pattern)).orElse(found);
 			}
 			catch (ServletException ex) {
-				if (!request.hasForm() && request.getParameter("_method") == null) {
-					throw ex;
-				}
-				// the form is not read, but may have the parameter or method that is
-				// missing
-				RequestMappingInfo best = null;
-				HandlerMethod method = null;
-				for (Map.Entry<RequestMappingInfo, HandlerMethod> each : this.byForm) {
-					RequestMappingInfo match = each.getKey().getMatchingCondition(request);
-					if (match != null && (best == null || match.compareTo(best, request) < 0)) {
-						best = match;
-						method = each.getValue();
-					}
-				}
-				if (best == null) {
-					throw ex;
-				}
-				handleMatch(best, path, request);
-				return method;
+				return byForm(path, request, (match) -> true).orElseThrow(() -> ex);
 			}
+		}
+
+		/** The form is not read, but may have the parameter or method that is missing. */
+		private Optional<HandlerMethod> byForm(String path, LookupRequest request,
+				Predicate<RequestMappingInfo> counts) {
+			if (!request.hasForm() && request.getParameter("_method") == null) {
+				return Optional.empty();
+			}
+			RequestMappingInfo best = null;
+			HandlerMethod method = null;
+			for (Map.Entry<RequestMappingInfo, HandlerMethod> each : this.byForm) {
+				RequestMappingInfo match = each.getKey().getMatchingCondition(request);
+				if (match != null && counts.test(match) && (best == null || match.compareTo(best, request) < 0)) {
+					best = match;
+					method = each.getValue();
+				}
+			}
+			if (best != null) {
+				handleMatch(best, path, request);
+			}
+			return Optional.ofNullable(method);
 		}
 
 		@Override
