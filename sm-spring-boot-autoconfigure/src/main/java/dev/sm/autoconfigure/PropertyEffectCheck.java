@@ -28,6 +28,7 @@ import dev.sm.internal.ownership.ApplicationClasses;
 import dev.sm.internal.ownership.lifecycle.TestMode;
 import dev.sm.internal.state.keyed.MemoryStates;
 import dev.sm.state.KeyedStates;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
@@ -230,6 +231,11 @@ final class PropertyEffectCheck implements SmartInitializingSingleton {
 	 */
 	void checkShards(ShardHandlers handlers, Set<String> owned, boolean mayOwn) {
 		if (!this.properties.participant().enabled()) {
+			if (CoordinationChoice.of(this.context).type() == CoordinationType.LOCAL
+					&& TestMode.of(this.context) == TestMode.NONE) {
+				LoggerFactory.getLogger(PropertyEffectCheck.class)
+					.warn("No instance owns shards or runs jobs: 'sm.participant.enabled' is false, and coordination is local. Use the store of the other instances");
+			}
 			return;
 		}
 		checkIds(handlers);

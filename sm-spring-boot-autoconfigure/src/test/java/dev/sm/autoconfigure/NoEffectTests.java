@@ -1,11 +1,14 @@
 package dev.sm.autoconfigure;
 
 import java.io.OutputStream;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 
 import javax.sql.DataSource;
 
@@ -172,7 +175,10 @@ class NoEffectTests {
 			InjectedHandler | gets nothing injected
 			Misspelt | must use one of
 			UnknownBean | no such bean
-			OptionalText | would get as JSON
+			OptionalText | Declare the same type
+			Narrowed | Declare the same type
+			Opaque | does not show its content
+			OptionalShard | @Nullable Shard
 			Deferred | nobody runs
 			TwoStates | not both
 			ReactiveDrop | (was Mono)
@@ -667,6 +673,46 @@ class NoEffectTests {
 
 		@ShardScheduled(fixedDelay = 1000)
 		void run(long id) {
+		}
+
+	}
+
+	@ShardHandler
+	static class Narrowed {
+
+		@OnShardAdd
+		void add(String id, Collection<String> state) {
+		}
+
+		@OnShardDrop
+		Set<String> drop(String id) {
+			return Set.of();
+		}
+
+	}
+
+	@ShardHandler
+	static class Opaque {
+
+		@OnShardAdd
+		void add(String id, Counts state) {
+		}
+
+		@OnShardDrop
+		Counts drop(String id) {
+			return null;
+		}
+
+		record Counts(Map<String, LongAdder> byName) {
+		}
+
+	}
+
+	@RestController
+	static class OptionalShard {
+
+		@GetMapping("/{id}")
+		void get(@ShardKey @PathVariable String id, Optional<Shard> shard) {
 		}
 
 	}

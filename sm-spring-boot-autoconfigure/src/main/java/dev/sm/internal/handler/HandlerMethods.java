@@ -5,11 +5,11 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -24,6 +24,8 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
@@ -124,17 +126,11 @@ final class HandlerMethods {
 		}
 		for (HandlerEvent event : List.of(HandlerEvent.DROP, HandlerEvent.SNAPSHOT)) {
 			HandlerMethod method = this.byEvent.get(event);
-			if (method != null && taken != null && !takesValue && method.method().getReturnType() == Optional.class) {
-				throw invalid(method.method(),
-						"returns an Optional, which @OnShardAdd would get as JSON. Return its content, and null for no state");
-			}
 			if (method != null && method.returnsValue() && !takesValue) {
 				require(method, method.returnType());
 			}
-			if (method != null && taken != null && takesValue
-					&& (method.returnsValue()
-							|| (method.leavesState() && ResolvableType.forType(taken).toClass() == Optional.class))
-					&& !mayBe(ResolvableType.forType(method.returnType()), ResolvableType.forType(taken))) {
+			if (method != null && taken != null && method.leavesState()
+					&& !fits(method, ResolvableType.forType(taken), takesValue)) {
 				throw invalid(method.method(),
 						"returns " + method.returnType().getTypeName() + ", and @OnShardAdd takes "
 								+ taken.getTypeName() + ". Declare the same type in both, and use null for no state");
@@ -142,10 +138,29 @@ final class HandlerMethods {
 		}
 	}
 
-	/** Whether a value can be of both types. */
+	private static boolean fits(HandlerMethod leaves, ResolvableType taken, boolean takesValue) {
+		ResolvableType left = ResolvableType.forType(leaves.returnType());
+		if (leaves.returnsValue() == takesValue) {
+			return !takesValue || mayBe(left, taken);
+		}
+		// a handler may read or write the JSON of an object itself, but expects none for
+		// a UUID
+		Class<?> value = (takesValue ? taken : left).toClass();
+		return !value.getName().startsWith("java.") || Stream.of(Number.class, Map.class, Collection.class)
+			.anyMatch((kind) -> kind.isAssignableFrom(value));
+	}
+
+	/** Whether a value of one type can come back as the other. */
 	private static boolean mayBe(ResolvableType one, ResolvableType other) {
 		Class<?> first = one.toClass();
 		Class<?> second = other.toClass();
+		boolean losesSubclass = first != second && second.isAssignableFrom(first)
+				&& !Modifier.isAbstract(second.getModifiers()) && !second.getName().startsWith("java.")
+				&& !MergedAnnotations.from(second, SearchStrategy.TYPE_HIERARCHY)
+					.isPresent("com.fasterxml.jackson.annotation.JsonTypeInfo");
+		if (losesSubclass || (Set.class.isAssignableFrom(first) && second == Collection.class)) {
+			return false;
+		}
 		return (ClassUtils.isAssignable(first, second) || ClassUtils.isAssignable(second, first)
 				|| Stream.of(Map.class, Set.class, List.class)
 					.anyMatch((kind) -> kind.isAssignableFrom(first) && kind.isAssignableFrom(second)))

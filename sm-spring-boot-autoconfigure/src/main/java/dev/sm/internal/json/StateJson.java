@@ -1,18 +1,23 @@
 package dev.sm.internal.json;
 
 import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.ConcurrentModificationException;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
@@ -28,6 +33,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.JsonView;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -48,6 +54,7 @@ import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.annotation.JsonNaming;
+import tools.jackson.databind.annotation.JsonSerialize;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.exc.InvalidDefinitionException;
@@ -71,7 +78,10 @@ import org.springframework.util.ReflectionUtils;
 public final class StateJson {
 
 	private static final String FIX = ". Use records, or classes with a constructor without parameters. "
-			+ "Declare the exact type of each part, or an interface. Make fields that are no state transient";
+			+ "Declare the exact type of each part, or an interface. Wrap a raw collection in a record. Make fields that are no state transient";
+
+	private static final Pattern OPAQUE = Pattern
+		.compile("java\\.util\\..*(Adder|Accumulator|BitSet|SummaryStatistics|Semaphore|Latch|Future)");
 
 	/** A mapper finds subtypes by name, and DevTools loads a class more than once. */
 	private static final Map<ClassLoader, JsonMapper> MAPPERS = new ConcurrentReferenceHashMap<>();
@@ -251,7 +261,38 @@ public final class StateJson {
 				}
 			}
 		}
-		return null;
+		return parts(mapper.constructType(type), mapper.getTypeFactory(), new HashSet<>())
+			// as a field, a new lock serves as well
+			.filter((part) -> OPAQUE.matcher(part.getName()).matches()
+					|| (part == type && Lock.class.isAssignableFrom(part)))
+			.map((part) -> "a " + part.getName()
+					+ " does not show its content. Keep that in a plain type, such as a long or an AtomicLong, or make the field transient")
+			.findFirst()
+			.orElse(null);
+	}
+
+	/**
+	 * Returns the declared classes in a type, except those in a form of the
+	 * application's.
+	 */
+	private static Stream<Class<?>> parts(@Nullable JavaType type, TypeFactory types, Set<Class<?>> seen) {
+		if (type == null) {
+			return Stream.empty();
+		}
+		Class<?> raw = type.getRawClass();
+		List<@Nullable JavaType> inside = new ArrayList<>();
+		inside.add(type.getContentType());
+		if (seen.add(raw) && !hasOwnForm(raw) && Stream.of(raw.getDeclaredMethods()).noneMatch(StateJson::hasOwnForm)) {
+			Difference.FIELDS.get(raw)
+				.stream()
+				.filter((field) -> !hasOwnForm(field))
+				.forEach((field) -> inside.add(types.resolveMemberType(field.getGenericType(), type.getBindings())));
+		}
+		return Stream.concat(Stream.of(raw), inside.stream().flatMap((each) -> parts(each, types, seen)));
+	}
+
+	private static boolean hasOwnForm(AnnotatedElement element) {
+		return element.isAnnotationPresent(JsonSerialize.class) || element.isAnnotationPresent(JsonValue.class);
 	}
 
 	/** Returns the fields that lead to a failure, without the keys of maps. */
