@@ -85,8 +85,6 @@ final class ParticipantBeans implements AutoCloseable {
 
 	private static final long DURABLE_BYTES = 16 * 1024 * 1024;
 
-	private static final String FENCE = "smFencedTransactions";
-
 	/** The application's own tables have epochs from the real time, which are higher. */
 	private static final Schema SCHEMA = new Schema("SM_TEST_", true);
 
@@ -103,6 +101,8 @@ final class ParticipantBeans implements AutoCloseable {
 	private final JobRuntime jobs;
 
 	private SimulatedParticipant participant;
+
+	private FencedTransactions fence;
 
 	private boolean usesOwnService;
 
@@ -136,14 +136,16 @@ final class ParticipantBeans implements AutoCloseable {
 		Supplier<ShardManager> manager = () -> new ParticipantManager(cluster.manager(cluster.services().own()),
 				() -> this.participant);
 		register("smShardManager", ShardManager.class, manager);
-		register("smShardRouter", ShardRouter.class,
-				() -> new DefaultShardRouter(manager.get(), cluster.services().counts()));
-		register(FENCE, FencedTransactions.class, () -> transactions(cluster));
+		// keyed states use the real router and fence, also beside a mock
+		Supplier<ShardRouter> router = SingletonSupplier
+			.of(() -> new DefaultShardRouter(manager.get(), cluster.services().counts()));
+		register("smShardRouter", ShardRouter.class, router);
+		register("smFencedTransactions", FencedTransactions.class, this::fence);
 		register("smJobs", Jobs.class, this.jobs::jobs);
 		MemoryStates memory = new MemoryStates(() -> cluster.states().repository().use(cluster.services().own()));
 		register("smMemoryStates", MemoryStates.class, () -> memory);
 		register("smKeyedStates", KeyedStates.class, () -> {
-			KeyShards keys = new KeyShards(manager.get(), () -> bean(ShardRouter.class), this::useKeys);
+			KeyShards keys = new KeyShards(manager.get(), router, this::useKeys);
 			return new DefaultKeyedStates(keys, memory, (name, kind) -> {
 			}, durable(cluster, keys));
 		});
@@ -231,6 +233,13 @@ final class ParticipantBeans implements AutoCloseable {
 				.findFirst());
 	}
 
+	private FencedTransactions fence() {
+		if (this.fence == null) {
+			this.fence = transactions(this.cluster);
+		}
+		return this.fence;
+	}
+
 	/** Real ones where the test brings a database, else ones for fakes. */
 	private FencedTransactions transactions(SimulatedCluster cluster) {
 		List<DataSource> databases = this.context.getBeanProvider(DataSource.class).stream().toList();
@@ -270,7 +279,7 @@ final class ParticipantBeans implements AutoCloseable {
 	/** In the test's database if it brings one, else in the cluster's memory. */
 	private DefaultKeyedStates.Durable durable(SimulatedCluster cluster, KeyShards keys) {
 		Supplier<DefaultKeyedStates.Durable> states = SingletonSupplier
-			.of(() -> (this.context.getBean(FencedTransactions.class) instanceof JdbcFencedTransactions fence)
+			.of(() -> (fence() instanceof JdbcFencedTransactions fence)
 					? new DurableStates(fence, SCHEMA, keys::require, DURABLE_BYTES)
 					: new SimulatedDurableStates(cluster.durableValues(), keys));
 		return new DefaultKeyedStates.Durable() {
@@ -283,11 +292,11 @@ final class ParticipantBeans implements AutoCloseable {
 
 	private ShardCallback raisingEpochs(ShardCallback callback) {
 		return ShardCallInterceptor.beforeAdd((shard) -> {
-			Object transactions = this.context.getBeanFactory().getSingleton(FENCE);
-			if (transactions instanceof JdbcFencedTransactions jdbc) {
+
+			if (this.fence instanceof JdbcFencedTransactions jdbc) {
 				jdbc.raise(shard, List::of);
 			}
-			else if (transactions instanceof SimulatedTransactions simulated) {
+			else if (this.fence instanceof SimulatedTransactions simulated) {
 				simulated.raise(shard);
 			}
 		}).around(callback);

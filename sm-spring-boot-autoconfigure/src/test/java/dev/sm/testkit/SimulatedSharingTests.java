@@ -9,6 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 import dev.sm.handler.ShardScheduled;
+import dev.sm.routing.ShardRouter;
+import dev.sm.state.KeyedState;
+import dev.sm.state.KeyedStates;
 import dev.sm.transaction.FencedTransactions;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +39,16 @@ class SimulatedSharingTests {
 
 	@MockitoBean
 	private FencedTransactions fence;
+
+	@MockitoBean
+	private ShardRouter router;
+
+	@Test
+	void keyedStateWorksBesideTheMocks(SimulatedCluster cluster) {
+		KeyedState<Integer> likes = cluster.participant("p1").bean(KeyedStates.class).inMemory("likes", Integer.class);
+		cluster.settle();
+		assertThat(likes.update("a", (none) -> 1)).isEqualTo(1);
+	}
 
 	@Test
 	void participantGetsSharedMocksSettingsAndClocks(SimulatedCluster cluster) {

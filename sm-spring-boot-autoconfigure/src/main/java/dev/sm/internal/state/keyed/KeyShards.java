@@ -76,6 +76,7 @@ public final class KeyShards {
 		return new ShardNotHeldException(service(), shardId,
 				"Only the owner of a key can use it, and shards arrive after the start. "
 						+ "Route requests with @ShardKey, and use String.valueOf of that argument as the key, without a prefix. "
+						+ "A single job, or a job or request for another service, runs at another owner. "
 						+ "Set initial values in @OnShardAdd, or when an update gets null. "
 						+ "With 'sm.participant.enabled=false', no shard ever arrives. "
 						+ "In an @SmTest, name the class with the state there, and use cluster.ownerOfKey(key).bean(type)");
