@@ -54,6 +54,7 @@ import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.AutowireCandidateQualifier;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.autoconfigure.context.ConfigurationPropertiesAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
@@ -451,12 +452,17 @@ final class ParticipantBeans implements AutoCloseable {
 			SimulatedCluster cluster = ParticipantBeans.this.cluster;
 			cluster.define(getBeanFactory(), this.configured);
 			this.identity.put("sm.service", cluster.services().own());
-			if (!hasCache(this)) {
+			if (BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this, ShardedTemplates.class, true,
+					false).length == 0 || !hasCache(this)) {
 				Set<String> pools = Binder.get(getEnvironment())
 					.bind("sm.cache.pools", Bindable.mapOf(String.class, Object.class))
 					.map(Map::keySet)
 					.orElse(Set.of("default"));
-				pools.forEach(this::registerTemplate);
+				List<String> replaced = Stream
+					.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this, ShardedOperations.class, true, false))
+					.map((name) -> poolOf(name, pools))
+					.toList();
+				pools.stream().filter((pool) -> !replaced.contains(pool)).forEach(this::registerTemplate);
 				registerBean("smShardedTemplates", ShardedTemplates.class,
 						() -> cluster.cache(this).getBean(ShardedTemplates.class), (definition) -> {
 							// the other participants go on using it
@@ -468,12 +474,24 @@ final class ParticipantBeans implements AutoCloseable {
 			replaceClock(cluster.clock());
 		}
 
+		/** Returns the pool that a template of the test, such as a mock, stands for. */
+		private String poolOf(String bean, Set<String> pools) {
+			if (pools.size() == 1) {
+				return pools.iterator().next();
+			}
+			Qualifier named = (getBeanFactory().getMergedBeanDefinition(bean) instanceof RootBeanDefinition root
+					&& root.getQualifiedElement() != null) ? root.getQualifiedElement().getAnnotation(Qualifier.class)
+							: null;
+			return (named != null) ? named.value() : pools.contains(bean) ? bean : "default";
+		}
+
 		private void registerTemplate(String pool) {
 			registerBean(containsBean(pool) ? "sm.cache.pools." + pool : pool, ShardedTemplate.class,
 					() -> ParticipantBeans.this.cluster.cache(this).getBean(pool, ShardedTemplate.class),
 					(definition) -> {
 						((AbstractBeanDefinition) definition)
 							.addQualifier(new AutowireCandidateQualifier(Qualifier.class, pool));
+						definition.setPrimary(pool.equals("default"));
 						definition.setFallback(!pool.equals("default"));
 						definition.setLazyInit(true);
 					});

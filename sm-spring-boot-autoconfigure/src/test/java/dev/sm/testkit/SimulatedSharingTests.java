@@ -8,6 +8,7 @@ import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.sm.cache.ShardedTemplate;
 import dev.sm.handler.ShardScheduled;
 import dev.sm.routing.ShardRouter;
 import dev.sm.state.KeyedState;
@@ -16,7 +17,9 @@ import dev.sm.transaction.FencedTransactions;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -33,7 +36,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 /** A participant beside a context that Spring Boot has not started. */
-@SmTest(value = SimulatedSharingTests.Orders.class, participants = 1, properties = "audit.keep=2d")
+@SmTest(value = SimulatedSharingTests.Orders.class, participants = 1,
+		properties = { "audit.keep=2d", "sm.cache.pools.default.nodes.a.url=memory:",
+				"sm.cache.pools.sessions.nodes.a.url=memory:" })
 @SpringJUnitConfig(SimulatedSharingTests.Audit.class)
 class SimulatedSharingTests {
 
@@ -42,6 +47,20 @@ class SimulatedSharingTests {
 
 	@MockitoBean
 	private ShardRouter router;
+
+	@MockitoBean
+	@Qualifier("sessions")
+	private ShardedTemplate sessions;
+
+	// https://github.com/spring-projects/spring-framework/issues/32822
+	@Test
+	void mockReplacesOnlyItsOwnPool(ApplicationContext context) {
+		try (SimulatedCluster cluster = SimulatedCluster.builder().beans(context, Orders.class, Pools.class).build()) {
+			Pools pools = cluster.start("p1").bean(Pools.class);
+			assertThat(pools.named()).isSameAs(this.sessions);
+			assertThat(pools.plain().increment("a", 1)).isEqualTo(1);
+		}
+	}
 
 	@Test
 	void keyedStateWorksBesideTheMocks(SimulatedCluster cluster) {
@@ -152,6 +171,9 @@ class SimulatedSharingTests {
 			event.heard().add("committed");
 		}
 
+	}
+
+	record Pools(ShardedTemplate plain, @Qualifier("sessions") ShardedTemplate named) {
 	}
 
 }
