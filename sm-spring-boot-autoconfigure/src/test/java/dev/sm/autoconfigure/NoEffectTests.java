@@ -703,7 +703,10 @@ class NoEffectTests {
 			return null;
 		}
 
-		record Counts(Map<String, LongAdder> byName) {
+		record Box<T>(Map<String, T> byName) {
+		}
+
+		record Counts(Box<String> names, Box<LongAdder> counts) {
 		}
 
 	}

@@ -113,6 +113,7 @@ class ShardKeyTests {
 			assertThat(ask(first, "/routed/plain?key=x", null)).startsWith("400");
 			assertThat(ask(first, "/cookie", null)).isEqualTo("200 owner of 5");
 			for (ApplicationContext instance : List.of(first, second)) {
+				assertThat(ask(instance, "/flag", null)).isEqualTo("200 owner of false");
 				assertThat(ask(instance, "/pumps/north", null)).isEqualTo("200 north");
 				assertThat(ask(instance, "/pumps/west", null)).startsWith("404");
 			}
@@ -146,8 +147,6 @@ class ShardKeyTests {
 		assertThat(ask(first, "/own/long/9?key=" + key, null)).isEqualTo("200 owner of " + key);
 		assertRefusedOrOwned(List.of(first), "/routed/path/9/optional", "key=" + key, "" + key);
 		assertThat(ask(first, "/day/0" + key + ".11.21", null)).isEqualTo("200 owner of 2021-11-0" + key);
-		assertThat(ask(first, "/either/" + key, "save=1")).isEqualTo("200 owner of " + key);
-		assertThat(ask(first, "/either/" + key, "other=1")).isEqualTo("200 any");
 		assertThat(ask(first, "/save/" + key, "save=1")).isEqualTo("200 owner of " + key);
 		assertThat(ask(first, "/delete/" + key, "_method=DELETE")).isEqualTo("200 owner of " + key);
 		assertRefusedOrOwned(List.of(first), "/form?key=a", "key=" + key, "a," + key);
@@ -194,7 +193,7 @@ class ShardKeyTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void aRouteWithoutAControllerIsLogged(CapturedOutput output) {
+	void doubtfulRoutesAreLogged(CapturedOutput output) {
 		String routes = "sm.routing.forward.routes.";
 		new WebApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmWebRoutingAutoConfiguration.class,
@@ -202,9 +201,10 @@ class ShardKeyTests {
 			.withPropertyValues(this.name, routes + "a.path=/carts/{id}/**", routes + "a.key=path:id",
 					routes + "b.path=/api/carts/{id}", routes + "b.key=path:2")
 			.withBean(Unkeyed.class)
+			.withBean(Buttons.class)
 			.run((context) -> context.getBean("smKeyFinder"));
 		assertThat(output).containsOnlyOnce("matches no method")
-			.contains("The route '/api/carts/{id}'", "'path:2' is the same for all requests");
+			.contains("The route '/api/carts/{id}'", "'path:2' is the same for all requests", "A form cannot choose");
 	}
 
 	@Test
@@ -270,14 +270,9 @@ class ShardKeyTests {
 			return ran(key);
 		}
 
-		@PostMapping(path = "/either/{key}", params = "save")
-		String keyed(@ShardKey @PathVariable long key) {
+		@GetMapping("/flag")
+		String flag(@ShardKey @RequestParam(required = false) boolean key) {
 			return ran(key);
-		}
-
-		@PostMapping("/either/{key}")
-		String unkeyed() {
-			return "any";
 		}
 
 		String ran(Object key) {
@@ -580,6 +575,19 @@ class ShardKeyTests {
 
 		@PostMapping("/{key}")
 		void post(@ShardKey(idempotencyKey = "true") @PathVariable String key) {
+		}
+
+	}
+
+	@RestController
+	static class Buttons {
+
+		@PostMapping(path = "/either/{key}", params = "save")
+		void keyed(@ShardKey @PathVariable long key) {
+		}
+
+		@PostMapping("/either/{key}")
+		void unkeyed() {
 		}
 
 	}

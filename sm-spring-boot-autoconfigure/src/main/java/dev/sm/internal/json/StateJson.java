@@ -80,6 +80,8 @@ public final class StateJson {
 	private static final String FIX = ". Use records, or classes with a constructor without parameters. "
 			+ "Declare the exact type of each part, or an interface. Wrap a raw collection in a record. Make fields that are no state transient";
 
+	private static final int MAX_PARTS = 200;
+
 	private static final Pattern OPAQUE = Pattern
 		.compile("java\\.util\\..*(Adder|Accumulator|BitSet|SummaryStatistics|Semaphore|Latch|Future)");
 
@@ -275,18 +277,21 @@ public final class StateJson {
 	 * Returns the declared classes in a type, except those in a form of the
 	 * application's.
 	 */
-	private static Stream<Class<?>> parts(@Nullable JavaType type, TypeFactory types, Set<Class<?>> seen) {
-		if (type == null) {
+	private static Stream<Class<?>> parts(@Nullable JavaType type, TypeFactory types, Set<JavaType> seen) {
+		// a generic class can nest itself without end
+		if (type == null || seen.size() > MAX_PARTS || !seen.add(type)) {
 			return Stream.empty();
 		}
 		Class<?> raw = type.getRawClass();
 		List<@Nullable JavaType> inside = new ArrayList<>();
 		inside.add(type.getContentType());
-		if (seen.add(raw) && !hasOwnForm(raw) && Stream.of(raw.getDeclaredMethods()).noneMatch(StateJson::hasOwnForm)) {
+		if (!hasOwnForm(raw) && Stream.of(raw.getDeclaredMethods()).noneMatch(StateJson::hasOwnForm)) {
 			Difference.FIELDS.get(raw)
 				.stream()
 				.filter((field) -> !hasOwnForm(field))
-				.forEach((field) -> inside.add(types.resolveMemberType(field.getGenericType(), type.getBindings())));
+				.forEach((field) -> inside.add(types.resolveMemberType(field.getGenericType(),
+						Objects.requireNonNullElse(type.findSuperType(field.getDeclaringClass()), type)
+							.getBindings())));
 		}
 		return Stream.concat(Stream.of(raw), inside.stream().flatMap((each) -> parts(each, types, seen)));
 	}

@@ -358,7 +358,7 @@ public final class KeyRoutes {
 		String missing = source(parameter).flatMap((source) -> source.getValue("defaultValue", String.class))
 			.filter((value) -> !value.equals(ValueConstants.DEFAULT_NONE))
 			.map(new EmbeddedValueResolver(this.beans)::resolveStringValue)
-			.orElse(null);
+			.orElse((parameter.getParameterType() == boolean.class) ? "false" : null);
 		TypeDescriptor from = TypeDescriptor.valueOf(String.class);
 		TypeDescriptor to = new TypeDescriptor(parameter);
 		boolean converts = this.conversion.canConvert(from, to);

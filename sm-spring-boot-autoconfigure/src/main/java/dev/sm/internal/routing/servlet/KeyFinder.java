@@ -8,9 +8,8 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import dev.sm.internal.concurrent.ThrottledLogger;
@@ -243,24 +242,40 @@ public final class KeyFinder {
 		/** Mappings with a key that a form may select, without their conditions on it. */
 		private final List<Map.Entry<RequestMappingInfo, HandlerMethod>> byForm = new ArrayList<>();
 
-		private final KeyRoutes routes;
-
 		private MethodLookup(RequestMappingInfoHandlerMapping original, ApplicationContext context, KeyRoutes routes,
 				boolean hiddenMethods) {
-			this.routes = routes;
 			setPatternParser(original.getPatternParser());
 			setApiVersionStrategy(original.getApiVersionStrategy());
 			setApplicationContext(context);
 			original.getHandlerMethods().forEach((mapping, method) -> {
 				registerMapping(mapping, method.getBean(), method.getMethod());
 				routes.check(method, mapping.getPatternValues());
+				warnOfFormChoice(mapping, method, original, routes);
 				if (routes.of(method) != null) {
 					RequestMappingInfo.Builder loose = mapping.mutate().params();
 					boolean hidden = hiddenMethods && !Collections.disjoint(mapping.getMethodsCondition().getMethods(),
 							List.of(RequestMethod.PUT, RequestMethod.PATCH, RequestMethod.DELETE));
-					if (hidden || !mapping.getParamsCondition().isEmpty()) {
-						this.byForm.add(Map.entry((hidden ? loose.methods() : loose).build(), method));
-					}
+					this.byForm.add(Map.entry((hidden ? loose.methods() : loose).build(), method));
+				}
+			});
+		}
+
+		/** No error, because the parameter may always be in the query. */
+		private static void warnOfFormChoice(RequestMappingInfo mapping, HandlerMethod method,
+				RequestMappingInfoHandlerMapping all, KeyRoutes routes) {
+			KeyRoute route = routes.of(method);
+			if (route == null || mapping.getParamsCondition().isEmpty()
+					|| mapping.getMethodsCondition().getMethods().equals(Set.of(RequestMethod.GET))) {
+				return;
+			}
+			RequestMappingInfo loose = mapping.mutate().params().build();
+			all.getHandlerMethods().forEach((each, other) -> {
+				KeyRoute its = routes.of(other);
+				if (loose.equals(each.mutate().params().build())
+						&& ((its != null) ? !its.place().isSame(route.place()) : each.getParamsCondition().isEmpty())) {
+					LoggerFactory.getLogger(KeyFinder.class)
+						.warn("A form cannot choose {} over {}, because sm routes before it is read. Give both the same @ShardKey, or send {} in the query",
+								method, other, mapping.getParamsCondition());
 				}
 			});
 		}
@@ -280,38 +295,29 @@ public final class KeyFinder {
 		private @Nullable HandlerMethod lookUp(LookupRequest request) throws Exception {
 			String path = initLookupPath(request);
 			try {
-				HandlerMethod found = lookupHandlerMethod(path, request);
-				if (found == null || this.routes.of(found) != null) {
-					return found;
-				}
-				// the form may select another method of the same path
-				Object pattern = request.getAttribute(BEST_MATCHING_PATTERN_ATTRIBUTE);
-				return byForm(path, request, (match) -> match.getPatternValues().contains(pattern)).orElse(found);
+				return lookupHandlerMethod(path, request);
 			}
 			catch (ServletException ex) {
-				return byForm(path, request, (match) -> true).orElseThrow(() -> ex);
-			}
-		}
-
-		/** The form is not read, but may have the parameter or method that is missing. */
-		private Optional<HandlerMethod> byForm(String path, LookupRequest request,
-				Predicate<RequestMappingInfo> counts) {
-			if (!request.hasForm() && request.getParameter("_method") == null) {
-				return Optional.empty();
-			}
-			RequestMappingInfo best = null;
-			HandlerMethod method = null;
-			for (Map.Entry<RequestMappingInfo, HandlerMethod> each : this.byForm) {
-				RequestMappingInfo match = each.getKey().getMatchingCondition(request);
-				if (match != null && counts.test(match) && (best == null || match.compareTo(best, request) < 0)) {
-					best = match;
-					method = each.getValue();
+				if (!request.hasForm() && request.getParameter("_method") == null) {
+					throw ex;
 				}
-			}
-			if (best != null) {
+				// the form is not read, but may have the parameter or method that is
+				// missing
+				RequestMappingInfo best = null;
+				HandlerMethod method = null;
+				for (Map.Entry<RequestMappingInfo, HandlerMethod> each : this.byForm) {
+					RequestMappingInfo match = each.getKey().getMatchingCondition(request);
+					if (match != null && (best == null || match.compareTo(best, request) < 0)) {
+						best = match;
+						method = each.getValue();
+					}
+				}
+				if (best == null) {
+					throw ex;
+				}
 				handleMatch(best, path, request);
+				return method;
 			}
-			return Optional.ofNullable(method);
 		}
 
 		@Override
