@@ -362,11 +362,14 @@ final class ParticipantBeans implements AutoCloseable {
 
 		@Override
 		public boolean isAutowireCandidate(String name, DependencyDescriptor descriptor) {
+			return !hides(name) && super.isAutowireCandidate(name, descriptor);
+		}
+
+		private boolean hides(String name) {
 			Class<?> shared = containsLocalBean(name) ? null : getType(name, false);
-			boolean hidden = shared != null
-					&& Stream.of(getBeanNamesForType(ClassUtils.getUserClass(shared), true, false))
-						.anyMatch((own) -> isComponent(own, ClassUtils.getUserClass(shared)));
-			return !hidden && super.isAutowireCandidate(name, descriptor);
+			return shared != null && Stream.of(getBeanNamesForType(ClassUtils.getUserClass(shared), true, false))
+				.anyMatch((own) -> isComponent(own, ClassUtils.getUserClass(shared)));
+
 		}
 
 		@Override
@@ -399,7 +402,7 @@ final class ParticipantBeans implements AutoCloseable {
 			this.builder = builder;
 			for (ApplicationContext each = builder.parent; each instanceof AbstractApplicationContext shared; each = each
 				.getParent()) {
-				this.shared.add(new SharedListeners(this, shared));
+				this.shared.add(new SharedListeners(this, shared, ((OwnBeansFirst) getBeanFactory())::hides));
 				for (String scope : shared.getBeanFactory().getRegisteredScopeNames()) {
 					getBeanFactory().registerScope(scope, shared.getBeanFactory().getRegisteredScope(scope));
 				}

@@ -1,22 +1,20 @@
 package dev.sm.testkit;
 
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ApplicationContextEvent;
+import org.springframework.context.event.ApplicationEventMulticaster;
 import org.springframework.context.event.ApplicationListenerMethodAdapter;
-import org.springframework.context.event.GenericApplicationListenerAdapter;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.Ordered;
-import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.OrderUtils;
 import org.springframework.test.util.ReflectionTestUtils;
-import org.springframework.util.ClassUtils;
 
 /**
  * Passes the events of a participant to the listeners of the test's context. It leaves
@@ -29,68 +27,80 @@ final class SharedListeners {
 
 	private final AbstractApplicationContext shared;
 
-	private Set<ApplicationListener<?>> known = Set.of();
+	/** Whether the participant has a shared bean under another name. */
+	private final Predicate<String> hidden;
 
-	private List<Adapter> added = List.of();
+	private List<ApplicationListener<?>> known;
 
-	SharedListeners(AbstractApplicationContext participant, AbstractApplicationContext shared) {
+	private final List<Adapter> added = new ArrayList<>();
+
+	SharedListeners(AbstractApplicationContext participant, AbstractApplicationContext shared,
+			Predicate<String> hidden) {
+		this.hidden = hidden;
 		this.participant = participant;
 		this.shared = shared;
 	}
 
 	/** A test may add and remove listeners at any time. */
 	synchronized void update() {
-		Set<ApplicationListener<?>> listeners = new LinkedHashSet<>(this.shared.getApplicationListeners());
-		this.shared.getBeansOfType(ApplicationListener.class, true, false).values().forEach(listeners::add);
-		if (!listeners.equals(this.known)) {
-			this.known = listeners;
-			this.added.forEach(this.participant::removeApplicationListener);
-			this.added = listeners.stream()
-				.filter((listener) -> isOnlyShared(beanType(listener)))
-				.map(Adapter::new)
-				.toList();
-			this.added.forEach(this.participant::addApplicationListener);
+		List<ApplicationListener<?>> listeners = List.copyOf(this.shared.getApplicationListeners());
+		if (listeners.equals(this.known)) {
+			return;
 		}
+		this.known = listeners;
+		this.added.forEach(this.participant::removeApplicationListener);
+		this.added.clear();
+		List<ApplicationListener<?>> others = new ArrayList<>(listeners);
+		for (String name : this.shared.getBeanNamesForType(ApplicationListener.class, true, false)) {
+			Object singleton = this.shared.getBeanFactory().getSingleton(name);
+			others.remove(singleton);
+			if (!isOwn(name)) {
+				add((singleton != null) ? singleton : this.shared.getType(name)).addApplicationListenerBean(name);
+			}
+		}
+		for (ApplicationListener<?> listener : others) {
+			// the listener's id would not tell two beans apart that inherit one method
+			if (!(listener instanceof ApplicationListenerMethodAdapter
+					&& isOwn((String) ReflectionTestUtils.getField(listener, "beanName")))) {
+				add(listener).addApplicationListener(listener);
+			}
+		}
+		this.added.forEach(this.participant::addApplicationListener);
 	}
 
-	private Class<?> beanType(ApplicationListener<?> listener) {
-		// the listener's id would not tell two beans apart that inherit one method
-		return (listener instanceof ApplicationListenerMethodAdapter)
-				? AutoProxyUtils.determineTargetClass(this.shared.getBeanFactory(),
-						(String) ReflectionTestUtils.getField(listener, "beanName"))
-				: AopProxyUtils.ultimateTargetClass(listener);
+	private ApplicationEventMulticaster add(Object listener) {
+		int order = (listener instanceof Ordered ordered) ? ordered.getOrder()
+				: OrderUtils.getOrder(
+						(listener instanceof Class<?> type) ? type : AopProxyUtils.ultimateTargetClass(listener),
+						Ordered.LOWEST_PRECEDENCE);
+		ApplicationEventMulticaster multicaster = new SimpleApplicationEventMulticaster(this.shared.getBeanFactory());
+		this.added.add(new Adapter(multicaster, order));
+		return multicaster;
 	}
 
-	private boolean isOnlyShared(Class<?> type) {
-		return type == null
-				|| Stream.of(this.participant.getBeanNamesForType(ClassUtils.getUserClass(type), true, false))
-					.map(this.participant::getType)
-					.noneMatch((own) -> ClassUtils.getUserClass(own) == ClassUtils.getUserClass(type));
+	private boolean isOwn(String name) {
+		return this.participant.containsLocalBean(name) || this.hidden.test(name);
 	}
 
-	private static final class Adapter extends GenericApplicationListenerAdapter {
+	/** One listener, with Spring's own choice of its events. */
+	private record Adapter(ApplicationEventMulticaster multicaster,
+			int order) implements ApplicationListener<ApplicationEvent>, Ordered {
 
-		private final ApplicationListener<?> listener;
-
-		private Adapter(ApplicationListener<?> listener) {
-			super(listener);
-			this.listener = listener;
+		@Override
+		public int getOrder() {
+			return this.order;
 		}
 
 		@Override
-		public boolean supportsEventType(ResolvableType type) {
-			return !ApplicationContextEvent.class.isAssignableFrom(type.toClass()) && super.supportsEventType(type);
+		public void onApplicationEvent(ApplicationEvent event) {
+			if (!(event instanceof ApplicationContextEvent)) {
+				this.multicaster.multicastEvent(event);
+			}
 		}
 
 		@Override
 		public boolean supportsAsyncExecution() {
-			return this.listener.supportsAsyncExecution();
-		}
-
-		@Override
-		public int getOrder() {
-			return (this.listener instanceof Ordered) ? super.getOrder()
-					: OrderUtils.getOrder(AopProxyUtils.ultimateTargetClass(this.listener), LOWEST_PRECEDENCE);
+			return false;
 		}
 
 	}

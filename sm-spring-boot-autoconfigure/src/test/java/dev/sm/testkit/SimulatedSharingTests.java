@@ -21,6 +21,8 @@ import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
@@ -142,6 +144,13 @@ class SimulatedSharingTests {
 
 		void setKeep(Duration keep) {
 			this.keep = keep;
+		}
+
+		@Bean
+		ApplicationListener<PayloadApplicationEvent<String>> texts() {
+			return (event) -> {
+				throw new AssertionError("Nobody publishes a text");
+			};
 		}
 
 		@Bean
