@@ -165,7 +165,8 @@ public final class JobMethods {
 				target = AopProxyUtils.getSingletonTarget(target);
 			}
 		});
-		beans.values().removeIf((bean) -> !seen.add(bean));
+		// a lazy @Bean method may have returned null
+		beans.values().removeIf((bean) -> bean.getClass().getName().endsWith("support.NullBean") || !seen.add(bean));
 		Map<Class<?>, Integer> namesakes = new HashMap<>();
 		beans.keySet()
 			.forEach((name) -> namesakes.merge(Objects.requireNonNull(this.types.get(name)), 1, Integer::sum));

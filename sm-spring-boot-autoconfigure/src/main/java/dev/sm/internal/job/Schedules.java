@@ -79,11 +79,6 @@ final class Schedules {
 		}
 		else if (!cron.isEmpty()) {
 			this.common = cron(cron, this.zone);
-			// no error, because such an expression is a known way to switch a job off
-			if (this.common instanceof Schedule.Cron times && times.next(0) == Time.NEVER) {
-				logger.warn("The cron expression '{}' has no time, so its job is never due. "
-						+ "If that is intended, write \"-\"", cron);
-			}
 		}
 		else {
 			this.common = (this.own != null) ? Schedule.Off.DISABLED
@@ -146,7 +141,14 @@ final class Schedules {
 	}
 
 	private static Schedule cron(String cron, ZoneId zone) {
-		return cron.equals(Scheduled.CRON_DISABLED) ? Schedule.Off.DISABLED : new Schedule.Cron(cron, zone);
+		Schedule schedule = cron.equals(Scheduled.CRON_DISABLED) ? Schedule.Off.DISABLED
+				: new Schedule.Cron(cron, zone);
+		// no error, because such an expression is a known way to switch a job off
+		if (schedule instanceof Schedule.Cron times && times.next(0) == Time.NEVER) {
+			logger.warn("The cron expression '{}' has no time, so its job is never due. "
+					+ "If that is intended, write \"-\"", cron);
+		}
+		return schedule;
 	}
 
 	private static ZoneId zone(String id) {

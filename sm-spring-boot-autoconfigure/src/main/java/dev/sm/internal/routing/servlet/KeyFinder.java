@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -38,6 +39,7 @@ import org.springframework.web.servlet.DispatcherServlet;
 import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.LocaleResolver;
 import org.springframework.web.servlet.i18n.AcceptHeaderLocaleResolver;
+import org.springframework.web.servlet.mvc.condition.NameValueExpression;
 import org.springframework.web.servlet.mvc.method.RequestMappingInfo;
 import org.springframework.web.servlet.mvc.method.RequestMappingInfoHandlerMapping;
 import org.springframework.web.util.ServletRequestPathUtils;
@@ -250,34 +252,39 @@ public final class KeyFinder {
 			original.getHandlerMethods().forEach((mapping, method) -> {
 				registerMapping(mapping, method.getBean(), method.getMethod());
 				routes.check(method, mapping.getPatternValues());
-				warnOfFormChoice(mapping, method, original, routes);
+
 				if (routes.of(method) != null) {
 					RequestMappingInfo.Builder loose = mapping.mutate().params();
 					boolean hidden = hiddenMethods && !Collections.disjoint(mapping.getMethodsCondition().getMethods(),
 							List.of(RequestMethod.PUT, RequestMethod.PATCH, RequestMethod.DELETE));
 					this.byForm.add(Map.entry((hidden ? loose.methods() : loose).build(), method));
+					if (hidden || (takesPost(mapping) && !mapping.getParamsCondition().isEmpty())) {
+						warnOfFormChoice(mapping, method, original, routes);
+					}
 				}
 			});
 		}
 
-		/** No error, because the parameter may always be in the query. */
+		/** No error, because no client may send a form. */
 		private static void warnOfFormChoice(RequestMappingInfo mapping, HandlerMethod method,
 				RequestMappingInfoHandlerMapping all, KeyRoutes routes) {
-			KeyRoute route = routes.of(method);
-			if (route == null || mapping.getParamsCondition().isEmpty()
-					|| mapping.getMethodsCondition().getMethods().equals(Set.of(RequestMethod.GET))) {
-				return;
-			}
-			RequestMappingInfo loose = mapping.mutate().params().build();
+			KeyRoute route = Objects.requireNonNull(routes.of(method));
 			all.getHandlerMethods().forEach((each, other) -> {
 				KeyRoute its = routes.of(other);
-				if (loose.equals(each.mutate().params().build())
-						&& ((its != null) ? !its.place().isSame(route.place()) : each.getParamsCondition().isEmpty())) {
+				boolean competes = (its != null) ? !its.place().isSame(route.place())
+						: each.getParamsCondition().getExpressions().stream().allMatch(NameValueExpression::isNegated);
+				if (competes && takesPost(each)
+						&& !Collections.disjoint(mapping.getPatternValues(), each.getPatternValues())) {
 					LoggerFactory.getLogger(KeyFinder.class)
-						.warn("A form cannot choose {} over {}, because sm routes before it is read. Give both the same @ShardKey, or send {} in the query",
-								method, other, mapping.getParamsCondition());
+						.warn("A form cannot choose {} over {}, because sm routes before it is read. Give both the same @ShardKey, or different paths",
+								method, other);
 				}
 			});
+		}
+
+		private static boolean takesPost(RequestMappingInfo mapping) {
+			Set<RequestMethod> methods = mapping.getMethodsCondition().getMethods();
+			return methods.isEmpty() || methods.contains(RequestMethod.POST);
 		}
 
 		private @Nullable Object find(LookupRequest request) throws Exception {
