@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ApplicationContextEvent;
@@ -52,7 +53,8 @@ final class SharedListeners {
 		this.added.clear();
 		List<ApplicationListener<?>> others = new ArrayList<>(listeners);
 		for (String name : this.shared.getBeanNamesForType(ApplicationListener.class, true, false)) {
-			Object singleton = this.shared.getBeanFactory().getSingleton(name);
+			Object singleton = this.shared.getBeanFactory()
+				.containsSingleton(BeanFactoryUtils.transformedBeanName(name)) ? this.shared.getBean(name) : null;
 			others.remove(singleton);
 			if (!isOwn(name)) {
 				add((singleton != null) ? singleton : this.shared.getType(name)).addApplicationListenerBean(name);

@@ -16,6 +16,7 @@ import dev.sm.state.KeyedStates;
 import dev.sm.transaction.FencedTransactions;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -82,14 +83,15 @@ class SimulatedSharingTests {
 
 	@Test
 	void ownAndSharedListenersAreCalledInOneOrder(SimulatedCluster cluster) {
-		assertThat(placeOrder(cluster.participant("p1"))).containsExactly("first", "second", "third", "committed");
+		assertThat(placeOrder(cluster.participant("p1"))).containsExactly("first", "second", "third", "factory",
+				"committed");
 	}
 
 	@Test
 	void transactionsFollowTheRulesOfTheApplication() {
 		try (var parent = new AnnotationConfigApplicationContext(Strict.class, Audit.class);
 				SimulatedCluster cluster = SimulatedCluster.builder().beans(parent, Orders.class).build()) {
-			assertThat(placeOrder(cluster.start("p1"))).containsExactly("first", "second", "third");
+			assertThat(placeOrder(cluster.start("p1"))).containsExactly("first", "second", "third", "factory");
 		}
 	}
 
@@ -154,6 +156,11 @@ class SimulatedSharingTests {
 		}
 
 		@Bean
+		ListeningFactory factory() {
+			return new ListeningFactory();
+		}
+
+		@Bean
 		Clock utc() {
 			return Clock.systemUTC();
 		}
@@ -183,6 +190,25 @@ class SimulatedSharingTests {
 	}
 
 	record Pools(ShardedTemplate plain, @Qualifier("sessions") ShardedTemplate named) {
+	}
+
+	static class ListeningFactory implements FactoryBean<String>, ApplicationListener<PayloadApplicationEvent<Placed>> {
+
+		@Override
+		public void onApplicationEvent(PayloadApplicationEvent<Placed> event) {
+			event.getPayload().heard().add("factory");
+		}
+
+		@Override
+		public String getObject() {
+			return "";
+		}
+
+		@Override
+		public Class<?> getObjectType() {
+			return String.class;
+		}
+
 	}
 
 }
