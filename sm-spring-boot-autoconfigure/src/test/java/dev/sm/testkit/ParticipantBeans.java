@@ -293,7 +293,6 @@ final class ParticipantBeans implements AutoCloseable {
 
 	private ShardCallback raisingEpochs(ShardCallback callback) {
 		return ShardCallInterceptor.beforeAdd((shard) -> {
-
 			if (this.fence instanceof JdbcFencedTransactions jdbc) {
 				jdbc.raise(shard, List::of);
 			}
@@ -403,9 +402,6 @@ final class ParticipantBeans implements AutoCloseable {
 			for (ApplicationContext each = builder.parent; each instanceof AbstractApplicationContext shared; each = each
 				.getParent()) {
 				this.shared.add(new SharedListeners(this, shared, ((OwnBeansFirst) getBeanFactory())::hides));
-				for (String scope : shared.getBeanFactory().getRegisteredScopeNames()) {
-					getBeanFactory().registerScope(scope, shared.getBeanFactory().getRegisteredScope(scope));
-				}
 			}
 		}
 

@@ -331,9 +331,10 @@ final class ShardJob {
 				recordFailure(error, time);
 				if (this.failures < this.job.retries()) {
 					this.failures++;
-					boolean waits = !run.turn.scheduled() && isScheduled();
+					// a requested run leaves the due time as it is
+					boolean stillDue = !run.turn.scheduled() && isScheduled();
 					this.retryAt = Math.min(time.now() + backoff(),
-							waits ? this.dueAt : followingAt(run.startedAt, time));
+							stillDue ? this.dueAt : followingAt(run.startedAt, time));
 				}
 				else {
 					complete(run, time);

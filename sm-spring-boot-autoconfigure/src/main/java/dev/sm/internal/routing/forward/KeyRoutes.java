@@ -419,7 +419,7 @@ public final class KeyRoutes {
 				|| Calendar.class.isAssignableFrom(type)) {
 			return false;
 		}
-		if (type == Object.class || Modifier.isAbstract(type.getModifiers()) || !seen.add(type)) {
+		if (type.isPrimitive() || type == Object.class || Modifier.isAbstract(type.getModifiers()) || !seen.add(type)) {
 			return true;
 		}
 		Method toString = ClassUtils.getMethod(type, "toString");

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -99,7 +100,7 @@ public final class KeyFinder {
 	KeyRoute.@Nullable Found find(LookupRequest request) {
 		LocaleContext before = LocaleContextHolder.getLocaleContext();
 		// formatters of dates and numbers read it
-		LocaleContextHolder.setLocaleContext(() -> this.locales.resolveLocale(request));
+		LocaleContextHolder.setLocaleContext(() -> locale(request));
 		try {
 			boolean parsed = parse(request);
 			if (isForOtherServlet(request)) {
@@ -122,6 +123,16 @@ public final class KeyFinder {
 		}
 		finally {
 			LocaleContextHolder.setLocaleContext(before);
+		}
+	}
+
+	private Locale locale(HttpServletRequest request) {
+		try {
+			return this.locales.resolveLocale(request);
+		}
+		catch (RuntimeException ex) {
+			// the resolver may need the user, whom only the owner logs in
+			return request.getLocale();
 		}
 	}
 
@@ -252,7 +263,6 @@ public final class KeyFinder {
 			original.getHandlerMethods().forEach((mapping, method) -> {
 				registerMapping(mapping, method.getBean(), method.getMethod());
 				routes.check(method, mapping.getPatternValues());
-
 				if (routes.of(method) != null) {
 					RequestMappingInfo.Builder loose = mapping.mutate().params();
 					boolean hidden = hiddenMethods && !Collections.disjoint(mapping.getMethodsCondition().getMethods(),
@@ -265,7 +275,7 @@ public final class KeyFinder {
 			});
 		}
 
-		/** No error, because no client may send a form. */
+		/** No error, because the clients may never send a form. */
 		private static void warnOfFormChoice(RequestMappingInfo mapping, HandlerMethod method,
 				RequestMappingInfoHandlerMapping all, KeyRoutes routes) {
 			KeyRoute route = Objects.requireNonNull(routes.of(method));
