@@ -57,6 +57,7 @@ record SimulatedDurableStates(Map<List<String>, byte[]> values,
 				try (KeyLocks.Lock lock = shards().locks().lock(name, key, Duration.ofSeconds(30))) {
 					V value = next.get();
 					shard.requireHeld();
+					SimulatedTransactions.fenceCommit(shard);
 					values().compute(List.of(name, key),
 							(same, old) -> (value != null) ? StateValues.encodeEntry(value, type) : null);
 					return value;

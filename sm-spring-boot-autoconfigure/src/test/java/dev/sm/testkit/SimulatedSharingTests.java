@@ -11,6 +11,7 @@ import java.util.List;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.handler.ShardScheduled;
 import dev.sm.routing.ShardRouter;
+import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import dev.sm.transaction.FencedTransactions;
@@ -34,8 +35,10 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.RollbackOn;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 /** A participant beside a context that Spring Boot has not started. */
@@ -79,6 +82,19 @@ class SimulatedSharingTests {
 		assertThat(participant.bean(Audit.class).keep).hasDays(2);
 		assertThat(participant.bean(Orders.class).now())
 			.hasToString(cluster.clock().instant().atZone(ZoneOffset.ofHours(9)).toString());
+	}
+
+	@Test
+	void killedOwnerCannotCommit(SimulatedCluster cluster) {
+		SimulatedParticipant owner = cluster.participant("p1");
+		KeyedState<Integer> likes = owner.bean(KeyedStates.class).durable("likes", Integer.class);
+		cluster.settle();
+		assertThatExceptionOfType(ShardNotHeldException.class)
+			.isThrownBy(() -> owner.bean(TransactionTemplate.class).executeWithoutResult((status) -> {
+				likes.update("a", (none) -> 1);
+				owner.kill();
+			}));
+		assertThat(owner.held()).isEmpty();
 	}
 
 	@Test

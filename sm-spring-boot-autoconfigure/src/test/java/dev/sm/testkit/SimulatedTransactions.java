@@ -11,6 +11,7 @@ import dev.sm.shard.ShardNotHeldException;
 import dev.sm.transaction.FencedTransactions;
 
 import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -57,6 +58,19 @@ final class SimulatedTransactions implements FencedTransactions {
 		shard.requireHeld();
 		if (this.epochs.getOrDefault(List.of(shard.service(), shard.id()), 0L) > shard.epoch()) {
 			throw new ShardNotHeldException(shard.service(), shard.id(), shard.epoch());
+		}
+		fenceCommit(shard);
+	}
+
+	/** Lets the current transaction, if any, commit only while a shard is held. */
+	static void fenceCommit(Shard shard) {
+		if (TransactionSynchronizationManager.isActualTransactionActive()) {
+			TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+				@Override
+				public void beforeCommit(boolean readOnly) {
+					shard.requireHeld();
+				}
+			});
 		}
 	}
 
