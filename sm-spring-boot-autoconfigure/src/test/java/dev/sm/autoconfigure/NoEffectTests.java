@@ -614,7 +614,7 @@ class NoEffectTests {
 	static class KeyInBody {
 
 		@PostMapping("/")
-		void post(@RequestBody Body body) {
+		void post(@RequestBody List<Body[]> body) {
 		}
 
 	}

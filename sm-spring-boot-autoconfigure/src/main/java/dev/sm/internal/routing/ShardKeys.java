@@ -3,8 +3,11 @@ package dev.sm.internal.routing;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,7 +113,9 @@ public record ShardKeys(Set<String> services, Map<String, Method> standbys, Map<
 					&& ResolvableType.forType(each.getParameterizedType()).resolveGeneric() == Shard.class)) {
 			throw new InvalidShardKeyException(mapping, "supplies no Optional<Shard>", "Take a @Nullable Shard.");
 		}
-		Stream.of(mapping.getParameterTypes())
+		Set<Class<?>> types = new LinkedHashSet<>();
+		Stream.of(mapping.getGenericParameterTypes()).forEach((type) -> addParts(type, types));
+		types.stream()
 			.flatMap((type) -> Stream.concat(methods(type).stream(), constructors(type)))
 			.filter((method) -> keys(method).findAny().isPresent())
 			.findFirst()
@@ -119,6 +124,20 @@ public record ShardKeys(Set<String> services, Map<String, Method> standbys, Map<
 						"has no effect inside an argument of '" + mapping.getName() + "'",
 						"Move it to a @PathVariable, @RequestParam, @RequestHeader or @CookieValue of that method.");
 			});
+	}
+
+	/** Adds a class, its type arguments, and the components of a record. */
+	private static void addParts(Type type, Set<Class<?>> parts) {
+		if (type instanceof ParameterizedType generic) {
+			addParts(generic.getRawType(), parts);
+			Stream.of(generic.getActualTypeArguments()).forEach((each) -> addParts(each, parts));
+		}
+		else if (type instanceof Class<?> array && array.isArray()) {
+			addParts(array.getComponentType(), parts);
+		}
+		else if (type instanceof Class<?> plain && parts.add(plain) && plain.isRecord()) {
+			Stream.of(plain.getRecordComponents()).forEach((each) -> addParts(each.getGenericType(), parts));
+		}
 	}
 
 	private static List<Method> methods(@Nullable Class<?> type) {

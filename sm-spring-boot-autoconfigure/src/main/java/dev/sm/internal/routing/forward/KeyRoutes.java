@@ -30,6 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.BeanExpressionException;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
@@ -302,6 +303,13 @@ public final class KeyRoutes {
 				throw invalid(method, "is on a " + parameter.getGenericParameterType().getTypeName()
 						+ ". A key is one value, whose toString() is the same on every instance and in every time zone, such as a String or a LocalDate");
 			}
+			try {
+				defaultOf(parameter);
+			}
+			catch (BeanExpressionException ex) {
+				throw invalid(method, "has a 'defaultValue' that fails outside a request ("
+						+ ex.getMostSpecificCause().getMessage() + "). Use a constant, or require the key");
+			}
 			found.add(route(method, key, place.toString(), parameter));
 		}
 		if (found.size() > 1) {
@@ -355,10 +363,6 @@ public final class KeyRoutes {
 	 * the real one.
 	 */
 	private RequestKey asGiven(RequestKey sent, MethodParameter parameter) {
-		String missing = source(parameter).flatMap((source) -> source.getValue("defaultValue", String.class))
-			.filter((value) -> !value.equals(ValueConstants.DEFAULT_NONE))
-			.map(new EmbeddedValueResolver(this.beans)::resolveStringValue)
-			.orElse((parameter.getParameterType() == boolean.class) ? "false" : null);
 		TypeDescriptor from = TypeDescriptor.valueOf(String.class);
 		TypeDescriptor to = new TypeDescriptor(parameter);
 		boolean converts = this.conversion.canConvert(from, to);
@@ -372,7 +376,7 @@ public final class KeyRoutes {
 				// Spring gives a String all values, and other types the first one
 				text = ex.values().isEmpty() ? null : joins ? String.join(",", ex.values()) : ex.values().get(0);
 			}
-			String given = (missing != null && !StringUtils.hasLength(text)) ? missing : text;
+			String given = StringUtils.hasLength(text) ? text : defaultOf(parameter).orElse(text);
 			try {
 				return (converts && given != null) ? RequestKey.textOf(this.conversion.convert(given, from, to))
 						: given;
@@ -382,6 +386,14 @@ public final class KeyRoutes {
 				return null;
 			}
 		};
+	}
+
+	/** Spring evaluates an expression anew for each request. */
+	private Optional<String> defaultOf(MethodParameter parameter) {
+		return source(parameter).flatMap((source) -> source.getValue("defaultValue", String.class))
+			.filter((value) -> !value.equals(ValueConstants.DEFAULT_NONE))
+			.map(new EmbeddedValueResolver(this.beans)::resolveStringValue)
+			.or(() -> Optional.ofNullable((parameter.getParameterType() == boolean.class) ? "false" : null));
 	}
 
 	/** Whether a type is mapped to a database, or has a repository of Spring Data. */
