@@ -47,6 +47,7 @@ import dev.sm.transaction.FencedTransactions;
 
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -366,9 +367,18 @@ final class ParticipantBeans implements AutoCloseable {
 
 		private boolean hides(String name) {
 			Class<?> shared = containsLocalBean(name) ? null : getType(name, false);
-			return shared != null && Stream.of(getBeanNamesForType(ClassUtils.getUserClass(shared), true, false))
-				.anyMatch((own) -> isComponent(own, ClassUtils.getUserClass(shared)));
+			return shared != null
+					&& Stream.of(getBeanNamesForType(ClassUtils.getUserClass(shared), true, false))
+						.anyMatch((own) -> isComponent(own, ClassUtils.getUserClass(shared)))
+					&& !isAdditional(name, ClassUtils.getUserClass(shared));
+		}
 
+		/**
+		 * Whether a {@code @Bean} method makes one of several shared beans of a class.
+		 */
+		private boolean isAdditional(String name, Class<?> type) {
+			return BeanFactoryUtils.beanNamesForTypeIncludingAncestors((ListableBeanFactory) getParentBeanFactory(),
+					type, true, false).length > 1 && getMergedBeanDefinition(name).getFactoryMethodName() != null;
 		}
 
 		@Override

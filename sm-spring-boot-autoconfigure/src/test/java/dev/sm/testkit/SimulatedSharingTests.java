@@ -98,6 +98,18 @@ class SimulatedSharingTests {
 	}
 
 	@Test
+	void namedClassLeavesItsOtherSharedBeans() {
+		try (var parent = new AnnotationConfigApplicationContext(Fee.class, Express.class);
+				SimulatedCluster cluster = SimulatedCluster.builder()
+					.beans(parent, Orders.class, Fee.class, Fees.class)
+					.build()) {
+			SimulatedParticipant participant = cluster.start("p1");
+			assertThat(participant.bean(Fees.class).all()).containsExactlyInAnyOrder(participant.bean(Fee.class),
+					parent.getBean("express", Fee.class));
+		}
+	}
+
+	@Test
 	void ownAndSharedListenersAreCalledInOneOrder(SimulatedCluster cluster) {
 		assertThat(placeOrder(cluster.participant("p1"))).containsExactly("first", "second", "third", "factory",
 				"committed");
@@ -225,6 +237,22 @@ class SimulatedSharingTests {
 			return String.class;
 		}
 
+	}
+
+	static class Fee {
+
+	}
+
+	static class Express {
+
+		@Bean
+		Fee express() {
+			return new Fee();
+		}
+
+	}
+
+	record Fees(List<Fee> all) {
 	}
 
 }
