@@ -35,6 +35,7 @@ import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
@@ -300,7 +301,9 @@ public final class KeyRoutes {
 						+ "Take its id as the parameter, or put @ShardKey(\"" + place + "\") on the method");
 			}
 			if (!isOneValue(parameter)) {
-				throw invalid(method, "is on a " + parameter.getGenericParameterType().getTypeName()
+				throw invalid(method, "is on a "
+						+ GenericTypeResolver.resolveType(parameter.getGenericParameterType(), method.getBeanType())
+							.getTypeName()
 						+ ". A key is one value, whose toString() is the same on every instance and in every time zone, such as a String or a LocalDate");
 			}
 			try {
@@ -427,7 +430,7 @@ public final class KeyRoutes {
 	}
 
 	private static boolean hasStableText(Class<?> type, Set<Class<?>> seen) {
-		if (type.isArray() || type == Date.class || type == Set.class || type == Map.class
+		if (type.isArray() || Date.class.isAssignableFrom(type) || type == Set.class || type == Map.class
 				|| Calendar.class.isAssignableFrom(type)) {
 			return false;
 		}
