@@ -114,6 +114,7 @@ class ShardKeyTests {
 			assertThat(ask(first, "/cookie", null)).isEqualTo("200 owner of 5");
 			for (ApplicationContext instance : List.of(first, second)) {
 				assertThat(ask(instance, "/flag", null)).isEqualTo("200 owner of false");
+				assertThat(ask(instance, "/default?key=%20", null)).isEqualTo("200 owner of 5");
 				assertThat(ask(instance, "/pumps/north", null)).isEqualTo("200 north");
 				assertThat(ask(instance, "/pumps/west", null)).startsWith("404");
 			}
@@ -272,6 +273,11 @@ class ShardKeyTests {
 
 		@GetMapping("/flag")
 		String flag(@ShardKey @RequestParam(required = false) boolean key) {
+			return ran(key);
+		}
+
+		@GetMapping("/default")
+		String withDefault(@ShardKey @RequestParam(defaultValue = "#{2 + 3}") Long key) {
 			return ran(key);
 		}
 

@@ -30,6 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.BeanUtils;
+import org.springframework.beans.SimpleTypeConverter;
+import org.springframework.beans.TypeMismatchException;
 import org.springframework.beans.factory.BeanExpressionException;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -41,7 +43,6 @@ import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
-import org.springframework.core.convert.ConversionException;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.core.convert.support.DefaultConversionService;
@@ -368,7 +369,8 @@ public final class KeyRoutes {
 	private RequestKey asGiven(RequestKey sent, MethodParameter parameter) {
 		TypeDescriptor from = TypeDescriptor.valueOf(String.class);
 		TypeDescriptor to = new TypeDescriptor(parameter);
-		boolean converts = this.conversion.canConvert(from, to);
+		Function<String, @Nullable Object> convert = this.conversion.canConvert(from, to) ? (text) -> convert(text, to)
+				: (text) -> text;
 		boolean joins = parameter.nestedIfOptional().getNestedParameterType() == String.class;
 		return (request) -> {
 			String text;
@@ -381,14 +383,24 @@ public final class KeyRoutes {
 			}
 			String given = StringUtils.hasLength(text) ? text : defaultOf(parameter).orElse(text);
 			try {
-				return (converts && given != null) ? RequestKey.textOf(this.conversion.convert(given, from, to))
-						: given;
+				// Spring also takes the default for a text that converts to null
+				return RequestKey.textOf(Optional.ofNullable(given)
+					.map(convert)
+					.or(() -> defaultOf(parameter).map(convert))
+					.orElse(null));
 			}
-			catch (ConversionException ex) {
+			catch (TypeMismatchException ex) {
 				// any instance can answer with status 400
 				return null;
 			}
 		};
+	}
+
+	/** Converts as Spring's binder does, which falls back to property editors. */
+	private @Nullable Object convert(String text, TypeDescriptor to) {
+		SimpleTypeConverter converter = new SimpleTypeConverter();
+		converter.setConversionService(this.conversion);
+		return converter.convertIfNecessary(text, to.getType(), to);
 	}
 
 	/** Spring evaluates an expression anew for each request. */

@@ -11,6 +11,7 @@ import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -60,7 +61,8 @@ public final class DefaultKeyedStates implements KeyedStates {
 
 	@SuppressWarnings("unchecked") // the types are equal
 	private <V> KeyedState<V> declare(String kind, String name, Class<V> type, Supplier<KeyedState<V>> factory) {
-		if (!NAME.matcher(name).matches()) {
+		Assert.notNull(type, "'type' must not be null");
+		if (name == null || !NAME.matcher(name).matches()) {
 			throw new IllegalArgumentException("The name of a keyed state must have 1 to 100 letters, digits, "
 					+ "dots, hyphens or underscores (was '" + name + "')");
 		}
