@@ -5,7 +5,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,9 +65,6 @@ import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.ConfigDataApplicationContextInitializer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.context.event.ApplicationContextEvent;
-import org.springframework.context.support.AbstractApplicationContext;
-import org.springframework.core.ResolvableType;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
@@ -402,25 +398,25 @@ final class ParticipantBeans implements AutoCloseable {
 
 		private final Map<String, Object> identity = new HashMap<>();
 
-		private final List<SharedListeners> shared = new ArrayList<>();
-
 		private String configured;
 
 		private Context(ClusterBuilder builder) {
 			super(new OwnBeansFirst(builder, ParticipantBeans.this.cluster.clock()));
 			this.builder = builder;
-			for (ApplicationContext each = builder.parent; each instanceof AbstractApplicationContext shared; each = each
-				.getParent()) {
-				this.shared.add(new SharedListeners(this, shared, ((OwnBeansFirst) getBeanFactory())::hides));
-			}
 		}
 
 		@Override
-		protected void publishEvent(Object event, ResolvableType type) {
-			if (!(event instanceof ApplicationContextEvent)) {
-				this.shared.forEach(SharedListeners::update);
+		protected void initApplicationEventMulticaster() {
+			OwnBeansFirst beans = (OwnBeansFirst) getBeanFactory();
+			SharedListeners listeners = new SharedListeners(this,
+					(name) -> beans.containsLocalBean(name) || beans.hides(name));
+			if (containsLocalBean(SharedListeners.BEAN)) {
+				addApplicationListener(listeners::multicastEvent);
 			}
-			super.publishEvent(event, type);
+			else {
+				beans.registerSingleton(SharedListeners.BEAN, listeners);
+			}
+			super.initApplicationEventMulticaster();
 		}
 
 		@Override

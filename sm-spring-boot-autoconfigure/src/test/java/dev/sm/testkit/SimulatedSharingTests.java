@@ -109,6 +109,16 @@ class SimulatedSharingTests {
 		}
 	}
 
+	// https://github.com/spring-projects/spring-framework/issues/28283
+	@Test
+	void proxiedListenerThatInjectsItselfIsCalledOnce() {
+		try (var parent = new AnnotationConfigApplicationContext(Strict.class, ResourcelessTransactionManager.class,
+				SelfInjected.class);
+				SimulatedCluster cluster = SimulatedCluster.builder().beans(parent, Orders.class).build()) {
+			assertThat(placeOrder(cluster.start("p1"))).containsExactly("second", "proxied");
+		}
+	}
+
 	@Test
 	void ownAndSharedListenersAreCalledInOneOrder(SimulatedCluster cluster) {
 		assertThat(placeOrder(cluster.participant("p1"))).containsExactly("first", "second", "third", "factory",
@@ -132,7 +142,7 @@ class SimulatedSharingTests {
 	record Placed(List<String> heard) {
 	}
 
-	@EnableTransactionManagement(rollbackOn = RollbackOn.ALL_EXCEPTIONS)
+	@EnableTransactionManagement(rollbackOn = RollbackOn.ALL_EXCEPTIONS, proxyTargetClass = true)
 	static class Strict {
 
 	}
@@ -253,6 +263,19 @@ class SimulatedSharingTests {
 	}
 
 	record Fees(List<Fee> all) {
+	}
+
+	static class SelfInjected implements ApplicationListener<PayloadApplicationEvent<Placed>> {
+
+		@Autowired
+		SelfInjected self;
+
+		@Override
+		@Transactional
+		public void onApplicationEvent(PayloadApplicationEvent<Placed> event) {
+			event.getPayload().heard().add("proxied");
+		}
+
 	}
 
 }
