@@ -185,6 +185,7 @@ class NoEffectTests {
 			UnknownMethod | no such public method
 			UuidKey | fixed shards are numbered
 			Rows | returns rows
+			Computed | was the expression
 			OtherIds | Take a UUID
 			""")
 	void aMisplacedAnnotationIsExplained(String bean, String message, CapturedOutput output) throws Exception {
@@ -716,6 +717,16 @@ class NoEffectTests {
 
 		@GetMapping("/{id}")
 		void get(@ShardKey @PathVariable String id, Optional<Shard> shard) {
+		}
+
+	}
+
+	@ShardHandler("#{'devices'}")
+	static class Computed {
+
+		@ShardIds
+		List<String> ids() {
+			return List.of("a");
 		}
 
 	}

@@ -124,6 +124,10 @@ final class ShardHandlerBeans {
 			annotation = this.beanFactory.findAnnotationOnBean(name, ShardHandler.class);
 		}
 		String service = (annotation != null) ? resolve(annotation.service()) : null;
+		if (service != null && service.contains("#{")) {
+			throw new InvalidShardHandlerException(type, null,
+					"must name its service with a text or a ${...} placeholder (was the expression '" + service + "')");
+		}
 		return StringUtils.hasText(service) ? service : defaultService;
 	}
 
