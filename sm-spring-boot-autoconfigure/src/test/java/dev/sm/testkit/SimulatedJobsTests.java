@@ -16,7 +16,10 @@ import dev.sm.manager.ShardManagerException;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.support.GenericApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -157,6 +160,15 @@ class SimulatedJobsTests {
 		assertThat(jobs("p1").status("report").overdue()).isFalse();
 		advance(61);
 		assertThat(jobs("p1").status("report").overdue()).isTrue();
+	}
+
+	// https://github.com/saksdirect/sundial/issues/5
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void scheduleWithoutATimeIsLogged(CapturedOutput output) {
+		start(PerShard.class, "p1");
+		add("1", "0 0 0 30 2 *");
+		assertThat(output).contains("'0 0 0 30 2 *' has no time");
 	}
 
 	@Test
