@@ -81,6 +81,16 @@ def check_runs(runs):
     return found
 
 
+def check_holders(spans):
+    """`spans` are (device, start, end), one for each time that an instance had a device. Those of one device must not overlap."""
+    found, until = [], {}
+    for device, start, end in sorted(spans):
+        if start < until.get(device, start):
+            found.append(("two-holders", device))
+        until[device] = max(until.get(device, end), end)
+    return found
+
+
 def longest_gap(times, start, end):
     times = [start, *sorted(t for t in times if start < t < end), end]
     return max(b - a for a, b in zip(times, times[1:]))
@@ -94,7 +104,8 @@ def self_test():
     cases = {
         None: check_list([one, op(2, 9, 2, [1, 2]), op(3, 4, None, [1]), op(4, 5, 3, type="info"), op(6, 7, 4, type="info"),
                           op(6, 7, 5, type="fail"), op(10, 11, None, [1, 2])], [1, 2, 3])
-              + check_buffered([one, two, op(4, 5, None, [1]), op(6, 7, 3, [1, 3])], [1, 3])[0] + check_runs([("a", 1, 5), ("a", 2, 6)]),
+              + check_buffered([one, two, op(4, 5, None, [1]), op(6, 7, 3, [1, 3])], [1, 3])[0] + check_runs([("a", 1, 5), ("a", 2, 6)])
+              + check_holders([("a", 2, 3), ("a", 0, 1), ("b", 0, 3)]),
         "lost": check_list([one, two], [1]),
         "doubled": check_list([one, op(2, 3, 2, type="info")], [1, 2, 2]),
         "invented": check_list([one], [1, 7]),
@@ -107,6 +118,7 @@ def self_test():
         "returned": check_buffered([one, op(2, 3, 2, [2]), op(4, 5, None, [1])], [2])[0],
         "two-writers": check_runs([("a", 1, 5), ("a", 2, 6), ("a", 2, 5)]),
         "old-epoch": check_runs([("a", 1, 6), ("a", 2, 5)]),
+        "two-holders": check_holders([("a", 0, 2), ("a", 1, 3)]),
     }
     return [str(rule) for rule, found in cases.items() if (rule not in dict(found) if rule else found)]
 

@@ -7,8 +7,10 @@ import dev.sm.handler.ShardIds;
 import dev.sm.handler.ShardScheduled;
 import dev.sm.shard.Shard;
 
+import org.springframework.context.annotation.Profile;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
+@Profile("!handler-only")
 @ShardHandler("devices")
 class Devices {
 

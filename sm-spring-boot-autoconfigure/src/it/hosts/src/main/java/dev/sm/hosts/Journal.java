@@ -4,6 +4,7 @@ import dev.sm.shard.Shard;
 import dev.sm.transaction.FencedTransactions;
 
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.annotation.Profile;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
@@ -11,6 +12,7 @@ import org.springframework.stereotype.Component;
  * Each run reads the number of the last run, works, and inserts the next number. Neither
  * a lock nor a constraint protects that. Only the fence keeps a number from coming twice.
  */
+@Profile("!handler-only")
 @Component
 class Journal {
 

@@ -1,5 +1,6 @@
 package dev.sm.hosts;
 
+import java.lang.ref.Reference;
 import java.util.concurrent.CancellationException;
 
 import org.springframework.web.bind.annotation.PostMapping;
@@ -21,12 +22,43 @@ class Knobs {
 	 */
 	volatile boolean planted;
 
+	/** Which of the {@link BadRules} applies, if any. */
+	volatile String rule = "";
+
 	@PostMapping("/knobs")
 	void set(@RequestParam(defaultValue = "20") int work, @RequestParam(defaultValue = "false") boolean update,
-			@RequestParam(defaultValue = "false") boolean planted) {
+			@RequestParam(defaultValue = "false") boolean planted, @RequestParam(defaultValue = "") String rule) {
 		this.work = work;
 		this.update = update;
 		this.planted = planted;
+		this.rule = rule;
+	}
+
+	/** Fills the heap for half a second, so that other threads run out of memory too. */
+	@PostMapping("/fill-heap")
+	String fillHeap() {
+		Object[] chain = null;
+		hold(chain, 0); // the first call of a method may need memory
+		for (int size = 1 << 18; size > 0; size >>= 9) {
+			try {
+				while (true) {
+					Object[] link = new Object[size];
+					link[0] = chain;
+					chain = link;
+				}
+			}
+			catch (OutOfMemoryError ex) {
+				// smaller pieces may still fit
+			}
+		}
+		hold(chain, 500);
+		chain = null;
+		return "survived";
+	}
+
+	private static void hold(Object memory, int millis) {
+		sleep(millis);
+		Reference.reachabilityFence(memory);
 	}
 
 	static void sleep(int millis) {

@@ -11,6 +11,7 @@ import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.annotation.Profile;
 import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -24,6 +25,7 @@ import org.springframework.web.bind.annotation.RestController;
  * A list of numbers for each key, in three kinds. Each answer has the whole list, and
  * names the instance at which the keyed method ran.
  */
+@Profile("!handler-only")
 @RestController
 class Lists {
 

@@ -3,8 +3,10 @@ package dev.sm.hosts;
 import dev.sm.handler.ShardScheduled;
 import dev.sm.job.JobRun;
 
+import org.springframework.context.annotation.Profile;
 import org.springframework.stereotype.Service;
 
+@Profile("!handler-only")
 @Service
 class SingleJob {
 
