@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.fixture.ApplicationProcesses;
 import dev.sm.fixture.Ports;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.handler.OnShardAdd;

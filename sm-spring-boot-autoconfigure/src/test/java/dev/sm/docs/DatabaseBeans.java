@@ -5,6 +5,7 @@ import javax.sql.DataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
+import dev.sm.fixture.ApplicationProcesses;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
