@@ -5,8 +5,9 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Session of an instance, which shows that it is alive. The store removes the keys that
- * are bound to a session when it ends. Implementations are thread-safe and have no clock:
- * the holder of the session decides when to renew it, and when to consider it expired.
+ * are bound to a session when it expires or is {@linkplain CoordinationStore#endSession
+ * ended}. Implementations are thread-safe and have no clock: the holder of the session
+ * decides when to renew it, and when to consider it expired.
  */
 public interface Session {
 
@@ -46,11 +47,5 @@ public interface Session {
 	 * if there was no response
 	 */
 	CompletionStage<Void> renew();
-
-	/**
-	 * Ends the session and removes the keys that are bound to it, at once.
-	 * @return completes when the store has responded; also if it had ended already
-	 */
-	CompletionStage<Void> close();
 
 }

@@ -22,6 +22,11 @@ class ForwardingStore implements CoordinationStore {
 	}
 
 	@Override
+	public CompletionStage<Void> endSession(String id) {
+		return this.delegate.endSession(id);
+	}
+
+	@Override
 	public CompletionStage<Session> openSession(Duration ttl) {
 		return this.delegate.openSession(ttl);
 	}

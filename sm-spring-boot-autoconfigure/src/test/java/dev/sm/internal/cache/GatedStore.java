@@ -33,6 +33,11 @@ public record GatedStore(CoordinationStore store, Consumer<Runnable> gate) imple
 	}
 
 	@Override
+	public CompletionStage<Void> endSession(String id) {
+		return gated(this.store.endSession(id));
+	}
+
+	@Override
 	public CompletionStage<Session> openSession(Duration ttl) {
 		return gated(this.store.openSession(ttl));
 	}

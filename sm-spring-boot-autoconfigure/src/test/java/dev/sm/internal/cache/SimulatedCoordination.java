@@ -202,6 +202,11 @@ public final class SimulatedCoordination {
 		}
 
 		@Override
+		public CompletionStage<Void> endSession(String id) {
+			throw new UnsupportedOperationException();
+		}
+
+		@Override
 		public CompletionStage<Session> openSession(Duration ttl) {
 			throw new UnsupportedOperationException();
 		}

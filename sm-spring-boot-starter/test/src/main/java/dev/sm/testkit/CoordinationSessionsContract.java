@@ -42,7 +42,7 @@ abstract class CoordinationSessionsContract extends CoordinationKeysContract {
 		for (int i = 0; i < 20; i++) {
 			Session session = openLongSession();
 			assertThat(ids.add(session.id())).isTrue();
-			answer(session.close());
+			answer(this.store.endSession(session.id()));
 		}
 	}
 
@@ -93,7 +93,7 @@ abstract class CoordinationSessionsContract extends CoordinationKeysContract {
 	@Test
 	void closedSessionIsNotRenewed() {
 		Session session = openLongSession();
-		answer(session.close());
+		answer(this.store.endSession(session.id()));
 		assertThatExceptionOfType(SessionLostException.class).isThrownBy(() -> answer(session.renew()));
 	}
 
@@ -103,15 +103,36 @@ abstract class CoordinationSessionsContract extends CoordinationKeysContract {
 		put("/a", "v", session.id());
 		put("/b/c", "v", session.id());
 		put("/free", "v");
-		answer(session.close());
+		answer(this.store.endSession(session.id()));
 		assertThat(list("")).extracting(Entry::key).containsExactly(key("/free"));
+	}
+
+	@Test
+	void anotherInstanceEndsASessionWithItsKeysAtOnce() {
+		Session crashed = answer(another().openSession(Duration.ofSeconds(60)));
+		Session own = openLongSession();
+		put("/crashed", "v", crashed.id());
+		put("/own", "v", own.id());
+		answer(this.store.endSession(crashed.id()));
+		assertThat(list("")).extracting(Entry::key).containsExactly(key("/own"));
+		assertThatExceptionOfType(SessionLostException.class).isThrownBy(() -> answer(crashed.renew()));
+		answer(own.renew());
+	}
+
+	@Test
+	void severalInstancesMayEndTheSameSession() {
+		Session crashed = answer(another().openSession(Duration.ofSeconds(60)));
+		put("/crashed", "v", crashed.id());
+		answer(this.store.endSession(crashed.id()));
+		answer(another().endSession(crashed.id()));
+		assertThat(list("")).isEmpty();
 	}
 
 	@Test
 	void closingASessionTwiceIsClosingItOnce() {
 		Session session = openLongSession();
-		answer(session.close());
-		answer(session.close());
+		answer(this.store.endSession(session.id()));
+		answer(this.store.endSession(session.id()));
 		assertThat(list("")).isEmpty();
 	}
 
@@ -121,14 +142,14 @@ abstract class CoordinationSessionsContract extends CoordinationKeysContract {
 		Session other = answer(another().openSession(Duration.ofSeconds(60)));
 		put("/one", "v", one.id());
 		put("/other", "v", other.id());
-		answer(one.close());
+		answer(this.store.endSession(one.id()));
 		assertThat(list("")).extracting(Entry::key).containsExactly(key("/other"));
 	}
 
 	@Test
 	void keyIsNotBoundToAnEndedSession() {
 		Session session = openLongSession();
-		answer(session.close());
+		answer(this.store.endSession(session.id()));
 		put("/b", "old");
 		assertThatExceptionOfType(SessionLostException.class)
 			.isThrownBy(() -> commit(
@@ -142,7 +163,7 @@ abstract class CoordinationSessionsContract extends CoordinationKeysContract {
 		Session session = openLongSession();
 		put("/k", "bound", session.id());
 		put("/k", "free");
-		answer(session.close());
+		answer(this.store.endSession(session.id()));
 		assertThat(get("/k").value()).isEqualTo("free");
 	}
 
@@ -152,9 +173,9 @@ abstract class CoordinationSessionsContract extends CoordinationKeysContract {
 		Session other = openLongSession();
 		put("/k", "one", one.id());
 		put("/k", "other", other.id());
-		answer(one.close());
+		answer(this.store.endSession(one.id()));
 		assertThat(get("/k").sessionId()).isEqualTo(other.id());
-		answer(other.close());
+		answer(this.store.endSession(other.id()));
 		assertThat(get("/k")).isNull();
 	}
 
@@ -164,7 +185,7 @@ abstract class CoordinationSessionsContract extends CoordinationKeysContract {
 		put("/k", "bound", session.id());
 		delete("/k");
 		put("/k", "free");
-		answer(session.close());
+		answer(this.store.endSession(session.id()));
 		assertThat(get("/k")).isNotNull();
 	}
 
@@ -172,7 +193,7 @@ abstract class CoordinationSessionsContract extends CoordinationKeysContract {
 	void keyOfAnEndedSessionCanBeCreatedWithALargerRevision() {
 		Session session = openLongSession();
 		long before = put("/k", "v", session.id());
-		answer(session.close());
+		answer(this.store.endSession(session.id()));
 		Session next = openLongSession();
 		assertThat(commit(Transaction.builder().ifAbsent(key("/k")).put(key("/k"), "v", next.id())).applied()).isTrue();
 		assertThat(get("/k").revision()).isGreaterThan(before);
@@ -201,7 +222,7 @@ abstract class CoordinationSessionsContract extends CoordinationKeysContract {
 		assertThat(other.isElected()).isFalse();
 		assertThat(one.isReadInTerm(answer(this.store.list(this.root)).revision())).isTrue();
 		Transaction.Builder write = one.compare(Transaction.builder()).put(key("/k"), "one");
-		answer(first.close());
+		answer(this.store.endSession(first.id()));
 		assertThat(commit(write).applied()).isFalse();
 		other.see(get("/controller"));
 		assertThat(commit(other.claim("other")).applied()).isTrue();

@@ -76,6 +76,11 @@ final class ParticipantStore implements CoordinationStore {
 	}
 
 	@Override
+	public CompletionStage<Void> endSession(String id) {
+		return this.answers.endSession(id);
+	}
+
+	@Override
 	public CompletionStage<Session> openSession(Duration ttl) {
 		return this.answers.openSession(ttl);
 	}

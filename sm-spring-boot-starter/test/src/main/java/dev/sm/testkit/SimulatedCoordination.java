@@ -46,6 +46,11 @@ final class SimulatedCoordination implements CoordinationStore {
 	}
 
 	@Override
+	public CompletionStage<Void> endSession(String id) {
+		throw new UnsupportedOperationException("sessions are the participants'");
+	}
+
+	@Override
 	public CompletionStage<Session> openSession(Duration ttl) {
 		throw new UnsupportedOperationException("sessions are the participants'");
 	}

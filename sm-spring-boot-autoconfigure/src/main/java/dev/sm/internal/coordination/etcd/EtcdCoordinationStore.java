@@ -18,6 +18,7 @@ import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.Operation;
 import dev.sm.coordination.Session;
+import dev.sm.coordination.SessionLostException;
 import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.Watch;
@@ -48,6 +49,24 @@ public final class EtcdCoordinationStore implements CoordinationStore {
 	public EtcdCoordinationStore(Settings settings) {
 		this.settings = settings;
 		this.connection = new EtcdConnection(settings);
+	}
+
+	@Override
+	@SuppressWarnings("NullAway") // the only value of Void
+	public CompletionStage<Void> endSession(String id) {
+		CompletableFuture<Void> result = new CompletableFuture<>();
+		this.connection
+			.send(new EtcdRequest<>("close", true, id,
+					(client) -> client.getLeaseClient().revoke(EtcdSession.leaseId(id))))
+			.whenComplete((revoked, failure) -> {
+				if (failure == null || failure instanceof SessionLostException) {
+					result.complete(null);
+				}
+				else {
+					result.completeExceptionally(failure);
+				}
+			});
+		return result;
 	}
 
 	@Override

@@ -1,7 +1,6 @@
 package dev.sm.internal.coordination.etcd;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import dev.sm.coordination.Session;
@@ -44,23 +43,6 @@ record EtcdSession(EtcdConnection connection, long leaseId, Duration ttl) implem
 			.send(new EtcdRequest<>("renew", true, id(),
 					(client) -> client.getLeaseClient().keepAliveOnce(this.leaseId)))
 			.thenApply((alive) -> null);
-	}
-
-	@Override
-	@SuppressWarnings("NullAway") // the only value of Void
-	public CompletionStage<Void> close() {
-		CompletableFuture<Void> result = new CompletableFuture<>();
-		this.connection
-			.send(new EtcdRequest<>("close", true, id(), (client) -> client.getLeaseClient().revoke(this.leaseId)))
-			.whenComplete((revoked, failure) -> {
-				if (failure == null || failure instanceof SessionLostException) {
-					result.complete(null);
-				}
-				else {
-					result.completeExceptionally(failure);
-				}
-			});
-		return result;
 	}
 
 	@Override

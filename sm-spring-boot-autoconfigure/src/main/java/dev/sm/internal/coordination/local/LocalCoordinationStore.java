@@ -43,6 +43,14 @@ public final class LocalCoordinationStore implements CoordinationStore {
 	}
 
 	@Override
+	public CompletionStage<Void> endSession(String id) {
+		return call((state, now) -> {
+			state.closeSession(id, now);
+			return null;
+		});
+	}
+
+	@Override
 	public CompletionStage<Session> openSession(Duration ttl) {
 		Session.checkTtl(ttl);
 		return call((state, now) -> {
@@ -111,14 +119,6 @@ public final class LocalCoordinationStore implements CoordinationStore {
 		public CompletionStage<Void> renew() {
 			return this.store.call((state, now) -> {
 				state.renewSession(this.id, now);
-				return null;
-			});
-		}
-
-		@Override
-		public CompletionStage<Void> close() {
-			return this.store.call((state, now) -> {
-				state.closeSession(this.id, now);
 				return null;
 			});
 		}

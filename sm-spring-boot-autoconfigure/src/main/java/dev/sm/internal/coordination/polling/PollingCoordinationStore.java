@@ -50,6 +50,16 @@ public abstract class PollingCoordinationStore implements CoordinationStore {
 	}
 
 	@Override
+	@SuppressWarnings("NullAway") // the only value of Void
+	public CompletionStage<Void> endSession(String id) {
+		return this.poller.request("close session", (deadline) -> {
+			this.backend.closeSession(id, deadline);
+			this.poller.wake();
+			return null;
+		});
+	}
+
+	@Override
 	public CompletionStage<Session> openSession(Duration ttl) {
 		Session.checkTtl(ttl);
 		return this.poller.request("open session", (deadline) -> {
@@ -107,16 +117,6 @@ public abstract class PollingCoordinationStore implements CoordinationStore {
 				if (!this.store.backend.renewSession(this.id, deadline)) {
 					throw new SessionLostException(this.id);
 				}
-				return null;
-			});
-		}
-
-		@Override
-		@SuppressWarnings("NullAway") // the only value of Void
-		public CompletionStage<Void> close() {
-			return this.store.poller.request("close session", (deadline) -> {
-				this.store.backend.closeSession(this.id, deadline);
-				this.store.poller.wake();
 				return null;
 			});
 		}

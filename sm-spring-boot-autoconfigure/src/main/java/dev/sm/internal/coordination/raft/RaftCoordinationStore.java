@@ -64,6 +64,12 @@ public final class RaftCoordinationStore implements CoordinationStore {
 	}
 
 	@Override
+	@SuppressWarnings("NullAway") // the only value of Void
+	public CompletionStage<Void> endSession(String id) {
+		return Futures.map(write("close", new Command.Close(id)), (outcome) -> null);
+	}
+
+	@Override
 	public CompletionStage<Session> openSession(Duration ttl) {
 		Session.checkTtl(ttl);
 		String id = UUID.randomUUID().toString();
@@ -293,12 +299,6 @@ public final class RaftCoordinationStore implements CoordinationStore {
 		@SuppressWarnings("NullAway") // the only value of Void
 		public CompletionStage<Void> renew() {
 			return Futures.map(this.store.write("renew", new Command.Renew(this.id)), (outcome) -> null);
-		}
-
-		@Override
-		@SuppressWarnings("NullAway") // the only value of Void
-		public CompletionStage<Void> close() {
-			return Futures.map(this.store.write("close", new Command.Close(this.id)), (outcome) -> null);
 		}
 
 		@Override

@@ -302,10 +302,8 @@ public final class SessionDriver {
 	}
 
 	private void close(String sessionId) {
-		Session session = this.sessions.remove(sessionId);
-		if (session != null) {
-			this.closing = Futures.send(session::close).toCompletableFuture();
-		}
+		this.sessions.remove(sessionId);
+		this.closing = Futures.send(() -> this.store.endSession(sessionId)).toCompletableFuture();
 	}
 
 	private void notifySafely(MembershipListener listener, Consumer<MembershipListener> call) {

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-import dev.sm.internal.concurrent.ExponentialBackoff;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +33,8 @@ public final class SessionStateMachine {
 
 	private static final int RETRIES_PER_TTL = 16;
 
-	private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
+	/** Short, because all work of this instance waits until it has a session again. */
+	private static final Duration MAX_RETRY_DELAY = Duration.ofMillis(500);
 
 	private final Duration ttl;
 
@@ -43,8 +43,6 @@ public final class SessionStateMachine {
 	private boolean wanted;
 
 	private boolean opening;
-
-	private int failures;
 
 	private long openAt;
 
@@ -58,6 +56,9 @@ public final class SessionStateMachine {
 
 	/** When the store lost a session that was renewed in time. */
 	private @Nullable Long lostAt;
+
+	/** The last session that this instance has given up, until it has a new one. */
+	private @Nullable String abandoned;
 
 	private @Nullable String lastError;
 
@@ -122,7 +123,12 @@ public final class SessionStateMachine {
 			retryOpen("the session was opened too late", now);
 			return;
 		}
-		this.failures = 0;
+		if (this.abandoned != null) {
+			// The store may have been away at the first try. A store that has restarted
+			// would keep the old session, and with it its shards, for another TTL.
+			this.actions.add(new SessionAction.Close(this.abandoned));
+			this.abandoned = null;
+		}
 		this.lastError = null;
 		this.grantedTtl = opened.ttl().toNanos();
 		boolean afterLoss = this.lostAt != null && now - this.lostAt - this.grantedTtl < 0;
@@ -163,10 +169,7 @@ public final class SessionStateMachine {
 
 	private void retryOpen(String reason, long now) {
 		this.lastError = reason;
-		long backoff = ExponentialBackoff.delay(this.ttl.toNanos() / RETRIES_PER_TTL, MAX_BACKOFF.toNanos(),
-				this.failures);
-		this.failures++;
-		this.openAt = now + backoff;
+		this.openAt = now + Math.min(this.ttl.toNanos() / RETRIES_PER_TTL, MAX_RETRY_DELAY.toNanos());
 	}
 
 	private void end(String reason, long now, boolean close) {
@@ -179,6 +182,7 @@ public final class SessionStateMachine {
 		ended.end();
 		this.actions.add(new SessionAction.Ended(ended, reason));
 		if (close) {
+			this.abandoned = ended.id();
 			this.actions.add(new SessionAction.Close(ended.id()));
 		}
 	}

@@ -82,6 +82,11 @@ public class StoreMetrics implements MeterBinder {
 		}
 
 		@Override
+		public CompletionStage<Void> endSession(String id) {
+			return this.delegate.endSession(id);
+		}
+
+		@Override
 		public CompletionStage<Session> openSession(Duration ttl) {
 			return timed("open", () -> this.delegate.openSession(ttl)).thenApply(TimedSession::new);
 		}
@@ -134,11 +139,6 @@ public class StoreMetrics implements MeterBinder {
 		@Override
 		public CompletionStage<Void> renew() {
 			return timed("renew", this.delegate::renew);
-		}
-
-		@Override
-		public CompletionStage<Void> close() {
-			return this.delegate.close();
 		}
 
 	}

@@ -119,10 +119,10 @@ final class Leases {
 
 	void revoke(long id) {
 		LeaseRecord record = record(id, find(id));
-		Futures.join(this.group.session(record.sessionId(), record.ttl()).close());
+		Futures.join(this.store.endSession(record.sessionId()));
 		for (Entry key : keysOf(id)) {
 			if (key.sessionId() != null) {
-				Futures.join(this.group.session(key.sessionId(), record.ttl()).close());
+				Futures.join(this.store.endSession(key.sessionId()));
 			}
 		}
 	}

@@ -174,6 +174,11 @@ class StoredWeightsTests {
 		}
 
 		@Override
+		public CompletionStage<Void> endSession(String id) {
+			throw new UnsupportedOperationException();
+		}
+
+		@Override
 		public CompletionStage<Session> openSession(Duration ttl) {
 			return CompletableFuture.failedFuture(new CoordinationException("no sessions here"));
 		}

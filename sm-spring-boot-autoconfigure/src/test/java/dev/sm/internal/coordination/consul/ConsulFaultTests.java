@@ -114,7 +114,7 @@ class ConsulFaultTests {
 			commit(Transaction.builder().put(prefix + "/a", "", session.id()).put(prefix + "/b", "", session.id()));
 			assertThat(join(this.store.list(prefix)).entries()).hasSize(2);
 		}
-		join(session.close());
+		join(this.store.endSession(session.id()));
 		assertThat(join(this.store.list(this.root)).entries()).isEmpty();
 	}
 

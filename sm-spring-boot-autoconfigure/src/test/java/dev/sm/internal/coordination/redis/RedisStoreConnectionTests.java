@@ -280,7 +280,7 @@ class RedisStoreConnectionTests {
 			assertThat(join(store.get("/k")).value()).isEqualTo(session.id());
 			assertThat(join(store.list("/k")).entries()).hasSize(1);
 			join(session.renew());
-			join(session.close());
+			join(store.endSession(session.id()));
 		});
 	}
 

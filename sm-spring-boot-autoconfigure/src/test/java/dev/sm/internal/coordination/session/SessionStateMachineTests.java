@@ -88,6 +88,21 @@ class SessionStateMachineTests {
 	}
 
 	@Test
+	void sessionThatEndedInAnOutageIsClosedAgainWhenTheStoreIsBack() {
+		open();
+		assertThat(tick(START + 9 * SECOND)).contains(new SessionAction.Close("s1"));
+		long now = START + 9 * SECOND;
+		for (int i = 0; i < 50; i++) {
+			this.machine.on(new SessionEvent.OpenFailed("away"), now);
+			assertThat(this.machine.wakeUpAt().getAsLong() - now).isBetween(1L, SECOND / 2);
+			now = this.machine.wakeUpAt().getAsLong();
+			assertThat(tick(now)).containsExactly(new SessionAction.Open(TTL));
+		}
+		assertThat(this.machine.on(new SessionEvent.Opened("s2", TTL, now), now))
+			.contains(new SessionAction.Close("s1"));
+	}
+
+	@Test
 	void lostSessionIsReplaced() {
 		open();
 		assertThat(this.machine.on(new SessionEvent.Lost("s1"), START + SECOND)).hasSize(2)
@@ -121,21 +136,6 @@ class SessionStateMachineTests {
 		assertThat(this.machine.on(new SessionEvent.Opened("s1", TTL, START), START + 9 * SECOND))
 			.containsExactly(new SessionAction.Close("s1"));
 		assertThat(this.machine.session()).isEmpty();
-	}
-
-	@Test
-	void failedOpeningIsRepeatedLaterAndLater() {
-		this.machine.on(new SessionEvent.Start(), START);
-		long now = START;
-		long last = 0;
-		for (int i = 0; i < 3; i++) {
-			this.machine.on(new SessionEvent.OpenFailed("away"), now);
-			long delay = this.machine.wakeUpAt().getAsLong() - now;
-			assertThat(delay).isGreaterThan(last);
-			last = delay;
-			now += delay;
-			assertThat(tick(now)).containsExactly(new SessionAction.Open(TTL));
-		}
 	}
 
 	@Test
