@@ -13,17 +13,13 @@ import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.availability.AvailabilityChangeEvent;
-import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Connects the jobs of an application context and its parents with their services, and
- * lets them begin when the application is ready.
+ * Connects the jobs of an application context and its parents with their services.
  */
-final class ApplicationJobs implements ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
+final class ApplicationJobs {
 
 	static final String RUNTIME = "smJobRuntime";
 
@@ -55,8 +51,6 @@ final class ApplicationJobs implements ApplicationListener<AvailabilityChangeEve
 			parent = parent.getParent();
 		}
 		List<JobMethod> methods = this.jobs.find(factories, this.defaultService);
-		// only a SpringApplication, which registers this bean, reports that it is ready
-		this.jobs.starting(this.context.containsLocalBean("springApplicationArguments"));
 		methods.stream()
 			.filter((
 					method) -> Objects.requireNonNullElse(this.runtime.configuredCounts().get(method.service()), 0) > 0)
@@ -70,14 +64,6 @@ final class ApplicationJobs implements ApplicationListener<AvailabilityChangeEve
 				// makes this instance follow all shards, for the status and the cleanup
 				this.runtime.manager(service).describe();
 			}
-		}
-	}
-
-	@Override
-	public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
-		if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
-			this.jobs.starting(false);
-			this.runtime.renewOffers();
 		}
 	}
 

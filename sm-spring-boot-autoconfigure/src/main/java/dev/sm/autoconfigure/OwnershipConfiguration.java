@@ -12,6 +12,7 @@ import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.coordination.polling.PollingCoordinationStore;
 import dev.sm.internal.handler.HandlerExecutors;
 import dev.sm.internal.job.JobRuntime;
+import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -108,6 +109,12 @@ class OwnershipConfiguration {
 	@Bean
 	ApplicationJobs smApplicationJobs(JobRuntime jobs, OwnedServices services, ShardingRuntime runtime) {
 		return new ApplicationJobs(this.context, jobs, services, this.service, runtime);
+	}
+
+	@Bean
+	ApplicationReadiness smApplicationReadiness(ShardingRuntime runtime, JobRuntime jobs, MessageRuntime messages,
+			Ticker ticker) {
+		return new ApplicationReadiness(runtime, jobs, messages, ticker);
 	}
 
 	@Bean

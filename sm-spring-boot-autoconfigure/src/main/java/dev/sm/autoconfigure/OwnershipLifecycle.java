@@ -70,6 +70,7 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 	@Override
 	public void afterSingletonsInstantiated() {
 		this.mayOwn = this.callbacks.registerWith(this.runtime);
+		this.context.getBean(ApplicationReadiness.class).await(this.context);
 		this.refreshTimers.forEach(this.runtime::addListener);
 		this.runtime.exited().thenAccept(this::exit);
 		Environment environment = this.context.getEnvironment();

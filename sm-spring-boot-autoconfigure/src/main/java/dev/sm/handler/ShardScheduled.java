@@ -32,11 +32,12 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>
  * A run is done if the method returns normally, was not interrupted, and no other owner
  * has begun it. A run that was <em>cut off</em>, by a crash or the loss of its shard, is
- * repeated, until that has happened three times in a row. A run that is done may be
- * repeated too, if it ended in the last second before a crash, or while the coordination
- * store was unavailable. If the method returns a future or a publisher, the run lasts
- * until that completes, and an interrupt cancels it. Work that goes on after it was
- * cancelled is no longer part of the run.
+ * repeated, until that has happened three times in a row. After the second and third
+ * time, the job waits a minute, because the run may be what ends its process. A run that
+ * is done may be repeated too, if it ended in the last second before a crash, or while
+ * the coordination store was unavailable. If the method returns a future or a publisher,
+ * the run lasts until that completes, and an interrupt cancels it. Work that goes on
+ * after it was cancelled is no longer part of the run.
  * <p>
  * Times of day come from the application's {@link java.time.Clock} bean, if it has one.
  */
@@ -150,7 +151,7 @@ public @interface ShardScheduled {
 	/**
 	 * The time after which a run is interrupted and counts as failed; no limit by
 	 * default. The next run for its shard starts only after the method has returned. It
-	 * also shortens the time for which the next owner waits after a crash.
+	 * also shortens the time for which the next owner waits after the loss of a host.
 	 * @return the time in {@link #timeUnit()}
 	 */
 	long timeout() default -1;

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastFailure when the last failed run ended, or {@code null} if there was none
  * @param error the class of the exception of that run; its message is in the log only.
  * For a shard whose own schedule cannot be read, {@code invalid shardSchedule}; for a run
- * that was given up, {@code cut off three times}
+ * that waits after crashes or was given up, {@code cut off twice} or
+ * {@code cut off three times}
  * @param nextRun when the next run is due, the earliest of all shards; {@code null} if
  * none is scheduled
  * @param running whether a run is in progress

@@ -1,5 +1,7 @@
 package dev.sm.autoconfigure.operations;
 
+import java.time.Duration;
+
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplates;
@@ -35,7 +37,7 @@ class OperatorConfiguration {
 			ObjectProvider<OperatorLog> log, SmProperties properties) {
 		// Without Spring Security, no user has a role.
 		return new OperatorService(runtime.managers(), runtime::status, router::getObject,
-				timeline.getIfAvailable(() -> new Timeline(System::currentTimeMillis)), templates,
+				timeline.getIfAvailable(() -> new Timeline(System::currentTimeMillis, Duration.ZERO)), templates,
 				migrations::getIfAvailable, jobs::getObject, messages, log.getIfAvailable(() -> OperatorLog.NONE),
 				SECURED ? properties.console().operatorRole() : null);
 	}

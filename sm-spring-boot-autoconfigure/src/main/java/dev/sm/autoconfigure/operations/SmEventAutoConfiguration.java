@@ -52,8 +52,8 @@ public final class SmEventAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	Timeline smTimeline() {
-		return new Timeline(System::currentTimeMillis);
+	Timeline smTimeline(SmProperties properties) {
+		return new Timeline(System::currentTimeMillis, properties.coordination().sessionTtl());
 	}
 
 	/** Never lazy, because nothing injects it. */

@@ -10,8 +10,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Calls of methods that have a key.
  *
- * @param port Port on which this instance takes calls, or 0 for any. By default 7600, or
- * the next one that is free.
+ * @param port Port on which other instances call this one and notice its crash, or 0 for
+ * any. By default 7600, or the next one that is free. -1 closes it, which keyed methods
+ * do not allow.
  * @param address Host and port at which other instances reach that port, if it is mapped
  * to another one. By default the host of "sm.participant.address", and the port itself.
  * @param timeout Maximum time of a call, including the wait for an owner.
@@ -22,7 +23,7 @@ public record CallsProperties(@Nullable Integer port, @Nullable String address, 
 		@DefaultValue("64") int concurrency) {
 
 	public CallsProperties {
-		PropertyChecks.between("sm.calls.port", port, 0, 65535);
+		PropertyChecks.between("sm.calls.port", port, -1, 65535);
 		PropertyChecks.require(address == null || address.matches("(\\[[\\p{XDigit}:.]+]|[\\w.-]+):\\d{1,5}|"),
 				"sm.calls.address", address, "a host and a port, such as '10.0.0.1:7600' or '[fd00::1]:7600'");
 		PropertyChecks.positive("sm.calls.timeout", timeout);

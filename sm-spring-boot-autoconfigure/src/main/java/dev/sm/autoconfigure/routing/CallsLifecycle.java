@@ -2,7 +2,13 @@ package dev.sm.autoconfigure.routing;
 
 import java.net.InetAddress;
 import java.net.URI;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 
 import dev.sm.autoconfigure.properties.CallsProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
@@ -10,10 +16,16 @@ import dev.sm.autoconfigure.routing.SmCallsAutoConfiguration.Declarations;
 import dev.sm.internal.call.Calls;
 import dev.sm.internal.call.KeyedMethods;
 import dev.sm.internal.call.Notifier;
+import dev.sm.internal.call.Peer;
+import dev.sm.internal.call.Reply;
 import dev.sm.internal.call.ServedShards;
 import dev.sm.internal.call.network.Network;
+import dev.sm.internal.concurrent.DaemonThreads;
 import dev.sm.internal.coordination.StoreDescription;
+import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.message.MessageRuntime;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.operations.event.Timeline;
 import dev.sm.internal.ownership.lifecycle.ParticipantAddress;
 import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -30,14 +42,19 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * Lifecycle of calls within that of the application. They work before the web server
- * takes its first request, and until it has finished its last one.
+ * Lifecycle of calls and their port within that of the application. They work before the
+ * web server takes its first request, and until it has finished its last one. An
+ * application with only handlers and jobs opens the port too, so that the other instances
+ * notice its crash at once.
  */
 final class CallsLifecycle implements SmartLifecycle, Notifier {
 
 	private final ApplicationContext context;
 
 	private volatile @Nullable Calls calls;
+
+	/** Undoes the start; {@code null} while this is not running. */
+	private volatile @Nullable Runnable closer;
 
 	/** Gets its collaborators at the start, because they need all other beans. */
 	CallsLifecycle(ApplicationContext context) {
@@ -65,33 +82,68 @@ final class CallsLifecycle implements SmartLifecycle, Notifier {
 	public void start() {
 		MessageRuntime messages = this.context.getBean(MessageRuntime.class);
 		Declarations declarations = this.context.getBean(Declarations.class);
-		if (declarations.all().isEmpty() && messages.names().isEmpty()) {
-			return;
-		}
 		SmProperties properties = this.context.getBean(SmProperties.class);
 		ShardingRuntime runtime = this.context.getBean(ShardingRuntime.class);
+		if (Objects.equals(properties.calls().port(), -1)) {
+			if (!declarations.all().isEmpty()) {
+				throw new InvalidPropertyException("sm.calls.port",
+						"'sm.calls.port' is -1, but the application has keyed methods, whose calls need that port.",
+						"Remove 'sm.calls.port'.");
+			}
+		}
+		else if (!declarations.all().isEmpty() || !messages.names().isEmpty()) {
+			startCalls(declarations, messages, properties, runtime);
+		}
+		else if (runtime.mayOwn() && properties.participant().enabled()
+				&& !this.context.getBean(StoreDescription.class).local()) {
+			openPort(properties, runtime);
+		}
+	}
+
+	/** Opens the port for lifelines alone, which need no JSON library. */
+	private void openPort(SmProperties properties, ShardingRuntime runtime) {
+		ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("sm-call"));
+		Peer self = () -> (request) -> Reply.of(Reply.Outcome.NOT_HERE, "the owner's release has no keyed methods");
+		Network network = Network.join(runtime, network(properties, Set.of()), self, threads);
+		this.closer = () -> {
+			network.close();
+			threads.shutdown();
+		};
+	}
+
+	private void startCalls(Declarations declarations, MessageRuntime messages, SmProperties properties,
+			ShardingRuntime runtime) {
 		KeyedMethods methods = new KeyedMethods(declarations.all(), this.context.getBean(ShardRouter.class),
 				(service) -> runtime.settings(service).count() > 0, this.context.getBean(ValueMapper.class));
 		// from now on, this instance follows the owners of all shards, and not only its
 		// own
 		declarations.services().forEach((service) -> runtime.manager(service).describe());
 		Network.Settings network = network(properties, declarations.services());
-		this.calls = new Calls(methods, this.context.getBean(ServedShards.class),
+		Calls calls = new Calls(methods, this.context.getBean(ServedShards.class),
 				new Calls.Settings(properties.calls().timeout(), properties.calls().concurrency(),
-						this.context.getClassLoader()),
+						this.context.getClassLoader(), runtime::isStarting),
 				this.context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP),
 				messages::noticed, (self, threads) -> Network.join(runtime, network, self, threads));
+		this.calls = calls;
+		this.closer = calls::close;
 	}
 
 	private Network.Settings network(SmProperties properties, Set<String> called) {
 		CallsProperties calls = properties.calls();
 		Environment environment = this.context.getEnvironment();
 		String service = properties.determineService(environment);
+		JobRuntime jobs = this.context.getBean(JobRuntime.class);
+		Optional<Timeline> timeline = Optional
+			.ofNullable(this.context.getBeanProvider(Timeline.class).getIfAvailable());
+		Consumer<Map<String, String>> crashes = (participants) -> {
+			jobs.crashed(participants.keySet());
+			timeline.ifPresent((each) -> each.crashed(participants, Network.CRASH_CONFIRMATION));
+		};
 		if (this.context.getBean(StoreDescription.class).local()) {
 			// only other application contexts in this JVM can call
 			InetAddress loopback = InetAddress.getLoopbackAddress();
 			return new Network.Settings(service, called, loopback, calls.port(), loopback.getHostAddress(), null,
-					calls.timeout());
+					calls.timeout(), crashes);
 		}
 		InetAddress bound = Binder.get(environment).bind("server.address", InetAddress.class).orElse(null);
 		String address = StringUtils.hasText(calls.address()) ? calls.address()
@@ -99,21 +151,22 @@ final class CallsLifecycle implements SmartLifecycle, Notifier {
 		URI advertised = URI.create("//" + address);
 		String host = (advertised.getHost() != null) ? advertised.getHost() : address;
 		return new Network.Settings(service, called, bound, calls.port(), host,
-				(advertised.getPort() > 0) ? advertised.getPort() : null, calls.timeout());
+				(advertised.getPort() > 0) ? advertised.getPort() : null, calls.timeout(), crashes);
 	}
 
 	@Override
 	public void stop() {
-		Calls calls = this.calls;
+		Runnable closer = this.closer;
 		this.calls = null;
-		if (calls != null) {
-			calls.close();
+		this.closer = null;
+		if (closer != null) {
+			closer.run();
 		}
 	}
 
 	@Override
 	public boolean isRunning() {
-		return this.calls != null;
+		return this.closer != null;
 	}
 
 	@Override

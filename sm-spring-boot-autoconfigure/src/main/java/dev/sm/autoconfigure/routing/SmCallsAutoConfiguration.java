@@ -38,8 +38,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Auto-configuration of keyed methods. An application without any, and without inboxes,
- * gets no port and no thread from it.
+ * Auto-configuration of keyed methods, and of the port on which instances call and watch
+ * each other. An application that owns no shards and makes no calls gets no port and no
+ * thread from it.
  */
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(after = SmAutoConfiguration.class)

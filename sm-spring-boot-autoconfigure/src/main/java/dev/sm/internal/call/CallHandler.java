@@ -44,8 +44,11 @@ final class CallHandler implements Peer {
 
 	private final Consumer<String> notices;
 
+	private final StartupGate startup;
+
 	CallHandler(KeyedMethods methods, ServedShards shards, StreamServer streams, ExceptionCodec exceptions,
-			CallObservations observations, Duration timeout, Consumer<String> notices) {
+			CallObservations observations, Duration timeout, Consumer<String> notices, StartupGate startup) {
+		this.startup = startup;
 		this.notices = notices;
 		this.methods = methods;
 		this.shards = shards;
@@ -86,6 +89,10 @@ final class CallHandler implements Peer {
 	}
 
 	private Reply call(Request request) {
+		if (!this.startup.admits(request)) {
+			return Reply.of(Outcome.NOT_HERE,
+					"its owner is still starting, and no instance that is ready has taken it");
+		}
 		KeyedMethod method = this.methods.withId(request.target());
 		if (method == null) {
 			return Reply.of(Outcome.REFUSED, "the owner's release has no method " + request.target()

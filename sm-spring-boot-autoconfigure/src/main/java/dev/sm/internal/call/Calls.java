@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -57,6 +58,8 @@ public final class Calls implements AutoCloseable {
 
 	private final Notifier notifier;
 
+	private final StartupGate startup;
+
 	/**
 	 * Starts to make and to take calls.
 	 * @param notices takes each notice that arrives, and must not block
@@ -67,13 +70,13 @@ public final class Calls implements AutoCloseable {
 			Consumer<String> notices, BiFunction<Peer, Executor, Owners> network) {
 		this.methods = methods;
 		this.timeout = settings.timeout();
+		this.startup = new StartupGate(settings.starting());
 		this.observations = new CallObservations(observations);
 		ExceptionCodec exceptions = new ExceptionCodec(methods.mapper(), settings.classLoader());
 		this.threads = Executors.newCachedThreadPool((task) -> newThread(task, settings.classLoader()));
 		StreamServer streamServer = new StreamServer(JsonMapper.shared(), exceptions, System::nanoTime);
-		this.owners = network.apply(
-				new CallHandler(methods, shards, streamServer, exceptions, this.observations, this.timeout, notices),
-				this.threads);
+		this.owners = network.apply(new CallHandler(methods, shards, streamServer, exceptions, this.observations,
+				this.timeout, notices, this.startup), this.threads);
 		this.client = new CallClient(this.owners, exceptions, this.threads, System::nanoTime, settings.concurrency());
 		this.streams = new StreamClient(JsonMapper.shared(), exceptions, this.threads);
 		this.notifier = new NoticeClient(this.owners, this.threads);
@@ -138,6 +141,7 @@ public final class Calls implements AutoCloseable {
 
 	private Call begin(KeyedMethod method, String key, byte[] arguments, int depth, @Nullable Observation parent) {
 		Map<String, String> headers = new HashMap<>(Map.of(CallHandler.DEPTH, Integer.toString(depth)));
+		this.startup.mark(headers);
 		Observation observation = this.observations.startCall(method, method.shardOf(key), headers, parent);
 		Call call = new Call(method, key, new Request(method.id(), headers, arguments), depth,
 				System.nanoTime() + this.timeout.toNanos(), observation);
@@ -164,8 +168,10 @@ public final class Calls implements AutoCloseable {
 	 * @param timeout the longest time of a call
 	 * @param concurrency how many calls may be under way to one owner
 	 * @param classLoader that of the application
+	 * @param starting whether the application is not ready yet
 	 */
-	public record Settings(Duration timeout, int concurrency, @Nullable ClassLoader classLoader) {
+	public record Settings(Duration timeout, int concurrency, @Nullable ClassLoader classLoader,
+			BooleanSupplier starting) {
 	}
 
 }

@@ -154,7 +154,7 @@ public final class EpochTable {
 		return epoch != ABSENT && epoch < row.epoch();
 	}
 
-	List<Row> list(Connection connection, String service) throws SQLException {
+	public List<Row> list(Connection connection, String service) throws SQLException {
 		try (PreparedStatement statement = connection.prepareStatement(this.list)) {
 			statement.setString(1, service);
 			List<Row> rows = new ArrayList<>();

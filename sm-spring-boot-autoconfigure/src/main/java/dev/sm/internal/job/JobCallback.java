@@ -2,7 +2,6 @@ package dev.sm.internal.job;
 
 import java.util.Collection;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 
 import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.ShardCallback;
@@ -15,14 +14,9 @@ import org.jspecify.annotations.Nullable;
  * the handler drops it.
  *
  * @param handler the service's handler, or {@link ShardCallback#NONE}
- * @param offer returns the single jobs; none for another service
+ * @param offered the single jobs; none for another service
  */
-record JobCallback(ShardCallback handler, JobDriver driver, Supplier<Offer> offer) implements ShardCallback {
-
-	@Override
-	public Offer offered() {
-		return this.offer.get();
-	}
+record JobCallback(ShardCallback handler, JobDriver driver, Offer offered) implements ShardCallback {
 
 	@Override
 	public void add(Shard shard) throws Exception {

@@ -71,8 +71,6 @@ public final class JobRuntime implements AutoCloseable {
 
 	private volatile boolean started;
 
-	private volatile boolean starting;
-
 	/**
 	 * Creates a runtime without jobs.
 	 * @param descriptions returns what is known of a service, without blocking
@@ -148,15 +146,22 @@ public final class JobRuntime implements AutoCloseable {
 	public ShardCallback callback(String service, @Nullable ShardCallback handler) {
 		Service jobs = Objects.requireNonNull(this.services.get(service));
 		return new JobCallback(Objects.requireNonNullElse(handler, ShardCallback.NONE), jobs.driver,
-				() -> new Offer(jobs.singleJobs, jobs.switchedOff, this.starting));
+				new Offer(jobs.singleJobs, jobs.switchedOff, false));
 	}
 
 	/**
 	 * Sets whether the application is still starting, which holds scheduled runs back.
 	 */
 	public void starting(boolean starting) {
-		this.starting = starting;
 		step((machine) -> machine.starting(starting));
+	}
+
+	/**
+	 * Takes the sessions whose processes have ended lately. Their long runs cannot go on,
+	 * so the next owners need not wait for them. Does not block.
+	 */
+	public void crashed(Set<String> sessions) {
+		this.ticker.later(0, () -> step((machine) -> machine.crashed(sessions)));
 	}
 
 	private void step(Consumer<JobStateMachine> event) {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
+import dev.sm.internal.concurrent.ExponentialBackoff;
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.json.ValueCodec;
 import dev.sm.internal.ownership.CurrentShard;
@@ -32,6 +33,11 @@ final class DeclaredInbox<M> implements Inbox<M> {
 	static final long FIRST_BACKOFF_MILLIS = Duration.ofSeconds(1).toMillis();
 
 	private static final long MAX_BACKOFF_MILLIS = Duration.ofMinutes(5).toMillis();
+
+	/** How long a message waits after its second crash in a row. */
+	private static final long FIRST_CRASH_BACKOFF_MILLIS = Duration.ofMinutes(1).toMillis();
+
+	private static final long MAX_CRASH_BACKOFF_MILLIS = Duration.ofMinutes(8).toMillis();
 
 	/** The removal that the transaction of this thread's listener has to make. */
 	private static final ThreadLocal<@Nullable Removal> REMOVAL = new ThreadLocal<>();
@@ -112,10 +118,16 @@ final class DeclaredInbox<M> implements Inbox<M> {
 
 	/**
 	 * Runs the listener, and removes the row or records its failure.
+	 * @param suspect whether the message may have ended a process. Its failure is then
+	 * recorded in advance, because another crash would leave no time for that
 	 * @return whether the row was handled here
 	 */
 	@SuppressWarnings("try")
-	boolean deliver(StoredMessage message, Shard shard) {
+	boolean deliver(StoredMessage message, Shard shard, boolean suspect) {
+		if (suspect && !this.table.recordFailure(message, MessageTable.FATAL,
+				this.clock.millis() + crashBackoff(message))) {
+			return false;
+		}
 		Observation observation = this.observations.startRun(this.name, message, shard);
 		try (Observation.Scope scope = observation.openScope()) {
 			CurrentShard.runCall(shard, message.key(), () -> {
@@ -139,6 +151,16 @@ final class DeclaredInbox<M> implements Inbox<M> {
 		finally {
 			observation.stop();
 		}
+	}
+
+	/**
+	 * Adds up to a fifth that depends on the message. Otherwise a harmless one that ran
+	 * beside a fatal one would meet it again at each attempt.
+	 */
+	private static long crashBackoff(StoredMessage message) {
+		long backoff = ExponentialBackoff.delay(FIRST_CRASH_BACKOFF_MILLIS, MAX_CRASH_BACKOFF_MILLIS,
+				message.attempts());
+		return backoff + Math.floorMod(message.id().hashCode(), backoff / 5);
 	}
 
 	private void handle(StoredMessage message, Shard shard) {

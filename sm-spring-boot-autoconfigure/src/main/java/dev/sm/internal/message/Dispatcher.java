@@ -6,13 +6,17 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.message.ListeningShards.Listening;
 import dev.sm.internal.message.TurnQueue.Turn;
 import dev.sm.message.Inbox;
+import dev.sm.shard.Shard;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
@@ -32,6 +36,14 @@ final class Dispatcher {
 
 	/** Hikari's default, for a pool that does not tell its size. */
 	private static final int POOL_SIZE = 10;
+
+	/** For how long after a crash the messages that may have caused it run one by one. */
+	private static final long ISOLATION_MILLIS = Duration.ofSeconds(10).toMillis();
+
+	/** How long such a message waits for the others, which may be slow. */
+	private static final Duration ISOLATION_TIMEOUT = Duration.ofSeconds(1);
+
+	private final Semaphore isolation = new Semaphore(1, true);
 
 	private final Map<String, DeclaredInbox<?>> inboxes = new ConcurrentSkipListMap<>();
 
@@ -113,8 +125,10 @@ final class Dispatcher {
 	}
 
 	private void poll() {
-		Poll poll = new Poll(this.table, this.shards.held(), this.clock.millis());
+		Poll poll = new Poll(this.table, List.of(), 0);
 		try {
+			openShards();
+			poll = new Poll(this.table, this.shards.held(), this.clock.millis());
 			poll.run(List.copyOf(this.inboxes.keySet()), this.pollInterval);
 		}
 		catch (RuntimeException ex) {
@@ -126,6 +140,21 @@ final class Dispatcher {
 				pollBy(poll.nextAt);
 			}
 		}
+	}
+
+	/** Finds out which new shards come from a crashed owner, and lets listeners run. */
+	private void openShards() {
+		List<Listening> added = this.shards.unopened();
+		if (!added.isEmpty()) {
+			Set<String> crashed = this.table.markListening(added.stream().map(Listening::shard).toList());
+			long now = this.clock.millis();
+			added.forEach((each) -> each.open(crashed.contains(each.shard().id()) ? now : Long.MIN_VALUE));
+		}
+	}
+
+	/** Records a planned drop, so that the next owner suspects no message of a crash. */
+	void dropped(Shard shard) {
+		this.table.unmarkListening(shard);
 	}
 
 	private void run(Turn turn) {
@@ -163,13 +192,18 @@ final class Dispatcher {
 	private boolean deliver(Turn turn, List<StoredMessage> messages, Listening listening) {
 		DeclaredInbox<?> inbox = Objects.requireNonNull(this.inboxes.get(turn.inbox()));
 		long begun = this.ticker.nanoTime();
+		boolean first = true;
 		for (StoredMessage message : messages) {
 			long now = this.clock.millis();
 			if (!listening.isOpen()) {
 				return false;
 			}
 			if (message.isReady(now)) {
-				boolean handled = inbox.deliver(message, listening.shard());
+				// at a crash, only the timer or the first message of a key can be running
+				boolean suspect = message.fatal() || (first && message.dueAt() <= listening.crashedAt());
+				first &= message.isTimer();
+				boolean handled = (suspect && now - ISOLATION_MILLIS < listening.crashedAt())
+						? deliverAlone(inbox, message, listening) : inbox.deliver(message, listening.shard(), suspect);
 				if (!handled && message.isTimer()) {
 					// not at once, because the transaction that it gave way to may still
 					// be open
@@ -191,6 +225,25 @@ final class Dispatcher {
 			}
 		}
 		return messages.size() == MessageTable.BATCH;
+	}
+
+	/**
+	 * Delivers a suspect message while no other one runs. If one of them ends this
+	 * process too, all that were running would have to wait for a minute.
+	 */
+	private boolean deliverAlone(DeclaredInbox<?> inbox, StoredMessage message, Listening listening) {
+		boolean alone = false;
+		try {
+			alone = this.isolation.tryAcquire(ISOLATION_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+			return listening.isOpen() && inbox.deliver(message, listening.shard(), true);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			return false;
+		}
+		finally {
+			this.isolation.release(alone ? 1 : 0);
+		}
 	}
 
 	private static void warn(String what, RuntimeException ex) {

@@ -13,8 +13,9 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shards for which listeners run here: from the end of the handler's add until a drop
- * is announced. A planned drop waits for the listeners that are running. Thread-safe.
+ * The shards for which listeners run here: from the first poll after the handler's add
+ * until a drop is announced. A planned drop waits for the listeners that are running.
+ * Thread-safe.
  */
 final class ListeningShards {
 
@@ -24,6 +25,21 @@ final class ListeningShards {
 	private int count = 1;
 
 	private long adds;
+
+	private boolean starting;
+
+	/** Sets whether the application is starting, so that no shard may be opened. */
+	synchronized void starting(boolean starting) {
+		this.starting = starting;
+	}
+
+	/** Returns the held shards that wait for {@link Listening#open}. */
+	synchronized List<Listening> unopened() {
+		return this.shards.values()
+			.stream()
+			.filter((each) -> !this.starting && !each.opened && each.shard.held())
+			.toList();
+	}
 
 	synchronized void add(CountedShard shard) {
 		this.count = shard.count();
@@ -68,7 +84,7 @@ final class ListeningShards {
 	 */
 	synchronized @Nullable Listening enter(String key, long addsBeforeRead) {
 		Listening listening = this.shards.get(FixedShard.of(key, this.count));
-		if (listening == null || listening.number > addsBeforeRead) {
+		if (listening == null || !listening.opened || listening.number > addsBeforeRead) {
 			return null;
 		}
 		listening.users.incrementAndGet();
@@ -87,6 +103,10 @@ final class ListeningShards {
 
 		private final CompletableFuture<Boolean> idle = new CompletableFuture<>();
 
+		private volatile long crashedAt;
+
+		private volatile boolean opened;
+
 		private volatile boolean removed;
 
 		private Listening(Shard shard, long number) {
@@ -98,8 +118,22 @@ final class ListeningShards {
 			return this.shard;
 		}
 
+		/**
+		 * Lets listeners run.
+		 * @param crashedAt when this instance learned that the last owner has crashed, in
+		 * milliseconds since 1970, or {@link Long#MIN_VALUE} if it has not crashed
+		 */
+		void open(long crashedAt) {
+			this.crashedAt = crashedAt;
+			this.opened = true;
+		}
+
+		long crashedAt() {
+			return this.crashedAt;
+		}
+
 		boolean isOpen() {
-			return !this.removed && this.shard.held();
+			return this.opened && !this.removed && this.shard.held();
 		}
 
 		void exit() {

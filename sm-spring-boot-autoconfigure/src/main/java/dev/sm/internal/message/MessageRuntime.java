@@ -98,6 +98,12 @@ public final class MessageRuntime implements ShardCallInterceptor {
 		return inbox;
 	}
 
+	/** Sets whether the application is still starting, which holds all listeners back. */
+	public void starting(boolean starting) {
+		this.shards.starting(starting);
+		Optional.ofNullable(this.dispatcher).ifPresent((dispatcher) -> dispatcher.pollBy(0));
+	}
+
 	/** Returns the names of the declared inboxes, in alphabetical order. */
 	public Set<String> names() {
 		Dispatcher dispatcher = this.dispatcher;
@@ -148,6 +154,10 @@ public final class MessageRuntime implements ShardCallInterceptor {
 		}
 		call.proceed();
 		CountedShard own = own(shard);
+		// not after the loss of the session, when the database may be away too
+		if (event == Event.DROP && own != null && shard.held()) {
+			Optional.ofNullable(this.dispatcher).ifPresent((dispatcher) -> dispatcher.dropped(shard));
+		}
 		if (event == Event.ADD && own != null) {
 			Tenure.accepted(shard).thenRun(() -> {
 				this.shards.add(own);

@@ -12,12 +12,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
 import javax.sql.DataSource;
 
+import dev.sm.internal.fence.EpochTable;
+import dev.sm.internal.fence.EpochTable.Row;
 import dev.sm.internal.fence.JdbcFencedTransactions;
 import dev.sm.internal.jdbc.PoolSize;
 import dev.sm.internal.jdbc.Statements;
@@ -25,6 +28,7 @@ import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.internal.schema.Dialect;
 import dev.sm.internal.schema.RowHash;
 import dev.sm.internal.schema.Schema;
+import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.ConnectionCallback;
@@ -48,6 +52,9 @@ public final class MessageTable {
 
 	/** How long a parked row stays away from polls; longer than any backoff. */
 	private static final long PARKED_MILLIS = Duration.ofMinutes(10).toMillis();
+
+	/** The error of a message whose listener was running at two crashes in a row. */
+	static final String FATAL = "The instance crashed again while its listener had this message";
 
 	private static final int MAX_ERROR_LENGTH = 1000;
 
@@ -77,6 +84,8 @@ public final class MessageTable {
 
 	private final String table;
 
+	private final EpochTable epochs;
+
 	private final Dialect dialect;
 
 	private final boolean poolAutoCommits;
@@ -93,6 +102,7 @@ public final class MessageTable {
 		this.jdbc = new JdbcTemplate(dataSource);
 		this.service = PortableName.of(service);
 		this.table = schema.named("sm_message");
+		this.epochs = new EpochTable(schema);
 		try (Connection connection = dataSource.getConnection()) {
 			this.dialect = Dialect.of(connection, "An inbox");
 			this.poolAutoCommits = connection.getAutoCommit();
@@ -190,11 +200,40 @@ public final class MessageTable {
 		return remove(message.hash(), message.seq(), message.id());
 	}
 
-	void recordFailure(StoredMessage message, String error, long retryAt) {
+	/**
+	 * Records that listeners run for some shards, by a further row for each in the table
+	 * of epochs. A planned drop deletes that row, so one that is left shows a crash.
+	 * @return the ids of the shards whose last owner has left its row
+	 */
+	Set<String> markListening(List<? extends Shard> shards) {
+		List<Row> rows = shards.stream().map(this::marker).toList();
+		return Objects.requireNonNull(this.jdbc.execute(Statements.autoCommitted((connection) -> {
+			List<Row> left = this.epochs.list(connection, rows.get(0).service());
+			for (int from = 0; from < rows.size(); from += PAGE) {
+				this.epochs.raise(connection, rows.subList(from, Math.min(from + PAGE, rows.size())), 0);
+			}
+			return left.stream().map(Row::shard).collect(Collectors.toSet());
+		})));
+	}
+
+	void unmarkListening(Shard shard) {
+		execute(Statements.autoCommitted((connection) -> {
+			this.epochs.delete(connection, List.of(marker(shard)), 0);
+			return true;
+		}));
+	}
+
+	private Row marker(Shard shard) {
+		Row fence = Row.of(shard);
+		return new Row(fence.service() + "/inboxes", fence.shard(), fence.epoch());
+	}
+
+	/** Returns false if the row was handled, replaced or cancelled meanwhile. */
+	boolean recordFailure(StoredMessage message, String error, long retryAt) {
 		// PostgreSQL stores no NUL
 		String text = error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH)).replace('\0', ' ');
-		write("update " + this.table + " set attempts = attempts + 1, next_at = ?, error = ?" + ROW, retryAt, text,
-				message.hash(), message.seq(), message.id());
+		return write("update " + this.table + " set attempts = ?, next_at = ?, error = ?" + ROW, message.attempts() + 1,
+				retryAt, text, message.hash(), message.seq(), message.id());
 	}
 
 	void retryAt(StoredMessage message, long time) {
@@ -238,11 +277,11 @@ public final class MessageTable {
 
 	private List<StoredMessage> select(String condition, Object... parameters) {
 		return this.jdbc.query(
-				"select key_hash, seq, id, entry_key, due_at, next_at, attempts, payload, trace from " + this.table
-						+ condition,
+				"select key_hash, seq, id, entry_key, due_at, next_at, attempts, payload, trace, error from "
+						+ this.table + condition,
 				(row, number) -> new StoredMessage(row.getString(1), row.getLong(2), row.getString(3),
-						text(row.getBytes(4)), row.getLong(5), row.getLong(6), row.getInt(7), row.getBytes(8),
-						Objects.toString(row.getString(9), "")),
+						text(row.getBytes(4)), row.getLong(5), row.getLong(6), row.getInt(7),
+						FATAL.equals(row.getString(10)), row.getBytes(8), Objects.toString(row.getString(9), "")),
 				parameters);
 	}
 

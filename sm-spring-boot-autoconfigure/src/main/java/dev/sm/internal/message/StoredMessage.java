@@ -5,10 +5,11 @@ package dev.sm.internal.message;
  *
  * @param id new each time that a timer is set, so it also serves as the row's version
  * @param nextAt when a poll finds the row
- * @param attempts how often its listener has thrown
+ * @param attempts how often its listener has thrown, or was running at a repeated crash
+ * @param fatal whether its last attempt was such a crash
  * @param trace the headers of the sender's trace, one on each line
  */
-record StoredMessage(String hash, long seq, String id, String key, long dueAt, long nextAt, int attempts,
+record StoredMessage(String hash, long seq, String id, String key, long dueAt, long nextAt, int attempts, boolean fatal,
 		byte[] payload, String trace) {
 
 	/** The {@link #seq()} of a key's one timer. */

@@ -33,10 +33,9 @@ public interface ShardCallback {
 	}
 
 	/**
-	 * Returns the shards that this participant offers to own. Called at the start, and
-	 * again when the application is ready. If it returns any, the shards of the service
-	 * are those that any live participant offers, and a shard goes only to a participant
-	 * that offers it.
+	 * Returns the shards that this participant offers to own. Called at the start. If it
+	 * returns any, the shards of the service are those that any live participant offers,
+	 * and a shard goes only to a participant that offers it.
 	 * @return the offer; {@link Offer#NONE} if the service gets its shards in another way
 	 */
 	default Offer offered() {

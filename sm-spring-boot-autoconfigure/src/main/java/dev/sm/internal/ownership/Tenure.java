@@ -42,6 +42,11 @@ public interface Tenure {
 		return null;
 	}
 
+	/** The session that the ownership ends with, or an empty string if it has none. */
+	default String sessionId() {
+		return "";
+	}
+
 	/** The {@link #fencedService()} of any shard. */
 	static String fencedService(Shard shard) {
 		String name = (shard instanceof Tenure tenure) ? tenure.fencedService() : null;

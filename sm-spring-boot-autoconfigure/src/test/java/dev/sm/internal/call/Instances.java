@@ -1,9 +1,9 @@
 package dev.sm.internal.call;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
@@ -26,7 +26,7 @@ public final class Instances implements AutoCloseable {
 
 	public final String prefix = "/" + UUID.randomUUID();
 
-	private final List<ConfigurableApplicationContext> started = new ArrayList<>();
+	private final List<ConfigurableApplicationContext> started = new CopyOnWriteArrayList<>();
 
 	public ConfigurableApplicationContext start(String id, List<Class<?>> beans, String... properties) {
 		ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)

@@ -5,6 +5,8 @@ import java.util.List;
 
 import dev.sm.fixture.Ports;
 import dev.sm.fixture.TcpProxyFixture;
+import dev.sm.handler.OnShardAdd;
+import dev.sm.handler.ShardHandler;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.operations.health.SmHealthIndicator;
 import dev.sm.internal.operations.metrics.OwnershipMetrics;
@@ -30,6 +32,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
 
 @Tag("full")
@@ -89,6 +92,28 @@ class UnreachableOwnerTests {
 		}
 	}
 
+	@Test
+	void withoutKeyedMethodsAnUnreachablePeerIsNoFault(CapturedOutput output) {
+		List<Class<?>> beans = List.of(Handler.class, Distant.class);
+		ConfigurableApplicationContext a = this.instances.start("a", beans);
+		ConfigurableApplicationContext b = this.instances.start("b", beans, "sm.calls.address=127.0.0.1:1");
+		await().atMost(PATIENCE).until(() -> output.getAll().contains("cannot reach"));
+		assertThat(output.getAll().lines().filter((line) -> line.contains("cannot reach"))).singleElement()
+			.asString()
+			.contains("INFO", "the instance 'b'");
+		assertThat(a.getBean(ShardingRuntime.class).unreachablePeers()).isEmpty();
+		assertThat(health(b).getStatus()).isEqualTo(Status.UP);
+		Instances.awaitEven(a, b);
+	}
+
+	@Test
+	void aClosedPortIsAllowedOnlyWithoutKeyedMethods(CapturedOutput output) {
+		Instances.awaitEven(this.instances.start("a", List.of(Handler.class, Distant.class), "sm.calls.port=-1"));
+		assertThat(output).doesNotContain("listens for the others");
+		assertThatException().isThrownBy(() -> start("b", "sm.calls.port=-1"))
+			.withStackTraceContaining("'sm.calls.port' is -1, but the application has keyed methods");
+	}
+
 	private ConfigurableApplicationContext start(String id, String... properties) {
 		return this.instances.start(id, List.of(Echo.class, Distant.class), properties);
 	}
@@ -97,6 +122,15 @@ class UnreachableOwnerTests {
 		return new SmHealthIndicator(instance.getBean(StoreDescription.class), instance.getBean(ShardingRuntime.class),
 				new StateLosses())
 			.health();
+	}
+
+	@ShardHandler
+	static class Handler {
+
+		@OnShardAdd
+		void add() {
+		}
+
 	}
 
 	static class Echo {

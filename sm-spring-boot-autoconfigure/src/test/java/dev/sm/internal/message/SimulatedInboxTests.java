@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.message.Delivery;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.util.Assert;
@@ -110,6 +112,61 @@ class SimulatedInboxTests {
 			assertThat(this.journal.handled).isEmpty();
 			cluster.advance(Duration.ofSeconds(2));
 			assertThat(this.journal.handled).extracting(Delivery::attempt).containsExactly(11);
+		}
+	}
+
+	@Test
+	void messageThatEndsItsInstanceWaitsLongerAfterEachCrashFromTheSecondOn() {
+		try (SimulatedCluster cluster = start(1, 4, "p1", "p2", "p3", "p4", "p5")) {
+			cluster.allowFailures();
+			List<Instant> crashes = new ArrayList<>();
+			this.journal.fails = (delivery) -> {
+				if (delivery.message().equals("fatal")) {
+					crashes.add(cluster.clock().instant());
+					String shard = CurrentShard.get().id();
+					Stream.of("p1", "p2", "p3", "p4", "p5")
+						.map(cluster::participant)
+						.filter((each) -> each.held().contains(shard))
+						.forEach(SimulatedParticipant::kill);
+					return true;
+				}
+				return false;
+			};
+			inbox(cluster.participant("p1")).send("ada", "fatal");
+			cluster.advance(Duration.ofSeconds(40));
+			assertThat(crashes).hasSize(2);
+			SimulatedParticipant survivor = cluster.start("p6");
+			inbox(survivor).send("ada", "behind it");
+			inbox(survivor).send("bob", "tea");
+			cluster.advance(Duration.ofSeconds(5));
+			assertThat(this.journal.handled).extracting(Delivery::message).containsExactly("tea");
+			assertThat(survivor.bean(MessageRuntime.class).backlog("reminders").failing()).isOne();
+			survivor.stop();
+			cluster.advance(Duration.ofMinutes(5));
+			assertThat(crashes).hasSize(4);
+			assertThat(Duration.between(crashes.get(1), crashes.get(2))).isBetween(Duration.ofSeconds(60),
+					Duration.ofSeconds(75));
+			assertThat(Duration.between(crashes.get(2), crashes.get(3))).isBetween(Duration.ofSeconds(120),
+					Duration.ofSeconds(150));
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void onlyAMessageThatHasMetACrashIsRecordedBeforeItsListener(boolean crash) {
+		try (SimulatedCluster cluster = start(1, 4, "p1")) {
+			JdbcClient jdbc = JdbcClient.create(this.shared.getBean(DataSource.class));
+			List<Integer> recorded = new ArrayList<>();
+			this.journal.fails = (delivery) -> !recorded
+				.add(jdbc.sql("select attempts from sm_test_message").query(Integer.class).single());
+			SimulatedParticipant first = cluster.participant("p1");
+			inbox(first).schedule("ada", "tea", cluster.clock().instant().plusSeconds(30));
+			(crash ? (Runnable) first::kill : (Runnable) first::stop).run();
+			cluster.advance(Duration.ofMinutes(1));
+			cluster.start("p2");
+			cluster.settle();
+			assertThat(recorded).containsExactly(crash ? 1 : 0);
+			assertThat(this.journal.handled).extracting(Delivery::attempt).containsExactly(1);
 		}
 	}
 

@@ -363,7 +363,8 @@ final class ParticipantBeans implements AutoCloseable {
 		KeyedMethods methods = new KeyedMethods(declarations, router, (service) -> services.counts().get(service) > 0,
 				bean(ValueMapper.class));
 		this.calls = new Calls(methods, shards,
-				new Calls.Settings(SimulatedCalls.TIMEOUT, CONCURRENT_CALLS, this.context.getClassLoader()),
+				new Calls.Settings(SimulatedCalls.TIMEOUT, CONCURRENT_CALLS, this.context.getClassLoader(),
+						() -> false),
 				bean(ObservationRegistry.class), bean(MessageRuntime.class)::noticed,
 				(self, threads) -> this.cluster.calls()
 					.join(self, shards, () -> this.participant != null && this.participant.answersCalls()));

@@ -136,7 +136,10 @@ public final class SimulatedParticipant {
 		return this.process.running();
 	}
 
-	/** Ends it at once, as in a crash. The others notice when its session expires. */
+	/**
+	 * Ends it at once, as the loss of its host does. The others notice when its session
+	 * expires.
+	 */
 	public void kill() {
 		this.cluster.note(this.id, "is killed");
 		this.process.crash();

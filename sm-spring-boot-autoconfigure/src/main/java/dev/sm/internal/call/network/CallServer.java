@@ -54,6 +54,8 @@ final class CallServer implements AutoCloseable {
 	/** The time in which a caller skips the ping, and more for one that was paused. */
 	private static final Duration LINGER = Wire.FRESH.plusSeconds(1);
 
+	final Lifelines lifelines = new Lifelines();
+
 	private final ServerSocket listener;
 
 	private final SSLSocketFactory tls;
@@ -94,7 +96,7 @@ final class CallServer implements AutoCloseable {
 			if (ex instanceof BindException && port < lastPort) {
 				return listen(host, port + 1, lastPort);
 			}
-			throw new UncheckedIOException("The port " + port + " for calls of keyed methods cannot be opened ("
+			throw new UncheckedIOException("The port " + port + " for other instances cannot be opened ("
 					+ ex.getMessage() + "). Set 'sm.calls.port' to a free one", ex);
 		}
 	}
@@ -125,13 +127,16 @@ final class CallServer implements AutoCloseable {
 			Closer.closeQuietly(this.handshakes.poll());
 		}
 		this.threads.execute(() -> {
-			try (socket) {
+			try {
 				serve(socket);
 			}
 			catch (IOException | HttpException | RuntimeException ex) {
 				logger.debug("The connection for calls from {} has ended", socket.getRemoteSocketAddress(), ex);
 			}
 			finally {
+				if (!this.lifelines.holds(socket)) {
+					Closer.closeQuietly(socket);
+				}
 				this.handshakes.remove(socket);
 				this.connections.remove(socket);
 				done.complete(true);
@@ -159,6 +164,10 @@ final class CallServer implements AutoCloseable {
 						true);
 				return;
 			}
+			if (request.target().equals(Lifelines.TARGET)) {
+				this.lifelines.accept(request, connection, socket);
+				return;
+			}
 			Wire.send(connection, request.target().equals(Wire.PING.target()) ? Reply.of(Outcome.RETURNED, "")
 					: this.handler.exchange(request), false);
 		}
@@ -172,6 +181,7 @@ final class CallServer implements AutoCloseable {
 	@Override
 	public void close() {
 		Closer.closeQuietly(this.listener);
+		this.lifelines.close();
 		Futures.await(CompletableFuture.allOf(this.connections.values().toArray(CompletableFuture<?>[]::new)), LINGER);
 		this.connections.keySet().forEach(Closer::closeQuietly);
 	}

@@ -4,14 +4,18 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
+import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.Transaction;
@@ -31,10 +35,13 @@ import org.slf4j.LoggerFactory;
 /**
  * This instance among the others of its application. It opens the port, keeps its
  * {@link PeerRegistration} in the store, and follows those of the others. These say both
- * where an owner is, and who may call. It also probes the others, and tells ownership
- * which of them it cannot reach. Thread-safe.
+ * where an owner is, and who may call. It also probes the others, tells ownership which
+ * of them it cannot reach, and ends the sessions of those that crash. Thread-safe.
  */
 public final class Network implements Owners {
+
+	/** How long an instance whose lifeline has ended may take to show that it lives. */
+	public static final Duration CRASH_CONFIRMATION = Duration.ofMillis(250);
 
 	private static final Logger logger = LoggerFactory.getLogger(Network.class);
 
@@ -44,6 +51,12 @@ public final class Network implements Owners {
 
 	/** How long an instance that has left may still answer. One that stops does. */
 	private static final Duration LAST_ANSWERS = Duration.ofSeconds(1);
+
+	/** Ends the key under which a watcher tells all instances of a crash. */
+	private static final String CRASHED = ".crashed";
+
+	/** How long that key stays: longer than the lease of a job's run, which it ends. */
+	private static final Duration CRASH_RETENTION = Duration.ofMinutes(2);
 
 	private final ShardingRuntime runtime;
 
@@ -66,7 +79,12 @@ public final class Network implements Owners {
 
 	private final ReachabilityStateMachine reachability = new ReachabilityStateMachine();
 
+	private final CrashDetector crashDetector;
+
 	private final Executor threads;
+
+	/** The sessions of the peers that the log has named as unreachable. */
+	private final Set<String> logged = new HashSet<>();
 
 	private volatile Map<String, Peer> bySession = Map.of();
 
@@ -77,6 +95,7 @@ public final class Network implements Owners {
 		this.settings = settings;
 		this.self = self;
 		this.threads = threads;
+		this.crashDetector = new CrashDetector(this.loop, threads, this::crashed);
 		this.prefix = Keys.child(Keys.child(runtime.prefix(), settings.service()), "peers");
 		this.registrations = new StoreCache(runtime.store(), this.prefix, this.loop,
 				(task) -> this.loop.later(RETRY_DELAY.toNanos(), task), this::changed);
@@ -94,8 +113,8 @@ public final class Network implements Owners {
 		network.loop.execute(network.registrations::read);
 		network.loop.execute(network::keepRegistered);
 		network.loop.execute(network::probeAll);
-		logger.info("Calls of keyed methods arrive on port {}. Other instances know this one as {}",
-				network.server.port(), network.registration(""));
+		logger.info("This instance listens for the others on port {}. They know it as {}", network.server.port(),
+				network.registration(""));
 		return network;
 	}
 
@@ -113,22 +132,34 @@ public final class Network implements Owners {
 			this.loop.later(CHECK_INTERVAL.toNanos(), this::keepRegistered);
 			return;
 		}
-		// the id of a session need not be a valid part of a key
-		String key = Keys.child(this.prefix,
-				UUID.nameUUIDFromBytes(session.getBytes(StandardCharsets.UTF_8)).toString());
-		Transaction put = Transaction.builder().put(key, registration(session).encode(), session).build();
+		Transaction put = Transaction.builder().put(key(session), registration(session).encode(), session).build();
 		Futures.send(() -> this.runtime.store().commit(put))
 			.whenComplete((result, failure) -> this.loop.later(RETRY_DELAY.toNanos(), this::keepRegistered));
 	}
 
-	private void probeAll() {
-		this.loop.later(ReachabilityStateMachine.INTERVAL.toNanos(), this::probeAll);
+	private String key(String session) {
+		// the id of a session need not be a valid part of a key
+		return Keys.child(this.prefix, UUID.nameUUIDFromBytes(session.getBytes(StandardCharsets.UTF_8)).toString());
+	}
+
+	/** Returns the session of this instance, if the others can know it. */
+	private @Nullable String registeredSession() {
 		MembershipStatus status = this.runtime.status();
 		String session = status.sessionId();
-		boolean known = status.valid() && session != null && this.bySession.containsKey(session);
+		return (status.valid() && session != null && this.bySession.containsKey(session)) ? session : null;
+	}
+
+	private void probeAll() {
+		this.loop.later(ReachabilityStateMachine.INTERVAL.toNanos(), this::probeAll);
+		this.server.lifelines.sendHeartbeats();
+		String session = registeredSession();
 		Map<String, RemotePeer> others = new HashMap<>();
 		this.peers.forEach((registration, peer) -> others.put(registration.session(), peer));
-		for (String due : this.reachability.tick(known ? session : null, others.keySet(), this.loop.now())) {
+		Set<String> watched = (session != null) ? this.crashDetector.choose(session, others) : Set.of();
+		// without keyed methods, only a lifeline needs a connection
+		Set<String> probed = this.settings.called().isEmpty() ? watched : others.keySet();
+		this.logged.retainAll(others.keySet());
+		for (String due : this.reachability.tick(session, probed, this.loop.now())) {
 			RemotePeer peer = Objects.requireNonNull(others.get(due));
 			this.threads.execute(() -> {
 				Exception failure = peer.probe();
@@ -140,11 +171,18 @@ public final class Network implements Owners {
 
 	private void probed(String session, RemotePeer peer, @Nullable Exception failure) {
 		this.reachability.probed(session, failure == null, this.runtime.isRelieved(), this.loop.now());
+		if (failure == null) {
+			this.crashDetector.answered(peer);
+		}
 		boolean unreachable = this.reachability.unreachable().contains(session);
-		if (unreachable == this.runtime.unreachablePeers().containsKey(session)) {
+		if (!(unreachable ? this.logged.add(session) : this.logged.remove(session))) {
 			return;
 		}
-		if (unreachable) {
+		if (unreachable && this.settings.called().isEmpty()) {
+			logger.info("This instance cannot reach {} ({}). So a crash of that one is noticed only when its "
+					+ "session expires", peer, String.valueOf(failure));
+		}
+		else if (unreachable) {
 			logger.warn("This instance cannot reach {} for calls ({}). If that one is running, let this host "
 					+ "connect to that port, or correct its 'sm.calls.address'", peer, String.valueOf(failure));
 		}
@@ -154,8 +192,32 @@ public final class Network implements Owners {
 		report();
 	}
 
+	private void crashed(RemotePeer peer) {
+		PeerRegistration victim = peer.registration;
+		logger.warn("The process of {} has ended without a handoff. Its shards move now", peer);
+		endSession(victim);
+		Transaction delete = Transaction.builder().delete(key(victim.session()) + CRASHED).build();
+		this.loop.later(CRASH_RETENTION.toNanos(), () -> Futures.send(() -> this.runtime.store().commit(delete)));
+	}
+
+	/**
+	 * Tells all instances of a crash, since not all watch the victim, and then ends its
+	 * session. Tries again for as long as the victim is registered.
+	 */
+	private void endSession(PeerRegistration victim) {
+		String own = registeredSession();
+		if (!this.peers.containsKey(victim) || own == null) {
+			return;
+		}
+		CoordinationStore store = this.runtime.store();
+		Transaction notice = Transaction.builder().put(key(victim.session()) + CRASHED, victim.encode(), own).build();
+		Futures.send(() -> store.commit(notice).thenCompose((stored) -> store.endSession(victim.session())))
+			.whenComplete((result, failure) -> this.loop.later(RETRY_DELAY.toNanos(), () -> endSession(victim)));
+	}
+
 	private void report() {
-		Set<String> sessions = this.reachability.unreachable();
+		// an application without keyed methods loses nothing but time after a crash
+		Set<String> sessions = this.settings.called().isEmpty() ? Set.of() : this.reachability.unreachable();
 		Map<String, String> unreachable = new TreeMap<>();
 		this.peers.keySet()
 			.stream()
@@ -167,9 +229,14 @@ public final class Network implements Owners {
 	private void changed(StoreCache cache) {
 		Map<PeerRegistration, RemotePeer> gone = new HashMap<>(this.peers);
 		Map<String, Peer> bySession = new HashMap<>();
+		Map<String, String> crashes = new HashMap<>();
 		for (Entry entry : cache.below(this.prefix)) {
 			PeerRegistration registration = PeerRegistration.decode(entry.value());
-			if (registration != null) {
+			if (registration != null && entry.key().endsWith(CRASHED)) {
+				crashes.put(registration.session(), registration.participant());
+				Optional.ofNullable(this.peers.get(registration)).ifPresent(RemotePeer::markCrashed);
+			}
+			else if (registration != null) {
 				gone.remove(registration);
 				bySession.put(registration.session(), peer(registration));
 			}
@@ -179,6 +246,7 @@ public final class Network implements Owners {
 			peer.closeIdle();
 			this.loop.later(LAST_ANSWERS.toNanos(), peer::closeAll);
 		});
+		this.settings.crashes().accept(crashes);
 		this.bySession = bySession;
 		this.fingerprints = this.peers.keySet().stream().map(PeerRegistration::fingerprint).collect(Collectors.toSet());
 	}
@@ -228,9 +296,12 @@ public final class Network implements Owners {
 	 * @param port {@code null} for the first free one from 7600
 	 * @param advertisedPort {@code null} for the port itself
 	 * @param timeout the longest time of a call
+	 * @param crashes takes the participants whose processes have ended lately, by their
+	 * sessions, and must not block
 	 */
 	public record Settings(String service, Set<String> called, @Nullable InetAddress bindAddress,
-			@Nullable Integer port, String advertisedHost, @Nullable Integer advertisedPort, Duration timeout) {
+			@Nullable Integer port, String advertisedHost, @Nullable Integer advertisedPort, Duration timeout,
+			Consumer<Map<String, String>> crashes) {
 	}
 
 }

@@ -2,6 +2,7 @@ package dev.sm.internal.call.network;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.util.Deque;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.BooleanSupplier;
 
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -39,7 +41,7 @@ final class RemotePeer implements Peer {
 	 */
 	private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-	private final PeerRegistration registration;
+	final PeerRegistration registration;
 
 	private final SSLSocketFactory tls;
 
@@ -51,6 +53,8 @@ final class RemotePeer implements Peer {
 	private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
 	private volatile @Nullable Failure failure;
+
+	private volatile boolean crashed;
 
 	RemotePeer(PeerRegistration registration, Identity identity, Duration replyTimeout) {
 		this.registration = registration;
@@ -92,7 +96,50 @@ final class RemotePeer implements Peer {
 		}
 	}
 
+	/**
+	 * Opens a {@linkplain Lifelines lifeline}, and blocks until the peer's process ends.
+	 * @param wanted is asked at each heartbeat whether to go on
+	 * @return {@code false} at once if the connection to the peer is not a direct one
+	 * @throws IOException if the lifeline has ended in another way, which proves nothing
+	 */
+	boolean awaitEnd(BooleanSupplier wanted) throws IOException {
+		PooledConnection connection = open();
+		try {
+			Reply.Outcome outcome = connection.exchange(Lifelines.request(connection.socket), Wire.CONNECT_TIMEOUT)
+				.outcome();
+			if (outcome == Reply.Outcome.REFUSED) {
+				return false;
+			}
+			int read = 0;
+			while (outcome == Reply.Outcome.RETURNED && read == 0 && wanted.getAsBoolean()) {
+				read = connection.socket.getInputStream().read();
+			}
+			if (read >= 0) {
+				throw new IOException("the lifeline was given up, or the peer has sent more than a heartbeat");
+			}
+			return true;
+		}
+		finally {
+			// Java 17 shuts down the input of a TLS socket that it collects, and that
+			// would look like the peer's FIN.
+			Reference.reachabilityFence(connection);
+			discard(connection.socket);
+		}
+	}
+
+	/**
+	 * Fails all calls to a peer whose process has ended. Otherwise they would wait for a
+	 * timeout if its address has gone with it, as that of a container does.
+	 */
+	void markCrashed() {
+		this.crashed = true;
+		closeAll();
+	}
+
 	private PooledConnection open() throws IOException {
+		if (this.crashed) {
+			throw new IOException("its process has ended");
+		}
 		Socket socket = SocketChannel.open().socket();
 		this.sockets.add(socket);
 		try {

@@ -86,6 +86,9 @@ public final class JobStateMachine {
 	/** The wall time since which the application is starting, or {@link Time#NONE}. */
 	private long startingSince = Time.NONE;
 
+	/** The sessions whose processes have ended lately, and with them their runs. */
+	private Set<String> crashed = Set.of();
+
 	private boolean stopping;
 
 	private long checkRunsAt = Time.NEVER;
@@ -391,6 +394,12 @@ public final class JobStateMachine {
 		}
 	}
 
+	/** Takes the sessions whose processes have ended lately. */
+	public void crashed(Set<String> sessions) {
+		this.crashed = sessions;
+		load();
+	}
+
 	/** Takes all keys below the root, as they are at a revision. */
 	public void stored(Iterable<Entry> entries, long revision) {
 		List<Entry> segments = new ArrayList<>();
@@ -464,7 +473,7 @@ public final class JobStateMachine {
 		for (ShardJob job : owned.jobs) {
 			Progress last = Objects.requireNonNullElseGet(this.log.get(job.key),
 					() -> Objects.requireNonNullElse(job.former, Progress.none(job.key)));
-			if (!job.isAdopted() && !job.awaitsFormer(last, this.time)) {
+			if (!job.isAdopted() && (this.crashed.contains(last.session()) || !job.awaitsFormer(last, this.time))) {
 				job.adopt(last, this.commands.request(job.key), this.handoffTime, this.time);
 			}
 		}

@@ -17,6 +17,7 @@ package dev.sm.internal.job.machine;
  * because a crash leaves no time to write
  * @param repeats how often it was cut off in all, counted likewise
  * @param participant who runs it, or empty
+ * @param session the session under which the run in progress began, or empty
  * @param started when the run in progress began
  * @param lease for how many milliseconds the run in progress may outlast its shard, or 0
  * @param error what the last failure was
@@ -28,12 +29,12 @@ package dev.sm.internal.job.machine;
  */
 public record Progress(JobKey key, long epoch, long sequence, long written, long schedule, long due, long next,
 		long abandoned, long paused, long request, int failures, int cutOffs, int repeats, String participant,
-		long started, long lease, long lastSuccess, long lastFailure, String error, boolean begun, boolean claimed,
-		boolean failing, boolean handedOver) {
+		String session, long started, long lease, long lastSuccess, long lastFailure, String error, boolean begun,
+		boolean claimed, boolean failing, boolean handedOver) {
 
 	/** Returns the progress of a job that has no history. */
 	static Progress none(JobKey key) {
-		return new Progress(key, 0, 0, Time.NONE, -1, Time.NEVER, Time.NEVER, Time.NONE, Time.NONE, 0, 0, 0, 0, "",
+		return new Progress(key, 0, 0, Time.NONE, -1, Time.NEVER, Time.NEVER, Time.NONE, Time.NONE, 0, 0, 0, 0, "", "",
 				Time.NONE, 0, Time.NONE, Time.NONE, "", false, false, false, false);
 	}
 
@@ -59,7 +60,8 @@ public record Progress(JobKey key, long epoch, long sequence, long written, long
 				Fields.ofTime(this.abandoned), Fields.ofTime(this.paused), Fields.ofNumber(this.request),
 				Fields.ofNumber(this.failures), Fields.ofTime(this.lastSuccess), Fields.ofTime(this.lastFailure),
 				Fields.ofText(this.error), Fields.ofNumber(this.cutOffs), Fields.ofNumber(this.repeats),
-				Fields.ofText(this.participant), Fields.ofTime(this.started), flags, Fields.ofNumber(this.lease));
+				Fields.ofText(this.participant), Fields.ofTime(this.started), flags, Fields.ofText(this.session),
+				Fields.ofNumber(this.lease));
 	}
 
 	/**
@@ -67,15 +69,15 @@ public record Progress(JobKey key, long epoch, long sequence, long written, long
 	 * @throws IllegalArgumentException if it is malformed
 	 */
 	static Progress decode(String line) {
-		String[] fields = Fields.split(line, 21);
+		String[] fields = Fields.split(line, 22);
 		String flags = fields[19];
 		return new Progress(new JobKey(Fields.text(fields[0]), Fields.text(fields[1])), Fields.number(fields[2]),
 				Fields.number(fields[3]), Fields.time(fields[4]), Fields.number(fields[5]), Fields.time(fields[6]),
 				Fields.time(fields[7]), Fields.time(fields[8]), Fields.time(fields[9]), Fields.number(fields[10]),
 				(int) Fields.number(fields[11]), (int) Fields.number(fields[15]), (int) Fields.number(fields[16]),
-				Fields.text(fields[17]), Fields.time(fields[18]), Fields.number(fields[20]), Fields.time(fields[12]),
-				Fields.time(fields[13]), Fields.text(fields[14]), flags.contains("b"), flags.contains("c"),
-				flags.contains("f"), flags.contains("h"));
+				Fields.text(fields[17]), Fields.text(fields[20]), Fields.time(fields[18]), Fields.number(fields[21]),
+				Fields.time(fields[12]), Fields.time(fields[13]), Fields.text(fields[14]), flags.contains("b"),
+				flags.contains("c"), flags.contains("f"), flags.contains("h"));
 	}
 
 }

@@ -7,6 +7,7 @@ import dev.sm.internal.concurrent.ExponentialBackoff;
 import dev.sm.internal.job.machine.Schedule.Cron;
 import dev.sm.internal.job.machine.Schedule.Off;
 import dev.sm.internal.job.machine.Schedule.Periodic;
+import dev.sm.internal.ownership.Tenure;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +18,17 @@ final class ShardJob {
 
 	static final String INVALID_SCHEDULE = "invalid shardSchedule";
 
+	private static final String CUT_OFF_TWICE = "cut off twice";
+
 	private static final String CUT_OFF = "cut off three times";
 
 	private static final int MAX_CUT_OFFS = 3;
+
+	/**
+	 * How long a job waits after its second and third cut-off in a row. The run may be
+	 * what ends its process, and would otherwise end all instances within seconds.
+	 */
+	private static final long CRASH_BACKOFF = Duration.ofMinutes(1).toNanos();
 
 	private static final long FIRST_BACKOFF = Duration.ofSeconds(1).toNanos();
 
@@ -163,13 +172,28 @@ final class ShardJob {
 		this.begun = last.begun();
 		this.failing = last.failing();
 		if (this.failures > 0 && last.started() == Time.NONE) {
-			this.retryAt = Math.min(time.toMonotonic(last.next()), time.now() + backoff());
-			this.triedRequest = (request != null) ? request.revision() : 0;
+			retryAt(Math.min(time.toMonotonic(last.next()), time.now() + backoff()), request);
+		}
+		if (this.cutOffs == MAX_CUT_OFFS - 1 && !last.handedOver()) {
+			recordFailure(CUT_OFF_TWICE, time);
+		}
+		// counted from the stored failure, so that the wait survives a handoff
+		if (this.failing && this.cutOffs < MAX_CUT_OFFS
+				&& (this.error.equals(CUT_OFF_TWICE) || this.error.equals(CUT_OFF))) {
+			retryAt(Math.min(time.toMonotonic(this.lastFailure), time.now()) + CRASH_BACKOFF, request);
 		}
 		long owned = time.toWall(this.owned.ownedAt);
 		if (!last.handedOver() || last.written() < owned - handoffTime.toMillis()) {
 			this.missedBefore = owned;
 		}
+	}
+
+	/**
+	 * Delays the next run. Only a request that comes after the given one does not wait.
+	 */
+	private void retryAt(long retryAt, @Nullable Command request) {
+		this.retryAt = retryAt;
+		this.triedRequest = (request != null) ? request.revision() : 0;
 	}
 
 	/** Brings the due time in line with schedule, pause and clock, between two runs. */
@@ -372,6 +396,7 @@ final class ShardJob {
 		}
 		recordFailure(CUT_OFF, time);
 		complete(turn, time.now(), time);
+		retryAt(time.now() + CRASH_BACKOFF, turn.request());
 		this.sequence++;
 		return true;
 	}
@@ -539,12 +564,16 @@ final class ShardJob {
 		else if (this.schedule instanceof Off) {
 			next = Time.NEVER;
 		}
+		else if (this.retryAt > time.now()) {
+			next = Math.max(next, time.toWall(this.retryAt));
+		}
 		Run run = this.run;
 		int underWay = (this.announced || (run != null && this.turn != null && !skips())) ? 1 : 0;
 		return new Progress(this.key, this.owned.shard.epoch(), this.sequence, time.wall(), this.fingerprint, due, next,
 				this.abandoned, this.paused, Math.max(this.request, (claimed != null) ? claimed.requestRevision() : 0),
 				(claimed != null) ? 0 : this.failures, this.cutOffs + (this.suspect ? 2 * underWay : underWay),
 				this.repeats + underWay, (run != null) ? this.owned.participant : "",
+				(run != null && this.owned.shard instanceof Tenure tenure) ? tenure.sessionId() : "",
 				(run != null) ? run.started : Time.NONE, (run != null) ? run.lease(time.now()) : 0, this.lastSuccess,
 				this.lastFailure, this.error, this.begun && !claimedDue, claimed != null, this.failing,
 				this.handedOver);

@@ -12,7 +12,7 @@ public interface HandoffListener {
 	 */
 	void handedOver(String service, long gap);
 
-	/** Called when a participant's session has expired while it had shards. */
+	/** Called when a participant's session has ended while it had shards. */
 	void lost(String service);
 
 }

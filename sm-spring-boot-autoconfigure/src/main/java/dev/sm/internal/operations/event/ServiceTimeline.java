@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.ToLongBiFunction;
 
 import dev.sm.event.ParticipantEvent;
 import dev.sm.event.SmEvent;
@@ -42,6 +43,11 @@ final class ServiceTimeline {
 
 	private final BiFunction<Kind, String, Activity> open;
 
+	private final ToLongBiFunction<String, Long> lastAlive;
+
+	/** The participants that the latest description shows to be lost. */
+	private final Set<String> lost = new HashSet<>();
+
 	private final Map<String, Activity> drains = new HashMap<>();
 
 	private final Map<String, Absence> absences = new TreeMap<>();
@@ -72,8 +78,10 @@ final class ServiceTimeline {
 
 	/**
 	 * @param open adds an entry of a kind, about a subject
+	 * @param lastAlive the last sign of life of a participant that was lost at a time
 	 */
-	ServiceTimeline(String service, BiFunction<Kind, String, Activity> open) {
+	ServiceTimeline(String service, BiFunction<Kind, String, Activity> open, ToLongBiFunction<String, Long> lastAlive) {
+		this.lastAlive = lastAlive;
 		this.service = service;
 		this.open = open;
 	}
@@ -89,15 +97,24 @@ final class ServiceTimeline {
 	long takeLongestGap(long now) {
 		long longest = this.longestGap;
 		for (Absence absence : this.absences.values()) {
-			longest = Math.max(longest, now - absence.since);
+			longest = Math.max(longest, gap(absence, now));
 		}
 		this.longestGap = 0;
 		return longest;
 	}
 
+	/**
+	 * A shard was not served from when its owner failed, though that showed only later.
+	 */
+	private long gap(Absence absence, long now) {
+		return now - ((absence.from != null && absence.ownerLost)
+				? this.lastAlive.applyAsLong(absence.from, absence.since) : absence.since);
+	}
+
 	/** Returns how long each shard that has changed owners had none. */
 	List<Long> observe(List<SmEvent> events, ServiceChanges changes, ServiceDescription description, long now) {
 		Map<String, Integer> before = this.shardCounts;
+		this.lost.clear();
 		for (SmEvent event : events) {
 			if (event instanceof ParticipantEvent change && before != null) {
 				participantChanged(change, before.getOrDefault(change.participant(), 0), changes, now);
@@ -119,8 +136,11 @@ final class ServiceTimeline {
 			ShardInfo shard = change.after();
 			String owner = shard.owner();
 			String previousOwner = change.previousOwner();
+			if (this.lost.contains(previousOwner)) {
+				this.absences.putIfAbsent(shard.id(), new Absence(previousOwner, true, now));
+			}
 			if (owner == null || !isServed(shard)) {
-				this.absences.computeIfAbsent(shard.id(), (id) -> new Absence(previousOwner, now)).update(shard);
+				this.absences.computeIfAbsent(shard.id(), (id) -> new Absence(previousOwner, false, now)).update(shard);
 			}
 			// What is served in the first description has not just moved.
 			else if (before != null) {
@@ -169,6 +189,7 @@ final class ServiceTimeline {
 					end(drain.describe(id + " stopped", handedOver(drain)), now);
 				}
 				else if (shards > 0) {
+					this.lost.add(id);
 					note(Kind.LOSS, id, id + " was lost", "Its session ended while it had " + shards(shards));
 				}
 				else {
@@ -208,7 +229,7 @@ final class ServiceTimeline {
 	private void served(ShardInfo shard, String owner, @Nullable String previousOwner, long now, List<Long> gaps) {
 		Absence absence = this.absences.remove(shard.id());
 		if (absence != null && absence.report != null) {
-			absence.report.add(new Move(now, shard.id(), "", owner, now - absence.since, absence.reason));
+			absence.report.add(new Move(now, shard.id(), "", owner, gap(absence, now), absence.reason));
 			endIfComplete(absence.report, absence.reason, now);
 		}
 		String from = (absence != null) ? absence.from : previousOwner;
@@ -219,7 +240,7 @@ final class ServiceTimeline {
 			}
 			return;
 		}
-		long gap = (from != null && absence != null) ? now - absence.since : 0;
+		long gap = (from != null && absence != null) ? gap(absence, now) : 0;
 		if (from != null) {
 			this.handoffs++;
 			this.longestGap = Math.max(this.longestGap, gap);
@@ -343,6 +364,8 @@ final class ServiceTimeline {
 
 		private final @Nullable String from;
 
+		private final boolean ownerLost;
+
 		private final long since;
 
 		private String reason = "";
@@ -352,8 +375,9 @@ final class ServiceTimeline {
 		/** Its "not served" entry, once the grace is over. */
 		private @Nullable Activity report;
 
-		private Absence(@Nullable String from, long since) {
+		private Absence(@Nullable String from, boolean ownerLost, long since) {
 			this.from = from;
+			this.ownerLost = ownerLost;
 			this.since = since;
 		}
 

@@ -1,5 +1,6 @@
 package dev.sm.internal.operations.event;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -40,13 +41,43 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 	/** The outages and migrations in progress. */
 	private final Map<List<?>, Activity> running = new HashMap<>();
 
+	/** The processes that have ended lately, by their sessions. */
+	private final Map<String, Crash> crashes = new HashMap<>();
+
+	private final long sessionTtl;
+
 	private long count;
 
 	/**
 	 * @param clock supplies the time in milliseconds since 1970
 	 */
-	public Timeline(LongSupplier clock) {
+	public Timeline(LongSupplier clock, Duration sessionTtl) {
 		this.clock = clock;
+		this.sessionTtl = sessionTtl.toMillis();
+	}
+
+	/**
+	 * Takes the participants whose processes have ended lately.
+	 * @param delay how long it takes to notice such an end
+	 */
+	public synchronized void crashed(Map<String, String> bySession, Duration delay) {
+		long endedAt = this.clock.getAsLong() - delay.toMillis();
+		this.crashes.keySet().retainAll(bySession.keySet());
+		bySession.forEach((session, id) -> this.crashes.putIfAbsent(session, new Crash(id, endedAt)));
+	}
+
+	/**
+	 * Returns the last sign of life of a participant whose session was lost at a time:
+	 * the end of its process if that was noticed, and else its last renewal.
+	 */
+	private long lastAlive(String participant, long lostAt) {
+		long lastAlive = lostAt - this.sessionTtl;
+		for (Crash crash : this.crashes.values()) {
+			if (crash.participant().equals(participant)) {
+				lastAlive = Math.max(lastAlive, Math.min(crash.endedAt(), lostAt));
+			}
+		}
+		return lastAlive;
 	}
 
 	@Override
@@ -66,7 +97,7 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 	synchronized List<Long> observe(List<SmEvent> events, ServiceChanges changes, ServiceDescription description) {
 		return this.services
 			.computeIfAbsent(description.service(),
-					(name) -> new ServiceTimeline(name, (kind, subject) -> open(kind, name, subject)))
+					(name) -> new ServiceTimeline(name, (kind, subject) -> open(kind, name, subject), this::lastAlive))
 			.observe(events, changes, description, this.clock.getAsLong());
 	}
 
@@ -194,6 +225,9 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 	 */
 	public record Handoffs(long count, long longestGap) {
 
+	}
+
+	private record Crash(String participant, long endedAt) {
 	}
 
 }

@@ -142,6 +142,11 @@ final class OwnedShard implements CountedShard, Tenure {
 		return this.fencedService;
 	}
 
+	@Override
+	public String sessionId() {
+		return (this.session != null) ? this.session.id() : "";
+	}
+
 	boolean owned() {
 		return this.owned;
 	}

@@ -105,7 +105,7 @@ final class ServiceDriver implements MembershipListener {
 	private volatile boolean growing;
 
 	ServiceDriver(CoordinationStore store, OwnershipSettings settings, ServiceSettings service,
-			@Nullable ShardCallback callback, Executor executor, EventLoop loop, Consumer<String> exit,
+			@Nullable ShardCallback callback, Offer offer, Executor executor, EventLoop loop, Consumer<String> exit,
 			Runnable changed, SessionWitness witness) {
 		this.witness = witness;
 		this.settings = settings;
@@ -114,8 +114,8 @@ final class ServiceDriver implements MembershipListener {
 		this.exit = exit;
 		this.changed = changed;
 		ShardCallback handler = (callback != null) ? callback : ShardCallback.NONE;
-		this.machine = new OwnershipStateMachine(settings, service, callback != null, handler.prepares(),
-				handler.offered(), loop::now);
+		this.machine = new OwnershipStateMachine(settings, service, callback != null, handler.prepares(), offer,
+				loop::now);
 		this.storeActions = new StoreActions(store, this::post, this::refused);
 		this.handlerActions = new HandlerActions(settings.participantId(), service, handler, executor, loop::now,
 				this::post);

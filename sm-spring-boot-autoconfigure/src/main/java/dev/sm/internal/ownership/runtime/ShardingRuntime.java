@@ -31,6 +31,7 @@ import dev.sm.internal.coordination.session.DuplicateParticipantException;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.coordination.session.SessionDriver;
 import dev.sm.internal.ownership.ForeignServiceException;
+import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
@@ -102,6 +103,8 @@ public final class ShardingRuntime implements AutoCloseable {
 	private volatile Stage stage = Stage.NEW;
 
 	private volatile long readyAt;
+
+	private volatile boolean starting;
 
 	private boolean closed;
 
@@ -205,10 +208,22 @@ public final class ShardingRuntime implements AutoCloseable {
 		return !mayOwn(service) && manager(service).known().map((known) -> known.participants().isEmpty()).orElse(true);
 	}
 
-	/** Asks the callbacks again what they offer. */
-	public synchronized void renewOffers() {
-		this.running.forEach(
-				(service, driver) -> driver.offer(this.callbacks.getOrDefault(service, ShardCallback.NONE).offered()));
+	/**
+	 * Sets whether the application is still starting. Until that ends, this instance gets
+	 * shards only while no ready one can take them.
+	 */
+	public synchronized void starting(boolean starting) {
+		this.starting = starting;
+		this.running.forEach((service, driver) -> driver.offer(offer(service)));
+	}
+
+	public boolean isStarting() {
+		return this.starting;
+	}
+
+	private Offer offer(String service) {
+		Offer offer = this.callbacks.getOrDefault(service, ShardCallback.NONE).offered();
+		return new Offer(offer.shards(), offer.lastResort(), this.starting);
 	}
 
 	private @Nullable Collection<ShardSpec> shards(String service) throws Exception {
@@ -292,8 +307,8 @@ public final class ShardingRuntime implements AutoCloseable {
 
 	private ServiceDriver driver(String service) {
 		return new ServiceDriver(this.store, this.settings.withAddress(this.address),
-				Objects.requireNonNull(this.services.get(service)), this.callbacks.get(service), this.handlerExecutor,
-				this.loop, this::exit, this::changed, this.witness);
+				Objects.requireNonNull(this.services.get(service)), this.callbacks.get(service), offer(service),
+				this.handlerExecutor, this.loop, this::exit, this::changed, this.witness);
 	}
 
 	/** Replaces a driver that only observes a service by one that participates. */

@@ -25,6 +25,9 @@ import static dev.sm.internal.job.machine.JobSimulation.WINDOW;
  */
 final class JobHistory {
 
+	/** How long a job waits after a second crash in a row. */
+	static final long CRASH_BACKOFF = 60 * SECOND;
+
 	private final JobSimulation world;
 
 	private final Job job;
@@ -77,6 +80,12 @@ final class JobHistory {
 
 	/** How many instances the current run has ended. */
 	private int deaths;
+
+	/** When it last began to end one. */
+	private long lastDeathAt;
+
+	/** Until when the job may wait because it was cut off twice. */
+	private long backOffUntil;
 
 	/** The due time of that run. */
 	private Instant fatalDue;
@@ -132,6 +141,10 @@ final class JobHistory {
 		this.lease = lease;
 		this.changedAt = now();
 		this.firstEpoch = Math.min(this.firstEpoch, lease.epoch());
+		// with other clocks than the last owner's, the wait may begin anew
+		if (this.losses >= 2 || (this.backOffUntil > 0 && this.world.clocks != Clocks.RIGHT)) {
+			this.backOffUntil = now() + WINDOW + CRASH_BACKOFF;
+		}
 		boolean missed = skips() && (now() - this.releasedAt > SECOND || this.world.clocks != Clocks.RIGHT);
 		if (missed || this.world.clocks == Clocks.WRONG) {
 			unsettle();
@@ -203,6 +216,9 @@ final class JobHistory {
 			}
 			this.fatalDue = run.due();
 			check(++this.deaths <= 3, "J2", "ends more than three instances");
+			check(this.deaths < 3 || now() - this.lastDeathAt >= CRASH_BACKOFF - MILLI, "J2",
+					"ends three instances within a minute");
+			this.lastDeathAt = now();
 		}
 		return this.fatal;
 	}
@@ -211,7 +227,12 @@ final class JobHistory {
 		check(this.losses >= 2, "J2", "is given up although it was not cut off");
 		this.fatal = false;
 		this.wanted = 0;
+		this.backOffUntil = now() + CRASH_BACKOFF;
 		unsettle();
+	}
+
+	boolean mayBackOff() {
+		return now() < this.backOffUntil;
 	}
 
 	boolean isLeftBehind() {
@@ -354,7 +375,10 @@ final class JobHistory {
 			return;
 		}
 		this.losses = (this.succeeded && now() - this.endedAt >= WINDOW) ? 0 : this.losses;
-		if (mayAwaitFormerOwner()) {
+		if (mayAwaitFormerOwner() && this.losses >= 2) {
+			this.backOffUntil = now() + WINDOW + CRASH_BACKOFF;
+		}
+		if (mayAwaitFormerOwner() || now() < this.backOffUntil + WINDOW) {
 			return;
 		}
 		if (!this.settled) {

@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
@@ -64,6 +66,8 @@ final class JobSimulation {
 	private final List<SimulatedInstance> instances = new ArrayList<>();
 
 	private final Map<Job, Schedule> deployed = new LinkedHashMap<>();
+
+	private final Set<String> crashed = new HashSet<>();
 
 	private long epoch;
 
@@ -134,6 +138,9 @@ final class JobSimulation {
 			start();
 		}
 		advance(Math.max(14 * this.unit, 4 * TTL) + 2 * TTL);
+		if (histories().stream().anyMatch(JobHistory::mayBackOff)) {
+			advance(JobHistory.CRASH_BACKOFF);
+		}
 		if (histories().stream().anyMatch(JobHistory::isLeftBehind)) {
 			advance(Run.GRACE.toNanos() + Run.LEASE_MARGIN + 3 * TTL);
 		}
@@ -245,6 +252,13 @@ final class JobSimulation {
 
 	void gone(SimulatedInstance instance) {
 		this.instances.remove(instance);
+	}
+
+	/** Tells all instances that the process of one has ended. */
+	void noticeCrash(SimulatedInstance victim) {
+		this.time.note("world", "notices the crash of " + victim.name);
+		this.crashed.add(victim.name);
+		this.instances.forEach((each) -> each.crashed(Set.copyOf(this.crashed)));
 	}
 
 	private void command(Command.Kind kind, String shard) {
@@ -373,6 +387,9 @@ final class JobSimulation {
 
 		/** A new owner does not wait for a former owner's long run. */
 		LEASES_IGNORED,
+
+		/** An instance that only has trouble is reported as crashed. */
+		OUTAGE_TAKEN_FOR_CRASH,
 
 		/** An instance misses commands. */
 		NO_COMMANDS

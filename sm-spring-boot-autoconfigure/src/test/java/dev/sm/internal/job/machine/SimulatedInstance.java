@@ -9,6 +9,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 
 import dev.sm.coordination.CommitResult;
@@ -18,6 +20,7 @@ import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.job.machine.JobSimulation.Clocks;
 import dev.sm.internal.job.machine.JobSimulation.Fault;
+import dev.sm.internal.ownership.Tenure;
 import dev.sm.internal.simulation.Timeline;
 import dev.sm.shard.Shard;
 
@@ -235,6 +238,9 @@ final class SimulatedInstance implements JobActions {
 			return;
 		}
 		suffer(trouble);
+		if (this.world.fault == Fault.OUTAGE_TAKEN_FOR_CRASH) {
+			this.world.noticeCrash(this);
+		}
 		if (duration > TTL / 2) {
 			this.time.after(TTL / 2, this::loseSession);
 		}
@@ -274,7 +280,14 @@ final class SimulatedInstance implements JobActions {
 			this.runs.clear();
 			loseSession();
 			this.world.gone(this);
+			if (this.time.chance(0.6)) {
+				this.world.noticeCrash(this);
+			}
 		}
+	}
+
+	void crashed(Set<String> sessions) {
+		later(this.time.between(0, SECOND), () -> this.machine.crashed(sessions));
 	}
 
 	/** A shutdown, which waits for runs as long as it may. */
@@ -449,7 +462,7 @@ final class SimulatedInstance implements JobActions {
 	}
 
 	/** A shard of this instance at one epoch. */
-	final class Lease implements Shard {
+	final class Lease implements Shard, Tenure {
 
 		Map<Job, Schedule> schedules = SimulatedInstance.this.schedules;
 
@@ -512,6 +525,16 @@ final class SimulatedInstance implements JobActions {
 			histories().forEach((history) -> history.released(planned));
 			SimulatedInstance.this.world.released(this, delay);
 			exitIfDone();
+		}
+
+		@Override
+		public CompletionStage<?> acceptance() {
+			return CompletableFuture.completedFuture(true);
+		}
+
+		@Override
+		public String sessionId() {
+			return SimulatedInstance.this.name;
 		}
 
 		@Override

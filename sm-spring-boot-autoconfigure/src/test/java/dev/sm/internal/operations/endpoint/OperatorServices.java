@@ -1,5 +1,6 @@
 package dev.sm.internal.operations.endpoint;
 
+import java.time.Duration;
 import java.util.Map;
 
 import dev.sm.cache.PoolMigrations;
@@ -27,7 +28,7 @@ final class OperatorServices {
 	static OperatorService ofShards(Map<String, ShardManager> managers, OperatorLog log) {
 		return new OperatorService(managers, () -> new MembershipStatus(true, null, null),
 				() -> new DefaultShardRouter(managers.get("orders"), Map.of("orders", 1, "large", 0)),
-				new Timeline(System::currentTimeMillis), null, null, null, null, log, null);
+				new Timeline(System::currentTimeMillis, Duration.ZERO), null, null, null, null, log, null);
 	}
 
 	static OperatorService ofPools(ShardedTemplates templates, PoolMigrations migrations) {

@@ -1,5 +1,6 @@
 package dev.sm.internal.operations.event;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,7 +28,7 @@ class TimelineTests {
 
 	private long now = 1_000_000;
 
-	private final Timeline timeline = new Timeline(() -> this.now);
+	private final Timeline timeline = new Timeline(() -> this.now, Duration.ofSeconds(10));
 
 	private final Map<String, ServiceChanges> changes = new TreeMap<>();
 
@@ -98,16 +99,25 @@ class TimelineTests {
 	}
 
 	@Test
-	void lostParticipantIsReportedWithTheTimeWithoutOwner() {
+	void gapOfALostParticipantCountsFromItsLastRenewal() {
+		this.states.remove("p2");
+		own(0, SHARDS / 2, "p1", ShardState.HELD, "participant 'p2' is gone");
+		observe();
+		assertThat(this.timeline.handoffs().longestGap()).isEqualTo(10_000);
+	}
+
+	@Test
+	void crashedParticipantIsReportedWithTheTimeSinceItsProcessEnded() {
+		this.timeline.crashed(Map.of("session", "p2"), Duration.ofMillis(300));
 		this.states.remove("p2");
 		own(0, SHARDS / 2, null, ShardState.UNPLACED, "");
 		observe();
 		own(0, SHARDS / 2, "p1", ShardState.HELD, "participant 'p2' is gone");
 		observeAfter(900);
 		assertThat(settled()).extracting(TimelineEntry::title, TimelineEntry::text, TimelineEntry::level)
-			.containsExactly(tuple("6 shards of s moved", "To p1 in 0.9 s: participant 'p2' is gone", Level.INFO),
+			.containsExactly(tuple("6 shards of s moved", "To p1 in 1.2 s: participant 'p2' is gone", Level.INFO),
 					tuple("p2 was lost", "Its session ended while it had 6 shards of s", Level.WARN));
-		assertThat(this.timeline.handoffs().longestGap()).isEqualTo(900);
+		assertThat(this.timeline.handoffs().longestGap()).isEqualTo(1200);
 	}
 
 	@Test

@@ -96,8 +96,22 @@ final class Mayhem {
 		SimulatedInstance victim = this.time.oneOf(this.world.instances());
 		this.time.note("fate", "crashes " + victim.name());
 		victim.crash();
+		if (this.time.chance(0.6)) {
+			notice(victim);
+		}
 		if (this.time.chance(0.7)) {
 			this.time.after(this.time.between(0, 3_000_000_000L), () -> startUnlessThere(victim.id()));
+		}
+	}
+
+	/** Each other instance may end the session of a victim, at once or much later. */
+	private void notice(SimulatedInstance victim) {
+		for (SimulatedInstance watcher : this.world.instances()) {
+			long delay = this.time.between(0, this.time.chance(0.8) ? 300_000_000L : 5_000_000_000L);
+			victim.sessionId().ifPresent((session) -> this.time.after(delay, () -> watcher.run(() -> {
+				this.time.note(watcher.name(), "ends the session of " + victim.name());
+				watcher.endSession(session);
+			})));
 		}
 	}
 
@@ -108,6 +122,9 @@ final class Mayhem {
 		SimulatedInstance victim = this.time.oneOf(this.world.instances());
 		this.time.note("fate", "pauses " + victim.name());
 		victim.pause();
+		if (this.world.machines().takesPauseForCrash()) {
+			notice(victim);
+		}
 		this.time.after(this.time.between(10_000_000L, 4_500_000_000L), () -> {
 			this.time.note("fate", "resumes " + victim.name());
 			victim.resume();

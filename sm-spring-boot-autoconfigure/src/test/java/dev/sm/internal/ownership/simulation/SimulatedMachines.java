@@ -39,6 +39,11 @@ public interface SimulatedMachines {
 		return new OwnershipStateMachine(settings, service, true, true, Offer.NONE, clock);
 	}
 
+	/** Whether instances end the session of one that is only paused. */
+	default boolean takesPauseForCrash() {
+		return false;
+	}
+
 	/**
 	 * From when a renewal counts, by the instance's clock.
 	 * @param sent when it was sent

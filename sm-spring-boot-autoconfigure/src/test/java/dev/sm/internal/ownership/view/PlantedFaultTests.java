@@ -3,6 +3,10 @@ package dev.sm.internal.ownership.view;
 import java.util.Arrays;
 import java.util.stream.LongStream;
 
+import dev.sm.internal.ownership.simulation.MutatedCode;
+import dev.sm.internal.ownership.simulation.Mutation;
+import dev.sm.internal.ownership.simulation.OwnershipSimulation;
+import dev.sm.internal.ownership.simulation.SimulatedMachines;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -10,11 +14,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import dev.sm.internal.ownership.simulation.MutatedCode;
-import dev.sm.internal.ownership.simulation.Mutation;
-import dev.sm.internal.ownership.simulation.OwnershipSimulation;
-import dev.sm.internal.ownership.simulation.SimulatedMachines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -103,6 +102,13 @@ class PlantedFaultTests {
 				search(884, "O1", "counted-from-response"));
 	}
 
+	/** This fault is the watcher's, which needs proof that a process has ended. */
+	@Test
+	void sessionsThatAreEndedWithoutProofAreCaught() {
+		Mutation.activate();
+		logger.info("Seed {} shows a pause that is taken for a crash", search(1, "O1", "without-proof"));
+	}
+
 	private static long search(long first, String guarantees, String world) {
 		return LongStream.range(first, first + MAX_SEEDS)
 			.filter((seed) -> String.valueOf(OwnershipSimulation.run(seed, machines(world)).violation())
@@ -124,6 +130,11 @@ class PlantedFaultTests {
 			@Override
 			public boolean smallDocuments(long seed) {
 				return world.equals("chunked") || SimulatedMachines.super.smallDocuments(seed);
+			}
+
+			@Override
+			public boolean takesPauseForCrash() {
+				return world.equals("without-proof");
 			}
 
 			@Override

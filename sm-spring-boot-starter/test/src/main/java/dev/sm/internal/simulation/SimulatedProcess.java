@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -12,6 +13,7 @@ import java.util.function.Supplier;
 import dev.sm.internal.coordination.session.SessionAction;
 import dev.sm.internal.coordination.session.SessionEvent;
 import dev.sm.internal.coordination.session.SessionStateMachine;
+import dev.sm.internal.coordination.session.SessionValidity;
 import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
 import dev.sm.internal.ownership.view.ServiceEvent;
 
@@ -84,6 +86,21 @@ public abstract class SimulatedProcess {
 
 	public String name() {
 		return this.name;
+	}
+
+	/** Its last session, which outlives a crash in the store, if it has one. */
+	public Optional<String> sessionId() {
+		return this.session.session().map(SessionValidity::id);
+	}
+
+	/** Asks the store to end a session, and does not try again. */
+	public final void endSession(String id) {
+		request(() -> {
+			this.site.store().close(id);
+			return true;
+		}, (done) -> {
+		}, (reason) -> {
+		});
 	}
 
 	public boolean running() {
@@ -233,12 +250,7 @@ public abstract class SimulatedProcess {
 					(reason) -> deliver(new SessionEvent.RenewFailed(renew.sessionId(), reason)));
 		}
 		else if (action instanceof SessionAction.Close close) {
-			request(() -> {
-				this.site.store().close(close.sessionId());
-				return true;
-			}, (done) -> {
-			}, (reason) -> {
-			});
+			endSession(close.sessionId());
 		}
 		else if (action instanceof SessionAction.Began began) {
 			long wall = WALL_MILLIS + skewMillis() + this.site.time().now() / 1_000_000;

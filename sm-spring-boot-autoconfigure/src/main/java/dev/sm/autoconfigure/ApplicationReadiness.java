@@ -1,0 +1,75 @@
+package dev.sm.autoconfigure;
+
+import java.time.Duration;
+
+import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.job.JobRuntime;
+import dev.sm.internal.message.MessageRuntime;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+
+/**
+ * Tells shards, calls, listeners and jobs when the application has started: the first
+ * time that Boot reports it ready, which is after its runners. Work that came earlier
+ * could miss what a runner loads.
+ */
+final class ApplicationReadiness implements ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
+
+	private static final Logger logger = LoggerFactory.getLogger(ApplicationReadiness.class);
+
+	private static final Duration WARN_AFTER = Duration.ofMinutes(1);
+
+	private final ShardingRuntime runtime;
+
+	private final JobRuntime jobs;
+
+	private final MessageRuntime messages;
+
+	private final Ticker ticker;
+
+	ApplicationReadiness(ShardingRuntime runtime, JobRuntime jobs, MessageRuntime messages, Ticker ticker) {
+		this.runtime = runtime;
+		this.jobs = jobs;
+		this.messages = messages;
+		this.ticker = ticker;
+	}
+
+	/**
+	 * Holds work back until the application is ready. Call it once the jobs are known.
+	 */
+	void await(ApplicationContext context) {
+		// only a SpringApplication, which registers this bean, reports that it is ready
+		if (context.containsLocalBean("springApplicationArguments")) {
+			starting(true);
+			this.ticker.later(WARN_AFTER.toNanos(), this::warnIfStarting);
+		}
+	}
+
+	/** A runner that never returns would otherwise stop all listeners in silence. */
+	private void warnIfStarting() {
+		if (this.runtime.isStarting() && !(this.jobs.methods().isEmpty() && this.messages.names().isEmpty())) {
+			logger.warn("The application is not ready after a minute, so its jobs and listeners have not begun. "
+					+ "If an ApplicationRunner or CommandLineRunner never returns, move its work to a thread");
+		}
+	}
+
+	@Override
+	public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
+		if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+			starting(false);
+		}
+	}
+
+	private void starting(boolean starting) {
+		this.jobs.starting(starting);
+		this.messages.starting(starting);
+		this.runtime.starting(starting);
+	}
+
+}
