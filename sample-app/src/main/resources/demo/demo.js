@@ -1,14 +1,14 @@
-// The demo's panel in the console: the instances, with buttons to stop, crash and start them.
+// The demo's panel in the console: the instances, with buttons to stop, unplug and start them.
 import { h, byId, put, say } from './dom.js';
 import { model, chosen, color } from './model.js';
 
 const ACTIONS = {
   Start: { method: 'PUT', path: '', from: ['STOPPED', 'EXPIRED'] },
   Stop: { method: 'DELETE', path: '', from: ['RUNNING'] },
-  Crash: { method: 'PUT', path: '/crash', from: ['RUNNING'] },
+  Unplug: { method: 'PUT', path: '/unplug', from: ['RUNNING'] },
 };
 
-const NOTES = { CRASHED: 'crashed, not noticed yet', EXPIRED: 'crashed, session expired' };
+const NOTES = { UNPLUGGED: 'unplugged, not noticed yet', EXPIRED: 'unplugged, session expired' };
 
 const list = h('ul', { onclick: press });
 
@@ -29,7 +29,7 @@ async function show() {
   put(list, instance(model.session?.participant ?? 'instance-1', states, states ? 'serves this page, so it stays' : 'no response'),
     Object.keys(peers).map((id) => {
       const state = states?.[id];
-      const actions = peers[id] === 'RUNNING' || peers[id] === 'STOPPING' ? ['Stop', 'Crash'] : ['Start'];
+      const actions = peers[id] === 'RUNNING' || peers[id] === 'STOPPING' ? ['Stop', 'Unplug'] : ['Start'];
       return instance(id, state === 'RUNNING', NOTES[state] ?? state?.toLowerCase() ?? 'no response', actions.map((action) => button(action, id, state)));
     }));
 }
@@ -52,9 +52,9 @@ async function follow() {
 }
 
 byId('verdict').before(h('section', { id: 'demo', class: 'card wide', 'aria-label': 'Demo' },
-  h('div', {}, h('h2', {}, 'Stop or crash an instance, and watch the takeover'), h('p', { class: 'soft' }, 'A demo: three Spring contexts in one JVM.')), list,
-  h('p', { class: 'soft' }, h('b', {}, 'Stop'), ' hands the shards over first. ', h('b', {}, 'Crash'), ' does not, and nobody notices until the session expires, after up to ten seconds. ',
-    'Meanwhile its shards still look served here, but their requests and jobs wait, which "Longest gap" leaves out. ',
+  h('div', {}, h('h2', {}, 'Stop or unplug an instance, and watch the takeover'), h('p', { class: 'soft' }, 'A demo: three Spring contexts in one JVM.')), list,
+  h('p', { class: 'soft' }, h('b', {}, 'Stop'), ' hands the shards over first. ', h('b', {}, 'Unplug'), ' simulates the worst case, a lost host: requests and jobs wait until its session expires, for up to ten seconds. ',
+    'A process that is only killed is replaced within about a second, as the tutorial shows. ',
     'A request that was running fails, and may or may not have counted. ',
     'No confirmed count is lost, because the cache nodes have it.')));
 // the shards must be in sight of the buttons

@@ -61,7 +61,7 @@ class DemoTests {
 	}
 
 	@Test
-	void aVisitorStopsCrashesAndStartsInstances(CapturedOutput log) throws IOException {
+	void aVisitorStopsUnplugsAndStartsInstances(CapturedOutput log) throws IOException {
 		List<URI> addresses;
 		try (ConfigurableApplicationContext first = SpringApplication.run(SampleApplication.class,
 				"--spring.profiles.active=demo", "--server.port=0", "--sm.coordination.prefix=/demo")) {
@@ -88,10 +88,10 @@ class DemoTests {
 				.findFirst()
 				.orElseThrow();
 			client.add(name, 3);
-			press("Crash instance-2");
+			press("Unplug instance-2");
 			await(() -> assertThat(texts("[data-instance=instance-2] p")).singleElement()
 				.asString()
-				.startsWith("crashed"));
+				.startsWith("unplugged"));
 			// its shards' runs are due, while the other shards go on succeeding
 			await(() -> assertThat(texts("#job-list td:nth-child(5)")).contains("due"));
 			awaitOwners("instance-1", "instance-3");
@@ -99,6 +99,7 @@ class DemoTests {
 			await(() -> assertThat(texts("#timeline button"))
 				.containsOnlyOnce("instance-2 joined", "instance-2 was lost")
 				.doesNotContain("instance-2 stopped"));
+			await(() -> assertThat(texts("#verdict dd")).anyMatch((text) -> text.matches("1\\d(\\.\\d)? s.*")));
 			picture("demo");
 
 			press("Stop instance-3");
@@ -158,7 +159,7 @@ class DemoTests {
 	private void picture(String name) throws IOException {
 		String directory = System.getProperty("console.pictures");
 		if (directory != null) {
-			await(() -> assertThat(texts("#demo li p")).contains("crashed, session expired"));
+			await(() -> assertThat(texts("#demo li p")).contains("unplugged, session expired"));
 			await(() -> assertThat(texts("#timeline .now")).isEmpty());
 			await(() -> assertThat(this.browser.executeScript("return document.getAnimations().length")).isEqualTo(0L));
 			Files.write(Path.of(directory, name + ".png"), this.browser.getScreenshotAs(OutputType.BYTES));

@@ -75,10 +75,10 @@ class DemoController {
 		this.peers.stop(known(id));
 	}
 
-	@PutMapping("/peers/{id}/crash")
+	@PutMapping("/peers/{id}/unplug")
 	@ResponseStatus(HttpStatus.ACCEPTED)
-	void crash(@PathVariable String id) {
-		this.peers.crash(known(id));
+	void unplug(@PathVariable String id) {
+		this.peers.unplug(known(id));
 	}
 
 	private String known(String id) {

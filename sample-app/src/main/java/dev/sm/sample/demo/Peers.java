@@ -28,7 +28,7 @@ import org.springframework.stereotype.Component;
 
 /**
  * The second and the third instance, each an application context on a free port. The
- * first instance starts, stops and crashes them. Thread-safe.
+ * first instance starts, stops and unplugs them. Thread-safe.
  */
 @Component
 @Profile(Peers.FIRST_INSTANCE)
@@ -83,7 +83,7 @@ class Peers {
 	}
 
 	synchronized Map<String, State> states() {
-		this.states.replaceAll((id, state) -> (state == State.CRASHED && !hasSession(id)) ? State.EXPIRED : state);
+		this.states.replaceAll((id, state) -> (state == State.UNPLUGGED && !hasSession(id)) ? State.EXPIRED : state);
 		return new TreeMap<>(this.states);
 	}
 
@@ -104,9 +104,9 @@ class Peers {
 		return change(id, State.RUNNING, State.STOPPING, () -> close(id));
 	}
 
-	synchronized void crash(String id) {
-		if (!this.worker.isShutdown() && this.states.replace(id, State.RUNNING, State.CRASHED)) {
-			this.worker.execute(() -> kill(this.contexts.remove(id)));
+	synchronized void unplug(String id) {
+		if (!this.worker.isShutdown() && this.states.replace(id, State.RUNNING, State.UNPLUGGED)) {
+			this.worker.execute(() -> disconnect(this.contexts.remove(id)));
 		}
 	}
 
@@ -152,15 +152,15 @@ class Peers {
 	}
 
 	/**
-	 * Ends an instance as {@code kill -9} would, as far as the others can tell. Without
-	 * its store it can neither hand off a shard nor end its session, and without time for
-	 * a shutdown it stops serving at once.
+	 * Ends an instance as the loss of its host would, as far as the others can tell.
+	 * Without its store it can neither hand off a shard nor end its session, and without
+	 * time for a shutdown it stops serving at once.
 	 */
-	private static void kill(ConfigurableApplicationContext context) {
+	private static void disconnect(ConfigurableApplicationContext context) {
 		context.getEnvironment()
 			.getPropertySources()
 			.addFirst(
-					new MapPropertySource("demo-crash", Map.of("spring.lifecycle.timeout-per-shutdown-phase", "1ms")));
+					new MapPropertySource("demo-unplug", Map.of("spring.lifecycle.timeout-per-shutdown-phase", "1ms")));
 		context.getBean(CoordinationStore.class).close();
 		context.close();
 	}
@@ -170,9 +170,9 @@ class Peers {
 		STARTING, RUNNING, STOPPING, STOPPED,
 
 		/** Its session still holds its shards and its id, so it cannot start yet. */
-		CRASHED,
+		UNPLUGGED,
 
-		/** It has crashed, and its session has expired since. */
+		/** It was unplugged, and its session has expired since. */
 		EXPIRED
 
 	}
