@@ -84,8 +84,8 @@ final class JobHistory {
 	/** When it last began to end one. */
 	private long lastDeathAt;
 
-	/** Until when the job may wait because it was cut off twice. */
-	private long backOffUntil;
+	/** Whether the store may show it as cut off twice, so that a new owner waits. */
+	private boolean backsOff;
 
 	/** The due time of that run. */
 	private Instant fatalDue;
@@ -141,10 +141,7 @@ final class JobHistory {
 		this.lease = lease;
 		this.changedAt = now();
 		this.firstEpoch = Math.min(this.firstEpoch, lease.epoch());
-		// with other clocks than the last owner's, the wait may begin anew
-		if (this.losses >= 2 || (this.backOffUntil > 0 && this.world.clocks != Clocks.RIGHT)) {
-			this.backOffUntil = now() + WINDOW + CRASH_BACKOFF;
-		}
+		this.backsOff |= this.losses >= 2;
 		boolean missed = skips() && (now() - this.releasedAt > SECOND || this.world.clocks != Clocks.RIGHT);
 		if (missed || this.world.clocks == Clocks.WRONG) {
 			unsettle();
@@ -227,12 +224,12 @@ final class JobHistory {
 		check(this.losses >= 2, "J2", "is given up although it was not cut off");
 		this.fatal = false;
 		this.wanted = 0;
-		this.backOffUntil = now() + CRASH_BACKOFF;
+		this.backsOff = true;
 		unsettle();
 	}
 
 	boolean mayBackOff() {
-		return now() < this.backOffUntil;
+		return this.backsOff;
 	}
 
 	boolean isLeftBehind() {
@@ -375,10 +372,8 @@ final class JobHistory {
 			return;
 		}
 		this.losses = (this.succeeded && now() - this.endedAt >= WINDOW) ? 0 : this.losses;
-		if (mayAwaitFormerOwner() && this.losses >= 2) {
-			this.backOffUntil = now() + WINDOW + CRASH_BACKOFF;
-		}
-		if (mayAwaitFormerOwner() || now() < this.backOffUntil + WINDOW) {
+		this.backsOff &= !this.succeeded || now() - this.endedAt < WINDOW;
+		if (mayAwaitFormerOwner() || mayAwaitBackOff()) {
 			return;
 		}
 		if (!this.settled) {
@@ -401,6 +396,12 @@ final class JobHistory {
 		long takeover = Math.min(timeout, Run.GRACE.toNanos()) + Run.LEASE_MARGIN + TTL;
 		return this.leftBehind
 				&& (this.run != null || now() - this.changedAt < takeover || !this.lease.owner().isWellFor(takeover));
+	}
+
+	/** The wait after two crashes begins when that for a former owner's run has ended. */
+	private boolean mayAwaitBackOff() {
+		long wait = CRASH_BACKOFF + WINDOW + (this.leftBehind ? Run.GRACE.toNanos() + Run.LEASE_MARGIN + TTL : 0);
+		return this.backsOff && (now() - this.changedAt < wait || !this.lease.owner().isWellFor(wait));
 	}
 
 	private boolean isSteady() {
