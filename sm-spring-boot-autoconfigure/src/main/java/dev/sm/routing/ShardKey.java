@@ -54,7 +54,8 @@ public @interface ShardKey {
 
 	/**
 	 * Whether it does no harm to run the method twice. If so, sm repeats a call whose
-	 * answer was lost, as in a crash of the owner. Otherwise a call runs once at most.
+	 * answer was lost, as in a crash of the owner, until it is lost at a second owner
+	 * too. Otherwise a call runs once at most.
 	 * @return whether a call may be repeated
 	 */
 	boolean idempotent() default false;

@@ -43,6 +43,9 @@ final class Call {
 	/** Whether an earlier attempt of an idempotent call may have run. */
 	private boolean repeated;
 
+	/** The first owner at which an attempt has had an unknown outcome. */
+	private @Nullable Peer lostAt;
+
 	private String obstacle = "it was waiting for its turn, or for a connection to its owner";
 
 	/**
@@ -125,6 +128,15 @@ final class Call {
 		if (this.stage == Stage.SENT) {
 			this.stage = Stage.WAITING;
 		}
+	}
+
+	/**
+	 * Returns whether to try again after an unknown outcome. Not after one at a second
+	 * owner: the call may be what ends their processes, and would go on to end all.
+	 */
+	synchronized boolean mayRepeat(@Nullable Peer owner) {
+		this.lostAt = (this.lostAt != null) ? this.lostAt : owner;
+		return this.method.isIdempotent() && Objects.equals(this.lostAt, owner);
 	}
 
 	synchronized boolean isOpen() {

@@ -145,7 +145,7 @@ final class CallClient {
 				return () -> returned(call, Objects.requireNonNull(owner), reply);
 			}
 			call.attemptFailed(reply);
-			if (outcome == Outcome.REFUSED || (outcome == Outcome.UNKNOWN && !call.method().isIdempotent())) {
+			if (outcome == Outcome.REFUSED || (outcome == Outcome.UNKNOWN && !call.mayRepeat(owner))) {
 				break;
 			}
 			Futures.await(call.result(),

@@ -200,9 +200,9 @@ final class Dispatcher {
 			}
 			if (message.isReady(now)) {
 				// at a crash, only the timer or the first message of a key can be running
-				boolean suspect = message.fatal() || (first && message.dueAt() <= listening.crashedAt());
+				boolean suspect = message.fatal() || (first && message.dueAt() <= listening.crashedAt);
 				first &= message.isTimer();
-				boolean handled = (suspect && now - ISOLATION_MILLIS < listening.crashedAt())
+				boolean handled = (suspect && now - ISOLATION_MILLIS < listening.crashedAt)
 						? deliverAlone(inbox, message, listening) : inbox.deliver(message, listening.shard(), suspect);
 				if (!handled && message.isTimer()) {
 					// not at once, because the transaction that it gave way to may still

@@ -103,7 +103,8 @@ final class ListeningShards {
 
 		private final CompletableFuture<Boolean> idle = new CompletableFuture<>();
 
-		private volatile long crashedAt;
+		/** See {@link #open}. */
+		volatile long crashedAt;
 
 		private volatile boolean opened;
 
@@ -126,10 +127,6 @@ final class ListeningShards {
 		void open(long crashedAt) {
 			this.crashedAt = crashedAt;
 			this.opened = true;
-		}
-
-		long crashedAt() {
-			return this.crashedAt;
 		}
 
 		boolean isOpen() {

@@ -224,8 +224,7 @@ public final class MessageTable {
 	}
 
 	private Row marker(Shard shard) {
-		Row fence = Row.of(shard);
-		return new Row(fence.service() + "/inboxes", fence.shard(), fence.epoch());
+		return new Row(Row.of(shard).service() + "/inboxes", shard.id(), shard.epoch());
 	}
 
 	/** Returns false if the row was handled, replaced or cancelled meanwhile. */

@@ -1,6 +1,8 @@
 package dev.sm.internal.call;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -146,6 +148,25 @@ class CallOutcomeTests {
 		assertThatException().isThrownBy(once::join).withCauseInstanceOf(OutcomeUnknownException.class);
 		assertThat(repeatable.join()).isEqualTo("a");
 		assertThat(a.getBean(Gate.class).entered).hasValue(1);
+	}
+
+	@Test
+	void anIdempotentCallThatIsLostAtTwoOwnersDoesNotReachAThird() {
+		ConfigurableApplicationContext caller = this.instances.start("web", BEANS, "sm.participant.enabled=false");
+		List<ConfigurableApplicationContext> owners = new ArrayList<>();
+		List.of("a", "b", "c").forEach((id) -> owners.add(this.instances.start(id, BEANS)));
+		awaitEven(owners.toArray(ConfigurableApplicationContext[]::new));
+		CompletableFuture<String> call = caller.getBean(Work.class).passIdempotent("key");
+		for (int i = 0; i < 2; i++) {
+			ConfigurableApplicationContext owner = await()
+				.until(() -> owners.stream().filter((each) -> each.getBean(Gate.class).entered.get() > 0).findFirst(),
+						Optional::isPresent)
+				.orElseThrow();
+			owners.remove(owner);
+			owner.getBean(ShardingRuntime.class).close();
+		}
+		assertThatException().isThrownBy(call::join).withCauseInstanceOf(OutcomeUnknownException.class);
+		assertThat(owners.get(0).getBean(Gate.class).entered).hasValue(0);
 	}
 
 	@Test

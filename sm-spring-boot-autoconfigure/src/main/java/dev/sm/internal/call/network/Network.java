@@ -112,7 +112,7 @@ public final class Network implements Owners {
 		network.server.start();
 		network.loop.execute(network.registrations::read);
 		network.loop.execute(network::keepRegistered);
-		network.loop.execute(network::probeAll);
+		network.loop.execute(network::tick);
 		logger.info("This instance listens for the others on port {}. They know it as {}", network.server.port(),
 				network.registration(""));
 		return network;
@@ -149,9 +149,13 @@ public final class Network implements Owners {
 		return (status.valid() && session != null && this.bySession.containsKey(session)) ? session : null;
 	}
 
-	private void probeAll() {
-		this.loop.later(ReachabilityStateMachine.INTERVAL.toNanos(), this::probeAll);
+	private void tick() {
+		this.loop.later(ReachabilityStateMachine.INTERVAL.toNanos(), this::tick);
 		this.server.lifelines.sendHeartbeats();
+		probeAll();
+	}
+
+	private void probeAll() {
 		String session = registeredSession();
 		Map<String, RemotePeer> others = new HashMap<>();
 		this.peers.forEach((registration, peer) -> others.put(registration.session(), peer));
@@ -193,10 +197,9 @@ public final class Network implements Owners {
 	}
 
 	private void crashed(RemotePeer peer) {
-		PeerRegistration victim = peer.registration;
 		logger.warn("The process of {} has ended without a handoff. Its shards move now", peer);
-		endSession(victim);
-		Transaction delete = Transaction.builder().delete(key(victim.session()) + CRASHED).build();
+		endSession(peer.registration);
+		Transaction delete = Transaction.builder().delete(key(peer.registration.session()) + CRASHED).build();
 		this.loop.later(CRASH_RETENTION.toNanos(), () -> Futures.send(() -> this.runtime.store().commit(delete)));
 	}
 
@@ -249,6 +252,8 @@ public final class Network implements Owners {
 		this.settings.crashes().accept(crashes);
 		this.bySession = bySession;
 		this.fingerprints = this.peers.keySet().stream().map(PeerRegistration::fingerprint).collect(Collectors.toSet());
+		// at once, so that a new instance has its lifelines when it gets its first shard
+		probeAll();
 	}
 
 	private Peer peer(PeerRegistration registration) {
