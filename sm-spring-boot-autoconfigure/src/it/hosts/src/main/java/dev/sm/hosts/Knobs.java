@@ -1,6 +1,7 @@
 package dev.sm.hosts;
 
-import java.lang.ref.Reference;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 
 import org.springframework.web.bind.annotation.PostMapping;
@@ -34,31 +35,29 @@ class Knobs {
 		this.rule = rule;
 	}
 
-	/** Fills the heap for half a second, so that other threads run out of memory too. */
+	/** Fills the heap for a moment, so that other threads run out of memory too. */
 	@PostMapping("/fill-heap")
 	String fillHeap() {
-		Object[] chain = null;
-		hold(chain, 0); // the first call of a method may need memory
-		for (int size = 1 << 18; size > 0; size >>= 9) {
-			try {
-				while (true) {
-					Object[] link = new Object[size];
-					link[0] = chain;
-					chain = link;
-				}
-			}
-			catch (OutOfMemoryError ex) {
-				// smaller pieces may still fit
-			}
-		}
-		hold(chain, 500);
-		chain = null;
-		return "survived";
+		List<byte[]> pieces = new ArrayList<>(100_000);
+		boolean full = fill(pieces, 1 << 20, 10_000);
+		// limited in time, because each collection finds a little more room
+		fill(pieces, 1 << 14, 500);
+		sleep(300);
+		pieces.clear();
+		return full ? "survived" : "not full";
 	}
 
-	private static void hold(Object memory, int millis) {
-		sleep(millis);
-		Reference.reachabilityFence(memory);
+	private static boolean fill(List<byte[]> pieces, int size, int millis) {
+		long end = System.currentTimeMillis() + millis;
+		try {
+			while (System.currentTimeMillis() < end) {
+				pieces.add(new byte[size]);
+			}
+			return false;
+		}
+		catch (OutOfMemoryError ex) {
+			return true;
+		}
 	}
 
 	static void sleep(int millis) {
