@@ -43,6 +43,8 @@
     <sm.project.url>https://example.org/sm</sm.project.url>
     <!-- test classes run in so many processes at once; most of their time is waiting for servers -->
     <test.forks>4</test.forks>
+    <!-- two lines for each test class would be most of the output; failed tests are listed anyway -->
+    <surefire.printSummary>false</surefire.printSummary>
     <!-- tests with these JUnit tags run only in the profile 'full', and only in .ci/nightly -->
     <excludedGroups>full,nightly</excludedGroups>
     <!-- the profile 'full' checks the format, and runs Error Prone, which takes longer than the compiler -->
@@ -181,6 +183,8 @@
         <excludedGroups>nightly</excludedGroups>
         <!-- many of these work rather than wait -->
         <test.forks>2</test.forks>
+        <!-- a long build shows its progress -->
+        <surefire.printSummary>true</surefire.printSummary>
         <!-- Two default checks are off. Keys and values are byte arrays in records, which nothing compares.
              Callbacks on futures end a chain, and the future that they return has no further use. -->
         <error-prone.checks>-Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:ERROR</error-prone.checks>
@@ -325,6 +329,8 @@
             <!-- an assertion in the HTTP client of Java 17 fails on an empty DATA frame, which HTTP/2 allows -->
             <argLine>-Xshare:auto -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -XX:MetaspaceSize=256m -Xms512m -Xmx1g -da:jdk.internal.net.http...</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <!-- many tests provoke errors; their logs go to target/surefire-reports/*-output.txt -->
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <systemPropertyVariables>
               <!-- after a wrong password, H2 would delay the next login of any other test by up to 4 s -->
               <h2.delayWrongPasswordMin>0</h2.delayWrongPasswordMin>
