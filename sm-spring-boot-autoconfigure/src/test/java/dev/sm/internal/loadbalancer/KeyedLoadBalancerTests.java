@@ -6,12 +6,17 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 
 import dev.sm.continuum.Continuum;
 import dev.sm.internal.loadbalancer.RequestKey;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.cloud.client.DefaultServiceInstance;
@@ -42,6 +47,29 @@ class KeyedLoadBalancerTests {
 	private final AtomicLong now = new AtomicLong();
 
 	private KeyedLoadBalancer balancer = balancer(null, "");
+
+	private Schedulers.Snapshot schedulers;
+
+	/**
+	 * The balancer uses its last instances if a lookup on another thread is late. On the
+	 * caller's thread, a lookup has ended before the balancer begins to wait.
+	 */
+	@BeforeEach
+	void askDiscoveryOnTheCallersThread() {
+		this.schedulers = Schedulers.setFactoryWithSnapshot(new Schedulers.Factory() {
+
+			@Override
+			public Scheduler newBoundedElastic(int threads, int tasks, ThreadFactory factory, int ttlSeconds) {
+				return Schedulers.fromExecutor(Runnable::run);
+			}
+
+		});
+	}
+
+	@AfterEach
+	void restoreSchedulers() {
+		Schedulers.resetFrom(this.schedulers);
+	}
 
 	@Test
 	void equalKeysGoToOneInstanceWhateverTheOrderOfDiscovery() {
