@@ -201,8 +201,11 @@ public abstract class NodeStorageContractTests {
 
 	@Test
 	void incrementKeepsTheTimeToLive() {
-		run(new NodeCommand.Put(List.of(entry("k", "5")), Duration.ofMillis(800), null));
-		assertThat(increment("k", 1)).isEqualTo(6);
+		await().until(() -> {
+			run(new NodeCommand.Put(List.of(entry("k", "5")), Duration.ofMillis(800), null));
+			// unless it was gone already
+			return increment("k", 1) == 6;
+		});
 		awaitGone("k");
 	}
 
