@@ -79,7 +79,8 @@ class UnusedPoolTests {
 			return null;
 		});
 		this.runner.withBean(ScriptedNodes.class, () -> nodes)
-			.withPropertyValues("sm.cache.pools.default.nodes.n1.url=" + ScriptedNodes.URL)
+			.withPropertyValues("sm.cache.pools.default.nodes.n1.url=" + ScriptedNodes.URL,
+					"sm.cache.pools.default.timeout=30s")
 			.withInitializer((context) -> context
 				.addBeanFactoryPostProcessor((beans) -> beans.getBeanDefinition("default").setLazyInit(true)))
 			.run((context) -> {

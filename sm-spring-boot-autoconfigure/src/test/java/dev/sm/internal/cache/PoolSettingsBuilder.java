@@ -38,7 +38,8 @@ public final class PoolSettingsBuilder {
 
 	private @Nullable Duration defaultTtl;
 
-	private Duration timeout = Duration.ofSeconds(2);
+	/** Longer than the property's default, so that a slow machine does not reach it. */
+	private Duration timeout = Duration.ofSeconds(20);
 
 	private LoadSettings load = LOAD;
 

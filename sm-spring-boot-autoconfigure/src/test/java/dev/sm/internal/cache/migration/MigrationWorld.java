@@ -125,7 +125,7 @@ final class MigrationWorld {
 		this.time = new SimulatedTime(seed, traced);
 		this.store = new SimulatedCoordination(this.time);
 		this.faults = new NodeFaults(fault, this.time, this::raised);
-		PoolSettingsBuilder builder = PoolSettingsBuilder.named("p");
+		PoolSettingsBuilder builder = PoolSettingsBuilder.named("p").timeout(Duration.ofSeconds(2));
 		MemoryNodeFactory memory = new MemoryNodeFactory(() -> this.time.now() / MS);
 		for (int i = 1; i <= NODES; i++) {
 			builder.node(NodeSettingsBuilder.of("n" + i, "memory:", 100).index(i));

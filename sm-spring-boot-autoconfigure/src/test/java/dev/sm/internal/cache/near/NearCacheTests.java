@@ -152,7 +152,7 @@ class NearCacheTests {
 	void aValueIsNotKeptLongerThanTheNodeWould() {
 		this.server.execute("DEBUG", "SET-ACTIVE-EXPIRE", "0");
 		try {
-			this.template.set("k", "1", Duration.ofMillis(700));
+			this.template.set("k", "1", Duration.ofSeconds(3));
 			keep("k", "1");
 			await().pollInterval(Duration.ofMillis(50)).until(() -> get("k") == null);
 			this.template.set("e", "1");

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -37,7 +38,7 @@ class NodeBulkheadTests {
 
 	private final ScriptedNodes nodes = new ScriptedNodes();
 
-	private final List<String> events = new ArrayList<>();
+	private final List<String> events = new CopyOnWriteArrayList<>();
 
 	private final Pools pools = TestPools.builder(this.nodes).listener(new CacheListener() {
 
@@ -81,7 +82,7 @@ class NodeBulkheadTests {
 		await().until(() -> state() == NodeState.SERVING);
 		this.template.set(this.key, "v");
 		assertThat(this.template.describe().unserved()).isZero();
-		assertThat(this.events).containsExactly("n2 OPENED", "n2 CLOSED");
+		await().untilAsserted(() -> assertThat(this.events).containsExactly("n2 OPENED", "n2 CLOSED"));
 	}
 
 	@Test

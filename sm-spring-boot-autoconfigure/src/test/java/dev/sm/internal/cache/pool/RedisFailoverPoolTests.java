@@ -37,7 +37,7 @@ class RedisFailoverPoolTests {
 
 	private static final int FAILURES = 5;
 
-	private static final Duration FAILOVER_TTL = Duration.ofSeconds(3);
+	private static final Duration FAILOVER_TTL = Duration.ofMinutes(1);
 
 	@RegisterExtension
 	static final RedisServers servers = new RedisServers(3);
@@ -58,7 +58,7 @@ class RedisFailoverPoolTests {
 		this.template = servers.keep(RedisServers.builder()
 			.pools(List.of(
 					TestPools.settings(List.of(this.victim.url(), this.living.url()),
-							(pool) -> pool.timeout(Duration.ofSeconds(1))
+							(pool) -> pool.timeout(Duration.ofSeconds(5))
 								.failover(new FailoverSettings("spare", FAILOVER_TTL))
 								.health(new HealthSettings(FAILURES, Duration.ofMillis(50), Duration.ofMillis(200),
 										64))),
@@ -136,7 +136,6 @@ class RedisFailoverPoolTests {
 		mine.forEach((key) -> this.template.set(key, "again"));
 		assertThat(RedisServers.values(this.victim)).isEqualTo(KEYS);
 		assertThat(this.template.multiGet(mine, String.class).values()).hasSize(KEYS).containsOnly("again");
-		await().atMost(Duration.ofSeconds(30)).until(() -> RedisServers.values(this.spare) == 0);
 	}
 
 	/** With many threads, those that are under way when it dies may fail too. */

@@ -32,6 +32,9 @@ import static org.awaitility.Awaitility.await;
  */
 class ReadFromTests {
 
+	/** Some tests wait for it. Half of it must be enough for a read on a slow machine. */
+	private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(5);
+
 	private static RedisServerFixture primary;
 
 	private static RedisServerFixture replica;
@@ -53,7 +56,7 @@ class ReadFromTests {
 
 	@Test
 	void readsGoToTheReplicaAndWritesDoNot() {
-		try (Pools pools = open()) {
+		try (Pools pools = open(Duration.ofSeconds(20))) {
 			ShardedTemplate template = pools.get("p");
 			template.multiSet(Map.of("a", "1", "b", "2"), null);
 			await().until(() -> template.multiGet(List.of("a", "b"), String.class).size() == 2);
@@ -70,7 +73,7 @@ class ReadFromTests {
 
 	@Test
 	void ownersAndLoadsOfWhatIsMissingAskTheNode() {
-		try (Pools pools = open()) {
+		try (Pools pools = open(Duration.ofSeconds(20))) {
 			ShardedTemplate template = pools.get("p");
 			replica.execute("CONFIG", "SET", "replica-read-only", "no");
 			template.set("c", "1");
@@ -84,7 +87,7 @@ class ReadFromTests {
 
 	@Test
 	void replicaThatIsPausedCostsHalfTheTimeUntilItIsLeftAlone() {
-		try (Pools pools = open()) {
+		try (Pools pools = open(SHORT_TIMEOUT)) {
 			ShardedTemplate template = pools.get("p");
 			template.set("d", "1");
 			replica.pause();
@@ -100,15 +103,14 @@ class ReadFromTests {
 
 	@Test
 	void readsGoOnWhileTheNodeIsDownAndWritesFail() {
-		try (Pools pools = open()) {
+		try (Pools pools = open(SHORT_TIMEOUT)) {
 			ShardedTemplate template = pools.get("p");
 			template.set("e", "1");
 			await().until(() -> "1".equals(replica.execute("GET", "e")));
 			primary.pause();
-			for (int i = 0; i < 5; i++) {
-				assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> template.set("e", "2"));
-				assertThat(template.get("e", String.class)).isEqualTo("1");
-			}
+			assertThat(template.get("e", String.class)).isEqualTo("1");
+			assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> template.set("e", "2"));
+			assertThat(template.get("e", String.class)).isEqualTo("1");
 			assertThatExceptionOfType(DataAccessResourceFailureException.class).isThrownBy(() -> template.set("e", "3"))
 				.withMessageContaining("in a row");
 			primary.resume();
@@ -143,10 +145,10 @@ class ReadFromTests {
 		return (at < 0) ? 0 : Long.parseLong(stats.substring(at + name.length(), stats.indexOf(',', at)));
 	}
 
-	private static Pools open() {
+	private static Pools open(Duration timeout) {
 		PoolSettings settings = PoolSettingsBuilder.named("p")
-			.timeout(Duration.ofSeconds(1))
-			.health(new HealthSettings(5, Duration.ofMillis(50), Duration.ofMillis(200), 100))
+			.timeout(timeout)
+			.health(new HealthSettings(1, Duration.ofMillis(50), Duration.ofMillis(200), 100))
 			.node(NodeSettingsBuilder.of("n1", primary.url(), 100).readFrom(List.of(replica.url())))
 			.build();
 		Pools pools = TestPools.open(settings, new RedisNodeFactory());

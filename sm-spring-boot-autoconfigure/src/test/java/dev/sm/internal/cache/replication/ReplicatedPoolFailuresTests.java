@@ -84,7 +84,6 @@ class ReplicatedPoolFailuresTests {
 	void readsGoToTheZoneOfThisInstanceWhileItResponds() {
 		PoolSettingsBuilder settings = PoolSettingsBuilder.named("p")
 			.type(PoolSettings.Type.REPLICATED)
-			.timeout(Duration.ofSeconds(2))
 			.replicas(new ReplicaSettings(Write.ALL, 0, true, Duration.ofMinutes(1), Duration.ZERO, 100, null))
 			.health(new HealthSettings(3, Duration.ofDays(1), Duration.ofDays(1), 64));
 		for (String zone : List.of("a", "b", "c")) {
@@ -230,7 +229,6 @@ class ReplicatedPoolFailuresTests {
 		Pools pools = TestPools.open(
 				TestPools.settings(List.of("scripted:", "scripted:", "scripted:"),
 						(pool) -> pool.type(PoolSettings.Type.REPLICATED)
-							.timeout(Duration.ofSeconds(2))
 							.replicas(replicas)
 							.health(new HealthSettings(3, Duration.ofMillis(20), Duration.ofMillis(100), 64))),
 				this.nodes);

@@ -43,14 +43,18 @@ class GetOrLoadTests {
 
 	private final ExecutorService executor = Executors.newCachedThreadPool();
 
-	private final Pools pools = TestPools.builder()
-		.pools(List.of(TestPools.memory(2, (pool) -> pool.loadDeadline(Duration.ofMillis(1500)))))
-		.loadExecutor(this.executor)
-		.build();
+	private final Pools pools = open(Duration.ofMinutes(1));
 
 	private final ShardedTemplate template = this.pools.get("p");
 
 	private final AtomicInteger loads = new AtomicInteger();
+
+	private Pools open(Duration loadDeadline) {
+		return TestPools.builder()
+			.pools(List.of(TestPools.memory(2, (pool) -> pool.loadDeadline(loadDeadline))))
+			.loadExecutor(this.executor)
+			.build();
+	}
 
 	@AfterEach
 	void close() {
@@ -240,14 +244,17 @@ class GetOrLoadTests {
 	void loadersThatNeedEachOthersKeysEnd() throws Exception {
 		CyclicBarrier both = new CyclicBarrier(2);
 		List<Future<String>> callers = new ArrayList<>();
-		for (List<String> keys : List.of(List.of("a", "b"), List.of("b", "a"))) {
-			callers.add(this.executor.submit(() -> this.template.getOrLoad(keys.get(0), String.class, TTL, () -> {
-				both.await();
-				return this.template.getOrLoad(keys.get(1), String.class, TTL, () -> "inner");
-			})));
-		}
-		for (Future<String> caller : callers) {
-			assertThat(caller.get(10, TimeUnit.SECONDS)).isEqualTo("inner");
+		try (Pools impatient = open(Duration.ofMillis(1500))) {
+			ShardedTemplate template = impatient.get("p");
+			for (List<String> keys : List.of(List.of("a", "b"), List.of("b", "a"))) {
+				callers.add(this.executor.submit(() -> template.getOrLoad(keys.get(0), String.class, TTL, () -> {
+					both.await();
+					return template.getOrLoad(keys.get(1), String.class, TTL, () -> "inner");
+				})));
+			}
+			for (Future<String> caller : callers) {
+				assertThat(caller.get(10, TimeUnit.SECONDS)).isEqualTo("inner");
+			}
 		}
 	}
 
