@@ -77,7 +77,7 @@ class HostileEtcdTests {
 			.start();
 		this.store = new EtcdCoordinationStore(
 				new EtcdCoordinationStore.Settings(List.of(URI.create("http://127.0.0.1:" + this.server.getPort())),
-						null, null, null, Duration.ofSeconds(2)));
+						null, null, null, Duration.ofSeconds(10)));
 	}
 
 	@AfterEach

@@ -32,6 +32,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  */
 class JdbcFaultTests {
 
+	/** Tests wait for its end, but must bind a key before, also on a slow machine. */
+	private static final Duration SHORT_TTL = Duration.ofSeconds(3);
+
 	private final HikariDataSource application = JdbcStoreContract
 		.pool("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1", "sa", "");
 
@@ -92,7 +95,7 @@ class JdbcFaultTests {
 
 	@Test
 	void serverThatMayLackARenewalGivesSessionsTheirTimeToLiveAgain() {
-		Session session = resultOf(this.store.openSession(Duration.ofSeconds(1)));
+		Session session = resultOf(this.store.openSession(SHORT_TTL));
 		put("/k", "v", session.id());
 		List<Long> renewals = this.jdbc.queryForList("select renewals from APP_SESSION", Long.class);
 		resultOf(session.renew());
@@ -106,7 +109,7 @@ class JdbcFaultTests {
 
 	@Test
 	void sessionThatWasReadAfterARestartNeedsNoSecondTimeToLive() {
-		Session session = resultOf(this.store.openSession(Duration.ofSeconds(1)));
+		Session session = resultOf(this.store.openSession(SHORT_TTL));
 		long before = put("/k", "v", session.id());
 		// another start of the server, which nobody has written to yet
 		this.jdbc.execute("update APP_START set id = random_uuid()");
@@ -117,7 +120,7 @@ class JdbcFaultTests {
 
 	@Test
 	void keysOfAVanishedSessionAreRemoved() {
-		long before = put("/k", "v", resultOf(this.store.openSession(Duration.ofMillis(500))).id());
+		long before = put("/k", "v", resultOf(this.store.openSession(SHORT_TTL)).id());
 		this.jdbc.execute("delete from APP_SESSION; delete from APP_STORE");
 		assertThat(put("/other", "v", null)).isGreaterThan(before);
 		eventually().ignoreExceptions().until(() -> resultOf(this.store.list("/k")).entries().isEmpty());

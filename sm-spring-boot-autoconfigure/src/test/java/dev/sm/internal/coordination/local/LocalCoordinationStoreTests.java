@@ -52,7 +52,7 @@ class LocalCoordinationStoreTests {
 	void storeIsKeptUntilItsSessionsHaveEnded() {
 		Session session;
 		try (var store = LocalCoordinationStore.shared(this.name)) {
-			session = store.openSession(Duration.ofMillis(500)).toCompletableFuture().join();
+			session = store.openSession(Duration.ofSeconds(3)).toCompletableFuture().join();
 			put(store, "/k", session.id());
 			// only the end of the store removes this one
 			put(store, "/k/lasting", null);

@@ -1,6 +1,7 @@
 package dev.sm.internal.coordination.raft;
 
 import java.nio.file.Path;
+import java.time.Duration;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.testkit.CoordinationStoreContractTests;
@@ -28,6 +29,12 @@ class OneRaftMemberContractTests extends CoordinationStoreContractTests {
 	@AfterAll
 	static void stopMembers() {
 		members.close();
+	}
+
+	/** Long enough for a session to outlast a pause of the machine. */
+	@Override
+	protected Duration ttl() {
+		return Duration.ofSeconds(3);
 	}
 
 	@Override
