@@ -32,7 +32,7 @@ class ShardIdsFaultTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class))
-		.withPropertyValues("sm.service=faulty-ids", "sm.shards.refresh-interval=100ms", "sm.shards.handler-timeout=1s")
+		.withPropertyValues("sm.service=faulty-ids", "sm.shards.refresh-interval=100ms")
 		.withBean(Rows.class, () -> this.rows);
 
 	@Test
@@ -44,7 +44,8 @@ class ShardIdsFaultTests {
 		this.rows.faults.add(end::acquireUninterruptibly);
 		this.rows.ids = () -> Stream.of("a", 17);
 		try {
-			this.runner.run((context) -> awaitHeld(context.getBean(ShardManager.class), "a", "17"));
+			this.runner.withPropertyValues("sm.shards.handler-timeout=1s")
+				.run((context) -> awaitHeld(context.getBean(ShardManager.class), "a", "17"));
 		}
 		finally {
 			end.release();

@@ -168,8 +168,10 @@ class StartFailureTests {
 
 	@Test
 	void liveDuplicateParticipant(CapturedOutput output) {
-		String[] arguments = { "--sm.participant.id=p1", "--sm.service=duplicate", "--sm.coordination.session-ttl=1s" };
-		try (ConfigurableApplicationContext first = start(arguments)) {
+		try (ConfigurableApplicationContext first = start("--sm.participant.id=p1", "--sm.service=duplicate")) {
+			// only the second has a short session, which says how long it waits
+			String[] arguments = { "--sm.participant.id=p1", "--sm.service=duplicate",
+					"--sm.coordination.session-ttl=2s" };
 			assertThat(first.isActive()).isTrue();
 			assertThat(FailedStart.of(output, FirstHandler.class, arguments)).contains(
 					"Another running instance of service 'duplicate' already uses the participant id 'p1'.",

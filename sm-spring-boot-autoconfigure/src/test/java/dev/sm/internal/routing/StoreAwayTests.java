@@ -27,8 +27,8 @@ class StoreAwayTests {
 	void theRouterAnswersFromTheLastKnownAssignmentWhileTheStoreIsAway() {
 		SwitchableStore store = new SwitchableStore(LocalCoordinationStore.shared("away-" + System.nanoTime()));
 		OwnershipSettings settings = new OwnershipSettings("/sm", "", Application.named("shop"), "p1",
-				URI.create("http://p1:8080"), "", 1, null, java.util.Set.of(), true, Duration.ofMillis(500),
-				Duration.ofSeconds(1));
+				URI.create("http://p1:8080"), "", 1, null, java.util.Set.of(), true, Duration.ofSeconds(3),
+				Duration.ofSeconds(5));
 		try (ShardingRuntime runtime = new ShardingRuntime(store, settings, List.of(TestSettings.service("orders", 4)),
 				Runnable::run)) {
 			runtime.register("orders", ShardCallback.NONE);

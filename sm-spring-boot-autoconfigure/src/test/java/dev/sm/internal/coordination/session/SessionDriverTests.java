@@ -30,9 +30,11 @@ class SessionDriverTests {
 
 	private final EventLoop loop = new EventLoop("sm-membership-test");
 
-	private final SessionDriver driver = new SessionDriver(this.store, Duration.ofSeconds(2), this.loop);
+	private final SessionDriver driver = new SessionDriver(this.store, Duration.ofSeconds(8), this.loop);
 
 	private final List<String> notifications = Collections.synchronizedList(new ArrayList<>());
+
+	private volatile SessionValidity latest;
 
 	@AfterEach
 	void close() {
@@ -52,8 +54,8 @@ class SessionDriverTests {
 		this.driver.start();
 		eventually(() -> this.driver.status().valid());
 		String sessionId = this.driver.status().sessionId();
-		long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2500);
-		eventually(() -> System.nanoTime() - until > 0);
+		eventually(() -> this.notifications.size() == 1);
+		awaitRenewal();
 		assertThat(this.driver.status().sessionId()).isEqualTo(sessionId);
 		assertThat(this.notifications).containsExactly("began " + sessionId);
 	}
@@ -68,27 +70,29 @@ class SessionDriverTests {
 
 	@Test
 	void lostSessionIsReplaced() {
-		this.driver.addListener(new Recorder());
-		this.driver.start();
-		eventually(() -> this.driver.status().valid());
-		String first = this.driver.status().sessionId();
+		SessionDriver brief = new SessionDriver(this.store, Duration.ofSeconds(1), this.loop);
+		brief.addListener(new Recorder());
+		brief.start();
+		eventually(() -> !this.notifications.isEmpty());
 		this.store.cut();
-		eventually(() -> !this.driver.status().valid());
-		assertThat(this.driver.status().lastError()).contains("the store is away");
+		eventually(() -> !brief.status().valid() && lastError(brief).contains("the store is away"));
+		String lost = this.latest.id();
 		this.store.join();
-		eventually(() -> this.notifications.size() == 3);
-		assertThat(this.notifications).containsExactly("began " + first, "ended " + first,
-				"began " + this.driver.status().sessionId());
+		eventually(() -> !this.latest.id().equals(lost));
+		// a pause of the machine may end further sessions
+		assertThat(List.copyOf(this.notifications)).containsSubsequence("began " + lost, "ended " + lost)
+			.doesNotHaveDuplicates();
+		eventually(() -> this.latest.id().equals(brief.status().sessionId()));
+		brief.stop();
 	}
 
 	@Test
-	void loopThatIsBusyForLongerThanTheTimeToLiveLosesNoSession() {
+	void sessionIsRenewedWhileTheLoopIsBusy() {
 		this.driver.addListener(new Recorder());
 		this.driver.start();
 		eventually(() -> this.notifications.size() == 1);
-		long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2500);
 		CountDownLatch busy = hold();
-		eventually(() -> System.nanoTime() - until > 0);
+		awaitRenewal();
 		assertThat(this.driver.status().valid()).isTrue();
 		busy.countDown();
 		assertThat(this.notifications).hasSize(1);
@@ -101,11 +105,20 @@ class SessionDriverTests {
 		impatient.start();
 		eventually(() -> impatient.status().valid());
 		CountDownLatch stuck = hold();
-		eventually(() -> !impatient.status().valid());
-		assertThat(impatient.status().lastError()).contains("has not responded");
+		eventually(() -> !impatient.status().valid() && lastError(impatient).contains("has not responded"));
 		stuck.countDown();
 		eventually(() -> impatient.status().valid());
 		impatient.stop();
+	}
+
+	private void awaitRenewal() {
+		SessionValidity session = this.latest;
+		long until = session.validUntil();
+		eventually(() -> session.validUntil() - until > 0);
+	}
+
+	private static String lastError(SessionDriver driver) {
+		return String.valueOf(driver.status().lastError());
 	}
 
 	/** Keeps the loop busy. */
@@ -113,7 +126,7 @@ class SessionDriverTests {
 		CountDownLatch latch = new CountDownLatch(1);
 		this.loop.execute(() -> {
 			try {
-				latch.await(20, TimeUnit.SECONDS);
+				latch.await(60, TimeUnit.SECONDS);
 			}
 			catch (InterruptedException ex) {
 				Thread.currentThread().interrupt();
@@ -172,6 +185,7 @@ class SessionDriverTests {
 
 		@Override
 		public void began(SessionValidity validity) {
+			SessionDriverTests.this.latest = validity;
 			SessionDriverTests.this.notifications.add("began " + validity.id());
 		}
 

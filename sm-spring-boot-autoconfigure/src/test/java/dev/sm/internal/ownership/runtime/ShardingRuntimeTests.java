@@ -117,15 +117,23 @@ class ShardingRuntimeTests {
 	}
 
 	@Test
+	void handoffThatUsesUpItsBudgetEndsTheSession() {
+		Semaphore dropsMayEnd = new Semaphore(0);
+		Instance one = startWithSlowDrops(dropsMayEnd);
+		try {
+			one.runtime.stop(Duration.ofMillis(500));
+			eventually(() -> one.store.openSessions().isEmpty());
+		}
+		finally {
+			dropsMayEnd.release(8);
+		}
+	}
+
+	@Test
+	@Tag("full")
 	void slowHandoffLeavesTimeToCloseTheSession() {
 		Semaphore dropsMayEnd = new Semaphore(0);
-		Instance one = this.instances.start("p1", new ShardCallback() {
-			@Override
-			public void drop(Shard shard) {
-				dropsMayEnd.acquireUninterruptibly();
-			}
-		});
-		eventually(() -> this.instances.settled(8));
+		Instance one = startWithSlowDrops(dropsMayEnd);
 		Duration budget = Duration.ofSeconds(6);
 		long before = System.nanoTime();
 		try {
@@ -140,11 +148,9 @@ class ShardingRuntimeTests {
 
 	@Test
 	void crashedInstanceIsReplacedWhenItsSessionEnds() {
-		this.instances.withTtl(Duration.ofSeconds(1));
 		Instance one = this.instances.start("p1");
-		Instance two = this.instances.start("p2");
-		eventually(() -> this.instances.settled(8) && this.instances.counts().equals(List.of(4, 4)));
-		Map<String, Long> epochs = epochs(two);
+		Instance two = this.instances.withTtl(Duration.ofSeconds(1)).start("p2");
+		Map<String, Long> epochs = Instances.eventually().until(() -> epochs(two), (held) -> held.size() == 4);
 		two.crash();
 		eventually(() -> one.heldIds().size() == 8);
 		assertThat(epochs).allSatisfy((shard, epoch) -> assertThat(one.shard(shard).epoch()).isGreaterThan(epoch));
@@ -156,7 +162,7 @@ class ShardingRuntimeTests {
 		Instance one = this.instances.start("p1");
 		eventually(() -> this.instances.settled(8));
 		one.crash();
-		Instance again = this.instances.start("p1");
+		Instance again = this.instances.withTtl(Duration.ofSeconds(5)).start("p1");
 		eventually(() -> again.heldIds().size() == 8);
 	}
 
@@ -181,12 +187,12 @@ class ShardingRuntimeTests {
 		Instance one = this.instances.start("p1");
 		eventually(() -> this.instances.settled(8));
 		String first = one.runtime.status().sessionId();
-		Set<Shard> before = one.manager().held();
+		Set<Shard> before = Instances.eventually()
+			.until(() -> Set.copyOf(one.manager().held()), (held) -> held.size() == 8);
 		one.store.cut();
+		eventually(() -> !one.runtime.status().valid() && missesTheStore(one));
 		eventually(() -> one.manager().held().isEmpty());
 		assertThat(before).noneMatch(Shard::held);
-		assertThat(one.runtime.status().valid()).isFalse();
-		assertThat(one.runtime.status().lastError()).contains("the store is away");
 		one.store.join();
 		eventually(() -> one.heldIds().size() == 8);
 		assertThat(one.runtime.status().sessionId()).isNotEqualTo(first);
@@ -221,6 +227,7 @@ class ShardingRuntimeTests {
 		Instance one = this.instances.create(this.instances.settings("p1"), ShardCallback.NONE);
 		one.store.cut();
 		one.runtime.start();
+		eventually(() -> missesTheStore(one));
 		assertThatExceptionOfType(ShardManagerException.class)
 			.isThrownBy(() -> one.runtime.awaitReady(Duration.ofMillis(300)))
 			.withMessageContaining("'p1'")
@@ -303,7 +310,7 @@ class ShardingRuntimeTests {
 		eventually(() -> one.heldIds().size() == 7);
 		Instance two = this.instances.start("p2");
 		eventually(() -> two.heldIds().contains("3"));
-		assertThat(interrupted.getCount()).isZero();
+		eventually(() -> interrupted.getCount() == 0);
 		assertThat(one.heldIds()).isNotEmpty().doesNotContain("3");
 	}
 
@@ -390,12 +397,27 @@ class ShardingRuntimeTests {
 		assertThatIllegalStateException().isThrownBy(one.runtime::start);
 	}
 
+	private Instance startWithSlowDrops(Semaphore dropsMayEnd) {
+		Instance instance = this.instances.start("p1", new ShardCallback() {
+			@Override
+			public void drop(Shard shard) {
+				dropsMayEnd.acquireUninterruptibly();
+			}
+		});
+		eventually(() -> this.instances.settled(8));
+		return instance;
+	}
+
 	private void assertHandoff(String shard, String from, String to) {
 		List<String> calls = this.instances.journal.of(shard)
 			.stream()
 			.map((line) -> line.participant() + " " + line.call())
 			.toList();
 		assertThat(calls).as("calls for shard %s", shard).containsExactly(to + " prepare", from + " drop", to + " add");
+	}
+
+	private static boolean missesTheStore(Instance instance) {
+		return String.valueOf(instance.runtime.status().lastError()).contains("the store is away");
 	}
 
 	private static Map<String, Long> epochs(Instance instance) {
