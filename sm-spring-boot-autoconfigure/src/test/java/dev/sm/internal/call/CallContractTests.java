@@ -39,6 +39,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
@@ -228,7 +229,20 @@ class CallContractTests {
 		assertThat(result.join()).isEqualTo(new Line("tea"));
 	}
 
+	/** By default, 16 calls for one key run, and 48 more wait however long it takes. */
 	@Test
+	void callsBeyondTheLimitOfAKeyWait() {
+		this.atOwner.answer = new CompletableFuture<>();
+		List<CompletableFuture<Line>> results = IntStream.range(0, 64)
+			.mapToObj((i) -> this.shop.later(this.key))
+			.toList();
+		this.atOwner.answer.complete(new Line("tea"));
+		assertThat(results).allSatisfy((result) -> assertThat(result.join()).isEqualTo(new Line("tea")));
+	}
+
+	/** An owner is healthy if it answers within a second of real time. */
+	@Test
+	@Tag("full")
 	void aBurstBeyondTheLimitWaitsForAHealthyOwner() {
 		this.atOwner.answer = CompletableFuture.completedFuture(new Line("tea"));
 		// the first connection loads TLS, which a busy machine may take for a stall
