@@ -69,7 +69,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The token of keys, leases and members is asked for however an application has set up
  * Spring MVC, and however a request is written.
  */
-@Timeout(30)
+@Timeout(60)
 class RaftHttpAccessTests {
 
 	private static final String TREASURE = "treasure";
@@ -84,9 +84,10 @@ class RaftHttpAccessTests {
 	@BeforeAll
 	static void start() {
 		String address = "localhost:" + Ports.free();
-		Duration second = Duration.ofSeconds(1);
+		// the first request also waits until the member has started
+		Duration requestTimeout = Duration.ofSeconds(30);
 		store = new RaftCoordinationStore(new RaftCoordinationStore.Settings(address, List.of(address), folder, null,
-				true, second.multipliedBy(5), second.dividedBy(4)));
+				true, requestTimeout, Duration.ofMillis(250)));
 		hide();
 	}
 
