@@ -60,7 +60,6 @@ class NewPasswordTests {
 		String host = "127.0.0.1:" + server.port();
 		return PoolSettingsBuilder.named("p")
 			.type(type)
-			.timeout(Duration.ofSeconds(2))
 			.node(NodeSettingsBuilder.of("n1", "redis://app:" + password + "@" + host + "/1", 100))
 			.node(new NodeSettings("n2", "redis://" + host + "/2", 100, null, null, "app", password, null, null,
 					List.of()))
