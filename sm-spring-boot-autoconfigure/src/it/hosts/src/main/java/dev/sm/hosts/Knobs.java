@@ -35,28 +35,22 @@ class Knobs {
 		this.rule = rule;
 	}
 
-	/** Fills the heap for a moment, so that other threads run out of memory too. */
+	/**
+	 * Fills the heap until an {@link OutOfMemoryError}, and frees it at once. The pieces
+	 * are so large that other threads keep some room. Without any, their collections
+	 * would stop the process for minutes.
+	 */
 	@PostMapping("/fill-heap")
 	String fillHeap() {
-		List<byte[]> pieces = new ArrayList<>(100_000);
-		boolean full = fill(pieces, 1 << 20, 10_000);
-		// limited in time, because each collection finds a little more room
-		fill(pieces, 1 << 14, 500);
-		sleep(300);
-		pieces.clear();
-		return full ? "survived" : "not full";
-	}
-
-	private static boolean fill(List<byte[]> pieces, int size, int millis) {
-		long end = System.currentTimeMillis() + millis;
+		List<byte[]> pieces = new ArrayList<>();
 		try {
-			while (System.currentTimeMillis() < end) {
-				pieces.add(new byte[size]);
+			while (true) {
+				pieces.add(new byte[(int) (Runtime.getRuntime().maxMemory() / 5)]);
 			}
-			return false;
 		}
 		catch (OutOfMemoryError ex) {
-			return true;
+			pieces.clear();
+			return "survived";
 		}
 	}
 
