@@ -109,19 +109,19 @@ abstract class CoordinationSessionsContract extends CoordinationKeysContract {
 
 	@Test
 	void anotherInstanceEndsASessionWithItsKeysAtOnce() {
-		Session crashed = answer(another().openSession(Duration.ofSeconds(60)));
+		Session crashed = sessionOfACrashedInstance();
 		Session own = openLongSession();
 		put("/crashed", "v", crashed.id());
 		put("/own", "v", own.id());
 		answer(this.store.endSession(crashed.id()));
 		assertThat(list("")).extracting(Entry::key).containsExactly(key("/own"));
-		assertThatExceptionOfType(SessionLostException.class).isThrownBy(() -> answer(crashed.renew()));
+		assertThatExceptionOfType(SessionLostException.class).isThrownBy(() -> put("/late", "v", crashed.id()));
 		answer(own.renew());
 	}
 
 	@Test
 	void severalInstancesMayEndTheSameSession() {
-		Session crashed = answer(another().openSession(Duration.ofSeconds(60)));
+		Session crashed = sessionOfACrashedInstance();
 		put("/crashed", "v", crashed.id());
 		answer(this.store.endSession(crashed.id()));
 		answer(another().endSession(crashed.id()));
@@ -201,10 +201,7 @@ abstract class CoordinationSessionsContract extends CoordinationKeysContract {
 
 	@Test
 	void sessionOutlivesTheStoreThatOpenedIt() {
-		var opener = another();
-		Session session = answer(opener.openSession(Duration.ofSeconds(60)));
-		put("/k", "v", session.id());
-		opener.close();
+		put("/k", "v", sessionOfACrashedInstance().id());
 		assertThat(get("/k")).isNotNull();
 	}
 
@@ -227,6 +224,15 @@ abstract class CoordinationSessionsContract extends CoordinationKeysContract {
 		other.see(get("/controller"));
 		assertThat(commit(other.claim("other")).applied()).isTrue();
 		assertThat(commit(write).applied()).isFalse();
+	}
+
+	/**
+	 * A living holder would take the end of its session for a loss of the store's data.
+	 */
+	private Session sessionOfACrashedInstance() {
+		try (var opener = another()) {
+			return answer(opener.openSession(Duration.ofSeconds(60)));
+		}
 	}
 
 	private Election election(Session session) {

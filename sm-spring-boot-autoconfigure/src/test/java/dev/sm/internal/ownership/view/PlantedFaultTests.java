@@ -58,31 +58,31 @@ class PlantedFaultTests {
 	@ParameterizedTest(name = "{3}")
 	@CsvSource(
 			textBlock = """
-					6, O1|O2, plain, ANY_SESSION_ADDRESSED
+					7, O1|O2, plain, ANY_SESSION_ADDRESSED
 					132, O1, plain, ANY_STATUS_BELIEVED
 					2, O1, plain, GIVEN_BEFORE_DROP
-					449, O1, plain, ENTRY_DELETED
+					463, O1, plain, ENTRY_DELETED
 					2, O1, plain, HANDED_OVER_BEFORE_DROP
-					383, O1|O2, plain, ORDER_NOT_COMPARED
-					666, O2, plain, EPOCH_USED_TWICE
+					416, O1|O2, plain, ORDER_NOT_COMPARED
+					684, O2, plain, EPOCH_USED_TWICE
 					2, O5, plain, TAKEN_BEFORE_PREPARED
 					2, O6, plain, BUDGET_IGNORED
-					149, O1, plain, HUNG_DROP_HELD
-					1, O1, plain, SHARD_OUTLIVES_SESSION
+					160, O1, plain, HUNG_DROP_HELD
+					7, O1, plain, SHARD_OUTLIVES_SESSION
 					2, O1, plain, DROPPING_NOT_REPORTED
-					41, O3|O4, plain, GAP_IGNORED
-					67, O1|O2, plain, DOCUMENTS_NOT_COMPARED REGISTRATIONS_NOT_COMPARED COUNTER_NOT_COMPARED
+					49, O3|O4, plain, GAP_IGNORED
+					175, O1|O2, plain, DOCUMENTS_NOT_COMPARED REGISTRATIONS_NOT_COMPARED COUNTER_NOT_COMPARED
 					58, O1|O2, plain, DOCUMENTS_NOT_COMPARED REGISTRATIONS_NOT_COMPARED COUNTER_NOT_COMPARED TERM_NOT_COMPARED
-					29, O1|O2, plain, DOCUMENTS_NOT_COMPARED REGISTRATIONS_NOT_COMPARED COUNTER_NOT_COMPARED NO_READ_AFTER_ELECTION
+					33, O1|O2, plain, DOCUMENTS_NOT_COMPARED REGISTRATIONS_NOT_COMPARED COUNTER_NOT_COMPARED NO_READ_AFTER_ELECTION
 					58, O1|O2, plain, DOCUMENTS_NOT_COMPARED COUNTER_NOT_COMPARED TERM_NOT_COMPARED
 					19, O1|O2, lagging, REGISTRATIONS_NOT_COMPARED
-					1554, O2, plain, EPOCH_FROM_DOCUMENTS
-					289, O1|O2, chunked, ANY_CHUNK_BELIEVED
+					1954, O2, plain, EPOCH_FROM_DOCUMENTS
+					758, O1|O2, chunked, ANY_CHUNK_BELIEVED
 					795, O1|O2, chunked, PART_TAKEN_FOR_WHOLE
 					74, O1|O2, plain, REGISTRATION_OVERWRITTEN
-					2126, O1, plain, LOSS_NOT_NOTICED
-					16, O1, plain, NO_MARGIN
-					5500, O5, plain, NEXT_OWNER_NOT_COMPARED
+					2176, O1, plain, LOSS_NOT_NOTICED
+					19, O1, plain, NO_MARGIN
+					5511, O5, plain, NEXT_OWNER_NOT_COMPARED
 					""")
 	void isCaught(long first, String guarantees, String world, String mutations) {
 		activate(mutations);
@@ -99,14 +99,14 @@ class PlantedFaultTests {
 	void renewalsThatCountFromTheirResponseAreCaught() {
 		Mutation.activate();
 		logger.info("Seed {} shows renewals that count from their response",
-				search(884, "O1", "counted-from-response"));
+				search(907, "O1", "counted-from-response"));
 	}
 
 	/** This fault is the watcher's, which needs proof that a process has ended. */
 	@Test
 	void sessionsThatAreEndedWithoutProofAreCaught() {
 		Mutation.activate();
-		logger.info("Seed {} shows a pause that is taken for a crash", search(1, "O1", "without-proof"));
+		logger.info("Seed {} shows a pause that is taken for a crash", search(6, "O1", "without-proof"));
 	}
 
 	private static long search(long first, String guarantees, String world) {
