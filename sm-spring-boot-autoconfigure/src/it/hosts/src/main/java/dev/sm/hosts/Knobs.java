@@ -37,15 +37,14 @@ class Knobs {
 
 	/**
 	 * Fills the heap until an {@link OutOfMemoryError}, and frees it at once. The pieces
-	 * are so large that other threads keep some room. Without any, their collections
-	 * would stop the process for minutes.
+	 * are large, because with tiny ones the collector stops the process for minutes.
 	 */
 	@PostMapping("/fill-heap")
 	String fillHeap() {
 		List<byte[]> pieces = new ArrayList<>();
 		try {
 			while (true) {
-				pieces.add(new byte[(int) (Runtime.getRuntime().maxMemory() / 5)]);
+				pieces.add(new byte[4 << 20]);
 			}
 		}
 		catch (OutOfMemoryError ex) {
