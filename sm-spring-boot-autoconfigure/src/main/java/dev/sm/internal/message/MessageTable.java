@@ -53,8 +53,8 @@ public final class MessageTable {
 	/** How long a parked row stays away from polls; longer than any backoff. */
 	private static final long PARKED_MILLIS = Duration.ofMinutes(10).toMillis();
 
-	/** The error of a message whose listener was running at two crashes in a row. */
-	static final String FATAL = "The instance crashed again while its listener had this message";
+	/** The error of a message that was under way at two crashes in a row. */
+	static final String FATAL = "The instance crashed again while this message was being delivered";
 
 	private static final int MAX_ERROR_LENGTH = 1000;
 
