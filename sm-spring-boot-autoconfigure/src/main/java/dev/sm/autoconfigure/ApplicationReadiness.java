@@ -5,6 +5,7 @@ import java.time.Duration;
 import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.message.MessageRuntime;
+import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,7 +54,8 @@ final class ApplicationReadiness implements ApplicationListener<AvailabilityChan
 
 	/** A runner that never returns would otherwise stop all listeners in silence. */
 	private void warnIfStarting() {
-		if (this.runtime.isStarting() && !(this.jobs.methods().isEmpty() && this.messages.names().isEmpty())) {
+		if (this.runtime.startupStage(false) != Stage.READY
+				&& !(this.jobs.methods().isEmpty() && this.messages.names().isEmpty())) {
 			logger.warn("The application is not ready after a minute, so its jobs and listeners have not begun. "
 					+ "If an ApplicationRunner or CommandLineRunner never returns, move its work to a thread");
 		}
@@ -69,7 +71,7 @@ final class ApplicationReadiness implements ApplicationListener<AvailabilityChan
 	private void starting(boolean starting) {
 		this.jobs.starting(starting);
 		this.messages.starting(starting);
-		this.runtime.starting(starting);
+		this.runtime.startup(starting ? Stage.LOADING : Stage.READY);
 	}
 
 }

@@ -121,7 +121,7 @@ final class CallsLifecycle implements SmartLifecycle, Notifier {
 		Network.Settings network = network(properties, declarations.services());
 		Calls calls = new Calls(methods, this.context.getBean(ServedShards.class),
 				new Calls.Settings(properties.calls().timeout(), properties.calls().concurrency(),
-						this.context.getClassLoader(), runtime::isStarting),
+						this.context.getClassLoader(), runtime::startupStage),
 				this.context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP),
 				messages::noticed, (self, threads) -> Network.join(runtime, network, self, threads));
 		this.calls = calls;

@@ -44,10 +44,10 @@ final class CallHandler implements Peer {
 
 	private final Consumer<String> notices;
 
-	private final StartupGate startup;
+	private final Startup startup;
 
 	CallHandler(KeyedMethods methods, ServedShards shards, StreamServer streams, ExceptionCodec exceptions,
-			CallObservations observations, Duration timeout, Consumer<String> notices, StartupGate startup) {
+			CallObservations observations, Duration timeout, Consumer<String> notices, Startup startup) {
 		this.startup = startup;
 		this.notices = notices;
 		this.methods = methods;

@@ -7,12 +7,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 import dev.sm.internal.concurrent.EventLoop;
 import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.routing.OwnerUnavailableException;
 import dev.sm.shard.Shard;
 import io.micrometer.observation.Observation;
@@ -58,7 +58,7 @@ public final class Calls implements AutoCloseable {
 
 	private final Notifier notifier;
 
-	private final StartupGate startup;
+	private final Startup startup;
 
 	/**
 	 * Starts to make and to take calls.
@@ -70,7 +70,7 @@ public final class Calls implements AutoCloseable {
 			Consumer<String> notices, BiFunction<Peer, Executor, Owners> network) {
 		this.methods = methods;
 		this.timeout = settings.timeout();
-		this.startup = new StartupGate(settings.starting());
+		this.startup = settings.startup();
 		this.observations = new CallObservations(observations);
 		ExceptionCodec exceptions = new ExceptionCodec(methods.mapper(), settings.classLoader());
 		this.threads = Executors.newCachedThreadPool((task) -> newThread(task, settings.classLoader()));
@@ -141,7 +141,9 @@ public final class Calls implements AutoCloseable {
 
 	private Call begin(KeyedMethod method, String key, byte[] arguments, int depth, @Nullable Observation parent) {
 		Map<String, String> headers = new HashMap<>(Map.of(CallHandler.DEPTH, Integer.toString(depth)));
-		this.startup.mark(headers);
+		if (this.startup.stage(true) != Stage.READY) {
+			headers.put(Startup.HEADER, "true");
+		}
 		Observation observation = this.observations.startCall(method, method.shardOf(key), headers, parent);
 		Call call = new Call(method, key, new Request(method.id(), headers, arguments), depth,
 				System.nanoTime() + this.timeout.toNanos(), observation);
@@ -168,10 +170,8 @@ public final class Calls implements AutoCloseable {
 	 * @param timeout the longest time of a call
 	 * @param concurrency how many calls may be under way to one owner
 	 * @param classLoader that of the application
-	 * @param starting whether the application is not ready yet
 	 */
-	public record Settings(Duration timeout, int concurrency, @Nullable ClassLoader classLoader,
-			BooleanSupplier starting) {
+	public record Settings(Duration timeout, int concurrency, @Nullable ClassLoader classLoader, Startup startup) {
 	}
 
 }

@@ -146,7 +146,7 @@ public final class JobRuntime implements AutoCloseable {
 	public ShardCallback callback(String service, @Nullable ShardCallback handler) {
 		Service jobs = Objects.requireNonNull(this.services.get(service));
 		return new JobCallback(Objects.requireNonNullElse(handler, ShardCallback.NONE), jobs.driver,
-				new Offer(jobs.singleJobs, jobs.switchedOff, false));
+				new Offer(jobs.singleJobs, jobs.switchedOff, Offer.Stage.READY));
 	}
 
 	/**

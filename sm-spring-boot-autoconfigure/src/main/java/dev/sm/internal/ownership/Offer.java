@@ -9,17 +9,30 @@ import java.util.TreeSet;
  *
  * @param shards their ids
  * @param lastResort those of them that it leaves to any participant that wants them
- * @param starting whether its application is not ready yet, so that it leaves every shard
- * to those that are
+ * @param stage how far its application has started. It leaves every shard to the
+ * participants that are further
  */
-public record Offer(Set<String> shards, Set<String> lastResort, boolean starting) {
+public record Offer(Set<String> shards, Set<String> lastResort, Stage stage) {
 
 	/** For a service that gets its shards in another way. */
-	public static final Offer NONE = new Offer(Set.of(), Set.of(), false);
+	public static final Offer NONE = new Offer(Set.of(), Set.of(), Stage.READY);
 
 	public Offer {
 		shards = Collections.unmodifiableSet(new TreeSet<>(shards));
 		lastResort = Set.copyOf(lastResort);
+	}
+
+	/** Stages of an application's start, in their order. */
+	public enum Stage {
+
+		/** Its runners may not have loaded what its work needs. */
+		LOADING,
+
+		/** It is not ready, but has called a keyed method, which needs an owner. */
+		CALLING,
+
+		READY
+
 	}
 
 }

@@ -123,7 +123,7 @@ class StartupTests {
 	}
 
 	@Test
-	void runnersThatStartTogetherCallEachOtherOnceBothHaveLoaded() {
+	void runnersThatStartTogetherNeitherWaitForEachOtherNorCallOneThatIsLoading() {
 		CompletableFuture<ConfigurableApplicationContext> slow = new CompletableFuture<>();
 		CompletableFuture<List<Integer>> ofFast = new CompletableFuture<>();
 		CompletableFuture<List<Integer>> ofSlow = new CompletableFuture<>();
@@ -138,11 +138,9 @@ class StartupTests {
 		start("fast", (context) -> {
 			load(context);
 			Instances.awaitEven(context, slow.join());
-			CompletableFuture<Integer> early = context.getBean(Shop.class)
-				.quoteLater(Instances.keyOwnedBy(slow.join()));
-			await().during(Duration.ofMillis(500)).atMost(PATIENCE).until(() -> !early.isDone());
+			assertThat(quotes(context)).as("while the other is loading").containsOnly(450);
 			this.loaded.complete(true);
-			assertThat(early.join()).isEqualTo(450);
+			Instances.awaitEven(context, slow.join());
 			ofFast.complete(quotes(context));
 			assertThat(ofSlow.join()).containsOnly(450);
 		});
@@ -191,10 +189,6 @@ class StartupTests {
 
 		int quote(@ShardKey String customer) {
 			return this.price;
-		}
-
-		CompletableFuture<Integer> quoteLater(@ShardKey String customer) {
-			return CompletableFuture.completedFuture(this.price);
 		}
 
 	}

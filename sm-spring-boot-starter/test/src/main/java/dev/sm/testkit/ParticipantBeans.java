@@ -29,6 +29,7 @@ import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.message.MessageTable;
 import dev.sm.internal.ownership.InterceptedCallback;
+import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.ShardCallback;
@@ -364,7 +365,7 @@ final class ParticipantBeans implements AutoCloseable {
 				bean(ValueMapper.class));
 		this.calls = new Calls(methods, shards,
 				new Calls.Settings(SimulatedCalls.TIMEOUT, CONCURRENT_CALLS, this.context.getClassLoader(),
-						() -> false),
+						(calling) -> Offer.Stage.READY),
 				bean(ObservationRegistry.class), bean(MessageRuntime.class)::noticed,
 				(self, threads) -> this.cluster.calls()
 					.join(self, shards, () -> this.participant != null && this.participant.answersCalls()));

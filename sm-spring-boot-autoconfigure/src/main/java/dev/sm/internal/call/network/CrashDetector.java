@@ -76,7 +76,8 @@ final class CrashDetector {
 	private void watch(RemotePeer peer) {
 		try {
 			if (!peer.awaitEnd(() -> this.watched.contains(peer))) {
-				logProxy(peer);
+				logger.info("A proxy or a port mapping lies between this instance and {}. "
+						+ "So a crash of that one is noticed only when its session expires", peer);
 				return;
 			}
 		}
@@ -89,18 +90,10 @@ final class CrashDetector {
 		// more.
 		CompletableFuture<Boolean> alive = CompletableFuture.supplyAsync(() -> peer.probe() == null, this.threads);
 		this.loop.later(Network.CRASH_CONFIRMATION.toNanos(), () -> {
-			if (alive.getNow(false)) {
-				logProxy(peer);
-			}
-			else {
+			if (!alive.getNow(false)) {
 				this.crashes.accept(peer);
 			}
 		});
-	}
-
-	private static void logProxy(RemotePeer peer) {
-		logger.info("A proxy or a port mapping lies between this instance and {}. "
-				+ "So a crash of that one is noticed only when its session expires", peer);
 	}
 
 }

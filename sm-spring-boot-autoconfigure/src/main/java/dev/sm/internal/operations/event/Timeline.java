@@ -71,13 +71,11 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 	 * the end of its process if that was noticed, and else its last renewal.
 	 */
 	private long lastAlive(String participant, long lostAt) {
-		long lastAlive = lostAt - this.sessionTtl;
-		for (Crash crash : this.crashes.values()) {
-			if (crash.participant().equals(participant)) {
-				lastAlive = Math.max(lastAlive, Math.min(crash.endedAt(), lostAt));
-			}
-		}
-		return lastAlive;
+		return this.crashes.values()
+			.stream()
+			.filter((crash) -> crash.participant().equals(participant))
+			.mapToLong((crash) -> Math.min(crash.endedAt(), lostAt))
+			.reduce(lostAt - this.sessionTtl, Math::max);
 	}
 
 	@Override
@@ -212,8 +210,13 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 
 	public synchronized Handoffs handoffs() {
 		long now = this.clock.getAsLong();
+		// without a session, this instance serves no shard and sees no other serve one
+		Activity outage = this.running.get(List.of(Kind.STORE_DOWN));
 		return new Handoffs(this.services.values().stream().mapToLong(ServiceTimeline::handoffs).sum(),
-				this.services.values().stream().mapToLong((service) -> service.takeLongestGap(now)).max().orElse(0));
+				this.services.values()
+					.stream()
+					.mapToLong((service) -> service.takeLongestGap(now))
+					.reduce((outage != null) ? now - outage.at : 0, Math::max));
 	}
 
 	/**

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,8 +13,10 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 
 import dev.sm.internal.ownership.Offer;
+import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.ShardCount;
@@ -181,23 +184,21 @@ final class PlanRequestFactory {
 	}
 
 	/**
-	 * A participant that is starting gets shards only while no ready one can take them.
-	 * Then it must, because its start may wait for a call. Offered shards follow that
-	 * rule one by one.
+	 * A participant that is starting gets shards only while none that is further can take
+	 * them. Then it must, because its start may wait for a call. Offered shards go to
+	 * ready participants one by one.
 	 */
 	private void leaveOutStarting(Map<String, Participant> participants) {
-		Map<String, Participant> starting = new HashMap<>();
+		Stage furthest = participants.values()
+			.stream()
+			.filter((each) -> !each.draining() && each.weight() > 0 && !Objects.equals(each.maxShards(), 0))
+			.map((each) -> Objects.requireNonNull(this.state.registrations().get(each.id())).value().offered().stage())
+			.reduce(Stage.LOADING, BinaryOperator.maxBy(Comparator.naturalOrder()));
 		this.state.registrations().forEach((id, registration) -> {
-			if (registration.value().offered().starting()) {
-				starting.put(id, registration.value().participant(id, true));
+			if (registration.value().offered().stage().compareTo(furthest) < 0 && this.state.offered().isEmpty()) {
+				participants.put(id, registration.value().participant(id, true));
 			}
 		});
-		if (this.state.offered().isEmpty() && participants.values()
-			.stream()
-			.anyMatch((each) -> !starting.containsKey(each.id()) && !each.draining() && each.weight() > 0
-					&& !Objects.equals(each.maxShards(), 0))) {
-			participants.putAll(starting);
-		}
 	}
 
 	/**
@@ -248,7 +249,7 @@ final class PlanRequestFactory {
 		this.state.registrations().forEach((id, registration) -> {
 			Offer offer = registration.value().offered();
 			if (!registration.value().draining() && offer.shards().contains(shard)) {
-				((offer.starting() || offer.lastResort().contains(shard)) ? lastResort : offering).add(id);
+				((offer.stage() != Stage.READY || offer.lastResort().contains(shard)) ? lastResort : offering).add(id);
 			}
 		});
 		return offering.isEmpty() ? lastResort : offering;

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 import dev.sm.internal.ownership.Offer;
+import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.planner.Participant;
 import dev.sm.shard.ShardSpec;
@@ -80,7 +81,8 @@ public record Registration(String sessionId, @Nullable String address, String zo
 		return TabSeparatedFormat.line(fields.toArray()) + "\n" + TabSeparatedFormat.line(SEEN_EPOCH, this.seenEpoch)
 				+ ((this.count != null) ? "\n" + TabSeparatedFormat.line(COUNT, this.count) : "")
 				+ (this.prepares ? "" : "\n" + TabSeparatedFormat.line(PREPARES, false))
-				+ (this.offered.starting() ? "\n" + TabSeparatedFormat.line(STARTING, true) : "")
+				+ ((this.offered.stage() != Stage.READY)
+						? "\n" + TabSeparatedFormat.line(STARTING, this.offered.stage()) : "")
 				+ (this.unreachable ? "\n" + UNREACHABLE : "")
 				+ this.cannotReach.stream()
 					.map((id) -> "\n" + TabSeparatedFormat.line(CANNOT_REACH, id))
@@ -101,7 +103,7 @@ public record Registration(String sessionId, @Nullable String address, String zo
 		long seenEpoch = 0;
 		Integer count = null;
 		boolean prepares = true;
-		boolean starting = false;
+		Stage stage = Stage.READY;
 		Set<String> offered = new TreeSet<>();
 		Set<String> lastResort = new TreeSet<>();
 		Set<String> cannotReach = new TreeSet<>();
@@ -111,7 +113,7 @@ public record Registration(String sessionId, @Nullable String address, String zo
 				case SEEN_EPOCH -> seenEpoch = DocumentCodec.checkEpoch(Long.parseLong(line.get(1)));
 				case COUNT -> count = Integer.valueOf(line.get(1));
 				case PREPARES -> prepares = !line.get(1).equals("false");
-				case STARTING -> starting = true;
+				case STARTING -> stage = Stage.valueOf(line.get(1));
 				case OFFERS -> offered.add(ShardSpec.of(line.get(1)).id());
 				case LAST_RESORT -> lastResort.add(line.get(1));
 				case CANNOT_REACH -> cannotReach.add(line.get(1));
@@ -126,7 +128,7 @@ public record Registration(String sessionId, @Nullable String address, String zo
 		Registration read = new Registration(fields.get(1), TabSeparatedFormat.present(fields.get(2)), fields.get(3),
 				Double.parseDouble(fields.get(4)), (maxShards != null) ? Integer.valueOf(maxShards) : null,
 				new TreeSet<>(fields.subList(7, fields.size())), Boolean.parseBoolean(fields.get(6)), seenEpoch, count,
-				prepares, new Offer(offered, lastResort, starting), cannotReach, unreachable);
+				prepares, new Offer(offered, lastResort, stage), cannotReach, unreachable);
 		// This checks the ranges of weight and limit, which would otherwise fail a plan.
 		read.participant("-", false);
 		return read;

@@ -104,7 +104,7 @@ public final class ShardingRuntime implements AutoCloseable {
 
 	private volatile long readyAt;
 
-	private volatile boolean starting;
+	private volatile Offer.Stage startup = Offer.Stage.READY;
 
 	private boolean closed;
 
@@ -209,21 +209,31 @@ public final class ShardingRuntime implements AutoCloseable {
 	}
 
 	/**
-	 * Sets whether the application is still starting. Until that ends, this instance gets
-	 * shards only while no ready one can take them.
+	 * Tells the controllers how far the application has started. Until it is ready, this
+	 * instance gets shards only while none that is further can take them.
 	 */
-	public synchronized void starting(boolean starting) {
-		this.starting = starting;
+	public synchronized void startup(Offer.Stage stage) {
+		this.startup = stage;
 		this.running.forEach((service, driver) -> driver.offer(offer(service)));
 	}
 
-	public boolean isStarting() {
-		return this.starting;
+	/**
+	 * Returns how far the application has started.
+	 * @param calling whether it is about to call a keyed method
+	 */
+	public Offer.Stage startupStage(boolean calling) {
+		if (calling && this.startup == Offer.Stage.LOADING) {
+			synchronized (this) {
+				// it may have become ready meanwhile
+				startup((this.startup == Offer.Stage.LOADING) ? Offer.Stage.CALLING : this.startup);
+			}
+		}
+		return this.startup;
 	}
 
 	private Offer offer(String service) {
 		Offer offer = this.callbacks.getOrDefault(service, ShardCallback.NONE).offered();
-		return new Offer(offer.shards(), offer.lastResort(), this.starting);
+		return new Offer(offer.shards(), offer.lastResort(), this.startup);
 	}
 
 	private @Nullable Collection<ShardSpec> shards(String service) throws Exception {

@@ -107,6 +107,15 @@ class TimelineTests {
 	}
 
 	@Test
+	void outageOfTheStoreCountsAsAGap() {
+		this.states.put("p3", ParticipantState.ACTIVE);
+		observe();
+		this.timeline.session(false, "away");
+		this.now += 30_000;
+		assertThat(this.timeline.handoffs().longestGap()).isEqualTo(30_000);
+	}
+
+	@Test
 	void crashedParticipantIsReportedWithTheTimeSinceItsProcessEnded() {
 		this.timeline.crashed(Map.of("session", "p2"), Duration.ofMillis(300));
 		this.states.remove("p2");

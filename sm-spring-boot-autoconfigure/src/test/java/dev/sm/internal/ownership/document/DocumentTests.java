@@ -37,7 +37,7 @@ class DocumentTests {
 	@Test
 	void registrationIsReadAsItWasWritten() {
 		Registration registration = new Registration("s7", "http://h:1", "z\t1", 1.5, 3, Set.of("a"), true, 5, 64,
-				false, new Offer(Set.of("a\tjob"), Set.of("a\tjob"), true), Set.of("s8", "s\t9"), true);
+				false, new Offer(Set.of("a\tjob"), Set.of("a\tjob"), Offer.Stage.CALLING), Set.of("s8", "s\t9"), true);
 		assertThat(Registration.decode(registration.encode())).isEqualTo(registration);
 	}
 

@@ -68,7 +68,7 @@ public final class ScriptedCluster {
 
 	/** Starts an instance that offers shards. */
 	Member startOffering(String id, String... shards) {
-		return start(new Member(id, this.settings, new Offer(Set.of(shards), Set.of(), false)), true);
+		return start(new Member(id, this.settings, new Offer(Set.of(shards), Set.of(), Offer.Stage.READY)), true);
 	}
 
 	Member start(String id, boolean looking) {
