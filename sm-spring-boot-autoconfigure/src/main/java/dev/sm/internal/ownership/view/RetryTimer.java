@@ -5,13 +5,14 @@ import java.time.Duration;
 import dev.sm.internal.concurrent.ExponentialBackoff;
 
 /**
- * Exponential backoff for retries, with delays from 100 ms to 5 s.
+ * Exponential backoff for retries, with delays from 100 ms to 1 s. A longer one would
+ * keep shards without an owner after the store is back from an outage.
  */
 public final class RetryTimer {
 
 	private static final Duration INITIAL_DELAY = Duration.ofMillis(100);
 
-	private static final Duration MAX_DELAY = Duration.ofSeconds(5);
+	private static final Duration MAX_DELAY = Duration.ofSeconds(1);
 
 	private int failures;
 
