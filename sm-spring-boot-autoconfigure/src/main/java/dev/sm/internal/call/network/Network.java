@@ -197,7 +197,7 @@ public final class Network implements Owners {
 	}
 
 	private void crashed(RemotePeer peer) {
-		logger.warn("The process of {} has ended without a handoff. Its shards move now", peer);
+		logger.info("The process of {} has ended without a handoff. Its shards move now", peer);
 		endSession(peer.registration);
 		Transaction delete = Transaction.builder().delete(key(peer.registration.session()) + CRASHED).build();
 		this.loop.later(CRASH_RETENTION.toNanos(), () -> Futures.send(() -> this.runtime.store().commit(delete)));
