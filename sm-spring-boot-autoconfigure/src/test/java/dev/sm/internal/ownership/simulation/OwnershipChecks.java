@@ -45,7 +45,7 @@ final class OwnershipChecks {
 	 * affinity, one that is cut off may go on with what it was given.
 	 */
 	void added(SimulatedInstance instance, Shard shard) {
-		if (this.world.forgetful()) {
+		if (this.world.mayLowerEpochs()) {
 			forgetHigher(shard);
 		}
 		Highest before = this.highest.get(shard.id());

@@ -148,6 +148,15 @@ final class SimulatedWorld {
 		return this.time.now() <= this.lostUntil && this.lastStart > this.lostUntil - 2 * TTL.toNanos();
 	}
 
+	/**
+	 * Whether such a controller may assign lower epochs than the lost ones. That lasts
+	 * until its clock has caught up, and clocks differ by up to three seconds.
+	 */
+	boolean mayLowerEpochs() {
+		return this.lostUntil > 0 && this.time.now() <= this.lostUntil + TTL.toNanos()
+				&& this.lastStart > this.lostUntil - 2 * TTL.toNanos();
+	}
+
 	/** The store loses everything while nobody reaches it; revisions start again. */
 	void wipe() {
 		this.time.note("fate", "wipes the store");
