@@ -12,7 +12,8 @@ import java.time.Instant;
  * repetition
  * @param due the time that a timer was set for, or at which a message was sent, in whole
  * milliseconds
- * @param attempt 1 at first, and one more after each time that the listener has thrown
+ * @param attempt 1 at first, and one more after each time that the listener has failed. A
+ * {@link RetryLaterException} does not count
  */
 public record Delivery<M>(String key, M message, String id, Instant due, int attempt) {
 }

@@ -9,9 +9,9 @@ import java.time.Instant;
  * of a durable state sends or schedules is written with its new value. A transaction that
  * began inside that change is refused with an {@link IllegalStateException}, because it
  * would commit by itself. A failure of the database throws Spring's
- * {@code DataAccessException}. A transaction that is read-only, or that belongs to
- * another database, is refused with an {@code IllegalTransactionStateException}.
- * Thread-safe.
+ * {@code DataAccessException}. A write in a transaction that is read-only or belongs to
+ * another database throws an {@code IllegalTransactionStateException}. So does one after
+ * the commit, as in a {@code @TransactionalEventListener}. Thread-safe.
  *
  * @param <M> the type of the messages
  * @see Inboxes
@@ -28,26 +28,76 @@ public interface Inbox<M> {
 	void send(String key, M message);
 
 	/**
-	 * Sets the one timer that a key has in this inbox. If that replaces a timer whose
-	 * transactional listener is running, the listener's transaction is rolled back. A
-	 * listener may set its own timer again.
+	 * Sets the timer of a key that has the empty name, as
+	 * {@link #schedule(String, String, Object, Instant)} does.
 	 * @param key decides which instance handles the timer
 	 * @param message the listener gets what Jackson reads back from its JSON
 	 * @param due the timer fires then or later, by the clock of the key's owner; at once
 	 * if that time has passed
 	 * @throws IllegalArgumentException if the message cannot be written and read back
 	 */
-	void schedule(String key, M message, Instant due);
+	default void schedule(String key, M message, Instant due) {
+		schedule(key, "", message, due);
+	}
 
 	/**
-	 * Removes the timer of a key. Its messages stay.
+	 * Sets a timer, and locks it until the transaction ends. It replaces the key's timer
+	 * of the same name. If the transactional listener of that one is running, its
+	 * transaction is rolled back. A key may have any number of timers. They fire in the
+	 * order of their times, and never while a listener of this inbox runs for that key.
+	 * <p>
+	 * A listener may set its own timer again. That counts once it has returned, so a
+	 * timer whose listener throws comes again. Only a transaction that commits inside an
+	 * {@code atLeastOnce} listener replaces the timer earlier.
+	 * @param key decides which instance handles the timer
+	 * @param timer any text that tells it from the key's other timers. The listener does
+	 * not get it, so put it into the message too
+	 * @param message the listener gets what Jackson reads back from its JSON
+	 * @param due the timer fires then or later, by the clock of the key's owner; at once
+	 * if that time has passed
+	 * @throws IllegalArgumentException if the message cannot be written and read back
+	 */
+	void schedule(String key, String timer, M message, Instant due);
+
+	/**
+	 * Removes the timer of a key that has the empty name, as
+	 * {@link #cancel(String, String)} does. Its other timers stay.
 	 * @param key the key of the timer
-	 * @return whether there was a timer. If so, no transactional listener commits for it.
-	 * If not, its listener may have committed since this transaction began
+	 * @return whether there was such a timer
+	 */
+	default boolean cancel(String key) {
+		return cancel(key, "");
+	}
+
+	/**
+	 * Removes a timer. The messages of its key stay.
+	 * @param key the key of the timer
+	 * @param timer the name that it was scheduled with
+	 * @return whether there was such a timer, even if it is overdue. If so, no
+	 * transactional listener commits for it. If not, its listener may have committed
+	 * since this transaction began
 	 * @throws org.springframework.transaction.IllegalTransactionStateException in the
 	 * change of a durable state whose caller has no transaction. Otherwise the removal is
 	 * a part of that transaction, even if the change throws
 	 */
-	boolean cancel(String key);
+	boolean cancel(String key, String timer);
+
+	/**
+	 * Asks the database what a key has in this inbox, at a cost that grows with its
+	 * messages and timers.
+	 * @param key any key, also one that has never been used
+	 * @return its status
+	 */
+	KeyStatus status(String key);
+
+	/**
+	 * Ends the wait of a key's first message and of its timers, after a failure or a
+	 * {@link RetryLaterException}. If the listener of that message is running and then
+	 * throws, it gets the message again at once. A timer that is not due yet stays as it
+	 * is.
+	 * @param key the key whose listener should try again
+	 * @return whether anything was waiting for a retry
+	 */
+	boolean retryNow(String key);
 
 }

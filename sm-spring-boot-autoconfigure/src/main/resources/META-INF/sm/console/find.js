@@ -1,5 +1,5 @@
 // Where a key, a shard or a participant is. The answer stays true while everything moves.
-import { h, byId, put, facts, shards as some } from './dom.js';
+import { h, byId, put, facts, count, clock, shards as some } from './dom.js';
 import { model, services, color, isServed } from './model.js';
 import { ring } from './owners.js';
 
@@ -46,6 +46,10 @@ async function lookUp() {
   if (response?.ok && byId('find').value === key) {
     found = { ...await response.json(), pools_at: model.pools, migrations_at: model.migrations.map((one) => one.phase).join() };
     showFound();
+    // by a request of its own, because it waits for the database
+    const answer = found;
+    answer.inboxes = await fetch(`api/inboxes?key=${encodeURIComponent(key)}`).then((one) => one.ok ? one.json() : null).catch(() => null);
+    showFound();
   }
 }
 
@@ -68,7 +72,7 @@ export function showFound() {
   put(byId('answer'),
     participants.map(([service, one]) => [h('p', { class: 'soft' }, `Participant of ${service.name}`), h('div', { class: 'path' }, owner(service, one.id), h('span', {}, some(service.held.get(one.id)?.length ?? 0)))]),
     shards.map(([service, shard]) => [h('p', { class: 'soft' }, `Shard of ${service.name}`), path(service, shard, [])]),
-    key ? inServices(key, text) : null, key ? inPools(key) : null, key ? why(key, open) : h('p', { class: 'soft' }, 'Looking'));
+    key ? inServices(key, text) : null, key ? inInboxes(key) : null, key ? inPools(key) : null, key ? why(key, open) : h('p', { class: 'soft' }, 'Looking'));
   ring([...shards.map(([service]) => `${service.name}/${text}`), ...(key && shards.length === 0 ? Object.entries(key.services).map(([service, one]) => `${service}/${one.shard}`) : [])]);
 }
 
@@ -86,6 +90,11 @@ function inServices(key, text) {
     const one = Object.hasOwn(key.services, service.name) ? key.services[service.name] : null;
     return one ? [h('p', { class: 'soft' }, `A request for this key${Object.keys(key.services).length > 1 ? ` of ${service.name}` : ''} goes to`), path(service, service.shards.get(one.shard), [text])] : null;
   });
+}
+
+function inInboxes(key) {
+  return Object.entries(key.inboxes ?? {}).filter(([, one]) => one.waiting > 0 || one.nextAttempt).map(([inbox, one]) => [h('p', { class: 'soft' }, `In inbox ${inbox}`),
+    facts({ waiting: count(one.waiting), 'next attempt': one.nextAttempt && clock(one.nextAttempt, true), 'last error': one.lastError })]);
 }
 
 function inPools(key) {

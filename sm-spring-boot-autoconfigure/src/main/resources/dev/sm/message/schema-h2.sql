@@ -1,6 +1,6 @@
 -- Messages and timers that have not been handled yet. key_hash is a SHA-256 hash of service,
--- inbox and key. seq orders the messages of a key, and is -1 for its timer. Keys are UTF-8,
--- payloads are JSON, and times count milliseconds since 1970.
+-- inbox and key. seq orders the messages of a key, and is a negative hash of the name for a
+-- timer. Keys are UTF-8, payloads are JSON, and times count milliseconds since 1970.
 
 create table if not exists sm_message (
 	key_hash varchar(64) not null,
@@ -18,7 +18,11 @@ create table if not exists sm_message (
 	payload varbinary not null,
 	trace varchar,
 	error varchar,
+	postponed boolean default false not null,
+	wake_ups int default 0 not null,
 	primary key (key_hash, seq)
 );
 
 create index if not exists sm_message_next on sm_message (service, inbox, timer, next_at);
+
+create index if not exists sm_message_timers on sm_message (key_hash, timer, next_at);

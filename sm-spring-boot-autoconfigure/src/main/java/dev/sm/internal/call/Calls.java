@@ -136,7 +136,8 @@ public final class Calls implements AutoCloseable {
 	static IllegalTransactionStateException insideTransaction(KeyedMethod method) {
 		return new IllegalTransactionStateException("The keyed method " + method.name()
 				+ " was called inside a transaction, which it cannot join. Call it outside, and put @Transactional on "
-				+ "the keyed method itself. A @TransactionalEventListener that calls it needs @Async");
+				+ "the keyed method itself. In a transactional listener, send a message instead. "
+				+ "A @TransactionalEventListener that calls it needs @Async");
 	}
 
 	private Call begin(KeyedMethod method, String key, byte[] arguments, int depth, @Nullable Observation parent) {

@@ -14,7 +14,8 @@ public record InboxStatus(String name, boolean transactional, Backlog backlog, l
 		List<Failure> failures) {
 
 	/**
-	 * The messages and timers that are due, and have not been handled yet.
+	 * The messages and timers that are due, and have not been handled yet. A key that its
+	 * listener has postponed does not count.
 	 *
 	 * @param failing those of them whose listener has thrown
 	 * @param oldest how long the oldest has been due; zero if there is none
@@ -25,6 +26,11 @@ public record InboxStatus(String name, boolean transactional, Backlog backlog, l
 	/** A message or timer whose listener has thrown. */
 	public record Failure(String id, String key, boolean timer, Instant due, int attempts, Instant nextAttempt,
 			String error) {
+
+		public Failure withError(String error) {
+			return new Failure(this.id, this.key, this.timer, this.due, this.attempts, this.nextAttempt, error);
+		}
+
 	}
 
 }

@@ -6,5 +6,5 @@ package dev.sm.internal.message;
  * @param dueAt in milliseconds since 1970
  * @param trace the headers of the sender's trace, one on each line
  */
-record NewMessage(Address to, boolean timer, long dueAt, byte[] payload, String trace) {
+record NewMessage(Address to, long dueAt, byte[] payload, String trace) {
 }

@@ -54,9 +54,10 @@ final class KeyOwners {
 					+ this.service + "'. Declare it with forService(\"" + shard.service() + "\")");
 		}
 		if (!owns(shard, key)) {
-			throw misplaced(state, "for shard '" + shard.id() + "' with a key of another shard. " + (this.named
-					? "Use the id of the shard as the key"
-					: "Use the key of the call or message as it is, or call a method with @ShardKey for that key"));
+			throw misplaced(state, "for shard '" + shard.id() + "' with a key of another shard. "
+					+ (this.named ? "Use the id of the shard as the key"
+							: "Use the key of the call or message as it is. For another key, send it a message, "
+									+ "or call a method with @ShardKey outside a transaction"));
 		}
 		shard.requireHeld();
 		return shard;

@@ -65,6 +65,14 @@ class PollCostTests {
 		assertThat(rowsReadByAPoll()).isBetween(MessageTable.PAGE, MessageTable.PAGE + 10);
 	}
 
+	@Test
+	void turnReadsOnlyTheNextOfAKeysManyTimers() {
+		insert(100_000, 1, true, NOW);
+		String hash = this.jdbc.queryForObject("select md5('0')", String.class);
+		assertThat(rowsReadBy(() -> assertThat(this.table.read(List.of(hash), 32, NOW).get(hash)).hasSize(2)))
+			.isLessThan(10);
+	}
+
 	// https://github.com/que-rb/que/issues/297
 	@Test
 	void openReportMakesAPollPassOverTheRowsThatWereHandledSince() throws SQLException {
@@ -83,15 +91,19 @@ class PollCostTests {
 	private void insert(int rows, int keys, boolean timers, long dueAt) {
 		this.jdbc.execute("alter table cost_message set (autovacuum_enabled = false)");
 		this.jdbc.update(
-				"insert into cost_message select md5((n % ?)::text), case when ? then -1 else n end, n, 'shop', 'work', ?,"
+				"insert into cost_message select md5((n % ?)::text), case when ? then -n else n end, n, 'shop', 'work', ?,"
 						+ " '', 0, 1, ?, ?, 0, '' from generate_series(1, ?) n",
 				keys, timers, timers, dueAt, dueAt, rows);
 		this.jdbc.execute("analyze cost_message");
 	}
 
 	private int rowsReadByAPoll() {
+		return rowsReadBy(() -> this.table.poll(List.of("work"), List.of(0), 1, NOW + 1000, List.of()));
+	}
+
+	private int rowsReadBy(Runnable statement) {
 		return new TransactionTemplate(this.manager).execute((status) -> {
-			this.table.poll(List.of("work"), List.of(0), 1, NOW + 1000);
+			statement.run();
 			return this.jdbc.queryForObject("select sum(pg_stat_get_xact_tuples_returned(oid)) from pg_class"
 					+ " where relname like 'cost_message%'", Integer.class);
 		});

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -18,10 +19,12 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.internal.message.DeclaredInbox.Kind;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.message.Delivery;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
+import dev.sm.message.RetryLaterException;
 import dev.sm.routing.ShardKey;
 import dev.sm.testkit.SimulatedCluster;
 import dev.sm.testkit.SimulatedParticipant;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.annotation.Autowired;
@@ -38,6 +42,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.util.Assert;
+import org.springframework.util.function.ThrowingConsumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -114,6 +119,102 @@ class SimulatedInboxTests {
 			assertThat(this.journal.handled).isEmpty();
 			cluster.advance(Duration.ofSeconds(2));
 			assertThat(this.journal.handled).extracting(Delivery::attempt).containsExactly(11);
+		}
+	}
+
+	@ParameterizedTest
+	@EnumSource(Kind.class)
+	void postponedMessageStaysFirstAndComesPunctuallyAlsoAtANewOwner(Kind kind) {
+		try (SimulatedCluster cluster = start(1, 4, "p1")) {
+			Instant first = cluster.clock().instant().plusMillis(200);
+			Instant second = first.plus(Duration.ofHours(1));
+			this.journal.fails = (delivery) -> {
+				Instant now = cluster.clock().instant();
+				if (delivery.message().equals("a") && now.isBefore(second)) {
+					throw new CompletionException(
+							new RetryLaterException(Duration.between(now, now.isBefore(first) ? first : second)));
+				}
+				return false;
+			};
+			Inbox<String> inbox = cluster.participant("p1").bean(Reminders.class).of(kind);
+			List.of("a", "b", "c").forEach((text) -> inbox.send("ada", text));
+			inbox.schedule("ada", "timer", first);
+			cluster.advance(Duration.ofMillis(202));
+			assertThat(inbox.status("ada").nextAttempt()).isBetween(second, second.plusMillis(1));
+			cluster.start("p2");
+			cluster.participant("p1").kill();
+			cluster.advance(Duration.between(cluster.clock().instant(), second).minusMillis(1));
+			assertThat(this.journal.handled).extracting(Delivery::message).containsExactly("timer");
+			cluster.advance(Duration.ofMillis(2));
+			assertThat(this.journal.handled).extracting(Delivery::message).containsExactly("timer", "a", "b", "c");
+			assertThat(this.journal.handled).extracting(Delivery::attempt).containsOnly(1);
+		}
+	}
+
+	@Test
+	void newOwnerFindsTheBacklogOfAKeyWhoseWaitWasCutShort() {
+		try (SimulatedCluster cluster = start(1, 1, "p1", "p2")) {
+			cluster.allowFailures();
+			this.journal.fails = (delivery) -> {
+				throw new RetryLaterException(Duration.ofDays(1));
+			};
+			Inbox<String> inbox = inbox(cluster.ownerOfKey("ada"));
+			List.of("a", "b", "c").forEach((text) -> inbox.send("ada", text));
+			cluster.advance(Duration.ofMinutes(2));
+			this.journal.fails = (delivery) -> {
+				boolean crashes = delivery.message().equals("b");
+				if (crashes) {
+					this.journal.fails = (later) -> false;
+					cluster.ownerOfKey("ada").kill();
+				}
+				return crashes;
+			};
+			assertThat(inbox.retryNow("ada")).isTrue();
+			cluster.advance(Duration.ofSeconds(30));
+			assertThat(this.journal.handled).extracting(Delivery::message).containsExactly("a", "b", "c");
+		}
+	}
+
+	@ParameterizedTest
+	@EnumSource(Kind.class)
+	void timerComesAgainIfItsListenerSetsTheNextOneAndThenThrows(Kind kind) {
+		try (SimulatedCluster cluster = start(1, 4, "p1")) {
+			cluster.allowFailures();
+			Inbox<String> inbox = cluster.participant("p1").bean(Reminders.class).of(kind);
+			this.journal.fails = (delivery) -> {
+				if (delivery.message().equals("today")) {
+					inbox.schedule("ada", "daily", "tomorrow", delivery.due().plus(Duration.ofDays(1)));
+				}
+				return delivery.message().equals("today") && delivery.attempt() == 1;
+			};
+			inbox.schedule("ada", "daily", "today", cluster.clock().instant());
+			cluster.advance(Duration.ofMillis(500));
+			assertThat(inbox.status("ada").lastError()).isEqualTo("java.lang.IllegalStateException: fails");
+			cluster.advance(Duration.ofHours(25));
+			assertThat(this.journal.handled).extracting(Delivery::message, Delivery::attempt)
+				.containsExactly(tuple("today", 2), tuple("tomorrow", 1));
+		}
+	}
+
+	@ParameterizedTest
+	@EnumSource(Kind.class)
+	void timersOfAKeyArePunctualAndOneThatFailsOrIsCancelledHoldsUpNone(Kind kind) {
+		try (SimulatedCluster cluster = start(1, 4, "p1")) {
+			cluster.allowFailures();
+			Inbox<String> inbox = cluster.participant("p1").bean(Reminders.class).of(kind);
+			Instant now = cluster.clock().instant().truncatedTo(ChronoUnit.MILLIS);
+			List<Duration> delays = new ArrayList<>();
+			this.journal.fails = (delivery) -> {
+				delays.add(Duration.between(delivery.due(), cluster.clock().instant()));
+				inbox.cancel("ada", delivery.message().equals("4") ? "5" : "none");
+				return delivery.message().equals("2");
+			};
+			IntStream.range(1, 9)
+				.forEach((n) -> inbox.schedule("ada", "" + n, "" + n, now.plusMillis(100 * (n / 2 + 1) + n % 2)));
+			cluster.advance(Duration.ofSeconds(1));
+			assertThat(this.journal.handled).extracting(Delivery::message)
+				.containsExactly("1", "3", "4", "6", "7", "8");
+			assertThat(delays).allSatisfy((delay) -> assertThat(delay).isBetween(Duration.ZERO, Duration.ofMillis(20)));
 		}
 	}
 
@@ -203,7 +304,7 @@ class SimulatedInboxTests {
 			IntStream.range(0, 150).forEach((n) -> batched.send("bob", "message"));
 			cluster.advance(Duration.ofMillis(101));
 			assertThat(this.journal.handled).hasSize(152).last().extracting(Delivery::message).isEqualTo("soon");
-			assertThat(this.journal.batches).containsExactlyInAnyOrder(1, 99, 51, 1);
+			assertThat(this.journal.batches).containsExactlyInAnyOrder(1, 100, 50, 1);
 		}
 	}
 
@@ -275,19 +376,31 @@ class SimulatedInboxTests {
 
 		private final Inbox<String> batched;
 
+		private final Inbox<String> atLeastOnce;
+
 		@Autowired
 		private Journal journal;
 
 		Reminders(Inboxes inboxes) {
-			this.inbox = inboxes.transactional("reminders", String.class, (delivery) -> {
+			ThrowingConsumer<Delivery<String>> listener = (delivery) -> {
 				Assert.state(!this.journal.fails.test(delivery), "fails");
 				this.journal.handled.add(delivery);
-			});
+			};
+			this.inbox = inboxes.transactional("reminders", String.class, listener);
+			this.atLeastOnce = inboxes.atLeastOnce("mails", String.class, listener);
 			this.batched = inboxes.batched("batches", String.class, (batch) -> {
 				Assert.state(batch.stream().noneMatch(this.journal.fails), "fails");
 				this.journal.handled.addAll(batch);
 				this.journal.batches.add(batch.size());
 			});
+		}
+
+		Inbox<String> of(Kind kind) {
+			return switch (kind) {
+				case AT_LEAST_ONCE -> this.atLeastOnce;
+				case TRANSACTIONAL -> this.inbox;
+				case BATCHED -> this.batched;
+			};
 		}
 
 		Inbox<String> batched() {

@@ -69,7 +69,7 @@ public final class ConsoleController {
 		this.broadcaster = broadcaster;
 		this.operator = operator;
 		this.timeline = timeline;
-		this.inboxes = new RecentInboxes(operator::inboxes);
+		this.inboxes = new RecentInboxes(operator::readInboxes);
 		this.readOnly = readOnly;
 	}
 
@@ -136,8 +136,10 @@ public final class ConsoleController {
 
 	/** The page asks for inboxes itself, because reading them waits for the database. */
 	@GetMapping("/api/inboxes")
-	void inboxes(HttpServletResponse response) throws IOException, InterruptedException {
-		Responses.json(response, this.inboxes.get());
+	void inboxes(@RequestParam(required = false) @Nullable String key, HttpServletRequest request,
+			HttpServletResponse response) throws IOException, InterruptedException {
+		Responses.json(response, (key != null) ? this.operator.inboxes(key, request::isUserInRole)
+				: this.operator.inboxes(this.inboxes.get(), request::isUserInRole));
 	}
 
 	@GetMapping("/api/timeline")

@@ -1,10 +1,12 @@
 package dev.sm.internal.operations.console;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
+import dev.sm.internal.message.InboxStatus;
 import dev.sm.internal.operations.operator.RequestFailedException;
 import org.jspecify.annotations.Nullable;
 
@@ -21,17 +23,17 @@ final class RecentInboxes {
 
 	private final Lock lock = new ReentrantLock();
 
-	private final Supplier<Object> reader;
+	private final Supplier<List<InboxStatus>> reader;
 
-	private @Nullable Object state;
+	private @Nullable List<InboxStatus> state;
 
 	private long readAt;
 
-	RecentInboxes(Supplier<Object> reader) {
+	RecentInboxes(Supplier<List<InboxStatus>> reader) {
 		this.reader = reader;
 	}
 
-	Object get() throws InterruptedException {
+	List<InboxStatus> get() throws InterruptedException {
 		if (!this.lock.tryLock(WAIT_SECONDS, TimeUnit.SECONDS)) {
 			throw RequestFailedException.unavailable("the database has not answered for " + WAIT_SECONDS + " s");
 		}

@@ -31,8 +31,9 @@ public class InboxesEndpoint {
 	}
 
 	@ReadOperation
-	public WebEndpointResponse<OperationResponseBody> inboxes() {
-		return EndpointResponses.of(this.operator::inboxes);
+	public WebEndpointResponse<OperationResponseBody> inboxes(SecurityContext security) {
+		return EndpointResponses
+			.of(() -> this.operator.inboxes(this.operator.readInboxes(), EndpointResponses.roles(security)));
 	}
 
 	@WriteOperation

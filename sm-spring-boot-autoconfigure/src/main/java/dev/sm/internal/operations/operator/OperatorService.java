@@ -5,11 +5,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -22,6 +24,7 @@ import dev.sm.continuum.ContinuumSpec;
 import dev.sm.event.OperatorAction.Outcome;
 import dev.sm.event.OperatorLog;
 import dev.sm.internal.coordination.session.MembershipStatus;
+import dev.sm.internal.message.InboxStatus;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.operations.event.Timeline;
 import dev.sm.internal.operations.operator.ServiceView.ParticipantView;
@@ -32,6 +35,7 @@ import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardState;
+import dev.sm.message.KeyStatus;
 import dev.sm.routing.ShardRouter;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
@@ -207,9 +211,26 @@ public final class OperatorService {
 	}
 
 	/** Asks the database about all inboxes. */
-	public Object inboxes() {
-		return askDatabase(() -> Map.of("inboxes",
-				this.messages.names().stream().map(this.messages::status).map(InboxView::of).toList()));
+	public List<InboxStatus> readInboxes() {
+		return askDatabase(() -> this.messages.names().stream().map(this.messages::status).toList());
+	}
+
+	public Object inboxes(List<InboxStatus> all, Predicate<String> hasRole) {
+		return Map.of("inboxes", all.stream().map((one) -> InboxView.of(one, shownError(hasRole))).toList());
+	}
+
+	/** Asks the database what a key has in each inbox. */
+	public Map<String, KeyStatus> inboxes(String key, Predicate<String> hasRole) {
+		return askDatabase(() -> byName(this.messages.names(), (inbox) -> {
+			KeyStatus status = this.messages.status(inbox, key);
+			return new KeyStatus(status.waiting(), status.nextAttempt(),
+					Optional.ofNullable(status.lastError()).map(shownError(hasRole)).orElse(null));
+		}));
+	}
+
+	/** Others see only the class, because the text may quote a message or a row. */
+	private UnaryOperator<String> shownError(Predicate<String> hasRole) {
+		return (error) -> mayOperate(hasRole) ? error : error.split("[:\n]", 2)[0];
 	}
 
 	private static <T> T askDatabase(Supplier<T> question) {

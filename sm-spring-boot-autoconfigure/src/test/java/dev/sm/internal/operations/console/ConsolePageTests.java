@@ -279,6 +279,10 @@ class ConsolePageTests {
 			assertThat(browser.text("#inbox-failures tbody")).startsWith(key).contains("no mailbox " + key);
 			assertThat(browser.run("return document.querySelectorAll('[onerror], [src=x]').length")).isEqualTo(0L);
 			browser.picture("inboxes");
+			browser.find("#find").sendKeys(key);
+			await().until(() -> browser.text("#answer").contains("In inbox mails"));
+			assertThat(browser.text("#answer")).contains("waiting 2", "next attempt", "no mailbox " + key);
+			browser.find("#find").sendKeys(Keys.ESCAPE);
 			operate("#inboxes [data-action=discard]");
 			await().until(() -> browser.text("#inbox-list tbody").startsWith("mails none 0"));
 			assertThat(mails.sent).containsExactly("good");
