@@ -6,14 +6,17 @@ import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.ConstructorDetector;
 import tools.jackson.databind.cfg.DateTimeFeature;
@@ -27,6 +30,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.ser.jdk.JDKKeySerializers;
+
+import org.springframework.util.ClassUtils;
 
 /**
  * The mapper that writes and reads the values of keyed state, keyed methods, inboxes and
@@ -58,6 +63,7 @@ public record ValueMapper(JsonMapper mapper) {
 			// such as Kotlin's; module beans are made for the web
 			.findAndAddModules()
 			.addModule(new SimpleModule("sm").addAbstractTypeMapping(Set.class, LinkedHashSet.class)
+				.addDeserializer(Class.class, new ClassNames())
 				.setSerializerModifier(new Refusals()))
 			// getters and setters may compute, mask or append
 			.changeDefaultVisibility((visibility) -> visibility.withFieldVisibility(Visibility.ANY)
@@ -91,6 +97,16 @@ public record ValueMapper(JsonMapper mapper) {
 				VisibilityChecker standard) {
 			return super.findAutoDetectVisibility(config, type, (findPOJOBuilderConfig(config, type) != null)
 					? standard.withSetterVisibility(Visibility.ANY) : standard);
+		}
+
+	}
+
+	/** Reads a class without running its initializer, as Jackson itself would. */
+	private static final class ClassNames extends ValueDeserializer<Class<?>> {
+
+		@Override
+		public Class<?> deserialize(JsonParser parser, DeserializationContext context) {
+			return ClassUtils.resolveClassName(parser.getString(), null);
 		}
 
 	}

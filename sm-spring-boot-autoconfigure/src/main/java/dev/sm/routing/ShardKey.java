@@ -21,8 +21,10 @@ import java.lang.annotation.Target;
  * the caller does not wait.
  * <p>
  * A call works in the same way if its caller is the owner: the method runs on a thread of
- * sm, with copies of its arguments. So the caller's user and other thread-local values do
- * not arrive, while its trace does. A call cannot join a transaction, and throws
+ * sm, with copies of its arguments. The trace arrives, and so do the name and authorities
+ * of Spring Security's user, and the value of each bean that is a Micrometer
+ * {@code ThreadLocalAccessor}. Other thread-local values do not. A call cannot join a
+ * transaction, and throws
  * {@link org.springframework.transaction.IllegalTransactionStateException} inside one.
  * There is one exception. A keyed method, a job, a handler or the listener of an inbox
  * already runs for a shard, and its calls for that same shard are ordinary Java calls.
@@ -30,7 +32,11 @@ import java.lang.annotation.Target;
  * <p>
  * A call waits while its shard moves. It ends with the method's own result or exception,
  * or with {@link OwnerUnavailableException}, {@link OutcomeUnknownException} or
- * {@link UnknownShardException}.
+ * {@link UnknownShardException}. If that result or exception cannot be copied, it ends
+ * with an {@link IllegalStateException}, and is not repeated.
+ * <p>
+ * Releases that run side by side must agree on the names of the bean, the method and its
+ * parameters, and on the JSON of the values.
  */
 @Target(ElementType.PARAMETER)
 @Retention(RetentionPolicy.RUNTIME)

@@ -25,8 +25,7 @@ import org.springframework.util.ClassUtils;
 @Lazy
 class OperatorConfiguration {
 
-	static final boolean SECURED = ClassUtils.isPresent(
-			"org.springframework.security.core.context.SecurityContextHolder",
+	static final boolean SECURED = ClassUtils.isPresent("org.springframework.security.web.FilterChainProxy",
 			OperatorConfiguration.class.getClassLoader());
 
 	@Bean

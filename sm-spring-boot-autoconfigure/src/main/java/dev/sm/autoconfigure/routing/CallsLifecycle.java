@@ -36,6 +36,7 @@ import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.thread.Threading;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.Environment;
@@ -114,14 +115,15 @@ final class CallsLifecycle implements SmartLifecycle, Notifier {
 	private void startCalls(Declarations declarations, MessageRuntime messages, SmProperties properties,
 			ShardingRuntime runtime) {
 		KeyedMethods methods = new KeyedMethods(declarations.all(), this.context.getBean(ShardRouter.class),
-				(service) -> runtime.settings(service).count() > 0, this.context.getBean(ValueMapper.class));
-		// from now on, this instance follows the owners of all shards, and not only its
-		// own
+				(service) -> runtime.settings(service).count() > 0, this.context.getBean(ValueMapper.class),
+				this.context);
+		// from now on, this instance follows the owners of all shards, not only its own
 		declarations.services().forEach((service) -> runtime.manager(service).describe());
 		Network.Settings network = network(properties, declarations.services());
 		Calls calls = new Calls(methods, this.context.getBean(ServedShards.class),
 				new Calls.Settings(properties.calls().timeout(), properties.calls().concurrency(),
-						this.context.getClassLoader(), runtime::startupStage),
+						Threading.VIRTUAL.isActive(this.context.getEnvironment()), this.context.getClassLoader(),
+						runtime::startupStage),
 				this.context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP),
 				messages::noticed, (self, threads) -> Network.join(runtime, network, self, threads));
 		this.calls = calls;

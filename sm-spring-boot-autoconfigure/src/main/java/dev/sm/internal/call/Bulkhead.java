@@ -1,8 +1,6 @@
 package dev.sm.internal.call;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,67 +8,82 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limit on the calls that are under way to one owner, or for one key. A burst waits in a
- * queue, because a healthy owner soon gets through it. Once the owner has stalled, only a
- * backlog waits: each waiting call holds a thread of the application, which other keys
- * need. Passive; times are nanoseconds of a monotonic clock. Not thread-safe.
+ * Limit on the calls that are under way to one owner, or for one key. Further calls wait
+ * in a queue as long as the owner keeps answering, however busy it is. Once it has
+ * stalled, only a backlog waits: each waiting call holds a thread of the application,
+ * which other keys need. Passive; times are nanoseconds of a monotonic clock. Not
+ * thread-safe.
  */
 final class Bulkhead<T> {
 
-	/** An owner has stalled if half of all places have been taken for this long. */
-	static final Duration PATIENCE = Duration.ofSeconds(1);
-
-	private final int limit;
+	private final int permits;
 
 	private final int backlog;
 
-	/** When each call got its place, oldest first. */
-	private final Map<T, Long> running = new LinkedHashMap<>();
+	private final long maxSilence;
 
-	private final Deque<T> queue = new ArrayDeque<>();
+	private final long maxWait;
 
-	Bulkhead(int limit, int backlog) {
-		this.limit = limit;
+	/** When each waiting call came, oldest first. */
+	private final Map<T, Long> queue = new LinkedHashMap<>();
+
+	private int running;
+
+	/** When a permit was last taken or released. */
+	private long progressAt;
+
+	/**
+	 * @param backlog how many calls may wait without any limit on the time
+	 * @param maxSilence after this long without the end of a call, the owner has stalled
+	 * @param maxWait how long a call may wait for an owner that has not stalled
+	 */
+	Bulkhead(int permits, int backlog, Duration maxSilence, Duration maxWait) {
+		this.permits = permits;
 		this.backlog = backlog;
+		this.maxSilence = maxSilence.toNanos();
+		this.maxWait = maxWait.toNanos();
 	}
 
 	Admission admit(T call, long now) {
-		if (this.running.size() < this.limit) {
-			this.running.put(call, now);
+		if (this.running < this.permits) {
+			this.running++;
+			this.progressAt = now;
 			return Admission.RUN;
 		}
 		if (this.queue.size() >= this.backlog && hasStalled(now)) {
 			return Admission.REFUSE;
 		}
-		this.queue.add(call);
+		this.queue.put(call, now);
 		return Admission.WAIT;
 	}
 
-	/** Frees the place of a call, and returns the waiting call that gets it, if any. */
-	@Nullable T release(T call, long now) {
-		this.running.remove(call);
-		T next = this.queue.poll();
-		if (next != null) {
-			this.running.put(next, now);
-		}
+	/** Releases a permit, and returns the waiting call that gets it, if any. */
+	@Nullable T release(long now) {
+		this.progressAt = now;
+		T next = this.queue.keySet().stream().findFirst().orElse(null);
+		this.queue.remove(next);
+		this.running -= (next == null) ? 1 : 0;
 		return next;
 	}
 
-	/** Removes and returns the calls beyond the backlog, if the owner has stalled. */
+	/** Removes and returns the calls beyond the backlog that must not wait any longer. */
 	List<T> shed(long now) {
-		List<T> refused = hasStalled(now) ? this.queue.stream().skip(this.backlog).toList() : List.of();
-		refused.forEach((call) -> this.queue.removeLast());
+		List<T> refused = this.queue.entrySet()
+			.stream()
+			.skip(this.backlog)
+			.takeWhile((waiting) -> hasStalled(now) || now - waiting.getValue() >= this.maxWait)
+			.map(Map.Entry::getKey)
+			.toList();
+		refused.forEach(this.queue::remove);
 		return refused;
 	}
 
-	/** Looks at the median, so that a few long calls do not count as a stall. */
 	private boolean hasStalled(long now) {
-		long since = this.running.values().stream().skip(this.limit / 2).findFirst().orElse(now);
-		return now - since >= PATIENCE.toNanos();
+		return now - this.progressAt >= this.maxSilence;
 	}
 
 	boolean isEmpty() {
-		return this.running.isEmpty();
+		return this.running == 0;
 	}
 
 	enum Admission {

@@ -32,6 +32,12 @@ final class CallClient {
 
 	private static final long LONGEST_PAUSE = Duration.ofMillis(50).toNanos();
 
+	/** How long an owner may answer no call before waiting ones are refused. */
+	private static final Duration MAX_SILENCE = Duration.ofSeconds(1);
+
+	/** The same for calls of keyed methods, whose refusal ends these in the middle. */
+	private static final Duration MAX_INNER_SILENCE = Duration.ofSeconds(5);
+
 	private final Owners owners;
 
 	private final ExceptionCodec exceptions;
@@ -42,16 +48,20 @@ final class CallClient {
 
 	private final int concurrency;
 
+	private final Duration timeout;
+
 	private final Map<Route, Bulkhead<Call>> bulkheads = new HashMap<>();
 
 	private final Set<Call> open = ConcurrentHashMap.newKeySet();
 
-	CallClient(Owners owners, ExceptionCodec exceptions, Executor threads, LongSupplier clock, int concurrency) {
+	CallClient(Owners owners, ExceptionCodec exceptions, Executor threads, LongSupplier clock,
+			Calls.Settings settings) {
 		this.owners = owners;
 		this.exceptions = exceptions;
 		this.threads = threads;
 		this.clock = clock;
-		this.concurrency = concurrency;
+		this.concurrency = settings.concurrency();
+		this.timeout = settings.timeout();
 	}
 
 	/** Begins a call, and returns at once. */
@@ -84,8 +94,8 @@ final class CallClient {
 		}
 	}
 
-	private void leave(Route route, Call call) {
-		Call next = release(route, call);
+	private void leave(Route route) {
+		Call next = release(route);
 		if (next != null) {
 			// not on this thread, since each refusal of a long queue would nest the next
 			this.threads.execute((route.key() != null) ? () -> proceed(route, next) : () -> run(route, next));
@@ -93,18 +103,24 @@ final class CallClient {
 	}
 
 	private synchronized Bulkhead.Admission admit(Route route, Call call) {
-		int places = (route.key() != null) ? Math.max(1, this.concurrency / 4) : this.concurrency;
-		return this.bulkheads.computeIfAbsent(route, (same) -> new Bulkhead<>(places, this.concurrency - places))
-			.admit(call, this.clock.getAsLong());
+		return this.bulkheads.computeIfAbsent(route, this::newBulkhead).admit(call, this.clock.getAsLong());
 	}
 
-	private synchronized @Nullable Call release(Route route, Call call) {
-		return Objects.requireNonNull(this.bulkheads.get(route)).release(call, this.clock.getAsLong());
+	private Bulkhead<Call> newBulkhead(Route route) {
+		int permits = (route.key() != null) ? Math.max(1, this.concurrency / 4) : this.concurrency;
+		// a first call that has waited longer would too often time out while it runs
+		return (route.depth() == 0)
+				? new Bulkhead<>(permits, this.concurrency - permits, MAX_SILENCE, this.timeout.dividedBy(3))
+				: new Bulkhead<>(permits, this.concurrency - permits, MAX_INNER_SILENCE, this.timeout);
+	}
+
+	private synchronized @Nullable Call release(Route route) {
+		return Objects.requireNonNull(this.bulkheads.get(route)).release(this.clock.getAsLong());
 	}
 
 	private void refuse(Route route, Call call) {
 		if (route.key() == null) {
-			leave(route.with(call.key()), call);
+			leave(route.with(call.key()));
 		}
 		call.attemptFailed(Reply.of(Outcome.REFUSED, this.concurrency + " calls"
 				+ ((route.key() != null) ? " for this key" : "") + " are waiting already for "
@@ -125,8 +141,8 @@ final class CallClient {
 			end = () -> call.complete(null, ex);
 		}
 		// first, because the end runs the caller's code, which may wait for other calls
-		leave(route, call);
-		leave(route.with(call.key()), call);
+		leave(route);
+		leave(route.with(call.key()));
 		end.run();
 	}
 
@@ -160,8 +176,7 @@ final class CallClient {
 					? new StreamClient.Stream(owner, reply.reason()) : call.method().readResult(reply.body()), null);
 		}
 		catch (RuntimeException | Error ex) {
-			call.attemptFailed(Reply.of(Outcome.UNKNOWN, "its result cannot be read: " + ex.getMessage()));
-			call.giveUp(null);
+			call.complete(null, call.method().resultLost(ex));
 		}
 	}
 

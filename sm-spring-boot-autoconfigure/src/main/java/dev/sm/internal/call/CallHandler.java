@@ -3,9 +3,11 @@ package dev.sm.internal.call;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -18,9 +20,12 @@ import dev.sm.routing.OwnerUnavailableException;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.core.task.VirtualThreadTaskExecutor;
+
 /**
  * The owner's end of calls, and this instance as a {@link Peer}. It runs a method on the
- * thread that brings the request, which is always one of sm's. Thread-safe.
+ * thread that brings the request, which is always one of sm's, or on a new virtual
+ * thread. Thread-safe.
  */
 final class CallHandler implements Peer {
 
@@ -46,16 +51,23 @@ final class CallHandler implements Peer {
 
 	private final Startup startup;
 
+	/**
+	 * Runs the methods. Connections keep their platform threads, because a virtual one
+	 * would answer a ping only after the methods that compute ahead of it.
+	 */
+	private final Executor runner;
+
 	CallHandler(KeyedMethods methods, ServedShards shards, StreamServer streams, ExceptionCodec exceptions,
-			CallObservations observations, Duration timeout, Consumer<String> notices, Startup startup) {
-		this.startup = startup;
+			CallObservations observations, Consumer<String> notices, Calls.Settings settings) {
+		this.runner = settings.virtual() ? new VirtualThreadTaskExecutor("sm-call-") : Runnable::run;
+		this.startup = settings.startup();
 		this.notices = notices;
 		this.methods = methods;
 		this.shards = shards;
 		this.streams = streams;
 		this.exceptions = exceptions;
 		this.observations = observations;
-		this.timeout = timeout;
+		this.timeout = settings.timeout();
 	}
 
 	static int nextDepth() {
@@ -76,7 +88,7 @@ final class CallHandler implements Peer {
 					new String(request.body(), StandardCharsets.UTF_8).lines().forEach(this.notices);
 					yield Reply.of(Outcome.RETURNED, "");
 				}
-				default -> call(request);
+				default -> CompletableFuture.supplyAsync(() -> call(request), this.runner).join();
 			};
 		}
 		catch (RuntimeException | Error ex) {
@@ -96,14 +108,16 @@ final class CallHandler implements Peer {
 		KeyedMethod method = this.methods.withId(request.target());
 		if (method == null) {
 			return Reply.of(Outcome.REFUSED, "the owner's release has no method " + request.target()
-					+ ". Add a keyed method in one release, and call it in the next");
+					+ ". Add a keyed method in one release, and call it in the next. Keep the names of its parameters");
 		}
 		@Nullable Object[] arguments;
 		try {
 			arguments = method.readArguments(request.body());
+			this.methods.context.restore(request.headers());
 		}
 		catch (RuntimeException ex) {
-			return Reply.of(Outcome.REFUSED, "the owner cannot read its arguments: " + ex.getMessage());
+			this.methods.context.restore(Map.of());
+			return Reply.of(Outcome.REFUSED, "the owner cannot read its arguments or its context: " + ex.getMessage());
 		}
 		String key = method.key(arguments);
 		int depth = Integer.parseInt(request.headers().getOrDefault(DEPTH, "0"));
@@ -120,16 +134,16 @@ final class CallHandler implements Peer {
 		}
 		finally {
 			NEXT_DEPTH.set(0);
+			this.methods.context.restore(Map.of());
 		}
 	}
 
 	private Reply runAndStop(KeyedMethod method, @Nullable Object[] arguments, Permit permit, Observation observation) {
 		method.fillIn(arguments, permit.shard());
-		Object result;
+		Reply reply;
 		try {
-			result = CurrentShard.runCall(permit.shard(), method.key(arguments),
-					() -> resultOf(method, arguments, observation));
-			CallObservations.stop(observation, null);
+			reply = returned(method, CurrentShard.runCall(permit.shard(), method.key(arguments),
+					() -> resultOf(method, arguments, observation)), permit, observation);
 		}
 		catch (Throwable ex) {
 			CallObservations.stop(observation, ex);
@@ -138,10 +152,21 @@ final class CallHandler implements Peer {
 					? Reply.of(Outcome.UNKNOWN, "it ended at a call of its own. " + ex.getMessage())
 					: new Reply(Outcome.THREW, this.exceptions.write(ex));
 		}
-		return (method.kind() == KeyedMethod.Kind.FLUX)
-				? Reply.of(Outcome.RETURNED,
-						this.streams.open(Reactive.source(method, result, permit, observation), permit))
-				: new Reply(Outcome.RETURNED, method.writeResult(result));
+		CallObservations.stop(observation, null);
+		return reply;
+	}
+
+	private Reply returned(KeyedMethod method, @Nullable Object result, Permit permit, Observation observation) {
+		try {
+			return (method.kind() == KeyedMethod.Kind.FLUX)
+					? Reply.of(Outcome.RETURNED,
+							this.streams.open(
+									Reactive.source(method, result, permit, observation, this.methods.context), permit))
+					: new Reply(Outcome.RETURNED, method.writeResult(result));
+		}
+		catch (RuntimeException ex) {
+			throw method.resultLost(ex);
+		}
 	}
 
 	private @Nullable Object resultOf(KeyedMethod method, @Nullable Object[] arguments, Observation observation)
@@ -150,7 +175,7 @@ final class CallHandler implements Peer {
 		return (result == null) ? null : switch (method.kind()) {
 			case VALUE, FLUX -> result;
 			case FUTURE -> await(((CompletionStage<?>) result).toCompletableFuture());
-			case MONO -> await(Reactive.subscribe(result, observation));
+			case MONO -> await(Reactive.subscribe(result, observation, this.methods.context));
 		};
 	}
 

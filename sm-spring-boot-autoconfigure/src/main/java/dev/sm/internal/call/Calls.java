@@ -8,7 +8,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 import dev.sm.internal.concurrent.EventLoop;
 import dev.sm.internal.ownership.CurrentShard;
@@ -75,9 +74,10 @@ public final class Calls implements AutoCloseable {
 		ExceptionCodec exceptions = new ExceptionCodec(methods.mapper(), settings.classLoader());
 		this.threads = Executors.newCachedThreadPool((task) -> newThread(task, settings.classLoader()));
 		StreamServer streamServer = new StreamServer(JsonMapper.shared(), exceptions, System::nanoTime);
-		this.owners = network.apply(new CallHandler(methods, shards, streamServer, exceptions, this.observations,
-				this.timeout, notices, this.startup), this.threads);
-		this.client = new CallClient(this.owners, exceptions, this.threads, System::nanoTime, settings.concurrency());
+		this.owners = network.apply(
+				new CallHandler(methods, shards, streamServer, exceptions, this.observations, notices, settings),
+				this.threads);
+		this.client = new CallClient(this.owners, exceptions, this.threads, System::nanoTime, settings);
 		this.streams = new StreamClient(JsonMapper.shared(), exceptions, this.threads);
 		this.notifier = new NoticeClient(this.owners, this.threads);
 		this.timer.execute(() -> tick(streamServer));
@@ -108,7 +108,7 @@ public final class Calls implements AutoCloseable {
 		if (current != null && current.service().equals(method.service()) && current.id().equals(method.shardOf(key))
 				&& Boolean.TRUE.equals(CurrentShard.outsideJob(current::held))) {
 			method.fillIn(invocation.getArguments(), current);
-			return CurrentShard.runCall(current, key, invocation::proceed);
+			return CurrentShard.runCall(current, key, () -> method.invoke(invocation.getArguments()));
 		}
 		if (TransactionSynchronizationManager.isActualTransactionActive()) {
 			throw insideTransaction(method);
@@ -119,17 +119,23 @@ public final class Calls implements AutoCloseable {
 					+ depth + " other calls. Do not let keyed methods call each other in a circle");
 		}
 		byte[] arguments = method.writeArguments(invocation.getArguments());
-		Function<@Nullable Observation, Call> begin = (parent) -> begin(method, key, arguments, depth, parent);
+		Map<String, String> context = this.methods.context.capture();
+		context.put(CallHandler.DEPTH, Integer.toString(depth));
+		Begin begin = (parent, user) -> {
+			Map<String, String> headers = new HashMap<>(context);
+			headers.putAll(user);
+			return begin(method, key, new Request(method.id(), headers, arguments), depth, parent);
+		};
 		return switch (method.kind()) {
 			case VALUE -> {
 				if (this.hasReactor) {
 					Reactive.warnIfNonBlocking(method);
 				}
-				yield begin.apply(null).await();
+				yield begin.call(null, Map.of()).await();
 			}
-			case FUTURE -> begin.apply(null).result();
-			case MONO -> Reactive.mono(method, begin);
-			case FLUX -> Reactive.flux(method, begin, this.streams);
+			case FUTURE -> begin.call(null, Map.of()).result();
+			case MONO -> Reactive.mono(method, begin, this.methods.context);
+			case FLUX -> Reactive.flux(method, begin, this.methods.context, this.streams);
 		};
 	}
 
@@ -140,14 +146,12 @@ public final class Calls implements AutoCloseable {
 				+ "A @TransactionalEventListener that calls it needs @Async");
 	}
 
-	private Call begin(KeyedMethod method, String key, byte[] arguments, int depth, @Nullable Observation parent) {
-		Map<String, String> headers = new HashMap<>(Map.of(CallHandler.DEPTH, Integer.toString(depth)));
+	private Call begin(KeyedMethod method, String key, Request request, int depth, @Nullable Observation parent) {
 		if (this.startup.stage(true) != Stage.READY) {
-			headers.put(Startup.HEADER, "true");
+			request.headers().put(Startup.HEADER, "true");
 		}
-		Observation observation = this.observations.startCall(method, method.shardOf(key), headers, parent);
-		Call call = new Call(method, key, new Request(method.id(), headers, arguments), depth,
-				System.nanoTime() + this.timeout.toNanos(), observation);
+		Observation observation = this.observations.startCall(method, method.shardOf(key), request.headers(), parent);
+		Call call = new Call(method, key, request, depth, System.nanoTime() + this.timeout.toNanos(), observation);
 		CurrentShard.outsideJob(() -> {
 			this.client.send(call);
 			return null;
@@ -165,14 +169,27 @@ public final class Calls implements AutoCloseable {
 		this.threads.shutdown();
 	}
 
+	/** The start of one call of an invocation. A {@code Mono} may make several. */
+	interface Begin {
+
+		/**
+		 * @param parent {@code null} for the observation of the current thread
+		 * @param user the header of a subscriber's user, if it has one
+		 */
+		Call call(@Nullable Observation parent, Map<String, String> user);
+
+	}
+
 	/**
 	 * Settings of calls.
 	 *
 	 * @param timeout the longest time of a call
 	 * @param concurrency how many calls may be under way to one owner
+	 * @param virtual whether methods run on virtual threads, which need Java 21
 	 * @param classLoader that of the application
 	 */
-	public record Settings(Duration timeout, int concurrency, @Nullable ClassLoader classLoader, Startup startup) {
+	public record Settings(Duration timeout, int concurrency, boolean virtual, @Nullable ClassLoader classLoader,
+			Startup startup) {
 	}
 
 }

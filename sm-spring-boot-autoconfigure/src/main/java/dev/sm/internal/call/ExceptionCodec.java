@@ -3,18 +3,21 @@ package dev.sm.internal.call;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.ObjectInputFilter.FilterInfo;
 import java.io.ObjectInputFilter.Status;
 import java.io.ObjectOutputStream;
+import java.io.ObjectStreamClass;
 import java.io.Serializable;
-import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.sm.internal.concurrent.ThrottledLogger;
-import dev.sm.routing.OutcomeUnknownException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -23,15 +26,19 @@ import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.core.ConfigurableObjectInputStream;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.ReflectionUtils.FieldFilter;
 
 /**
  * Carries an exception from the owner to the caller, with its class, message, causes and
  * fields. It uses Java's serialization, because that is the one way to rebuild an
- * exception of any class, whatever constructors it has. A filter keeps this from creating
- * anything but exceptions and plain values. An object of another class travels as JSON if
- * the exception declares a field of that class, and becomes {@code null} otherwise.
- * Thread-safe.
+ * exception of any class, whatever constructors it has.
+ * <p>
+ * The reader initializes only exceptions, enums, plain values, and the types that these
+ * exceptions declare for their fields. An object of such a type travels as JSON. Any
+ * other object is replaced by a {@link StandIn}, or by {@code null} if that does not fit
+ * its field. Thread-safe.
  */
 final class ExceptionCodec {
 
@@ -42,6 +49,8 @@ final class ExceptionCodec {
 			|org\\.springframework\\.http\\.\\w+|org\\.springframework\\.util\\.\\w+Map(Adapter|\\$1)?""");
 
 	private static final int MAX_DEPTH = 200;
+
+	private static final FieldFilter INSTANCE_FIELDS = (field) -> !Modifier.isStatic(field.getModifiers());
 
 	private static final ThrottledLogger logger = new ThrottledLogger(LoggerFactory.getLogger(ExceptionCodec.class));
 
@@ -59,27 +68,52 @@ final class ExceptionCodec {
 		try (Output out = new Output(bytes)) {
 			out.writeObject(exception.toString());
 			out.writeObject(exception);
+			out.writeObject(out.classFields.toArray(ClassField[]::new));
 		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
+		catch (IOException | RuntimeException | StackOverflowError ex) {
+			// the reader finds the stream broken, and reports the description
+			logger.failed("The copy of a keyed method's exception", ex);
 		}
 		return bytes.toByteArray();
 	}
 
 	/**
-	 * Returns a copy of the exception, or an {@link OutcomeUnknownException} that
-	 * describes it if this release lacks its class.
+	 * Returns a copy of the exception. If there can be none, as when this release lacks
+	 * its class, returns an {@link IllegalStateException} that describes it.
 	 */
 	Throwable read(byte[] bytes) {
+		return read(bytes, true);
+	}
+
+	private Throwable read(byte[] bytes, boolean standIns) {
 		String description = "an exception";
-		try (Input in = new Input(bytes)) {
+		try (Input in = new Input(bytes, standIns)) {
 			description = (String) in.readObject();
-			return (Throwable) in.readObject();
+			Throwable exception = (Throwable) in.readObject();
+			Stream.of((ClassField[]) in.readObject()).forEach(this::fill);
+			return exception;
 		}
-		catch (IOException | ClassNotFoundException | RuntimeException ex) {
-			return new OutcomeUnknownException(
+		catch (IOException | ClassNotFoundException | RuntimeException | LinkageError ex) {
+			return (standIns && ex instanceof ClassCastException) ? read(bytes, false) : new IllegalStateException(
 					"The keyed method threw " + description + ", which this instance cannot rebuild: " + ex);
 		}
+	}
+
+	/**
+	 * Puts a class where the stream has left {@link UnknownClass}, without initializing
+	 * it.
+	 */
+	private void fill(ClassField named) {
+		Field field = ReflectionUtils.findField(named.exception().getClass(), named.field());
+		if (field != null && valueOf(field, named.exception()) == UnknownClass.class
+				&& ClassUtils.isPresent(named.type(), this.classLoader)) {
+			ReflectionUtils.setField(field, named.exception(),
+					ClassUtils.resolveClassName(named.type(), this.classLoader));
+		}
+	}
+
+	private static @Nullable Object valueOf(Field field, Object exception) {
+		return field.trySetAccessible() ? ReflectionUtils.getField(field, exception) : null;
 	}
 
 	/**
@@ -89,28 +123,56 @@ final class ExceptionCodec {
 	private static boolean isAllowed(Class<?> type, Map<String, Class<?>> declared) {
 		if (Throwable.class.isAssignableFrom(type)) {
 			ReflectionUtils.doWithFields(type, (field) -> collect(ResolvableType.forField(field), declared),
-					(field) -> !Modifier.isStatic(field.getModifiers()));
+					INSTANCE_FIELDS);
 			return true;
 		}
 		return type.isArray() ? isAllowed(type.getComponentType(), declared)
-				: type.isPrimitive() || Enum.class.isAssignableFrom(type) || type == Json.class
+				: type.isPrimitive() || Enum.class.isAssignableFrom(type)
+						|| type.getEnclosingClass() == ExceptionCodec.class
 						|| PLAIN_VALUES.matcher(type.getName()).matches();
 	}
 
-	private static void collect(ResolvableType type, Map<String, Class<?>> declared) {
-		declared.put(type.toClass().getName(), type.toClass());
-		for (ResolvableType element : type.getGenerics()) {
-			declared.put(element.toClass().getName(), element.toClass());
-		}
+	private static void collect(ResolvableType field, Map<String, Class<?>> declared) {
+		Stream.concat(Stream.of(field), Stream.of(field.getGenerics()))
+			.map(ResolvableType::toClass)
+			.flatMap((type) -> Stream.concat(Stream.of(type),
+					Stream.ofNullable(type.getPermittedSubclasses()).flatMap(Stream::of)))
+			// from JSON, Jackson's description of a type would initialize that type
+			.filter((type) -> !type.getName().startsWith("tools.jackson."))
+			.forEach((type) -> declared.put(type.getName(), type));
 	}
 
-	/** Stand-in for the value of a field. */
+	/** An object of a declared type, on its way. */
 	private record Json(String type, byte[] bytes) implements Serializable {
+	}
+
+	/**
+	 * Takes the place of an object whose type no field declares, such as a record among
+	 * the properties of a {@code ProblemDetail}. It looks the same as text and as JSON.
+	 */
+	private record StandIn(String text, @JsonValue Object json) implements Serializable {
+
+		@Override
+		public String toString() {
+			return this.text;
+		}
+
+	}
+
+	/** A field whose value is a class, which serialization would initialize. */
+	private record ClassField(Throwable exception, String field, String type) implements Serializable {
+	}
+
+	/** What the reader takes for each class that is not allowed. It has no instances. */
+	private interface UnknownClass {
+
 	}
 
 	private final class Output extends ObjectOutputStream {
 
 		private final Map<String, Class<?>> declared = new HashMap<>();
+
+		private final List<ClassField> classFields = new ArrayList<>();
 
 		Output(ByteArrayOutputStream bytes) throws IOException {
 			super(bytes);
@@ -119,15 +181,23 @@ final class ExceptionCodec {
 
 		@Override
 		protected @Nullable Object replaceObject(Object value) {
+			if (value instanceof Throwable exception) {
+				ReflectionUtils.doWithFields(value.getClass(), (field) -> {
+					if (valueOf(field, value) instanceof Class<?> type) {
+						this.classFields.add(new ClassField(exception, field.getName(), type.getName()));
+					}
+				}, INSTANCE_FIELDS);
+			}
 			String type = value.getClass().getName();
 			if (value instanceof Serializable && isAllowed(value.getClass(), this.declared)) {
 				return value;
 			}
 			try {
 				return this.declared.containsKey(type)
-						? new Json(type, ExceptionCodec.this.mapper.writeValueAsBytes(value)) : leaveOut(type);
+						? new Json(type, ExceptionCodec.this.mapper.writeValueAsBytes(value))
+						: new StandIn(value.toString(), JsonMapper.shared().convertValue(value, Object.class));
 			}
-			catch (JacksonException ex) {
+			catch (RuntimeException ex) {
 				return leaveOut(type);
 			}
 		}
@@ -145,38 +215,38 @@ final class ExceptionCodec {
 
 		private final Map<String, Class<?>> declared = new HashMap<>();
 
-		private final int length;
+		private final boolean standIns;
 
-		/** The filter is also asked about the object that has replaced a stand-in. */
-		private @Nullable Class<?> replacement;
-
-		Input(byte[] bytes) throws IOException {
+		Input(byte[] bytes, boolean standIns) throws IOException {
 			super(new ByteArrayInputStream(bytes), ExceptionCodec.this.classLoader, false);
-			this.length = bytes.length;
+			this.standIns = standIns;
 			enableResolveObject(true);
-			setObjectInputFilter((info) -> allows(info) ? Status.ALLOWED : Status.REJECTED);
+			// a hash table is allocated for a few times as many entries as it has
+			setObjectInputFilter((info) -> (info.depth() <= MAX_DEPTH && info.arrayLength() <= 8L * bytes.length)
+					? Status.ALLOWED : Status.REJECTED);
 		}
 
-		private boolean allows(FilterInfo info) {
-			Class<?> type = info.serialClass();
-			boolean replaced = type == this.replacement;
-			this.replacement = null;
-			// a hash table is allocated for a few times as many entries as it has
-			return info.depth() <= MAX_DEPTH && info.arrayLength() <= 8L * this.length
-					&& (type == null || replaced || isAllowed(type, this.declared));
+		@Override
+		protected ObjectStreamClass readClassDescriptor() throws IOException, ClassNotFoundException {
+			ObjectStreamClass read = super.readClassDescriptor();
+			try {
+				return isAllowed(resolveClass(read), this.declared) ? read
+						: ObjectStreamClass.lookupAny(UnknownClass.class);
+			}
+			catch (ClassNotFoundException ex) {
+				return ObjectStreamClass.lookupAny(UnknownClass.class);
+			}
 		}
 
 		@Override
 		protected @Nullable Object resolveObject(Object value) {
 			if (!(value instanceof Json json)) {
-				return value;
+				return (this.standIns || !(value instanceof StandIn)) ? value : leaveOut("value behind an interface");
 			}
 			Class<?> type = this.declared.get(json.type());
 			try {
-				Object read = (type != null) ? ExceptionCodec.this.mapper.readValue(json.bytes(), type)
+				return (type != null) ? ExceptionCodec.this.mapper.readValue(json.bytes(), type)
 						: leaveOut(json.type());
-				this.replacement = (read != null) ? read.getClass() : null;
-				return read;
 			}
 			catch (JacksonException ex) {
 				return leaveOut(json.type());

@@ -3,7 +3,10 @@ package dev.sm.internal.call;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,12 +19,16 @@ import dev.sm.internal.json.ValueCodec;
 import dev.sm.json.ValueMapper;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 
 import org.springframework.aop.support.AopUtils;
+import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.GenericTypeResolver;
+import org.springframework.core.ParameterNameDiscoverer;
 import org.springframework.core.ResolvableType;
 
 /**
@@ -29,6 +36,10 @@ import org.springframework.core.ResolvableType;
  * become JSON, and how to run it. Thread-safe.
  */
 final class KeyedMethod {
+
+	private static final Logger logger = LoggerFactory.getLogger(KeyedMethod.class);
+
+	private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
 
 	/** Packages whose classes stand for requests, responses, users and streams. */
 	private static final List<String> FRAMEWORKS = List.of("org.springframework.", "jakarta.", "reactor.");
@@ -48,6 +59,9 @@ final class KeyedMethod {
 	/** One for each parameter; {@code null} for a {@link Shard}. */
 	private final List<@Nullable Values> parameters;
 
+	/** The indexes of the parameters that travel, in the order of their names. */
+	private final List<Integer> sent;
+
 	private final Kind kind;
 
 	private final Values result;
@@ -59,21 +73,43 @@ final class KeyedMethod {
 	KeyedMethod(KeyedDeclaration declaration, Object target, UnaryOperator<String> shardOfKey, ValueMapper mapper) {
 		Method method = declaration.method();
 		this.declaration = declaration;
-		this.id = declaration.beanName() + "." + method.getName()
-				+ Stream.of(method.getParameterTypes())
-					.map(Class::getSimpleName)
-					.collect(Collectors.joining(",", "(", ")"));
+		List<String> names = namesOf(method);
+		if (names.isEmpty() && method.getParameterCount() > 1) {
+			logger.warn("The keyed method {} has no names for its parameters, so sm cannot notice if a release swaps "
+					+ "two. Compile with -parameters, as Spring Boot's build plugins do", name());
+		}
+		Class<?>[] types = method.getParameterTypes();
+		this.sent = IntStream.range(0, types.length)
+			.filter((index) -> types[index] != Shard.class)
+			.boxed()
+			.sorted(Comparator.comparing((index) -> names.isEmpty() ? "" : names.get(index)))
+			.toList();
+		boolean ambiguous = names.isEmpty() || KeyedDeclaration.methodsOf(declaration.beanClass())
+			.keySet()
+			.stream()
+			.filter((other) -> other.getName().equals(method.getName())
+					&& Set.copyOf(namesOf(other)).equals(Set.copyOf(names)))
+			.count() > 1;
+		this.id = this.sent.stream()
+			.map((index) -> (ambiguous ? types[index].getSimpleName() + " " : "")
+					+ (names.isEmpty() ? "" : names.get(index)))
+			.collect(Collectors.joining(", ", name() + "(", ")"));
 		this.target = target;
 		this.invocable = AopUtils.isJdkDynamicProxy(target) ? inInterface(declaration, target) : method;
 		this.shardOfKey = shardOfKey;
 		this.mapper = mapper;
 		this.parameters = IntStream.range(0, method.getParameterCount())
-			.<@Nullable Values>mapToObj((index) -> (method.getParameterTypes()[index] == Shard.class) ? null
-					: values("takes", ResolvableType.forMethodParameter(method, index)))
+			.<@Nullable Values>mapToObj((index) -> (types[index] == Shard.class) ? null
+					: values("takes", ResolvableType.forMethodParameter(method, index, declaration.beanClass())))
 			.toList();
-		ResolvableType returned = ResolvableType.forMethodReturnType(method);
-		this.kind = Kind.of(method.getReturnType());
+		ResolvableType returned = ResolvableType.forMethodReturnType(method, declaration.beanClass());
+		this.kind = Kind.of(returned.toClass());
 		this.result = values("returns", (this.kind == Kind.VALUE) ? returned : returned.getGeneric(0));
+	}
+
+	/** Returns no names if the class file has none. */
+	private static List<String> namesOf(Method method) {
+		return Stream.ofNullable(NAMES.getParameterNames(method)).flatMap(Stream::of).map(String::valueOf).toList();
 	}
 
 	private static Method inInterface(KeyedDeclaration declaration, Object proxy) {
@@ -119,7 +155,12 @@ final class KeyedMethod {
 		}
 	}
 
-	/** What names the method on all instances, and in all releases that have it. */
+	/**
+	 * What names the method on all instances, and in all releases that have it: the names
+	 * of its bean, of itself, and of its parameters in alphabetical order. So an argument
+	 * reaches the parameter of its name, or the call is refused. Types are a part of it
+	 * only if those names are unknown, or are those of an overload too.
+	 */
 	String id() {
 		return this.id;
 	}
@@ -169,10 +210,7 @@ final class KeyedMethod {
 
 	/** Writes each argument as its length and its JSON. */
 	byte[] writeArguments(@Nullable Object[] arguments) {
-		List<byte[]> parts = IntStream.range(0, arguments.length).mapToObj((index) -> {
-			Values values = this.parameters.get(index);
-			return (values != null) ? values.write(arguments[index]) : Values.NULL;
-		}).toList();
+		List<byte[]> parts = this.sent.stream().map((index) -> parameter(index).write(arguments[index])).toList();
 		ByteBuffer bytes = ByteBuffer.allocate(parts.stream().mapToInt((part) -> Integer.BYTES + part.length).sum());
 		parts.forEach((part) -> bytes.putInt(part.length).put(part));
 		return bytes.array();
@@ -181,13 +219,22 @@ final class KeyedMethod {
 	@Nullable Object[] readArguments(byte[] body) {
 		@Nullable Object[] arguments = new Object[this.parameters.size()];
 		ByteBuffer bytes = ByteBuffer.wrap(body);
-		for (int i = 0; i < arguments.length; i++) {
+		for (int index : this.sent) {
 			byte[] part = new byte[Math.min(bytes.getInt(), bytes.remaining())];
 			bytes.get(part);
-			Values values = this.parameters.get(i);
-			arguments[i] = (values != null) ? values.read(part) : null;
+			arguments[index] = parameter(index).read(part);
 		}
 		return arguments;
+	}
+
+	private Values parameter(int index) {
+		return Objects.requireNonNull(this.parameters.get(index));
+	}
+
+	/** Returns the final error for a result that cannot reach the caller. */
+	IllegalStateException resultLost(Throwable reason) {
+		return new IllegalStateException(
+				"The keyed method " + name() + " has run, but its result is lost. " + reason.getMessage());
 	}
 
 	/** Writes the result, or one element of it if it is a {@code Flux}. */
@@ -208,7 +255,10 @@ final class KeyedMethod {
 
 		private final ValueCodec codec;
 
-		/** Not all, because the receiver reads each value anyway. */
+		/**
+		 * Only the first values are read back, to report types that do not survive JSON.
+		 * The receiver parses every value, so further checks would only cost time.
+		 */
 		private final AtomicInteger copiesLeft = new AtomicInteger(100);
 
 		Values(ValueCodec codec) {

@@ -2,22 +2,28 @@ package dev.sm.internal.call;
 
 import java.lang.reflect.Method;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.Advisor;
+import org.springframework.aop.MethodMatcher;
+import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.ComposablePointcut;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.MethodMatchers;
 import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
 import org.springframework.core.Ordered;
 
 /**
  * Advisor that takes the calls of keyed methods to their owners. It divides a bean's
- * advice in two. What comes before it, such as method security, runs at the caller, who
- * has the user. What comes after it, such as {@code @Transactional}, runs at the owner.
+ * advice in two. What comes before it, such as method security, runs at the caller. What
+ * comes after it, such as {@code @Transactional}, runs at the owner.
  */
 @SuppressWarnings("serial")
 public final class KeyedMethodAdvisor extends StaticMethodMatcherPointcutAdvisor {
@@ -40,27 +46,44 @@ public final class KeyedMethodAdvisor extends StaticMethodMatcherPointcutAdvisor
 	}
 
 	/**
-	 * Returns a proxy that has only the advice after this advisor.
+	 * Puts the advice of a bean's keyed methods on the right side of this advisor, and
+	 * returns a proxy that has only the owner's side.
 	 * @return {@code null} if the bean is no proxy with this advisor
 	 */
-	static @Nullable Object remainder(Object bean) {
-		if (!(bean instanceof Advised advised)) {
-			return null;
-		}
-		ProxyFactory remainder = null;
-		for (Advisor advisor : advised.getAdvisors()) {
-			if (remainder != null) {
-				remainder.addAdvisor(advisor);
+	static @Nullable Object divide(Object bean) {
+		Advisor[] advisors = (bean instanceof Advised advised) ? advised.getAdvisors() : new Advisor[0];
+		return Stream.of(advisors)
+			.filter(KeyedMethodAdvisor.class::isInstance)
+			.findFirst()
+			.map((keyed) -> ((KeyedMethodAdvisor) keyed).divide((Advised) bean, advisors))
+			.orElse(null);
+	}
+
+	private Object divide(Advised bean, Advisor[] advisors) {
+		// Spring places these two kinds without looking at any order. At the caller,
+		// @Retryable would repeat a call that may have run. At the owner, validation
+		// would throw violations that cannot travel.
+		for (int i = advisors.length - 1; i >= 0; i--) {
+			boolean atCaller = bean.indexOf(advisors[i]) < bean.indexOf(this);
+			String misplaced = atCaller ? "org.springframework.resilience." : "org.springframework.validation.";
+			if (advisors[i] instanceof PointcutAdvisor advisor
+					&& advisor.getAdvice().getClass().getName().startsWith(misplaced)) {
+				bean.replaceAdvisor(advisor, restrict(advisor, MethodMatchers.negate(this)));
+				bean.addAdvisor(bean.indexOf(this) + (atCaller ? 1 : 0), restrict(advisor, this));
 			}
-			else if (advisor instanceof KeyedMethodAdvisor) {
-				remainder = new ProxyFactory(advised.getProxiedInterfaces());
-				remainder.setTargetSource(advised.getTargetSource());
-				remainder.setProxyTargetClass(advised.isProxyTargetClass());
-				// aspects find their join point through it
-				remainder.addAdvisor(ExposeInvocationInterceptor.ADVISOR);
-			}
 		}
-		return (remainder != null) ? remainder.getProxy(bean.getClass().getClassLoader()) : null;
+		ProxyFactory atOwner = new ProxyFactory(bean.getProxiedInterfaces());
+		atOwner.setTargetSource(bean.getTargetSource());
+		atOwner.setProxyTargetClass(bean.isProxyTargetClass());
+		// aspects find their join point through it
+		atOwner.addAdvisor(ExposeInvocationInterceptor.ADVISOR);
+		Stream.of(bean.getAdvisors()).skip(bean.indexOf(this) + 1).forEach(atOwner::addAdvisor);
+		return atOwner.getProxy(bean.getClass().getClassLoader());
+	}
+
+	private static Advisor restrict(PointcutAdvisor advisor, MethodMatcher methods) {
+		return new DefaultPointcutAdvisor(new ComposablePointcut(advisor.getPointcut()).intersection(methods),
+				advisor.getAdvice());
 	}
 
 }

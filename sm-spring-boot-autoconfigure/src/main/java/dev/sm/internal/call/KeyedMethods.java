@@ -18,12 +18,15 @@ import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
 /** All keyed methods of an application. Immutable. */
 public final class KeyedMethods {
 
 	private static final Logger logger = LoggerFactory.getLogger(KeyedMethods.class);
+
+	final CallContext context;
 
 	private final ValueMapper mapper;
 
@@ -33,13 +36,18 @@ public final class KeyedMethods {
 
 	/**
 	 * @param hasFixedShards whether a service maps keys to shards, instead of naming them
+	 * @param beans has those that say which thread-local values travel
 	 * @throws InvalidKeyedMethodException if the values of a method cannot travel
 	 */
 	public KeyedMethods(List<KeyedDeclaration> declarations, ShardRouter router, Predicate<String> hasFixedShards,
-			ValueMapper mapper) {
+			ValueMapper mapper, ListableBeanFactory beans) {
 		this.mapper = mapper;
+		this.context = new CallContext(beans, mapper);
+		// one for each bean, because @ConcurrencyLimit counts the calls of each proxy
+		Map<String, @Nullable Object> targets = new HashMap<>();
 		for (KeyedDeclaration declaration : declarations) {
-			Object target = KeyedMethodAdvisor.remainder(declaration.bean());
+			Object target = targets.computeIfAbsent(declaration.beanName(),
+					(name) -> KeyedMethodAdvisor.divide(declaration.bean()));
 			if (target == null) {
 				logger.warn(
 						"The bean '{}' is not behind sm's proxy, so its keyed method '{}' runs where it is called. "

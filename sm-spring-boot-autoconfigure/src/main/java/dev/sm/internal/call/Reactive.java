@@ -1,9 +1,9 @@
 package dev.sm.internal.call;
 
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 
 import dev.sm.internal.call.ServedShards.Permit;
 import dev.sm.internal.concurrent.ThrottledLogger;
@@ -17,6 +17,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 
+import org.springframework.security.core.Authentication;
+import org.springframework.security.core.context.ReactiveSecurityContextHolder;
 import org.springframework.transaction.reactive.TransactionContext;
 
 /**
@@ -49,18 +51,21 @@ final class Reactive {
 
 	/**
 	 * Returns a {@code Mono} that makes one call for each subscription.
-	 * @param call begins a call below the subscriber's observation
+	 * @param begin gets the subscriber's observation and user
 	 */
-	static Mono<Object> mono(KeyedMethod method, Function<@Nullable Observation, Call> call) {
+	static Mono<Object> mono(KeyedMethod method, Calls.Begin begin, CallContext carried) {
+		Mono<Map<String, String>> user = (carried.users != null) ? Secured.userOfSubscriber(carried) : Mono.empty();
 		return Mono.deferContextual((context) -> context.<TransactionContext>getOrEmpty(TransactionContext.class)
 			.filter(TransactionContext::isActualTransactionActive)
 			.map((transaction) -> Mono.error(Calls.insideTransaction(method)))
-			.orElseGet(() -> Mono.fromFuture(call.apply(context.getOrDefault(OBSERVATION, null)).result())));
+			.orElseGet(() -> user.defaultIfEmpty(Map.of())
+				.flatMap((header) -> Mono
+					.fromFuture(begin.call(context.getOrDefault(OBSERVATION, null), header).result()))));
 	}
 
 	/** Returns a {@code Flux} that opens one stream for each subscription. */
-	static Flux<Object> flux(KeyedMethod method, Function<@Nullable Observation, Call> open, StreamClient streams) {
-		return mono(method, open).cast(StreamClient.Stream.class)
+	static Flux<Object> flux(KeyedMethod method, Calls.Begin open, CallContext carried, StreamClient streams) {
+		return mono(method, open, carried).cast(StreamClient.Stream.class)
 			.flatMapMany((stream) -> Flux.<byte[]>create((sink) -> streams.subscribe(stream, sink)))
 			// so that a slow subscriber does not hold up the other streams of its channel
 			.publishOn(Schedulers.boundedElastic(), PREFETCH)
@@ -68,12 +73,13 @@ final class Reactive {
 	}
 
 	/** Subscribes to the {@code Mono} that a method has returned at the owner. */
-	static CompletableFuture<?> subscribe(Object mono, Observation observation) {
-		return ((Mono<?>) mono).contextWrite(Context.of(OBSERVATION, observation)).toFuture();
+	static CompletableFuture<?> subscribe(Object mono, Observation observation, CallContext carried) {
+		return ((Mono<?>) mono).contextWrite(contextOf(observation, carried)).toFuture();
 	}
 
 	/** Returns the elements of the {@code Flux} that a method has returned, as JSON. */
-	static Flux<byte[]> source(KeyedMethod method, @Nullable Object flux, Permit permit, Observation observation) {
+	static Flux<byte[]> source(KeyedMethod method, @Nullable Object flux, Permit permit, Observation observation,
+			CallContext carried) {
 		// a source may block when it is asked for more, and other streams must not wait
 		Executor worker = (task) -> Schedulers.boundedElastic()
 			.schedule(() -> CurrentShard.runFor(permit.shard(), () -> {
@@ -81,8 +87,27 @@ final class Reactive {
 				return null;
 			}));
 		return ((Flux<?>) Objects.requireNonNull(flux, "The method returned no Flux")).map(method::writeResult)
-			.contextWrite(Context.of(OBSERVATION, observation))
+			.contextWrite(contextOf(observation, carried))
 			.subscribeOn(Schedulers.fromExecutor(worker, true));
+	}
+
+	private static Context contextOf(Observation observation, CallContext carried) {
+		return ((carried.users != null) ? Secured.contextOf(carried.users) : Context.empty()).put(OBSERVATION,
+				observation);
+	}
+
+	/** WebFlux keeps the user in Reactor's context. Needs Spring Security too. */
+	private static final class Secured {
+
+		static Mono<Map<String, String>> userOfSubscriber(CallContext carried) {
+			return ReactiveSecurityContextHolder.getContext().mapNotNull(Users::of).map(carried::headersOf);
+		}
+
+		static Context contextOf(Users users) {
+			Authentication user = users.context().getAuthentication();
+			return (user != null) ? ReactiveSecurityContextHolder.withAuthentication(user) : Context.empty();
+		}
+
 	}
 
 }

@@ -93,6 +93,7 @@ public final class ThreadTicker implements Ticker, AutoCloseable {
 		catch (RuntimeException | Error ex) {
 			this.logger.failed("A background task", ex);
 		}
+		PooledThreads.clear();
 	}
 
 	@Override

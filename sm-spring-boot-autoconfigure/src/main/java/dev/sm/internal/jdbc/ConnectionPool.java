@@ -50,7 +50,8 @@ public final class ConnectionPool extends HikariDataSource {
 
 	/**
 	 * Replaces all connections if it is slow to hand out one. A firewall forgets all idle
-	 * connections, and testing one after the other would use up the timeout.
+	 * connections, and testing one after the other would use up the timeout. A caller who
+	 * waits for only one test tries again by itself, and keeps connections that are slow.
 	 */
 	@Override
 	public Connection getConnection() throws SQLException {
@@ -58,7 +59,8 @@ public final class ConnectionPool extends HikariDataSource {
 		inTime.completeOnTimeout(false, Math.max(200, this.timeout.toMillis() / 8), TimeUnit.MILLISECONDS)
 			.thenAccept((fast) -> {
 				// with none idle, the caller only waits for its turn
-				if (!fast && getHikariPoolMXBean() != null && getHikariPoolMXBean().getIdleConnections() > 0) {
+				if (!fast && getConnectionTimeout() > getValidationTimeout() && getHikariPoolMXBean() != null
+						&& getHikariPoolMXBean().getIdleConnections() > 0) {
 					replaceAll();
 				}
 			});

@@ -2,7 +2,8 @@ package dev.sm.internal.json;
 
 import java.lang.reflect.Type;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 import dev.sm.json.ValueMapper;
@@ -15,7 +16,6 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 
 import org.springframework.core.NestedExceptionUtils;
-import org.springframework.util.ClassUtils;
 
 /**
  * Writes and reads the values of one declared type. A value is what Jackson reads back.
@@ -27,13 +27,16 @@ public final class ValueCodec {
 
 	private static final int MAX_PATH_STEPS = 20;
 
+	private static final int MAX_WARNINGS = 20;
+
 	private final ObjectWriter writer;
 
 	private final ObjectReader reader;
 
 	private final String subject;
 
-	private final AtomicBoolean warned = new AtomicBoolean();
+	/** The paths of the fields that the log has named. */
+	private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
 	/**
 	 * @param description what has the values, to begin a sentence with, such as "The
@@ -50,21 +53,21 @@ public final class ValueCodec {
 	}
 
 	/**
-	 * Writes a value and reads it back. Warns once if a copy is not equal to its value.
+	 * Writes a value and reads it back. Warns once for each field that the copy has lost.
 	 * @throws IllegalArgumentException if the value cannot be written or read
 	 */
 	public Copy copy(Object value) {
 		byte[] json = write(value);
 		Object copy = read(json);
-		if (!this.warned.get() && !value.equals(copy) && hasEquals(value) && !this.warned.getAndSet(true)) {
-			logger.warn("{} is not equal to its copy from JSON, and sm uses the copy. Look for a field that Jackson "
-					+ "ignores, formats or reads as another type. See docs/values.md", this.subject);
+		for (String path : Differences.between(value, copy)) {
+			if (this.warned.size() < MAX_WARNINGS && this.warned.add(path)) {
+				logger
+					.warn("{} is not equal to its copy from JSON at value{}, and sm uses the copy. Jackson ignores that "
+							+ "field, formats it, or reads it as another type. Give it a plain type, or make it transient",
+							this.subject, path);
+			}
 		}
 		return new Copy(copy, json);
-	}
-
-	private static boolean hasEquals(Object value) {
-		return ClassUtils.getMethod(value.getClass(), "equals", Object.class).getDeclaringClass() != Object.class;
 	}
 
 	/**

@@ -1,5 +1,8 @@
 package dev.sm.internal.call;
 
+import java.time.Duration;
+import java.util.stream.IntStream;
+
 import dev.sm.internal.call.Bulkhead.Admission;
 import org.junit.jupiter.api.Test;
 
@@ -7,44 +10,48 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class BulkheadTests {
 
-	private static final long PATIENCE = Bulkhead.PATIENCE.toNanos();
+	private static final long SILENCE = 1000;
 
-	private final Bulkhead<String> bulkhead = new Bulkhead<>(2, 0);
+	private static final long MAX_WAIT = 10_000;
+
+	private static Bulkhead<String> bulkhead(int permits, int backlog) {
+		return new Bulkhead<>(permits, backlog, Duration.ofNanos(SILENCE), Duration.ofNanos(MAX_WAIT));
+	}
 
 	@Test
-	void aStalledOwnerKeepsItsPlacesAndNoMore() {
-		this.bulkhead.admit("a", 0);
-		this.bulkhead.admit("b", 0);
-		assertThat(this.bulkhead.admit("c", PATIENCE - 1)).isEqualTo(Admission.WAIT);
-		assertThat(this.bulkhead.shed(PATIENCE - 1)).isEmpty();
-		assertThat(this.bulkhead.shed(PATIENCE)).containsExactly("c");
-		assertThat(this.bulkhead.admit("d", PATIENCE)).isEqualTo(Admission.REFUSE);
-		assertThat(this.bulkhead.release("a", PATIENCE)).isNull();
-		assertThat(this.bulkhead.admit("e", PATIENCE)).isEqualTo(Admission.RUN);
+	void aStalledOwnerKeepsItsPermitsAndNoMore() {
+		Bulkhead<String> owner = bulkhead(2, 0);
+		owner.admit("a", 0);
+		owner.admit("b", 0);
+		assertThat(owner.admit("c", SILENCE - 1)).isEqualTo(Admission.WAIT);
+		assertThat(owner.shed(SILENCE - 1)).isEmpty();
+		assertThat(owner.shed(SILENCE)).containsExactly("c");
+		assertThat(owner.admit("d", SILENCE)).isEqualTo(Admission.REFUSE);
+		assertThat(owner.release(SILENCE)).isNull();
+		assertThat(owner.admit("e", SILENCE)).isEqualTo(Admission.RUN);
 	}
 
 	@Test
 	void theBacklogOutlastsAStall() {
-		Bulkhead<String> key = new Bulkhead<>(1, 1);
+		Bulkhead<String> key = bulkhead(1, 1);
 		key.admit("a", 0);
 		key.admit("b", 0);
 		key.admit("c", 0);
-		assertThat(key.shed(PATIENCE)).containsExactly("c");
-		assertThat(key.admit("d", PATIENCE)).isEqualTo(Admission.REFUSE);
-		assertThat(key.release("a", PATIENCE)).isEqualTo("b");
+		assertThat(key.shed(MAX_WAIT)).containsExactly("c");
+		assertThat(key.admit("d", MAX_WAIT)).isEqualTo(Admission.REFUSE);
+		assertThat(key.release(MAX_WAIT)).isEqualTo("b");
 	}
 
 	@Test
-	void aQueueBehindOneLongCallWaitsWhileOthersAreAnswered() {
-		this.bulkhead.admit("long", 0);
-		for (int i = 0; i < 100; i++) {
-			this.bulkhead.admit("call" + i, 0);
+	void callsWaitForABusyOwnerHoweverLongEachTakesButNotForEver() {
+		Bulkhead<String> owner = bulkhead(64, 0);
+		IntStream.range(0, 100).forEach((i) -> owner.admit("call" + i, 0));
+		for (int i = 1; i < 20; i++) {
+			assertThat(owner.shed(i * SILENCE / 2)).isEmpty();
+			assertThat(owner.release(i * SILENCE / 2)).isEqualTo("call" + (63 + i));
 		}
-		for (int i = 1; i < 100; i++) {
-			long now = i * (PATIENCE / 2);
-			assertThat(this.bulkhead.shed(now)).isEmpty();
-			assertThat(this.bulkhead.release("call" + (i - 1), now)).isEqualTo("call" + i);
-		}
+		assertThat(owner.admit("late", MAX_WAIT - 1)).isEqualTo(Admission.WAIT);
+		assertThat(owner.shed(MAX_WAIT)).hasSize(17).doesNotContain("late");
 	}
 
 }

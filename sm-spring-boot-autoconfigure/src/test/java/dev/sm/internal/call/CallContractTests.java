@@ -240,7 +240,7 @@ class CallContractTests {
 		assertThat(results).allSatisfy((result) -> assertThat(result.join()).isEqualTo(new Line("tea")));
 	}
 
-	/** An owner is healthy if it answers within a second of real time. */
+	/** An owner is healthy if it answers some call within a second of real time. */
 	@Test
 	@Tag("full")
 	void aBurstBeyondTheLimitWaitsForAHealthyOwner() {

@@ -207,7 +207,7 @@ class CallOutcomeTests {
 		awaitEven(old, next);
 		assertThatExceptionOfType(OwnerUnavailableException.class)
 			.isThrownBy(() -> next.getBean(Newer.class).added(keyOwnedBy(old)))
-			.withMessageContaining("has no method newer.added(String)");
+			.withMessageContaining("has no method newer.added(key)");
 	}
 
 	@Test

@@ -14,14 +14,16 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import dev.sm.routing.OutcomeUnknownException;
+import dev.sm.json.ValueMapper;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.core.OverridingClassLoader;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
+import org.springframework.orm.ObjectOptimisticLockingFailureException;
 import org.springframework.web.ErrorResponseException;
 import org.springframework.web.client.HttpClientErrorException;
 
@@ -49,18 +51,53 @@ class ExceptionCodecTests {
 	}
 
 	@Test
-	void anObjectThatTheExceptionDoesNotDeclareStaysBehind() {
-		assertThat(copy(new Holder(new Gadget())).held).isNull();
+	void anObjectThatNoFieldDeclaresLooksTheSameAsTextAndAsJson() {
+		Object held = copy(new Holder(List.of(new Simple(1)))).held;
+		assertThat(held).hasToString("[Simple[number=1]]").isNotEqualTo(List.of(new Simple(1)));
+		assertThat(new JsonMapper().writeValueAsString(held)).isEqualTo("[{\"number\":1}]");
+	}
+
+	@Test
+	void aFieldOfAnInterfaceKeepsItsValueOnlyIfThatIsSealed() {
+		Interfaces copy = copy(new Interfaces());
+		assertThat(copy.sealed).isEqualTo(new Simple(1));
+		assertThat(copy.open).isNull();
+	}
+
+	@Test
+	void aClassArrivesAndIsNotInitialized() {
+		byte[] bytes = new ExceptionCodec(ValueMapper.builder().build(), null).write(new NotFound(Loud.class));
+		// the writer has initialized its own copy of the class
+		OverridingClassLoader loader = new OverridingClassLoader(getClass().getClassLoader()) {
+			@Override
+			protected boolean isEligibleForOverriding(String name) {
+				return name.equals(Loud.class.getName());
+			}
+		};
+		System.clearProperty(Loud.class.getName());
+		NotFound copy = (NotFound) new ExceptionCodec(ValueMapper.builder().build(), loader).read(bytes);
+		assertThat(copy.type.getName()).isEqualTo(Loud.class.getName());
+		assertThat(copy.type.getClassLoader()).isSameAs(loader);
+		assertThat(copy.nested.type()).isEqualTo(Quiet.class);
+		assertThat(System.getProperties()).doesNotContainKeys(Loud.class.getName(), Quiet.class.getName());
+		assertThat(copy(new ObjectOptimisticLockingFailureException(Gadget.class, 7L)).getPersistentClass())
+			.isEqualTo(Gadget.class);
+	}
+
+	@Test
+	void anExceptionThatCannotBeWrittenIsDescribed() {
+		assertThat(this.codec.read(this.codec.write(new Unwritable()))).isInstanceOf(IllegalStateException.class)
+			.hasMessageContaining("Unwritable");
 	}
 
 	@Test
 	void aForgedReplyCreatesNoOtherClass() throws IOException {
 		CREATED.set(0);
 		for (Object forged : List.of(new Gadget(), new Holder(new Gadget()), new Holder(new Gadget[] { new Gadget() }),
-				new Holder(new HashMap<>(Map.of("key", new Gadget()))), new Holder(Gadget.class),
+				new Holder(new HashMap<>(Map.of("key", new Gadget()))),
 				new Holder(URI.create("http://localhost").toURL()))) {
-			assertThat(this.codec.read(forge(forged))).isInstanceOf(OutcomeUnknownException.class)
-				.hasMessageContaining("REJECTED");
+			assertThat(this.codec.read(forge(forged))).isInstanceOf(IllegalStateException.class)
+				.hasMessageContaining("invalid for deserialization");
 		}
 		assertThat(CREATED).hasValue(0);
 	}
@@ -79,7 +116,7 @@ class ExceptionCodecTests {
 	@Test
 	void anExceptionThatThisReleaseLacksIsDescribed() {
 		ExceptionCodec older = new ExceptionCodec(new JsonMapper(), new FilteredClassLoader(Holder.class));
-		assertThat(older.read(this.codec.write(new Holder("text")))).isInstanceOf(OutcomeUnknownException.class)
+		assertThat(older.read(this.codec.write(new Holder("text")))).isInstanceOf(IllegalStateException.class)
 			.hasMessageContaining("Holder: held");
 	}
 
@@ -122,7 +159,71 @@ class ExceptionCodecTests {
 
 	}
 
-	record Simple(int number) {
+	record Simple(int number) implements Sealed {
+	}
+
+	sealed interface Sealed {
+
+	}
+
+	record Task(int number) implements Runnable {
+
+		@Override
+		public void run() {
+		}
+
+	}
+
+	@SuppressWarnings("serial")
+	static final class Interfaces extends RuntimeException {
+
+		final Sealed sealed = new Simple(1);
+
+		final Runnable open = new Task(1);
+
+	}
+
+	@SuppressWarnings("serial")
+	static final class NotFound extends RuntimeException {
+
+		final Class<?> type;
+
+		final Typed nested = new Typed(Quiet.class);
+
+		NotFound(Class<?> type) {
+			this.type = type;
+		}
+
+	}
+
+	record Typed(Class<?> type) {
+	}
+
+	static final class Loud implements Serializable {
+
+		private static final long serialVersionUID = 1;
+
+		static {
+			System.setProperty(Loud.class.getName(), "initialized");
+		}
+
+	}
+
+	static final class Quiet {
+
+		static {
+			System.setProperty(Quiet.class.getName(), "initialized");
+		}
+
+	}
+
+	@SuppressWarnings("serial")
+	static final class Unwritable extends RuntimeException {
+
+		private void writeObject(ObjectOutputStream out) {
+			throw new UnsupportedOperationException();
+		}
+
 	}
 
 	/** Counts each object that is created from outside. */

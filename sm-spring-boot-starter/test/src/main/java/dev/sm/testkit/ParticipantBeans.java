@@ -362,9 +362,9 @@ final class ParticipantBeans implements AutoCloseable {
 		// not the participant's own router, which only the test's thread may ask
 		ShardRouter router = new DefaultShardRouter(this.cluster.manager(services.own()), services.counts());
 		KeyedMethods methods = new KeyedMethods(declarations, router, (service) -> services.counts().get(service) > 0,
-				bean(ValueMapper.class));
+				bean(ValueMapper.class), this.context.getBeanFactory());
 		this.calls = new Calls(methods, shards,
-				new Calls.Settings(SimulatedCalls.TIMEOUT, CONCURRENT_CALLS, this.context.getClassLoader(),
+				new Calls.Settings(SimulatedCalls.TIMEOUT, CONCURRENT_CALLS, false, this.context.getClassLoader(),
 						(calling) -> Offer.Stage.READY),
 				bean(ObservationRegistry.class), bean(MessageRuntime.class)::noticed,
 				(self, threads) -> this.cluster.calls()

@@ -25,7 +25,6 @@ import dev.sm.internal.call.Reply.Outcome;
 import dev.sm.internal.call.Request;
 import dev.sm.internal.concurrent.Futures;
 import org.apache.hc.core5.http.HttpException;
-import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.impl.io.DefaultBHttpServerConnection;
 import org.apache.hc.core5.io.Closer;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +153,7 @@ final class CallServer implements AutoCloseable {
 		String caller = Identity.fingerprint(secure.getSession().getPeerCertificates()[0]);
 		this.handshakes.remove(socket);
 		socket.setSoTimeout((int) IDLE_TIMEOUT.toMillis());
-		DefaultBHttpServerConnection connection = new DefaultBHttpServerConnection("https", Http1Config.DEFAULT);
+		DefaultBHttpServerConnection connection = new DefaultBHttpServerConnection("https", Wire.HTTP);
 		connection.bind(secure);
 		for (Request request = Wire.receive(connection); request != null; request = Wire.receive(connection)) {
 			// for each request, because a connection may outlast its caller's

@@ -86,9 +86,8 @@ final class CrashDetector {
 			this.loop.execute(() -> this.connected.remove(peer));
 			return;
 		}
-		// A proxy that keeps both addresses and ports can forge the FIN. So ask once
-		// more.
-		CompletableFuture<Boolean> alive = CompletableFuture.supplyAsync(() -> peer.probe() == null, this.threads);
+		// a proxy that keeps addresses and ports can forge the FIN, so ask once more
+		CompletableFuture<Boolean> alive = CompletableFuture.supplyAsync(() -> peer.ping() == null, this.threads);
 		this.loop.later(Network.CRASH_CONFIRMATION.toNanos(), () -> {
 			if (!alive.getNow(false)) {
 				this.crashes.accept(peer);

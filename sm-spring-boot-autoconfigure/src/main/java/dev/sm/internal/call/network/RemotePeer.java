@@ -21,7 +21,6 @@ import javax.net.ssl.SSLSocketFactory;
 import dev.sm.internal.call.Peer;
 import dev.sm.internal.call.Reply;
 import dev.sm.internal.call.Request;
-import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
 import org.apache.hc.core5.io.Closer;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +55,9 @@ final class RemotePeer implements Peer {
 
 	private volatile boolean crashed;
 
+	/** When the peer has last answered a call. */
+	private volatile long workedAt = System.nanoTime() - PROBE_TIMEOUT.toNanos();
+
 	RemotePeer(PeerRegistration registration, Identity identity, Duration replyTimeout) {
 		this.registration = registration;
 		this.tls = identity.sockets(registration.fingerprint()::equals);
@@ -76,10 +78,21 @@ final class RemotePeer implements Peer {
 	}
 
 	/**
+	 * Finds out whether calls reach the peer. An answer to a call shows that as well as a
+	 * ping, for which a busy peer may be too slow.
+	 * @return why they do not, or {@code null}
+	 */
+	@Nullable Exception probe() {
+		long since = System.nanoTime() - Wire.FRESH.toNanos();
+		Exception failure = (this.workedAt - since > 0) ? null : ping();
+		return (this.workedAt - since > 0) ? null : failure;
+	}
+
+	/**
 	 * Sends one ping, on a connection that calls use too.
 	 * @return why it has failed, or {@code null}
 	 */
-	@Nullable Exception probe() {
+	@Nullable Exception ping() {
 		try {
 			PooledConnection pooled = this.idle.pollFirst();
 			if (pooled == null) {
@@ -183,7 +196,7 @@ final class RemotePeer implements Peer {
 
 		private final Socket socket;
 
-		private final DefaultBHttpClientConnection http = new DefaultBHttpClientConnection(Http1Config.DEFAULT);
+		private final DefaultBHttpClientConnection http = new DefaultBHttpClientConnection(Wire.HTTP);
 
 		private long answeredAt;
 
@@ -231,7 +244,11 @@ final class RemotePeer implements Peer {
 
 		@Override
 		public Reply exchange(Request request) throws IOException {
-			return exchange(request, RemotePeer.this.replyTimeout);
+			Reply reply = exchange(request, RemotePeer.this.replyTimeout);
+			if (reply.outcome() == Reply.Outcome.RETURNED || reply.outcome() == Reply.Outcome.THREW) {
+				RemotePeer.this.workedAt = this.answeredAt;
+			}
+			return reply;
 		}
 
 		private Reply exchange(Request request, Duration timeout) throws IOException {

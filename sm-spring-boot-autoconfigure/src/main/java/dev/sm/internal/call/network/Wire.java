@@ -18,6 +18,7 @@ import org.apache.hc.core5.http.HttpEntityContainer;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.HttpHeaders;
 import org.apache.hc.core5.http.HttpMessage;
+import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.io.HttpClientConnection;
 import org.apache.hc.core5.http.io.HttpServerConnection;
 import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
@@ -43,6 +44,9 @@ final class Wire {
 
 	/** How long after its last reply a connection is used without a ping. */
 	static final Duration FRESH = Duration.ofMillis(500);
+
+	/** Limits no header, because one has all the authorities of a user. */
+	static final Http1Config HTTP = Http1Config.custom().setMaxLineLength(-1).build();
 
 	private static final String OUTCOME = "Sm-Outcome";
 

@@ -1,5 +1,6 @@
 package dev.sm.internal.coordination.jdbc;
 
+import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import dev.sm.internal.schema.Schema;
 import dev.sm.internal.schema.SchemaException;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.dao.DataAccessException;
 
 /**
@@ -108,15 +110,19 @@ final class JdbcRequests implements AutoCloseable {
 		}
 		catch (SQLException | DataAccessException ex) {
 			if (Failures.isConnectionLost(ex) || Failures.translate(ex) instanceof StoreAccessException) {
-				reconnect();
+				reconnect(!(NestedExceptionUtils.getMostSpecificCause(ex) instanceof SocketTimeoutException));
 			}
 			throw ex;
 		}
 	}
 
-	/** All connections lead to the same server, which may no longer be the primary. */
-	private void reconnect() {
-		if (this.pool != null) {
+	/**
+	 * All connections lead to the same server, which may no longer be the primary.
+	 * @param refused false after a timeout. The server may then only be busy, and too
+	 * slow to open a new connection before the session ends, so the pool keeps its others
+	 */
+	private void reconnect(boolean refused) {
+		if (this.pool != null && refused) {
 			this.pool.replaceAll();
 		}
 		PostgreSqlListener listener = this.notifications;

@@ -1,0 +1,75 @@
+package dev.sm.internal.call;
+
+import java.util.List;
+import java.util.Objects;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.security.authentication.AnonymousAuthenticationToken;
+import org.springframework.security.authentication.AuthenticationTrustResolver;
+import org.springframework.security.authentication.AuthenticationTrustResolverImpl;
+import org.springframework.security.authentication.RememberMeAuthenticationToken;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
+import org.springframework.security.core.Authentication;
+import org.springframework.security.core.GrantedAuthority;
+import org.springframework.security.core.authority.AuthorityUtils;
+import org.springframework.security.core.context.SecurityContext;
+import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.security.core.context.SecurityContextHolderStrategy;
+import org.springframework.security.core.context.SecurityContextImpl;
+
+/**
+ * The user of Spring Security, as far as it travels with a call. This class must not be
+ * loaded in an application that lacks Spring Security. Thread-safe.
+ */
+final class Users {
+
+	private static final AuthenticationTrustResolver TRUST = new AuthenticationTrustResolverImpl();
+
+	private final SecurityContextHolderStrategy holder;
+
+	Users(BeanFactory beans) {
+		this.holder = beans.getBeanProvider(SecurityContextHolderStrategy.class)
+			.getIfUnique(SecurityContextHolder::getContextHolderStrategy);
+	}
+
+	SecurityContext context() {
+		return this.holder.getContext();
+	}
+
+	static @Nullable User of(SecurityContext context) {
+		Authentication user = context.getAuthentication();
+		if (user == null || !user.isAuthenticated()) {
+			return null;
+		}
+		return new User(user.getName(),
+				user.getAuthorities().stream().map(GrantedAuthority::getAuthority).filter(Objects::nonNull).toList(),
+				TRUST.isAnonymous(user) ? Login.ANONYMOUS : TRUST.isRememberMe(user) ? Login.REMEMBERED : Login.FULL);
+	}
+
+	void set(@Nullable User user) {
+		this.holder.clearContext();
+		if (user != null) {
+			List<GrantedAuthority> authorities = AuthorityUtils.createAuthorityList(user.authorities());
+			this.holder.setContext(new SecurityContextImpl(switch (user.login()) {
+				case ANONYMOUS -> new AnonymousAuthenticationToken("sm", user.name(), authorities);
+				case REMEMBERED -> new RememberMeAuthenticationToken("sm", user.name(), authorities);
+				case FULL -> UsernamePasswordAuthenticationToken.authenticated(user.name(), null, authorities);
+			}));
+		}
+	}
+
+	record User(String name, List<String> authorities, Login login) {
+	}
+
+	/**
+	 * Without it, {@code isAuthenticated()} would let an anonymous user in at the owner.
+	 */
+	enum Login {
+
+		ANONYMOUS, REMEMBERED, FULL
+
+	}
+
+}

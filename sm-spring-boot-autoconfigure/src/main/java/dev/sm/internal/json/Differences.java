@@ -1,0 +1,77 @@
+package dev.sm.internal.json;
+
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Finds the fields in which a copy differs from its original. What is equal is the same.
+ * Anything else is compared by its content, because arrays and many classes have no
+ * {@code equals}. Not thread-safe.
+ */
+final class Differences {
+
+	private final Set<String> paths = new TreeSet<>();
+
+	/** Ends the cycles that Jackson's annotations allow. */
+	private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>(2));
+
+	/** Returns paths such as {@code .lines[].price}, which have no keys of maps. */
+	static Set<String> between(Object original, Object copy) {
+		Differences differences = new Differences();
+		differences.compare(original, copy, "");
+		return differences.paths;
+	}
+
+	private void compare(@Nullable Object original, @Nullable Object copy, String path) {
+		if (Objects.deepEquals(original, copy)) {
+			return;
+		}
+		List<?> elements = elementsOf(original);
+		List<?> copies = elementsOf(copy);
+		if (elements != null && copies != null && elements.size() == copies.size()) {
+			IntStream.range(0, copies.size()).forEach((i) -> compare(elements.get(i), copies.get(i), path + "[]"));
+		}
+		else if (original instanceof Map<?, ?> map && copy instanceof Map<?, ?> other
+				&& map.keySet().equals(other.keySet())) {
+			map.forEach((key, value) -> compare(value, other.get(key), path + "[]"));
+		}
+		else if (original == null || copy == null || original.getClass() != copy.getClass() || original instanceof Map
+				|| elements != null) {
+			this.paths.add(path);
+		}
+		// the JDK hides its fields, and an AtomicLong has only its text to compare
+		else if (original.getClass().getName().startsWith("java.") || original.getClass().isArray()
+				|| original instanceof Enum) {
+			if (!original.toString().equals(copy.toString())) {
+				this.paths.add(path);
+			}
+		}
+		else if (this.visited.add(original)) {
+			ReflectionUtils.doWithFields(original.getClass(),
+					(field) -> compare(field.get(original), field.get(copy), path + "." + field.getName()),
+					(field) -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
+							&& field.trySetAccessible());
+		}
+	}
+
+	private static @Nullable List<?> elementsOf(@Nullable Object value) {
+		return (value instanceof Collection<?> all) ? new ArrayList<>(all) : (value instanceof Object[] all)
+				? Arrays.asList(all) : (value instanceof Optional<?> optional) ? optional.stream().toList() : null;
+	}
+
+}
