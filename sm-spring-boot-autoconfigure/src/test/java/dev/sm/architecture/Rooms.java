@@ -41,6 +41,8 @@ final class Rooms {
 			entry("org.springframework.jdbc..",
 					List.of("internal.jdbc", "internal.*.jdbc", "internal.fence", "internal.state",
 							"internal.message")),
+			entry("org.springframework.security..", List.of("internal.call", "internal.concurrent")),
+			entry("io.micrometer.context..", List.of("internal.call")),
 			entry("com.github.benmanes..", List.of("internal.cache.near")),
 			entry("tools.jackson..",
 					List.of("json", "internal.json", "internal.call", "internal.cache.json",

@@ -45,6 +45,7 @@ final class ExceptionCodec {
 	/** What exceptions of the JDK, and Spring's {@code ResponseStatusException}, hold. */
 	private static final Pattern PLAIN_VALUES = Pattern.compile("""
 			java\\.lang\\.(Object|Enum|String|Character|Boolean|Number|Byte|Short|Integer|Long|Float|Double)\
+			|dev\\.sm\\.internal\\.call\\.ExceptionCodec\\$\\w+\
 			|java\\.lang\\.StackTraceElement|java\\.net\\.URI|java\\.(math|time|util)\\.[\\w$]+\
 			|org\\.springframework\\.http\\.\\w+|org\\.springframework\\.util\\.\\w+Map(Adapter|\\$1)?""");
 
@@ -126,10 +127,8 @@ final class ExceptionCodec {
 					INSTANCE_FIELDS);
 			return true;
 		}
-		return type.isArray() ? isAllowed(type.getComponentType(), declared)
-				: type.isPrimitive() || Enum.class.isAssignableFrom(type)
-						|| type.getEnclosingClass() == ExceptionCodec.class
-						|| PLAIN_VALUES.matcher(type.getName()).matches();
+		return type.isArray() ? isAllowed(type.getComponentType(), declared) : type.isPrimitive()
+				|| Enum.class.isAssignableFrom(type) || PLAIN_VALUES.matcher(type.getName()).matches();
 	}
 
 	private static void collect(ResolvableType field, Map<String, Class<?>> declared) {

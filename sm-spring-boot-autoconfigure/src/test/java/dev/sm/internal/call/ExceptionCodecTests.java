@@ -97,7 +97,7 @@ class ExceptionCodecTests {
 				new Holder(new HashMap<>(Map.of("key", new Gadget()))),
 				new Holder(URI.create("http://localhost").toURL()))) {
 			assertThat(this.codec.read(forge(forged))).isInstanceOf(IllegalStateException.class)
-				.hasMessageContaining("invalid for deserialization");
+				.hasMessageContaining("cannot rebuild");
 		}
 		assertThat(CREATED).hasValue(0);
 	}

@@ -9,6 +9,7 @@ import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
@@ -105,6 +108,24 @@ class ValueCodecTests {
 		assertThat(codec.copy(new Card("Ada", "secret")).value()).isEqualTo(new Card("Ada", null));
 		codec.copy(new Card("Ada", "secret"));
 		assertThat(output).containsOnlyOnce("The state 'test'").doesNotContain("secret");
+	}
+
+	@Test
+	void arraysAreComparedByContentAndEachFieldThatIsLostIsNamed(CapturedOutput output) {
+		record Row(byte[] taken, int[][] prices, AtomicLong sold, BitSet blocked) {
+		}
+		record Hall(Map<String, List<Row>> rows, Optional<String[]> names, BitSet open) {
+		}
+		BitSet bits = BitSet.valueOf(new long[] { 128 });
+		Function<BitSet, Hall> hall = (set) -> new Hall(
+				Map.of("secret", List.of(new Row(new byte[] { 1 }, new int[][] { { 2 } }, new AtomicLong(3), set))),
+				Optional.of(new String[] { "a" }), set);
+		copy(hall.apply(new BitSet()));
+		assertThat(output).doesNotContain("The state 'test'");
+		copy(hall.apply(bits));
+		assertThat(output.getAll().lines().filter((line) -> line.contains("The state 'test'"))).satisfiesExactly(
+				(line) -> assertThat(line).contains("at value.open,"),
+				(line) -> assertThat(line).contains("at value.rows[][].blocked,"));
 	}
 
 	@Test

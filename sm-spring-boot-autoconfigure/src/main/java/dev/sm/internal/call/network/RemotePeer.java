@@ -2,6 +2,7 @@ package dev.sm.internal.call.network;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.lang.ref.Reference;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -55,6 +56,9 @@ final class RemotePeer implements Peer {
 
 	private volatile boolean crashed;
 
+	/** Whether a call is opening a connection. Guarded by this. */
+	private boolean opening;
+
 	/** When the peer has last answered a call. */
 	private volatile long workedAt = System.nanoTime() - PROBE_TIMEOUT.toNanos();
 
@@ -66,15 +70,43 @@ final class RemotePeer implements Peer {
 
 	@Override
 	public Connection connect() throws IOException {
-		PooledConnection pooled = this.idle.pollFirst();
-		if (pooled != null && pooled.isUsable()) {
+		for (PooledConnection pooled = awaitIdle(); pooled != null; pooled = awaitIdle()) {
+			if (pooled.isUsable()) {
+				return pooled;
+			}
+		}
+		try {
+			Failure last = this.failure;
+			if (last != null && System.nanoTime() - last.at() < RECONNECT_DELAY.toNanos()) {
+				throw last.cause();
+			}
+			return open();
+		}
+		finally {
+			synchronized (this) {
+				this.opening = false;
+				notify();
+			}
+		}
+	}
+
+	/**
+	 * Waits for an idle connection, or returns {@code null} if the caller is to open one.
+	 * They are opened one at a time, so that each resumes the TLS session of the last. In
+	 * a spike, full handshakes would take more processor time than the calls.
+	 */
+	private synchronized @Nullable PooledConnection awaitIdle() throws IOException {
+		try {
+			PooledConnection pooled;
+			while ((pooled = this.idle.pollFirst()) == null && this.opening) {
+				wait();
+			}
+			this.opening |= pooled == null;
 			return pooled;
 		}
-		Failure last = this.failure;
-		if (last != null && System.nanoTime() - last.at() < RECONNECT_DELAY.toNanos()) {
-			throw last.cause();
+		catch (InterruptedException ex) {
+			throw new InterruptedIOException();
 		}
-		return open();
 	}
 
 	/**
@@ -268,7 +300,10 @@ final class RemotePeer implements Peer {
 
 		@Override
 		public void close() {
-			RemotePeer.this.idle.addFirst(this);
+			synchronized (RemotePeer.this) {
+				RemotePeer.this.idle.addFirst(this);
+				RemotePeer.this.notify();
+			}
 		}
 
 	}
