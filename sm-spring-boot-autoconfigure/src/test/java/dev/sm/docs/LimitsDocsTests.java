@@ -28,7 +28,7 @@ class LimitsDocsTests {
 			Map.entry("`sm.coordination.prefix`", "SmPropertiesTests.refusesAPrefixThatLeavesNoRoomForEveryId"),
 			Map.entry("weight of a shard", "ShardSpecTests.weightHasARange"),
 			Map.entry("keyed state in memory", "DurableStatesTests.unusedValuesAreUnloaded"),
-			Map.entry("calls from one instance to one owner", "BulkheadTests.aStalledOwnerKeepsItsPlacesAndNoMore"),
+			Map.entry("calls from one instance to one owner", "BulkheadTests.aStalledOwnerKeepsItsPermitsAndNoMore"),
 			Map.entry("writing transactions of calls, jobs and listeners",
 					"HotKeyTests.onlyOutermostWritersWaitAndNotForEver"),
 			Map.entry("key, with its prefix", "KeyEncoderTests.longKeyIsRefusedAndNotReportedInFull"),

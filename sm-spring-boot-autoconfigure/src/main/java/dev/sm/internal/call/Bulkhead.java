@@ -1,9 +1,11 @@
 package dev.sm.internal.call;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,37 +18,44 @@ import org.jspecify.annotations.Nullable;
  */
 final class Bulkhead<T> {
 
+	/** The longest silence that slow calls can excuse. */
+	static final Duration MAX_SILENCE = Duration.ofSeconds(5);
+
 	private final int permits;
 
 	private final int backlog;
 
-	private final long maxSilence;
+	private final long patience;
 
 	private final long maxWait;
 
 	/** When each waiting call came, oldest first. */
 	private final Map<T, Long> queue = new LinkedHashMap<>();
 
-	private int running;
+	/** When each running call got its permit. */
+	private final Map<T, Long> running = new HashMap<>();
+
+	/** The longest time that a call has taken lately. Each further call fades it. */
+	private long slowest;
 
 	/** When a permit was last taken or released. */
 	private long progressAt;
 
 	/**
 	 * @param backlog how many calls may wait without any limit on the time
-	 * @param maxSilence after this long without the end of a call, the owner has stalled
+	 * @param patience the least time without the end of a call that counts as a stall
 	 * @param maxWait how long a call may wait for an owner that has not stalled
 	 */
-	Bulkhead(int permits, int backlog, Duration maxSilence, Duration maxWait) {
+	Bulkhead(int permits, int backlog, Duration patience, Duration maxWait) {
 		this.permits = permits;
 		this.backlog = backlog;
-		this.maxSilence = maxSilence.toNanos();
+		this.patience = patience.toNanos();
 		this.maxWait = maxWait.toNanos();
 	}
 
 	Admission admit(T call, long now) {
-		if (this.running < this.permits) {
-			this.running++;
+		if (this.running.size() < this.permits) {
+			this.running.put(call, now);
 			this.progressAt = now;
 			return Admission.RUN;
 		}
@@ -58,11 +67,15 @@ final class Bulkhead<T> {
 	}
 
 	/** Releases a permit, and returns the waiting call that gets it, if any. */
-	@Nullable T release(long now) {
+	@Nullable T release(T call, long now) {
+		long took = now - Objects.requireNonNull(this.running.remove(call));
+		this.slowest = Math.max(Math.min(took, MAX_SILENCE.toNanos()), this.slowest - this.slowest / this.permits);
 		this.progressAt = now;
 		T next = this.queue.keySet().stream().findFirst().orElse(null);
-		this.queue.remove(next);
-		this.running -= (next == null) ? 1 : 0;
+		if (next != null) {
+			this.queue.remove(next);
+			this.running.put(next, now);
+		}
 		return next;
 	}
 
@@ -78,12 +91,13 @@ final class Bulkhead<T> {
 		return refused;
 	}
 
+	/** The answers of an overloaded owner come in bursts, with gaps as long as a call. */
 	private boolean hasStalled(long now) {
-		return now - this.progressAt >= this.maxSilence;
+		return now - this.progressAt >= Math.max(this.patience, this.slowest);
 	}
 
 	boolean isEmpty() {
-		return this.running == 0;
+		return this.running.isEmpty();
 	}
 
 	enum Admission {

@@ -33,10 +33,7 @@ final class CallClient {
 	private static final long LONGEST_PAUSE = Duration.ofMillis(50).toNanos();
 
 	/** How long an owner may answer no call before waiting ones are refused. */
-	private static final Duration MAX_SILENCE = Duration.ofSeconds(1);
-
-	/** The same for calls of keyed methods, whose refusal ends these in the middle. */
-	private static final Duration MAX_INNER_SILENCE = Duration.ofSeconds(5);
+	private static final Duration PATIENCE = Duration.ofSeconds(1);
 
 	private final Owners owners;
 
@@ -94,8 +91,8 @@ final class CallClient {
 		}
 	}
 
-	private void leave(Route route) {
-		Call next = release(route);
+	private void leave(Route route, Call call) {
+		Call next = release(route, call);
 		if (next != null) {
 			// not on this thread, since each refusal of a long queue would nest the next
 			this.threads.execute((route.key() != null) ? () -> proceed(route, next) : () -> run(route, next));
@@ -108,19 +105,20 @@ final class CallClient {
 
 	private Bulkhead<Call> newBulkhead(Route route) {
 		int permits = (route.key() != null) ? Math.max(1, this.concurrency / 4) : this.concurrency;
-		// a first call that has waited longer would too often time out while it runs
-		return (route.depth() == 0)
-				? new Bulkhead<>(permits, this.concurrency - permits, MAX_SILENCE, this.timeout.dividedBy(3))
-				: new Bulkhead<>(permits, this.concurrency - permits, MAX_INNER_SILENCE, this.timeout);
+		// A first call that has waited longer would too often time out while it runs. The
+		// refusal of an inner one ends a method in the middle, so it is the last resort.
+		boolean first = route.depth() == 0;
+		return new Bulkhead<>(permits, this.concurrency - permits, first ? PATIENCE : Bulkhead.MAX_SILENCE,
+				this.timeout.dividedBy(first ? 3 : 1));
 	}
 
-	private synchronized @Nullable Call release(Route route) {
-		return Objects.requireNonNull(this.bulkheads.get(route)).release(this.clock.getAsLong());
+	private synchronized @Nullable Call release(Route route, Call call) {
+		return Objects.requireNonNull(this.bulkheads.get(route)).release(call, this.clock.getAsLong());
 	}
 
 	private void refuse(Route route, Call call) {
 		if (route.key() == null) {
-			leave(route.with(call.key()));
+			leave(route.with(call.key()), call);
 		}
 		call.attemptFailed(Reply.of(Outcome.REFUSED, this.concurrency + " calls"
 				+ ((route.key() != null) ? " for this key" : "") + " are waiting already for "
@@ -141,8 +139,8 @@ final class CallClient {
 			end = () -> call.complete(null, ex);
 		}
 		// first, because the end runs the caller's code, which may wait for other calls
-		leave(route);
-		leave(route.with(call.key()));
+		leave(route, call);
+		leave(route.with(call.key()), call);
 		end.run();
 	}
 

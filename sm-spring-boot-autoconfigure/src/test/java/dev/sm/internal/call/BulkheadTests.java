@@ -1,6 +1,7 @@
 package dev.sm.internal.call;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 
 import dev.sm.internal.call.Bulkhead.Admission;
@@ -27,8 +28,17 @@ class BulkheadTests {
 		assertThat(owner.shed(SILENCE - 1)).isEmpty();
 		assertThat(owner.shed(SILENCE)).containsExactly("c");
 		assertThat(owner.admit("d", SILENCE)).isEqualTo(Admission.REFUSE);
-		assertThat(owner.release(SILENCE)).isNull();
+		assertThat(owner.release("a", SILENCE)).isNull();
 		assertThat(owner.admit("e", SILENCE)).isEqualTo(Admission.RUN);
+	}
+
+	@Test
+	void anOwnerWhoseCallsAreSlowMayBeSilentForAsLong() {
+		Bulkhead<String> owner = bulkhead(1, 0);
+		List.of("a", "b", "c").forEach((call) -> owner.admit(call, 0));
+		owner.release("a", 3 * SILENCE);
+		assertThat(owner.shed(6 * SILENCE - 1)).isEmpty();
+		assertThat(owner.shed(6 * SILENCE)).containsExactly("c");
 	}
 
 	@Test
@@ -39,7 +49,7 @@ class BulkheadTests {
 		key.admit("c", 0);
 		assertThat(key.shed(MAX_WAIT)).containsExactly("c");
 		assertThat(key.admit("d", MAX_WAIT)).isEqualTo(Admission.REFUSE);
-		assertThat(key.release(MAX_WAIT)).isEqualTo("b");
+		assertThat(key.release("a", MAX_WAIT)).isEqualTo("b");
 	}
 
 	@Test
@@ -48,7 +58,7 @@ class BulkheadTests {
 		IntStream.range(0, 100).forEach((i) -> owner.admit("call" + i, 0));
 		for (int i = 1; i < 20; i++) {
 			assertThat(owner.shed(i * SILENCE / 2)).isEmpty();
-			assertThat(owner.release(i * SILENCE / 2)).isEqualTo("call" + (63 + i));
+			assertThat(owner.release("call" + i, i * SILENCE / 2)).isEqualTo("call" + (63 + i));
 		}
 		assertThat(owner.admit("late", MAX_WAIT - 1)).isEqualTo(Admission.WAIT);
 		assertThat(owner.shed(MAX_WAIT)).hasSize(17).doesNotContain("late");
