@@ -28,6 +28,11 @@ import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.http.MediaType;
 import org.springframework.http.client.HttpComponentsClientHttpRequestFactory;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
+import org.springframework.security.core.Authentication;
+import org.springframework.security.core.authority.AuthorityUtils;
+import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.util.Assert;
 import org.springframework.util.FileSystemUtils;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -38,9 +43,12 @@ import org.springframework.web.client.RestClient;
  * Compares a keyed call to another process with Pekko's {@code ask} over Artery with TLS,
  * and with a {@code RestClient} request to a controller on Tomcat, which has no TLS. All
  * send the same record there and back as JSON, between the same two processes, and take
- * turns. A keyed call to the caller's own instance is measured too.
+ * turns. A keyed call to the caller's own instance is measured too. Only keyed calls
+ * carry a logged-in user.
  */
 final class CallBenchmark {
+
+	private static final String USER = "ada";
 
 	private static final int THREADS = 16;
 
@@ -82,7 +90,12 @@ final class CallBenchmark {
 		Waits.until("both instances have their shards", Duration.ofMinutes(2),
 				() -> context.getBean(ShardManager.class).held().size() * 2 == router.fixedShards().orElse(-1));
 		Orders orders = context.getBean(Orders.class);
-		UnaryOperator<Order> keyed = (order) -> orders.echo(order.customer(), order);
+		Authentication user = UsernamePasswordAuthenticationToken.authenticated(USER, null,
+				AuthorityUtils.createAuthorityList("ROLE_USER", "ROLE_BUYER"));
+		UnaryOperator<Order> keyed = (order) -> {
+			SecurityContextHolder.getContext().setAuthentication(user);
+			return orders.echo(order.customer(), order);
+		};
 		List<Order> remote = orders(router, false);
 		Map<String, Way.Client> clients = new LinkedHashMap<>();
 		clients.put("sm, TLS", client(remote, keyed));
@@ -155,6 +168,7 @@ final class CallBenchmark {
 	static class Orders {
 
 		Order echo(@ShardKey String customer, Order order) {
+			Assert.state(USER.equals(SecurityContextHolder.getContext().getAuthentication().getName()), "The user has not arrived");
 			return order;
 		}
 
