@@ -94,7 +94,7 @@ public interface Inbox<M> {
 	 * Ends the wait of a key's first message and of its timers, after a failure or a
 	 * {@link RetryLaterException}. If the listener of that message is running and then
 	 * throws, it gets the message again at once. A timer that is not due yet stays as it
-	 * is.
+	 * is. Attempts count on, and so does the backoff after a further failure.
 	 * @param key the key whose listener should try again
 	 * @return whether anything was waiting for a retry
 	 */

@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 
 import dev.sm.internal.call.Reply.Outcome;
 import dev.sm.internal.concurrent.ExponentialBackoff;
@@ -41,24 +40,17 @@ final class CallClient {
 
 	private final Executor threads;
 
-	private final LongSupplier clock;
-
-	private final int concurrency;
-
-	private final Duration timeout;
+	private final Calls.Settings settings;
 
 	private final Map<Route, Bulkhead<Call>> bulkheads = new HashMap<>();
 
 	private final Set<Call> open = ConcurrentHashMap.newKeySet();
 
-	CallClient(Owners owners, ExceptionCodec exceptions, Executor threads, LongSupplier clock,
-			Calls.Settings settings) {
+	CallClient(Owners owners, ExceptionCodec exceptions, Executor threads, Calls.Settings settings) {
 		this.owners = owners;
 		this.exceptions = exceptions;
 		this.threads = threads;
-		this.clock = clock;
-		this.concurrency = settings.concurrency();
-		this.timeout = settings.timeout();
+		this.settings = settings;
 	}
 
 	/** Begins a call, and returns at once. */
@@ -100,27 +92,28 @@ final class CallClient {
 	}
 
 	private synchronized Bulkhead.Admission admit(Route route, Call call) {
-		return this.bulkheads.computeIfAbsent(route, this::newBulkhead).admit(call, this.clock.getAsLong());
+		return this.bulkheads.computeIfAbsent(route, this::newBulkhead).admit(call, System.nanoTime());
 	}
 
 	private Bulkhead<Call> newBulkhead(Route route) {
-		int permits = (route.key() != null) ? Math.max(1, this.concurrency / 4) : this.concurrency;
+		int concurrency = this.settings.concurrency();
+		int permits = (route.key() != null) ? Math.max(1, concurrency / 4) : this.settings.concurrency();
 		// A first call that has waited longer would too often time out while it runs. The
 		// refusal of an inner one ends a method in the middle, so it is the last resort.
 		boolean first = route.depth() == 0;
-		return new Bulkhead<>(permits, this.concurrency - permits, first ? PATIENCE : Bulkhead.MAX_SILENCE,
-				this.timeout.dividedBy(first ? 3 : 1));
+		return new Bulkhead<>(permits, concurrency - permits, first ? PATIENCE : Bulkhead.MAX_SILENCE,
+				this.settings.timeout().dividedBy(first ? 3 : 1));
 	}
 
 	private synchronized @Nullable Call release(Route route, Call call) {
-		return Objects.requireNonNull(this.bulkheads.get(route)).release(call, this.clock.getAsLong());
+		return Objects.requireNonNull(this.bulkheads.get(route)).release(call, System.nanoTime());
 	}
 
 	private void refuse(Route route, Call call) {
 		if (route.key() == null) {
 			leave(route.with(call.key()), call);
 		}
-		call.attemptFailed(Reply.of(Outcome.REFUSED, this.concurrency + " calls"
+		call.attemptFailed(Reply.of(Outcome.REFUSED, this.settings.concurrency() + " calls"
 				+ ((route.key() != null) ? " for this key" : "") + " are waiting already for "
 				+ Objects.requireNonNullElse(route.owner(), "shards without an owner")
 				+ ". Unless the log says that it cannot be reached, make the calls shorter or raise 'sm.calls.concurrency'"));

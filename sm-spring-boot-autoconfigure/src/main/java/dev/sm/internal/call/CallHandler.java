@@ -2,7 +2,6 @@ package dev.sm.internal.call;
 
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,11 +44,9 @@ final class CallHandler implements Peer {
 
 	private final CallObservations observations;
 
-	private final Duration timeout;
-
 	private final Consumer<String> notices;
 
-	private final Startup startup;
+	private final Calls.Settings settings;
 
 	/**
 	 * Runs the methods. Connections keep their platform threads, because a virtual one
@@ -60,14 +57,13 @@ final class CallHandler implements Peer {
 	CallHandler(KeyedMethods methods, ServedShards shards, StreamServer streams, ExceptionCodec exceptions,
 			CallObservations observations, Consumer<String> notices, Calls.Settings settings) {
 		this.runner = settings.virtual() ? new VirtualThreadTaskExecutor("sm-call-") : Runnable::run;
-		this.startup = settings.startup();
+		this.settings = settings;
 		this.notices = notices;
 		this.methods = methods;
 		this.shards = shards;
 		this.streams = streams;
 		this.exceptions = exceptions;
 		this.observations = observations;
-		this.timeout = settings.timeout();
 	}
 
 	static int nextDepth() {
@@ -95,13 +91,14 @@ final class CallHandler implements Peer {
 			return Reply.of(Outcome.UNKNOWN, "its owner could not send the answer: " + ex);
 		}
 		finally {
-			// a method may leave its thread interrupted, which would hit the next call
+			// what a method leaves on its thread would hit the next call
+			this.methods.context.restore(Map.of());
 			Thread.interrupted();
 		}
 	}
 
 	private Reply call(Request request) {
-		if (!this.startup.admits(request)) {
+		if (!this.settings.startup().admits(request)) {
 			return Reply.of(Outcome.NOT_HERE,
 					"its owner is still starting, and no instance that is ready has taken it");
 		}
@@ -116,7 +113,6 @@ final class CallHandler implements Peer {
 			this.methods.context.restore(request.headers());
 		}
 		catch (RuntimeException ex) {
-			this.methods.context.restore(Map.of());
 			return Reply.of(Outcome.REFUSED, "the owner cannot read its arguments or its context: " + ex.getMessage());
 		}
 		String key = method.key(arguments);
@@ -134,16 +130,20 @@ final class CallHandler implements Peer {
 		}
 		finally {
 			NEXT_DEPTH.set(0);
-			this.methods.context.restore(Map.of());
 		}
 	}
 
 	private Reply runAndStop(KeyedMethod method, @Nullable Object[] arguments, Permit permit, Observation observation) {
 		method.fillIn(arguments, permit.shard());
-		Reply reply;
 		try {
-			reply = returned(method, CurrentShard.runCall(permit.shard(), method.key(arguments),
-					() -> resultOf(method, arguments, observation)), permit, observation);
+			Object result = CurrentShard.runCall(permit.shard(), method.key(arguments),
+					() -> resultOf(method, arguments, observation));
+			byte[] body = (method.kind() != KeyedMethod.Kind.FLUX) ? method.writeResult(result)
+					: this.streams
+						.open(Reactive.source(method, result, permit, observation, this.methods.context), permit)
+						.getBytes(StandardCharsets.UTF_8);
+			CallObservations.stop(observation, null);
+			return new Reply(Outcome.RETURNED, body);
 		}
 		catch (Throwable ex) {
 			CallObservations.stop(observation, ex);
@@ -151,21 +151,6 @@ final class CallHandler implements Peer {
 			return (ex instanceof OwnerUnavailableException)
 					? Reply.of(Outcome.UNKNOWN, "it ended at a call of its own. " + ex.getMessage())
 					: new Reply(Outcome.THREW, this.exceptions.write(ex));
-		}
-		CallObservations.stop(observation, null);
-		return reply;
-	}
-
-	private Reply returned(KeyedMethod method, @Nullable Object result, Permit permit, Observation observation) {
-		try {
-			return (method.kind() == KeyedMethod.Kind.FLUX)
-					? Reply.of(Outcome.RETURNED,
-							this.streams.open(
-									Reactive.source(method, result, permit, observation, this.methods.context), permit))
-					: new Reply(Outcome.RETURNED, method.writeResult(result));
-		}
-		catch (RuntimeException ex) {
-			throw method.resultLost(ex);
 		}
 	}
 
@@ -181,7 +166,7 @@ final class CallHandler implements Peer {
 
 	private @Nullable Object await(CompletableFuture<?> result) throws Throwable {
 		try {
-			return result.get(this.timeout.toNanos(), TimeUnit.NANOSECONDS);
+			return result.get(this.settings.timeout().toNanos(), TimeUnit.NANOSECONDS);
 		}
 		catch (ExecutionException ex) {
 			throw (ex.getCause() != null) ? ex.getCause() : ex;

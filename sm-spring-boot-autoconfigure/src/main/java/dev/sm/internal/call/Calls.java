@@ -9,6 +9,7 @@ import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
+import dev.sm.internal.concurrent.DaemonThreads;
 import dev.sm.internal.concurrent.EventLoop;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.Offer.Stage;
@@ -18,7 +19,6 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -41,8 +41,6 @@ public final class Calls implements AutoCloseable {
 
 	private final KeyedMethods methods;
 
-	private final Duration timeout;
-
 	private final CallObservations observations;
 
 	private final ExecutorService threads;
@@ -57,7 +55,7 @@ public final class Calls implements AutoCloseable {
 
 	private final Notifier notifier;
 
-	private final Startup startup;
+	private final Settings settings;
 
 	/**
 	 * Starts to make and to take calls.
@@ -68,17 +66,16 @@ public final class Calls implements AutoCloseable {
 	public Calls(KeyedMethods methods, ServedShards shards, Settings settings, ObservationRegistry observations,
 			Consumer<String> notices, BiFunction<Peer, Executor, Owners> network) {
 		this.methods = methods;
-		this.timeout = settings.timeout();
-		this.startup = settings.startup();
+		this.settings = settings;
 		this.observations = new CallObservations(observations);
-		ExceptionCodec exceptions = new ExceptionCodec(methods.mapper(), settings.classLoader());
+		ExceptionCodec exceptions = new ExceptionCodec(methods.mapper.mapper(), settings.classLoader());
 		this.threads = Executors.newCachedThreadPool((task) -> newThread(task, settings.classLoader()));
-		StreamServer streamServer = new StreamServer(JsonMapper.shared(), exceptions, System::nanoTime);
+		StreamServer streamServer = new StreamServer(exceptions, System::nanoTime);
 		this.owners = network.apply(
 				new CallHandler(methods, shards, streamServer, exceptions, this.observations, notices, settings),
 				this.threads);
-		this.client = new CallClient(this.owners, exceptions, this.threads, System::nanoTime, settings);
-		this.streams = new StreamClient(JsonMapper.shared(), exceptions, this.threads);
+		this.client = new CallClient(this.owners, exceptions, this.threads, settings);
+		this.streams = new StreamClient(exceptions, this.threads);
 		this.notifier = new NoticeClient(this.owners, this.threads);
 		this.timer.execute(() -> tick(streamServer));
 	}
@@ -88,9 +85,7 @@ public final class Calls implements AutoCloseable {
 	}
 
 	private static Thread newThread(Runnable task, @Nullable ClassLoader classLoader) {
-		// inherits no thread-local value, such as the user of whoever needed it first
-		Thread thread = new Thread(null, task, "sm-call", 0, false);
-		thread.setDaemon(true);
+		Thread thread = DaemonThreads.create("sm-call", task);
 		thread.setContextClassLoader(classLoader);
 		return thread;
 	}
@@ -147,11 +142,12 @@ public final class Calls implements AutoCloseable {
 	}
 
 	private Call begin(KeyedMethod method, String key, Request request, int depth, @Nullable Observation parent) {
-		if (this.startup.stage(true) != Stage.READY) {
+		if (this.settings.startup().stage(true) != Stage.READY) {
 			request.headers().put(Startup.HEADER, "true");
 		}
 		Observation observation = this.observations.startCall(method, method.shardOf(key), request.headers(), parent);
-		Call call = new Call(method, key, request, depth, System.nanoTime() + this.timeout.toNanos(), observation);
+		Call call = new Call(method, key, request, depth, System.nanoTime() + this.settings.timeout().toNanos(),
+				observation);
 		CurrentShard.outsideJob(() -> {
 			this.client.send(call);
 			return null;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.core.ConfigurableObjectInputStream;
@@ -92,6 +94,8 @@ final class ExceptionCodec {
 			description = (String) in.readObject();
 			Throwable exception = (Throwable) in.readObject();
 			Stream.of((ClassField[]) in.readObject()).forEach(this::fill);
+			// throws if the message is made from a field that has not arrived
+			Objects.requireNonNull(exception.toString());
 			return exception;
 		}
 		catch (IOException | ClassNotFoundException | RuntimeException | LinkageError ex) {
@@ -137,7 +141,7 @@ final class ExceptionCodec {
 			.flatMap((type) -> Stream.concat(Stream.of(type),
 					Stream.ofNullable(type.getPermittedSubclasses()).flatMap(Stream::of)))
 			// from JSON, Jackson's description of a type would initialize that type
-			.filter((type) -> !type.getName().startsWith("tools.jackson."))
+			.filter((type) -> !JavaType.class.isAssignableFrom(type))
 			.forEach((type) -> declared.put(type.getName(), type));
 	}
 

@@ -239,7 +239,12 @@ final class KeyedMethod {
 
 	/** Writes the result, or one element of it if it is a {@code Flux}. */
 	byte[] writeResult(@Nullable Object value) {
-		return this.result.write(value);
+		try {
+			return this.result.write(value);
+		}
+		catch (IllegalArgumentException ex) {
+			throw resultLost(ex);
+		}
 	}
 
 	@Nullable Object readResult(byte[] bytes) {

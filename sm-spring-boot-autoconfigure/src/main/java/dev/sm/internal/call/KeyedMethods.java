@@ -14,7 +14,6 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.support.AopUtils;
@@ -28,7 +27,7 @@ public final class KeyedMethods {
 
 	final CallContext context;
 
-	private final ValueMapper mapper;
+	final ValueMapper mapper;
 
 	private final Map<String, KeyedMethod> byId = new HashMap<>();
 
@@ -67,10 +66,6 @@ public final class KeyedMethods {
 					(bean) -> new HashMap<>());
 			ofBean.put(declaration.method(), method);
 		}
-	}
-
-	JsonMapper mapper() {
-		return this.mapper.mapper();
 	}
 
 	@Nullable KeyedMethod withId(String id) {

@@ -80,10 +80,17 @@ final class Reactive {
 	/** Returns the elements of the {@code Flux} that a method has returned, as JSON. */
 	static Flux<byte[]> source(KeyedMethod method, @Nullable Object flux, Permit permit, Observation observation,
 			CallContext carried) {
+		Map<String, String> headers = carried.capture();
 		// a source may block when it is asked for more, and other streams must not wait
 		Executor worker = (task) -> Schedulers.boundedElastic()
 			.schedule(() -> CurrentShard.runFor(permit.shard(), () -> {
-				task.run();
+				carried.restore(headers);
+				try {
+					task.run();
+				}
+				finally {
+					carried.restore(Map.of());
+				}
 				return null;
 			}));
 		return ((Flux<?>) Objects.requireNonNull(flux, "The method returned no Flux")).map(method::writeResult)

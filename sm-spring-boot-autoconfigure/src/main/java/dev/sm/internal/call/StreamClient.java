@@ -18,8 +18,6 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class StreamClient {
 
-	private final JsonMapper mapper;
-
 	private final ExceptionCodec exceptions;
 
 	private final Executor threads;
@@ -27,8 +25,7 @@ final class StreamClient {
 	/** A stream joins a channel, and a channel closes, atomically in this map. */
 	private final Map<Peer, Channel> channels = new ConcurrentHashMap<>();
 
-	StreamClient(JsonMapper mapper, ExceptionCodec exceptions, Executor threads) {
-		this.mapper = mapper;
+	StreamClient(ExceptionCodec exceptions, Executor threads) {
 		this.exceptions = exceptions;
 		this.threads = threads;
 	}
@@ -69,7 +66,7 @@ final class StreamClient {
 		try {
 			for (long number = 0; !closeIfUnused(channel); number++) {
 				byte[] signals = exchange(channel, StreamServer.POLL, new StreamServer.Poll(channel.name, number));
-				for (Signal signal : this.mapper.readValue(signals, Signal[].class)) {
+				for (Signal signal : JsonMapper.shared().readValue(signals, Signal[].class)) {
 					deliver(channel, signal);
 				}
 			}
@@ -85,7 +82,8 @@ final class StreamClient {
 	}
 
 	private byte[] exchange(Channel channel, String operation, Object argument) throws IOException {
-		Reply reply = channel.owner.exchange(new Request(operation, Map.of(), this.mapper.writeValueAsBytes(argument)));
+		Reply reply = channel.owner
+			.exchange(new Request(operation, Map.of(), JsonMapper.shared().writeValueAsBytes(argument)));
 		if (reply.outcome() != Reply.Outcome.RETURNED) {
 			throw new IOException(reply.reason());
 		}

@@ -44,8 +44,6 @@ final class StreamServer {
 
 	private static final int MAX_BATCH = 1000;
 
-	private final JsonMapper mapper;
-
 	private final ExceptionCodec exceptions;
 
 	private final LongSupplier clock;
@@ -54,8 +52,7 @@ final class StreamServer {
 
 	private final Map<String, Outbox> outboxes = new ConcurrentHashMap<>();
 
-	StreamServer(JsonMapper mapper, ExceptionCodec exceptions, LongSupplier clock) {
-		this.mapper = mapper;
+	StreamServer(ExceptionCodec exceptions, LongSupplier clock) {
 		this.exceptions = exceptions;
 		this.clock = clock;
 	}
@@ -71,7 +68,7 @@ final class StreamServer {
 	}
 
 	Reply demand(Request request) {
-		Demand demand = this.mapper.readValue(request.body(), Demand.class);
+		Demand demand = JsonMapper.shared().readValue(request.body(), Demand.class);
 		Outbox outbox = outbox(demand.channel());
 		demand.elements().forEach((id, elements) -> {
 			Stream stream = this.streams.get(id);
@@ -84,7 +81,7 @@ final class StreamServer {
 	}
 
 	Reply poll(Request request) {
-		Poll poll = this.mapper.readValue(request.body(), Poll.class);
+		Poll poll = JsonMapper.shared().readValue(request.body(), Poll.class);
 		Outbox outbox = outbox(poll.channel());
 		if (!outbox.beginPoll(poll.number(), this.clock.getAsLong())) {
 			return Reply.of(Outcome.REFUSED, "its caller was silent for too long");
@@ -100,7 +97,7 @@ final class StreamServer {
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 		}
-		return new Reply(Outcome.RETURNED, this.mapper.writeValueAsBytes(signals));
+		return new Reply(Outcome.RETURNED, JsonMapper.shared().writeValueAsBytes(signals));
 	}
 
 	private Outbox outbox(String channel) {

@@ -139,6 +139,7 @@ class CallContextTests {
 	void theValueOfAnAccessorArrives() {
 		TENANT.set(new Tenant("acme"));
 		assertThat(this.bank.who(this.key)).contains("Tenant[name=acme]");
+		assertThat(this.bank.whoLater(this.key).blockLast()).contains("Tenant[name=acme]");
 	}
 
 	@Test
@@ -235,6 +236,10 @@ class CallContextTests {
 			return ((user != null)
 					? user.getName() + " " + user.getAuthorities() + " " + user.getClass().getSimpleName() : "no user")
 					+ " " + TENANT.get() + " " + MDC.get("order");
+		}
+
+		public Flux<String> whoLater(@ShardKey String key) {
+			return Flux.defer(() -> Flux.just(who(key)));
 		}
 
 		public Mono<String> name(@ShardKey String key) {

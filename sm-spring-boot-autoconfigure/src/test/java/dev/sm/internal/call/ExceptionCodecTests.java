@@ -28,6 +28,7 @@ import org.springframework.web.ErrorResponseException;
 import org.springframework.web.client.HttpClientErrorException;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 class ExceptionCodecTests {
 
@@ -48,6 +49,12 @@ class ExceptionCodecTests {
 			.getResponseBodyAsString()).isEqualTo("x");
 		assertThat(copy(new DuplicateKeyException("twice", new SQLException("unique", "23505"))).getCause())
 			.isInstanceOfSatisfying(SQLException.class, (ex) -> assertThat(ex.getSQLState()).isEqualTo("23505"));
+	}
+
+	@Test
+	void jacksonsExceptionKeepsItsClassAndItsPath() {
+		Throwable thrown = catchThrowable(() -> new JsonMapper().readValue("{\"number\":[]}", Simple.class));
+		assertThat(this.codec.read(this.codec.write(thrown))).hasSameClassAs(thrown).hasMessageContaining("number");
 	}
 
 	@Test
