@@ -1,0 +1,24 @@
+spring:
+  application:
+    name: webhooks
+  flyway:
+    # db/postgresql has copies of sm's scripts. On the H2 of the tests, sm creates its tables.
+    locations: classpath:db/migration,classpath:db/{vendor}
+  jpa:
+    open-in-view: false
+    hibernate:
+      ddl-auto: validate
+  mvc:
+    problemdetails:
+      enabled: true
+sm:
+  coordination:
+    type: jdbc
+management:
+  endpoints:
+    web:
+      exposure:
+        include: health,shards,inboxes,metrics
+webhooks:
+  max-failures: 5
+  tenants: acme,globex,initech
