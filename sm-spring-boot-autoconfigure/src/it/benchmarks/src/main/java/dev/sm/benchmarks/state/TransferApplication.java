@@ -35,10 +35,11 @@ import org.springframework.web.server.ResponseStatusException;
 
 /**
  * An application whose accounts transfer money to each other by messages. Each batch of
- * transfers also sets a timer, and each second batch tries to cancel that of the one
- * before. Accounts with an odd id send to a batch listener, and the others to one for
- * single messages. One account is hot: many callers make it pay, mostly without a
- * transaction, while both listeners credit it.
+ * transfers also sets a named timer, on one of a few keys. Each second batch tries to
+ * cancel that of the one before, and its own replaces a draft of the same name. Accounts
+ * with an odd id send to a batch listener, and the others to one for single messages. One
+ * account is hot: many callers make it pay, mostly without a transaction, while both
+ * listeners credit it.
  */
 @RestController
 @EnableAutoConfiguration
@@ -53,6 +54,9 @@ class TransferApplication {
 
 	static final String LIST_FAILURE = "A list of several credits has failed";
 
+	/** The message of a timer that will be replaced begins so. */
+	static final String DRAFT = "draft ";
+
 	static final int HOT = 1;
 
 	static final int ACCOUNTS = 200;
@@ -61,6 +65,8 @@ class TransferApplication {
 
 	/** An account transfers to so many others, in turn. */
 	private static final int PAYEES = 10;
+
+	private static final int TIMER_KEYS = 5;
 
 	/** One credit in so many fails at its first attempt. */
 	private static final int FAILING = 200;
@@ -87,7 +93,7 @@ class TransferApplication {
 		this.accounts = states.durable("accounts", Account.class);
 		this.credits = inboxes.transactional("credits", Transfer.class, this::credit);
 		this.batchedCredits = inboxes.batched("batched-credits", Transfer.class, this::creditAll);
-		this.timers = inboxes.transactional("timers", String.class, (timer) -> record(timer.key(), true));
+		this.timers = inboxes.transactional("timers", String.class, (timer) -> record(timer.message(), true));
 	}
 
 	public static void main(String[] args) {
@@ -119,13 +125,24 @@ class TransferApplication {
 			return;
 		}
 		transfers.forEach(this::send);
-		boolean cancels = batch % 2 == 1;
-		// the timer that will be cancelled is due so soon that either side may win
-		this.timers.schedule(id + "/" + batch, "",
-				Instant.now().plusMillis(ThreadLocalRandom.current().nextInt(cancels ? 5000 : 500)));
-		if (cancels && this.timers.cancel(id + "/" + (batch - 1))) {
-			record(id + "/" + (batch - 1), false);
+		String key = "timers-" + Integer.parseInt(id) % TIMER_KEYS;
+		String name = id + "/" + batch;
+		if (batch % 2 == 0) {
+			// both are due so soon that either they or the next batch may win
+			String next = id + "/" + (batch + 1);
+			this.timers.schedule(key, name, name, within(500));
+			this.timers.schedule(key, next, DRAFT + next, within(500));
+			return;
 		}
+		String previous = id + "/" + (batch - 1);
+		if (this.timers.cancel(key, previous)) {
+			record(previous, false);
+		}
+		this.timers.schedule(key, name, name, within(5000));
+	}
+
+	private static Instant within(int millis) {
+		return Instant.now().plusMillis(ThreadLocalRandom.current().nextInt(millis));
 	}
 
 	/** Makes the next transfer of the hot account, and returns its number, from 0. */

@@ -118,7 +118,7 @@ public final class TransferCheck {
 				continue;
 			}
 			Waits.until("the backlog shrinks", PATIENCE, () -> this.backlog < 6 * BACKLOG || this.ended);
-			// two at a time, because the second cancels the timer of the first
+			// two at a time, because the second cancels and replaces timers of the first
 			for (int batch = 0; batch < 2; batch++) {
 				this.fleet.ask(HttpMethod.PUT, "/accounts/" + id + "/" + this.batches.getAndIncrement(id));
 				this.acknowledged.addAndGet(TransferApplication.BATCH);
@@ -204,12 +204,16 @@ public final class TransferCheck {
 
 	private void checkTimers() {
 		int set = this.acknowledged.get() / TransferApplication.BATCH;
-		int fired = this.fleet.count("timer_outcome where fired");
+		int drafts = this.fleet.count("timer_outcome where timer like '" + TransferApplication.DRAFT + "%'");
+		int fired = this.fleet.count("timer_outcome where fired") - drafts;
 		int cancelled = this.fleet.count("timer_outcome where not fired");
 		int distinct = this.fleet.count("(select distinct timer from timer_outcome) timers");
-		require(distinct == set && fired + cancelled == set, distinct + " timers have an outcome, or some have two");
+		require(distinct == set + drafts && fired + cancelled == set, "a timer has no outcome, or two");
 		require(fired > 0 && cancelled > 0, "all timers have the same outcome");
-		this.fleet.print("of %d timers, %d fired and %d were cancelled".formatted(set, fired, cancelled));
+		require(drafts < set / 2, "no draft was replaced before it fired");
+		this.fleet
+			.print("of %d timers, %d fired and %d were cancelled; of %d drafts, %d fired before they were replaced"
+				.formatted(set, fired, cancelled, set / 2, drafts));
 	}
 
 	private Account account(int id) {
