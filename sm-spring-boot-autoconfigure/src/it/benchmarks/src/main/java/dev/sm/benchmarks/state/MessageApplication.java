@@ -9,6 +9,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
@@ -18,11 +19,13 @@ import com.github.kagkarlsson.scheduler.task.helper.Tasks;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
+import dev.sm.message.RetryLaterException;
 
 import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * An application with an inbox and a task of db-scheduler, which share a pool and a
@@ -44,6 +47,9 @@ class MessageApplication {
 	/** The listener of this key does not return until {@link #hang} is completed. */
 	static final String HANGING = "hanging";
 
+	/** The listener of a key that begins so asks for its message in an hour. */
+	static final String WAITING = "waiting-";
+
 	final CompletableFuture<Boolean> hang = new CompletableFuture<>();
 
 	/** How late each handler began, in nanoseconds. */
@@ -54,25 +60,29 @@ class MessageApplication {
 	private final OneTimeTask<Long> task = Tasks.oneTime("work", Long.class)
 		.execute((instance, context) -> handle(instance.getId(), instance.getData()));
 
-	final Scheduler scheduler;
+	/** Made at its first use, because it needs PostgreSQL. */
+	final Supplier<Scheduler> scheduler;
 
 	MessageApplication(Inboxes inboxes, DataSource pool) {
 		this.inbox = inboxes.transactional("work", Long.class, (message) -> handle(message.key(), message.message()));
-		this.scheduler = Scheduler.create(pool, this.task)
+		this.scheduler = SingletonSupplier.of(() -> Scheduler.create(pool, this.task)
 			.pollingInterval(Duration.ofMillis(200))
 			.pollUsingLockAndFetch(2, 20)
-			.build();
+			.build());
 	}
 
 	/** db-scheduler has no keys, so each message is an instance of its own. */
 	void schedule(String key, long message) {
-		this.scheduler.schedule(this.task.instance(key + "/" + message, message), Instant.now());
+		this.scheduler.get().schedule(this.task.instance(key + "/" + message, message), Instant.now());
 	}
 
 	private void handle(String key, long due) {
 		if (key.equals(HANGING)) {
 			this.hang.join();
 			return;
+		}
+		if (key.startsWith(WAITING)) {
+			throw new RetryLaterException(Duration.ofHours(1));
 		}
 		this.delays.add(System.nanoTime() - due);
 	}

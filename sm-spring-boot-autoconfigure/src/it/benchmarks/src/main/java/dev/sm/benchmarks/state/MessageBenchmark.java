@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.stream.IntStream;
 
 import dev.sm.benchmarks.chaos.Database;
 import dev.sm.benchmarks.chaos.Waits;
@@ -18,13 +21,14 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.Assert;
 import org.springframework.util.FileSystemUtils;
 
 /**
  * Measures the time from a commit to the listener, beside db-scheduler on one PostgreSQL.
- * Then it measures what a million later timers cost, and what the backlog of a key that
- * hangs costs the other keys.
+ * Then it measures what these cost: keys that wait for a retry, many named timers of one
+ * key, a million later timers, and the backlog of a key that hangs.
  */
 public final class MessageBenchmark {
 
@@ -39,13 +43,18 @@ public final class MessageBenchmark {
 
 	/**
 	 * Runs the benchmark.
-	 * @param args none
+	 * @param args none, or {@code postgresql}, {@code mariadb} or {@code mysql} to
+	 * measure only the named timers
 	 */
 	public static void main(String[] args) throws IOException {
 		Path directory = Files.createTempDirectory("sm-messages-");
-		try (Database database = new Database("postgresql", directory)) {
+		try (Database database = new Database((args.length > 0) ? args[0] : "postgresql", directory)) {
 			database.start();
-			new MessageBenchmark(database.url()).run();
+			MessageBenchmark benchmark = new MessageBenchmark(database.url());
+			benchmark.namedTimers();
+			if (args.length == 0) {
+				benchmark.run();
+			}
 		}
 		FileSystemUtils.deleteRecursively(directory.toFile());
 	}
@@ -53,26 +62,78 @@ public final class MessageBenchmark {
 	private void run() {
 		this.jdbc.execute(MessageApplication.TABLES);
 		try (Running owner = start(true); Running sender = start(false)) {
-			owner.application().scheduler.start();
+			owner.application().scheduler.get().start();
 			for (Way way : Way.values()) {
-				latency(way, sender.application(), owner.application());
+				latency(way.name(), way, sender.application(), owner.application());
 			}
+			owner.application().scheduler.get().stop();
+			waitingKeys(sender.application(), owner.application());
 			owner.application().inbox.schedule("later", 0L, Instant.now().plus(Duration.ofDays(1)));
 		}
 		idle("one later timer");
-		copy("timer", "encode(sha256(int4send(n)), 'hex')", "-1", 1_000_000);
+		copy("timer", "encode(sha256(int4send(n)), 'hex')", "seq", 1_000_000);
 		idle("a million later timers");
 		hangingKey();
 	}
 
 	/** The time includes the insert and the commit. The first half warms up. */
-	private void latency(Way way, MessageApplication sender, MessageApplication owner) {
+	private void latency(String what, Way way, MessageApplication sender, MessageApplication owner) {
 		int messages = (way == Way.SM) ? 1000 : 200;
 		for (int n = 0; n < 2 * messages; n++) {
 			way.send(sender, "key-" + n, System.nanoTime());
 			Waits.sleep(3);
 		}
-		print(way + ", from commit to listener", take(owner.delays, 2 * messages).subList(messages, 2 * messages));
+		print(what + ", from commit to listener", take(owner.delays, 2 * messages).subList(messages, 2 * messages));
+	}
+
+	private void waitingKeys(MessageApplication sender, MessageApplication owner) {
+		latency("no key waits", Way.SM, sender, owner);
+		for (int n = 0; n < 4000; n++) {
+			sender.inbox.send(MessageApplication.WAITING + n % 1000, 0L);
+		}
+		Waits.until("1,000 keys wait", Duration.ofSeconds(30), () -> this.jdbc
+			.queryForObject("select count(*) = 1000 from sm_message where postponed", Boolean.class));
+		latency("1,000 keys wait", Way.SM, sender, owner);
+		this.jdbc.execute("truncate sm_message");
+	}
+
+	/**
+	 * The two keys take turns, and the first half warms up. To fire is the time from
+	 * setting a timer that is due to its listener.
+	 */
+	private void namedTimers() {
+		List<Integer> sizes = List.of(10, 100_000);
+		Instant later = Instant.now().plus(Duration.ofDays(1));
+		Map<String, List<Long>> times = new TreeMap<>();
+		try (Running owner = start(true); Running sender = start(false)) {
+			Inbox<Long> inbox = sender.application().inbox;
+			for (int size : sizes) {
+				sender.context()
+					.getBean(TransactionTemplate.class)
+					.executeWithoutResult((status) -> IntStream.range(0, size)
+						.forEach((n) -> inbox.schedule(size + " timers", "later-" + n, 0L, later)));
+			}
+			for (int n = 0; n < 1200; n++) {
+				String key = sizes.get(n % 2) + " timers";
+				String name = "timer-" + n;
+				Map<String, Long> round = new TreeMap<>();
+				round.put("schedule", time(() -> inbox.schedule(key, name, 0L, later)));
+				round.put("cancel", time(() -> Assert.state(inbox.cancel(key, name), "a timer is missing")));
+				inbox.schedule(key, name, System.nanoTime(), Instant.now());
+				round.put("fire", take(owner.application().delays, 1).get(0));
+				round.forEach((what, time) -> times
+					.computeIfAbsent(what + " one of a key's " + key, (none) -> new ArrayList<>())
+					.add(time));
+			}
+		}
+		times.forEach((what, all) -> print(what, all.subList(all.size() / 2, all.size())));
+		this.jdbc.execute("truncate sm_message");
+	}
+
+	private static long time(Runnable work) {
+		long begun = System.nanoTime();
+		work.run();
+		return System.nanoTime() - begun;
 	}
 
 	private void idle(String what) {
@@ -150,7 +211,7 @@ public final class MessageBenchmark {
 
 	private static void print(String what, List<Long> nanos) {
 		double[] millis = nanos.stream().mapToDouble((time) -> time / 1e6).sorted().toArray();
-		System.out.printf("%-50s p50 %.1f ms, p99 %.1f ms, of %d%n", what, millis[millis.length / 2],
+		System.out.printf("%-50s p50 %.2f ms, p99 %.2f ms, of %d%n", what, millis[millis.length / 2],
 				millis[millis.length * 99 / 100], millis.length);
 	}
 
@@ -182,7 +243,6 @@ public final class MessageBenchmark {
 		@Override
 		public void close() {
 			application().hang.complete(true);
-			application().scheduler.stop();
 			this.context.close();
 		}
 
