@@ -70,8 +70,8 @@ class JdbcNodesTests {
 		this.runner.withClassLoader(new FilteredClassLoader(HikariDataSource.class))
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
-				.isInstanceOfSatisfying(MissingClientException.class, (ex) -> assertThat(ex.getCoordinates())
-					.containsExactly("org.springframework.boot:spring-boot-starter-jdbc")));
+				.isInstanceOfSatisfying(MissingClientException.class, (ex) -> assertThat(ex.getAction())
+					.startsWith("Add org.springframework.boot:spring-boot-starter-jdbc to")));
 	}
 
 	@Test

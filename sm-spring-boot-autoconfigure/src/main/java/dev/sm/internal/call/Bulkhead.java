@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 import org.jspecify.annotations.Nullable;
 
@@ -81,12 +82,8 @@ final class Bulkhead<T> {
 
 	/** Removes and returns the calls beyond the backlog that must not wait any longer. */
 	List<T> shed(long now) {
-		List<T> refused = this.queue.entrySet()
-			.stream()
-			.skip(this.backlog)
-			.takeWhile((waiting) -> hasStalled(now) || now - waiting.getValue() >= this.maxWait)
-			.map(Map.Entry::getKey)
-			.toList();
+		Predicate<T> overdue = (call) -> hasStalled(now) || now - this.queue.getOrDefault(call, now) >= this.maxWait;
+		List<T> refused = this.queue.keySet().stream().skip(this.backlog).takeWhile(overdue).toList();
 		refused.forEach(this.queue::remove);
 		return refused;
 	}

@@ -70,7 +70,7 @@ public final class Calls implements AutoCloseable {
 		this.observations = new CallObservations(observations);
 		ExceptionCodec exceptions = new ExceptionCodec(methods.mapper.mapper(), settings.classLoader());
 		this.threads = Executors.newCachedThreadPool((task) -> newThread(task, settings.classLoader()));
-		StreamServer streamServer = new StreamServer(exceptions, System::nanoTime);
+		StreamServer streamServer = new StreamServer(exceptions);
 		this.owners = network.apply(
 				new CallHandler(methods, shards, streamServer, exceptions, this.observations, notices, settings),
 				this.threads);
@@ -116,7 +116,8 @@ public final class Calls implements AutoCloseable {
 		byte[] arguments = method.writeArguments(invocation.getArguments());
 		Map<String, String> context = this.methods.context.capture();
 		context.put(CallHandler.DEPTH, Integer.toString(depth));
-		Begin begin = (parent, user) -> {
+		// a Mono begins a call for each subscriber, who may bring its own user
+		BiFunction<@Nullable Observation, Map<String, String>, Call> begin = (parent, user) -> {
 			Map<String, String> headers = new HashMap<>(context);
 			headers.putAll(user);
 			return begin(method, key, new Request(method.id(), headers, arguments), depth, parent);
@@ -126,9 +127,9 @@ public final class Calls implements AutoCloseable {
 				if (this.hasReactor) {
 					Reactive.warnIfNonBlocking(method);
 				}
-				yield begin.call(null, Map.of()).await();
+				yield begin.apply(null, Map.of()).await();
 			}
-			case FUTURE -> begin.call(null, Map.of()).result();
+			case FUTURE -> begin.apply(null, Map.of()).result();
 			case MONO -> Reactive.mono(method, begin, this.methods.context);
 			case FLUX -> Reactive.flux(method, begin, this.methods.context, this.streams);
 		};
@@ -163,17 +164,6 @@ public final class Calls implements AutoCloseable {
 		this.timer.close();
 		this.streams.close();
 		this.threads.shutdown();
-	}
-
-	/** The start of one call of an invocation. A {@code Mono} may make several. */
-	interface Begin {
-
-		/**
-		 * @param parent {@code null} for the observation of the current thread
-		 * @param user the header of a subscriber's user, if it has one
-		 */
-		Call call(@Nullable Observation parent, Map<String, String> user);
-
 	}
 
 	/**

@@ -1,6 +1,7 @@
 package dev.sm.internal.call;
 
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -19,6 +20,7 @@ import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.MethodMatchers;
 import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
 import org.springframework.core.Ordered;
+import org.springframework.util.CollectionUtils;
 
 /**
  * Advisor that takes the calls of keyed methods to their owners. It divides a bean's
@@ -52,11 +54,8 @@ public final class KeyedMethodAdvisor extends StaticMethodMatcherPointcutAdvisor
 	 */
 	static @Nullable Object divide(Object bean) {
 		Advisor[] advisors = (bean instanceof Advised advised) ? advised.getAdvisors() : new Advisor[0];
-		return Stream.of(advisors)
-			.filter(KeyedMethodAdvisor.class::isInstance)
-			.findFirst()
-			.map((keyed) -> ((KeyedMethodAdvisor) keyed).divide((Advised) bean, advisors))
-			.orElse(null);
+		KeyedMethodAdvisor keyed = CollectionUtils.findValueOfType(List.of(advisors), KeyedMethodAdvisor.class);
+		return (keyed != null) ? keyed.divide((Advised) bean, advisors) : null;
 	}
 
 	private Object divide(Advised bean, Advisor[] advisors) {

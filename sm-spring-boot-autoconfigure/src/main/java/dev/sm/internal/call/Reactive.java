@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 
 import dev.sm.internal.call.ServedShards.Permit;
 import dev.sm.internal.concurrent.ThrottledLogger;
@@ -53,18 +54,23 @@ final class Reactive {
 	 * Returns a {@code Mono} that makes one call for each subscription.
 	 * @param begin gets the subscriber's observation and user
 	 */
-	static Mono<Object> mono(KeyedMethod method, Calls.Begin begin, CallContext carried) {
-		Mono<Map<String, String>> user = (carried.users != null) ? Secured.userOfSubscriber(carried) : Mono.empty();
+	static Mono<Object> mono(KeyedMethod method, BiFunction<@Nullable Observation, Map<String, String>, Call> begin,
+			CallContext carried) {
+		// WebFlux keeps the user in Reactor's context
+		Mono<Map<String, String>> user = (carried.users != null)
+				? ReactiveSecurityContextHolder.getContext().mapNotNull(Users::of).map(carried::headersOf)
+				: Mono.empty();
 		return Mono.deferContextual((context) -> context.<TransactionContext>getOrEmpty(TransactionContext.class)
 			.filter(TransactionContext::isActualTransactionActive)
 			.map((transaction) -> Mono.error(Calls.insideTransaction(method)))
 			.orElseGet(() -> user.defaultIfEmpty(Map.of())
 				.flatMap((header) -> Mono
-					.fromFuture(begin.call(context.getOrDefault(OBSERVATION, null), header).result()))));
+					.fromFuture(begin.apply(context.getOrDefault(OBSERVATION, null), header).result()))));
 	}
 
 	/** Returns a {@code Flux} that opens one stream for each subscription. */
-	static Flux<Object> flux(KeyedMethod method, Calls.Begin open, CallContext carried, StreamClient streams) {
+	static Flux<Object> flux(KeyedMethod method, BiFunction<@Nullable Observation, Map<String, String>, Call> open,
+			CallContext carried, StreamClient streams) {
 		return mono(method, open, carried).cast(StreamClient.Stream.class)
 			.flatMapMany((stream) -> Flux.<byte[]>create((sink) -> streams.subscribe(stream, sink)))
 			// so that a slow subscriber does not hold up the other streams of its channel
@@ -99,22 +105,9 @@ final class Reactive {
 	}
 
 	private static Context contextOf(Observation observation, CallContext carried) {
-		return ((carried.users != null) ? Secured.contextOf(carried.users) : Context.empty()).put(OBSERVATION,
-				observation);
-	}
-
-	/** WebFlux keeps the user in Reactor's context. Needs Spring Security too. */
-	private static final class Secured {
-
-		static Mono<Map<String, String>> userOfSubscriber(CallContext carried) {
-			return ReactiveSecurityContextHolder.getContext().mapNotNull(Users::of).map(carried::headersOf);
-		}
-
-		static Context contextOf(Users users) {
-			Authentication user = users.context().getAuthentication();
-			return (user != null) ? ReactiveSecurityContextHolder.withAuthentication(user) : Context.empty();
-		}
-
+		Authentication user = (carried.users != null) ? carried.users.context().getAuthentication() : null;
+		Context context = (user != null) ? ReactiveSecurityContextHolder.withAuthentication(user) : Context.empty();
+		return context.put(OBSERVATION, observation);
 	}
 
 }

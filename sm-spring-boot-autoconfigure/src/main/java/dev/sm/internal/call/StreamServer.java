@@ -10,7 +10,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 import dev.sm.internal.call.Reply.Outcome;
 import dev.sm.internal.call.ServedShards.Permit;
@@ -46,15 +45,12 @@ final class StreamServer {
 
 	private final ExceptionCodec exceptions;
 
-	private final LongSupplier clock;
-
 	private final Map<String, Stream> streams = new ConcurrentHashMap<>();
 
 	private final Map<String, Outbox> outboxes = new ConcurrentHashMap<>();
 
-	StreamServer(ExceptionCodec exceptions, LongSupplier clock) {
+	StreamServer(ExceptionCodec exceptions) {
 		this.exceptions = exceptions;
-		this.clock = clock;
 	}
 
 	/**
@@ -83,7 +79,7 @@ final class StreamServer {
 	Reply poll(Request request) {
 		Poll poll = JsonMapper.shared().readValue(request.body(), Poll.class);
 		Outbox outbox = outbox(poll.channel());
-		if (!outbox.beginPoll(poll.number(), this.clock.getAsLong())) {
+		if (!outbox.beginPoll(poll.number(), System.nanoTime())) {
 			return Reply.of(Outcome.REFUSED, "its caller was silent for too long");
 		}
 		List<Signal> signals = new ArrayList<>();
@@ -101,7 +97,7 @@ final class StreamServer {
 	}
 
 	private Outbox outbox(String channel) {
-		return this.outboxes.computeIfAbsent(channel, (same) -> new Outbox(this.clock.getAsLong()));
+		return this.outboxes.computeIfAbsent(channel, (same) -> new Outbox(System.nanoTime()));
 	}
 
 	/** Ends the streams whose shard has left, or whose caller has gone. */
@@ -158,7 +154,7 @@ final class StreamServer {
 
 		private final String id = UUID.randomUUID().toString();
 
-		private final long openedAt = StreamServer.this.clock.getAsLong();
+		private final long openedAt = System.nanoTime();
 
 		private final Flux<byte[]> source;
 

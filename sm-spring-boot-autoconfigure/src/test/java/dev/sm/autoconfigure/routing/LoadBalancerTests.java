@@ -170,8 +170,8 @@ class LoadBalancerTests {
 			.withPropertyValues("sm.routing.services.items.key=path")
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
-				.isInstanceOfSatisfying(MissingClientException.class, (ex) -> assertThat(ex.getCoordinates())
-					.containsExactly("org.springframework.cloud:spring-cloud-starter-loadbalancer:5.0.2")));
+				.isInstanceOfSatisfying(MissingClientException.class, (ex) -> assertThat(ex.getAction())
+					.startsWith("Add org.springframework.cloud:spring-cloud-starter-loadbalancer:5.0.2 to")));
 	}
 
 	private static RestClient client(org.springframework.context.ApplicationContext context) {

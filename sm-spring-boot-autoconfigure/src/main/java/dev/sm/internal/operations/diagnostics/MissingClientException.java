@@ -6,16 +6,9 @@ import java.util.List;
 @SuppressWarnings("serial")
 public final class MissingClientException extends StartFailureException {
 
-	private final List<String> coordinates;
-
 	MissingClientException(String need, String alternative, List<String> coordinates) {
 		super(need + ", but the client library for it is not on the class path.",
 				"Add " + String.join(" and ", coordinates) + " to the dependencies, or " + alternative + ".", null);
-		this.coordinates = List.copyOf(coordinates);
-	}
-
-	public List<String> getCoordinates() {
-		return this.coordinates;
 	}
 
 }

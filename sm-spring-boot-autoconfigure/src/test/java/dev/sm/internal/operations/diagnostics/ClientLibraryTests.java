@@ -12,8 +12,8 @@ class ClientLibraryTests {
 	@EnumSource
 	void namesTheVersionThatIsTested(ClientLibrary library) {
 		MissingClientException missing = library.missing("sm.coordination.type", "x");
-		assertThat(missing.getCoordinates()).isNotEmpty().allSatisfy((coordinates) -> {
-			assertThat(missing.getAction()).contains(coordinates);
+		String named = missing.getAction().replaceFirst("Add (.*) to the dependencies.*", "$1");
+		assertThat(named.split(" and ")).allSatisfy((coordinates) -> {
 			String[] parts = coordinates.split(":");
 			if (parts[0].equals("org.springframework.boot")) {
 				assertThat(parts).hasSize(2);
