@@ -21,10 +21,10 @@ import java.lang.annotation.Target;
  * the caller does not wait.
  * <p>
  * A call works in the same way if its caller is the owner: the method runs on a thread of
- * sm, with copies of its arguments. The trace arrives, and so do the name and authorities
- * of Spring Security's user, and the value of each bean that is a Micrometer
- * {@code ThreadLocalAccessor}. Other thread-local values do not. A call cannot join a
- * transaction, and throws
+ * sm, with copies of its arguments. The trace and the locale arrive, and so do the name
+ * and authorities of Spring Security's user, and the value of each bean that is a
+ * Micrometer {@code ThreadLocalAccessor}. Other thread-local values do not. A call cannot
+ * join a transaction, and throws
  * {@link org.springframework.transaction.IllegalTransactionStateException} inside one.
  * There is one exception. A keyed method, a job, a handler or the listener of an inbox
  * already runs for a shard, and its calls for that same shard are ordinary Java calls.

@@ -3,6 +3,7 @@ package dev.sm.internal.call;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,18 +19,22 @@ import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.context.i18n.LocaleContextHolder;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
 /**
  * The thread-local values that travel with a call, each as JSON in a header: first the
- * user of Spring Security, and then the value of each {@code ThreadLocalAccessor} bean.
- * So a bean can replace the user by one with the application's own principal.
- * Thread-safe.
+ * user of Spring Security and the locale, and then the value of each
+ * {@code ThreadLocalAccessor} bean. So a bean can replace the user by one with the
+ * application's own principal. Thread-safe.
  */
 final class CallContext {
 
 	private static final String USER = "user";
+
+	/** The number of slots with Spring Security and without any accessor. */
+	private static final int BUILT_IN = 2;
 
 	/** {@code null} without Spring Security. */
 	final @Nullable Users users;
@@ -40,10 +45,16 @@ final class CallContext {
 	CallContext(ListableBeanFactory beans, ValueMapper mapper) {
 		Users users = PooledThreads.SECURITY ? new Users(beans) : null;
 		this.users = users;
+		ValueMapper plain = new ValueMapper(JsonMapper.shared());
 		if (users != null) {
 			this.slots.put(USER, new Slot(() -> Users.of(users.context()), (user) -> users.set((Users.User) user),
-					new ValueCodec(new ValueMapper(JsonMapper.shared()), Users.User.class, "The user of a call")));
+					new ValueCodec(plain, Users.User.class, "The user of a call")));
 		}
+		this.slots.put("locale",
+				new Slot(
+						() -> (LocaleContextHolder.getLocaleContext() != null) ? LocaleContextHolder.getLocale() : null,
+						(locale) -> LocaleContextHolder.setLocale((Locale) locale),
+						new ValueCodec(plain, Locale.class, "The locale of a call")));
 		if (ClassUtils.isPresent("io.micrometer.context.ThreadLocalAccessor", getClass().getClassLoader())) {
 			BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, ThreadLocalAccessor.class)
 				.forEach((name, bean) -> add(name, bean, mapper));
@@ -64,6 +75,10 @@ final class CallContext {
 
 	/** Returns the headers for the values of this thread. */
 	Map<String, String> capture() {
+		// a team that has an accessor has read what travels
+		if (this.users != null && this.slots.size() == BUILT_IN) {
+			this.users.warnOfOwnPrincipal();
+		}
 		Map<String, String> headers = new HashMap<>();
 		this.slots.forEach((header, slot) -> Optional.ofNullable(slot.getter().get())
 			.ifPresent((value) -> headers.put(header, slot.write(value))));

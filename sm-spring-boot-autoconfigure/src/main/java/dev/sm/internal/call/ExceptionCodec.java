@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.core.ConfigurableObjectInputStream;
@@ -44,12 +45,20 @@ import org.springframework.util.ReflectionUtils.FieldFilter;
  */
 final class ExceptionCodec {
 
-	/** What exceptions of the JDK, and Spring's {@code ResponseStatusException}, hold. */
+	/** What the exceptions of the JDK, of Spring's web support and of validation hold. */
 	private static final Pattern PLAIN_VALUES = Pattern.compile("""
 			java\\.lang\\.(Object|Enum|String|Character|Boolean|Number|Byte|Short|Integer|Long|Float|Double)\
 			|dev\\.sm\\.internal\\.call\\.ExceptionCodec\\$\\w+\
+			|org\\.hibernate\\.validator\\.internal\\.engine\\.(ConstraintViolationImpl|path\\.\\w+)\
 			|java\\.lang\\.StackTraceElement|java\\.net\\.URI|java\\.(math|time|util)\\.[\\w$]+\
 			|org\\.springframework\\.http\\.\\w+|org\\.springframework\\.util\\.\\w+Map(Adapter|\\$1)?""");
+
+	/**
+	 * Calls only getters that have a field. Others may do work, as those of a service.
+	 */
+	private static final JsonMapper PROPERTIES = JsonMapper.builder()
+		.enable(MapperFeature.REQUIRE_SETTERS_FOR_GETTERS, MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
+		.build();
 
 	private static final int MAX_DEPTH = 200;
 
@@ -198,7 +207,7 @@ final class ExceptionCodec {
 			try {
 				return this.declared.containsKey(type)
 						? new Json(type, ExceptionCodec.this.mapper.writeValueAsBytes(value))
-						: new StandIn(value.toString(), JsonMapper.shared().convertValue(value, Object.class));
+						: new StandIn(value.toString(), PROPERTIES.convertValue(value, Object.class));
 			}
 			catch (RuntimeException ex) {
 				return leaveOut(type);

@@ -1,6 +1,7 @@
 package dev.sm.internal.call;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
@@ -9,7 +10,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -26,9 +26,7 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 
 import org.springframework.aop.support.AopUtils;
-import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.GenericTypeResolver;
-import org.springframework.core.ParameterNameDiscoverer;
 import org.springframework.core.ResolvableType;
 
 /**
@@ -38,8 +36,6 @@ import org.springframework.core.ResolvableType;
 final class KeyedMethod {
 
 	private static final Logger logger = LoggerFactory.getLogger(KeyedMethod.class);
-
-	private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
 
 	/** Packages whose classes stand for requests, responses, users and streams. */
 	private static final List<String> FRAMEWORKS = List.of("org.springframework.", "jakarta.", "reactor.");
@@ -109,7 +105,7 @@ final class KeyedMethod {
 
 	/** Returns no names if the class file has none. */
 	private static List<String> namesOf(Method method) {
-		return Stream.ofNullable(NAMES.getParameterNames(method)).flatMap(Stream::of).map(String::valueOf).toList();
+		return Stream.of(method.getParameters()).filter(Parameter::isNamePresent).map(Parameter::getName).toList();
 	}
 
 	private static Method inInterface(KeyedDeclaration declaration, Object proxy) {
@@ -252,30 +248,16 @@ final class KeyedMethod {
 	}
 
 	/**
-	 * The values of one parameter, or the results. Unlike stored ones, they may be null.
+	 * The values of one parameter, or the results. Unlike stored ones, they may be null,
+	 * which has no bytes.
 	 */
-	private static final class Values {
-
-		private static final byte[] NULL = {};
-
-		private final ValueCodec codec;
+	private record Values(ValueCodec codec) {
 
 		/**
-		 * Only the first values are read back, to report types that do not survive JSON.
-		 * The receiver parses every value, so further checks would only cost time.
+		 * Reads each value back too, because any one may be the first to lose a field.
 		 */
-		private final AtomicInteger copiesLeft = new AtomicInteger(100);
-
-		Values(ValueCodec codec) {
-			this.codec = codec;
-		}
-
 		byte[] write(@Nullable Object value) {
-			if (value == null) {
-				return NULL;
-			}
-			return (this.copiesLeft.get() > 0 && this.copiesLeft.getAndDecrement() > 0) ? this.codec.copy(value).json()
-					: this.codec.write(value);
+			return (value != null) ? this.codec.copy(value).json() : new byte[0];
 		}
 
 		@Nullable Object read(byte[] json) {

@@ -2,8 +2,12 @@ package dev.sm.internal.call;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
+import dev.sm.internal.concurrent.ThrottledLogger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.security.authentication.AnonymousAuthenticationToken;
@@ -27,6 +31,8 @@ final class Users {
 
 	private static final AuthenticationTrustResolver TRUST = new AuthenticationTrustResolverImpl();
 
+	private static final ThrottledLogger logger = new ThrottledLogger(LoggerFactory.getLogger(Calls.class));
+
 	private final SecurityContextHolderStrategy holder;
 
 	Users(BeanFactory beans) {
@@ -36,6 +42,18 @@ final class Users {
 
 	SecurityContext context() {
 		return this.holder.getContext();
+	}
+
+	/** Code that tests for the application's principal would take the user for nobody. */
+	void warnOfOwnPrincipal() {
+		Object principal = Optional.ofNullable(context().getAuthentication())
+			.map(Authentication::getPrincipal)
+			.orElse("");
+		if (!(principal instanceof String) && !principal.getClass().getName().startsWith("org.springframework.")) {
+			logger.atLevel(Level.WARN, "principal")
+				.log("A keyed method sees only the name of the principal, and no {}. If it, an aspect or an AuditorAware "
+						+ "needs more, declare a ThreadLocalAccessor bean", principal.getClass());
+		}
 	}
 
 	static @Nullable User of(SecurityContext context) {

@@ -15,7 +15,9 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.util.ClassUtils;
 
 /**
  * Writes and reads the values of one declared type. A value is what Jackson reads back.
@@ -50,6 +52,11 @@ public final class ValueCodec {
 				: mapper.mapper().writer();
 		this.reader = mapper.mapper().readerFor(declared);
 		this.subject = description + ": a " + type.getTypeName();
+		if (KotlinDetector.isKotlinType(declared.getRawClass())
+				&& !ClassUtils.isPresent("tools.jackson.module.kotlin.KotlinModule", null)) {
+			logger.warn("{} is Kotlin's, and is read without its default values. Add jackson-module-kotlin",
+					this.subject);
+		}
 	}
 
 	/**

@@ -2,6 +2,7 @@ package dev.sm.internal.call;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -35,11 +36,14 @@ import reactor.util.context.Context;
 
 import org.springframework.aop.Advisor;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
+import org.springframework.context.i18n.LocaleContextHolder;
 import org.springframework.resilience.InvocationRejectedException;
 import org.springframework.resilience.annotation.ConcurrencyLimit;
 import org.springframework.resilience.annotation.EnableResilientMethods;
@@ -159,6 +163,23 @@ class CallContextTests {
 	}
 
 	@Test
+	void violationsThatTheOwnerFindsArriveAndNoGetterOfTheirBeanRuns() {
+		assertThatExceptionOfType(ConstraintViolationException.class).isThrownBy(() -> this.bank.forward(this.key, -1))
+			.satisfies((ex) -> assertThat(ex.getConstraintViolations())
+				.extracting((each) -> each.getPropertyPath() + " " + each.getMessage() + ": " + each.getInvalidValue())
+				.containsExactly("unkeyed.amount must be greater than 0: -1"));
+		assertThat(Bank.RUNS).isEmpty();
+	}
+
+	@Test
+	void theLocaleArrives() {
+		LocaleContextHolder.setLocale(Locale.CANADA_FRENCH);
+		assertThat(this.bank.locale(this.key)).isEqualTo(Locale.CANADA_FRENCH);
+		LocaleContextHolder.resetLocaleContext();
+		assertThat(this.bank.locale(this.key)).isEqualTo(Locale.getDefault());
+	}
+
+	@Test
 	void retriesAreMadeAtTheOwner() {
 		this.bank.pay(this.key, 1);
 		assertThat(Bank.RUNS).hasSize(3).containsOnly(Bank.RUNS.get(0));
@@ -236,6 +257,23 @@ class CallContextTests {
 			return ((user != null)
 					? user.getName() + " " + user.getAuthorities() + " " + user.getClass().getSimpleName() : "no user")
 					+ " " + TENANT.get() + " " + MDC.get("order");
+		}
+
+		@Autowired
+		@Lazy
+		private Bank self;
+
+		public int getTotal() {
+			RUNS.add(Thread.currentThread());
+			return 0;
+		}
+
+		public void forward(@ShardKey String key, int amount) {
+			this.self.unkeyed(amount);
+		}
+
+		public Locale locale(@ShardKey String key) {
+			return LocaleContextHolder.getLocale();
 		}
 
 		public Flux<String> whoLater(@ShardKey String key) {

@@ -5,8 +5,10 @@ import java.security.Principal;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.routing.SmCallsAutoConfiguration;
@@ -16,6 +18,7 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.servlet.http.HttpServletRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.mockito.Mockito;
@@ -25,9 +28,13 @@ import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Scope;
 import org.springframework.http.ResponseEntity;
 import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
+import org.springframework.security.authentication.TestingAuthenticationToken;
+import org.springframework.security.core.context.SecurityContextHolder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -101,6 +108,25 @@ class KeyedMethodStartTests {
 	}
 
 	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void whatDoesNotArriveIsReportedHoweverLateItComes(CapturedOutput output) {
+		this.runner.withBean(Lossy.class).run((context) -> {
+			Lossy lossy = context.getBean(Lossy.class);
+			IntStream.range(0, 200).forEach((i) -> lossy.take("key", new Secret(null)));
+			assertThat(output).doesNotContain("value.text", "principal");
+			SecurityContextHolder.getContext()
+				.setAuthentication(new TestingAuthenticationToken(new Secret(""), "", "USER"));
+			try {
+				lossy.take("key", new Secret("lost"));
+			}
+			finally {
+				SecurityContextHolder.clearContext();
+			}
+			assertThat(output).contains("value.text", "only the name of the principal");
+		});
+	}
+
+	@Test
 	void callsWorkAgainAfterAPause() {
 		this.runner.withBean(Plain.class).run((context) -> {
 			context.getSourceApplicationContext().pause();
@@ -112,6 +138,16 @@ class KeyedMethodStartTests {
 	public interface Public {
 
 		void run(@ShardKey String key);
+
+	}
+
+	record Secret(@JsonIgnore String text) {
+	}
+
+	static class Lossy {
+
+		void take(@ShardKey String key, Secret secret) {
+		}
 
 	}
 
