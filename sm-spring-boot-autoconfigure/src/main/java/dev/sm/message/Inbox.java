@@ -48,7 +48,8 @@ public interface Inbox<M> {
 	 * <p>
 	 * A listener may set its own timer again. That counts once it has returned, so a
 	 * timer whose listener throws comes again. Only a transaction that commits inside an
-	 * {@code atLeastOnce} listener replaces the timer earlier.
+	 * {@code atLeastOnce} listener replaces the timer earlier. If someone else has
+	 * replaced or cancelled the timer meanwhile, that stands.
 	 * @param key decides which instance handles the timer
 	 * @param timer any text that tells it from the key's other timers. The listener does
 	 * not get it, so put it into the message too
@@ -94,7 +95,8 @@ public interface Inbox<M> {
 	 * Ends the wait of a key's first message and of its timers, after a failure or a
 	 * {@link RetryLaterException}. If the listener of that message is running and then
 	 * throws, it gets the message again at once. A timer that is not due yet stays as it
-	 * is. Attempts count on, and so does the backoff after a further failure.
+	 * is. In a transaction, all this holds from its commit on. Attempts count on, and so
+	 * does the backoff after a further failure.
 	 * @param key the key whose listener should try again
 	 * @return whether anything was waiting for a retry
 	 */

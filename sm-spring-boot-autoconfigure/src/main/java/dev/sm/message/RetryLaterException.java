@@ -19,7 +19,7 @@ public class RetryLaterException extends RuntimeException {
 	/**
 	 * Creates the exception.
 	 * @param delay the least time until the next delivery, by the clock of the key's
-	 * owner; at once if it is zero or negative
+	 * owner. Anything below 20 ms counts as that
 	 */
 	public RetryLaterException(Duration delay) {
 		super("Retry after " + delay);

@@ -152,6 +152,22 @@ class SimulatedInboxTests {
 	}
 
 	@Test
+	void listenerThatAsksForNoDelayDoesNotSpin() {
+		try (SimulatedCluster cluster = start(1, 1, "p1")) {
+			List<Delivery<String>> runs = new ArrayList<>();
+			this.journal.fails = (delivery) -> {
+				if (runs.add(delivery) && runs.size() < 1000) {
+					throw new RetryLaterException(Duration.ofSeconds(-1));
+				}
+				return false;
+			};
+			inbox(cluster.participant("p1")).send("ada", "tea");
+			cluster.advance(Duration.ofSeconds(1));
+			assertThat(runs).hasSizeBetween(20, 51);
+		}
+	}
+
+	@Test
 	void newOwnerFindsTheBacklogOfAKeyWhoseWaitWasCutShort() {
 		try (SimulatedCluster cluster = start(1, 1, "p1", "p2")) {
 			cluster.allowFailures();

@@ -99,7 +99,7 @@ class CrashTests {
 			assertThat(instancesThat(processes, "fatal")).hasSize(2).doesNotHaveDuplicates();
 			assertThat(processes.jdbc().sql("select error from sm_message").query(String.class).list()).singleElement()
 				.asString()
-				.contains("crashed again");
+				.contains("when an instance crashed");
 		}
 	}
 
