@@ -53,11 +53,12 @@ final class CallClient {
 		this.settings = settings;
 	}
 
-	/** Begins a call, and returns at once. */
-	void send(Call call) {
+	/** Begins a call, and returns it at once. */
+	Call send(Call call) {
 		this.open.add(call);
 		call.result().whenComplete((value, failure) -> this.open.remove(call));
 		enqueue(call);
+		return call;
 	}
 
 	private void enqueue(Call call) {

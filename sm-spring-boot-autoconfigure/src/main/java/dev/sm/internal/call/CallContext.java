@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -33,9 +34,6 @@ final class CallContext {
 
 	private static final String USER = "user";
 
-	/** The number of slots with Spring Security and without any accessor. */
-	private static final int BUILT_IN = 2;
-
 	/** {@code null} without Spring Security. */
 	final @Nullable Users users;
 
@@ -50,11 +48,11 @@ final class CallContext {
 			this.slots.put(USER, new Slot(() -> Users.of(users.context()), (user) -> users.set((Users.User) user),
 					new ValueCodec(plain, Users.User.class, "The user of a call")));
 		}
-		this.slots.put("locale",
-				new Slot(
-						() -> (LocaleContextHolder.getLocaleContext() != null) ? LocaleContextHolder.getLocale() : null,
-						(locale) -> LocaleContextHolder.setLocale((Locale) locale),
-						new ValueCodec(plain, Locale.class, "The locale of a call")));
+		Supplier<@Nullable Object> locale = () -> (LocaleContextHolder.getLocaleContext() != null)
+				? LocaleContextHolder.getLocale().toLanguageTag() : null;
+		this.slots.put("locale", new Slot(locale,
+				(tag) -> LocaleContextHolder.setLocale((tag != null) ? Locale.forLanguageTag((String) tag) : null),
+				new ValueCodec(plain, String.class, "The locale of a call")));
 		if (ClassUtils.isPresent("io.micrometer.context.ThreadLocalAccessor", getClass().getClassLoader())) {
 			BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, ThreadLocalAccessor.class)
 				.forEach((name, bean) -> add(name, bean, mapper));
@@ -76,7 +74,7 @@ final class CallContext {
 	/** Returns the headers for the values of this thread. */
 	Map<String, String> capture() {
 		// a team that has an accessor has read what travels
-		if (this.users != null && this.slots.size() == BUILT_IN) {
+		if (this.users != null && this.slots.keySet().equals(Set.of(USER, "locale"))) {
 			this.users.warnOfOwnPrincipal();
 		}
 		Map<String, String> headers = new HashMap<>();

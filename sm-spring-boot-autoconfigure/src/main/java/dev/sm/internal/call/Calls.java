@@ -69,7 +69,11 @@ public final class Calls implements AutoCloseable {
 		this.settings = settings;
 		this.observations = new CallObservations(observations);
 		ExceptionCodec exceptions = new ExceptionCodec(methods.mapper.mapper(), settings.classLoader());
-		this.threads = Executors.newCachedThreadPool((task) -> newThread(task, settings.classLoader()));
+		this.threads = Executors.newCachedThreadPool((task) -> {
+			Thread thread = DaemonThreads.create("sm-call", task);
+			thread.setContextClassLoader(settings.classLoader());
+			return thread;
+		});
 		StreamServer streamServer = new StreamServer(exceptions);
 		this.owners = network.apply(
 				new CallHandler(methods, shards, streamServer, exceptions, this.observations, notices, settings),
@@ -82,12 +86,6 @@ public final class Calls implements AutoCloseable {
 
 	public Notifier notifier() {
 		return this.notifier;
-	}
-
-	private static Thread newThread(Runnable task, @Nullable ClassLoader classLoader) {
-		Thread thread = DaemonThreads.create("sm-call", task);
-		thread.setContextClassLoader(classLoader);
-		return thread;
 	}
 
 	private void tick(StreamServer streamServer) {
@@ -149,10 +147,7 @@ public final class Calls implements AutoCloseable {
 		Observation observation = this.observations.startCall(method, method.shardOf(key), request.headers(), parent);
 		Call call = new Call(method, key, request, depth, System.nanoTime() + this.settings.timeout().toNanos(),
 				observation);
-		CurrentShard.outsideJob(() -> {
-			this.client.send(call);
-			return null;
-		});
+		CurrentShard.outsideJob(() -> this.client.send(call));
 		return call;
 	}
 

@@ -4,9 +4,11 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,15 +54,12 @@ final class KeyedMethod {
 
 	private final ValueMapper mapper;
 
-	/** One for each parameter; {@code null} for a {@link Shard}. */
-	private final List<@Nullable Values> parameters;
-
-	/** The indexes of the parameters that travel, in the order of their names. */
-	private final List<Integer> sent;
+	/** The parameters that travel, by their indexes and in the order of their names. */
+	private final Map<Integer, ValueCodec> parameters = new LinkedHashMap<>();
 
 	private final Kind kind;
 
-	private final Values result;
+	private final ValueCodec result;
 
 	/**
 	 * @param target the bean with the advice that runs at the owner
@@ -69,38 +68,36 @@ final class KeyedMethod {
 	KeyedMethod(KeyedDeclaration declaration, Object target, UnaryOperator<String> shardOfKey, ValueMapper mapper) {
 		Method method = declaration.method();
 		this.declaration = declaration;
+		this.mapper = mapper;
 		List<String> names = namesOf(method);
 		if (names.isEmpty() && method.getParameterCount() > 1) {
 			logger.warn("The keyed method {} has no names for its parameters, so sm cannot notice if a release swaps "
 					+ "two. Compile with -parameters, as Spring Boot's build plugins do", name());
 		}
 		Class<?>[] types = method.getParameterTypes();
-		this.sent = IntStream.range(0, types.length)
+		IntStream.range(0, types.length)
 			.filter((index) -> types[index] != Shard.class)
 			.boxed()
 			.sorted(Comparator.comparing((index) -> names.isEmpty() ? "" : names.get(index)))
-			.toList();
-		boolean ambiguous = names.isEmpty() || KeyedDeclaration.methodsOf(declaration.beanClass())
-			.keySet()
+			.forEach((index) -> this.parameters.put(index,
+					codec("takes", ResolvableType.forMethodParameter(method, index, declaration.beanClass()))));
+		Set<Method> keyed = KeyedDeclaration.methodsOf(declaration.beanClass()).keySet();
+		boolean typed = names.isEmpty() || keyed.stream().anyMatch((other) -> isOverloadWithSameNames(method, other));
+		this.id = this.parameters.keySet()
 			.stream()
-			.filter((other) -> other.getName().equals(method.getName())
-					&& Set.copyOf(namesOf(other)).equals(Set.copyOf(names)))
-			.count() > 1;
-		this.id = this.sent.stream()
-			.map((index) -> (ambiguous ? types[index].getSimpleName() + " " : "")
-					+ (names.isEmpty() ? "" : names.get(index)))
+			.map((i) -> (typed ? types[i].getSimpleName() + " " : "") + (names.isEmpty() ? "" : names.get(i)))
 			.collect(Collectors.joining(", ", name() + "(", ")"));
 		this.target = target;
 		this.invocable = AopUtils.isJdkDynamicProxy(target) ? inInterface(declaration, target) : method;
 		this.shardOfKey = shardOfKey;
-		this.mapper = mapper;
-		this.parameters = IntStream.range(0, method.getParameterCount())
-			.<@Nullable Values>mapToObj((index) -> (types[index] == Shard.class) ? null
-					: values("takes", ResolvableType.forMethodParameter(method, index, declaration.beanClass())))
-			.toList();
 		ResolvableType returned = ResolvableType.forMethodReturnType(method, declaration.beanClass());
 		this.kind = Kind.of(returned.toClass());
-		this.result = values("returns", (this.kind == Kind.VALUE) ? returned : returned.getGeneric(0));
+		this.result = codec("returns", (this.kind == Kind.VALUE) ? returned : returned.getGeneric(0));
+	}
+
+	private static boolean isOverloadWithSameNames(Method method, Method other) {
+		return !other.equals(method) && other.getName().equals(method.getName())
+				&& Set.copyOf(namesOf(other)).equals(Set.copyOf(namesOf(method)));
 	}
 
 	/** Returns no names if the class file has none. */
@@ -118,11 +115,11 @@ final class KeyedMethod {
 					"is in no interface of its bean, whose proxy has only those", "Declare it in an interface."));
 	}
 
-	private Values values(String verb, ResolvableType declared) {
+	private ValueCodec codec(String verb, ResolvableType declared) {
 		Type type = (declared.resolve(void.class) == void.class) ? Object.class
 				: GenericTypeResolver.resolveType(declared.getType(), this.declaration.beanClass());
 		requireValue(verb, this.mapper.mapper().constructType(type));
-		return new Values(new ValueCodec(this.mapper, type, "What the keyed method " + name() + " " + verb));
+		return new ValueCodec(this.mapper, type, "What the keyed method " + name() + " " + verb);
 	}
 
 	private void requireValue(String verb, JavaType type) {
@@ -194,7 +191,7 @@ final class KeyedMethod {
 	/** Puts the shard into the arguments that stand for it. */
 	void fillIn(@Nullable Object[] arguments, Shard shard) {
 		for (int i = 0; i < arguments.length; i++) {
-			if (this.parameters.get(i) == null) {
+			if (!this.parameters.containsKey(i)) {
 				arguments[i] = shard;
 			}
 		}
@@ -206,25 +203,22 @@ final class KeyedMethod {
 
 	/** Writes each argument as its length and its JSON. */
 	byte[] writeArguments(@Nullable Object[] arguments) {
-		List<byte[]> parts = this.sent.stream().map((index) -> parameter(index).write(arguments[index])).toList();
+		List<byte[]> parts = new ArrayList<>();
+		this.parameters.forEach((index, codec) -> parts.add(write(codec, arguments[index])));
 		ByteBuffer bytes = ByteBuffer.allocate(parts.stream().mapToInt((part) -> Integer.BYTES + part.length).sum());
 		parts.forEach((part) -> bytes.putInt(part.length).put(part));
 		return bytes.array();
 	}
 
 	@Nullable Object[] readArguments(byte[] body) {
-		@Nullable Object[] arguments = new Object[this.parameters.size()];
+		@Nullable Object[] arguments = new Object[this.invocable.getParameterCount()];
 		ByteBuffer bytes = ByteBuffer.wrap(body);
-		for (int index : this.sent) {
+		this.parameters.forEach((index, codec) -> {
 			byte[] part = new byte[Math.min(bytes.getInt(), bytes.remaining())];
 			bytes.get(part);
-			arguments[index] = parameter(index).read(part);
-		}
+			arguments[index] = read(codec, part);
+		});
 		return arguments;
-	}
-
-	private Values parameter(int index) {
-		return Objects.requireNonNull(this.parameters.get(index));
 	}
 
 	/** Returns the final error for a result that cannot reach the caller. */
@@ -236,7 +230,7 @@ final class KeyedMethod {
 	/** Writes the result, or one element of it if it is a {@code Flux}. */
 	byte[] writeResult(@Nullable Object value) {
 		try {
-			return this.result.write(value);
+			return write(this.result, value);
 		}
 		catch (IllegalArgumentException ex) {
 			throw resultLost(ex);
@@ -244,26 +238,19 @@ final class KeyedMethod {
 	}
 
 	@Nullable Object readResult(byte[] bytes) {
-		return this.result.read(bytes);
+		return read(this.result, bytes);
 	}
 
 	/**
-	 * The values of one parameter, or the results. Unlike stored ones, they may be null,
-	 * which has no bytes.
+	 * Writes no bytes for {@code null}. Reads each other value back too, because any one
+	 * may be the first to lose a field.
 	 */
-	private record Values(ValueCodec codec) {
+	private static byte[] write(ValueCodec codec, @Nullable Object value) {
+		return (value != null) ? codec.copy(value).json() : new byte[0];
+	}
 
-		/**
-		 * Reads each value back too, because any one may be the first to lose a field.
-		 */
-		byte[] write(@Nullable Object value) {
-			return (value != null) ? this.codec.copy(value).json() : new byte[0];
-		}
-
-		@Nullable Object read(byte[] json) {
-			return (json.length > 0) ? this.codec.read(json) : null;
-		}
-
+	private static @Nullable Object read(ValueCodec codec, byte[] json) {
+		return (json.length > 0) ? codec.read(json) : null;
 	}
 
 	/** How a method gives its result. */

@@ -2,7 +2,6 @@ package dev.sm.internal.call;
 
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 
 import dev.sm.internal.concurrent.ThrottledLogger;
 import org.jspecify.annotations.Nullable;
@@ -46,10 +45,10 @@ final class Users {
 
 	/** Code that tests for the application's principal would take the user for nobody. */
 	void warnOfOwnPrincipal() {
-		Object principal = Optional.ofNullable(context().getAuthentication())
-			.map(Authentication::getPrincipal)
-			.orElse("");
-		if (!(principal instanceof String) && !principal.getClass().getName().startsWith("org.springframework.")) {
+		Authentication user = context().getAuthentication();
+		Object principal = (user != null) ? user.getPrincipal() : null;
+		if (principal != null && !(principal instanceof String)
+				&& !principal.getClass().getName().startsWith("org.springframework.")) {
 			logger.atLevel(Level.WARN, "principal")
 				.log("A keyed method sees only the name of the principal, and no {}. If it, an aspect or an AuditorAware "
 						+ "needs more, declare a ThreadLocalAccessor bean", principal.getClass());

@@ -50,23 +50,23 @@ final class Differences {
 				&& map.keySet().equals(other.keySet())) {
 			map.forEach((key, value) -> compare(value, other.get(key), path + "[]"));
 		}
-		else if (original == null || copy == null || original.getClass() != copy.getClass() || original instanceof Map
-				|| elements != null) {
+		else if (original == null || copy == null || original.getClass() != copy.getClass() || elements != null
+				|| (isOpaque(original) && !original.toString().equals(copy.toString()))) {
 			this.paths.add(path);
 		}
-		// the JDK hides its fields, and an AtomicLong has only its text to compare
-		else if (original.getClass().getName().startsWith("java.") || original.getClass().isArray()
-				|| original instanceof Enum) {
-			if (!original.toString().equals(copy.toString())) {
-				this.paths.add(path);
-			}
-		}
-		else if (this.visited.add(original)) {
+		else if (!isOpaque(original) && this.visited.add(original)) {
 			ReflectionUtils.doWithFields(original.getClass(),
 					(field) -> compare(field.get(original), field.get(copy), path + "." + field.getName()),
 					(field) -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
 							&& field.trySetAccessible());
 		}
+	}
+
+	/**
+	 * The JDK hides its fields, so an {@code AtomicLong} has only its text to compare.
+	 */
+	private static boolean isOpaque(Object value) {
+		return value.getClass().getName().startsWith("java.") || value.getClass().isArray() || value instanceof Enum;
 	}
 
 	private static @Nullable List<?> elementsOf(@Nullable Object value) {
