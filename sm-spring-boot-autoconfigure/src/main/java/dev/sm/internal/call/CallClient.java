@@ -97,12 +97,12 @@ final class CallClient {
 	}
 
 	private Bulkhead<Call> newBulkhead(Route route) {
-		int concurrency = this.settings.concurrency();
-		int permits = (route.key() != null) ? Math.max(1, concurrency / 4) : this.settings.concurrency();
+		int permits = (route.key() != null) ? Math.max(1, this.settings.concurrency() / 4)
+				: this.settings.concurrency();
 		// A first call that has waited longer would too often time out while it runs. The
 		// refusal of an inner one ends a method in the middle, so it is the last resort.
 		boolean first = route.depth() == 0;
-		return new Bulkhead<>(permits, concurrency - permits, first ? PATIENCE : Bulkhead.MAX_SILENCE,
+		return new Bulkhead<>(permits, this.settings.concurrency() - permits, first ? PATIENCE : Bulkhead.MAX_SILENCE,
 				this.settings.timeout().dividedBy(first ? 3 : 1));
 	}
 

@@ -223,8 +223,7 @@ final class KeyedMethod {
 
 	/** Returns the final error for a result that cannot reach the caller. */
 	IllegalStateException resultLost(Throwable reason) {
-		return new IllegalStateException(
-				"The keyed method " + name() + " has run, but its result is lost. " + reason.getMessage());
+		return new IllegalStateException(name() + " has run, but its result is lost. " + reason.getMessage());
 	}
 
 	/** Writes the result, or one element of it if it is a {@code Flux}. */

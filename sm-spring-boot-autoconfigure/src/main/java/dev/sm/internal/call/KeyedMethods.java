@@ -62,9 +62,8 @@ public final class KeyedMethods {
 				throw new InvalidKeyedMethodException(declaration.method(), "is not the only " + method.id(),
 						"Rename one of them.");
 			}
-			Map<Method, KeyedMethod> ofBean = this.byProxy.computeIfAbsent(declaration.bean(),
-					(bean) -> new HashMap<>());
-			ofBean.put(declaration.method(), method);
+			this.byProxy.computeIfAbsent(declaration.bean(), (bean) -> new HashMap<>())
+				.put(declaration.method(), method);
 		}
 	}
 

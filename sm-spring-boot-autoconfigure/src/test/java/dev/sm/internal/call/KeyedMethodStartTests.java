@@ -18,6 +18,8 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.servlet.http.HttpServletRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -127,6 +129,14 @@ class KeyedMethodStartTests {
 	}
 
 	@Test
+	@EnabledForJreRange(min = JRE.JAVA_21)
+	void methodsRunOnVirtualThreadsIfTheApplicationAsksForThem() {
+		this.runner.withBean(Plain.class)
+			.withPropertyValues("spring.threads.virtual.enabled=true")
+			.run((context) -> assertThat(context.getBean(Plain.class).thread("key")).startsWith("VirtualThread"));
+	}
+
+	@Test
 	void callsWorkAgainAfterAPause() {
 		this.runner.withBean(Plain.class).run((context) -> {
 			context.getSourceApplicationContext().pause();
@@ -152,6 +162,10 @@ class KeyedMethodStartTests {
 	}
 
 	static class Plain {
+
+		String thread(@ShardKey String key) {
+			return Thread.currentThread().toString();
+		}
 
 		String run(@ShardKey String key) {
 			return Thread.currentThread().getName();

@@ -1,5 +1,6 @@
 package dev.sm.internal.coordination.jdbc;
 
+import java.net.SocketTimeoutException;
 import java.security.cert.CertificateException;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -40,6 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -100,6 +103,43 @@ class JdbcConnectionTests {
 		join(session.renew());
 		assertThat(admin.queryForObject("select renewals from shop.link_session", Long.class)).isPositive();
 		assertThat(DriverManager.getLoginTimeout()).isEqualTo(loginTimeout);
+	}
+
+	@Test
+	void answerThatTimesOutCostsNoOtherConnection() throws Exception {
+		admin();
+		AtomicBoolean busy = new AtomicBoolean();
+		HikariDataSource pool = closing(new HikariDataSource());
+		pool.setDataSource(new DriverManagerDataSource(this.h2, "sa", "") {
+			@Override
+			public Connection getConnection() throws SQLException {
+				if (busy.get()) {
+					throw new SQLException("too busy for a login", "08001");
+				}
+				return super.getConnection();
+			}
+		});
+		JdbcRequests requests = closing(
+				new JdbcRequests(new JdbcCoordinationStore.Settings(pool, PREFIX, true, LONG, null)));
+		Deadline deadline = new Deadline() {
+			@Override
+			public Duration left() {
+				return LONG;
+			}
+
+			@Override
+			public boolean pause() {
+				return !busy.get();
+			}
+		};
+		// one inside the other, so that the pool has two connections
+		requests.statement(deadline, (outer) -> requests.statement(deadline, Tables::database));
+		busy.set(true);
+		assertThatException().isThrownBy(() -> requests.statement(deadline, (tables) -> {
+			throw new DataAccessResourceFailureException("slow",
+					new SQLException("I/O error", "08006", new SocketTimeoutException()));
+		}));
+		assertThat(requests.statement(deadline, Tables::database)).isEqualTo(Database.H2);
 	}
 
 	// https://github.com/ujeenet/rustango/issues/1224

@@ -168,7 +168,8 @@ final class CallBenchmark {
 	static class Orders {
 
 		Order echo(@ShardKey String customer, Order order) {
-			Assert.state(USER.equals(SecurityContextHolder.getContext().getAuthentication().getName()), "The user has not arrived");
+			Assert.state(USER.equals(SecurityContextHolder.getContext().getAuthentication().getName()),
+					"The user has not arrived");
 			return order;
 		}
 
