@@ -19,7 +19,6 @@ BLOCKS_NOT_RUN = {
     block("cache-nodes", "sequenceDiagram"): "a diagram",
     block("ownership", "releases the shard"): "a diagram",
     block("ownership", "the session expires"): "a diagram",
-    block("architecture", "sequenceDiagram"): "a diagram",
     block("calls", "sequenceDiagram"): "a diagram",
     block("messages", "sequenceDiagram"): "a diagram",
     block("reference/containers", "dev.sm.pool:"): "needs Docker. DockerComposeTests reads its names, images and labels, but starts no image",

@@ -33,7 +33,7 @@ class KeyedMethodSecurityTests {
 	}
 
 	@Test
-	void theCallerChecksItsUserAndTheOwnerSeesNone() {
+	void theCallerChecksItsUserAndTheOwnerSeesThatUser() {
 		try (ConfigurableApplicationContext first = start(); ConfigurableApplicationContext second = start()) {
 			Awaitility.await().until(() -> owns(first) || owns(second));
 			ConfigurableApplicationContext owner = owns(first) ? first : second;
@@ -44,7 +44,7 @@ class KeyedMethodSecurityTests {
 				logIn("ada");
 				accounts.close("ada");
 			}
-			assertThat(owner.getBean(Accounts.class).runs()).containsExactly("ada as null", "ada as null");
+			assertThat(owner.getBean(Accounts.class).runs()).containsExactly("ada as ada", "ada as ada");
 		}
 	}
 
@@ -73,7 +73,7 @@ class KeyedMethodSecurityTests {
 
 		@PreAuthorize("#user == authentication.name")
 		void close(@ShardKey String user) {
-			this.runs.add(user + " as " + SecurityContextHolder.getContext().getAuthentication());
+			this.runs.add(user + " as " + SecurityContextHolder.getContext().getAuthentication().getName());
 		}
 
 		List<String> runs() {
