@@ -1,6 +1,6 @@
 package dev.sm.docs;
 
-import dev.sm.routing.ShardKey;
+import dev.sm.call.ShardKey;
 
 import org.springframework.stereotype.Service;
 

@@ -1,4 +1,3 @@
 sm:
-  coordination:
-    jdbc:
-      initialize-schema: always
+  jdbc:
+    initialize-schema: always

@@ -2,9 +2,8 @@ spring:
   datasource:
     url: "jdbc:h2:tcp://127.0.0.1/./target/auction"
 sm:
-  coordination:
-    jdbc:
-      initialize-schema: always
+  jdbc:
+    initialize-schema: always
   participant:
     id: "auction-${instance}"
 server:

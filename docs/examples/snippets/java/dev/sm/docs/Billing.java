@@ -1,6 +1,6 @@
 package dev.sm.docs;
 
-import dev.sm.handler.ShardScheduled;
+import dev.sm.job.ShardScheduled;
 
 import org.springframework.stereotype.Service;
 

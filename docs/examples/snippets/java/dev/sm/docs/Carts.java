@@ -3,7 +3,7 @@ package dev.sm.docs;
 import java.util.List;
 import java.util.stream.Stream;
 
-import dev.sm.routing.ShardKey;
+import dev.sm.call.ShardKey;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import org.jspecify.annotations.Nullable;

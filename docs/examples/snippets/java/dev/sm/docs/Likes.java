@@ -1,6 +1,6 @@
 package dev.sm.docs;
 
-import dev.sm.routing.ShardKey;
+import dev.sm.call.ShardKey;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 

@@ -3,10 +3,10 @@ package dev.sm.docs;
 import java.time.Clock;
 import java.time.Duration;
 
+import dev.sm.call.ShardKey;
 import dev.sm.message.Delivery;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
-import dev.sm.routing.ShardKey;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import org.jspecify.annotations.Nullable;

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-import dev.sm.routing.OwnerUnavailableException;
-import dev.sm.routing.ShardKey;
+import dev.sm.call.OwnerUnavailableException;
+import dev.sm.call.ShardKey;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 import reactor.util.retry.Retry;

@@ -4,8 +4,8 @@ import java.util.List;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
-import dev.sm.handler.ShardScheduled;
 import dev.sm.job.JobRun;
+import dev.sm.job.ShardScheduled;
 import dev.sm.shard.ShardSpec;
 
 import org.springframework.jdbc.core.simple.JdbcClient;

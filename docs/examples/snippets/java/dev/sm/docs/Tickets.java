@@ -3,9 +3,9 @@ package dev.sm.docs;
 import java.util.List;
 import java.util.Objects;
 
+import dev.sm.call.ShardKey;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
-import dev.sm.routing.ShardKey;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 

@@ -3,12 +3,12 @@ package dev.sm.docs;
 import java.time.Instant;
 import java.util.List;
 
+import dev.sm.call.ShardKey;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
-import dev.sm.handler.ShardScheduled;
+import dev.sm.job.ShardScheduled;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
-import dev.sm.routing.ShardKey;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import org.jspecify.annotations.Nullable;

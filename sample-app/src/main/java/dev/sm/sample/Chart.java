@@ -3,8 +3,8 @@ package dev.sm.sample;
 import java.util.List;
 
 import dev.sm.cache.ShardedTemplate;
-import dev.sm.handler.ShardScheduled;
 import dev.sm.job.JobRun;
+import dev.sm.job.ShardScheduled;
 import dev.sm.shard.Shard;
 
 import org.springframework.context.annotation.Profile;

@@ -3,7 +3,7 @@ package dev.sm.sample;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-import dev.sm.routing.ShardKey;
+import dev.sm.call.ShardKey;
 import dev.sm.routing.ShardRouter;
 
 import org.springframework.stereotype.Service;

@@ -42,7 +42,7 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 	/**
 	 * Selects the type: the one in {@code sm.coordination.type}, else the one that is
 	 * configured by properties or connection details, else the one with empty properties,
-	 * else local.
+	 * else the database if sm's tables in it are configured, else local.
 	 * @throws InvalidPropertyException if several are configured and none is selected
 	 */
 	static CoordinationChoice of(Environment environment, ListableBeanFactory beans) {
@@ -67,8 +67,12 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 							+ configured.get(1).reason() + "), and '" + TYPE + "' does not select one.",
 					"Set '" + TYPE + "' to " + first + " or " + second + ".");
 		}
-		return configured.isEmpty() ? new CoordinationChoice(CoordinationType.LOCAL, false, "no other is configured")
-				: configured.get(0);
+		if (!configured.isEmpty()) {
+			return configured.get(0);
+		}
+		return binder.bind("sm.jdbc", Bindable.mapOf(String.class, String.class)).isBound()
+				? new CoordinationChoice(CoordinationType.JDBC, false, "'sm.jdbc' is configured")
+				: new CoordinationChoice(CoordinationType.LOCAL, false, "no other is configured");
 	}
 
 	private static List<CoordinationChoice> among(Function<CoordinationType, Optional<String>> reasons) {

@@ -85,7 +85,7 @@ class JdbcNodesConfiguration {
 	private static @Nullable Boolean createTables(SmProperties properties) {
 		return Objects
 			.requireNonNullElse(properties.cache().jdbc().initializeSchema(),
-					properties.coordination().jdbc().initializeSchema())
+					properties.jdbc().initializeSchema())
 			.create();
 	}
 

@@ -1,6 +1,6 @@
 package dev.sm.autoconfigure;
 
-import dev.sm.autoconfigure.properties.CoordinationProperties;
+import dev.sm.autoconfigure.properties.JdbcProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.schema.Schema;
@@ -23,13 +23,13 @@ class SchemaConfiguration {
 	@Lazy
 	@DependsOnDatabaseInitialization
 	Schema smSchema(SmProperties properties) {
-		CoordinationProperties.Jdbc jdbc = properties.coordination().jdbc();
+		JdbcProperties jdbc = properties.jdbc();
 		try {
 			return new Schema(jdbc.tablePrefix(), jdbc.initializeSchema().create());
 		}
 		catch (IllegalArgumentException ex) {
-			throw new InvalidPropertyException("sm.coordination.jdbc.table-prefix", String.valueOf(ex.getMessage()),
-					"Correct 'sm.coordination.jdbc.table-prefix'.");
+			throw new InvalidPropertyException("sm.jdbc.table-prefix", String.valueOf(ex.getMessage()),
+					"Correct 'sm.jdbc.table-prefix'.");
 		}
 	}
 

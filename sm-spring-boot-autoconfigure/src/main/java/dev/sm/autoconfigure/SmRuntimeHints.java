@@ -12,10 +12,7 @@ final class SmRuntimeHints implements RuntimeHintsRegistrar {
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 		hints.resources()
 			.registerPattern("dev/sm/storage/jdbc/*.sql")
-			.registerPattern("dev/sm/transaction/*.sql")
-			.registerPattern("dev/sm/state/*.sql")
-			.registerPattern("dev/sm/message/*.sql")
-			.registerPattern("dev/sm/coordination/jdbc/*.sql")
+			.registerPattern("dev/sm/jdbc/*.sql")
 			.registerPattern("dev/sm/internal/coordination/redis/*.lua")
 			.registerPattern("META-INF/sm/console/*");
 	}

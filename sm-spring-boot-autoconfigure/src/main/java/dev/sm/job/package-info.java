@@ -1,6 +1,6 @@
 /**
- * Jobs at run time: what a run knows about itself, and how to start, pause and inspect
- * jobs.
+ * Jobs, which run on a schedule where a shard is owned. Begin with
+ * {@link dev.sm.job.ShardScheduled}. {@link dev.sm.job.Jobs} starts, pauses and inspects them.
  */
 @NullMarked
 package dev.sm.job;

@@ -1,6 +1,5 @@
 /**
- * Runs a method at the instance that owns a key ({@link dev.sm.routing.ShardKey}), and
- * tells which instance that is ({@link dev.sm.routing.ShardRouter}).
+ * Tells which instance owns a key. Begin with {@link dev.sm.routing.ShardRouter}.
  */
 @NullMarked
 package dev.sm.routing;

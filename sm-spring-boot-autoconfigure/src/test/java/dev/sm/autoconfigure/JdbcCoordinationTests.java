@@ -86,7 +86,7 @@ class JdbcCoordinationTests {
 		ApplicationContextRunner fenced = this.plain
 			.withConfiguration(AutoConfigurations.of(SmTransactionAutoConfiguration.class))
 			.withUserConfiguration(Transactions.class)
-			.withPropertyValues("sm.coordination.type=local", "sm.coordination.jdbc.initialize-schema=never");
+			.withPropertyValues("sm.coordination.type=local", "sm.jdbc.initialize-schema=never");
 		fenced.withBean(DataSource.class, this::dataSource)
 			.run((context) -> assertThatThrownBy(() -> context.getBean(FencedTransactions.class))
 				.hasStackTraceContaining("StartFailureException: Fenced transactions"));
@@ -129,7 +129,7 @@ class JdbcCoordinationTests {
 	@Timeout(60)
 	void startThatIsRefusedAfterTheSessionHasOpenedWaitsForNoHandoff() {
 		JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(this.url));
-		jdbc.execute("runscript from 'classpath:/dev/sm/coordination/jdbc/schema-h2.sql'");
+		jdbc.execute("runscript from 'classpath:/dev/sm/jdbc/schema-h2.sql'");
 		jdbc.execute("alter table SM_KEY drop column entry_value");
 		this.runner.withUserConfiguration(OwnershipTests.Handlers.class)
 			.withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=10m")
@@ -138,7 +138,7 @@ class JdbcCoordinationTests {
 
 	@Test
 	void tablePrefixThatIsNoNameIsRefused() {
-		this.runner.withPropertyValues("sm.coordination.jdbc.table-prefix=a;b")
+		this.runner.withPropertyValues("sm.jdbc.table-prefix=a;b")
 			.run((context) -> fails(context, "the table prefix"));
 	}
 
@@ -178,25 +178,25 @@ class JdbcCoordinationTests {
 			.withUserConfiguration(Transactions.class)
 			.withBean("orders", DataSource.class, this::dataSource)
 			.withPropertyValues("sm.coordination.type=local");
-		fenced.withPropertyValues("sm.coordination.jdbc.initialize-schema=never")
+		fenced.withPropertyValues("sm.jdbc.initialize-schema=never")
 			.run((context) -> assertThatException().isThrownBy(() -> context.getBean(FencedTransactions.class))
 				.withStackTraceContaining("sm_shard_epoch"));
-		fenced.withPropertyValues("sm.coordination.jdbc.initialize-schema=always")
+		fenced.withPropertyValues("sm.jdbc.initialize-schema=always")
 			.run((context) -> assertThat(context.getBean(FencedTransactions.class)).isNotNull());
 	}
 
 	@Test
 	void missingTablesFailTheStartAtOnceWithTheRemedy() {
 		this.runner
-			.withPropertyValues("sm.coordination.jdbc.initialize-schema=never", "sm.coordination.start-timeout=1h")
+			.withPropertyValues("sm.jdbc.initialize-schema=never", "sm.coordination.start-timeout=1h")
 			.run((context) -> assertThat(context).getFailure()
 				.hasRootCauseInstanceOf(java.sql.SQLException.class)
-				.hasStackTraceContaining("set 'sm.coordination.jdbc.initialize-schema' to 'always'"));
+				.hasStackTraceContaining("set 'sm.jdbc.initialize-schema' to 'always'"));
 	}
 
 	@Test
 	void initializingTheTablesChoosesTheDatabase() {
-		this.plain.withPropertyValues("sm.coordination.jdbc.initialize-schema=always")
+		this.plain.withPropertyValues("sm.jdbc.initialize-schema=always")
 			.withBean("orders", DataSource.class, this::dataSource)
 			.run((context) -> assertThat(context).hasSingleBean(JdbcCoordinationStore.class));
 	}

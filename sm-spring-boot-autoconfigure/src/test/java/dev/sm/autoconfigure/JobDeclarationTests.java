@@ -10,13 +10,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
-import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.job.InvalidJobException;
 import dev.sm.internal.job.JobMethod;
 import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.simulation.TestSettings;
 import dev.sm.job.JobStatus;
 import dev.sm.job.Jobs;
+import dev.sm.job.ShardScheduled;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;

@@ -6,8 +6,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-import dev.sm.handler.ShardScheduled;
 import dev.sm.job.Jobs;
+import dev.sm.job.ShardScheduled;
 import dev.sm.manager.ShardManager;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;

@@ -17,16 +17,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.sm.call.ShardKey;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.fixture.SwitchableStore;
-import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.job.JobRun;
 import dev.sm.job.JobStatus;
 import dev.sm.job.Jobs;
+import dev.sm.job.ShardScheduled;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardState;
-import dev.sm.routing.ShardKey;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import io.micrometer.observation.Observation;

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import dev.sm.handler.ShardScheduled;
 import dev.sm.job.JobRun;
 import dev.sm.job.Jobs;
+import dev.sm.job.ShardScheduled;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.Tag;

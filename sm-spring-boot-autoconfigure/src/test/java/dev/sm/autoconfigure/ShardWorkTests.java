@@ -13,7 +13,7 @@ import javax.sql.DataSource;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
-import dev.sm.handler.ShardScheduled;
+import dev.sm.job.ShardScheduled;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 import dev.sm.shard.Shard;

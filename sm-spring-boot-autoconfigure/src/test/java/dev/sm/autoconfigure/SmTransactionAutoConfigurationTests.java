@@ -31,7 +31,7 @@ class SmTransactionAutoConfigurationTests {
 		new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmTransactionAutoConfiguration.class))
 			.withUserConfiguration(Application.class)
-			.withPropertyValues("sm.coordination.jdbc.initialize-schema=never", "sm.coordination.type=local")
+			.withPropertyValues("sm.jdbc.initialize-schema=never", "sm.coordination.type=local")
 			.run((context) -> assertThat(context).hasNotFailed().hasSingleBean(Orders.class));
 	}
 
@@ -42,7 +42,7 @@ class SmTransactionAutoConfigurationTests {
 		new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmTransactionAutoConfiguration.class))
 			.withUserConfiguration(Application.class, OwnershipTests.Handlers.class)
-			.withPropertyValues("sm.coordination.jdbc.table-prefix=\"My-locks\".APP_", "sm.shards.count=2",
+			.withPropertyValues("sm.jdbc.table-prefix=\"My-locks\".APP_", "sm.shards.count=2",
 					"spring.main.cloud-platform=none")
 			.run((context) -> {
 				assertThat(context.getBean(Migration.class).tablesBefore()).isEmpty();
@@ -80,7 +80,7 @@ class SmTransactionAutoConfigurationTests {
 		Migration migration(DataSource dataSource) {
 			List<String> before = tables(dataSource);
 			new JdbcTemplate(dataSource).execute("create schema \"My-locks\"");
-			new ResourceDatabasePopulator(new ClassPathResource("dev/sm/transaction/schema-h2.sql"))
+			new ResourceDatabasePopulator(new ClassPathResource("dev/sm/jdbc/schema-h2.sql"))
 				.execute(dataSource);
 			return new Migration(before);
 		}

@@ -12,7 +12,7 @@ import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
-import dev.sm.handler.ShardScheduled;
+import dev.sm.job.ShardScheduled;
 import dev.sm.manager.ShardManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -145,7 +145,7 @@ class StartChecksTests {
 	@Test
 	void emptyValuesAreLikeMissingOnes(CapturedOutput output) {
 		with("sm.coordination.etcd.endpoints= sm.coordination.raft.peers= sm.coordination.jdbc.data-source= "
-				+ "sm.coordination.jdbc.initialize-schema=always sm.shards.program.url= sm.participant.tags= "
+				+ "sm.jdbc.initialize-schema=always sm.shards.program.url= sm.participant.tags= "
 				+ "~allow-private-nodes=true ~hash= ~default-ttl= ~values.max-size= ~repair.directory= ~nodes.n.label= ~nodes.n.index=")
 			.withBean(DataSource.class, () -> new DriverManagerDataSource("jdbc:h2:mem:empty-values;DB_CLOSE_DELAY=-1"))
 			.run((context) -> assertThat(context.getBean(ShardedTemplate.class).nodeFor("key")).isEqualTo("n"));

@@ -21,14 +21,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.call.ShardKey;
 import dev.sm.fixture.ApplicationProcesses;
 import dev.sm.fixture.Ports;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
-import dev.sm.handler.ShardScheduled;
-import dev.sm.routing.ShardKey;
+import dev.sm.job.ShardScheduled;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import org.awaitility.Awaitility;

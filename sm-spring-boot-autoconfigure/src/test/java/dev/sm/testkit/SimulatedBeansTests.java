@@ -11,15 +11,15 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.call.ShardKey;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.OnShardLoad;
 import dev.sm.handler.OnShardPrepare;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
-import dev.sm.handler.ShardScheduled;
+import dev.sm.job.ShardScheduled;
 import dev.sm.manager.ShardManager;
-import dev.sm.routing.ShardKey;
 import dev.sm.routing.ShardRouter;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-import dev.sm.handler.ShardScheduled;
+import dev.sm.call.OwnerUnavailableException;
+import dev.sm.call.ShardKey;
+import dev.sm.call.UnknownShardException;
+import dev.sm.job.ShardScheduled;
 import dev.sm.json.ValueMapper;
-import dev.sm.routing.OwnerUnavailableException;
-import dev.sm.routing.ShardKey;
-import dev.sm.routing.UnknownShardException;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import org.junit.jupiter.api.Test;

@@ -34,36 +34,13 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	 * Settings of database nodes.
 	 *
 	 * @param initializeSchema When to create missing tables: for embedded databases only,
-	 * always, or never. By default the value of sm.coordination.jdbc.initialize-schema.
+	 * always, or never. By default the value of sm.jdbc.initialize-schema.
 	 * @param connections Maximum number of connections per node for commands, from 1 to
 	 * 1000.
 	 * @param sweepInterval Interval between removals of expired values, 1ms or more.
 	 */
-	public record Jdbc(@Nullable InitializeSchema initializeSchema, @DefaultValue("8") int connections,
+	public record Jdbc(JdbcProperties.@Nullable InitializeSchema initializeSchema, @DefaultValue("8") int connections,
 			@DefaultValue("1m") Duration sweepInterval) {
-
-	}
-
-	/** Mode for the creation of missing tables. */
-	public enum InitializeSchema {
-
-		/** Create them in every database. */
-		ALWAYS,
-
-		/** Create them in embedded databases only. */
-		EMBEDDED,
-
-		/** Never create them. */
-		NEVER;
-
-		/**
-		 * Returns the mode as stores take it.
-		 * @return whether to create missing tables, or {@code null} for embedded
-		 * databases only
-		 */
-		public @Nullable Boolean create() {
-			return (this != EMBEDDED) ? Boolean.valueOf(this == ALWAYS) : null;
-		}
 
 	}
 

@@ -65,17 +65,10 @@ public record CoordinationProperties(@Nullable CoordinationType type, @DefaultVa
 	 *
 	 * @param dataSource Name of the DataSource bean to use. By default the only or the
 	 * primary one.
-	 * @param initializeSchema When to create the missing tables of coordination, fenced
-	 * transactions, keyed states, inboxes and database nodes: in embedded databases only,
-	 * always, or never. They are created after Flyway and Liquibase have run.
-	 * @param tablePrefix Prefix of the names of all of sm's tables, at most 40 letters,
-	 * digits and underscores. May begin with a schema and a dot.
 	 * @param pollInterval Interval at which an idle instance looks for changes, from 10ms
 	 * to 1m. By default 100ms to 1s, depending on the number of instances.
 	 */
-	public record Jdbc(@Nullable String dataSource,
-			@DefaultValue("embedded") CacheProperties.InitializeSchema initializeSchema,
-			@DefaultValue("SM_") String tablePrefix, @Nullable Duration pollInterval) {
+	public record Jdbc(@Nullable String dataSource, @Nullable Duration pollInterval) {
 
 	}
 

@@ -15,6 +15,7 @@ import org.springframework.util.StringUtils;
  * @param enabled Whether sm is active. If not, it registers no beans.
  * @param service Name of the service whose shards this application owns. The
  * application's name by default.
+ * @param jdbc Tables of sm in the application's database.
  * @param coordination Coordination store that all instances share.
  * @param participant This instance as a participant that can own shards.
  * @param shards Shards of the application's service and of further services.
@@ -30,6 +31,7 @@ import org.springframework.util.StringUtils;
  */
 @ConfigurationProperties("sm")
 public record SmProperties(@DefaultValue("true") boolean enabled, @Nullable String service,
+		@NestedConfigurationProperty @DefaultValue JdbcProperties jdbc,
 		@NestedConfigurationProperty @DefaultValue CoordinationProperties coordination,
 		@NestedConfigurationProperty @DefaultValue ParticipantProperties participant,
 		@NestedConfigurationProperty @DefaultValue ShardsProperties shards,

@@ -6,10 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 
+import dev.sm.call.OutcomeUnknownException;
+import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.ownership.CurrentShard;
-import dev.sm.routing.OutcomeUnknownException;
-import dev.sm.routing.OwnerUnavailableException;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;

@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
+import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.call.Reply.Outcome;
 import dev.sm.internal.concurrent.ExponentialBackoff;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.ownership.CurrentShard;
-import dev.sm.routing.OwnerUnavailableException;
 import org.jspecify.annotations.Nullable;
 
 /**

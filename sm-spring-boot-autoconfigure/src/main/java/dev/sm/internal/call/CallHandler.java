@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
+import dev.sm.call.OutcomeUnknownException;
+import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.call.Reply.Outcome;
 import dev.sm.internal.call.ServedShards.Permit;
 import dev.sm.internal.ownership.CurrentShard;
-import dev.sm.routing.OutcomeUnknownException;
-import dev.sm.routing.OwnerUnavailableException;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 

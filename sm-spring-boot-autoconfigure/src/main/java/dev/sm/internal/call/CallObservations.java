@@ -2,9 +2,9 @@ package dev.sm.internal.call;
 
 import java.util.Map;
 
-import dev.sm.routing.OutcomeUnknownException;
-import dev.sm.routing.OwnerUnavailableException;
-import dev.sm.routing.UnknownShardException;
+import dev.sm.call.OutcomeUnknownException;
+import dev.sm.call.OwnerUnavailableException;
+import dev.sm.call.UnknownShardException;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;

@@ -9,11 +9,11 @@ import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
+import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.concurrent.DaemonThreads;
 import dev.sm.internal.concurrent.EventLoop;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.Offer.Stage;
-import dev.sm.routing.OwnerUnavailableException;
 import dev.sm.shard.Shard;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;

@@ -1,7 +1,7 @@
 package dev.sm.internal.call;
 
-import dev.sm.routing.OwnerUnavailableException;
-import dev.sm.routing.UnknownShardException;
+import dev.sm.call.OwnerUnavailableException;
+import dev.sm.call.UnknownShardException;
 import org.jspecify.annotations.Nullable;
 
 /** Directory of the instances that own shards, as last known. Thread-safe. */

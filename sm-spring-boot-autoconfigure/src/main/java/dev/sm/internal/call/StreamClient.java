@@ -7,7 +7,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
-import dev.sm.routing.OwnerUnavailableException;
+import dev.sm.call.OwnerUnavailableException;
 import reactor.core.publisher.FluxSink;
 import tools.jackson.databind.json.JsonMapper;
 

@@ -11,9 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.call.Reply.Outcome;
 import dev.sm.internal.call.ServedShards.Permit;
-import dev.sm.routing.OwnerUnavailableException;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;

@@ -11,7 +11,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import dev.sm.handler.ShardScheduled;
+import dev.sm.job.ShardScheduled;
 
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.MethodIntrospector;

@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 import dev.sm.handler.ShardHandler;
-import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.ownership.ApplicationClasses;
+import dev.sm.job.ShardScheduled;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.framework.AopProxyUtils;

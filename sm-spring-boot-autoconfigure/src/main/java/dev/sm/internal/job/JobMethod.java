@@ -17,9 +17,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.job.machine.Job;
 import dev.sm.job.JobRun;
+import dev.sm.job.ShardScheduled;
 import dev.sm.shard.Shard;
 import io.micrometer.observation.Observation;
 import org.slf4j.LoggerFactory;

@@ -18,9 +18,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import dev.sm.handler.ShardHandler;
-import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.ownership.ApplicationClasses;
 import dev.sm.job.JobRun;
+import dev.sm.job.ShardScheduled;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.framework.AopProxyUtils;

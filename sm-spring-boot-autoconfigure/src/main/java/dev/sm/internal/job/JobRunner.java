@@ -10,11 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 
-import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.job.machine.Run;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.Tenure;
 import dev.sm.job.JobRun;
+import dev.sm.job.ShardScheduled;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import io.micrometer.observation.Observation;

@@ -6,12 +6,12 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.job.machine.Schedule;
 import dev.sm.internal.job.machine.Schedule.Periodic;
 import dev.sm.internal.job.machine.Schedule.Periodic.Kind;
 import dev.sm.internal.job.machine.Time;
 import dev.sm.internal.ownership.Expressions;
+import dev.sm.job.ShardScheduled;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -10,10 +10,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.job.machine.Job;
 import dev.sm.internal.job.machine.Schedule;
+import dev.sm.job.ShardScheduled;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -25,7 +25,7 @@ import org.springframework.core.io.ClassPathResource;
  */
 public record Schema(String prefix, @Nullable Boolean create) {
 
-	private static final String PROPERTY = "'sm.coordination.jdbc.initialize-schema'";
+	private static final String PROPERTY = "'sm.jdbc.initialize-schema'";
 
 	private static final Pattern PREFIX = Pattern
 		.compile("(([A-Za-z_]\\w*|\"[\\p{L}\\w -]+\"|`[\\p{L}\\w -]+`)\\.)?[A-Za-z_]\\w{0,39}");
@@ -165,34 +165,34 @@ public record Schema(String prefix, @Nullable Boolean create) {
 		}
 	}
 
-	/** Script in sm's jar, with the tables of one feature. */
+	/**
+	 * The tables that one feature needs, and the script in sm's jar that creates them. All
+	 * features share one script, but cache nodes, which may be in other databases.
+	 */
 	public enum Script {
 
 		/** The tables of the coordination store. */
-		COORDINATION("coordination/jdbc", "the tables 'SM_STORE', 'SM_KEY' and 'SM_SESSION'",
+		COORDINATION("the tables 'SM_STORE', 'SM_KEY' and 'SM_SESSION'",
 				"SM_STORE, SM_KEY, SM_SESSION"),
 
 		/** The table of fenced transactions. */
-		FENCE("transaction", "the table 'sm_shard_epoch' for fenced transactions", "sm_shard_epoch"),
+		FENCE("the table 'sm_shard_epoch' for fenced transactions", "sm_shard_epoch"),
 
 		/** The table of keyed states. */
-		STATE("state", "the table 'sm_keyed_state' for keyed states", "sm_keyed_state"),
+		STATE("the table 'sm_keyed_state' for keyed states", "sm_keyed_state"),
 
 		/** The table of inboxes. */
-		MESSAGE("message", "the table 'sm_message' for inboxes", "sm_message"),
+		MESSAGE("the table 'sm_message' for inboxes", "sm_message"),
 
 		/** The tables of a cache node. */
-		NODE("storage/jdbc", "the tables 'sm_entry', ... of a cache node",
+		NODE("the tables 'sm_entry', ... of a cache node",
 				"sm_entry, sm_staged, sm_moved, sm_record, sm_fence, sm_writer_lease");
-
-		private final String directory;
 
 		private final String tables;
 
 		private final String names;
 
-		Script(String directory, String tables, String names) {
-			this.directory = directory;
+		Script(String tables, String names) {
 			this.tables = tables;
 			this.names = names;
 		}
@@ -204,7 +204,7 @@ public record Schema(String prefix, @Nullable Boolean create) {
 		}
 
 		private String location(Connection connection) throws SQLException {
-			return "dev/sm/" + this.directory + "/schema-" + platform(connection) + ".sql";
+			return ((this == NODE) ? "dev/sm/storage/jdbc/schema-" : "dev/sm/jdbc/schema-") + platform(connection) + ".sql";
 		}
 
 		private static String platform(Connection connection) throws SQLException {

@@ -12,7 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-import dev.sm.routing.ShardKey;
+import dev.sm.call.ShardKey;
 import io.micrometer.context.ThreadLocalAccessor;
 import jakarta.validation.ConstraintViolation;
 import jakarta.validation.ConstraintViolationException;

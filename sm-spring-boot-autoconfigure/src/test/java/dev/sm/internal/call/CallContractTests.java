@@ -21,11 +21,11 @@ import javax.sql.DataSource;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import dev.sm.routing.OutcomeUnknownException;
-import dev.sm.routing.OwnerUnavailableException;
-import dev.sm.routing.ShardKey;
+import dev.sm.call.OutcomeUnknownException;
+import dev.sm.call.OwnerUnavailableException;
+import dev.sm.call.ShardKey;
+import dev.sm.call.UnknownShardException;
 import dev.sm.routing.ShardRouter;
-import dev.sm.routing.UnknownShardException;
 import dev.sm.shard.Shard;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;

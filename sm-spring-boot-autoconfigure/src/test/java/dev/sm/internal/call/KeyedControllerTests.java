@@ -7,9 +7,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 
-import dev.sm.routing.OutcomeUnknownException;
-import dev.sm.routing.OwnerUnavailableException;
-import dev.sm.routing.ShardKey;
+import dev.sm.call.OutcomeUnknownException;
+import dev.sm.call.OwnerUnavailableException;
+import dev.sm.call.ShardKey;
 import dev.sm.routing.ShardRouter;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.Tag;

@@ -17,11 +17,11 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
+import dev.sm.call.OwnerUnavailableException;
+import dev.sm.call.ShardKey;
 import dev.sm.manager.ShardManager;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
-import dev.sm.routing.OwnerUnavailableException;
-import dev.sm.routing.ShardKey;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -3,8 +3,8 @@ package dev.sm.internal.call;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import dev.sm.routing.OwnerUnavailableException;
-import dev.sm.routing.ShardKey;
+import dev.sm.call.OwnerUnavailableException;
+import dev.sm.call.ShardKey;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -3,6 +3,7 @@ package dev.sm.internal.call;
 import java.time.Duration;
 import java.util.List;
 
+import dev.sm.call.ShardKey;
 import dev.sm.fixture.Ports;
 import dev.sm.fixture.TcpProxyFixture;
 import dev.sm.handler.OnShardAdd;
@@ -15,7 +16,6 @@ import dev.sm.internal.state.StateLosses;
 import dev.sm.manager.ParticipantState;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ShardManager;
-import dev.sm.routing.ShardKey;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterEach;

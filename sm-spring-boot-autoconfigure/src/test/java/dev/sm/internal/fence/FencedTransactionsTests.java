@@ -239,7 +239,7 @@ class FencedTransactionsTests {
 		assertThatThrownBy(() -> new JdbcFencedTransactions(List.of(new JdbcTransactionManager(empty)), null,
 				new Schema("SM_", false), Duration.ofSeconds(5)))
 			.hasMessageContaining("sm_shard_epoch")
-			.hasMessageContaining("sm.coordination.jdbc.initialize-schema");
+			.hasMessageContaining("sm.jdbc.initialize-schema");
 	}
 
 	@Test

@@ -11,9 +11,9 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
+import dev.sm.call.ShardKey;
 import dev.sm.internal.call.Instances;
 import dev.sm.internal.ownership.CurrentShard;
-import dev.sm.routing.ShardKey;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.TreeSet;
 
 import dev.sm.handler.ShardHandler;
-import dev.sm.handler.ShardScheduled;
+import dev.sm.job.ShardScheduled;
 import dev.sm.shard.Shard;
 import dev.sm.testkit.SimulatedCluster;
 import dev.sm.testkit.SmTest;

@@ -19,13 +19,13 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.call.ShardKey;
 import dev.sm.internal.message.DeclaredInbox.Kind;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.message.Delivery;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
 import dev.sm.message.RetryLaterException;
-import dev.sm.routing.ShardKey;
 import dev.sm.testkit.SimulatedCluster;
 import dev.sm.testkit.SimulatedParticipant;
 import org.junit.jupiter.api.AfterEach;

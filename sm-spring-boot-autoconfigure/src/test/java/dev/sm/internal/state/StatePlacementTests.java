@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
+import dev.sm.call.ShardKey;
+import dev.sm.call.UnknownShardException;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
-import dev.sm.handler.ShardScheduled;
-import dev.sm.routing.ShardKey;
-import dev.sm.routing.UnknownShardException;
+import dev.sm.job.ShardScheduled;
 import dev.sm.shard.Shard;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;

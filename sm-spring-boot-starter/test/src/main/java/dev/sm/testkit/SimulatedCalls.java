@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
+import dev.sm.call.OwnerUnavailableException;
+import dev.sm.call.UnknownShardException;
 import dev.sm.internal.call.Owners;
 import dev.sm.internal.call.Peer;
 import dev.sm.internal.call.ServedShards;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.document.ShardCount;
-import dev.sm.routing.OwnerUnavailableException;
-import dev.sm.routing.UnknownShardException;
 
 /**
  * The way of calls among the participants of a simulated cluster. Only the sockets are

@@ -3,9 +3,9 @@ package com.example.auction;
 import java.time.Instant;
 import java.util.function.UnaryOperator;
 
+import dev.sm.call.ShardKey;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
-import dev.sm.routing.ShardKey;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 

@@ -1,6 +1,6 @@
 package com.example.auction;
 
-import dev.sm.routing.ShardKey;
+import dev.sm.call.ShardKey;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 

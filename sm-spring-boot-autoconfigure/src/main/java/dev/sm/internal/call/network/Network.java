@@ -15,6 +15,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
+import dev.sm.call.OwnerUnavailableException;
+import dev.sm.call.UnknownShardException;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
@@ -26,8 +28,6 @@ import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.coordination.session.StoreCache;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
-import dev.sm.routing.OwnerUnavailableException;
-import dev.sm.routing.UnknownShardException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

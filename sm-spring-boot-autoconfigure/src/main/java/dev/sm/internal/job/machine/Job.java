@@ -2,7 +2,7 @@ package dev.sm.internal.job.machine;
 
 import java.time.Duration;
 
-import dev.sm.handler.ShardScheduled.Missed;
+import dev.sm.job.ShardScheduled.Missed;
 import org.jspecify.annotations.Nullable;
 
 /**

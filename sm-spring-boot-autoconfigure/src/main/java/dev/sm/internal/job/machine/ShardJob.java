@@ -2,12 +2,12 @@ package dev.sm.internal.job.machine;
 
 import java.time.Duration;
 
-import dev.sm.handler.ShardScheduled.Missed;
 import dev.sm.internal.concurrent.ExponentialBackoff;
 import dev.sm.internal.job.machine.Schedule.Cron;
 import dev.sm.internal.job.machine.Schedule.Off;
 import dev.sm.internal.job.machine.Schedule.Periodic;
 import dev.sm.internal.ownership.Tenure;
+import dev.sm.job.ShardScheduled.Missed;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -22,6 +22,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.net.ssl.KeyManager;
 
+import dev.sm.call.OwnerUnavailableException;
+import dev.sm.call.ShardKey;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
@@ -29,8 +31,6 @@ import dev.sm.internal.call.Instances;
 import dev.sm.internal.call.Reply;
 import dev.sm.internal.call.Reply.Outcome;
 import dev.sm.internal.call.Request;
-import dev.sm.routing.OwnerUnavailableException;
-import dev.sm.routing.ShardKey;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -15,7 +15,7 @@ import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
 import dev.sm.autoconfigure.routing.SmCallsAutoConfiguration;
 import dev.sm.fixture.ApplicationProcesses;
-import dev.sm.handler.ShardScheduled;
+import dev.sm.job.ShardScheduled;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
 import org.junit.jupiter.api.Tag;

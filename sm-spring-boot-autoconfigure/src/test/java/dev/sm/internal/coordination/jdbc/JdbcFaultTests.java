@@ -58,7 +58,7 @@ class JdbcFaultTests {
 		try (JdbcCoordinationStore stranger = open(false)) {
 			assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> resultOf(stranger.get("/k")))
 				.withMessageContaining("APP_STORE")
-				.withMessageContaining("'sm.coordination.jdbc.initialize-schema'");
+				.withMessageContaining("'sm.jdbc.initialize-schema'");
 		}
 	}
 

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-import dev.sm.handler.ShardScheduled.Missed;
 import dev.sm.internal.job.machine.JobSimulation.Clocks;
 import dev.sm.internal.job.machine.Run.Outcome;
 import dev.sm.internal.job.machine.Schedule.Cron;
 import dev.sm.internal.job.machine.Schedule.Periodic;
 import dev.sm.internal.job.machine.SimulatedInstance.Lease;
+import dev.sm.job.ShardScheduled.Missed;
 
 import static dev.sm.internal.job.machine.JobSimulation.MILLI;
 import static dev.sm.internal.job.machine.JobSimulation.SECOND;

@@ -13,12 +13,12 @@ import java.util.Set;
 
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
-import dev.sm.handler.ShardScheduled.Missed;
 import dev.sm.internal.job.machine.Schedule.Periodic;
 import dev.sm.internal.job.machine.Schedule.Periodic.Kind;
 import dev.sm.internal.job.machine.SimulatedInstance.Lease;
 import dev.sm.internal.simulation.SimulatedStore;
 import dev.sm.internal.simulation.Timeline;
+import dev.sm.job.ShardScheduled.Missed;
 
 /**
  * Several instances with the real {@link JobStateMachine}, and all that may happen to

@@ -12,9 +12,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.sm.handler.ShardScheduled;
 import dev.sm.internal.operations.console.ConsoleApplication.Nothing;
 import dev.sm.internal.operations.endpoint.BodyLimit;
+import dev.sm.job.ShardScheduled;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
 import io.micrometer.core.instrument.MeterRegistry;

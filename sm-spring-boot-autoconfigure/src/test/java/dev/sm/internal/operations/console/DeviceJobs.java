@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
-import dev.sm.handler.ShardScheduled;
+import dev.sm.job.ShardScheduled;
 
 /** Two jobs for 10,000 devices, one of which does not respond. No job is ever due. */
 @ShardHandler("devices")

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.operations.SmMetricsAutoConfiguration;
-import dev.sm.handler.ShardScheduled;
+import dev.sm.job.ShardScheduled;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.ShardSpec;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -9,11 +9,11 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.call.ShardKey;
 import dev.sm.handler.ShardHandler;
-import dev.sm.handler.ShardScheduled;
-import dev.sm.routing.ShardKey;
-import dev.sm.shard.Shard;
+import dev.sm.job.ShardScheduled;
 import dev.sm.manager.ShardManager;
+import dev.sm.shard.Shard;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 
@@ -103,7 +103,7 @@ public final class DatabaseCost {
 				.properties("spring.main.banner-mode=off", "logging.level.root=warn", "sm.service=" + service,
 						"spring.application.name=" + service, "sm.participant.id=p" + number,
 						"sm.participant.address=http://127.0.0.1", "sm.coordination.type=jdbc",
-						"sm.coordination.jdbc.initialize-schema=always", "database=" + this.url)
+						"sm.jdbc.initialize-schema=always", "database=" + this.url)
 				.run(arguments));
 		}
 		return instances;

@@ -4,7 +4,7 @@ import java.util.List;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
-import dev.sm.handler.ShardScheduled;
+import dev.sm.job.ShardScheduled;
 import dev.sm.shard.Shard;
 
 import org.springframework.context.annotation.Profile;

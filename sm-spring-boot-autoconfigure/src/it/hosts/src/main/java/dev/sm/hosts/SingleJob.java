@@ -1,7 +1,7 @@
 package dev.sm.hosts;
 
-import dev.sm.handler.ShardScheduled;
 import dev.sm.job.JobRun;
+import dev.sm.job.ShardScheduled;
 
 import org.springframework.context.annotation.Profile;
 import org.springframework.stereotype.Service;

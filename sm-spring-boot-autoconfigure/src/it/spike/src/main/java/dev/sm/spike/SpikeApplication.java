@@ -3,9 +3,9 @@ package dev.sm.spike;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.sm.call.ShardKey;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;
-import dev.sm.routing.ShardKey;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 

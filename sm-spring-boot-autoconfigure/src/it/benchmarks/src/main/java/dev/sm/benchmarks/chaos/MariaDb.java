@@ -60,7 +60,7 @@ final class MariaDb extends PrimaryServer {
 
 	@Override
 	List<String> arguments(Site site) {
-		return List.of("--sm.coordination.type=jdbc", "--sm.coordination.jdbc.initialize-schema=always",
+		return List.of("--sm.coordination.type=jdbc", "--sm.jdbc.initialize-schema=always",
 				"--spring.datasource.url=jdbc:mariadb://" + address(site) + "/sm?user=sm");
 	}
 

@@ -126,7 +126,7 @@ final class PostgreSql extends PrimaryServer {
 
 	@Override
 	List<String> arguments(Site site) {
-		return List.of("--sm.coordination.type=jdbc", "--sm.coordination.jdbc.initialize-schema=always",
+		return List.of("--sm.coordination.type=jdbc", "--sm.jdbc.initialize-schema=always",
 				"--spring.datasource.url=jdbc:postgresql://" + address(site) + "/postgres?user=sm");
 	}
 

@@ -94,7 +94,7 @@ public final class Polling {
 				"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"),
 				PollingInstance.class.getName(), poller.getName(), "--spring.datasource.username=sa",
 				"--spring.application.name=poller", "--spring.cloud.consul.enabled=false",
-				"--sm.enabled=" + (poller == SmPoller.class), "--sm.coordination.jdbc.initialize-schema=always"));
+				"--sm.enabled=" + (poller == SmPoller.class), "--sm.jdbc.initialize-schema=always"));
 		command.addAll(List.of(arguments));
 		Path log = directory.resolve(poller.getSimpleName() + ".log");
 		return new ProcessBuilder(command).redirectErrorStream(true)

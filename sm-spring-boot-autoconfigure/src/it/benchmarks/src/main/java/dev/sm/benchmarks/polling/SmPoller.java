@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
-import dev.sm.handler.ShardScheduled;
+import dev.sm.job.ShardScheduled;
 import dev.sm.shard.Shard;
 
 @ShardHandler("poller")

@@ -19,7 +19,7 @@ import com.github.kagkarlsson.scheduler.task.schedule.FixedDelay;
 import dev.sm.benchmarks.chaos.Waits;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
-import dev.sm.handler.ShardScheduled;
+import dev.sm.job.ShardScheduled;
 import dev.sm.shard.Shard;
 import dev.sm.transaction.FencedTransactions;
 
@@ -96,7 +96,7 @@ public final class Throughput {
 				System.getProperty("java.class.path"), PollingInstance.class.getName(), scheduler.getName(),
 				"--instance=" + instance, "--spring.datasource.url=" + url, "--spring.application.name=poller",
 				"--spring.cloud.consul.enabled=false", "--sm.enabled=" + (scheduler != DbScheduler.class),
-				"--sm.coordination.jdbc.initialize-schema=always")
+				"--sm.jdbc.initialize-schema=always")
 			.redirectErrorStream(true)
 			.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
 			.start();

@@ -30,8 +30,8 @@ import java.util.function.BiPredicate;
 
 import dev.sm.benchmarks.chaos.Database;
 import dev.sm.benchmarks.chaos.Waits;
+import dev.sm.call.ShardKey;
 import dev.sm.manager.ShardManager;
-import dev.sm.routing.ShardKey;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;

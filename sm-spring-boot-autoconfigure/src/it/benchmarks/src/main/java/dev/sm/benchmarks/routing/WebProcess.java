@@ -49,7 +49,7 @@ final class WebProcess implements AutoCloseable {
 				application.getName(), "--server.address=127.0.0.1", "--server.port=" + port,
 				"--spring.main.banner-mode=off", "--logging.level.root=error", "--spring.application.name=calls",
 				"--spring.datasource.url=" + database, "--sm.coordination.type=jdbc",
-				"--sm.coordination.jdbc.initialize-schema=always", "--sm.calls.port=0"));
+				"--sm.jdbc.initialize-schema=always", "--sm.calls.port=0"));
 		command.addAll(1, options);
 		command.addAll(List.of(arguments));
 		Process process = new ProcessBuilder(command).inheritIO().start();

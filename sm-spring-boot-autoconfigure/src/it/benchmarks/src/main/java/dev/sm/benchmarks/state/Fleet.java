@@ -87,7 +87,7 @@ final class Fleet implements AutoCloseable {
 		this.shards = shards;
 		List<String> all = new ArrayList<>(List.of(launch));
 		all.addAll(List.of("--spring.application.name=fleet", "--spring.datasource.url=" + url,
-				"--sm.coordination.jdbc.initialize-schema=always",
+				"--sm.jdbc.initialize-schema=always",
 				"--sm.coordination.session-ttl=" + SESSION_TTL.toSeconds() + "s"));
 		this.instances = IntStream.range(0, 3).mapToObj((id) -> new Instance("i" + id, this.directory, all)).toList();
 	}

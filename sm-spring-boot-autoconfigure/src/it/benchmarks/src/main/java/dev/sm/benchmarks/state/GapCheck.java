@@ -15,7 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.benchmarks.chaos.Waits;
-import dev.sm.routing.ShardKey;
+import dev.sm.call.ShardKey;
 import dev.sm.routing.ShardRouter;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;

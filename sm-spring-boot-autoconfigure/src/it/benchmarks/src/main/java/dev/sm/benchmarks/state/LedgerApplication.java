@@ -3,7 +3,7 @@ package dev.sm.benchmarks.state;
 import java.util.HashMap;
 import java.util.Map;
 
-import dev.sm.routing.ShardKey;
+import dev.sm.call.ShardKey;
 import dev.sm.routing.ShardRouter;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;

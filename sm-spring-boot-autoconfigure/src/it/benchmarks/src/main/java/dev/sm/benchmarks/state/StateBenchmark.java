@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import dev.sm.benchmarks.chaos.Database;
-import dev.sm.routing.ShardKey;
+import dev.sm.call.ShardKey;
 import dev.sm.routing.ShardRouter;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
@@ -64,7 +64,7 @@ public class StateBenchmark {
 					new Class<?>[] { StateBenchmark.class, Jpa.class })) {
 				try (ConfigurableApplicationContext context = new SpringApplication(sources).run(
 						"--spring.main.web-application-type=none", "--spring.application.name=accounts",
-						"--spring.datasource.url=" + database.url(), "--sm.coordination.jdbc.initialize-schema=always",
+						"--spring.datasource.url=" + database.url(), "--sm.jdbc.initialize-schema=always",
 						"--sm.calls.port=0", "--spring.cloud.consul.enabled=false", "--spring.main.banner-mode=off",
 						"--logging.level.root=warn")) {
 					run(context.getBean(Accounts.class), Stream.of(args).map(Integer::valueOf).toList());

@@ -15,10 +15,10 @@ import javax.sql.DataSource;
 import com.github.kagkarlsson.scheduler.Scheduler;
 import com.github.kagkarlsson.scheduler.task.helper.CustomTask;
 import com.github.kagkarlsson.scheduler.task.helper.Tasks;
+import dev.sm.call.ShardKey;
 import dev.sm.message.Delivery;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
-import dev.sm.routing.ShardKey;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 

@@ -10,10 +10,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
+import dev.sm.call.ShardKey;
 import dev.sm.message.Delivery;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
-import dev.sm.routing.ShardKey;
 import dev.sm.routing.ShardRouter;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;

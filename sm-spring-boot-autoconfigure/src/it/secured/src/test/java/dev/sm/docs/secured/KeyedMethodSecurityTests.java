@@ -3,7 +3,7 @@ package dev.sm.docs.secured;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import dev.sm.routing.ShardKey;
+import dev.sm.call.ShardKey;
 import dev.sm.routing.ShardRouter;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;

@@ -1,4 +1,4 @@
-package dev.sm.routing;
+package dev.sm.call;
 
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.ResponseStatus;

@@ -1,4 +1,4 @@
-package dev.sm.handler;
+package dev.sm.job;
 
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
@@ -19,8 +19,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * A method without a shard parameter is a <em>single job</em>, which runs once among all
  * instances. A method that takes a {@link dev.sm.shard.Shard}, or its id as a
  * {@code String}, {@code long} or {@code UUID}, runs for each shard on its owner. The
- * shards are those of the bean's {@link ShardHandler}, or else those of
- * {@code sm.service}. Either kind may also take a {@code dev.sm.job.JobRun}.
+ * shards are those of the bean's {@link dev.sm.handler.ShardHandler}, or else those of
+ * {@code sm.service}. Either kind may also take a {@link JobRun}.
  * <p>
  * Two runs of a job for one shard never overlap. Before sm moves a shard, it waits for
  * the run to end. A shutdown waits almost as long as

@@ -1,4 +1,4 @@
-package dev.sm.routing;
+package dev.sm.call;
 
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;

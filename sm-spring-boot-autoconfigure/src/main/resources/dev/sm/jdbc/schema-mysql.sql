@@ -1,0 +1,79 @@
+-- The tables of sm in the application's database, for MySQL and MariaDB.
+
+-- The coordination store: its keys, the sessions of the instances, and its revision.
+
+create table if not exists SM_KEY (
+	entry_key varbinary(1024) not null primary key,
+	entry_value mediumblob,
+	revision bigint not null,
+	session_id varchar(36),
+	index SM_KEY_REVISION (revision),
+	index SM_KEY_SESSION (session_id)
+) engine = InnoDB row_format = dynamic;
+
+create table if not exists SM_SESSION (
+	id varchar(36) not null primary key,
+	ttl_millis bigint not null,
+	renewals bigint not null
+) engine = InnoDB row_format = dynamic;
+
+create table if not exists SM_STORE (
+	id int not null primary key,
+	revision bigint not null,
+	oldest bigint not null,
+	server varchar(100) not null
+) engine = InnoDB row_format = dynamic;
+
+insert ignore into SM_STORE (id, revision, oldest, server) values (1, 1, 1, '');
+
+-- The highest epoch of each shard, for fenced transactions. Names compare as bytes.
+
+create table if not exists sm_shard_epoch (
+	service varchar(200) not null,
+	shard varchar(200) not null,
+	epoch bigint not null,
+	primary key (service, shard)
+) engine = InnoDB row_format = dynamic default character set utf8mb4 collate utf8mb4_bin;
+
+-- The values of keyed states. A key is found by a SHA-256 hash, so it may have any length,
+-- and no collation applies. Keys are UTF-8, values are JSON, and written_at counts
+-- milliseconds since 1970.
+
+create table if not exists sm_keyed_state (
+	service varchar(200) not null,
+	state varchar(100) not null,
+	key_hash varchar(64) not null,
+	entry_key longblob not null,
+	entry_value longblob,
+	version bigint not null,
+	written_at bigint not null default 0,
+	primary key (service, state, key_hash)
+) engine = InnoDB row_format = dynamic default character set utf8mb4 collate utf8mb4_bin;
+
+-- Messages and timers that have not been handled yet. key_hash is a SHA-256 hash of service,
+-- inbox and key. seq orders the messages of a key, and is a negative hash of the name for a
+-- timer. Keys are UTF-8, payloads are JSON, and times count milliseconds since 1970.
+
+create table if not exists sm_message (
+	key_hash varchar(64) not null,
+	seq bigint not null auto_increment,
+	id varchar(36) not null,
+	service varchar(200) not null,
+	inbox varchar(100) not null,
+	timer boolean not null,
+	entry_key longblob not null,
+	shard int not null,
+	shard_count int not null,
+	due_at bigint not null,
+	next_at bigint not null,
+	attempts int not null,
+	payload longblob not null,
+	trace text,
+	error text,
+	postponed boolean default false not null,
+	wake_ups int default 0 not null,
+	primary key (key_hash, seq),
+	key by_seq (seq),
+	key by_next_at (service, inbox, timer, next_at),
+	key by_key_timers (key_hash, timer, next_at)
+) engine = InnoDB row_format = dynamic default character set utf8mb4 collate utf8mb4_bin;
