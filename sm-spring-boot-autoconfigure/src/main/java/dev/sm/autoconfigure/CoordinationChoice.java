@@ -41,8 +41,8 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 
 	/**
 	 * Selects the type: the one in {@code sm.coordination.type}, else the one that is
-	 * configured by properties or connection details, else the one with empty properties,
-	 * else the database if sm's tables in it are configured, else local.
+	 * configured by properties or connection details, else the database if sm's tables
+	 * there are configured, else the one with empty properties, else local.
 	 * @throws InvalidPropertyException if several are configured and none is selected
 	 */
 	static CoordinationChoice of(Environment environment, ListableBeanFactory beans) {
@@ -54,6 +54,9 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 
 	private static CoordinationChoice ofConfigured(Binder binder, ListableBeanFactory beans) {
 		List<CoordinationChoice> configured = among((type) -> configured(type, binder, beans));
+		if (configured.isEmpty() && binder.bind("sm.jdbc", Bindable.mapOf(String.class, String.class)).isBound()) {
+			return new CoordinationChoice(CoordinationType.JDBC, false, "'sm.jdbc' is configured");
+		}
 		if (configured.isEmpty()) {
 			// with local, a forgotten variable would make each instance own all shards
 			configured = among((type) -> values(type, binder).isEmpty() ? Optional.empty()
@@ -67,12 +70,8 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 							+ configured.get(1).reason() + "), and '" + TYPE + "' does not select one.",
 					"Set '" + TYPE + "' to " + first + " or " + second + ".");
 		}
-		if (!configured.isEmpty()) {
-			return configured.get(0);
-		}
-		return binder.bind("sm.jdbc", Bindable.mapOf(String.class, String.class)).isBound()
-				? new CoordinationChoice(CoordinationType.JDBC, false, "'sm.jdbc' is configured")
-				: new CoordinationChoice(CoordinationType.LOCAL, false, "no other is configured");
+		return configured.isEmpty() ? new CoordinationChoice(CoordinationType.LOCAL, false, "no other is configured")
+				: configured.get(0);
 	}
 
 	private static List<CoordinationChoice> among(Function<CoordinationType, Optional<String>> reasons) {

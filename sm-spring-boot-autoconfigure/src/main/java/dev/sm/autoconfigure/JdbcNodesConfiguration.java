@@ -84,8 +84,7 @@ class JdbcNodesConfiguration {
 
 	private static @Nullable Boolean createTables(SmProperties properties) {
 		return Objects
-			.requireNonNullElse(properties.cache().jdbc().initializeSchema(),
-					properties.jdbc().initializeSchema())
+			.requireNonNullElse(properties.cache().jdbc().initializeSchema(), properties.jdbc().initializeSchema())
 			.create();
 	}
 

@@ -6,4 +6,3 @@
 package dev.sm.handler;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -138,8 +138,7 @@ class JdbcCoordinationTests {
 
 	@Test
 	void tablePrefixThatIsNoNameIsRefused() {
-		this.runner.withPropertyValues("sm.jdbc.table-prefix=a;b")
-			.run((context) -> fails(context, "the table prefix"));
+		this.runner.withPropertyValues("sm.jdbc.table-prefix=a;b").run((context) -> fails(context, "the table prefix"));
 	}
 
 	@Test
@@ -187,8 +186,7 @@ class JdbcCoordinationTests {
 
 	@Test
 	void missingTablesFailTheStartAtOnceWithTheRemedy() {
-		this.runner
-			.withPropertyValues("sm.jdbc.initialize-schema=never", "sm.coordination.start-timeout=1h")
+		this.runner.withPropertyValues("sm.jdbc.initialize-schema=never", "sm.coordination.start-timeout=1h")
 			.run((context) -> assertThat(context).getFailure()
 				.hasRootCauseInstanceOf(java.sql.SQLException.class)
 				.hasStackTraceContaining("set 'sm.jdbc.initialize-schema' to 'always'"));

@@ -103,7 +103,7 @@ public final class ValueCodec {
 			throw failure("cannot be read from JSON", ex);
 		}
 		if (value == null) {
-			throw new IllegalArgumentException(this.subject + " is read from JSON as null. See docs/values.md");
+			throw new IllegalArgumentException(this.subject + " is read from JSON as null. Let its creator return a value");
 		}
 		return value;
 	}
@@ -115,7 +115,7 @@ public final class ValueCodec {
 						+ ". Use records of plain values, and keep the type of a field between releases";
 		String path = (ex instanceof JacksonException jackson) ? path(jackson) : "";
 		return new IllegalArgumentException(
-				this.subject + " " + problem + ", at value" + path + ": " + reason + ". See docs/values.md");
+				this.subject + " " + problem + ", at value" + path + ": " + reason);
 	}
 
 	/** Returns the fields that lead to a failure, without the keys of maps. */

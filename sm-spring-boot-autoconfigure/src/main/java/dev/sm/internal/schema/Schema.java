@@ -166,14 +166,13 @@ public record Schema(String prefix, @Nullable Boolean create) {
 	}
 
 	/**
-	 * The tables that one feature needs, and the script in sm's jar that creates them. All
-	 * features share one script, but cache nodes, which may be in other databases.
+	 * The tables that one feature needs, and the script in sm's jar that creates them.
+	 * All features share one script, but cache nodes, which may be in other databases.
 	 */
 	public enum Script {
 
 		/** The tables of the coordination store. */
-		COORDINATION("the tables 'SM_STORE', 'SM_KEY' and 'SM_SESSION'",
-				"SM_STORE, SM_KEY, SM_SESSION"),
+		COORDINATION("the tables 'SM_STORE', 'SM_KEY' and 'SM_SESSION'", "SM_STORE, SM_KEY, SM_SESSION"),
 
 		/** The table of fenced transactions. */
 		FENCE("the table 'sm_shard_epoch' for fenced transactions", "sm_shard_epoch"),
@@ -204,7 +203,8 @@ public record Schema(String prefix, @Nullable Boolean create) {
 		}
 
 		private String location(Connection connection) throws SQLException {
-			return ((this == NODE) ? "dev/sm/storage/jdbc/schema-" : "dev/sm/jdbc/schema-") + platform(connection) + ".sql";
+			return ((this == NODE) ? "dev/sm/storage/jdbc/schema-" : "dev/sm/jdbc/schema-") + platform(connection)
+					+ ".sql";
 		}
 
 		private static String platform(Connection connection) throws SQLException {

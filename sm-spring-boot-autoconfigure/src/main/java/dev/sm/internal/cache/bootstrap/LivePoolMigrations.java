@@ -152,7 +152,7 @@ final class LivePoolMigrations implements PoolMigrations {
 				if (!other.equals(name) && pool.settings().keyPrefix().equals(content.keyPrefix())) {
 					throw refused("pool '" + other + "' also uses node '" + node.id() + "' of pool '" + pool.name()
 							+ "', with the same 'key-prefix', and would lose keys. Give each pool its own 'key-prefix',"
-							+ " and delete the record of the former one: see docs/cache-nodes.md#share-nodes");
+							+ " and delete the record of the former one from the hash 'sm:node' or the table 'sm_record'");
 				}
 			});
 		}
@@ -176,8 +176,7 @@ final class LivePoolMigrations implements PoolMigrations {
 			boolean forbidden = cause instanceof NodeCommandException && !pool.topologies().scripted();
 			throw refused(
 					"node '" + node.id() + "' of pool '" + pool.name() + "' cannot take part: " + cause.getMessage()
-							+ (forbidden ? ". Give its user the permissions in docs/cache-nodes.md, or set "
-									+ "'migration.fence' to 'script'" : ""));
+							+ (forbidden ? ". Allow its user that command, or set 'migration.fence' to 'script'" : ""));
 		}
 		catch (TimeoutException ex) {
 			throw refused("node '" + node.id() + "' of pool '" + pool.name() + "' did not respond within "

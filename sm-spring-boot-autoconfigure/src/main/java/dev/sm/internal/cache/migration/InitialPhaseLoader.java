@@ -214,7 +214,7 @@ public final class InitialPhaseLoader {
 				throw new InvalidPoolException(settings.name(),
 						"places keys differently than its nodes expect: its continuum, hash, hash-tag, or a label or"
 								+ " index has changed. Restore the old configuration, or delete the record '"
-								+ names.encoded() + "' on all nodes. See docs/cache-nodes.md#keys-may-not-be-found");
+								+ names.encoded() + "' from the hash 'sm:node' or the table 'sm_record' of all nodes");
 			}
 		}
 	}

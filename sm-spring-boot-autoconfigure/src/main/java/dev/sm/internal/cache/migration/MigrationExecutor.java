@@ -226,7 +226,7 @@ final class MigrationExecutor {
 				+ found.migrationId() + " " + fingerprint + "', and this pool's would have '" + phase.migrationId()
 				+ " " + expected + "'";
 		if (this.mismatches.put(node.id(), text) == null) {
-			logger.error("{}. Keys may not be found. See docs/cache-nodes.md#keys-may-not-be-found", text);
+			logger.error("{}. Keys may not be found. Restore the former continuum, hash, labels and indexes", text);
 		}
 	}
 

@@ -59,7 +59,7 @@ public final class KeyEncoder {
 		if (other != null) {
 			throw new IllegalArgumentException("key '" + KeyText.abbreviate(KeyText.of(key))
 					+ "' begins with the 'key-prefix' of pool '" + other + "', which uses the same nodes. "
-					+ "Use another key, or delete that pool's records: see docs/cache-nodes.md#share-nodes");
+					+ "Use another key, or delete that pool's records from the hash 'sm:node' or the table 'sm_record'");
 		}
 		return stored;
 	}
