@@ -10,6 +10,7 @@ import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
@@ -18,13 +19,16 @@ import org.springframework.context.ApplicationListener;
 /**
  * Tells shards, calls, listeners and jobs when the application has started: the first
  * time that Boot reports it ready, which is after its runners. Work that came earlier
- * could miss what a runner loads.
+ * could miss what a runner loads. In the other direction, it tells Boot that an instance
+ * which is cut off from the others should get no traffic.
  */
 final class ApplicationReadiness implements ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
 
 	private static final Logger logger = LoggerFactory.getLogger(ApplicationReadiness.class);
 
 	private static final Duration WARN_AFTER = Duration.ofMinutes(1);
+
+	private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
 	private final ShardingRuntime runtime;
 
@@ -49,6 +53,22 @@ final class ApplicationReadiness implements ApplicationListener<AvailabilityChan
 		if (context.containsLocalBean("springApplicationArguments")) {
 			starting(true);
 			this.ticker.later(WARN_AFTER.toNanos(), this::warnIfStarting);
+			context.getBeanProvider(ApplicationAvailability.class)
+				.ifAvailable((availability) -> refuseTrafficWhileCutOff(context, availability));
+		}
+	}
+
+	/**
+	 * An instance that has given up its shards, and cannot reach the others, can make no
+	 * keyed call. This method takes back only its own refusal, never the application's.
+	 */
+	private void refuseTrafficWhileCutOff(ApplicationContext context, ApplicationAvailability availability) {
+		this.ticker.later(CHECK_INTERVAL.toNanos(), () -> refuseTrafficWhileCutOff(context, availability));
+		boolean cutOff = !this.runtime.unreachablePeers().isEmpty() && this.runtime.isRelieved();
+		ReadinessState wanted = cutOff ? ReadinessState.REFUSING_TRAFFIC : ReadinessState.ACCEPTING_TRAFFIC;
+		AvailabilityChangeEvent<ReadinessState> last = availability.getLastChangeEvent(ReadinessState.class);
+		if (last != null && last.getState() != wanted && (cutOff || equals(last.getSource()))) {
+			AvailabilityChangeEvent.publish(context, this, wanted);
 		}
 	}
 

@@ -1,7 +1,8 @@
 package dev.sm.autoconfigure.routing;
 
 import java.net.InetAddress;
-import java.net.URI;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -40,7 +41,6 @@ import org.springframework.boot.thread.Threading;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.Environment;
-import org.springframework.util.StringUtils;
 
 /**
  * Lifecycle of calls and their port within that of the application. They work before the
@@ -141,19 +141,24 @@ final class CallsLifecycle implements SmartLifecycle, Notifier {
 			jobs.crashed(participants.keySet());
 			timeline.ifPresent((each) -> each.crashed(participants, Network.CRASH_CONFIRMATION));
 		};
+		Duration sessionTtl = properties.coordination().sessionTtl();
 		if (this.context.getBean(StoreDescription.class).local()) {
 			// only other application contexts in this JVM can call
 			InetAddress loopback = InetAddress.getLoopbackAddress();
-			return new Network.Settings(service, called, loopback, calls.port(), loopback.getHostAddress(), null,
-					calls.timeout(), crashes);
+			return new Network.Settings(service, called, loopback, calls.port(), List.of(loopback.getHostAddress()),
+					null, calls.timeout(), sessionTtl, crashes);
 		}
-		InetAddress bound = Binder.get(environment).bind("server.address", InetAddress.class).orElse(null);
-		String address = StringUtils.hasText(calls.address()) ? calls.address()
-				: ParticipantAddress.host(properties.participant().address(), environment);
-		URI advertised = URI.create("//" + address);
-		String host = (advertised.getHost() != null) ? advertised.getHost() : address;
-		return new Network.Settings(service, called, bound, calls.port(), host,
-				(advertised.getPort() > 0) ? advertised.getPort() : null, calls.timeout(), crashes);
+		String address = Objects.requireNonNullElse(calls.address(), "");
+		int colon = address.lastIndexOf(':');
+		List<String> hosts = (colon > 0) ? List.of(address.substring(0, colon))
+				: ParticipantAddress.hosts(properties.participant().address(), environment);
+		// The port follows 'server.address' only if the others are told that address.
+		// Behind a proxy it is often 127.0.0.1, where no other host could connect.
+		InetAddress bound = hosts.equals(ParticipantAddress.hosts(null, environment))
+				? Binder.get(environment).bind("server.address", InetAddress.class).orElse(null) : null;
+		return new Network.Settings(service, called, bound, calls.port(), hosts,
+				(colon > 0) ? Integer.valueOf(address.substring(colon + 1)) : null, calls.timeout(), sessionTtl,
+				crashes);
 	}
 
 	@Override

@@ -177,6 +177,10 @@ final class CallClient {
 			this.owners.checkAwaitable(call.method().service(), call.shardId());
 			return Reply.of(Outcome.NOT_HERE, "the shard has no owner that takes calls");
 		}
+		if (owner.isCutOff()) {
+			return Reply.of(Outcome.REFUSED, owner + " cannot be reached. Keyed methods need a connection between the"
+					+ " instances: let this host connect to that port, or correct that one's 'sm.calls.address'");
+		}
 		Outcome ifItFails = Outcome.NOT_HERE;
 		try (Peer.Connection connection = owner.connect()) {
 			ifItFails = Outcome.UNKNOWN;

@@ -3,7 +3,6 @@ package dev.sm.internal.call;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
@@ -64,7 +63,7 @@ public final class Calls implements AutoCloseable {
 	 * others, and returns the way to them
 	 */
 	public Calls(KeyedMethods methods, ServedShards shards, Settings settings, ObservationRegistry observations,
-			Consumer<String> notices, BiFunction<Peer, Executor, Owners> network) {
+			Consumer<String> notices, BiFunction<Peer, ExecutorService, Owners> network) {
 		this.methods = methods;
 		this.settings = settings;
 		this.observations = new CallObservations(observations);

@@ -16,6 +16,14 @@ public interface Peer {
 	 */
 	Connection connect() throws IOException;
 
+	/**
+	 * Whether the instance is known to be unreachable, and its shards are not expected to
+	 * move. A call then fails at once, because waiting would not help.
+	 */
+	default boolean isCutOff() {
+		return false;
+	}
+
 	/** Sends a request, for a caller to whom it does not matter which step fails. */
 	default Reply exchange(Request request) throws IOException {
 		try (Connection connection = connect()) {

@@ -103,7 +103,8 @@ public final class ValueCodec {
 			throw failure("cannot be read from JSON", ex);
 		}
 		if (value == null) {
-			throw new IllegalArgumentException(this.subject + " is read from JSON as null. Let its creator return a value");
+			throw new IllegalArgumentException(
+					this.subject + " is read from JSON as null. Let its creator return a value");
 		}
 		return value;
 	}
@@ -114,8 +115,7 @@ public final class ValueCodec {
 				: NestedExceptionUtils.getMostSpecificCause(ex).getClass().getSimpleName()
 						+ ". Use records of plain values, and keep the type of a field between releases";
 		String path = (ex instanceof JacksonException jackson) ? path(jackson) : "";
-		return new IllegalArgumentException(
-				this.subject + " " + problem + ", at value" + path + ": " + reason);
+		return new IllegalArgumentException(this.subject + " " + problem + ", at value" + path + ": " + reason);
 	}
 
 	/** Returns the fields that lead to a failure, without the keys of maps. */

@@ -2,7 +2,9 @@ package dev.sm.internal.call;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
+import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.ShardKey;
 import dev.sm.fixture.Ports;
 import dev.sm.fixture.TcpProxyFixture;
@@ -21,8 +23,12 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -56,6 +62,7 @@ class UnreachableOwnerTests {
 		Instances.awaitEven(a);
 
 		assertThat(b.getBean(Echo.class).echo("key")).isEqualTo("key");
+		assertThat(readiness(b)).as("while it can call the owners").isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
 		assertThat(output).contains("cannot reach the instance 'b' at 127.0.0.1:1");
 		assertThat(health(a).getStatus()).isEqualTo(Status.UP);
 		assertThat(health(a).getDetails()).containsEntry("cannotReach", List.of("the instance 'b' at 127.0.0.1:1"));
@@ -67,6 +74,39 @@ class UnreachableOwnerTests {
 
 		a.close();
 		Instances.awaitEven(b);
+	}
+
+	@Test
+	void withoutARouteCallsFailAtOnceAndOnlyTheOwnerIsReady(CapturedOutput output) {
+		String[] noRoute = { "sm.calls.address=127.0.0.1:1", "sm.calls.timeout=10m",
+				"sm.coordination.session-ttl=10m" };
+		ConfigurableApplicationContext a = start("a", noRoute);
+		Instances.awaitEven(a);
+		ConfigurableApplicationContext b = start("b", noRoute);
+
+		await().atMost(PATIENCE).until(() -> readiness(b) == ReadinessState.REFUSING_TRAFFIC);
+		Instances.awaitEven(a);
+		assertFailsBeforeItsTimeout(b);
+		assertThat(readiness(a)).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
+		assertThat(output).contains("this instance has the same address");
+
+		a.close();
+		await().atMost(PATIENCE).until(() -> readiness(b) == ReadinessState.ACCEPTING_TRAFFIC);
+		assertThat(b.getBean(Echo.class).echo("key")).isEqualTo("key");
+	}
+
+	@Test
+	void aCallStopsWaitingForAnUnreachableOwnerThatKeepsItsShards() {
+		Instances.awaitEven(start("a", "sm.calls.address=127.0.0.1:1"));
+		assertFailsBeforeItsTimeout(
+				start("b", "sm.participant.enabled=false", "sm.calls.timeout=10m", "sm.coordination.session-ttl=4s"));
+	}
+
+	@Test
+	@EnabledOnOs(value = OS.LINUX, disabledReason = "only there is all of 127.0.0.0/8 local")
+	void thePortLeavesTheWebServersAddressIfAnotherIsConfigured() {
+		Instances.awaitEven(start("a", "server.address=127.0.0.1", "sm.participant.address=127.0.0.2"));
+		assertThat(start("b", "sm.participant.enabled=false").getBean(Echo.class).echo("key")).isEqualTo("key");
 	}
 
 	@Test
@@ -116,6 +156,18 @@ class UnreachableOwnerTests {
 
 	private ConfigurableApplicationContext start(String id, String... properties) {
 		return this.instances.start(id, List.of(Echo.class, Distant.class), properties);
+	}
+
+	private static void assertFailsBeforeItsTimeout(ConfigurableApplicationContext caller) {
+		assertThat(CompletableFuture.supplyAsync(() -> caller.getBean(Echo.class).echo("key"))).failsWithin(PATIENCE)
+			.withThrowableThat()
+			.havingCause()
+			.isInstanceOf(OwnerUnavailableException.class)
+			.withMessageContaining("Keyed methods need a connection");
+	}
+
+	private static ReadinessState readiness(ConfigurableApplicationContext instance) {
+		return instance.getBean(ApplicationAvailability.class).getReadinessState();
 	}
 
 	private static Health health(ConfigurableApplicationContext instance) {

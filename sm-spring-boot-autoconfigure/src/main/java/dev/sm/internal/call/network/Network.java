@@ -5,13 +5,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -81,7 +82,7 @@ public final class Network implements Owners {
 
 	private final CrashDetector crashDetector;
 
-	private final Executor threads;
+	private final ExecutorService threads;
 
 	/** The sessions of the peers that the log has named as unreachable. */
 	private final Set<String> logged = new HashSet<>();
@@ -90,7 +91,7 @@ public final class Network implements Owners {
 
 	private volatile Set<String> fingerprints = Set.of();
 
-	private Network(ShardingRuntime runtime, Settings settings, Peer self, Executor threads) {
+	private Network(ShardingRuntime runtime, Settings settings, Peer self, ExecutorService threads) {
 		this.runtime = runtime;
 		this.settings = settings;
 		this.self = self;
@@ -107,7 +108,7 @@ public final class Network implements Owners {
 	 * Opens the port, and registers this instance as soon as it has a session.
 	 * @param self runs the calls that arrive
 	 */
-	public static Network join(ShardingRuntime runtime, Settings settings, Peer self, Executor threads) {
+	public static Network join(ShardingRuntime runtime, Settings settings, Peer self, ExecutorService threads) {
 		Network network = new Network(runtime, settings, self, threads);
 		network.server.start();
 		network.loop.execute(network.registrations::read);
@@ -120,7 +121,7 @@ public final class Network implements Owners {
 
 	private PeerRegistration registration(String session) {
 		return new PeerRegistration(session, this.runtime.participantId(), this.identity.fingerprint(),
-				this.settings.advertisedHost(),
+				this.settings.advertisedHosts(),
 				Objects.requireNonNullElse(this.settings.advertisedPort(), this.server.port()));
 	}
 
@@ -182,18 +183,29 @@ public final class Network implements Owners {
 		if (!(unreachable ? this.logged.add(session) : this.logged.remove(session))) {
 			return;
 		}
+		String reason = hasOwnAddress(peer.registration) ? "this instance has the same address"
+				: String.valueOf(failure);
 		if (unreachable && this.settings.called().isEmpty()) {
 			logger.info("This instance cannot reach {} ({}). So a crash of that one is noticed only when its "
-					+ "session expires", peer, String.valueOf(failure));
+					+ "session expires", peer, reason);
 		}
 		else if (unreachable) {
 			logger.warn("This instance cannot reach {} for calls ({}). If that one is running, let this host "
-					+ "connect to that port, or correct its 'sm.calls.address'", peer, String.valueOf(failure));
+					+ "connect to that port, or correct its 'sm.calls.address'", peer, reason);
 		}
 		else if (failure == null) {
 			logger.info("This instance reaches {} again", peer);
 		}
 		report();
+	}
+
+	/**
+	 * True of containers behind NAT, and of web servers that listen on the loopback
+	 * address.
+	 */
+	private boolean hasOwnAddress(PeerRegistration peer) {
+		PeerRegistration own = registration("");
+		return own.hosts().equals(peer.hosts()) && own.port() == peer.port();
 	}
 
 	private void crashed(RemotePeer peer) {
@@ -227,6 +239,12 @@ public final class Network implements Owners {
 			.filter((peer) -> sessions.contains(peer.session()))
 			.forEach((peer) -> unreachable.put(peer.session(), peer.toString()));
 		this.runtime.reportUnreachable(this.settings.called(), unreachable);
+		// Calls wait for an unreachable owner while its session may expire, or it may
+		// give
+		// up its shards. Neither is to be expected if this instance has given up its own.
+		Duration wait = this.runtime.isRelieved() ? Duration.ZERO : this.settings.sessionTtl();
+		this.peers.forEach((registration, peer) -> peer
+			.setCutOff(this.reachability.isUnreachableFor(registration.session(), wait, this.loop.now())));
 	}
 
 	private void changed(StoreCache cache) {
@@ -259,8 +277,8 @@ public final class Network implements Owners {
 	private Peer peer(PeerRegistration registration) {
 		// longer than any call or poll, each of which ends by itself
 		Duration replyTimeout = this.settings.timeout().plus(Wire.CONNECT_TIMEOUT);
-		return registration.fingerprint().equals(this.identity.fingerprint()) ? this.self
-				: this.peers.computeIfAbsent(registration, (same) -> new RemotePeer(same, this.identity, replyTimeout));
+		return registration.fingerprint().equals(this.identity.fingerprint()) ? this.self : this.peers
+			.computeIfAbsent(registration, (same) -> new RemotePeer(same, this.identity, replyTimeout, this.threads));
 	}
 
 	@Override
@@ -299,14 +317,16 @@ public final class Network implements Owners {
 	 * @param called the services that have keyed methods
 	 * @param bindAddress {@code null} for all addresses
 	 * @param port {@code null} for the first free one from 7600
+	 * @param advertisedHosts the addresses that the others try
 	 * @param advertisedPort {@code null} for the port itself
 	 * @param timeout the longest time of a call
+	 * @param sessionTtl the time after which the shards of a lost host move
 	 * @param crashes takes the participants whose processes have ended lately, by their
 	 * sessions, and must not block
 	 */
 	public record Settings(String service, Set<String> called, @Nullable InetAddress bindAddress,
-			@Nullable Integer port, String advertisedHost, @Nullable Integer advertisedPort, Duration timeout,
-			Consumer<Map<String, String>> crashes) {
+			@Nullable Integer port, List<String> advertisedHosts, @Nullable Integer advertisedPort, Duration timeout,
+			Duration sessionTtl, Consumer<Map<String, String>> crashes) {
 	}
 
 }

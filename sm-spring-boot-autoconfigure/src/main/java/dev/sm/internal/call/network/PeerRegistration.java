@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
  * requests that its web server is finishing.
  *
  * @param session that which the instance also has as a participant
- * @param host a name or an address, as a URI has it
+ * @param hosts the names or addresses, as a URI has them, at one of which the others may
+ * reach it
  */
-record PeerRegistration(String session, String participant, String fingerprint, String host, int port) {
+record PeerRegistration(String session, String participant, String fingerprint, List<String> hosts, int port) {
 
 	String encode() {
-		return String.join("\n", this.session, this.participant, this.fingerprint, this.host,
+		return String.join("\n", this.session, this.participant, this.fingerprint, String.join(" ", this.hosts),
 				Integer.toString(this.port));
 	}
 
@@ -26,13 +27,14 @@ record PeerRegistration(String session, String participant, String fingerprint, 
 		if (lines.size() < 5 || !lines.get(4).matches("\\d{1,5}") || Integer.parseInt(lines.get(4)) > 65535) {
 			return null;
 		}
-		return new PeerRegistration(lines.get(0), lines.get(1), lines.get(2), lines.get(3),
+		return new PeerRegistration(lines.get(0), lines.get(1), lines.get(2), List.of(lines.get(3).split(" ", -1)),
 				Integer.parseInt(lines.get(4)));
 	}
 
 	@Override
 	public String toString() {
-		return "the instance '" + this.participant + "' at " + this.host + ":" + this.port;
+		return "the instance '" + this.participant + "' at " + String.join(":" + this.port + " or ", this.hosts) + ":"
+				+ this.port;
 	}
 
 }

@@ -88,6 +88,16 @@ public final class ReachabilityStateMachine {
 		return unreachable;
 	}
 
+	/**
+	 * Whether a peer has counted as unreachable for a time, and its last probe has
+	 * failed.
+	 */
+	public boolean isUnreachableFor(String peer, Duration time, long now) {
+		Link link = this.links.get(peer);
+		return link != null && link.unreachable && link.contradictedSince == null
+				&& now - Objects.requireNonNull(link.changedAt) >= time.toNanos();
+	}
+
 	/** What is known of the way to one peer. */
 	private static final class Link {
 

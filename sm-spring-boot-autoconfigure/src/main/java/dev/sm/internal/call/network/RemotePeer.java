@@ -11,9 +11,13 @@ import java.nio.channels.SocketChannel;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 
 import javax.net.ssl.SSLSocket;
@@ -28,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Another instance, with the connections to it. They accept only the key that it has
- * registered, so a wrong address cannot lead a call astray. Thread-safe.
+ * registered, so a wrong address cannot lead a call astray. That key also decides which
+ * of its addresses is used. Thread-safe.
  */
 final class RemotePeer implements Peer {
 
@@ -47,6 +52,8 @@ final class RemotePeer implements Peer {
 
 	private final Duration replyTimeout;
 
+	private final ExecutorService threads;
+
 	/** Last used first, so that those which are not needed grow old and end. */
 	private final Deque<PooledConnection> idle = new ConcurrentLinkedDeque<>();
 
@@ -54,7 +61,14 @@ final class RemotePeer implements Peer {
 
 	private volatile @Nullable Failure failure;
 
+	/**
+	 * The address that has led to the peer; {@code null} until then, and after a failure.
+	 */
+	private volatile @Nullable String host;
+
 	private volatile boolean crashed;
+
+	private volatile boolean cutOff;
 
 	/** Whether a call is opening a connection. Guarded by this. */
 	private boolean opening;
@@ -62,10 +76,20 @@ final class RemotePeer implements Peer {
 	/** When the peer has last answered a call. */
 	private volatile long workedAt = System.nanoTime() - PROBE_TIMEOUT.toNanos();
 
-	RemotePeer(PeerRegistration registration, Identity identity, Duration replyTimeout) {
+	RemotePeer(PeerRegistration registration, Identity identity, Duration replyTimeout, ExecutorService threads) {
 		this.registration = registration;
 		this.tls = identity.sockets(registration.fingerprint()::equals);
 		this.replyTimeout = replyTimeout;
+		this.threads = threads;
+	}
+
+	@Override
+	public boolean isCutOff() {
+		return this.cutOff;
+	}
+
+	void setCutOff(boolean cutOff) {
+		this.cutOff = cutOff;
 	}
 
 	@Override
@@ -185,16 +209,51 @@ final class RemotePeer implements Peer {
 		if (this.crashed) {
 			throw new IOException("its process has ended");
 		}
-		Socket socket = SocketChannel.open().socket();
-		this.sockets.add(socket);
 		try {
-			PooledConnection opened = new PooledConnection(socket);
+			String known = this.host;
+			String host = (known != null) ? known : findHost();
+			PooledConnection opened = handshake(host);
 			opened.ping(Wire.CONNECT_TIMEOUT);
+			this.host = host;
 			return opened;
 		}
 		catch (IOException ex) {
-			discard(socket);
+			this.host = null;
 			this.failure = new Failure(System.nanoTime(), ex);
+			throw ex;
+		}
+	}
+
+	/**
+	 * Returns the first of the peer's addresses at which its key answers. All are tried
+	 * at once, because a firewall makes each wrong one cost a whole timeout.
+	 */
+	private String findHost() throws IOException {
+		List<String> hosts = this.registration.hosts();
+		List<Callable<String>> attempts = hosts.stream().<Callable<String>>map((host) -> () -> {
+			discard(handshake(host).socket);
+			return host;
+		}).toList();
+		try {
+			return (hosts.size() == 1) ? hosts.get(0) : this.threads.invokeAny(attempts);
+		}
+		catch (ExecutionException ex) {
+			throw new IOException("none of its addresses leads to it; the last failure was " + ex.getCause(), ex);
+		}
+		catch (InterruptedException ex) {
+			throw new InterruptedIOException();
+		}
+	}
+
+	/** Connects to an address, and fails unless the peer's key answers there. */
+	private PooledConnection handshake(String host) throws IOException {
+		Socket socket = SocketChannel.open().socket();
+		this.sockets.add(socket);
+		try {
+			return new PooledConnection(socket, host);
+		}
+		catch (IOException ex) {
+			discard(socket);
 			throw ex;
 		}
 	}
@@ -232,14 +291,16 @@ final class RemotePeer implements Peer {
 
 		private long answeredAt;
 
-		PooledConnection(Socket socket) throws IOException {
-			PeerRegistration peer = RemotePeer.this.registration;
+		PooledConnection(Socket socket, String host) throws IOException {
+			int port = RemotePeer.this.registration.port();
 			this.socket = socket;
 			socket.setTcpNoDelay(true);
-			socket.connect(new InetSocketAddress(peer.host(), peer.port()), (int) Wire.CONNECT_TIMEOUT.toMillis());
+			socket.setSoTimeout((int) Wire.CONNECT_TIMEOUT.toMillis());
+			socket.connect(new InetSocketAddress(host, port), socket.getSoTimeout());
 			// the fingerprint stands for the host, which need not be a valid name in TLS
-			SSLSocket secure = (SSLSocket) RemotePeer.this.tls.createSocket(socket, "sm", peer.port(), true);
+			SSLSocket secure = (SSLSocket) RemotePeer.this.tls.createSocket(socket, "sm", port, true);
 			secure.setEnabledProtocols(Wire.PROTOCOLS);
+			secure.startHandshake();
 			this.http.bind(secure, socket);
 		}
 

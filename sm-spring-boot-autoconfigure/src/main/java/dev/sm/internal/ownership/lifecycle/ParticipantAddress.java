@@ -57,15 +57,21 @@ public final class ParticipantAddress {
 			}
 			return null;
 		}
-		String host = StringUtils.hasText(configured) ? inBrackets(configured)
-				: serverHost(environment).orElseGet(ParticipantAddress::ownHost);
+		String host = StringUtils.hasText(configured) ? inBrackets(configured) : hosts(null, environment).get(0);
 		return URI.create(scheme(environment) + "://" + host + ":" + port);
 	}
 
-	/** The host at which others reach this instance, whatever port it serves. */
-	public static String host(@Nullable String configured, Environment environment) {
-		URI address = of(configured, environment, 1);
-		return (address != null && address.getHost() != null) ? address.getHost() : ownHost();
+	/**
+	 * Returns the hosts at which others may reach this instance, whatever port it serves:
+	 * the configured one, else that of {@code server.address}, else all of this machine.
+	 */
+	public static List<String> hosts(@Nullable String configured, Environment environment) {
+		URI address = StringUtils.hasText(configured) ? of(configured, environment, 1) : null;
+		return Optional.ofNullable(address)
+			.map(URI::getHost)
+			.or(() -> serverHost(environment))
+			.map(List::of)
+			.orElseGet(ParticipantAddress::ownHosts);
 	}
 
 	private static String scheme(Environment environment) {
@@ -91,24 +97,28 @@ public final class ParticipantAddress {
 		}
 	}
 
-	/** The first address at which others may reach this host, IPv4 before IPv6. */
-	private static String ownHost() {
+	/**
+	 * The addresses at which others may reach this host, IPv4 before IPv6; at least one.
+	 */
+	private static List<String> ownHosts() {
 		try {
 			List<NetworkInterface> interfaces = Collections.list(NetworkInterface.getNetworkInterfaces());
 			interfaces.sort(Comparator.comparingInt(NetworkInterface::getIndex));
-			Optional<InetAddress> reachable = interfaces.stream()
+			List<String> reachable = interfaces.stream()
 				.filter(ParticipantAddress::isUp)
 				.flatMap(NetworkInterface::inetAddresses)
 				.filter((address) -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
-				.min(Comparator.comparing((address) -> address instanceof Inet6Address));
+				.sorted(Comparator.comparing((address) -> address instanceof Inet6Address))
+				.map(ParticipantAddress::text)
+				.toList();
 			// the host's name comes last, since it asks a name server
-			return text(reachable.isPresent() ? reachable.get() : InetAddress.getLocalHost());
+			return reachable.isEmpty() ? List.of(text(InetAddress.getLocalHost())) : reachable;
 		}
 		catch (IOException ex) {
 			logger.warn(
 					"Found no address at which other instances can reach this one ({}). Set 'sm.participant.address'",
 					ex.getMessage());
-			return InetAddress.getLoopbackAddress().getHostAddress();
+			return List.of(InetAddress.getLoopbackAddress().getHostAddress());
 		}
 	}
 

@@ -31,9 +31,12 @@ import dev.sm.internal.call.Instances;
 import dev.sm.internal.call.Reply;
 import dev.sm.internal.call.Reply.Outcome;
 import dev.sm.internal.call.Request;
+import org.apache.hc.core5.io.Closer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -149,10 +152,39 @@ class CallSecurityTests {
 		try (CallServer first = listen(ipv6, null); CallServer second = listen(ipv6, null)) {
 			assertThat(first.port()).isBetween(7600, 7699).isNotEqualTo(second.port());
 			RemotePeer peer = new RemotePeer(
-					new PeerRegistration("", "b", this.owner.fingerprint(), "[::1]", second.port()), this.caller,
-					Duration.ofSeconds(10));
+					new PeerRegistration("", "b", this.owner.fingerprint(), List.of("[::1]"), second.port()),
+					this.caller, Duration.ofSeconds(10), this.threads);
 			assertThat(peer.exchange(CALL).outcome()).isEqualTo(Outcome.RETURNED);
 			peer.closeAll();
+		}
+	}
+
+	/**
+	 * Of four addresses, one is silent, one refuses, and one leads to another instance.
+	 */
+	@Test
+	@EnabledOnOs(value = OS.LINUX, disabledReason = "only there is all of 127.0.0.0/8 local")
+	void theKeyDecidesWhichAddressIsUsed() throws IOException {
+		int port = this.server.port();
+		try (ServerSocket silent = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.2"));
+				CallServer stranger = new CallServer(InetAddress.getByName("127.0.0.4"), silent.getLocalPort(),
+						Identity.generate(), (fingerprint) -> true, () -> (request) -> Reply.of(Outcome.THREW, ""),
+						this.threads)) {
+			stranger.start();
+			RemotePeer peer = new RemotePeer(
+					new PeerRegistration("", "b", this.owner.fingerprint(),
+							List.of("127.0.0.2", "127.0.0.3", "127.0.0.4", "127.0.0.1"), port),
+					this.caller, Duration.ofSeconds(10), this.threads);
+			this.peers.add(peer);
+			assertThat(peer.exchange(CALL).outcome()).isEqualTo(Outcome.RETURNED);
+
+			peer.closeIdle();
+			this.server.close();
+			Closer.closeQuietly(silent);
+			try (CallServer moved = listen(InetAddress.getByName("127.0.0.3"), port)) {
+				assertThat(peer.ping()).as("at the address that worked last").isNotNull();
+				assertThat(peer.ping()).as("at any address of port " + moved.port()).isNull();
+			}
 		}
 	}
 
@@ -186,8 +218,8 @@ class CallSecurityTests {
 
 	private RemotePeer peer(Identity self, Identity expected, int port) {
 		RemotePeer peer = new RemotePeer(
-				new PeerRegistration("", "b", expected.fingerprint(), LOOPBACK.getHostAddress(), port), self,
-				Duration.ofSeconds(10));
+				new PeerRegistration("", "b", expected.fingerprint(), List.of(LOOPBACK.getHostAddress()), port), self,
+				Duration.ofSeconds(10), this.threads);
 		this.peers.add(peer);
 		return peer;
 	}

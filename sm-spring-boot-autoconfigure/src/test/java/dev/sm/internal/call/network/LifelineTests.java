@@ -96,8 +96,8 @@ class LifelineTests {
 
 	private RemotePeer peer(String session, int port) {
 		return new RemotePeer(
-				new PeerRegistration(session, "b", this.holder.fingerprint(), LOOPBACK.getHostAddress(), port),
-				this.watcher, Duration.ofMinutes(1));
+				new PeerRegistration(session, "b", this.holder.fingerprint(), List.of(LOOPBACK.getHostAddress()), port),
+				this.watcher, Duration.ofMinutes(1), this.threads);
 	}
 
 }

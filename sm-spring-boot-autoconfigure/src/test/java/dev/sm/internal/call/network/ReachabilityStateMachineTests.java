@@ -1,5 +1,6 @@
 package dev.sm.internal.call.network;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
@@ -49,6 +50,17 @@ class ReachabilityStateMachineTests {
 		secondsUntilItFollows(false);
 		this.relieved = true;
 		assertThat(secondsUntilItFollows(true)).isEqualTo(4);
+	}
+
+	@Test
+	void theFirstAnswerEndsTheTimeWithoutOne() {
+		secondsUntilItFollows(false);
+		assertThat(this.machine.isUnreachableFor("b", Duration.ZERO, this.now)).isTrue();
+		assertThat(this.machine.isUnreachableFor("b", Duration.ofSeconds(1), this.now)).isFalse();
+		probe(false);
+		assertThat(this.machine.isUnreachableFor("b", Duration.ofSeconds(1), this.now)).isTrue();
+		probe(true);
+		assertThat(this.machine.isUnreachableFor("b", Duration.ZERO, this.now)).isFalse();
 	}
 
 	@Test
