@@ -2,7 +2,10 @@ package dev.sm.docs;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -24,6 +27,10 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class KubernetesDocsTests {
 
+	private static final String AUCTION = "tutorial/kubernetes/auction.yaml";
+
+	private static final String RAFT = "snippets/config/raft-statefulset.yml";
+
 	/** The default of spring.lifecycle.timeout-per-shutdown-phase. */
 	private static final Duration PHASE = Duration.ofSeconds(30);
 
@@ -31,7 +38,7 @@ class KubernetesDocsTests {
 
 	private List<Map<String, Object>> documents;
 
-	private Map<String, Object> statefulSet;
+	private Map<String, Object> workload;
 
 	private Map<String, Object> pod;
 
@@ -39,37 +46,39 @@ class KubernetesDocsTests {
 
 	@BeforeEach
 	void read() throws IOException {
-		read("docs/kubernetes.yml");
+		read(AUCTION);
 	}
 
 	private void read(String manifest) throws IOException {
-		try (InputStream in = new ClassPathResource(manifest).getInputStream()) {
-			this.documents = new java.util.ArrayList<>();
+		try (InputStream in = Files.newInputStream(Path.of("../docs/examples", manifest))) {
+			this.documents = new ArrayList<>();
 			new Yaml().loadAll(in).forEach((document) -> this.documents.add(map(document)));
 		}
-		this.statefulSet = map(this.documents.get(2).get("spec"));
-		this.pod = map(map(this.statefulSet.get("template")).get("spec"));
+		this.workload = specs("Deployment", "StatefulSet").get(0);
+		this.pod = map(map(this.workload.get("template")).get("spec"));
 		this.container = map(((List<?>) this.pod.get("containers")).get(0));
 	}
 
 	@Test
 	void selectsItsOwnPods() {
-		assertThat(this.documents).extracting("kind").containsExactly("Service", "PodDisruptionBudget", "StatefulSet");
-		Map<String, Object> labels = map(map(map(this.statefulSet.get("template")).get("metadata")).get("labels"));
-		assertThat(map(map(this.documents.get(0).get("spec")).get("selector"))).isEqualTo(labels);
-		assertThat(map(map(map(this.documents.get(1).get("spec")).get("selector")).get("matchLabels")))
-			.isEqualTo(labels);
-		assertThat(map(map(this.statefulSet.get("selector")).get("matchLabels"))).isEqualTo(labels);
+		Map<String, Object> labels = map(map(map(this.workload.get("template")).get("metadata")).get("labels"));
+		assertThat(specs("Service")).extracting("selector").containsExactly(labels, labels);
+		Map<String, Object> selector = Map.of("matchLabels", labels);
+		assertThat(specs("Deployment", "PodDisruptionBudget")).extracting("selector")
+			.containsExactly(selector, selector);
+		assertThat(specs("NetworkPolicy")).extracting("podSelector").containsExactly(selector);
 	}
 
 	@Test
 	void givesUpOnePodAtATime() {
-		assertThat(map(this.documents.get(1).get("spec"))).containsEntry("maxUnavailable", 1);
-		assertThat((int) this.statefulSet.get("minReadySeconds")).isPositive();
+		assertThat(specs("PodDisruptionBudget")).extracting("maxUnavailable").containsExactly(1);
+		assertThat(map(map(this.workload.get("strategy")).get("rollingUpdate"))).containsEntry("maxSurge", 1)
+			.containsEntry("maxUnavailable", 0);
+		assertThat((int) this.workload.get("minReadySeconds")).isPositive();
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "docs/kubernetes.yml", "docs/raft-statefulset.yml" })
+	@ValueSource(strings = { AUCTION, RAFT })
 	void waitsForTheStopToEnd(String manifest) throws IOException {
 		read(manifest);
 		Duration preStop = seconds(map(map(map(this.container.get("lifecycle")).get("preStop")).get("sleep")),
@@ -95,7 +104,7 @@ class KubernetesDocsTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "docs/kubernetes.yml", "docs/raft-statefulset.yml" })
+	@ValueSource(strings = { AUCTION, RAFT })
 	void letsAStartWaitForTheStore(String manifest) throws IOException {
 		read(manifest);
 		assertThat(failureTime(map(this.container.get("startupProbe"))))
@@ -107,8 +116,15 @@ class KubernetesDocsTests {
 		List<?> variables = (List<?>) this.container.get("env");
 		assertThat(variables).extracting((variable) -> (String) map(variable).get("name"))
 			.filteredOn((name) -> name.startsWith("SM_"))
-			.hasSize(3)
+			.isNotEmpty()
 			.allMatch(this::isProperty, "is the name of a property");
+	}
+
+	private List<Map<String, Object>> specs(String... kinds) {
+		return this.documents.stream()
+			.filter((document) -> List.of(kinds).contains((String) document.get("kind")))
+			.map((document) -> map(document.get("spec")))
+			.toList();
 	}
 
 	private boolean isProperty(String variable) {

@@ -12,7 +12,10 @@ import java.util.stream.StreamSupport;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonDeserializer;
+import io.kubernetes.client.openapi.models.V1Deployment;
+import io.kubernetes.client.openapi.models.V1NetworkPolicy;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
+import io.kubernetes.client.openapi.models.V1Secret;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
 import org.junit.jupiter.api.Test;
@@ -31,10 +34,12 @@ import static org.assertj.core.api.Assertions.assertThatException;
  */
 class KubernetesSchemaTests {
 
-	private static final Path DOCS = Path.of("../docs/examples/snippets/config");
+	private static final Path DOCS = Path.of("../docs/examples");
 
-	private static final Map<String, Class<?>> MODELS = Map.of("v1 Service", V1Service.class,
-			"policy/v1 PodDisruptionBudget", V1PodDisruptionBudget.class, "apps/v1 StatefulSet", V1StatefulSet.class);
+	private static final Map<String, Class<?>> MODELS = Map.of("v1 Service", V1Service.class, "v1 Secret",
+			V1Secret.class, "networking.k8s.io/v1 NetworkPolicy", V1NetworkPolicy.class,
+			"policy/v1 PodDisruptionBudget", V1PodDisruptionBudget.class, "apps/v1 Deployment", V1Deployment.class,
+			"apps/v1 StatefulSet", V1StatefulSet.class);
 
 	private static final Gson GSON = new GsonBuilder()
 		.registerTypeAdapter(OffsetDateTime.class,
@@ -42,10 +47,13 @@ class KubernetesSchemaTests {
 		.registerTypeAdapterFactory(new V1Service.CustomTypeAdapterFactory())
 		.registerTypeAdapterFactory(new V1PodDisruptionBudget.CustomTypeAdapterFactory())
 		.registerTypeAdapterFactory(new V1StatefulSet.CustomTypeAdapterFactory())
+		.registerTypeAdapterFactory(new V1Deployment.CustomTypeAdapterFactory())
+		.registerTypeAdapterFactory(new V1NetworkPolicy.CustomTypeAdapterFactory())
+		.registerTypeAdapterFactory(new V1Secret.CustomTypeAdapterFactory())
 		.create();
 
 	static Stream<Path> manifests() throws IOException {
-		try (Stream<Path> files = Files.list(DOCS)) {
+		try (Stream<Path> files = Files.walk(DOCS)) {
 			return files.filter(KubernetesSchemaTests::isManifest).sorted().toList().stream();
 		}
 	}
@@ -60,15 +68,16 @@ class KubernetesSchemaTests {
 	@Test
 	void thereAreManifests() throws IOException {
 		assertThat(manifests()).extracting((path) -> path.getFileName().toString())
-			.contains("kubernetes.yml", "raft-statefulset.yml");
+			.contains("auction.yaml", "postgres.yaml", "raft-statefulset.yml");
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "minReadySeconds, minReadySecond", "preStop:, preStopp:", "replicas: 5, replicas: five",
+	@CsvSource({ "minReadySeconds, minReadySecond", "preStop:, preStopp:", "replicas: 3, replicas: three",
 			"name: http, nam: http", "apps/v1, apps/v2", "maxUnavailable, maxUnavailble",
-			"periodSeconds, periodeSeconds", "serviceName: orders, serviceName: [orders]" })
+			"periodSeconds, periodeSeconds", "clusterIP: None, clusterIP: [None]", "policyTypes, policyType",
+			"stringData, stringDate" })
 	void mistakesAreFound(String right, String wrong) throws IOException {
-		String manifest = Files.readString(DOCS.resolve("kubernetes.yml"));
+		String manifest = Files.readString(DOCS.resolve("tutorial/kubernetes/auction.yaml"));
 		assertThat(manifest).contains(right);
 		assertThatException()
 			.isThrownBy(() -> documents(manifest.replaceFirst(right, wrong)).forEach(KubernetesSchemaTests::check));
@@ -90,7 +99,8 @@ class KubernetesSchemaTests {
 
 	private static boolean isManifest(Path file) {
 		try {
-			return Files.readString(file).startsWith("apiVersion:");
+			return file.toString().matches(".*\\.ya?ml")
+					&& Files.readString(file).lines().anyMatch((line) -> line.startsWith("apiVersion:"));
 		}
 		catch (IOException ex) {
 			throw new java.io.UncheckedIOException(ex);
