@@ -1,6 +1,8 @@
 package dev.sm.benchmarks;
 
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.benchmarks.chaos.Database;
 import dev.sm.call.ShardKey;
 import dev.sm.handler.ShardHandler;
 import dev.sm.job.ShardScheduled;
@@ -24,11 +27,13 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.util.FileSystemUtils;
 
 /**
  * Measures what instances ask of the PostgreSQL that they coordinate through: how long a
  * graceful stop takes if it is far away, and how many statements idle instances send. The
- * instances have sm's default settings, and share this JVM.
+ * instances have sm's default settings, and share this JVM. The arguments are the numbers
+ * of idle instances.
  */
 public final class DatabaseCost {
 
@@ -44,22 +49,22 @@ public final class DatabaseCost {
 
 	private DatabaseCost(String url) throws Exception {
 		URI server = URI.create(url.substring("jdbc:".length()));
-		this.proxy = new PostgreSqlProxy(server.getHost(), (server.getPort() > 0) ? server.getPort() : 5432);
-		this.url = url.replace("//" + server.getAuthority(), "//127.0.0.1:" + this.proxy.port())
-				+ (url.contains("?") ? "&" : "?") + "sslmode=disable";
+		this.proxy = new PostgreSqlProxy(server.getHost(), server.getPort());
+		this.url = url.replace("//" + server.getAuthority(), "//127.0.0.1:" + this.proxy.port()) + "&sslmode=disable";
 	}
 
 	public static void main(String[] args) throws Exception {
-		if (args.length == 0) {
-			throw new IllegalArgumentException("name a database for tests, such as"
-					+ " jdbc:postgresql://localhost/test?user=u, and numbers of idle instances");
+		Path directory = Files.createTempDirectory("sm-cost-");
+		try (Database database = new Database("postgresql", directory)) {
+			database.start();
+			DatabaseCost cost = new DatabaseCost(database.url());
+			cost.stop(true);
+			cost.stop(false);
+			for (String instances : args) {
+				cost.idle(Integer.parseInt(instances));
+			}
 		}
-		DatabaseCost cost = new DatabaseCost(args[0]);
-		cost.stop(true);
-		cost.stop(false);
-		for (int argument = 1; argument < args.length; argument++) {
-			cost.idle(Integer.parseInt(args[argument]));
-		}
+		FileSystemUtils.deleteRecursively(directory);
 		System.exit(0);
 	}
 
@@ -101,9 +106,9 @@ public final class DatabaseCost {
 		for (int number = 1; number <= count; number++) {
 			instances.add(new SpringApplicationBuilder(Instance.class, bean).web(WebApplicationType.NONE)
 				.properties("spring.main.banner-mode=off", "logging.level.root=warn", "sm.service=" + service,
-						"spring.application.name=" + service, "sm.participant.id=p" + number,
-						"sm.participant.address=http://127.0.0.1", "sm.coordination.type=jdbc",
-						"sm.jdbc.initialize-schema=always", "database=" + this.url)
+						"spring.application.name=" + service, "sm.participant.id=p" + number, "sm.calls.port=0",
+						"sm.coordination.type=jdbc", "sm.jdbc.initialize-schema=always",
+						"database=" + this.url)
 				.run(arguments));
 		}
 		return instances;

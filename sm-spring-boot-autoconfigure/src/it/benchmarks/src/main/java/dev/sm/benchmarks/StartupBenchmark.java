@@ -2,7 +2,6 @@ package dev.sm.benchmarks;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,13 +18,9 @@ import dev.sm.benchmarks.startup.StartupApplication;
 
 /**
  * Measures what the starter adds to an application's start: the same web application in
- * new JVMs, without sm on its class path, with {@code sm.enabled=false}, on embedded
- * defaults, with a shard handler, and with a pool of three nodes, in turn. The first
- * argument is the number of starts of each, 15 by default. With {@code --cds} after it,
- * each application starts from a class data archive. With {@code --handler}, it compares
- * only the application with a shard handler, which allows more starts in the same time.
- * The exit code is 1 if that application starts more than 700 ms later than the one
- * without sm.
+ * new JVMs, in turn without sm on its class path and with a shard handler. The argument
+ * is the number of starts of each, 15 by default. The exit code is 1 if sm adds more than
+ * 700 ms.
  */
 public final class StartupBenchmark {
 
@@ -33,40 +28,31 @@ public final class StartupBenchmark {
 
 	private final Map<StartupVariant, List<Start>> starts = new EnumMap<>(StartupVariant.class);
 
-	private final Map<StartupVariant, List<String>> options = new EnumMap<>(StartupVariant.class);
-
-	private final List<StartupVariant> variants;
-
-	private StartupBenchmark(List<StartupVariant> variants) {
-		this.variants = variants;
+	private StartupBenchmark() {
 	}
 
 	public static void main(String[] args) throws IOException, InterruptedException {
 		int runs = (args.length > 0) ? Integer.parseInt(args[0]) : 15;
-		List<StartupVariant> variants = List.of(args).contains("--handler")
-				? List.of(StartupVariant.PLAIN, StartupVariant.HANDLER) : List.of(StartupVariant.values());
-		System.exit(new StartupBenchmark(variants).run(runs, List.of(args).contains("--cds")) ? 0 : 1);
+		System.exit(new StartupBenchmark().run(runs) ? 0 : 1);
 	}
 
-	private boolean run(int runs, boolean archived) throws IOException, InterruptedException {
-		List<StartupVariant> order = new ArrayList<>(this.variants);
+	private boolean run(int runs) throws IOException, InterruptedException {
+		List<StartupVariant> order = new ArrayList<>(List.of(StartupVariant.values()));
 		for (StartupVariant variant : order) {
-			warmUp(variant, archived);
+			// fills the caches of the operating system
+			start(variant);
 		}
 		for (int run = 0; run < runs; run++) {
 			for (StartupVariant variant : order) {
-				Start start = start(variant, this.options.getOrDefault(variant, List.of()));
+				Start start = start(variant);
 				starts(variant).add(start);
 				System.out.printf("%s: %d ms, %d of a processor%n", variant.label(), start.millis(), start.worked());
 			}
 			// the order changes, so that nobody always profits from another's caches
-			Collections.rotate(order, 1);
-			if (run % 2 == 1) {
-				Collections.reverse(order);
-			}
+			Collections.reverse(order);
 		}
 		System.out.println("medians of " + runs + " starts each, and what is added to the first:");
-		for (StartupVariant variant : this.variants) {
+		for (StartupVariant variant : StartupVariant.values()) {
 			System.out.printf("%-18s %s; %s; processors %s%n", variant.label(), compared(variant, Start::millis),
 					paired(variant), compared(variant, Start::worked));
 		}
@@ -74,17 +60,6 @@ public final class StartupBenchmark {
 		System.out.printf("with a shard handler the starter adds %d ms (target: at most %d)%n", added,
 				TARGET.toMillis());
 		return added <= TARGET.toMillis();
-	}
-
-	private void warmUp(StartupVariant variant, boolean archived) throws IOException, InterruptedException {
-		if (!archived) {
-			start(variant, List.of());
-			return;
-		}
-		Path archive = Files.createTempFile("startup", ".jsa");
-		archive.toFile().deleteOnExit();
-		start(variant, List.of("-XX:ArchiveClassesAtExit=" + archive));
-		this.options.put(variant, List.of("-Xshare:on", "-XX:SharedArchiveFile=" + archive));
 	}
 
 	private List<Start> starts(StartupVariant variant) {
@@ -118,12 +93,11 @@ public final class StartupBenchmark {
 		return (sorted.length > 0) ? sorted[sorted.length / 2] : 0;
 	}
 
-	private static Start start(StartupVariant variant, List<String> options) throws IOException, InterruptedException {
+	private static Start start(StartupVariant variant) throws IOException, InterruptedException {
 		List<String> command = new ArrayList<>(
 				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
 						variant.classPath(System.getProperty("java.class.path")), StartupApplication.class.getName(),
 						"--server.address=127.0.0.1", "--server.port=0"));
-		command.addAll(1, options);
 		command.addAll(variant.arguments());
 		Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
 		String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

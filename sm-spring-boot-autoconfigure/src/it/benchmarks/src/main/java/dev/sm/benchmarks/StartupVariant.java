@@ -20,24 +20,14 @@ enum StartupVariant {
 	/** What {@code spring-boot-starter-webmvc} and actuator bring. */
 	PLAIN("without sm", false, List.of(), List.of()),
 
-	OFF("sm.enabled=false", true, List.of(), List.of("--sm.enabled=false")),
-
-	DEFAULTS("embedded defaults", true, StartupApplication.BEANS, List.of()),
-
 	HANDLER("a shard handler", true, StartupApplication.BEANS,
-			List.of("--spring.main.sources=" + StartupHandler.class.getName())),
-
-	NODES("three memory nodes", true, StartupApplication.BEANS,
-			List.of("--sm.cache.pools.default.nodes.n1.url=memory:n1",
-					"--sm.cache.pools.default.nodes.n2.url=memory:n2",
-					"--sm.cache.pools.default.nodes.n3.url=memory:n3"));
+			List.of("--spring.main.sources=" + StartupHandler.class.getName()));
 
 	private static final Predicate<String> APPLICATION = matching("sm-benchmarks.jar", "spring-boot.*",
 			"spring-(aop|beans|context|core|expression|web|webmvc)-[0-9].*", "tomcat-embed-.*", "jackson-.*",
 			"micrometer-.*", "jspecify-.*", "logback-.*", "slf4j-.*", "jul-to-slf4j-.*", "log4j-(api|to-slf4j)-.*",
 			"snakeyaml-.*", "commons-logging-.*", "jakarta.annotation-api-.*", "HdrHistogram-.*", "LatencyUtils-.*")
-		.and(matching("spring-boot-(starter-)?(cache|data|netty|persistence|reactor|transaction|webclient|webflux)-.*")
-			.negate());
+		.and(matching("spring-boot-(starter-)?(data|jdbc|netty|persistence|reactor|sql|transaction)-.*").negate());
 
 	private static final Predicate<String> STARTER = matching("sm-spring-boot-[a-z]+-[0-9.]+(-SNAPSHOT)?.jar",
 			"spring-tx-.*", "hash4j-.*", "httpcore5-[0-9].*");

@@ -18,8 +18,8 @@ final class JedisByHand implements Contender {
 
 	JedisByHand(List<Integer> ports) {
 		ConnectionPoolConfig config = new ConnectionPoolConfig();
-		config.setMaxTotal(Turn.MAX_THREADS);
-		config.setMaxIdle(Turn.MAX_THREADS);
+		config.setMaxTotal(SpeedBenchmark.THREADS);
+		config.setMaxIdle(SpeedBenchmark.THREADS);
 		ports.forEach((port) -> this.servers
 			.add(RedisClient.builder().hostAndPort("127.0.0.1", port).poolConfig(config).build()));
 	}

@@ -9,49 +9,32 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-import io.lettuce.core.ClientOptions;
 import io.lettuce.core.KeyValue;
-import io.lettuce.core.MaintNotificationsConfig;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.async.RedisAsyncCommands;
-import io.lettuce.core.protocol.ProtocolVersion;
 
 /**
- * Lettuce with a connection to each server, or with one to twemproxy.
+ * Lettuce with a connection to each server.
  */
 final class LettuceByHand implements Contender {
 
-	private final String name;
+	static final String NAME = "Lettuce by hand";
 
-	private final RedisClient client;
+	private final RedisClient client = RedisClient.create();
 
 	private final List<RedisAsyncCommands<String, String>> servers = new ArrayList<>();
 
-	LettuceByHand(String name, List<Integer> ports, boolean plain) {
-		this.name = name;
-		this.client = RedisClient.create();
-		if (plain) {
-			this.client.setOptions(ClientOptions.builder()
-				.protocolVersion(ProtocolVersion.RESP2)
-				.pingBeforeActivateConnection(false)
-				.maintNotificationsConfig(MaintNotificationsConfig.disabled())
-				.build());
-		}
+	LettuceByHand(List<Integer> ports) {
 		for (int port : ports) {
-			RedisURI uri = RedisURI.create("127.0.0.1", port);
-			if (plain) {
-				uri.setLibraryName("");
-				uri.setLibraryVersion("");
-			}
-			this.servers.add(this.client.connect(uri).async());
+			this.servers.add(this.client.connect(RedisURI.create("127.0.0.1", port)).async());
 		}
 	}
 
 	@Override
 	public String name() {
-		return this.name;
+		return NAME;
 	}
 
 	@Override
@@ -61,12 +44,12 @@ final class LettuceByHand implements Contender {
 
 	@Override
 	public RedisFuture<String> getLater(String key) {
-		return this.servers.get((this.servers.size() > 1) ? Split.of(key, this.servers.size()) : 0).get(key);
+		return this.servers.get(Split.of(key, this.servers.size())).get(key);
 	}
 
 	@Override
 	public Object getMany(List<String> keys) {
-		List<List<String>> parts = (this.servers.size() > 1) ? Split.all(keys, this.servers.size()) : List.of(keys);
+		List<List<String>> parts = Split.all(keys, this.servers.size());
 		List<RedisFuture<List<KeyValue<String, String>>>> sent = new ArrayList<>(parts.size());
 		for (int i = 0; i < parts.size(); i++) {
 			if (!parts.get(i).isEmpty()) {

@@ -6,15 +6,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.StringJoiner;
-import java.util.function.DoublePredicate;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /**
- * The turns of all contenders at one task. The first contender is sm. A ratio is the
- * median of the ratios of each turn, so that a slow minute affects both sides.
+ * The turns of all contenders at one task. A ratio is the median of the ratios of each
+ * turn, so that a slow minute affects both sides.
  */
 final class SpeedTable {
 
@@ -51,19 +49,6 @@ final class SpeedTable {
 		this.turns.forEach((name, all) -> System.out.printf(Locale.ROOT,
 				"| %s | %,.0f | %.1f | %.1f | %,.0f | %.2f |%n", name, median(all, Turn::rate), median(all, Turn::p50),
 				median(all, Turn::p99), median(all, Turn::bytes), ratio(name, peer)));
-	}
-
-	/** Prints a goal, which sm must meet against each of the peers. */
-	void printGoal(String goal, DoublePredicate met, String... peers) {
-		StringJoiner ratios = new StringJoiner(", ");
-		boolean allMet = true;
-		for (String peer : peers) {
-			double ratio = ratio(this.contenders.get(0).name(), peer);
-			ratios.add(String.format(Locale.ROOT, "%.2f of %s", ratio, peer));
-			allMet &= met.test(ratio);
-		}
-		System.out.printf("| %s | %s %s | %s | %s |%n", this.title, this.figure.label, goal, ratios,
-				allMet ? "met" : "MISSED");
 	}
 
 	private double ratio(String name, String peer) {

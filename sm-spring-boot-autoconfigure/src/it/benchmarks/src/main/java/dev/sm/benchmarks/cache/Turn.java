@@ -30,8 +30,6 @@ record Turn(double rate, double p50, double p99, double bytes) {
 
 	static final int MANY = 100;
 
-	static final int MAX_THREADS = 64;
-
 	private static final int SAMPLED = 16;
 
 	private static final int MOST = 1 << 19;

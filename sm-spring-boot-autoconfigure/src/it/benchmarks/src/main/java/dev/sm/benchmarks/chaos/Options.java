@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param shards how many shards there are
  * @param ttl the time to live of sessions
  * @param minutes how long faults are injected
- * @param failover how often a process is killed instead; 0 for faults of all kinds
- * @param victim who is killed then: any, or with raft leader or follower
  * @param think how long each client waits between two requests
  * @param seed chooses the faults
  * @param bound what a recovery may take at most
@@ -35,18 +33,15 @@ import org.jspecify.annotations.Nullable;
  * @param log where each injection is written to as a line of JSON; empty for nowhere
  * @param jar the sample application
  * @param jvm how the sample's JVMs compile: quick (soon, and little) or full
- * @param stopDelay how long participants go on after they are not ready any more
- * @param recoveryGrace how long a lost participant is waited for
  * @param keep whether the logs are left behind
  */
 record Options(int participants, String coordination, int servers, int redis, int shards, Duration ttl, int minutes,
-		int failover, String victim, Duration think, long seed, Duration bound, Duration settle, String ownership,
-		String network, String clocks, Set<String> faults, String log, Path jar, String jvm, Duration stopDelay,
-		Duration recoveryGrace, boolean keep) {
+		Duration think, long seed, Duration bound, Duration settle, String ownership, String network, String clocks,
+		Set<String> faults, String log, Path jar, String jvm, boolean keep) {
 
 	private static final Set<String> NAMES = Set.of("participants", "coordination", "servers", "redis", "shards", "ttl",
-			"minutes", "failover", "victim", "think", "seed", "bound", "settle", "ownership", "network", "clocks",
-			"faults", "log", "jar", "jvm", "stop-delay", "recovery-grace", "keep");
+			"minutes", "think", "seed", "bound", "settle", "ownership", "network", "clocks", "faults", "log", "jar",
+			"jvm", "keep");
 
 	Options {
 		check(participants >= 2 && participants <= 9,
@@ -60,7 +55,6 @@ record Options(int participants, String coordination, int servers, int redis, in
 			check(!network.equals("namespaces"), "--network=namespaces is for etcd and Raft");
 			network = "proxies";
 		}
-		check("victim", victim, "any", "leader", "follower");
 		check("ownership", ownership, "exclusive", "affinity");
 		check("network", network, "auto", "namespaces", "proxies");
 		check("clocks", clocks, "auto", "true", "false");
@@ -81,17 +75,14 @@ record Options(int participants, String coordination, int servers, int redis, in
 		int ttl = number(values, "ttl", 2);
 		return new Options(number(values, "participants", 3), values.getOrDefault("coordination", "etcd"),
 				number(values, "servers", 1), number(values, "redis", 2), number(values, "shards", 64),
-				Duration.ofSeconds(ttl), number(values, "minutes", 5), number(values, "failover", 0),
-				values.getOrDefault("victim", "any"), Duration.ofMillis(number(values, "think", 10)),
+				Duration.ofSeconds(ttl), number(values, "minutes", 5), Duration.ofMillis(number(values, "think", 10)),
 				Long.parseLong(values.getOrDefault("seed", "" + System.nanoTime())),
 				Duration.ofSeconds(number(values, "bound", 2 * ttl + 6)),
 				Duration.ofSeconds(number(values, "settle", 180)), values.getOrDefault("ownership", "exclusive"),
 				values.getOrDefault("network", "auto"), values.getOrDefault("clocks", "auto"),
 				faults(values.get("faults")), values.getOrDefault("log", ""),
 				Path.of(values.getOrDefault("jar", "sample-app/target/sample-app.jar")),
-				values.getOrDefault("jvm", "quick"), Duration.ofSeconds(number(values, "stop-delay", 0)),
-				Duration.ofSeconds(number(values, "recovery-grace", 0)),
-				Boolean.parseBoolean(values.getOrDefault("keep", "false")));
+				values.getOrDefault("jvm", "quick"), Boolean.parseBoolean(values.getOrDefault("keep", "false")));
 	}
 
 	boolean raft() {

@@ -29,7 +29,7 @@ final class Participant implements AutoCloseable {
 
 	private final ServerProcess process;
 
-	private Path jar;
+	private final Path jar;
 
 	private int starts;
 
@@ -50,8 +50,7 @@ final class Participant implements AutoCloseable {
 				"--sample.import=none", "--sm.calls.timeout=8s", "--sm.calls.port=0", "--sm.participant.id=" + id,
 				"--sm.coordination.prefix=/chaos", "--sm.coordination.session-ttl=" + options.ttl().toSeconds() + "s",
 				"--sm.shards.count=" + options.shards(), "--sm.shards.ownership=" + options.ownership(),
-				"--sm.participant.stop-delay=" + options.stopDelay().toSeconds() + "s",
-				"--sm.balance.recovery-grace=" + options.recoveryGrace().toSeconds() + "s",
+				"--sm.participant.stop-delay=0s", "--sm.balance.recovery-grace=0s",
 				// a move for load would look like one that a fault has caused
 				"--sm.balance.tolerance=1", "--management.endpoint.shards.access=unrestricted",
 				"--management.endpoint.migration.access=unrestricted", "--spring.jmx.enabled=false"));
@@ -59,11 +58,6 @@ final class Participant implements AutoCloseable {
 		for (int node = 0; node < bed.redis().size(); node++) {
 			this.arguments.add("--sm.cache.pools.default.nodes.n" + node + ".url=redis://" + bed.redis().get(node));
 		}
-	}
-
-	/** Chooses the application that is run from the next start on. */
-	void run(Path jar) {
-		this.jar = jar;
 	}
 
 	void start() {

@@ -114,9 +114,9 @@ final class Testbed implements AutoCloseable {
 		}
 	}
 
-	/** Waits until all participants run and hold their even share. */
 	/**
-	 * What a JVM takes to start on a busy machine is no fault of who shares out shards.
+	 * Waits until all participants run and hold their even share. The limit begins when
+	 * they answer, because a JVM may start slowly on a busy machine.
 	 */
 	void awaitSettled(Duration atMost) {
 		Waits.isTrue(STARTS,

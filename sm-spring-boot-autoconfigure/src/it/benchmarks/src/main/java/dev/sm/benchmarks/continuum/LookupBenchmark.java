@@ -22,7 +22,7 @@ public class LookupBenchmark {
 	private static final int KEYS = 1_000_000;
 
 	/** Who places. */
-	@Param({ "sm-weighted", "hash4j-jump-back-anchor" })
+	@Param({ "sm-weighted", "table-read", "hash4j-jump-back-anchor" })
 	public String placement = "";
 
 	/** How many nodes there are. */

@@ -69,7 +69,6 @@ final class Member {
 	static Map<String, Object> settings(String name, Map<String, String> nodes, int weighted, int rate) {
 		String pool = "sm.cache.pools[" + name + "].";
 		Map<String, Object> properties = new HashMap<>();
-		properties.put(pool + "load.deadline", "3s");
 		if (rate > 0) {
 			properties.put(pool + "migration.rate", rate);
 		}
@@ -165,8 +164,6 @@ final class Member {
 				case "abort" -> told(this.pools.migrations().abort("p"));
 				case "status" -> told(this.pools.migrations().status("p"));
 				case "work" -> work();
-				case "mirror" -> mirror(Integer.parseInt(words[1]));
-				case "load" -> load(words[1], Long.parseLong(words[2]), Long.parseLong(words[3]));
 				default -> answer("what is " + words[0] + "?");
 			}
 		}
@@ -180,38 +177,6 @@ final class Member {
 
 	private void told(MigrationStatus status) {
 		answer(status.step() + " " + status.remaining() + " " + status.moved() + " " + status.to());
-	}
-
-	/** Loads a key on a thread of its own, and tells each run of the loader. */
-	private void load(String key, long ttl, long takes) {
-		new Thread(() -> {
-			try {
-				String value = this.pool.getOrLoad(key, String.class, Duration.ofMillis(ttl), () -> {
-					answer("loading " + key);
-					Thread.sleep(takes);
-					return this.id;
-				});
-				answer("loaded " + key + " " + value);
-			}
-			catch (DataAccessException ex) {
-				answer("failed " + key + " " + ex.getMessage());
-			}
-		}).start();
-	}
-
-	/** Repeats each change in a plain Redis server. */
-	private void mirror(int port) {
-		for (int i = 0; i < THREADS; i++) {
-			MirroredLoad load = new MirroredLoad(this.pool, port, this.id + "-" + i);
-			Thread worker = new Thread(() -> {
-				while (true) {
-					load.change();
-				}
-			});
-			worker.setDaemon(true);
-			worker.start();
-		}
-		answer("works");
 	}
 
 	private void work() {

@@ -68,10 +68,6 @@ final class MemberProcess implements AutoCloseable {
 		}
 	}
 
-	String id() {
-		return this.id;
-	}
-
 	long controlled() {
 		return this.controlled;
 	}

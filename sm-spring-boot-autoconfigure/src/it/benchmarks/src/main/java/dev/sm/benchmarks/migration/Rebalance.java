@@ -53,8 +53,7 @@ final class Rebalance {
 
 	/**
 	 * Runs it.
-	 * @param args how many keys (100,000 if none), and {@code pool} to leave out the
-	 * cluster
+	 * @param args how many keys (100,000 if none)
 	 */
 	public static void main(String[] args) {
 		Member.quiet();
@@ -62,7 +61,7 @@ final class Rebalance {
 		Rebalance program = new Rebalance((args.length > 0) ? Integer.parseInt(args[0]) : 100_000);
 		int code = 1;
 		try {
-			program.run(args.length < 2);
+			program.run();
 			code = 0;
 		}
 		catch (RuntimeException ex) {
@@ -74,16 +73,16 @@ final class Rebalance {
 		System.exit(code);
 	}
 
-	private void run(boolean beside) {
+	private void run() {
 		System.out.println(this.keys + " keys of " + VALUE.length() + " bytes, " + READERS + " readers");
 		System.out.println(Figures.HEADER);
-		List<Figures> cluster = beside ? cluster() : List.of();
-		double rate = cluster.stream().mapToDouble(Figures::rate).average().orElse(10_000);
+		List<Figures> cluster = cluster();
+		double rate = cluster.stream().mapToDouble(Figures::rate).average().orElseThrow();
 		String etcd = this.servers.etcd();
 		pool(etcd, "warm", this.keys, 0);
 		List<Figures> fast = pool(etcd, "sm", this.keys, 0);
 		List<Figures> slow = pool(etcd, "sm at the cluster's rate", this.keys, (int) rate);
-		double p99 = cluster.stream().mapToDouble(Figures::p99).average().orElse(Double.NaN);
+		double p99 = cluster.stream().mapToDouble(Figures::p99).average().orElseThrow();
 		System.out.printf(
 				"unthrottled %.2f x the cluster's rate (mark 3); throttled p99 %.2f x the cluster's (mark 1); "
 						+ "misses and errors of sm %d (mark 0)%n",

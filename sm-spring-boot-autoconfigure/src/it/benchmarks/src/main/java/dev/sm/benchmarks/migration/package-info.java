@@ -1,5 +1,5 @@
 /**
- * Migrations of pools, and loads of their keys, with real processes and servers.
+ * Migrations of pools, with real processes and servers.
  */
 @NullMarked
 package dev.sm.benchmarks.migration;

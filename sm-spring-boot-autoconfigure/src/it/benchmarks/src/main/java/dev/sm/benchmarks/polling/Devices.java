@@ -22,18 +22,6 @@ class Devices {
 		return this.jdbc.sql("select id from device").query(String.class).list();
 	}
 
-	/** Returns one of several equal parts. */
-	List<String> ids(int parts, int part) {
-		return this.jdbc.sql("select id from device where mod(ora_hash(id), ?) = ?")
-			.params(parts, part)
-			.query(String.class)
-			.list();
-	}
-
-	boolean exists(String id) {
-		return this.jdbc.sql("select count(*) from device where id = ?").param(id).query(Integer.class).single() == 1;
-	}
-
 	void poll(String id) {
 		this.jdbc.sql("insert into poll values (?, ?, ?)")
 			.params(id, this.instance, System.currentTimeMillis())

@@ -16,6 +16,7 @@ import com.github.kagkarlsson.scheduler.task.TaskInstance;
 import com.github.kagkarlsson.scheduler.task.helper.CustomTask;
 import com.github.kagkarlsson.scheduler.task.helper.Tasks;
 import com.github.kagkarlsson.scheduler.task.schedule.FixedDelay;
+import dev.sm.benchmarks.chaos.Database;
 import dev.sm.benchmarks.chaos.Waits;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
@@ -26,11 +27,12 @@ import dev.sm.transaction.FencedTransactions;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.util.FileSystemUtils;
 
 /**
  * Measures how many runs a second two instances sustain, with sm and with db-scheduler.
  * Each of 10,000 rows is always due, each run inserts one row, and each instance has ten
- * threads for runs. The argument is the JDBC URL of a PostgreSQL, with user and password.
+ * threads for runs. The database does not wait for its disk.
  */
 public final class Throughput {
 
@@ -59,9 +61,16 @@ public final class Throughput {
 	}
 
 	public static void main(String[] args) throws Exception {
-		String url = args[0] + (args[0].contains("?") ? "&" : "?") + "currentSchema=sm_throughput";
+		Path directory = Files.createTempDirectory("sm-jobs-");
+		try (Database database = new Database("postgresql", directory)) {
+			database.start();
+			run(database.url() + "&currentSchema=sm_throughput", directory.resolve("instances.log"));
+		}
+		FileSystemUtils.deleteRecursively(directory);
+	}
+
+	private static void run(String url, Path log) throws IOException {
 		JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(url));
-		Path log = Files.createTempFile("throughput", ".log");
 		for (Class<?> scheduler : List.of(Sm.class, SmFenced.class, DbScheduler.class)) {
 			jdbc.sql(TABLES).update();
 			List<Process> instances = new ArrayList<>();
@@ -95,7 +104,7 @@ public final class Throughput {
 		return new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1g", "-cp",
 				System.getProperty("java.class.path"), PollingInstance.class.getName(), scheduler.getName(),
 				"--instance=" + instance, "--spring.datasource.url=" + url, "--spring.application.name=poller",
-				"--spring.cloud.consul.enabled=false", "--sm.enabled=" + (scheduler != DbScheduler.class),
+				"--sm.calls.port=0", "--sm.enabled=" + (scheduler != DbScheduler.class),
 				"--sm.jdbc.initialize-schema=always")
 			.redirectErrorStream(true)
 			.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))

@@ -1,5 +1,5 @@
 /**
- * One job for each row, with sm and with other schedulers.
+ * One job for each row, with sm and with db-scheduler.
  */
 @NullMarked
 package dev.sm.benchmarks.polling;

@@ -76,11 +76,6 @@ final class Way {
 		return this.rounds.stream().mapToDouble((round) -> round[figure]).sorted().toArray()[this.rounds.size() / 2];
 	}
 
-	void print() {
-		System.out.printf("%-8s %6.0f requests/s, p50 %.2f ms, p99 %.2f ms%n", this.name, median(0), median(1),
-				median(2));
-	}
-
 	/** Sends a request, and waits for its answer. */
 	@FunctionalInterface
 	interface Client {

@@ -18,9 +18,8 @@ import dev.sm.benchmarks.chaos.Ports;
 final class WebProcess implements AutoCloseable {
 
 	/** Libraries of other benchmarks, which would configure themselves. */
-	private static final Pattern UNUSED = Pattern
-		.compile("test-classes|(spring-cloud|spring-data|jetty|ratis|jetcd|grpc"
-				+ "|hibernate|spring-boot-(actuator|micrometer|health|data|cache|validation)).*");
+	private static final Pattern UNUSED = Pattern.compile(
+			"test-classes|(spring-data|jetcd|grpc" + "|hibernate|spring-boot-(actuator|micrometer|health|data)).*");
 
 	private final Process process;
 

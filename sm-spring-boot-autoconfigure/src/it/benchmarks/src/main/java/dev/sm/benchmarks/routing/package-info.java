@@ -1,5 +1,5 @@
 /**
- * Calls and load balancing, with real processes.
+ * Calls, with real processes.
  */
 @NullMarked
 package dev.sm.benchmarks.routing;

@@ -32,8 +32,8 @@ final class Instance implements AutoCloseable {
 		this.command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
 				"-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
 		this.command.addAll(launch);
-		this.command.addAll(List.of("--server.address=127.0.0.1", "--server.port=" + this.port,
-				"--spring.cloud.consul.enabled=false", "--sm.calls.port=0", "--sm.participant.id=" + id));
+		this.command.addAll(List.of("--server.address=127.0.0.1", "--server.port=" + this.port, "--sm.calls.port=0",
+				"--sm.participant.id=" + id));
 	}
 
 	void start(int shards) {

@@ -19,7 +19,6 @@ import com.github.kagkarlsson.scheduler.task.helper.Tasks;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
-import dev.sm.message.RetryLaterException;
 
 import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -46,9 +45,6 @@ class MessageApplication {
 
 	/** The listener of this key does not return until {@link #hang} is completed. */
 	static final String HANGING = "hanging";
-
-	/** The listener of a key that begins so asks for its message in an hour. */
-	static final String WAITING = "waiting-";
 
 	final CompletableFuture<Boolean> hang = new CompletableFuture<>();
 
@@ -80,9 +76,6 @@ class MessageApplication {
 		if (key.equals(HANGING)) {
 			this.hang.join();
 			return;
-		}
-		if (key.startsWith(WAITING)) {
-			throw new RetryLaterException(Duration.ofHours(1));
 		}
 		this.delays.add(System.nanoTime() - due);
 	}

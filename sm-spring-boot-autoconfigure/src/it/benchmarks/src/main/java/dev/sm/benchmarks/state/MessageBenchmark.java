@@ -8,10 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
-import java.util.stream.IntStream;
 
 import dev.sm.benchmarks.chaos.Database;
 import dev.sm.benchmarks.chaos.Waits;
@@ -21,14 +18,13 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
-import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.Assert;
 import org.springframework.util.FileSystemUtils;
 
 /**
  * Measures the time from a commit to the listener, beside db-scheduler on one PostgreSQL.
- * Then it measures what these cost: keys that wait for a retry, many named timers of one
- * key, a million later timers, and the backlog of a key that hangs.
+ * Then it measures what these cost: a million later timers, and the backlog of a key that
+ * hangs.
  */
 public final class MessageBenchmark {
 
@@ -41,20 +37,11 @@ public final class MessageBenchmark {
 		this.jdbc = new JdbcTemplate(new SingleConnectionDataSource(url, true));
 	}
 
-	/**
-	 * Runs the benchmark.
-	 * @param args none, or {@code postgresql}, {@code mariadb} or {@code mysql} to
-	 * measure only the named timers
-	 */
 	public static void main(String[] args) throws IOException {
 		Path directory = Files.createTempDirectory("sm-messages-");
-		try (Database database = new Database((args.length > 0) ? args[0] : "postgresql", directory)) {
+		try (Database database = new Database("postgresql", directory)) {
 			database.start();
-			MessageBenchmark benchmark = new MessageBenchmark(database.url());
-			benchmark.namedTimers();
-			if (args.length == 0) {
-				benchmark.run();
-			}
+			new MessageBenchmark(database.url()).run();
 		}
 		FileSystemUtils.deleteRecursively(directory.toFile());
 	}
@@ -64,10 +51,9 @@ public final class MessageBenchmark {
 		try (Running owner = start(true); Running sender = start(false)) {
 			owner.application().scheduler.get().start();
 			for (Way way : Way.values()) {
-				latency(way.name(), way, sender.application(), owner.application());
+				latency(way, sender.application(), owner.application());
 			}
 			owner.application().scheduler.get().stop();
-			waitingKeys(sender.application(), owner.application());
 			owner.application().inbox.schedule("later", 0L, Instant.now().plus(Duration.ofDays(1)));
 		}
 		idle("one later timer");
@@ -77,63 +63,13 @@ public final class MessageBenchmark {
 	}
 
 	/** The time includes the insert and the commit. The first half warms up. */
-	private void latency(String what, Way way, MessageApplication sender, MessageApplication owner) {
+	private void latency(Way way, MessageApplication sender, MessageApplication owner) {
 		int messages = (way == Way.SM) ? 1000 : 200;
 		for (int n = 0; n < 2 * messages; n++) {
 			way.send(sender, "key-" + n, System.nanoTime());
 			Waits.sleep(3);
 		}
-		print(what + ", from commit to listener", take(owner.delays, 2 * messages).subList(messages, 2 * messages));
-	}
-
-	private void waitingKeys(MessageApplication sender, MessageApplication owner) {
-		latency("no key waits", Way.SM, sender, owner);
-		for (int n = 0; n < 4000; n++) {
-			sender.inbox.send(MessageApplication.WAITING + n % 1000, 0L);
-		}
-		Waits.until("1,000 keys wait", Duration.ofSeconds(30), () -> this.jdbc
-			.queryForObject("select count(*) = 1000 from sm_message where postponed", Boolean.class));
-		latency("1,000 keys wait", Way.SM, sender, owner);
-		this.jdbc.execute("truncate sm_message");
-	}
-
-	/**
-	 * The two keys take turns, and the first half warms up. To fire is the time from
-	 * setting a timer that is due to its listener.
-	 */
-	private void namedTimers() {
-		List<Integer> sizes = List.of(10, 100_000);
-		Instant later = Instant.now().plus(Duration.ofDays(1));
-		Map<String, List<Long>> times = new TreeMap<>();
-		try (Running owner = start(true); Running sender = start(false)) {
-			Inbox<Long> inbox = sender.application().inbox;
-			for (int size : sizes) {
-				sender.context()
-					.getBean(TransactionTemplate.class)
-					.executeWithoutResult((status) -> IntStream.range(0, size)
-						.forEach((n) -> inbox.schedule(size + " timers", "later-" + n, 0L, later)));
-			}
-			for (int n = 0; n < 1200; n++) {
-				String key = sizes.get(n % 2) + " timers";
-				String name = "timer-" + n;
-				Map<String, Long> round = new TreeMap<>();
-				round.put("schedule", time(() -> inbox.schedule(key, name, 0L, later)));
-				round.put("cancel", time(() -> Assert.state(inbox.cancel(key, name), "a timer is missing")));
-				inbox.schedule(key, name, System.nanoTime(), Instant.now());
-				round.put("fire", take(owner.application().delays, 1).get(0));
-				round.forEach((what, time) -> times
-					.computeIfAbsent(what + " one of a key's " + key, (none) -> new ArrayList<>())
-					.add(time));
-			}
-		}
-		times.forEach((what, all) -> print(what, all.subList(all.size() / 2, all.size())));
-		this.jdbc.execute("truncate sm_message");
-	}
-
-	private static long time(Runnable work) {
-		long begun = System.nanoTime();
-		work.run();
-		return System.nanoTime() - begun;
+		print(way + ", from commit to listener", take(owner.delays, 2 * messages).subList(messages, 2 * messages));
 	}
 
 	private void idle(String what) {
@@ -193,8 +129,7 @@ public final class MessageBenchmark {
 				"--spring.main.web-application-type=none", "--spring.application.name=messages",
 				"--spring.datasource.url=" + this.url, "--sm.jdbc.initialize-schema=always",
 				"--sm.calls.port=0", "--sm.participant.id=" + (owns ? "owner" : "sender"),
-				"--sm.participant.enabled=" + owns, "--spring.cloud.consul.enabled=false",
-				"--spring.main.banner-mode=off", "--logging.level.root=warn"));
+				"--sm.participant.enabled=" + owns, "--spring.main.banner-mode=off", "--logging.level.root=warn"));
 		if (owns) {
 			running.application().inbox.send("first", 0L);
 			take(running.application().delays, 1);

@@ -65,8 +65,7 @@ public class StateBenchmark {
 				try (ConfigurableApplicationContext context = new SpringApplication(sources).run(
 						"--spring.main.web-application-type=none", "--spring.application.name=accounts",
 						"--spring.datasource.url=" + database.url(), "--sm.jdbc.initialize-schema=always",
-						"--sm.calls.port=0", "--spring.cloud.consul.enabled=false", "--spring.main.banner-mode=off",
-						"--logging.level.root=warn")) {
+						"--sm.calls.port=0", "--spring.main.banner-mode=off", "--logging.level.root=warn")) {
 					run(context.getBean(Accounts.class), Stream.of(args).map(Integer::valueOf).toList());
 				}
 			}
