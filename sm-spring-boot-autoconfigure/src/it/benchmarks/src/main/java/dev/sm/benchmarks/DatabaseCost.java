@@ -107,8 +107,7 @@ public final class DatabaseCost {
 			instances.add(new SpringApplicationBuilder(Instance.class, bean).web(WebApplicationType.NONE)
 				.properties("spring.main.banner-mode=off", "logging.level.root=warn", "sm.service=" + service,
 						"spring.application.name=" + service, "sm.participant.id=p" + number, "sm.calls.port=0",
-						"sm.coordination.type=jdbc", "sm.jdbc.initialize-schema=always",
-						"database=" + this.url)
+						"sm.coordination.type=jdbc", "sm.jdbc.initialize-schema=always", "database=" + this.url)
 				.run(arguments));
 		}
 		return instances;

@@ -17,7 +17,8 @@ import dev.sm.benchmarks.migration.Linearizability.Verdict;
  * under real processes that read and write hot keys, and that are paused for longer than
  * their sessions live and killed, whoever copies among them; migrations are also taken
  * back in the middle. What every client asked and was answered is checked for
- * linearizability, key by key. The exit code is 1 if something cannot be explained.
+ * linearizability, key by key. The exit code is 1 if something cannot be explained, or if
+ * no migration has begun.
  */
 final class Histories {
 
@@ -244,7 +245,7 @@ final class Histories {
 				histories.size(), answered, unanswered, undecided, wrong);
 		System.out.printf("%d of %d keys that nobody used are there (all, unless a passive migration ended)%n", cold,
 				COLD_KEYS);
-		return wrong == 0 && (cold >= COLD_KEYS || !this.losses.isEmpty());
+		return this.migrations > 0 && wrong == 0 && (cold >= COLD_KEYS || !this.losses.isEmpty());
 	}
 
 }

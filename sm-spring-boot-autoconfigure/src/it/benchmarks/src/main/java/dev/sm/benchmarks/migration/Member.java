@@ -69,6 +69,7 @@ final class Member {
 	static Map<String, Object> settings(String name, Map<String, String> nodes, int weighted, int rate) {
 		String pool = "sm.cache.pools[" + name + "].";
 		Map<String, Object> properties = new HashMap<>();
+		properties.put(pool + "owns-all-keys", true);
 		if (rate > 0) {
 			properties.put(pool + "migration.rate", rate);
 		}

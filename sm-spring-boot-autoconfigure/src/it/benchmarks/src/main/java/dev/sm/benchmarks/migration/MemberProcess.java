@@ -55,7 +55,7 @@ final class MemberProcess implements AutoCloseable {
 				if (line.startsWith("> ")) {
 					this.answers.add(line.substring(2));
 				}
-				else if (line.contains("PoolController")) {
+				else if (line.contains("MigrationExecutor")) {
 					this.controlled = System.nanoTime();
 				}
 				else if (line.contains(" ERROR ") || line.startsWith("Exception")) {

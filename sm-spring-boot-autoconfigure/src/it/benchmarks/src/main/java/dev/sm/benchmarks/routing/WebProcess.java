@@ -43,12 +43,12 @@ final class WebProcess implements AutoCloseable {
 		String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
 			.filter((entry) -> !UNUSED.matcher(String.valueOf(Path.of(entry).getFileName())).matches())
 			.collect(Collectors.joining(File.pathSeparator));
-		List<String> command = new ArrayList<>(List.of(
-				Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", classPath,
-				application.getName(), "--server.address=127.0.0.1", "--server.port=" + port,
-				"--spring.main.banner-mode=off", "--logging.level.root=error", "--spring.application.name=calls",
-				"--spring.datasource.url=" + database, "--sm.coordination.type=jdbc",
-				"--sm.jdbc.initialize-schema=always", "--sm.calls.port=0"));
+		List<String> command = new ArrayList<>(
+				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", classPath,
+						application.getName(), "--server.address=127.0.0.1", "--server.port=" + port,
+						"--spring.main.banner-mode=off", "--logging.level.root=error",
+						"--spring.application.name=calls", "--spring.datasource.url=" + database,
+						"--sm.coordination.type=jdbc", "--sm.jdbc.initialize-schema=always", "--sm.calls.port=0"));
 		command.addAll(1, options);
 		command.addAll(List.of(arguments));
 		Process process = new ProcessBuilder(command).inheritIO().start();

@@ -127,9 +127,9 @@ public final class MessageBenchmark {
 	private Running start(boolean owns) {
 		Running running = new Running(SpringApplication.run(MessageApplication.class,
 				"--spring.main.web-application-type=none", "--spring.application.name=messages",
-				"--spring.datasource.url=" + this.url, "--sm.jdbc.initialize-schema=always",
-				"--sm.calls.port=0", "--sm.participant.id=" + (owns ? "owner" : "sender"),
-				"--sm.participant.enabled=" + owns, "--spring.main.banner-mode=off", "--logging.level.root=warn"));
+				"--spring.datasource.url=" + this.url, "--sm.jdbc.initialize-schema=always", "--sm.calls.port=0",
+				"--sm.participant.id=" + (owns ? "owner" : "sender"), "--sm.participant.enabled=" + owns,
+				"--spring.main.banner-mode=off", "--logging.level.root=warn"));
 		if (owns) {
 			running.application().inbox.send("first", 0L);
 			take(running.application().delays, 1);
