@@ -31,6 +31,7 @@
   </scm>
 
   <modules>
+    <module>sm-bom</module>
     <module>sm-spring-boot-autoconfigure</module>
     <module>sm-spring-boot-starter</module>
     <module>sm-spring-boot-starter/test</module>
@@ -57,6 +58,8 @@
     <!-- this one artifact was never published as 4.1.1 -->
     <spring-boot-autoconfigure-processor.version>4.1.0</spring-boot-autoconfigure-processor.version>
     <spring-cloud.version>2025.1.2</spring-cloud.version>
+    <!-- the version that this release of Spring Cloud gives the starters in sm-bom; .ci/check-release compares the two -->
+    <spring-cloud-starters.version>5.0.2</spring-cloud-starters.version>
     <hash4j.version>0.31.0</hash4j.version>
     <jetcd.version>0.8.7</jetcd.version>
     <guava.version>33.6.0-jre</guava.version>
@@ -73,6 +76,8 @@
     <spring-boot.run.skip>true</spring-boot.run.skip>
     <!-- set to false by the one module that has all libraries -->
     <license.skipAddThirdParty>true</license.skipAddThirdParty>
+    <!-- set to true by the modules that are not published, which also skips their Javadoc and signatures -->
+    <maven.deploy.skip>false</maven.deploy.skip>
   </properties>
 
   <dependencyManagement>
@@ -215,9 +220,15 @@
         <module>sm-spring-boot-autoconfigure/src/it/benchmarks</module>
       </modules>
     </profile>
-    <!-- everything that a repository of releases asks for, but signatures -->
+    <!-- 'deploy' writes all that Maven Central asks for to target/staging, and uploads nothing (CONTRIBUTING.md) -->
     <profile>
       <id>release</id>
+      <properties>
+        <altDeploymentRepository>staging::file:${maven.multiModuleProjectDirectory}/target/staging</altDeploymentRepository>
+        <maven.source.skip>${maven.deploy.skip}</maven.source.skip>
+        <maven.javadoc.skip>${maven.deploy.skip}</maven.javadoc.skip>
+        <gpg.skip>${maven.deploy.skip}</gpg.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -256,6 +267,28 @@
                 </goals>
               </execution>
             </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <executions>
+              <execution>
+                <id>signatures</id>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- this parent is not published, because no flattened POM names it -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <inherited>false</inherited>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
           </plugin>
         </plugins>
       </build>
@@ -359,6 +392,8 @@
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
             <show>public</show>
+            <!-- a jar with a module name would make Javadoc use the module path, where some libraries share packages -->
+            <legacyMode>true</legacyMode>
             <excludePackageNames>dev.sm.internal:dev.sm.internal.*</excludePackageNames>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
@@ -372,6 +407,26 @@
           <configuration>
             <outputFormat>json</outputFormat>
           </configuration>
+        </plugin>
+        <!-- Published modules install and deploy a POM without this parent. Otherwise each application would have to
+             resolve the BOMs that the parent imports. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>flatten-maven-plugin</artifactId>
+          <version>1.7.3</version>
+          <configuration>
+            <flattenMode>ossrh</flattenMode>
+            <outputDirectory>${project.build.directory}</outputDirectory>
+          </configuration>
+          <executions>
+            <execution>
+              <id>flatten</id>
+              <phase>prepare-package</phase>
+              <goals>
+                <goal>flatten</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
