@@ -103,7 +103,8 @@ def pom(name, content):
 class App:
     """A reader's project. Its lists are separated by spaces.
 
-    dependencies: what the pages must name: Boot's starters without their prefix, coordinates, or <xml> for the first page's block
+    dependencies: what the pages must name: Boot's starters without their prefix, coordinates, <xml> for the first page's block,
+        or <bom> for the README's import of sm-bom
     own: dependencies that the reader had before sm
     replace: a text in the Java files, and its replacement
     idle: whether it has no work that would keep a JVM alive
@@ -115,13 +116,19 @@ class App:
         self.pages, self.boot, self.replace, self.idle = pages.split(), boot, replace, idle
         self.text = "".join(PAGES[name] for name in self.pages)
         self.blocks = []
+        self.sections = ""  # more of the POM
         self.files = [source(name) for name in ["Application", *files.split()]]
         self.dependencies = [self.dependency(name, name in own.split()) for name in f"{dependencies} {own}".split()]
         assert any(replace[0] in file.read_text() for file in self.files), f"{files} lack {replace[0]}"
 
     def dependency(self, name, own):
+        if name == "<bom>":
+            assert "`sm-bom`" in self.text, f"{self.pages} must name sm-bom"
+            self.blocks.append(block("README", "<dependencyManagement>"))
+            self.sections += self.blocks[-1].text
+            return ""
         if name == "<xml>":
-            self.blocks.append(block(self.pages[0], "<dependency>"))
+            self.blocks.append(block(self.pages[0], "<artifactId>sm-spring-boot-starter"))
             return self.blocks[-1].text
         parts = (name if ":" in name else f"org.springframework.boot:spring-boot-starter-{name}").split(":")
         word = "driver" if name in DRIVERS else parts[1] if parts[0] == "dev.sm" else ":".join(parts[1:])
@@ -137,7 +144,7 @@ class App:
                 write(folder / "src" / scope / "java" / file.name, file.read_text().replace(*self.replace))
         write(folder / "pom.xml", pom(folder.name, f"""<parent><groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter-parent</artifactId><version>{self.boot}</version><relativePath/></parent>
-            <dependencies>{"".join(self.dependencies)}</dependencies>"""))
+            <dependencies>{"".join(self.dependencies)}</dependencies>{self.sections}"""))
 
 
 class Process:
@@ -383,7 +390,10 @@ def select_entries(arguments):
 
 def main(arguments):
     inventory.check({each for _, parts in ENTRIES.values() for part in parts for each in contents(part)})
-    names = select_entries(arguments)
+    run_entries(select_entries(arguments))
+
+
+def run_entries(names):
     java = [os.environ["JAVA_HOME"] + "/bin"] if os.environ.get("JAVA_HOME") else []
     os.environ["PATH"] = ":".join([*java, *glob.glob("/usr/lib/postgresql/*/bin"), "/usr/lib/rabbitmq/bin", os.environ["PATH"], "/usr/sbin"])
     os.environ["no_proxy"] = "127.0.0.1," + os.environ.get("no_proxy", "")

@@ -22,10 +22,11 @@ class DocsFactsTests {
 	private static final String POM = read(ROOT.resolve("pom.xml"));
 
 	@ParameterizedTest
-	@CsvSource({ "io\\.etcd:jetcd-core:, jetcd.version", "ratis-[a-z-]+:, ratis.version",
-			"'Spring Cloud ', spring-cloud.version" })
-	void versionsAreThoseOfTheBuild(String library, String property) {
-		Matcher version = Pattern.compile(library + "(\\d[\\w.-]*\\w)").matcher(pages());
+	@CsvSource({ "jetcd-core:, jetcd.version", "ratis-[a-z-]+:, ratis.version",
+			"spring-cloud-starter-[a-z-]+:, spring-cloud-starters.version" })
+	void versionsInMessagesAreThoseOfTheBom(String library, String property) {
+		String messages = read(Path.of("src/main/java/dev/sm/internal/operations/diagnostics/ClientLibrary.java"));
+		Matcher version = Pattern.compile(library + "(\\d[\\w.-]*\\w)").matcher(messages);
 		assertThat(version.find()).isTrue();
 		do {
 			assertThat(POM).as(version.group()).contains("<" + property + ">" + version.group(1) + "</");
@@ -50,17 +51,6 @@ class DocsFactsTests {
 			assertThat(pages.map((page) -> page.getFileName().toString())
 				.filter((name) -> name.endsWith(".md") && !name.equals("README.md")))
 				.allMatch((name) -> index.contains("](" + name + ")"));
-		}
-	}
-
-	private static String pages() {
-		try (Stream<Path> pages = Stream.concat(Files.list(ROOT.resolve("docs")),
-				Files.list(ROOT.resolve("docs/reference")))) {
-			return read(ROOT.resolve("README.md")) + String.join("\n",
-					pages.filter((page) -> page.toString().endsWith(".md")).map(DocsFactsTests::read).toList());
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
 		}
 	}
 

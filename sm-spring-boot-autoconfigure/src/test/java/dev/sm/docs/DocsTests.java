@@ -71,11 +71,11 @@ class DocsTests {
 	 */
 	@ParameterizedTest
 	@MethodSource("pages")
-	void librariesHaveTheVersionThatIsTested(Path page) {
+	void librariesTakeTheirVersionFromTheBom(Path page) {
 		Matcher library = LIBRARY.matcher(read(page));
 		while (!page.getParent().endsWith("decisions") && library.find()) {
-			assertThat(System.getProperty("java.class.path")).as("%s in %s", library.group(), page)
-				.contains(library.group(1) + "-" + library.group(2) + ".jar");
+			assertThat(library.group(2)).as("version of %s in %s", library.group(), page).isNull();
+			assertThat(read(ROOT.resolve("sm-bom/pom.xml"))).contains("<artifactId>" + library.group(1) + "<");
 		}
 	}
 
