@@ -1,0 +1,50 @@
+# Runs a script of .ci as root on Debian, whose packages .ci/setup installs.
+name: Run on Debian
+
+on:
+  workflow_call:
+    inputs:
+      script:
+        type: string
+        required: true
+      minutes:
+        type: number
+        required: true
+      container-options:
+        type: string
+        default: ""
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    runs-on: ubuntu-latest
+    timeout-minutes: ${{ inputs.minutes }}
+    container:
+      image: debian:12
+      # Without --init, the processes that tests kill would stay as zombies. Chromium needs the shared memory.
+      options: --init --shm-size=1g ${{ inputs.container-options }}
+    env:
+      LANG: C.UTF-8
+    steps:
+      - name: Install Java 17 and the tools
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq --no-install-recommends openjdk-17-jdk-headless maven git ca-certificates curl unzip bzip2 procps
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - name: Install a newer JDK for the nightly parts 'jdk' and 'aot'
+        if: inputs.script == '.ci/nightly'
+        run: |
+          micromamba create -q -y -p /opt/jdk -c conda-forge openjdk=25
+          echo JAVA_NEWEST_HOME=/opt/jdk/lib/jvm >> "$GITHUB_ENV"
+      - name: Run ${{ inputs.script }}
+        env:
+          SCRIPT: ${{ inputs.script }}
+        run: '"$SCRIPT"'
