@@ -15,8 +15,9 @@ metadata:
   name: auction
 spec:
   replicas: 3
-  # An update starts one new pod, gives it time to receive its shards, and only then stops an old one.
-  minReadySeconds: 10
+  # An update starts one new pod, and only then stops an old one. The new pod has time to receive its shards, or to
+  # find out that it cannot reach the others, which stops the update.
+  minReadySeconds: 20
   strategy:
     type: RollingUpdate
     rollingUpdate:
@@ -69,6 +70,9 @@ spec:
                   key: password
             - name: SM_JDBC_INITIALIZESCHEMA
               value: always
+            # The auction has no login, so it must not show its shards to everyone.
+            - name: MANAGEMENT_ENDPOINTS_WEB_EXPOSURE_INCLUDE
+              value: health
             # The id is optional. With it, sm's logs and endpoints name the pod.
             - name: SM_PARTICIPANT_ID
               valueFrom:

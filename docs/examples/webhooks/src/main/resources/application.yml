@@ -2,7 +2,7 @@ spring:
   application:
     name: webhooks
   flyway:
-    # db/postgresql has copies of sm's scripts. On the H2 of the tests, sm creates its tables.
+    # db/postgresql has a copy of sm's script. On the H2 of the tests, sm creates its tables.
     locations: classpath:db/migration,classpath:db/{vendor}
   jpa:
     open-in-view: false

@@ -1,5 +1,7 @@
 package dev.sm.autoconfigure;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
@@ -8,6 +10,7 @@ import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.schema.Schema;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +50,28 @@ class LocalCoordinationConfiguration {
 		}
 		logger.warn("Coordination is 'local': instances in other JVMs do not share shards with this one. Every "
 				+ "instance owns all of them. {} before you start a second instance.", remedy(dataSources));
+	}
+
+	/**
+	 * Refuses the default store if a migration has created sm's tables in a database
+	 * server. Its authors have meant that database as the store, and would not notice
+	 * that each instance owns all shards.
+	 */
+	static void checkNoStoreInDatabase(ApplicationContext context) {
+		DataSource dataSource = context.getBeanProvider(DataSource.class).getIfUnique();
+		if (dataSource == null || urls(dataSource).noneMatch((url) -> url.matches("jdbc:(?!h2:).*"))) {
+			return;
+		}
+		try (Connection connection = dataSource.getConnection()) {
+			new Schema(context.getBean(Schema.class).prefix(), false).prepare(connection, Schema.Script.COORDINATION);
+		}
+		catch (SQLException | RuntimeException ex) {
+			// the tables are missing, or the database is down
+			return;
+		}
+		throw new StartFailureException(
+				"The database has sm's tables, but no coordination store is configured. Without one, every instance would own all shards.",
+				"Set 'sm.coordination.type' to jdbc, or to local if there is only one instance.", null);
 	}
 
 	/**

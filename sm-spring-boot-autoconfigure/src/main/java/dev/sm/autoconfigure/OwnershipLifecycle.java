@@ -9,6 +9,7 @@ import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.StoreAccessException;
 import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.handler.ShardRefreshTimer;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.ForeignServiceException;
@@ -74,8 +75,11 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 		this.refreshTimers.forEach(this.runtime::addListener);
 		this.runtime.exited().thenAccept(this::exit);
 		Environment environment = this.context.getEnvironment();
-		if (!Identity.isNamed(this.properties, environment)
-				&& CoordinationChoice.of(this.context).type() != CoordinationType.LOCAL) {
+		CoordinationChoice choice = CoordinationChoice.of(this.context);
+		if (this.mayOwn && !choice.explicit() && this.context.getBean(StoreDescription.class).local()) {
+			LocalCoordinationConfiguration.checkNoStoreInDatabase(this.context);
+		}
+		if (!Identity.isNamed(this.properties, environment) && choice.type() != CoordinationType.LOCAL) {
 			logger.warn(
 					"Neither 'spring.application.name' nor 'sm.service' is set. This application uses the service name '{}', "
 							+ "which only one application can have in a coordination store",

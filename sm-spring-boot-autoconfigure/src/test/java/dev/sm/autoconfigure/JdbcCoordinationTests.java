@@ -7,12 +7,14 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.fixture.DatabaseServerFixture;
 import dev.sm.internal.coordination.jdbc.JdbcCoordinationStore;
 import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.operations.diagnostics.MissingClientException;
 import dev.sm.manager.ShardManager;
 import dev.sm.transaction.FencedTransactions;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -24,8 +26,10 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -134,6 +138,27 @@ class JdbcCoordinationTests {
 		this.runner.withUserConfiguration(OwnershipTests.Handlers.class)
 			.withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=10m")
 			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("rejected this application"));
+	}
+
+	@Test
+	@Tag("full")
+	void tablesFromAMigrationNeedAChoiceOfTheStore() {
+		DatabaseServerFixture server = DatabaseServerFixture.postgreSql();
+		DriverManagerDataSource database = new DriverManagerDataSource(server.url(), server.username(),
+				server.password());
+		new JdbcTemplate(database).execute("create schema migrated");
+		database.setSchema("migrated");
+		ApplicationContextRunner unused = this.plain.withBean(DataSource.class, () -> database);
+		ApplicationContextRunner handler = unused.withUserConfiguration(OwnershipTests.Handlers.class);
+		handler.run((context) -> assertThat(context).hasNotFailed());
+
+		new ResourceDatabasePopulator(new ClassPathResource("dev/sm/jdbc/schema-postgresql.sql")).execute(database);
+
+		handler.run((context) -> assertThat(context).getFailure()
+			.hasStackTraceContaining("no coordination store is configured"));
+		handler.withPropertyValues("sm.coordination.type=jdbc").run((context) -> assertThat(context).hasNotFailed());
+		handler.withPropertyValues("sm.coordination.type=local").run((context) -> assertThat(context).hasNotFailed());
+		unused.run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	@Test
