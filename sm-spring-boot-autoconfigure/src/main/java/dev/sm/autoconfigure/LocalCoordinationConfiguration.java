@@ -1,6 +1,7 @@
 package dev.sm.autoconfigure;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.stream.Stream;
 
@@ -59,14 +60,20 @@ class LocalCoordinationConfiguration {
 	 */
 	static void checkNoStoreInDatabase(ApplicationContext context) {
 		DataSource dataSource = context.getBeanProvider(DataSource.class).getIfUnique();
-		if (dataSource == null || urls(dataSource).noneMatch((url) -> url.matches("jdbc:(?!h2:).*"))) {
+		if (dataSource == null) {
 			return;
 		}
-		try (Connection connection = dataSource.getConnection()) {
-			new Schema(context.getBean(Schema.class).prefix(), false).prepare(connection, Schema.Script.COORDINATION);
+		// asking for this bean runs Flyway and Liquibase first
+		String table = context.getBean(Schema.class).named("sm_shard_epoch");
+		try (Connection connection = dataSource.getConnection();
+				ResultSet tables = connection.getMetaData().getTables(connection.getCatalog(), null, table, null)) {
+			// in H2, sm creates the tables by itself
+			if (!tables.next() || connection.getMetaData().getDatabaseProductName().equals("H2")) {
+				return;
+			}
 		}
 		catch (SQLException | RuntimeException ex) {
-			// the tables are missing, or the database is down
+			// the database is down, or the data source needs a tenant
 			return;
 		}
 		throw new StartFailureException(

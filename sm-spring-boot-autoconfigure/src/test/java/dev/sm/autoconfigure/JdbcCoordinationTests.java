@@ -29,6 +29,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
@@ -144,11 +145,11 @@ class JdbcCoordinationTests {
 	@Tag("full")
 	void tablesFromAMigrationNeedAChoiceOfTheStore() {
 		DatabaseServerFixture server = DatabaseServerFixture.postgreSql();
-		DriverManagerDataSource database = new DriverManagerDataSource(server.url(), server.username(),
-				server.password());
-		new JdbcTemplate(database).execute("create schema migrated");
-		database.setSchema("migrated");
-		ApplicationContextRunner unused = this.plain.withBean(DataSource.class, () -> database);
+		server.execute("create database migrated");
+		DataSource database = new DriverManagerDataSource("jdbc:postgresql://127.0.0.1:" + server.port() + "/migrated",
+				server.username(), server.password());
+		ApplicationContextRunner unused = this.plain.withBean(DataSource.class,
+				() -> new LazyConnectionDataSourceProxy(database));
 		ApplicationContextRunner handler = unused.withUserConfiguration(OwnershipTests.Handlers.class);
 		handler.run((context) -> assertThat(context).hasNotFailed());
 
