@@ -10,11 +10,12 @@ import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shard callback that runs the jobs of a shard after the handler has added it, and until
- * the handler drops it.
+ * Wraps the callback of a service's shard handler, so that a shard's jobs start after the
+ * handler has added the shard, and stop before the handler drops it.
  *
  * @param handler the service's handler, or {@link ShardCallback#NONE}
- * @param offered the single jobs; none for another service
+ * @param offered the single jobs that this instance offers to run, each as a shard; empty
+ * for a service whose jobs run for the application's own shards
  */
 record JobCallback(ShardCallback handler, JobDriver driver, Offer offered) implements ShardCallback {
 

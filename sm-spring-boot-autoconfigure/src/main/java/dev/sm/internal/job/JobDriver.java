@@ -1,5 +1,6 @@
 package dev.sm.internal.job;
 
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,7 +15,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import dev.sm.coordination.CoordinationStore;
@@ -29,26 +29,37 @@ import dev.sm.internal.job.machine.JobStateMachine;
 import dev.sm.internal.job.machine.Run;
 import dev.sm.internal.job.machine.Time;
 import dev.sm.shard.Shard;
+import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Driver of the {@link JobStateMachine} of one service. Each thread with an event runs
- * the machine itself, under a lock. So a thread that has finished a run goes on with the
- * next one, and wakes no other. Thread-safe.
+ * Connects the {@link JobStateMachine} of one service to clocks, threads and the
+ * coordination store. The machine has no thread of its own: each thread with an event
+ * runs it, under a lock. So a thread that has finished a run can go on with the next one
+ * without waking another. Thread-safe.
  */
 final class JobDriver {
 
 	private static final Logger logger = LoggerFactory.getLogger(JobDriver.class);
 
-	/** How soon a run is interrupted when its shard is no longer held. */
+	/**
+	 * How often the runs in progress are checked, and so how soon one is interrupted
+	 * after the loss of its shard.
+	 */
 	private static final long RUN_CHECK_INTERVAL = Duration.ofMillis(50).toNanos();
 
-	/** How soon a change of the wall clock is noticed. */
+	/**
+	 * How often an idle machine is woken, so that it notices a jump of the wall clock.
+	 */
 	private static final long CLOCK_CHECK_INTERVAL = Duration.ofSeconds(1).toNanos();
 
+	/**
+	 * How long a drop waits for interrupted runs before it checks again whether the shard
+	 * is still held.
+	 */
 	private static final Duration DROP_WAIT = Duration.ofSeconds(1);
 
 	private final ThrottledLogger failures = new ThrottledLogger(logger, Duration.ofMinutes(1));
@@ -59,9 +70,9 @@ final class JobDriver {
 
 	private final Ticker ticker;
 
-	private final LongSupplier wallClock;
+	private final Clock wallClock;
 
-	private final Supplier<@Nullable Map<String, Long>> shards;
+	private final Supplier<@Nullable Map<String, Long>> shardEpochs;
 
 	private final Map<String, JobRunner> runners = new HashMap<>();
 
@@ -77,37 +88,39 @@ final class JobDriver {
 
 	private final JobStateMachine machine;
 
-	private final List<Runnable> effects = new ArrayList<>();
+	/** What the machine has asked for under the lock, to be done after its release. */
+	private final List<Runnable> deferredActions = new ArrayList<>();
 
-	private final List<Run> starts = new ArrayList<>();
+	private final List<Run> runsToStart = new ArrayList<>();
 
+	/** The monotonic time of the earliest pending timer, or {@link Time#NEVER}. */
 	private long tickAt = Time.NEVER;
 
 	private volatile boolean closed;
 
-	JobDriver(String root, String participant, List<JobRunner> runners, CoordinationStore store, Ticker ticker,
-			LongSupplier wallClock, Duration handoffTime, Supplier<@Nullable Map<String, Long>> shards) {
+	JobDriver(String root, String participant, List<JobMethod> methods, ObservationRegistry observations,
+			CoordinationStore store, Ticker ticker, Clock wallClock, Duration maxHandoffTime,
+			Supplier<@Nullable Map<String, Long>> shardEpochs) {
 		this.root = root;
 		this.store = store;
 		this.ticker = ticker;
 		this.wallClock = wallClock;
-		this.shards = shards;
-		runners.forEach((runner) -> this.runners.put(runner.method().job().id(), runner));
-		List<JobMethod> methods = runners.stream().map(JobRunner::method).toList();
+		this.shardEpochs = shardEpochs;
+		methods.forEach((method) -> this.runners.put(method.job().id(), new JobRunner(method, observations)));
 		this.machine = new JobStateMachine(root, UUID.randomUUID().toString(), participant,
-				methods.stream().map(JobMethod::job).toList(), handoffTime, new Actions());
+				methods.stream().map(JobMethod::job).toList(), maxHandoffTime, new Actions());
 		this.schedules = new ShardSchedules(methods, ticker,
-				(shard, schedules) -> step((machine) -> machine.reschedule(shard, schedules)));
+				(shard, schedules) -> dispatch((machine) -> machine.reschedule(shard, schedules)));
 		this.cache = new StoreCache(store, root, (task) -> ticker.later(0, task),
-				(task) -> ticker.later(CLOCK_CHECK_INTERVAL, task), this::stored);
+				(task) -> ticker.later(CLOCK_CHECK_INTERVAL, task), this::onSnapshot);
 	}
 
 	void start() {
 		this.ticker.later(0, this.cache::read);
 	}
 
-	private void stored(StoreCache cache) {
-		step((machine) -> machine.stored(cache.below(this.root), cache.revision()));
+	private void onSnapshot(StoreCache cache) {
+		dispatch((machine) -> machine.onSnapshot(cache.below(this.root), cache.revision()));
 		this.loaded.complete(true);
 	}
 
@@ -121,70 +134,73 @@ final class JobDriver {
 	}
 
 	void add(Shard shard, long ownedAt) {
-		this.schedules.add(shard, (same, schedules) -> step((machine) -> machine.add(shard, ownedAt, schedules)));
+		this.schedules.add(shard, (same, schedules) -> dispatch((machine) -> machine.add(shard, ownedAt, schedules)));
 	}
 
 	CompletableFuture<Boolean> quiesce(Shard shard) {
 		CompletableFuture<Boolean> quiet = new CompletableFuture<>();
-		step((machine) -> machine.quiesce(shard, () -> this.effects.add(() -> quiet.complete(true))));
+		dispatch((machine) -> machine.quiesce(shard, () -> this.deferredActions.add(() -> quiet.complete(true))));
 		return quiet;
 	}
 
 	/**
-	 * Interrupts the runs that cannot outlast a shard, and waits for them: as long as the
-	 * shard is held and so cannot run elsewhere, and otherwise for a moment.
+	 * Interrupts the runs of a shard, except those that go on under a lease, and waits
+	 * for them to end. It waits for as long as the shard is held, because no other
+	 * instance can run its jobs until then. Once the shard is lost, it waits at most
+	 * {@link #DROP_WAIT}.
 	 */
 	void drop(Shard shard) {
 		this.schedules.remove(shard);
 		CompletableFuture<Boolean> quiet = quiesce(shard);
 		AtomicBoolean waiting = new AtomicBoolean();
-		step((machine) -> waiting.set(machine.cutOff(shard)));
+		dispatch((machine) -> waiting.set(machine.interruptRuns(shard)));
 		while (waiting.get() && !Futures.await(quiet, DROP_WAIT)) {
 			waiting.set(shard.held() && !this.closed && !Thread.currentThread().isInterrupted());
 		}
-		step((machine) -> machine.drop(shard));
+		dispatch((machine) -> machine.drop(shard));
 	}
 
 	CompletableFuture<Boolean> awaitOrphans() {
 		CompletableFuture<Boolean> ended = new CompletableFuture<>();
-		step((machine) -> machine.awaitOrphans(() -> this.effects.add(() -> ended.complete(true))));
+		dispatch((machine) -> machine.awaitOrphans(() -> this.deferredActions.add(() -> ended.complete(true))));
 		return ended;
 	}
 
 	<T> T read(Function<JobStateMachine, T> query) {
 		List<T> result = new ArrayList<>(1);
-		step((machine) -> result.add(query.apply(machine)));
+		dispatch((machine) -> result.add(query.apply(machine)));
 		return result.get(0);
 	}
 
-	void step(Consumer<JobStateMachine> event) {
-		advance(event).forEach(this::launch);
+	/** Passes an event to the machine, and starts the resulting runs on other threads. */
+	void dispatch(Consumer<JobStateMachine> event) {
+		runMachine(event).forEach(this::launch);
 	}
 
 	/** Runs the machine, and returns the runs that the caller must start. */
-	private List<Run> advance(Consumer<JobStateMachine> event) {
-		List<Runnable> effects;
-		List<Run> starts;
+	private List<Run> runMachine(Consumer<JobStateMachine> event) {
+		List<Runnable> deferredActions;
+		List<Run> runsToStart;
 		this.lock.lock();
 		try {
 			long wakeUpAt = Time.NEVER;
 			try {
-				wakeUpAt = this.machine.on(new Time(this.ticker.nanoTime(), this.wallClock.getAsLong()),
+				wakeUpAt = this.machine.on(new Time(this.ticker.nanoTime(), this.wallClock.instant()),
 						() -> event.accept(this.machine));
 			}
 			finally {
 				setTimer(wakeUpAt);
 			}
-			effects = List.copyOf(this.effects);
-			starts = List.copyOf(this.starts);
-			this.effects.clear();
-			this.starts.clear();
+			deferredActions = List.copyOf(this.deferredActions);
+			runsToStart = List.copyOf(this.runsToStart);
+			this.deferredActions.clear();
+			this.runsToStart.clear();
 		}
 		finally {
 			this.lock.unlock();
 		}
-		effects.forEach(Runnable::run);
-		return starts;
+		deferredActions.forEach(Runnable::run);
+		return runsToStart;
 	}
 
 	private void setTimer(long wakeUpAt) {
@@ -193,7 +209,7 @@ final class JobDriver {
 		long at = Math.min(wakeUpAt, this.machine.hasRuns() ? now + RUN_CHECK_INTERVAL : idleAt);
 		if (at < this.tickAt && !this.closed) {
 			this.tickAt = at;
-			this.ticker.later(Math.max(at - now, 0), () -> step((machine) -> {
+			this.ticker.later(Math.max(at - now, 0), () -> dispatch((machine) -> {
 				if (this.tickAt == at) {
 					this.tickAt = Time.NEVER;
 					machine.checkRuns();
@@ -210,18 +226,21 @@ final class JobDriver {
 		});
 	}
 
-	/** Returns the next run for this thread. */
+	/**
+	 * Executes a run, and reports its end to the machine.
+	 * @return a run that this thread must execute next, or {@code null}
+	 */
 	private @Nullable Run execute(Run run) {
-		JobRunner.Result result = runner(run).execute(run);
-		List<Run> next = advance((machine) -> machine.finished(run, result.error(), result.held()));
+		JobRunner.Result result = runner(run.job()).execute(run);
+		List<Run> next = runMachine((machine) -> machine.finished(run, result.error(), result.held()));
 		for (int i = 1; i < next.size(); i++) {
 			launch(next.get(i));
 		}
 		return next.isEmpty() ? null : next.get(0);
 	}
 
-	private JobRunner runner(Run run) {
-		return Objects.requireNonNull(this.runners.get(run.job().id()));
+	private JobRunner runner(Job job) {
+		return Objects.requireNonNull(this.runners.get(job.id()));
 	}
 
 	String root() {
@@ -237,32 +256,34 @@ final class JobDriver {
 		this.ticker.later(0, this.cache::stop);
 	}
 
-	/** Collects the actions, which happen once the lock is released. */
+	/** Collects what the machine asks for, to carry it out after the lock is released. */
 	private final class Actions implements JobActions {
 
 		@Override
 		public void start(Run run) {
-			JobDriver.this.starts.add(run);
+			JobDriver.this.runsToStart.add(run);
 		}
 
 		@Override
 		public void interrupt(Run run) {
-			JobDriver.this.effects.add(() -> runner(run).interrupt(run));
+			JobDriver.this.deferredActions.add(() -> runner(run.job()).interrupt(run));
 		}
 
 		@Override
 		public void ignoredInterrupt(Run run) {
 			JobDriver.this.ignoredInterrupts.increment();
-			JobDriver.this.effects.add(() -> runner(run).logIgnoredInterrupt(run));
+			JobDriver.this.deferredActions.add(() -> runner(run.job()).logIgnoredInterrupt(run));
 		}
 
 		@Override
 		public void gaveUp(Job job, Shard shard) {
-			JobDriver.this.effects
-				.add(() -> Objects.requireNonNull(JobDriver.this.runners.get(job.id())).logGivenUp(shard));
+			JobDriver.this.deferredActions.add(() -> runner(job).logGivenUp(shard));
 		}
 
-		/** Leaves the caller's thread, which may be in a transaction or interrupted. */
+		/**
+		 * Commits on another thread, because the caller's may be interrupted, or inside a
+		 * transaction of the application that the store must not join.
+		 */
 		@Override
 		public void commit(Transaction transaction, LongConsumer done) {
 			Ticker ticker = JobDriver.this.ticker;
@@ -272,13 +293,13 @@ final class JobDriver {
 						JobDriver.this.failures.atLevel(Level.WARN, "commit")
 							.log("The progress of jobs could not be stored. Retrying: {}", Futures.reason(error));
 					}
-					step((machine) -> done.accept((error == null && result.applied()) ? result.revision() : 0));
+					dispatch((machine) -> done.accept((error == null && result.applied()) ? result.revision() : 0));
 				})));
 		}
 
 		@Override
-		public @Nullable Map<String, Long> shards() {
-			return JobDriver.this.shards.get();
+		public @Nullable Map<String, Long> shardEpochs() {
+			return JobDriver.this.shardEpochs.get();
 		}
 
 	}

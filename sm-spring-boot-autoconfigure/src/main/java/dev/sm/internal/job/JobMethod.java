@@ -28,10 +28,12 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.annotation.MergedAnnotation;
 
-/** A valid method with {@link ShardScheduled}, on its bean. Thread-safe. */
+/**
+ * A validated {@link ShardScheduled} method, with the bean to call it on. Thread-safe.
+ */
 public final class JobMethod {
 
-	private static final Map<Class<?>, Function<JobRun, Object>> ARGUMENTS = Map.of(JobRun.class, (run) -> run,
+	private static final Map<Class<?>, Function<JobRun, Object>> ARGUMENT_RESOLVERS = Map.of(JobRun.class, (run) -> run,
 			Shard.class, JobRun::shard, String.class, (run) -> run.shard().id(), long.class,
 			(run) -> Long.valueOf(run.shard().id()), Long.class, (run) -> Long.valueOf(run.shard().id()), UUID.class,
 			(run) -> UUID.fromString(run.shard().id()));
@@ -65,14 +67,14 @@ public final class JobMethod {
 		}
 		List<Class<?>> types = List.of(method.getParameterTypes());
 		long shardParameters = types.stream().filter((type) -> type != JobRun.class).count();
-		if (!ARGUMENTS.keySet().containsAll(types) || shardParameters > 1) {
+		if (!ARGUMENT_RESOLVERS.keySet().containsAll(types) || shardParameters > 1) {
 			throw new InvalidJobException(method, "must take a Shard or its id (String, long or UUID) to run for "
 					+ "each shard, or neither to run once among all instances; it may also take a JobRun");
 		}
 		this.bean = bean;
 		this.method = method;
 		this.service = service;
-		this.arguments = types.stream().map((type) -> Objects.requireNonNull(ARGUMENTS.get(type))).toList();
+		this.arguments = types.stream().map((type) -> Objects.requireNonNull(ARGUMENT_RESOLVERS.get(type))).toList();
 		try {
 			this.schedules = new Schedules(annotation, beans, zone);
 			String name = this.schedules.resolve(annotation.name());
@@ -110,19 +112,22 @@ public final class JobMethod {
 		if (timeout != null && timeout.isZero()) {
 			throw new IllegalArgumentException("'timeout' must be more than 0; leave it out for no limit");
 		}
-		if (single && schedules.varies()) {
+		if (single && schedules.hasShardSchedule()) {
 			throw new IllegalArgumentException("'shardSchedule' needs a parameter for the shard or its id");
 		}
-		// no error, because @Scheduled accepts it
+		// Only warn, because Spring's @Scheduled accepts this combination too.
 		if (annotation.timeUnit() != TimeUnit.MILLISECONDS && !schedules.resolve(annotation.cron()).isEmpty()
-				&& timeout == null && !schedules.varies()) {
+				&& timeout == null && !schedules.hasShardSchedule()) {
 			LoggerFactory.getLogger(ShardScheduled.class)
 				.warn("'timeUnit' of job '{}' has no effect on 'cron'. Remove it.", id);
 		}
 		return new Job(id, single, annotation.missed(), concurrency, timeout, annotation.retries(), enabled);
 	}
 
-	/** Makes a valid shard id of any name. */
+	/**
+	 * Turns a job's name into a valid shard id. A name that is too long or has forbidden
+	 * characters gets a hash appended, so that different names keep different ids.
+	 */
 	private static String id(String name) {
 		String plain = name.replaceAll("[\\p{Cntrl}\\p{Cs}\\x{10000}-\\x{10FFFF}]", "_");
 		if (plain.equals(name) && name.length() <= MAX_ID_LENGTH) {
@@ -137,17 +142,18 @@ public final class JobMethod {
 		return this.name;
 	}
 
-	/** Returns the service whose shards it runs for. */
+	/** Returns the name of the service for whose shards the job runs. */
 	public String service() {
 		return this.service;
 	}
 
 	/**
-	 * Checks that the method can take the ids of fixed shards.
-	 * @throws InvalidJobException if not
+	 * Checks that the job can work with a fixed number of shards, whose ids are numbers
+	 * and which have no task.
+	 * @throws InvalidJobException if the method cannot take such ids
 	 */
 	public void checkFixedShards() {
-		// no error, because the application may add shards with tasks beside them
+		// Only warn, because the application may add further shards that do have tasks.
 		if (this.schedules.readsTask()) {
 			LoggerFactory.getLogger(ShardScheduled.class)
 				.warn("'shardSchedule' of job '{}' has no effect on the fixed shards of service '{}', which have no task. Name the shards with @ShardIds.",

@@ -7,7 +7,6 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -51,14 +50,15 @@ public final class JobMethods {
 	private final Map<String, Class<?>> types = new LinkedHashMap<>();
 
 	/**
-	 * Looks at all beans without creating one. Call it when the singletons exist. For a
-	 * lazy bean of a factory method, the return type must have the annotation.
+	 * Inspects all beans without creating any. Call it when the singletons exist. The
+	 * jobs of a lazy {@code @Bean} are found only if its declared return type has the
+	 * annotated methods.
 	 */
 	public JobMethods(ConfigurableListableBeanFactory beans) {
 		this.beans = beans;
 		Set<String> names = new LinkedHashSet<>(List.of(beans.getBeanDefinitionNames()));
 		names.addAll(List.of(beans.getSingletonNames()));
-		// a factory is a bean too, beside its product
+		// A FactoryBean can have jobs itself, apart from those of its product.
 		names.addAll(List.of(beans.getBeanNamesForType(FactoryBean.class, false, false)));
 		for (String name : names) {
 			Class<?> type = type(name);
@@ -66,16 +66,17 @@ public final class JobMethods {
 				this.types.put(name, type);
 			}
 		}
-		names.forEach(this::addProduct);
+		names.forEach(this::addFactoryProduct);
 	}
 
 	/**
-	 * The type that a factory declares may hide the jobs of its product. A product that
-	 * another bean depends on exists already.
+	 * Looks for jobs on the actual product of a {@link FactoryBean}, whose declared type
+	 * may be an interface without them. It does so only if another bean depends on the
+	 * product, because then it exists already and we create nothing early.
 	 */
-	private void addProduct(String name) {
+	private void addFactoryProduct(String name) {
 		if (this.beans.getSingleton(name) instanceof FactoryBean<?> factory && factory.isSingleton()
-				&& !standsForAnother(name) && this.beans.getDependentBeans(name).length > 0) {
+				&& !isScopedProxyOrAbstract(name) && this.beans.getDependentBeans(name).length > 0) {
 			Class<?> type = targetClass(this.beans.getBean(name));
 			if (!methods(type).isEmpty()) {
 				this.types.putIfAbsent(name, type);
@@ -87,12 +88,15 @@ public final class JobMethods {
 		return ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
 	}
 
-	private boolean standsForAnother(String name) {
+	private boolean isScopedProxyOrAbstract(String name) {
 		return this.beans.containsBeanDefinition(ScopedProxyUtils.getTargetBeanName(name))
 				|| (this.beans.containsBeanDefinition(name) && this.beans.getBeanDefinition(name).isAbstract());
 	}
 
-	/** Returns the name of the service whose shards are the single jobs of another. */
+	/**
+	 * Returns the name of the internal service that runs a service's single jobs, which
+	 * run once among all instances. It has one shard for each such job.
+	 */
 	public static String singleJobsOf(String service) {
 		return service + ".jobs";
 	}
@@ -102,7 +106,7 @@ public final class JobMethods {
 		if (singleton != null && !(singleton instanceof FactoryBean)) {
 			return targetClass(singleton);
 		}
-		Class<?> type = standsForAnother(name) ? null : this.beans.getType(name, false);
+		Class<?> type = isScopedProxyOrAbstract(name) ? null : this.beans.getType(name, false);
 		return (type != null) ? ClassUtils.getUserClass(type) : null;
 	}
 
@@ -117,7 +121,7 @@ public final class JobMethods {
 			.toList();
 	}
 
-	boolean any() {
+	boolean hasJobs() {
 		return !this.types.isEmpty();
 	}
 
@@ -130,7 +134,8 @@ public final class JobMethods {
 	 */
 	List<JobMethod> create(String defaultService, ZoneId zone, boolean enabled) {
 		Map<String, Object> beans = new LinkedHashMap<>();
-		// two bean methods may return one object, and a proxy stands for its target
+		// Create each job only once, even if two @Bean methods return the same object, or
+		// both a proxy and its target are beans.
 		Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
 		this.types.forEach((name, type) -> {
 			Object bean = bean(name, type);
@@ -140,21 +145,19 @@ public final class JobMethods {
 				target = AopProxyUtils.getSingletonTarget(target);
 			}
 		});
-		// a lazy @Bean method may have returned null
+		// Also leave out a lazy @Bean that returned null (Spring's NullBean).
 		beans.values().removeIf((bean) -> bean.getClass().getName().endsWith("support.NullBean") || !seen.add(bean));
-		Map<Class<?>, Integer> namesakes = new HashMap<>();
-		beans.keySet()
-			.forEach((name) -> namesakes.merge(Objects.requireNonNull(this.types.get(name)), 1, Integer::sum));
 		List<JobMethod> jobs = new ArrayList<>();
 		beans.forEach((name, bean) -> {
 			Class<?> type = Objects.requireNonNull(this.types.get(name));
-			// the name of a generated class differs between instances
-			boolean named = !type.isAnonymousClass() && !type.isHidden() && !Proxy.isProxyClass(type)
-					&& namesakes.getOrDefault(type, 0) == 1;
+			// A job's default name must be unique, and the same on all instances. So use
+			// the bean's name if its class is generated, or shared by several beans.
+			boolean useClassName = !type.isAnonymousClass() && !type.isHidden() && !Proxy.isProxyClass(type)
+					&& beans.keySet().stream().filter((each) -> type.equals(this.types.get(each))).count() == 1;
 			for (Method method : methods(type)) {
 				boolean single = Stream.of(method.getParameterTypes()).allMatch(JobRun.class::equals);
 				jobs.add(new JobMethod(bean, invocable(bean, type, method), annotation(method),
-						(named ? type.getSimpleName() : name) + "." + method.getName(),
+						(useClassName ? type.getSimpleName() : name) + "." + method.getName(),
 						single ? singleJobsOf(defaultService) : service(name, type, defaultService), this.beans, zone,
 						enabled));
 			}
@@ -206,11 +209,11 @@ public final class JobMethods {
 		if (KotlinDetector.isSuspendingFunction(method)) {
 			throw new InvalidJobException(method, "must not suspend; use runBlocking, or return a Mono");
 		}
-		int hiding = method.getModifiers()
+		int unproxyableModifiers = method.getModifiers()
 				& (Modifier.PRIVATE | Modifier.STATIC | (AopUtils.isCglibProxy(bean) ? Modifier.FINAL : 0));
-		if (hiding != 0 && AopUtils.isAopProxy(bean)) {
+		if (unproxyableModifiers != 0 && AopUtils.isAopProxy(bean)) {
 			throw new InvalidJobException(method,
-					"must not be " + Modifier.toString(hiding) + ", since the bean is proxied");
+					"must not be " + Modifier.toString(unproxyableModifiers) + ", since the bean is proxied");
 		}
 		try {
 			Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());

@@ -24,14 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
-/** Executes the runs of one job, each with MDC, observation and log. Thread-safe. */
+/**
+ * Executes the runs of one job: calls its method with the MDC and an observation set up,
+ * and logs the outcome. Thread-safe.
+ */
 final class JobRunner {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardScheduled.class);
 
-	private static final String JOB = "sm.job";
+	private static final String JOB_KEY = "sm.job";
 
-	private static final String SHARD = "sm.shard";
+	private static final String SHARD_KEY = "sm.shard";
 
 	private final JobMethod method;
 
@@ -44,20 +47,16 @@ final class JobRunner {
 		this.observations = observations;
 	}
 
-	JobMethod method() {
-		return this.method;
-	}
-
 	/** Executes a run on the caller's thread. */
 	Result execute(Run run) {
 		ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
-		MDC.put(JOB, this.method.name());
-		MDC.put(SHARD, run.shard().id());
+		MDC.put(JOB_KEY, this.method.name());
+		MDC.put(SHARD_KEY, run.shard().id());
 		try {
 			Observation observation = Observation.createNotStarted("sm.job.run", this.observations)
 				.contextualName("job " + this.method.name())
-				.lowCardinalityKeyValue(JOB, this.method.name())
-				.highCardinalityKeyValue(SHARD, run.shard().id());
+				.lowCardinalityKeyValue(JOB_KEY, this.method.name())
+				.highCardinalityKeyValue(SHARD_KEY, run.shard().id());
 			return observe(run, observation.start());
 		}
 		catch (RuntimeException | Error ex) {
@@ -65,7 +64,8 @@ final class JobRunner {
 			return new Result(ex.getClass().getName(), run.shard().held());
 		}
 		finally {
-			// also what the method has left, since the thread goes on with other shards
+			// Clear the whole MDC, including what the job's method has left in it,
+			// because this thread goes on to run jobs for other shards.
 			MDC.clear();
 			Thread.currentThread().setContextClassLoader(classLoader);
 		}
@@ -75,14 +75,14 @@ final class JobRunner {
 		Observation.Scope scope = observation.openScope();
 		try {
 			Throwable error = call(run, observation);
-			boolean held = run.shard().held() && !isFencedOff(run.shard(), error);
+			boolean held = run.shard().held() && !isCausedByShardLoss(run.shard(), error);
 			Run.Interruption interruption = run.interruption();
 			String outcome = "success";
 			if (interruption == Run.Interruption.TIMEOUT) {
 				outcome = "failure";
 				observation.error(new TimeoutException("the run took longer than " + run.job().timeout()));
 			}
-			else if (run.outcome(error != null, held) == Run.Outcome.CUT_OFF) {
+			else if (run.outcome(error != null, held) == Run.Outcome.ABORTED) {
 				outcome = "interrupted";
 				logger.info("A run of {} for shard '{}' was cut off, because {}", this.method, run.shard().id(),
 						(interruption == Run.Interruption.SHUTDOWN) ? "the application stops"
@@ -103,7 +103,7 @@ final class JobRunner {
 				observation.stop();
 			}
 			catch (RuntimeException | Error ex) {
-				// the run's result stands, or a retry would repeat work that is done
+				// Only log this. Failing the run would retry work that is done.
 				logObservationFailure(run, ex);
 			}
 		}
@@ -123,13 +123,16 @@ final class JobRunner {
 			Shard shard = run.shard();
 			Set<Shard> lost = new HashSet<>();
 			CurrentShard.runJob(shard, lost::add, () -> {
-				// a run that has a lease already must not count as done without a call
+				// Throw if the shard is lost already. Otherwise a run with a lease could
+				// count as a success although its method was never called.
 				shard.requireHeld();
 				if (run.interruption() == null) {
 					this.method.call(argument, observation, call.interrupted());
 				}
 				if (lost.contains(shard) || (shard instanceof Tenure tenure && tenure.hasRefusedOtherThread())) {
-					// it may have left its loop early, or have caught what a fence threw
+					// The method was told that the shard is lost, so it may have returned
+					// early or caught the fence's exception. Throw, so that the run does
+					// not count as done.
 					shard.requireHeld();
 				}
 				return null;
@@ -145,11 +148,11 @@ final class JobRunner {
 		return error;
 	}
 
-	/** The fence may know of a next owner before this instance does. */
-	private static boolean isFencedOff(Shard shard, @Nullable Throwable error) {
-		if (error == null) {
-			return false;
-		}
+	/**
+	 * Whether an exception or one of its causes says that this shard is no longer held.
+	 * The database's fence may know of a new owner while {@code held()} is still true.
+	 */
+	private static boolean isCausedByShardLoss(Shard shard, @Nullable Throwable error) {
 		Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
 		for (Throwable cause = error; cause != null && seen.add(cause); cause = cause.getCause()) {
 			if (cause instanceof ShardNotHeldException lost && lost.getEpoch() == shard.epoch()
@@ -161,7 +164,8 @@ final class JobRunner {
 	}
 
 	void interrupt(Run run) {
-		// atomic with the removal, so that it never hits the thread's next run
+		// Interrupt inside computeIfPresent, which excludes the removal of the call.
+		// Otherwise the interrupt could hit the next run on the same thread.
 		Call call = this.calls.computeIfPresent(run, (same, current) -> {
 			current.thread().interrupt();
 			return current;
@@ -195,14 +199,15 @@ final class JobRunner {
 	}
 
 	/**
-	 * End of a run.
+	 * How a run has ended.
 	 *
-	 * @param error the class of what it threw, or {@code null}
+	 * @param error the class name of the exception that it threw, or {@code null}
 	 * @param held whether its shard was still held
 	 */
 	record Result(@Nullable String error, boolean held) {
 	}
 
+	/** A call of the job's method in progress, with the means to interrupt it. */
 	private record Call(Thread thread, CompletableFuture<Boolean> interrupted) {
 	}
 

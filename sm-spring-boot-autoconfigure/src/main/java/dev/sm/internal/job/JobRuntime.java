@@ -2,8 +2,10 @@ package dev.sm.internal.job;
 
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +48,10 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
-/** The jobs of one instance, with a driver for each service that has any. Thread-safe. */
+/**
+ * Finds and runs the jobs of one instance, with a {@link JobDriver} for each service that
+ * has any, and implements {@link Jobs} for them. Thread-safe.
+ */
 public final class JobRuntime implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardScheduled.class);
@@ -67,7 +72,11 @@ public final class JobRuntime implements AutoCloseable {
 
 	private volatile Clock clock = Clock.system(ZoneId.systemDefault());
 
-	private volatile boolean searched;
+	/**
+	 * Whether {@link #find} has been called, so that an unknown job really does not
+	 * exist.
+	 */
+	private volatile boolean discovered;
 
 	private volatile boolean started;
 
@@ -92,13 +101,15 @@ public final class JobRuntime implements AutoCloseable {
 	 * @throws InvalidJobException if one cannot work
 	 */
 	public List<JobMethod> find(List<ConfigurableListableBeanFactory> factories, String defaultService) {
-		this.searched = true;
-		List<JobMethods> found = factories.stream().map(JobMethods::new).filter(JobMethods::any).toList();
+		this.discovered = true;
+		List<JobMethods> found = factories.stream().map(JobMethods::new).filter(JobMethods::hasJobs).toList();
 		if (found.isEmpty()) {
 			return List.of();
 		}
 		ConfigurableListableBeanFactory beans = factories.get(0);
-		this.clock = beans.getBeanProvider(Clock.class).getIfUnique(Clock::systemDefaultZone);
+		// Whole milliseconds, like the stored times that its readings are compared with.
+		this.clock = Clock.tick(beans.getBeanProvider(Clock.class).getIfUnique(Clock::systemDefaultZone),
+				Duration.ofMillis(1));
 		ZoneId zone = this.clock.getZone();
 		Map<String, JobMethod> methods = new TreeMap<>();
 		found.stream().flatMap((each) -> each.create(defaultService, zone, this.enabled).stream()).forEach((method) -> {
@@ -118,12 +129,12 @@ public final class JobRuntime implements AutoCloseable {
 		this.services = services;
 		this.methods = methods;
 		if (!this.enabled) {
-			logSwitchedOff();
+			logDisabled();
 		}
 		return methods();
 	}
 
-	private void logSwitchedOff() {
+	private void logDisabled() {
 		logger.info("This instance starts no scheduled run, because 'sm.jobs.enabled' is false");
 		List<String> perShard = methods().stream()
 			.filter((method) -> !method.job().single())
@@ -142,70 +153,73 @@ public final class JobRuntime implements AutoCloseable {
 		return List.copyOf(this.methods.values());
 	}
 
-	/** Returns the callback for a service with jobs, around that of its handler. */
+	/**
+	 * Wraps the callback of a service's shard handler in one that also starts and stops
+	 * the service's jobs.
+	 */
 	public ShardCallback callback(String service, @Nullable ShardCallback handler) {
 		Service jobs = Objects.requireNonNull(this.services.get(service));
-		return new JobCallback(Objects.requireNonNullElse(handler, ShardCallback.NONE), jobs.driver,
-				new Offer(jobs.singleJobs, jobs.switchedOff, Offer.Stage.READY));
+		return new JobCallback(Objects.requireNonNullElse(handler, ShardCallback.NONE), jobs.driver, jobs.offer);
 	}
 
 	/**
 	 * Sets whether the application is still starting, which holds scheduled runs back.
 	 */
 	public void starting(boolean starting) {
-		step((machine) -> machine.starting(starting));
+		dispatchToAll((machine) -> machine.starting(starting));
 	}
 
 	/**
-	 * Takes the sessions whose processes have ended lately. Their long runs cannot go on,
-	 * so the next owners need not wait for them. Does not block.
+	 * Reports the store sessions of processes that have recently crashed. Their long runs
+	 * cannot be going on, so the next owners need not wait for them. Does not block.
 	 */
 	public void crashed(Set<String> sessions) {
-		this.ticker.later(0, () -> step((machine) -> machine.crashed(sessions)));
+		this.ticker.later(0, () -> dispatchToAll((machine) -> machine.setCrashedSessions(sessions)));
 	}
 
-	private void step(Consumer<JobStateMachine> event) {
-		this.services.values().forEach((service) -> service.driver.step(event));
+	private void dispatchToAll(Consumer<JobStateMachine> event) {
+		this.services.values().forEach((service) -> service.driver.dispatch(event));
 	}
 
-	/** Begins to follow the progress in the store. */
+	/** Begins to read and watch the jobs' progress in the coordination store. */
 	public void start() {
 		if (!this.started) {
 			this.services.values().forEach((service) -> service.driver.start());
 		}
 		this.started = true;
-		step((machine) -> machine.stopping(false));
+		dispatchToAll((machine) -> machine.stopping(false));
 	}
 
 	/**
-	 * Hands off the shards, and gives what is left of a budget to the runs that have
-	 * outlasted theirs. Its last tenth is for those that must be interrupted.
+	 * Hands off the shards, and then waits for orphaned runs: those that go on under a
+	 * lease after their shard was lost. Any that remain are interrupted when only a tenth
+	 * of the time budget is left, which they get for ending.
 	 */
 	public void stop(Duration budget, Runnable handOff) {
 		long deadline = this.ticker.nanoTime() + budget.toNanos();
-		step((machine) -> machine.stopping(true));
+		dispatchToAll((machine) -> machine.stopping(true));
 		handOff.run();
 		CompletableFuture<?> ended = CompletableFuture.allOf(this.services.values()
 			.stream()
 			.map((service) -> service.driver.awaitOrphans())
 			.toArray(CompletableFuture<?>[]::new));
 		Futures.await(ended, Duration.ofNanos(deadline - this.ticker.nanoTime()).minus(budget.dividedBy(10)));
-		step(JobStateMachine::cutOffOrphans);
+		dispatchToAll(JobStateMachine::interruptOrphans);
 		Futures.await(ended, Duration.ofNanos(deadline - this.ticker.nanoTime()));
 	}
 
-	/** Returns how many runs have gone on long after their interrupt. */
+	/** Returns how many runs so far were still executing long after their interrupt. */
 	public long ignoredInterrupts() {
 		return this.services.values().stream().mapToLong((service) -> service.driver.ignoredInterrupts()).sum();
 	}
 
-	/** Returns what applications and operators use. */
+	/** Returns the API with which applications and operators query and control jobs. */
 	public Jobs jobs() {
 		return new DefaultJobs();
 	}
 
 	private void commandForShard(Command.Kind kind, String job, String shardId) {
-		// null would stand for all shards
+		// Reject null here, because command() would take it to mean all shards.
 		Assert.notNull(shardId, "'shardId' must not be null");
 		command(kind, job, shardId);
 	}
@@ -218,10 +232,11 @@ public final class JobRuntime implements AutoCloseable {
 		String id = method.job().id();
 		JobKey target = (shardId == null || method.job().single()) ? JobKey.allShards(id) : new JobKey(id, shardId);
 		JobDriver driver = service(method).driver;
-		Command command = new Command(kind, target, wall(), 0);
+		Command command = new Command(kind, target, this.clock.instant(), 0);
 		Transaction transaction = Transaction.builder().put(command.key(driver.root()), command.encode()).build();
-		CommitResult result = blocking(method).await(() -> this.store.commit(transaction));
-		driver.step((machine) -> machine.stored(new Command(kind, target, command.issued(), result.revision())));
+		CommitResult result = blockingStore(method).await(() -> this.store.commit(transaction));
+		driver.dispatch(
+				(machine) -> machine.onCommandStored(new Command(kind, target, command.issued(), result.revision())));
 	}
 
 	private List<JobStatus> statuses(JobMethod method, Map<String, Long> shards) {
@@ -230,7 +245,7 @@ public final class JobRuntime implements AutoCloseable {
 			throw new ShardManagerException(Kind.UNAVAILABLE,
 					"the progress of " + method + " has not been read from the coordination store yet");
 		}
-		long wall = wall();
+		Instant wall = this.clock.instant();
 		return driver.read((machine) -> {
 			List<JobStatus> statuses = new ArrayList<>();
 			shards.forEach((shardId, epoch) -> {
@@ -245,12 +260,16 @@ public final class JobRuntime implements AutoCloseable {
 
 	/** Returns the epochs of the shards that a job runs for. */
 	private Map<String, Long> epochs(JobMethod method) {
-		Map<String, Long> shards = Objects.requireNonNullElse(service(method).shards(), Map.of());
+		Map<String, Long> shards = Objects.requireNonNullElse(service(method).shardEpochs(), Map.of());
 		String id = method.job().id();
 		return method.job().single() ? Map.of(id, shards.getOrDefault(id, 0L)) : shards;
 	}
 
-	/** Asks the store for a shard that is not known here, as it may be new. */
+	/**
+	 * Returns the epoch of a shard, or 0 if it has no owner. A shard that this instance
+	 * does not know may be new, so the store is asked before it is reported as missing.
+	 * @throws ShardManagerException if the job has no such shard
+	 */
 	private long epoch(JobMethod method, String shardId) {
 		Long epoch = epochs(method).get(shardId);
 		if (epoch == null && (method.job().single() || !hasSpec(method, shardId))) {
@@ -261,14 +280,15 @@ public final class JobRuntime implements AutoCloseable {
 
 	private boolean hasSpec(JobMethod method, String shardId) {
 		try {
-			return blocking(method).get(ServiceKeys.of(this.settings.prefix(), method.service()).spec(shardId)) != null;
+			return blockingStore(method)
+				.get(ServiceKeys.of(this.settings.prefix(), method.service()).spec(shardId)) != null;
 		}
 		catch (IllegalArgumentException ex) {
 			return false;
 		}
 	}
 
-	private BlockingStore blocking(JobMethod method) {
+	private BlockingStore blockingStore(JobMethod method) {
 		return BlockingStore.of(this.store, this.settings.requestTimeout(),
 				(reason, cause) -> new ShardManagerException(Kind.UNAVAILABLE,
 						"a request for " + method + " failed: " + reason, cause));
@@ -276,7 +296,7 @@ public final class JobRuntime implements AutoCloseable {
 
 	private JobMethod method(String job) {
 		JobMethod method = this.methods.get(job);
-		if (method == null && !this.searched) {
+		if (method == null && !this.discovered) {
 			throw new ShardManagerException(Kind.UNAVAILABLE, "job '" + job
 					+ "' is not known before the application has started; use Jobs later, for example in an ApplicationRunner");
 		}
@@ -289,10 +309,6 @@ public final class JobRuntime implements AutoCloseable {
 
 	private Service service(JobMethod method) {
 		return Objects.requireNonNull(this.services.get(method.service()));
-	}
-
-	private long wall() {
-		return this.clock.millis();
 	}
 
 	@Override
@@ -360,39 +376,40 @@ public final class JobRuntime implements AutoCloseable {
 
 	}
 
+	/** The jobs of one service, with their driver and the service's shards. */
 	private final class Service {
 
 		private final String name;
 
-		private final Set<String> singleJobs;
-
 		/**
-		 * An instance where a single job is switched off must not keep it from others.
+		 * The jobs that run once among all instances, each as a shard that this instance
+		 * offers to own. It takes one that is switched off here only as a last resort, or
+		 * it would keep other instances from running it.
 		 */
-		private final Set<String> switchedOff;
+		private final Offer offer;
 
 		private final JobDriver driver;
 
-		private volatile @Nullable Shards shards;
+		private volatile @Nullable KnownShards shards;
 
 		private Service(String name, List<JobMethod> jobs, ObservationRegistry observations) {
 			JobRuntime runtime = JobRuntime.this;
 			this.name = name;
 			List<JobMethod> single = jobs.stream().filter((method) -> method.job().single()).toList();
-			this.singleJobs = ids(single.stream());
-			this.switchedOff = ids(
-					single.stream().filter((method) -> !runtime.enabled || method.schedules().isDisabled()));
-			// beside the keys of the service, whose watchers need none of this
+			Stream<JobMethod> disabled = single.stream()
+				.filter((method) -> !runtime.enabled || method.schedules().isDisabled());
+			this.offer = new Offer(ids(single.stream()), ids(disabled), Offer.Stage.READY);
+			// The progress is stored next to the service's keys and not below them, so
+			// that the service's watchers are not woken by each write of progress.
 			this.driver = new JobDriver(Keys.child(runtime.settings.prefix(), name + ".progress"),
-					runtime.settings.participantId(),
-					jobs.stream().map((method) -> new JobRunner(method, observations)).toList(), runtime.store,
-					runtime.ticker, runtime::wall, runtime.settings.sessionTtl(), this::shards);
+					runtime.settings.participantId(), jobs, observations, runtime.store, runtime.ticker, runtime.clock,
+					runtime.settings.sessionTtl(), this::shardEpochs);
 		}
 
 		private Duration knownFor(String shardId) {
-			Shards known = this.shards;
+			KnownShards known = this.shards;
 			long now = JobRuntime.this.ticker.nanoTime();
-			return Duration.ofNanos((known != null) ? now - known.firstSeen().getOrDefault(shardId, now) : 0);
+			return Duration.ofNanos((known != null) ? now - known.firstSeenAt().getOrDefault(shardId, now) : 0);
 		}
 
 		private static Set<String> ids(Stream<JobMethod> methods) {
@@ -400,19 +417,17 @@ public final class JobRuntime implements AutoCloseable {
 		}
 
 		@SuppressWarnings("ReferenceEquality") // a description is replaced at each change
-		private @Nullable Map<String, Long> shards() {
+		private @Nullable Map<String, Long> shardEpochs() {
 			ServiceDescription description = JobRuntime.this.descriptions.apply(this.name).orElse(null);
-			Shards known = this.shards;
+			KnownShards known = this.shards;
 			if (description != null && (known == null || known.description() != description)) {
 				Map<String, Long> epochs = new LinkedHashMap<>();
 				description.shards().forEach((shard) -> epochs.put(shard.id(), shard.epoch()));
-				Map<String, Long> before = (known != null) ? known.firstSeen() : Map.of();
+				Map<String, Long> before = (known != null) ? known.firstSeenAt() : Map.of();
 				Long now = JobRuntime.this.ticker.nanoTime();
-				known = new Shards(description, epochs,
-						before.keySet().equals(epochs.keySet()) ? before
-								: epochs.keySet()
-									.stream()
-									.collect(Collectors.toMap((id) -> id, (id) -> before.getOrDefault(id, now))));
+				Map<String, Long> firstSeenAt = new HashMap<>();
+				epochs.keySet().forEach((id) -> firstSeenAt.put(id, before.getOrDefault(id, now)));
+				known = new KnownShards(description, epochs, firstSeenAt);
 				this.shards = known;
 			}
 			return (description != null && known != null) ? known.epochs() : null;
@@ -420,7 +435,13 @@ public final class JobRuntime implements AutoCloseable {
 
 	}
 
-	private record Shards(ServiceDescription description, Map<String, Long> epochs, Map<String, Long> firstSeen) {
+	/**
+	 * What is derived from one description of a service, cached until that changes.
+	 *
+	 * @param firstSeenAt the monotonic time at which this instance first saw each shard
+	 */
+	private record KnownShards(ServiceDescription description, Map<String, Long> epochs,
+			Map<String, Long> firstSeenAt) {
 	}
 
 }

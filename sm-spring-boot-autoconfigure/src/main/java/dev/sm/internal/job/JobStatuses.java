@@ -10,50 +10,56 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 import dev.sm.internal.job.machine.Progress;
+import dev.sm.internal.job.machine.Progress.ActiveRun;
+import dev.sm.internal.job.machine.Progress.LastResult;
 import dev.sm.internal.job.machine.Time;
 import dev.sm.job.JobStatus;
 import org.jspecify.annotations.Nullable;
 
-/** Factory for the statuses that users see. */
+/** Converts the stored progress of jobs into the {@link JobStatus} that users see. */
 final class JobStatuses {
 
-	/** Failing ones first, then overdue ones. */
+	/** Sorts failing jobs first, then overdue ones, then the rest. */
 	static final Comparator<JobStatus> WORST_FIRST = Comparator.comparing(JobStatus::failing)
 		.thenComparing(JobStatus::overdue)
 		.reversed();
 
-	private static final long OVERDUE_AFTER = Duration.ofMinutes(1).toMillis();
+	private static final Duration OVERDUE_AFTER = Duration.ofMinutes(1);
 
 	private JobStatuses() {
 	}
 
 	/**
-	 * Describes a job for one shard.
+	 * Returns the status of a job for one shard.
 	 * @param epoch the epoch of the shard's owner; 0 if it has none
-	 * @param known for how long this instance has known the shard
+	 * @param knownFor for how long this instance has known the shard
 	 */
-	static JobStatus of(String job, String shardId, @Nullable Progress progress, long epoch, Duration known,
-			boolean paused, long wall) {
+	static JobStatus of(String job, String shardId, @Nullable Progress progress, long epoch, Duration knownFor,
+			boolean paused, Instant wall) {
 		if (progress == null) {
-			// it has no owner, or one without this job
+			// No progress is stored: the shard has had no owner yet, or only one whose
+			// version of the application lacks this job.
 			return new JobStatus(job, shardId, null, null, null, null, false, null, null, paused, false,
-					!paused && known.toMillis() > OVERDUE_AFTER);
+					!paused && knownFor.toMillis() > OVERDUE_AFTER.toMillis());
 		}
-		// a run that has died with its instance is due again
-		boolean started = progress.started() != Time.NONE;
-		boolean running = started && ((epoch > 0 && progress.epoch() >= epoch)
-				|| (progress.lease() > 0 && progress.written() > wall - progress.lease()));
-		long next = paused ? Time.NEVER
-				: (started && !running) ? Math.min(progress.due(), progress.next()) : progress.next();
-		return new JobStatus(job, shardId, instant(progress.lastSuccess()), instant(progress.lastFailure()),
-				progress.error().isEmpty() ? null : progress.error(), instant(next), running,
-				running ? progress.participant() : null, running ? instant(progress.started()) : null, paused,
-				progress.failing(), !running && next < wall - OVERDUE_AFTER);
+		ActiveRun run = progress.run();
+		LastResult last = progress.lastResult();
+		// A stored run is alive only while its instance still owns the shard, or its
+		// lease lasts. Otherwise it has died with the instance, and is due again.
+		boolean started = !run.started().equals(Time.WALL_NONE);
+		boolean running = started && ((epoch > 0 && progress.version().epoch() >= epoch)
+				|| (run.leaseMillis() > 0 && progress.version().written().plusMillis(run.leaseMillis()).isAfter(wall)));
+		Instant next = paused ? Time.WALL_NEVER
+				: (started && !running) ? Time.min(progress.schedule().due(), progress.nextRun()) : progress.nextRun();
+		return new JobStatus(job, shardId, orNull(last.succeeded()), orNull(last.failed()),
+				last.error().isEmpty() ? null : last.error(), orNull(next), running, running ? run.participant() : null,
+				running ? orNull(run.started()) : null, paused, last.failing(),
+				!running && next.isBefore(wall.minus(OVERDUE_AFTER)));
 	}
 
 	/**
-	 * Describes a job for all of its shards.
-	 * @param paused whether it is paused as a whole
+	 * Sums up the statuses of a job's shards in one.
+	 * @param paused whether the job is paused for all shards
 	 */
 	static JobStatus of(String job, List<JobStatus> shards, boolean paused) {
 		Optional<JobStatus> failed = shards.stream()
@@ -73,8 +79,8 @@ final class JobStatuses {
 		return shards.stream().flatMap((shard) -> Stream.ofNullable(time.apply(shard)));
 	}
 
-	private static @Nullable Instant instant(long wall) {
-		return (wall == Time.NONE || wall == Time.NEVER) ? null : Instant.ofEpochMilli(wall);
+	private static @Nullable Instant orNull(Instant wall) {
+		return (wall.equals(Time.WALL_NONE) || wall.equals(Time.WALL_NEVER)) ? null : wall;
 	}
 
 }

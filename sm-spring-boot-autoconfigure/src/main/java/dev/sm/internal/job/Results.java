@@ -17,7 +17,10 @@ import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.util.ClassUtils;
 
-/** Waits for the work that a job's method has returned instead of doing it. */
+/**
+ * Waits for the future or publisher that a job's method returns, so that the run lasts
+ * until that work is complete.
+ */
 final class Results {
 
 	private static final boolean REACTIVE_STREAMS = ClassUtils.isPresent("org.reactivestreams.FlowAdapters",
@@ -32,10 +35,11 @@ final class Results {
 	/**
 	 * Waits for a future or a publisher, and cancels it at an interrupt. Returns at once
 	 * for any other value.
-	 * @param observation the parent of what a publisher of Reactor observes
-	 * @param interrupted completes at the interrupt, for a publisher that keeps this
-	 * thread busy
-	 * @throws Throwable its failure
+	 * @param observation the run's observation, which is put into Reactor's context as
+	 * the parent of the publisher's own
+	 * @param interrupted completes when the run is interrupted. It cancels a publisher
+	 * that emits on this thread, and would so never let us see the interrupt
+	 * @throws Throwable the error with which the future or publisher failed
 	 */
 	static void await(@Nullable Object result, Observation observation, CompletionStage<?> interrupted)
 			throws Throwable {
@@ -73,7 +77,10 @@ final class Results {
 		return completion.done;
 	}
 
-	/** Loaded only if the library is there. */
+	/**
+	 * A separate class, so that it is loaded only if the optional Reactive Streams
+	 * library is on the class path.
+	 */
 	private static final class ReactiveStreams {
 
 		static Flow.@Nullable Publisher<?> adapt(Object result, Observation observation) {
@@ -87,7 +94,7 @@ final class Results {
 
 	}
 
-	/** Loaded only if the library is there. */
+	/** A separate class, so that it is loaded only if Reactor is on the class path. */
 	private static final class Reactor {
 
 		static Publisher<?> observed(Publisher<?> publisher, Observation observation) {
@@ -112,7 +119,7 @@ final class Results {
 
 		@Override
 		public void onNext(Object item) {
-			// only the end counts
+			// Discard the items. A run waits only for the publisher to end.
 		}
 
 		@Override

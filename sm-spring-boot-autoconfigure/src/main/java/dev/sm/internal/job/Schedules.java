@@ -1,6 +1,7 @@
 package dev.sm.internal.job;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -29,8 +30,9 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.StringUtils;
 
 /**
- * The schedules that an annotation gives to shards. All methods throw a
- * {@link RuntimeException} with the reason for an invalid value. Thread-safe.
+ * Parses the schedule attributes of one {@link ShardScheduled} annotation, and gives each
+ * shard its {@link Schedule}. For an invalid value, all methods throw a
+ * {@link RuntimeException} that says why. Thread-safe.
  */
 final class Schedules {
 
@@ -46,42 +48,44 @@ final class Schedules {
 
 	private final Kind kind;
 
-	private final Schedule common;
+	/** The schedule of the shards for which {@link #perShard} gives none. */
+	private final Schedule defaultSchedule;
 
-	private final @Nullable Expression own;
+	/** The annotation's {@code shardSchedule} expression, if it has one. */
+	private final @Nullable Expression perShard;
 
 	Schedules(ShardScheduled annotation, ConfigurableBeanFactory beans, ZoneId defaultZone) {
 		this.beans = beans;
 		this.unit = annotation.timeUnit();
 		String zone = resolve(annotation.zone());
 		this.zone = zone.isEmpty() ? defaultZone : zone(zone);
-		String own = Objects.requireNonNullElse(beans.resolveEmbeddedValue(annotation.shardSchedule()), "");
-		this.own = own.isBlank() ? null : expression(own, beans);
+		String perShard = Objects.requireNonNullElse(beans.resolveEmbeddedValue(annotation.shardSchedule()), "");
+		this.perShard = perShard.isBlank() ? null : expression(perShard, beans);
 		String cron = resolve(annotation.cron());
 		Duration delay = duration("fixedDelay", annotation.fixedDelay(), annotation.fixedDelayString());
 		Duration rate = duration("fixedRate", annotation.fixedRate(), annotation.fixedRateString());
 		Duration initial = duration("initialDelay", annotation.initialDelay(), annotation.initialDelayString());
 		long given = Stream.of(!cron.isEmpty(), delay != null, rate != null).filter(Boolean::booleanValue).count();
-		if (given > 1 || (given == 0 && initial == null && this.own == null)) {
+		if (given > 1 || (given == 0 && initial == null && this.perShard == null)) {
 			throw new IllegalArgumentException("it must have exactly one of 'cron', 'fixedDelay' and 'fixedRate'");
 		}
 		if (!cron.isEmpty() && initial != null) {
 			throw new IllegalArgumentException("it must not have 'initialDelay' beside 'cron'");
 		}
-		if (!zone.isEmpty() && annotation.cron().isEmpty() && this.own == null) {
+		if (!zone.isEmpty() && annotation.cron().isEmpty() && this.perShard == null) {
 			throw new IllegalArgumentException("'zone' has no effect without 'cron'; remove it");
 		}
 		this.initialDelay = Objects.requireNonNullElse(initial, Duration.ZERO);
 		this.kind = (rate != null) ? Kind.FIXED_RATE : Kind.FIXED_DELAY;
 		Duration period = (rate != null) ? rate : delay;
 		if (period != null) {
-			this.common = periodic(period);
+			this.defaultSchedule = periodic(period);
 		}
 		else if (!cron.isEmpty()) {
-			this.common = cron(cron, this.zone);
+			this.defaultSchedule = cron(cron, this.zone);
 		}
 		else {
-			this.common = (this.own != null) ? Schedule.Off.DISABLED
+			this.defaultSchedule = (this.perShard != null) ? Schedule.Off.DISABLED
 					: new Periodic(Kind.ONCE, Duration.ZERO, this.initialDelay);
 		}
 	}
@@ -96,30 +100,33 @@ final class Schedules {
 		}
 	}
 
-	/** Whether a shard may have a schedule of its own. */
-	boolean varies() {
-		return this.own != null;
+	/**
+	 * Whether the annotation has an expression that can give each shard its own schedule.
+	 */
+	boolean hasShardSchedule() {
+		return this.perShard != null;
 	}
 
+	/** Whether the {@code shardSchedule} expression mentions the shard's task. */
 	boolean readsTask() {
-		return this.own != null && this.own.getExpressionString().matches("(?s).*\\btask\\b.*");
+		return this.perShard != null && this.perShard.getExpressionString().matches("(?s).*\\btask\\b.*");
 	}
 
 	/** Whether the job is switched off for all shards. */
 	boolean isDisabled() {
-		return this.own == null && this.common == Schedule.Off.DISABLED;
+		return this.perShard == null && this.defaultSchedule == Schedule.Off.DISABLED;
 	}
 
 	/** Returns the schedule of a shard. This may call the application's beans. */
 	Schedule of(Shard shard) {
-		if (this.own == null) {
-			return this.common;
+		if (this.perShard == null) {
+			return this.defaultSchedule;
 		}
 		StandardEvaluationContext context = new StandardEvaluationContext(shard);
 		context.setBeanResolver(new BeanFactoryResolver(this.beans));
-		String text = Objects.toString(this.own.getValue(context), "").strip();
+		String text = Objects.toString(this.perShard.getValue(context), "").strip();
 		if (text.isEmpty()) {
-			return this.common;
+			return this.defaultSchedule;
 		}
 		if (text.matches("\\d+") && this.unit == TimeUnit.MILLISECONDS) {
 			throw new IllegalArgumentException(
@@ -135,7 +142,7 @@ final class Schedules {
 		return cron ? cron(text, this.zone) : periodic(parse("shardSchedule", text));
 	}
 
-	/** A duration may have spaces too, as in {@code 1h 30m}. */
+	/** Tells a duration with spaces, such as {@code 1h 30m}, from a cron expression. */
 	private static boolean isDuration(String text) {
 		return text.matches("(\\d+[a-z]+ *)+");
 	}
@@ -143,8 +150,9 @@ final class Schedules {
 	private static Schedule cron(String cron, ZoneId zone) {
 		Schedule schedule = cron.equals(Scheduled.CRON_DISABLED) ? Schedule.Off.DISABLED
 				: new Schedule.Cron(cron, zone);
-		// no error, because such an expression is a known way to switch a job off
-		if (schedule instanceof Schedule.Cron times && times.next(0) == Time.NEVER) {
+		// Only warn, because an expression that never matches, such as one for 31
+		// February, is a common way to switch a job off.
+		if (schedule instanceof Schedule.Cron times && times.next(Instant.EPOCH).equals(Time.WALL_NEVER)) {
 			logger.warn("The cron expression '{}' has no time, so its job is never due. "
 					+ "If that is intended, write \"-\"", cron);
 		}
@@ -152,7 +160,7 @@ final class Schedules {
 	}
 
 	private static ZoneId zone(String id) {
-		// Spring also takes the hour with one digit, as in GMT+8:00
+		// Pad the hour of GMT+8:00, which @Scheduled accepts but ZoneId rejects.
 		return ZoneId.of(id.replaceFirst("(?<=^GMT[+-])(?=\\d:?\\d\\d$)", "0"), ZoneId.SHORT_IDS);
 	}
 
@@ -172,7 +180,7 @@ final class Schedules {
 		if (number >= 0 && !resolved.isEmpty()) {
 			throw new IllegalArgumentException("it must not have both '" + name + "' and '" + name + "String'");
 		}
-		return (number >= 0) ? limited(Duration.ofNanos(this.unit.toNanos(number)))
+		return (number >= 0) ? capped(Duration.ofNanos(this.unit.toNanos(number)))
 				: resolved.isEmpty() ? null : parse(name + "String", resolved);
 	}
 
@@ -185,11 +193,14 @@ final class Schedules {
 		if (duration.isNegative()) {
 			throw new IllegalArgumentException("'" + name + "' must not be negative (was '" + text + "')");
 		}
-		return limited(duration);
+		return capped(duration);
 	}
 
-	/** {@code Long.MAX_VALUE} is a common way to say "never again". */
-	private static Duration limited(Duration duration) {
+	/**
+	 * Caps a duration so that later arithmetic cannot overflow. Applications often write
+	 * {@code Long.MAX_VALUE} to mean "never again".
+	 */
+	private static Duration capped(Duration duration) {
 		return (duration.compareTo(Time.MAX_DURATION) > 0) ? Time.MAX_DURATION : duration;
 	}
 

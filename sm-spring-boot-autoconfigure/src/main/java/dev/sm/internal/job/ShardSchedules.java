@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Evaluates the schedules of a service's shards, and again when a shard's task changes.
- * Thread-safe.
+ * Evaluates the schedules of a service's jobs for each of its shards. It polls the
+ * shards' tasks, and evaluates again when one changes, because a {@code shardSchedule}
+ * expression may depend on it. Thread-safe.
  */
 final class ShardSchedules {
 
@@ -30,35 +31,38 @@ final class ShardSchedules {
 
 	private static final long CHECK_INTERVAL = Duration.ofSeconds(1).toNanos();
 
-	/** An expression may fail only because its database is away. */
+	/**
+	 * When a failed expression is evaluated again. Its failure may be temporary, as when
+	 * it reads from a database that is down.
+	 */
 	private static final long RETRY_DELAY = Duration.ofSeconds(10).toNanos();
 
 	private final List<JobMethod> methods;
 
 	private final Ticker ticker;
 
-	private final BiConsumer<Shard, Function<Job, Schedule>> changed;
+	private final BiConsumer<Shard, Function<Job, Schedule>> onChanged;
 
 	private final Map<Shard, Evaluation> evaluations = new ConcurrentHashMap<>();
 
-	private final AtomicBoolean checking = new AtomicBoolean();
+	private final AtomicBoolean pollingStarted = new AtomicBoolean();
 
-	ShardSchedules(List<JobMethod> methods, Ticker ticker, BiConsumer<Shard, Function<Job, Schedule>> changed) {
+	ShardSchedules(List<JobMethod> methods, Ticker ticker, BiConsumer<Shard, Function<Job, Schedule>> onChanged) {
 		this.methods = methods;
 		this.ticker = ticker;
-		this.changed = changed;
+		this.onChanged = onChanged;
 	}
 
 	/**
-	 * Evaluates the schedules of a shard. This may block.
-	 * @param added takes them, before any change is reported
+	 * Evaluates the schedules of a new shard, and begins to watch it. This may block.
+	 * @param onEvaluated receives the first schedules, before any change is reported
 	 */
-	void add(Shard shard, BiConsumer<Shard, Function<Job, Schedule>> added) {
+	void add(Shard shard, BiConsumer<Shard, Function<Job, Schedule>> onEvaluated) {
 		Evaluation evaluation = evaluate(shard, Level.ERROR);
-		added.accept(shard, evaluation);
-		if (this.methods.stream().anyMatch((method) -> method.schedules().varies())) {
+		onEvaluated.accept(shard, evaluation);
+		if (this.methods.stream().anyMatch((method) -> method.schedules().hasShardSchedule())) {
 			this.evaluations.put(shard, evaluation);
-			if (this.checking.compareAndSet(false, true)) {
+			if (this.pollingStarted.compareAndSet(false, true)) {
 				checkLater();
 			}
 		}
@@ -84,7 +88,7 @@ final class ShardSchedules {
 		if (!sameTask || this.ticker.nanoTime() >= last.retryAt()) {
 			Evaluation evaluation = evaluate(shard, sameTask ? Level.DEBUG : Level.ERROR);
 			this.evaluations.replace(shard, evaluation);
-			this.changed.accept(shard, evaluation);
+			this.onChanged.accept(shard, evaluation);
 		}
 	}
 
@@ -107,6 +111,12 @@ final class ShardSchedules {
 		return new Evaluation(task, schedules, retryAt);
 	}
 
+	/**
+	 * The schedules of one shard. A job whose expression has failed has no entry.
+	 *
+	 * @param task the shard's task at the time of the evaluation
+	 * @param retryAt when to evaluate again after a failure, or {@code Long.MAX_VALUE}
+	 */
 	private record Evaluation(@Nullable String task, Map<Job, Schedule> schedules,
 			long retryAt) implements Function<Job, Schedule> {
 

@@ -1,41 +1,46 @@
 package dev.sm.internal.job.machine;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.UUID;
 
 import dev.sm.coordination.Entry;
 
 /**
- * What a user has asked of a job. Each is one key of the store. Between a command for a
- * shard and one for all shards, the later one counts.
+ * A user's command to run, pause or resume a job. Each is one key in the coordination
+ * store. If one command targets a shard and another all shards, the later one applies.
  *
- * @param issued the wall time of the instance that took it
- * @param revision the revision of its key; 0 before it is stored
+ * @param issued when the user gave it, by the clock of the instance that received it
+ * @param revision the store revision at which it was written; 0 before it is stored
  */
-public record Command(Kind kind, JobKey target, long issued, long revision) {
+public record Command(Kind kind, JobKey target, Instant issued, long revision) {
 
-	/** Returns its key. A pause and a resumption replace each other. */
+	/**
+	 * Returns the command's key in the store. A pause and a resume for the same target
+	 * share one key, so that the later overwrites the earlier.
+	 */
 	public String key(String root) {
 		String name = (this.kind == Kind.RUN) + " " + encodeTarget();
 		return root + "/commands/" + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
 	}
 
 	public String encode() {
-		return this.kind + " " + encodeTarget() + " " + Fields.ofTime(this.issued);
+		return this.kind + " " + encodeTarget() + " " + Fields.encodeTime(this.issued);
 	}
 
 	private String encodeTarget() {
-		return Fields.ofText(this.target.job()) + " " + Fields.ofText(this.target.shard());
+		return Fields.encodeText(this.target.job()) + " " + Fields.encodeText(this.target.shard());
 	}
 
 	/**
-	 * Reads an entry.
+	 * Parses a command from its entry in the store.
 	 * @throws IllegalArgumentException if it is malformed
 	 */
 	static Command decode(Entry entry) {
 		String[] fields = Fields.split(entry.value(), 4);
-		return new Command(Kind.valueOf(fields[0]), new JobKey(Fields.text(fields[1]), Fields.text(fields[2])),
-				Fields.time(fields[3]), entry.revision());
+		return new Command(Kind.valueOf(fields[0]),
+				new JobKey(Fields.decodeText(fields[1]), Fields.decodeText(fields[2])), Fields.decodeTime(fields[3]),
+				entry.revision());
 	}
 
 	public enum Kind {

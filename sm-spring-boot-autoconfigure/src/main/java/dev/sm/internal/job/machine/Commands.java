@@ -16,21 +16,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The commands for the jobs of a service, as this instance knows them. */
+/**
+ * This instance's copy of the stored commands to run, pause or resume a service's jobs.
+ */
 final class Commands {
 
 	private static final Logger logger = LoggerFactory.getLogger(Commands.class);
 
 	private final Map<String, Command> byStoreKey = new LinkedHashMap<>();
 
-	private final Map<JobKey, Command> requests = new HashMap<>();
+	private final Map<JobKey, Command> runRequests = new HashMap<>();
 
-	private final Map<JobKey, Command> switches = new HashMap<>();
+	private final Map<JobKey, Command> pausesAndResumes = new HashMap<>();
 
-	private final Set<String> unreadable = new HashSet<>();
+	/** The store keys that could not be parsed, so that each is logged only once. */
+	private final Set<String> reportedMalformedKeys = new HashSet<>();
 
 	/**
-	 * Takes all commands that the store has at a revision.
+	 * Replaces the copy with all commands that the store has at a revision. A command
+	 * with a later revision stays: this instance wrote it after that snapshot.
 	 * @return the targets whose commands have changed
 	 */
 	List<JobKey> update(List<Entry> entries, long revision) {
@@ -47,7 +51,7 @@ final class Commands {
 			Command command = known.getValue();
 			boolean gone = !present.contains(known.getKey()) && command.revision() <= revision;
 			if (gone) {
-				index(command).remove(command.target());
+				indexFor(command).remove(command.target());
 				changed.add(command.target());
 			}
 			return gone;
@@ -62,60 +66,61 @@ final class Commands {
 			changed.add(command.target());
 		}
 		catch (IllegalArgumentException ex) {
-			if (this.unreadable.add(entry.key())) {
+			if (this.reportedMalformedKeys.add(entry.key())) {
 				logger.warn("The key '{}' is no command for a job, and is ignored: {}", entry.key(), ex.getMessage());
 			}
 		}
 	}
 
-	/** Takes a command unless a later one is known. */
+	/** Adds a command, unless a later one is known under the same key. */
 	void put(String storeKey, Command command) {
 		Command known = this.byStoreKey.get(storeKey);
 		if (known == null || known.revision() < command.revision()) {
 			this.byStoreKey.put(storeKey, command);
-			index(command).put(command.target(), command);
+			indexFor(command).put(command.target(), command);
 		}
 	}
 
-	private Map<JobKey, Command> index(Command command) {
-		return (command.kind() == Kind.RUN) ? this.requests : this.switches;
-	}
-
-	/** Returns the last request to run a job for a shard, which may be done. */
-	@Nullable Command request(JobKey key) {
-		return latest(this.requests, key);
-	}
-
-	/** Returns the last command to pause or resume a job for a shard. */
-	@Nullable Command lastSwitch(JobKey key) {
-		return latest(this.switches, key);
-	}
-
-	private static @Nullable Command latest(Map<JobKey, Command> commands, JobKey key) {
-		if (commands.isEmpty()) {
-			return null;
-		}
-		Command one = commands.get(key);
-		Command all = commands.get(JobKey.allShards(key.job()));
-		return (one == null || (all != null && all.revision() > one.revision())) ? all : one;
+	private Map<JobKey, Command> indexFor(Command command) {
+		return (command.kind() == Kind.RUN) ? this.runRequests : this.pausesAndResumes;
 	}
 
 	/**
-	 * Removes some of the commands that are finished or have no effect any more.
+	 * Returns the latest request to run a job for a shard, even if it has been carried
+	 * out already.
+	 */
+	@Nullable Command lastRunRequest(JobKey key) {
+		return latest(this.runRequests, key);
+	}
+
+	/** Returns the last command to pause or resume a job for a shard. */
+	@Nullable Command lastPauseOrResume(JobKey key) {
+		return latest(this.pausesAndResumes, key);
+	}
+
+	private static @Nullable Command latest(Map<JobKey, Command> commands, JobKey key) {
+		Command forShard = commands.get(key);
+		Command forAllShards = commands.get(JobKey.allShards(key.job()));
+		return (forShard == null || (forAllShards != null && forAllShards.revision() > forShard.revision()))
+				? forAllShards : forShard;
+	}
+
+	/**
+	 * Builds a transaction that deletes finished and superseded commands, as many as fit.
 	 * @return the transaction, or {@code null} if there are none
 	 */
-	@Nullable Transaction cleanUp(Predicate<Command> finished) {
+	@Nullable Transaction deleteFinished(Predicate<Command> finished) {
 		Transaction.Builder transaction = Transaction.builder();
 		this.byStoreKey.forEach((storeKey, command) -> {
-			if (transaction.size() + 2 <= Transaction.MAX_SIZE && (hasNoEffect(command) || finished.test(command))) {
+			if (transaction.size() + 2 <= Transaction.MAX_SIZE && (isSuperseded(command) || finished.test(command))) {
 				transaction.ifUnchanged(storeKey, command.revision()).delete(storeKey);
 			}
 		});
 		return (transaction.size() > 0) ? transaction.build() : null;
 	}
 
-	private boolean hasNoEffect(Command command) {
-		return command.kind() != Kind.RUN && !command.equals(lastSwitch(command.target()));
+	private boolean isSuperseded(Command command) {
+		return command.kind() != Kind.RUN && !command.equals(lastPauseOrResume(command.target()));
 	}
 
 }

@@ -3,46 +3,55 @@ package dev.sm.internal.job.machine;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 
-/** Fields of a stored line. They are ASCII without spaces, so a character is a byte. */
+/**
+ * Encodes the fields of a line in the coordination store. Fields are ASCII without
+ * spaces, so a space can separate them, and a line's length is its size in bytes.
+ */
 final class Fields {
 
-	/** About 30,000 years in milliseconds. */
-	private static final long MAX_TIME = 1_000_000_000_000_000L;
+	/**
+	 * About 30,000 years. Decoded times are clamped to this, so that a damaged value
+	 * cannot overflow later arithmetic.
+	 */
+	private static final long MAX_EPOCH_MILLI = 1_000_000_000_000_000L;
 
 	private Fields() {
 	}
 
-	static String ofText(String text) {
+	static String encodeText(String text) {
 		return URLEncoder.encode(text, StandardCharsets.UTF_8);
 	}
 
-	static String text(String field) {
+	static String decodeText(String field) {
 		return URLDecoder.decode(field, StandardCharsets.UTF_8);
 	}
 
-	static String ofNumber(long number) {
+	static String encodeNumber(long number) {
 		return Long.toString(number, Character.MAX_RADIX);
 	}
 
-	static long number(String field) {
+	static long decodeNumber(String field) {
 		return Long.parseLong(field, Character.MAX_RADIX);
 	}
 
-	static String ofTime(long wall) {
-		return (wall == Time.NONE) ? "_" : (wall == Time.NEVER) ? "~" : ofNumber(wall);
+	static String encodeTime(Instant wall) {
+		return wall.equals(Time.WALL_NONE) ? "_"
+				: wall.equals(Time.WALL_NEVER) ? "~" : encodeNumber(wall.toEpochMilli());
 	}
 
-	static long time(String field) {
+	static Instant decodeTime(String field) {
 		return switch (field) {
-			case "_" -> Time.NONE;
-			case "~" -> Time.NEVER;
-			default -> Math.max(-MAX_TIME, Math.min(MAX_TIME, number(field)));
+			case "_" -> Time.WALL_NONE;
+			case "~" -> Time.WALL_NEVER;
+			default -> Instant.ofEpochMilli(Math.max(-MAX_EPOCH_MILLI, Math.min(MAX_EPOCH_MILLI, decodeNumber(field))));
 		};
 	}
 
 	/**
-	 * Splits a line. A later version may add fields.
+	 * Splits a line into its fields. Extra fields are allowed, because a later version of
+	 * sm may add some.
 	 * @throws IllegalArgumentException if it has too few
 	 */
 	static String[] split(String line, int count) {

@@ -1,7 +1,7 @@
 package dev.sm.internal.job.machine;
 
 /**
- * A job for a shard.
+ * Identifies one job for one shard.
  *
  * @param job the id of the job
  * @param shard the id of the shard; in a command, empty for all shards

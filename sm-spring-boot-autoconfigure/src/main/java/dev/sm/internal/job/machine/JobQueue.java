@@ -1,36 +1,51 @@
 package dev.sm.internal.job.machine;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 
-/** Jobs in the order of their times by one clock, and then of their arrival. */
-final class JobQueue {
+/**
+ * A priority queue that has each job at most once, ordered by a time. Jobs with equal
+ * times keep the order in which they were added.
+ *
+ * @param <T> the type of the times: {@code Long} for monotonic, {@code Instant} for wall
+ */
+final class JobQueue<T extends Comparable<T>> {
 
-	private final TreeSet<Item> queue = new TreeSet<>();
+	private final TreeSet<Item<T>> queue = new TreeSet<>(
+			Comparator.<Item<T>, T>comparing(Item::time).thenComparingLong(Item::arrival));
 
-	private final Map<ShardJob, Item> items = new HashMap<>();
+	private final Map<ShardJob, Item<T>> items = new HashMap<>();
 
-	private long serial;
+	/** The time that stands for "not in the queue"; later than any other. */
+	private final T never;
 
-	/** Replaces a job's time; {@link Time#NEVER} removes it. */
-	void set(ShardJob job, long time) {
-		Item old = this.items.remove(job);
+	private long arrivals;
+
+	JobQueue(T never) {
+		this.never = never;
+	}
+
+	/** Adds a job or moves it to another time. The time {@link #never} removes it. */
+	void set(ShardJob job, T time) {
+		Item<T> old = this.items.remove(job);
 		if (old != null) {
 			this.queue.remove(old);
 		}
-		if (time != Time.NEVER) {
-			Item item = new Item(time, this.serial++, job);
+		if (!time.equals(this.never)) {
+			Item<T> item = new Item<>(time, this.arrivals++, job);
 			this.items.put(job, item);
 			this.queue.add(item);
 		}
 	}
 
-	long next() {
-		return this.queue.isEmpty() ? Time.NEVER : this.queue.first().time();
+	T earliestTime() {
+		return this.queue.isEmpty() ? this.never : this.queue.first().time();
 	}
 
 	@Nullable ShardJob first() {
@@ -41,24 +56,16 @@ final class JobQueue {
 		return this.queue.stream().limit(count).map(Item::job).toList();
 	}
 
-	/** Removes and returns a job whose time has come. */
-	@Nullable ShardJob poll(long time) {
-		if (next() > time) {
-			return null;
+	/** Removes each job whose time has come, and passes it to an action. */
+	void drainDue(T now, Consumer<ShardJob> action) {
+		while (earliestTime().compareTo(now) <= 0) {
+			ShardJob job = this.queue.first().job();
+			set(job, this.never);
+			action.accept(job);
 		}
-		ShardJob job = this.queue.first().job();
-		set(job, Time.NEVER);
-		return job;
 	}
 
-	private record Item(long time, long serial, ShardJob job) implements Comparable<Item> {
-
-		@Override
-		public int compareTo(Item other) {
-			return (this.time != other.time) ? Long.compare(this.time, other.time)
-					: Long.compare(this.serial, other.serial);
-		}
-
+	private record Item<T>(T time, long arrival, ShardJob job) {
 	}
 
 }

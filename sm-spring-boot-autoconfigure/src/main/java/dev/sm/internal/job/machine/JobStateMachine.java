@@ -1,6 +1,7 @@
 package dev.sm.internal.job.machine;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -21,24 +23,36 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * State machine for the jobs of one service on one instance. A driver calls
- * {@link #on(Time, Runnable)} with each event, and again when the returned time has come.
- * Not thread-safe.
+ * Decides when the jobs of one service start, are interrupted and are stored, on one
+ * instance. A driver calls {@link #on(Time, Runnable)} with each event, and again when
+ * the returned time has come. Not thread-safe.
+ * <p>
+ * A run is <em>orphaned</em> if it is still executing after this instance has lost its
+ * shard. A long run may do so under a lease; see {@link Run}. A <em>barrier</em> is a
+ * write of this instance to the progress log: having read the log up to it, we know all
+ * that a shard's earlier owners wrote before.
  */
 public final class JobStateMachine {
 
-	/** How long a run may take to obey its interrupt. */
+	/** How long a run may go on after its interrupt before it is reported as stuck. */
 	private static final long INTERRUPT_GRACE = Duration.ofSeconds(5).toNanos();
 
-	/** A larger difference between the two clocks makes all jobs look at their times. */
-	private static final long MAX_CLOCK_STEP = Duration.ofSeconds(30).toMillis();
+	/**
+	 * If the wall clock moves by more than this against the monotonic clock, all jobs
+	 * check their due times again.
+	 */
+	private static final Duration MAX_CLOCK_STEP = Duration.ofSeconds(30);
 
-	/** A watch may skip the segment of a barrier if it is compacted at once. */
+	/**
+	 * After this long, a shard that is still loading gets a new barrier. Our watch may
+	 * never see the barrier's segment if another instance compacts it at once, and the
+	 * shard would then wait for ever.
+	 */
 	private static final long BARRIER_TIMEOUT = Duration.ofSeconds(5).toNanos();
 
 	/**
-	 * Timers may be late by a millisecond for so many shards. Then one wake-up starts
-	 * several runs, and threads go from one to the next.
+	 * Timers fire one millisecond late for each this many shards. One wake-up then starts
+	 * several runs, which saves thread switches in a large service.
 	 */
 	private static final int SHARDS_PER_MILLI_OF_SLACK = 100;
 
@@ -48,11 +62,11 @@ public final class JobStateMachine {
 
 	private final String participant;
 
-	private final Duration handoffTime;
+	private final Duration maxHandoffTime;
 
 	private final JobActions actions;
 
-	private final Map<String, Lane> lanes = new LinkedHashMap<>();
+	private final Map<String, JobBulkhead> bulkheads = new LinkedHashMap<>();
 
 	private final Map<String, OwnedShard> shards = new LinkedHashMap<>();
 
@@ -60,14 +74,15 @@ public final class JobStateMachine {
 
 	private final Set<OwnedShard> saving = new LinkedHashSet<>();
 
-	/** The jobs whose run has outlasted its shard, until the store has its end. */
-	private final Set<ShardJob> leased = new LinkedHashSet<>();
+	/** The jobs with an orphaned run under a lease, until the store has the run's end. */
+	private final Set<ShardJob> jobsWithLeasedOrphans = new LinkedHashSet<>();
 
-	private final List<Runnable> awaitingOrphans = new ArrayList<>();
+	/** The callbacks of {@link #awaitOrphans} that are still waiting. */
+	private final List<Runnable> orphanCallbacks = new ArrayList<>();
 
-	private final JobQueue monotonicTimers = new JobQueue();
+	private final JobQueue<Long> monotonicTimers = new JobQueue<>(Time.NEVER);
 
-	private final JobQueue wallTimers = new JobQueue();
+	private final JobQueue<Instant> wallTimers = new JobQueue<>(Time.WALL_NEVER);
 
 	private final Commands commands = new Commands();
 
@@ -77,17 +92,22 @@ public final class JobStateMachine {
 
 	private final LogCleaner cleaner;
 
-	private Time time = new Time(0, 0);
+	private Time time = new Time(0, Instant.EPOCH);
 
+	/** Both clocks as they were when the wall clock was last seen to jump. */
 	private Time lastClockStep = this.time;
 
+	/** The store revision up to which this instance has read progress and commands. */
 	private long revision;
 
-	/** The wall time since which the application is starting, or {@link Time#NONE}. */
-	private long startingSince = Time.NONE;
+	/** When the application began to start, or {@code null} once it is ready. */
+	private @Nullable Instant startingSince;
 
-	/** The sessions whose processes have ended lately, and with them their runs. */
-	private Set<String> crashed = Set.of();
+	/**
+	 * The store sessions of processes that have recently crashed. Their runs cannot be
+	 * going on, so nobody needs to wait for their leases.
+	 */
+	private Set<String> crashedSessions = Set.of();
 
 	private boolean stopping;
 
@@ -98,33 +118,31 @@ public final class JobStateMachine {
 	/**
 	 * Creates a machine.
 	 * @param root the prefix of its keys in the store
-	 * @param author a name that no other process ever has
-	 * @param handoffTime the longest time from a drop to an add that is still a handoff
+	 * @param processId a name that no other process ever has
+	 * @param participant the id of this instance
+	 * @param maxHandoffTime how long a planned handoff may take before the runs that were
+	 * due meanwhile count as missed
 	 */
-	public JobStateMachine(String root, String author, String participant, List<Job> jobs, Duration handoffTime,
+	public JobStateMachine(String root, String processId, String participant, List<Job> jobs, Duration maxHandoffTime,
 			JobActions actions) {
 		this.participant = participant;
 		this.root = root;
-		this.handoffTime = handoffTime;
+		this.maxHandoffTime = maxHandoffTime;
 		this.actions = actions;
-		Map<String, Job> byId = new LinkedHashMap<>();
-		for (Job job : jobs) {
-			byId.put(job.id(), job);
-			this.lanes.put(job.id(), new Lane(job));
-		}
-		this.log = new ProgressLog(root, author);
-		this.writer = new ProgressWriter(this.log, actions, this::written);
-		this.cleaner = new LogCleaner(byId, this.log, this.commands, actions);
+		jobs.forEach((job) -> this.bulkheads.put(job.id(), new JobBulkhead(job)));
+		this.log = new ProgressLog(root, processId);
+		this.writer = new ProgressWriter(this.log, actions, this::onWritten);
+		this.cleaner = new LogCleaner(jobs, this.log, this.commands, actions);
 	}
 
 	/**
-	 * Processes an event, and does all that is due.
-	 * @param event calls the other methods of this machine, or none
+	 * Processes an event, and then does all work that is due.
+	 * @param event calls other methods of this machine; does nothing for a mere wake-up
 	 * @return the monotonic time for the next call, or {@link Time#NEVER}
 	 */
 	public long on(Time time, Runnable event) {
 		this.time = time;
-		if (Math.abs(this.lastClockStep.toWall(time.now()) - time.wall()) > MAX_CLOCK_STEP) {
+		if (Duration.between(this.lastClockStep.toWall(time.now()), time.wall()).abs().compareTo(MAX_CLOCK_STEP) > 0) {
 			this.lastClockStep = time;
 			this.shards.values().forEach(this::plan);
 		}
@@ -136,42 +154,47 @@ public final class JobStateMachine {
 			this.repeatBarrierAt = Time.NEVER;
 			this.loading.forEach((owned) -> this.writer.requestBarrier(owned, time));
 		}
-		fire(this.monotonicTimers, time.now());
-		fire(this.wallTimers, time.wall());
-		this.lanes.values().forEach(this::startRuns);
-		this.writer.advance(time);
-		this.cleaner.advance(time);
-		this.leased.removeIf((job) -> job.run == null && job.storedSequence == job.sequence);
-		if (this.leased.isEmpty()) {
-			this.awaitingOrphans.forEach(Runnable::run);
-			this.awaitingOrphans.clear();
+		this.monotonicTimers.drainDue(time.now(), this::plan);
+		this.wallTimers.drainDue(time.wall(), this::plan);
+		this.bulkheads.values().forEach(this::startRuns);
+		this.writer.writeIfDue(time);
+		this.cleaner.cleanIfDue(time);
+		this.jobsWithLeasedOrphans.removeIf((job) -> job.run == null && job.storedSequence == job.sequence);
+		if (this.jobsWithLeasedOrphans.isEmpty()) {
+			this.orphanCallbacks.forEach(Runnable::run);
+			this.orphanCallbacks.clear();
 		}
-		long timers = Math.min(this.monotonicTimers.next(), time.toMonotonic(this.wallTimers.next()));
+		long timers = Math.min(this.monotonicTimers.earliestTime(), time.toMonotonic(this.wallTimers.earliestTime()));
 		if (timers != Time.NEVER) {
-			timers += Time.nanos(Math.min(this.shards.size() / SHARDS_PER_MILLI_OF_SLACK, MAX_SLACK_MILLIS));
+			timers += TimeUnit.MILLISECONDS
+				.toNanos(Math.min(this.shards.size() / SHARDS_PER_MILLI_OF_SLACK, MAX_SLACK_MILLIS));
 		}
 		long store = Math.min(this.repeatBarrierAt, Math.min(this.writer.wakeUpAt(), this.cleaner.wakeUpAt()));
 		return Math.min(this.checkRunsAt, Math.min(timers, store));
 	}
 
 	/**
-	 * Sets whether the application is starting. Until that ends, only runs start that are
-	 * requested meanwhile, because the start may wait for them.
+	 * Sets whether the application is starting. Scheduled runs wait until it is ready.
+	 * Runs that are requested during the start do not, because the start may be waiting
+	 * for them.
 	 */
 	public void starting(boolean starting) {
-		this.startingSince = starting ? this.time.wall() : Time.NONE;
+		this.startingSince = starting ? this.time.wall() : null;
 		this.shards.values().forEach(this::plan);
 	}
 
-	/** Sets whether the application stops, which waits for no run on another instance. */
+	/**
+	 * Sets whether the application is stopping. If so, a planned drop no longer waits for
+	 * a previous owner's run on another instance.
+	 */
 	public void stopping(boolean stopping) {
 		this.stopping = stopping;
 		this.shards.values().forEach(this::plan);
 	}
 
 	/**
-	 * Starts the jobs of a shard, as soon as its progress is known.
-	 * @param ownedAt when this instance became its owner
+	 * Adds a shard. Its jobs start as soon as their stored progress has been read.
+	 * @param ownedAt the monotonic time at which this instance became its owner
 	 */
 	public void add(Shard shard, long ownedAt, Function<Job, Schedule> schedules) {
 		OwnedShard last = this.shards.get(shard.id());
@@ -182,9 +205,9 @@ public final class JobStateMachine {
 			drop(last.shard);
 		}
 		OwnedShard owned = new OwnedShard(shard, this.participant, ownedAt);
-		for (Lane lane : this.lanes.values()) {
-			if (lane.job.runsFor(shard.id())) {
-				owned.jobs.add(new ShardJob(lane.job, owned, schedules.apply(lane.job)));
+		for (JobBulkhead bulkhead : this.bulkheads.values()) {
+			if (bulkhead.job.runsFor(shard.id())) {
+				owned.jobs.add(new ShardJob(bulkhead.job, owned, schedules.apply(bulkhead.job)));
 			}
 		}
 		this.shards.put(shard.id(), owned);
@@ -192,19 +215,20 @@ public final class JobStateMachine {
 		this.writer.requestBarrier(owned, this.time);
 	}
 
-	/** Changes the schedules of a shard. A run in progress ends first. */
+	/**
+	 * Changes the schedules of a shard. A job that is running switches after that run.
+	 */
 	public void reschedule(Shard shard, Function<Job, Schedule> schedules) {
 		OwnedShard owned = owned(shard);
 		if (owned != null) {
-			owned.jobs.forEach((job) -> job.wanted = schedules.apply(job.job));
+			owned.jobs.forEach((job) -> job.desiredSchedule = schedules.apply(job.job));
 			plan(owned);
 		}
 	}
 
 	/**
-	 * Prepares a planned drop.
-	 * @param done is called when no run is in progress and the store has all progress, or
-	 * at the drop
+	 * Prepares a planned drop: lets the shard's runs end, and stores their progress.
+	 * @param done is called when both have happened, or at the drop if that comes first
 	 */
 	public void quiesce(Shard shard, Runnable done) {
 		OwnedShard owned = owned(shard);
@@ -212,7 +236,7 @@ public final class JobStateMachine {
 			done.run();
 			return;
 		}
-		owned.waiting.add(done);
+		owned.quiesceCallbacks.add(done);
 		if (owned.mayRun()) {
 			owned.stage = Stage.LEAVING;
 			plan(owned);
@@ -223,11 +247,11 @@ public final class JobStateMachine {
 	}
 
 	/**
-	 * Interrupts the runs of a shard whose drop can wait no longer, except for those that
-	 * outlast it with a lease.
-	 * @return whether any is interrupted
+	 * Interrupts the runs of a shard whose drop can wait no longer. If the shard is lost
+	 * already, runs with a valid lease go on.
+	 * @return whether any run of the shard has been interrupted
 	 */
-	public boolean cutOff(Shard shard) {
+	public boolean interruptRuns(Shard shard) {
 		OwnedShard owned = owned(shard);
 		if (owned == null) {
 			return false;
@@ -246,31 +270,34 @@ public final class JobStateMachine {
 		return runs.stream().anyMatch((run) -> run.interruption != null);
 	}
 
-	/**
-	 * Interrupts the runs that have outlasted their shards, because the application ends.
-	 */
-	public void cutOffOrphans() {
-		this.lanes.values().forEach((lane) -> lane.orphans.forEach((run) -> interrupt(run, Interruption.SHUTDOWN)));
+	/** Interrupts all orphaned runs, because the application is stopping. */
+	public void interruptOrphans() {
+		this.bulkheads.values()
+			.forEach((bulkhead) -> bulkhead.orphans.forEach((run) -> interrupt(run, Interruption.SHUTDOWN)));
 	}
 
 	/**
-	 * Calls back when no run with a lease outlasts its shard, and the store knows that.
+	 * Calls back when all orphaned runs with a lease have ended and their ends are
+	 * stored, so that the next owners need not wait for the leases to expire.
 	 */
 	public void awaitOrphans(Runnable done) {
-		this.awaitingOrphans.add(done);
+		this.orphanCallbacks.add(done);
 	}
 
-	/** Ends the jobs of a shard. */
+	/** Removes a shard, and interrupts its runs unless a lease lets them go on. */
 	public void drop(Shard shard) {
 		OwnedShard owned = owned(shard);
 		if (owned != null) {
-			cutOff(shard);
+			interruptRuns(shard);
 			this.shards.remove(shard.id());
 			end(owned);
-			this.cleaner.lookSoon(shard.epoch(), this.time);
+			this.cleaner.scanSoon(shard.epoch(), this.time);
 		}
 	}
 
+	/**
+	 * Stops all jobs of a shard for good, and lets a drop that waits for that go ahead.
+	 */
 	private void end(OwnedShard owned) {
 		boolean loaded = owned.stage != Stage.LOADING && owned.stage != Stage.ENDED;
 		this.loading.remove(owned);
@@ -279,8 +306,8 @@ public final class JobStateMachine {
 		if (loaded) {
 			plan(owned);
 		}
-		owned.waiting.forEach(Runnable::run);
-		owned.waiting.clear();
+		owned.quiesceCallbacks.forEach(Runnable::run);
+		owned.quiesceCallbacks.clear();
 	}
 
 	private @Nullable OwnedShard owned(Shard shard) {
@@ -293,22 +320,22 @@ public final class JobStateMachine {
 	 * @param error the class of the exception that it threw, or {@code null}
 	 * @param held whether its shard was held when it ended
 	 */
-	public Outcome finished(Run run, @Nullable String error, boolean held) {
+	public void finished(Run run, @Nullable String error, boolean held) {
 		ShardJob job = run.shardJob;
-		if (lane(job).finished(run, this.time.now())) {
-			this.writer.hurry();
+		if (bulkhead(job).finished(run, this.time.now())) {
+			this.writer.flushSoon();
 		}
 		job.run = null;
-		job.lastDuration = this.time.now() - run.startedAt;
-		Outcome outcome = run.outcome(error != null, held);
+		job.lastRunDuration = this.time.now() - run.startedAt;
 		if (run.interruption == Interruption.TIMEOUT) {
+			// The failure was recorded at the timeout. Only store that the run is over.
 			job.sequence++;
 		}
 		else {
-			job.end(run, outcome, Objects.requireNonNullElse(error, ""), this.time);
+			job.end(run, run.outcome(error != null, held), Objects.requireNonNullElse(error, ""), this.time);
 		}
-		if (run.turn.request() != null) {
-			this.cleaner.lookSoon(0, this.time);
+		if (run.trigger.request() != null) {
+			this.cleaner.scanSoon(0, this.time);
 		}
 		this.writer.save(job, this.time);
 		OwnedShard current = this.shards.get(job.key.shard());
@@ -318,13 +345,12 @@ public final class JobStateMachine {
 		else if (current != null) {
 			plan(current);
 		}
-		return outcome;
 	}
 
 	/**
-	 * Records long runs, and interrupts those that are out of time or have neither a
-	 * shard nor a lease. Nothing announces the loss of a shard, so a driver calls this
-	 * often while {@link #hasRuns()}.
+	 * Checks all runs in progress: writes or renews the leases of long runs, and
+	 * interrupts those that have timed out or have neither their shard nor a lease. No
+	 * event reports the loss of a shard, so a driver polls this while {@link #hasRuns()}.
 	 */
 	public void checkRuns() {
 		this.checkRunsAt = Time.NEVER;
@@ -335,11 +361,11 @@ public final class JobStateMachine {
 
 	private void check(Run run) {
 		boolean held = run.shard().held();
-		if (!run.extendLease(held, this.time.now()) || (!held && isTakenOver(run))) {
+		if (!run.extendLease(held, this.time.now()) || (!held && hasNewerOwnerWritten(run))) {
 			interrupt(run, Interruption.NOT_HELD);
 		}
 		if (!held) {
-			lane(run.shardJob).orphan(run);
+			bulkhead(run.shardJob).markOrphaned(run);
 		}
 		if (this.time.now() >= run.deadlineAt && run.interruption == null) {
 			interrupt(run, Interruption.TIMEOUT);
@@ -348,34 +374,37 @@ public final class JobStateMachine {
 		}
 		else if (this.time.now() >= run.deadlineAt) {
 			run.deadlineAt = Time.NEVER;
-			lane(run.shardJob).stuck.add(run);
+			bulkhead(run.shardJob).stuck.add(run);
 			this.actions.ignoredInterrupt(run);
-			this.leased.remove(run.shardJob);
+			this.jobsWithLeasedOrphans.remove(run.shardJob);
 			Optional.ofNullable(this.shards.get(run.shard().id())).ifPresent(this::plan);
 		}
 		if (run.interruption == null) {
-			keepLease(run, held);
+			maintainLease(run, held);
 		}
 		this.checkRunsAt = Math.min(this.checkRunsAt, run.deadlineAt);
 	}
 
-	private void keepLease(Run run, boolean held) {
-		if (this.time.now() >= run.recordAt(held)) {
-			run.record(this.time.now());
+	private void maintainLease(Run run, boolean held) {
+		if (this.time.now() >= run.nextLeaseWriteAt(held)) {
+			run.writeLease(this.time.now());
 			this.writer.save(run.shardJob, this.time);
-			this.writer.hurry();
+			this.writer.flushSoon();
 		}
 		if (!held) {
-			this.leased.add(run.shardJob);
+			this.jobsWithLeasedOrphans.add(run.shardJob);
 		}
 		this.checkRunsAt = Math.min(this.checkRunsAt,
-				Math.min(run.recordAt(held), held ? Time.NEVER : run.leaseEndsAt()));
+				Math.min(run.nextLeaseWriteAt(held), held ? Time.NEVER : run.leaseEndsAt));
 	}
 
-	/** Happens within a lease only if the store has lost the record of the run. */
-	private boolean isTakenOver(Run run) {
+	/**
+	 * Whether a later owner has taken the job over, so that our run must stop. While the
+	 * lease is valid, that happens only if the store has lost the record of the lease.
+	 */
+	private boolean hasNewerOwnerWritten(Run run) {
 		Progress stored = this.log.get(run.shardJob.key);
-		return stored != null && stored.epoch() > run.shard().epoch();
+		return stored != null && stored.version().epoch() > run.shard().epoch();
 	}
 
 	private void interrupt(Run run, Interruption reason) {
@@ -386,22 +415,26 @@ public final class JobStateMachine {
 		run.deadlineAt = this.time.now() + INTERRUPT_GRACE;
 		this.checkRunsAt = Math.min(this.checkRunsAt, run.deadlineAt);
 		this.actions.interrupt(run);
-		if (run.recordSequence > 0 && run.shard().held()) {
-			// it will not outlast its shard, so the next owner need not wait for it
-			run.recordSequence = 0;
+		if (run.leaseSequence > 0 && run.shard().held()) {
+			// Withdraw the lease. The run will end before the shard is released, so the
+			// next owner need not wait for it.
+			run.leaseSequence = 0;
 			run.shardJob.sequence++;
 			this.writer.save(run.shardJob, this.time);
 		}
 	}
 
-	/** Takes the sessions whose processes have ended lately. */
-	public void crashed(Set<String> sessions) {
-		this.crashed = sessions;
+	/**
+	 * Sets the store sessions of the processes that have recently crashed, and stops
+	 * waiting for their runs.
+	 */
+	public void setCrashedSessions(Set<String> sessions) {
+		this.crashedSessions = sessions;
 		load();
 	}
 
-	/** Takes all keys below the root, as they are at a revision. */
-	public void stored(Iterable<Entry> entries, long revision) {
+	/** Processes a snapshot of all progress and commands in the store at a revision. */
+	public void onSnapshot(Iterable<Entry> entries, long revision) {
 		List<Entry> segments = new ArrayList<>();
 		List<Entry> commands = new ArrayList<>();
 		String commandPrefix = this.root + "/commands/";
@@ -410,15 +443,18 @@ public final class JobStateMachine {
 		if (this.log.update(segments)) {
 			restoreLostProgress();
 		}
-		this.commands.update(commands, revision).forEach(this::commanded);
+		this.commands.update(commands, revision).forEach(this::onCommandChanged);
 		load();
 	}
 
-	/** An instance that took a shard for removed may have deleted its progress. */
+	/**
+	 * Writes the progress of our jobs again if it has vanished from the store. Another
+	 * instance may have deleted it, in the belief that the shard was removed.
+	 */
 	private void restoreLostProgress() {
 		for (OwnedShard owned : this.shards.values()) {
 			for (ShardJob job : owned.jobs) {
-				if (owned.mayRun() && job.isAdopted() && job.storedSequence == job.sequence
+				if (owned.mayRun() && job.hasTakenOver() && job.storedSequence == job.sequence
 						&& this.log.get(job.key) == null) {
 					job.sequence++;
 					this.writer.save(job, this.time);
@@ -427,16 +463,19 @@ public final class JobStateMachine {
 		}
 	}
 
-	/** Takes a command that this instance has stored, without waiting for the watch. */
-	public void stored(Command command) {
+	/**
+	 * Applies a command that this instance has just stored, without waiting for the next
+	 * snapshot of the store.
+	 */
+	public void onCommandStored(Command command) {
 		if (command.revision() > this.revision) {
 			this.commands.put(command.key(this.root), command);
-			commanded(command.target());
+			onCommandChanged(command.target());
 		}
 	}
 
-	private void commanded(JobKey target) {
-		this.cleaner.lookSoon(0, this.time);
+	private void onCommandChanged(JobKey target) {
+		this.cleaner.scanSoon(0, this.time);
 		OwnedShard one = this.shards.get(target.shard());
 		if (one != null) {
 			plan(one);
@@ -446,7 +485,7 @@ public final class JobStateMachine {
 		}
 	}
 
-	private void written() {
+	private void onWritten() {
 		checkRuns();
 		this.cleaner.compactSoon(this.time);
 		this.repeatBarrierAt = this.time.now() + BARRIER_TIMEOUT;
@@ -458,190 +497,208 @@ public final class JobStateMachine {
 		}
 	}
 
+	/** Loads the progress of each shard whose barrier we have read up to. */
 	private void load() {
-		this.loading.stream().filter((each) -> each.barrier <= this.revision).toList().forEach(this::load);
+		this.loading.stream().filter((each) -> each.barrierRevision <= this.revision).toList().forEach(this::load);
 		if (this.loading.isEmpty()) {
 			this.repeatBarrierAt = Time.NEVER;
 		}
 	}
 
+	/**
+	 * Takes over each job of a shard from its stored progress, except those that must
+	 * still wait for a run of the previous owner.
+	 */
 	private void load(OwnedShard owned) {
 		if (owned.stage == Stage.LOADING) {
 			owned.stage = Stage.ACTIVE;
-			this.cleaner.lookSoon(owned.shard.epoch(), this.time);
+			this.cleaner.scanSoon(owned.shard.epoch(), this.time);
 		}
 		for (ShardJob job : owned.jobs) {
 			Progress last = Objects.requireNonNullElseGet(this.log.get(job.key),
-					() -> Objects.requireNonNullElse(job.former, Progress.none(job.key)));
-			if (!job.isAdopted() && (this.crashed.contains(last.session()) || !job.awaitsFormer(last, this.time))) {
-				job.adopt(last, this.commands.request(job.key), this.handoffTime, this.time);
+					() -> Objects.requireNonNullElse(job.previousOwnersProgress, Progress.none(job.key)));
+			if (!job.hasTakenOver() && (this.crashedSessions.contains(last.run().session())
+					|| !job.mustWaitForPreviousOwner(last, this.time))) {
+				job.takeOver(last, this.commands.lastRunRequest(job.key), this.maxHandoffTime, this.time);
 			}
 		}
-		if (owned.jobs.stream().allMatch(ShardJob::isAdopted)) {
+		if (owned.jobs.stream().allMatch(ShardJob::hasTakenOver)) {
 			this.loading.remove(owned);
 		}
 		plan(owned);
 	}
 
-	private void fire(JobQueue timers, long until) {
-		for (ShardJob job = timers.poll(until); job != null; job = timers.poll(until)) {
-			plan(job);
-		}
-	}
-
+	/**
+	 * Plans all jobs of a shard. If a planned drop has no more runs to wait for, this
+	 * first begins the final write of their progress.
+	 */
 	private void plan(OwnedShard owned) {
 		if (owned.stage == Stage.LEAVING && owned.jobs.stream().noneMatch(this::isBusy)) {
-			List<ShardJob> adopted = owned.jobs.stream().filter(ShardJob::isAdopted).toList();
-			if (adopted.isEmpty()) {
+			List<ShardJob> takenOver = owned.jobs.stream().filter(ShardJob::hasTakenOver).toList();
+			if (takenOver.isEmpty()) {
 				end(owned);
 				return;
 			}
 			owned.stage = Stage.SAVING;
-			for (ShardJob job : adopted) {
-				job.reconcile(this.commands.lastSwitch(job.key), this.time);
+			for (ShardJob job : takenOver) {
+				job.reconcile(this.commands.lastPauseOrResume(job.key), this.time);
 				job.handOver();
 			}
 			this.loading.remove(owned);
 			this.saving.add(owned);
-			this.writer.hurry();
+			this.writer.flushSoon();
 		}
 		owned.jobs.forEach(this::plan);
 	}
 
-	/** Also a former owner's run counts, since each next owner would wait for it anew. */
+	/**
+	 * Whether a job is running for its shard. It is also busy while we wait for the
+	 * previous owner's run, because moving the shard now would restart that wait on the
+	 * next owner.
+	 */
 	private boolean isBusy(ShardJob job) {
-		return lane(job).isRunning(job.key.shard()) || (!job.isAdopted() && !this.stopping);
+		return bulkhead(job).isRunning(job.key.shard()) || (!job.hasTakenOver() && !this.stopping);
 	}
 
-	/** Puts a job into the queue, sets its timer, or lets it wait for an event. */
+	/**
+	 * Decides what a job does next: it queues for a permit, gets a timer, or waits for an
+	 * event. Call this after anything that may affect the job.
+	 */
 	private void plan(ShardJob job) {
-		ShardJob.Turn turn = null;
+		ShardJob.Trigger trigger = null;
 		long wakeUpAt = Time.NEVER;
-		long wakeUpByWall = Time.NEVER;
-		if (job.owned.mayRun() && !job.isAdopted()) {
-			if (this.time.now() < job.formerEndsAt) {
-				wakeUpAt = job.formerEndsAt;
+		Instant wakeUpByWall = Time.WALL_NEVER;
+		if (job.owned.mayRun() && !job.hasTakenOver()) {
+			if (this.time.now() < job.previousLeaseEndsAt) {
+				wakeUpAt = job.previousLeaseEndsAt;
 			}
-			else if (job.owned.barrierSentAt < job.formerEndsAt) {
+			else if (job.owned.barrierSentAt < job.previousLeaseEndsAt) {
 				this.writer.requestBarrier(job.owned, this.time);
 			}
 		}
 		else if (job.owned.mayRun() && job.run == null) {
-			job.reconcile(this.commands.lastSwitch(job.key), this.time);
-			long allowedAt = allowedAt(job);
-			if (allowedAt > this.time.now()) {
-				wakeUpAt = allowedAt;
+			job.reconcile(this.commands.lastPauseOrResume(job.key), this.time);
+			long earliestStartAt = earliestStartAt(job);
+			if (earliestStartAt > this.time.now()) {
+				wakeUpAt = earliestStartAt;
 			}
 			else {
-				turn = job.ready(this.commands.request(job.key), this.time);
-				if (turn != null && job.giveUp(turn, this.time)) {
+				trigger = job.dueTrigger(this.commands.lastRunRequest(job.key), this.time);
+				if (trigger != null && job.giveUpIfAbortedTooOften(trigger, this.time)) {
 					this.actions.gaveUp(job.job, job.owned.shard);
 					plan(job);
 					return;
 				}
-				wakeUpAt = (turn == null) ? job.readyAt(this.time) : Time.NEVER;
-				wakeUpByWall = (turn == null && wakeUpAt == Time.NEVER) ? job.readyByWall() : Time.NEVER;
+				wakeUpAt = (trigger == null) ? job.wakeUpAt(this.time) : Time.NEVER;
+				wakeUpByWall = (trigger == null && wakeUpAt == Time.NEVER) ? job.wakeUpByWallClock() : Time.WALL_NEVER;
 			}
 		}
 		else if (job.owned.mayRun()) {
-			job.followPause(this.commands.lastSwitch(job.key), this.time);
+			job.applyPauseOrResume(this.commands.lastPauseOrResume(job.key), this.time);
 		}
 		this.monotonicTimers.set(job, wakeUpAt);
 		this.wallTimers.set(job, wakeUpByWall);
-		lane(job).queue.set(job, (turn != null) ? job.rank(turn, this.time) : Time.NEVER);
-		if (job.run == null && job.await(turn)) {
-			this.writer.hurry();
+		bulkhead(job).queue.set(job, (trigger != null) ? job.queueOrder(trigger, this.time) : Time.WALL_NEVER);
+		if (job.run == null && job.setTrigger(trigger)) {
+			this.writer.flushSoon();
 		}
 		this.writer.save(job, this.time);
 	}
 
 	/**
-	 * Returns from when a job may start. While a handoff waits for a long run, shorter
-	 * jobs go on. Their runs allow no further ones, so the handoff comes.
+	 * Returns the monotonic time from which a job may start: {@link Time#NONE} for at
+	 * once, {@link Time#NEVER} for not before another event. While a handoff waits for a
+	 * long run, a job of the same shard may start if its last run took less time than the
+	 * long run has so far. Such runs admit no further ones, so the handoff cannot be put
+	 * off for ever.
 	 */
-	private long allowedAt(ShardJob job) {
-		if (isBusy(job) || !job.owned.shard.held() || waitsForTheStart(job)) {
+	private long earliestStartAt(ShardJob job) {
+		if (isBusy(job) || !job.owned.shard.held() || waitsForApplicationStart(job)) {
 			return Time.NEVER;
 		}
 		if (job.owned.stage == Stage.ACTIVE || (!this.stopping && this.loading.contains(job.owned))) {
 			return Time.NONE;
 		}
-		long allowedAt = Time.NEVER;
+		long earliestStartAt = Time.NEVER;
 		for (ShardJob other : job.owned.jobs) {
-			Run run = lane(other).runs.get(other.key.shard());
+			Run run = bulkhead(other).runs.get(other.key.shard());
 			if (run != null && run.delaysHandoff) {
-				allowedAt = Math.min(allowedAt, run.startedAt + job.lastDuration);
+				earliestStartAt = Math.min(earliestStartAt, run.startedAt + job.lastRunDuration);
 			}
 		}
-		return allowedAt;
+		return earliestStartAt;
 	}
 
-	private boolean waitsForTheStart(ShardJob job) {
-		if (this.startingSince == Time.NONE) {
-			return false;
-		}
-		Command request = job.open(this.commands.request(job.key));
-		return request == null || request.issued() < this.startingSince;
+	private boolean waitsForApplicationStart(ShardJob job) {
+		Command request = job.ifPending(this.commands.lastRunRequest(job.key));
+		return this.startingSince != null && (request == null || request.issued().isBefore(this.startingSince));
 	}
 
-	private void startRuns(Lane lane) {
-		while (lane.room() > 0) {
-			ShardJob job = lane.queue.first();
-			if (job != null && job.mayStart() && (job.wasCutOff() || !lane.isFrequent(this.time.now()))) {
-				announce(lane.queue.first(lane.room()));
+	/**
+	 * Starts queued runs of a job while it has permits. Outside a burst of short runs,
+	 * and always after an abort, a run first waits until its start is stored.
+	 */
+	private void startRuns(JobBulkhead bulkhead) {
+		while (bulkhead.availablePermits() > 0) {
+			ShardJob job = bulkhead.queue.first();
+			if (job != null && job.mayStart() && (job.wasAborted() || !bulkhead.isInBurst(this.time.now()))) {
+				writeStartsAhead(bulkhead.queue.first(bulkhead.availablePermits()));
 			}
 			if (job == null || !job.mayStart()) {
 				return;
 			}
-			lane.queue.set(job, Time.NEVER);
+			bulkhead.queue.set(job, Time.WALL_NEVER);
 			if (job.owned.shard.held()) {
 				Run run = job.start(this.time);
-				lane.runs.put(job.key.shard(), run);
-				this.checkRunsAt = Math.min(this.checkRunsAt, Math.min(run.deadlineAt, run.recordAt(true)));
+				bulkhead.runs.put(job.key.shard(), run);
+				this.checkRunsAt = Math.min(this.checkRunsAt, Math.min(run.deadlineAt, run.nextLeaseWriteAt(true)));
 				this.writer.save(job, this.time);
 				this.actions.start(run);
 			}
 		}
 	}
 
-	private void announce(List<ShardJob> jobs) {
+	private void writeStartsAhead(List<ShardJob> jobs) {
 		for (ShardJob job : jobs) {
-			job.announce();
+			job.writeStartAhead();
 			if (!job.mayStart()) {
 				this.writer.save(job, this.time);
-				this.writer.hurry();
+				this.writer.flushSoon();
 			}
 		}
 	}
 
-	private Lane lane(ShardJob job) {
-		return Objects.requireNonNull(this.lanes.get(job.job.id()));
+	private JobBulkhead bulkhead(ShardJob job) {
+		return Objects.requireNonNull(this.bulkheads.get(job.job.id()));
 	}
 
 	private List<Run> runs() {
-		return this.lanes.values()
+		return this.bulkheads.values()
 			.stream()
-			.flatMap((lane) -> Stream.concat(lane.runs.values().stream(), lane.orphans.stream()))
+			.flatMap((bulkhead) -> Stream.concat(bulkhead.runs.values().stream(), bulkhead.orphans.stream()))
 			.toList();
 	}
 
 	public boolean hasRuns() {
-		for (Lane lane : this.lanes.values()) {
-			if (!lane.runs.isEmpty() || !lane.orphans.isEmpty()) {
+		for (JobBulkhead bulkhead : this.bulkheads.values()) {
+			if (!bulkhead.runs.isEmpty() || !bulkhead.orphans.isEmpty()) {
 				return true;
 			}
 		}
 		return false;
 	}
 
-	/** Returns the latest progress that this instance knows, or {@code null}. */
+	/**
+	 * Returns the latest progress that this instance knows, from memory for its own
+	 * shards and otherwise from the log, or {@code null} if there is none.
+	 */
 	public @Nullable Progress progress(JobKey key) {
 		Progress stored = this.log.get(key);
 		OwnedShard owned = this.shards.get(key.shard());
-		if (owned != null && (stored == null || stored.epoch() <= owned.shard.epoch())) {
+		if (owned != null && (stored == null || stored.version().epoch() <= owned.shard.epoch())) {
 			for (ShardJob job : owned.jobs) {
-				if (job.isAdopted() && job.key.equals(key)) {
-					return job.toShow(this.time);
+				if (job.hasTakenOver() && job.key.equals(key)) {
+					return job.progressToReport(this.time);
 				}
 			}
 		}
@@ -649,9 +706,10 @@ public final class JobStateMachine {
 	}
 
 	public boolean isPaused(JobKey key) {
-		Command last = this.commands.lastSwitch(key);
+		Command last = this.commands.lastPauseOrResume(key);
 		Progress progress = (last == null) ? progress(key) : null;
-		return (last != null) ? last.kind() == Command.Kind.PAUSE : progress != null && progress.paused() != Time.NONE;
+		return (last != null) ? last.kind() == Command.Kind.PAUSE
+				: progress != null && !progress.schedule().pausedSince().equals(Time.WALL_NONE);
 	}
 
 }

@@ -1,8 +1,10 @@
 package dev.sm.internal.job.machine;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -11,30 +13,47 @@ import dev.sm.coordination.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the store small: compacts the log, and removes what belongs to shards and jobs
- * that are gone. Every instance does so. If two try at once, the store refuses one.
+ * Keeps the jobs' data in the coordination store small. It compacts the progress log, and
+ * deletes finished commands and the progress of shards and jobs that no longer exist.
+ * Every instance does so. If two change the same keys, the store rejects one.
  */
 final class LogCleaner {
 
 	private static final long MIN_DELAY = Duration.ofMillis(100).toNanos();
 
-	/** A look takes time in proportion to the log and the shards, and delays all runs. */
+	/**
+	 * Spaces the scans out in a large service. A scan takes time in proportion to the log
+	 * and the shards, and no run can start meanwhile.
+	 */
 	private static final long DELAY_PER_ITEM = Duration.ofNanos(500_000).toNanos();
 
 	private static final long MAX_DELAY = Duration.ofSeconds(30).toNanos();
 
-	/** How far this instance's knowledge of the shards may be behind the log. */
+	/**
+	 * How long after a shard's progress appears in the log this instance may still be
+	 * unaware of the shard itself.
+	 */
 	private static final long MAX_SHARDS_LAG = Duration.ofSeconds(5).toNanos();
 
-	/** Another version of the application may have a job that this one lacks. */
-	private static final long KEEP_UNKNOWN_JOBS = Duration.ofDays(7).toMillis();
+	/**
+	 * How long to keep the data of a job that this instance does not have. Another
+	 * version of the application may still have it.
+	 */
+	private static final Duration UNKNOWN_JOB_RETENTION = Duration.ofDays(7);
 
-	/** This instance may not know a shard yet that another has a command for. */
-	private static final long KEEP_UNKNOWN_SHARDS = Duration.ofMinutes(5).toMillis();
+	/**
+	 * How long to keep a command for a shard that this instance does not know. The shard
+	 * may be so new that only other instances know it.
+	 */
+	private static final Duration UNKNOWN_SHARD_RETENTION = Duration.ofMinutes(5);
 
-	private final Map<String, Job> jobs;
+	private final Set<String> jobIds;
 
-	private final boolean single;
+	/**
+	 * Whether this service's jobs each run once among all instances, on a shard that is
+	 * named after the job.
+	 */
+	private final boolean hasSingleJobs;
 
 	private final ProgressLog log;
 
@@ -42,40 +61,52 @@ final class LogCleaner {
 
 	private final JobActions actions;
 
-	/** The long runs of removed shards, which may go on until then if not renewed. */
-	private final Map<Progress, Long> lastingUntil = new HashMap<>();
+	/**
+	 * For the progress of removed shards that shows a run with a lease: the monotonic
+	 * time at which the lease expires unless it is renewed.
+	 */
+	private final Map<Progress, Long> leaseEndsAt = new HashMap<>();
 
-	/** This instance knows every shard that had an owner up to this epoch. */
+	/**
+	 * This instance has heard of every shard that got an owner up to this epoch. So if
+	 * progress has no higher epoch and its shard is unknown, the shard was removed.
+	 */
 	private long knownEpoch;
 
-	/** The highest epoch that the log had a while ago. */
-	private long seenEpoch;
+	/**
+	 * The highest epoch in the log at an earlier scan. It becomes {@link #knownEpoch} at
+	 * {@link #loggedEpochKnownAt}, when the list of shards has surely caught up.
+	 */
+	private long loggedEpoch;
 
-	private long seenEpochKnownAt;
+	private long loggedEpochKnownAt;
 
 	private int shardCount;
 
-	private long delay = MIN_DELAY;
+	private long scanDelay = MIN_DELAY;
 
-	private long lookAt = MAX_SHARDS_LAG;
+	private long scanAt = MAX_SHARDS_LAG;
 
 	private long compactAt = Time.NEVER;
 
 	private boolean committing;
 
-	LogCleaner(Map<String, Job> jobs, ProgressLog log, Commands commands, JobActions actions) {
-		this.jobs = jobs;
-		this.single = jobs.values().stream().anyMatch(Job::single);
+	LogCleaner(List<Job> jobs, ProgressLog log, Commands commands, JobActions actions) {
+		this.jobIds = jobs.stream().map(Job::id).collect(Collectors.toSet());
+		this.hasSingleJobs = jobs.stream().anyMatch(Job::single);
 		this.log = log;
 		this.commands = commands;
 		this.actions = actions;
 	}
 
-	/** Looks soon, and then less and less often. */
-	void lookSoon(long epoch, Time time) {
+	/**
+	 * Schedules a scan for obsolete data soon. Later scans back off exponentially.
+	 * @param epoch the epoch of a shard that this instance knows, or 0
+	 */
+	void scanSoon(long epoch, Time time) {
 		this.knownEpoch = Math.max(this.knownEpoch, epoch);
-		this.delay = Math.min(MIN_DELAY + DELAY_PER_ITEM * Math.max(this.log.size(), this.shardCount), MAX_DELAY);
-		this.lookAt = Math.min(this.lookAt, time.now() + this.delay);
+		this.scanDelay = Math.min(MIN_DELAY + DELAY_PER_ITEM * Math.max(this.log.size(), this.shardCount), MAX_DELAY);
+		this.scanAt = Math.min(this.scanAt, time.now() + this.scanDelay);
 	}
 
 	void compactSoon(Time time) {
@@ -83,20 +114,20 @@ final class LogCleaner {
 	}
 
 	long wakeUpAt() {
-		return this.committing ? Time.NEVER : Math.min(this.lookAt, this.compactAt);
+		return this.committing ? Time.NEVER : Math.min(this.scanAt, this.compactAt);
 	}
 
-	void advance(Time time) {
+	void cleanIfDue(Time time) {
 		if (time.now() < wakeUpAt()) {
 			return;
 		}
 		Transaction transaction;
-		if (time.now() >= this.lookAt) {
-			this.lookAt = time.now() + this.delay;
-			this.delay = Math.min(2 * this.delay, MAX_DELAY);
-			transaction = removal(time);
+		if (time.now() >= this.scanAt) {
+			this.scanAt = time.now() + this.scanDelay;
+			this.scanDelay = Math.min(2 * this.scanDelay, MAX_DELAY);
+			transaction = scanForObsolete(time);
 			if (transaction != null) {
-				lookSoon(0, time);
+				scanSoon(0, time);
 			}
 		}
 		else {
@@ -109,57 +140,67 @@ final class LogCleaner {
 		}
 	}
 
-	private @Nullable Transaction removal(Time time) {
-		Map<String, Long> shards = this.actions.shards();
+	private @Nullable Transaction scanForObsolete(Time time) {
+		Map<String, Long> shards = this.actions.shardEpochs();
 		if (shards == null) {
 			return null;
 		}
 		this.shardCount = shards.size();
 		shards.values().forEach((epoch) -> this.knownEpoch = Math.max(this.knownEpoch, epoch));
-		if (time.now() >= this.seenEpochKnownAt) {
-			// no shard that is left may have an epoch as high as a removed one had
-			this.knownEpoch = Math.max(this.knownEpoch, this.seenEpoch);
-			this.seenEpoch = this.log.all().stream().mapToLong(Progress::epoch).max().orElse(0);
-			this.seenEpochKnownAt = time.now() + MAX_SHARDS_LAG;
+		if (time.now() >= this.loggedEpochKnownAt) {
+			// Learn epochs from the log too. A removed shard may have had a higher epoch
+			// than all remaining ones, and its progress would otherwise stay for ever.
+			this.knownEpoch = Math.max(this.knownEpoch, this.loggedEpoch);
+			this.loggedEpoch = this.log.all().stream().mapToLong((each) -> each.version().epoch()).max().orElse(0);
+			this.loggedEpochKnownAt = time.now() + MAX_SHARDS_LAG;
 		}
-		this.lastingUntil.keySet().removeIf((progress) -> !progress.equals(this.log.get(progress.key())));
+		this.leaseEndsAt.keySet().removeIf((progress) -> !progress.equals(this.log.get(progress.key())));
 		Set<String> removed = new HashSet<>();
 		Set<JobKey> obsolete = this.log.all().stream().filter((progress) -> {
-			// the shard of a single job is gone whenever no instance with the job runs
-			if (!this.single && !shards.containsKey(progress.key().shard()) && progress.epoch() <= this.knownEpoch) {
+			// A single job's shard disappears whenever no instance with that job is
+			// running. That is no removal, so its progress stays.
+			if (!this.hasSingleJobs && !shards.containsKey(progress.key().shard())
+					&& progress.version().epoch() <= this.knownEpoch) {
 				removed.add(progress.key().shard());
-				// if the shard returns, its owner must know of that run
-				return progress.lease() == 0 || time.now() >= this.lastingUntil.computeIfAbsent(progress,
+				// Keep the progress while a run's lease lasts. If the shard is added
+				// again, its new owner must wait for that run.
+				return progress.run().leaseMillis() == 0 || time.now() >= this.leaseEndsAt.computeIfAbsent(progress,
 						(first) -> time.now() + progress.takeoverDelay());
 			}
-			long used = Math.max(progress.written(), (progress.due() != Time.NEVER) ? progress.due() : Time.NONE);
-			return !this.jobs.containsKey(progress.key().job()) && used < time.wall() - KEEP_UNKNOWN_JOBS;
+			Instant due = progress.schedule().due();
+			Instant used = Time.max(progress.version().written(), due.equals(Time.WALL_NEVER) ? Time.WALL_NONE : due);
+			return !this.jobIds.contains(progress.key().job())
+					&& used.isBefore(time.wall().minus(UNKNOWN_JOB_RETENTION));
 		}).map(Progress::key).collect(Collectors.toSet());
-		Transaction commands = this.commands.cleanUp((command) -> isFinished(command, shards.keySet(), removed, time));
+		Transaction commands = this.commands
+			.deleteFinished((command) -> isFinished(command, shards.keySet(), removed, time));
 		return (commands != null) ? commands : this.log.remove(obsolete);
 	}
 
 	private boolean isFinished(Command command, Set<String> shards, Set<String> removed, Time time) {
 		JobKey target = command.target();
-		if (!target.isAllShards() && !this.single && !shards.contains(target.shard())) {
-			return removed.contains(target.shard())
-					|| (this.log.get(target) == null && command.issued() < time.wall() - KEEP_UNKNOWN_SHARDS);
+		if (!target.isAllShards() && !this.hasSingleJobs && !shards.contains(target.shard())) {
+			return removed.contains(target.shard()) || (this.log.get(target) == null
+					&& command.issued().isBefore(time.wall().minus(UNKNOWN_SHARD_RETENTION)));
 		}
 		if (command.kind() != Command.Kind.RUN) {
 			return false;
 		}
-		if (!this.jobs.containsKey(target.job())) {
-			return command.issued() < time.wall() - KEEP_UNKNOWN_JOBS;
+		if (!this.jobIds.contains(target.job())) {
+			return command.issued().isBefore(time.wall().minus(UNKNOWN_JOB_RETENTION));
 		}
-		Set<String> asked = this.single ? Set.of(target.job()) : target.isAllShards() ? shards : Set.of(target.shard());
-		if (asked.isEmpty()) {
-			// the first shards may be on their way; much later ones were not meant
-			return command.issued() < time.wall() - KEEP_UNKNOWN_SHARDS;
+		Set<String> targetShards = this.hasSingleJobs ? Set.of(target.job())
+				: target.isAllShards() ? shards : Set.of(target.shard());
+		if (targetShards.isEmpty()) {
+			// The service has no shards yet. Keep the request for a while, since the
+			// first may be about to appear, but not for those added much later.
+			return command.issued().isBefore(time.wall().minus(UNKNOWN_SHARD_RETENTION));
 		}
-		return asked.stream().allMatch((shard) -> {
+		return targetShards.stream().allMatch((shard) -> {
 			Progress progress = this.log.get(new JobKey(target.job(), shard));
-			// a run that is only claimed shows as done, but the claim may be withdrawn
-			return progress != null && progress.request() >= command.revision() && !progress.claimed();
+			// Progress that shows the run as done in advance does not count. The owner
+			// may take that back, and then needs the request again.
+			return progress != null && progress.doneRequest() >= command.revision() && !progress.doneInAdvance();
 		});
 	}
 

@@ -5,27 +5,37 @@ import java.util.List;
 
 import dev.sm.shard.Shard;
 
-/** A shard at one epoch with its jobs, from its add to its drop. */
+/**
+ * A shard that this instance owns at one epoch, with its jobs. It lives from the shard's
+ * add to its drop.
+ */
 final class OwnedShard {
 
 	final Shard shard;
 
+	/** The id of this instance, which is stored with each run in progress. */
 	final String participant;
 
-	/** When this instance became its owner. */
+	/** The monotonic time at which this instance became the shard's owner. */
 	final long ownedAt;
 
 	final List<ShardJob> jobs = new ArrayList<>();
 
-	/** Who waits for the end of {@link Stage#SAVING}. */
-	final List<Runnable> waiting = new ArrayList<>();
+	/**
+	 * Tell a planned drop that it may go ahead. Called on reaching {@link Stage#ENDED}.
+	 */
+	final List<Runnable> quiesceCallbacks = new ArrayList<>();
 
 	Stage stage = Stage.LOADING;
 
-	/** A revision of the store from after the add. */
-	long barrier = Long.MAX_VALUE;
+	/**
+	 * The store revision of a write that this instance made after it got the shard (the
+	 * barrier). Once it has read the store up to there, it knows all that earlier owners
+	 * wrote before. {@code Long.MAX_VALUE} until that write is confirmed.
+	 */
+	long barrierRevision = Long.MAX_VALUE;
 
-	/** When the write with that revision was sent. */
+	/** The monotonic time at which the write of {@link #barrierRevision} was sent. */
 	long barrierSentAt;
 
 	OwnedShard(Shard shard, String participant, long ownedAt) {
@@ -40,18 +50,22 @@ final class OwnedShard {
 
 	enum Stage {
 
-		/** This instance may not know all that the last owner wrote. */
+		/**
+		 * No job runs yet, because this instance may not have read all progress that the
+		 * previous owner stored.
+		 */
 		LOADING,
 
+		/** The shard's jobs run normally. */
 		ACTIVE,
 
-		/** A planned drop waits for runs. */
+		/** A planned drop is waiting for the runs in progress to end. */
 		LEAVING,
 
-		/** A planned drop waits for the store. */
+		/** A planned drop is waiting until the store has the final progress. */
 		SAVING,
 
-		/** Nothing happens any more. */
+		/** The shard is dropped or ready to be dropped, and no run starts any more. */
 		ENDED
 
 	}

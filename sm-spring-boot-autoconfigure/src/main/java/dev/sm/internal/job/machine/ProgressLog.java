@@ -12,32 +12,44 @@ import java.util.Set;
 
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
+import dev.sm.internal.job.machine.Progress.Version;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The progress of all jobs of a service, as a log in the coordination store. Each key is
- * a segment with one {@link Progress} a line, and never changes. Any instance appends
- * segments, and any instance replaces some by a shorter one.
+ * This instance's copy of the progress of all jobs of a service, which the coordination
+ * store keeps as a log. Each key is an immutable segment with one {@link Progress} on
+ * each line. Any instance may append segments, or compact several into fewer.
  * <p>
- * An append needs no condition: what a former owner writes late is true, and yields to
- * the higher epoch of the next owner.
+ * An append needs no compare-and-set. If a previous owner's write arrives late, it is
+ * still true, and loses against the next owner's lines with their higher epoch.
  */
 final class ProgressLog {
 
-	/** The size of the lines at which a transaction is full; all stores take it. */
+	/**
+	 * No more lines are added to a transaction of this size, so that every kind of store
+	 * accepts it.
+	 */
 	static final int TRANSACTION_BYTES = 192 * 1024;
 
 	private static final int SEGMENT_BYTES = 64 * 1024;
 
-	/** How many segments must be less than half full before they are merged. */
-	private static final int MIN_MERGED = 16;
+	/**
+	 * Compaction begins when this many segments are less than half full of live lines.
+	 */
+	private static final int MIN_SEGMENTS_TO_COMPACT = 16;
 
-	/** Each takes a compare and a delete in the transaction. */
-	private static final int MAX_MERGED = 25;
+	/**
+	 * Keeps a rewrite within the limit on a transaction's operations: each segment needs
+	 * a compare and a delete.
+	 */
+	private static final int MAX_SEGMENTS_PER_REWRITE = 25;
 
 	private static final String FORMAT = "progress 1";
+
+	private static final Comparator<Version> VERSION_ORDER = Comparator.comparingLong(Version::epoch)
+		.thenComparingLong(Version::sequence);
 
 	private static final Logger logger = LoggerFactory.getLogger(ProgressLog.class);
 
@@ -47,19 +59,20 @@ final class ProgressLog {
 
 	private final Map<JobKey, Line> latest = new HashMap<>();
 
-	private long written;
+	private long segmentsWritten;
 
 	/**
-	 * Creates a log that knows no segment yet.
-	 * @param author a name that no other process ever has
+	 * Creates an empty copy of the log.
+	 * @param processId a name that no other process ever has, which makes the keys of
+	 * this instance's segments unique
 	 */
-	ProgressLog(String root, String author) {
-		this.ownPrefix = root + "/log/" + author + "-";
+	ProgressLog(String root, String processId) {
+		this.ownPrefix = root + "/log/" + processId + "-";
 	}
 
 	/**
-	 * Takes all segments that the store has.
-	 * @return whether any is gone
+	 * Replaces the copy with the segments that the store has now.
+	 * @return whether a segment has been deleted since the last update
 	 */
 	boolean update(List<Entry> entries) {
 		Set<String> present = new HashSet<>(2 * entries.size());
@@ -67,13 +80,13 @@ final class ProgressLog {
 		boolean gone = this.segments.keySet().retainAll(present);
 		if (gone) {
 			this.latest.clear();
-			this.segments.values().forEach(this::merge);
+			this.segments.values().forEach(this::indexLines);
 		}
 		for (Entry entry : entries) {
 			if (!this.segments.containsKey(entry.key())) {
 				Segment segment = read(entry);
 				this.segments.put(entry.key(), segment);
-				merge(segment);
+				indexLines(segment);
 			}
 		}
 		return gone;
@@ -98,7 +111,7 @@ final class ProgressLog {
 		return segment;
 	}
 
-	private void merge(Segment segment) {
+	private void indexLines(Segment segment) {
 		segment.liveBytes = 0;
 		for (Line line : segment.lines) {
 			Line known = this.latest.get(line.progress().key());
@@ -125,22 +138,25 @@ final class ProgressLog {
 		return this.latest.size();
 	}
 
-	/** Adds segments with these lines to a transaction, at least one. */
+	/**
+	 * Adds new segments with these lines to a transaction. Without lines it adds an empty
+	 * segment, so that the transaction still gets a revision.
+	 */
 	Transaction.Builder append(Transaction.Builder transaction, List<String> lines) {
 		StringBuilder segment = new StringBuilder(FORMAT);
 		for (String line : lines) {
 			if (segment.length() + line.length() >= SEGMENT_BYTES) {
-				transaction.put(this.ownPrefix + ++this.written, segment.toString());
+				transaction.put(this.ownPrefix + ++this.segmentsWritten, segment.toString());
 				segment.setLength(FORMAT.length());
 			}
 			segment.append('\n').append(line);
 		}
-		return transaction.put(this.ownPrefix + ++this.written, segment.toString());
+		return transaction.put(this.ownPrefix + ++this.segmentsWritten, segment.toString());
 	}
 
 	/**
-	 * Merges the segments that are mostly outdated or empty.
-	 * @return the transaction, or {@code null} if there are only a few
+	 * Builds a transaction that merges the segments whose lines are mostly outdated.
+	 * @return the transaction, or {@code null} if there are too few such segments
 	 */
 	@Nullable Transaction compact() {
 		List<Segment> sparse = this.segments.values()
@@ -148,13 +164,14 @@ final class ProgressLog {
 			.filter((segment) -> segment.readable && segment.liveBytes < SEGMENT_BYTES / 2)
 			.sorted(Comparator.comparingInt((segment) -> segment.liveBytes))
 			.toList();
-		return (sparse.size() >= MIN_MERGED) ? rewrite(sparse, Set.of()) : null;
+		return (sparse.size() >= MIN_SEGMENTS_TO_COMPACT) ? rewrite(sparse, Set.of()) : null;
 	}
 
 	/**
-	 * Removes progress from some of the segments that have it, the oldest first, so that
-	 * no outdated version shows again.
-	 * @return the transaction, or {@code null} if no segment has any
+	 * Builds a transaction that deletes the progress with these keys, from as many
+	 * segments as fit. It takes the oldest segments first. Otherwise deleting the latest
+	 * version would bring an outdated one back.
+	 * @return the transaction, or {@code null} if no segment has such progress
 	 */
 	@Nullable Transaction remove(Set<JobKey> keys) {
 		List<Segment> affected = keys.isEmpty() ? List.of() : this.segments.values()
@@ -169,7 +186,7 @@ final class ProgressLog {
 		Transaction.Builder transaction = Transaction.builder();
 		List<String> kept = new ArrayList<>();
 		int bytes = 0;
-		for (int i = 0; i < Math.min(segments.size(), MAX_MERGED) && bytes < TRANSACTION_BYTES; i++) {
+		for (int i = 0; i < Math.min(segments.size(), MAX_SEGMENTS_PER_REWRITE) && bytes < TRANSACTION_BYTES; i++) {
 			Segment segment = segments.get(i);
 			transaction.ifUnchanged(segment.key, segment.revision).delete(segment.key);
 			for (Line line : segment.lines) {
@@ -189,12 +206,15 @@ final class ProgressLog {
 
 		private final long revision;
 
-		/** False for another format, whose segments are left alone. */
+		/**
+		 * False if the segment has an unknown format, perhaps from a later version of sm.
+		 * It is then never compacted or deleted.
+		 */
 		private final boolean readable;
 
 		private final List<Line> lines = new ArrayList<>();
 
-		/** The size of the lines that no other replaces. */
+		/** The size of this segment's lines that no newer version has replaced. */
 		private int liveBytes;
 
 		private Segment(String key, long revision, boolean readable) {
@@ -208,11 +228,12 @@ final class ProgressLog {
 	private record Line(Progress progress, int bytes, Segment segment) {
 
 		/**
-		 * All instances must agree between two copies of one version. Otherwise each
-		 * could delete the copy that the other keeps.
+		 * Whether this line is newer than another for the same job and shard. Between two
+		 * copies of one version, the later segment wins. All instances must agree on
+		 * that, or each could delete the copy that the other keeps.
 		 */
 		boolean replaces(Line other) {
-			int order = this.progress.compareVersion(other.progress);
+			int order = VERSION_ORDER.compare(this.progress.version(), other.progress.version());
 			return (order != 0) ? order > 0 : this.segment.revision > other.segment.revision;
 		}
 

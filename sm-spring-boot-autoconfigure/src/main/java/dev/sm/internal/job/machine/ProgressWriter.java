@@ -11,25 +11,37 @@ import java.util.Set;
 
 import dev.sm.coordination.Transaction;
 
-/** Writes this instance's changes to the log in batches, one transaction at a time. */
+/**
+ * Writes the changed progress of this instance's jobs to the log in the coordination
+ * store. It batches the changes, and has one transaction in flight at a time.
+ */
 final class ProgressWriter {
 
-	/** How long a change may wait, and so what a crash may repeat. */
-	private static final long INTERVAL = Duration.ofSeconds(1).toNanos();
-
-	/** Lets a short run start and end within one write. */
-	private static final long LINGER = Duration.ofMillis(100).toNanos();
-
-	/** The time between two writes that something waits for. */
-	private static final long URGENT_INTERVAL = Duration.ofMillis(20).toNanos();
+	/**
+	 * The normal time between two writes. A crash can lose the changes of this long, so
+	 * that the next owner repeats those runs.
+	 */
+	private static final long WRITE_INTERVAL = Duration.ofSeconds(1).toNanos();
 
 	/**
-	 * How long a barrier waits for the next shard. Shards that begin together can take
-	 * their turns in the right order.
+	 * How long a change waits at least, so that the start and the end of a short run
+	 * share one write.
 	 */
-	private static final long GATHERING = Duration.ofMillis(50).toNanos();
+	private static final long LINGER = Duration.ofMillis(100).toNanos();
 
-	private static final long MAX_GATHERING = Duration.ofMillis(400).toNanos();
+	/**
+	 * The shortest time between two writes, used when a run or a handoff waits for one.
+	 */
+	private static final long URGENT_WRITE_INTERVAL = Duration.ofMillis(20).toNanos();
+
+	/**
+	 * How long the write for a barrier waits for further shards. Shards that arrive
+	 * together then become active together, and their runs start in order of due time
+	 * instead of order of arrival.
+	 */
+	private static final long BARRIER_LINGER = Duration.ofMillis(50).toNanos();
+
+	private static final long MAX_BARRIER_LINGER = Duration.ofMillis(400).toNanos();
 
 	private static final long RETRY_DELAY = Duration.ofMillis(500).toNanos();
 
@@ -37,9 +49,10 @@ final class ProgressWriter {
 
 	private final JobActions actions;
 
-	private final Runnable written;
+	private final Runnable onWritten;
 
-	private final Set<ShardJob> changed = new LinkedHashSet<>();
+	/** The jobs whose progress has changed since it was last sent to the store. */
+	private final Set<ShardJob> dirty = new LinkedHashSet<>();
 
 	private final Set<OwnedShard> needBarrier = new LinkedHashSet<>();
 
@@ -47,52 +60,57 @@ final class ProgressWriter {
 
 	private long barrierAt = Time.NEVER;
 
-	private long lastBarrierAt;
+	/**
+	 * When the write for a barrier is sent at the latest, even if shards keep arriving.
+	 */
+	private long barrierDeadlineAt;
 
-	private long lastWriteAt = -INTERVAL;
+	private long lastWriteAt = -WRITE_INTERVAL;
 
-	private long notBeforeAt = Time.NONE;
+	private long retryAt = Time.NONE;
 
 	private boolean writing;
 
 	/**
 	 * Creates a writer.
-	 * @param written is called when the store has confirmed a write
+	 * @param onWritten is called when the store has confirmed a write
 	 */
-	ProgressWriter(ProgressLog log, JobActions actions, Runnable written) {
+	ProgressWriter(ProgressLog log, JobActions actions, Runnable onWritten) {
 		this.log = log;
 		this.actions = actions;
-		this.written = written;
+		this.onWritten = onWritten;
 	}
 
-	/** Writes a job's progress if the store lacks it. */
+	/** Schedules a write of a job's progress, if the store lacks its latest change. */
 	void save(ShardJob job, Time time) {
-		if (job.storedSequence < job.sequence && this.changed.add(job)) {
-			this.writeAt = Math.min(this.writeAt, Math.max(time.now() + LINGER, this.lastWriteAt + INTERVAL));
+		if (job.storedSequence < job.sequence && this.dirty.add(job)) {
+			this.writeAt = Math.min(this.writeAt, Math.max(time.now() + LINGER, this.lastWriteAt + WRITE_INTERVAL));
 		}
 	}
 
 	/**
-	 * Sets a shard's barrier to the revision of the next write. Whoever knows the log up
-	 * to there knows all that earlier owners have written, including this instance.
+	 * Schedules a write, even an empty one, whose revision becomes the shard's barrier.
+	 * Once this instance has read the log up to that revision, it has seen all that the
+	 * shard's earlier owners wrote before, and can safely continue from there.
 	 */
 	void requestBarrier(OwnedShard shard, Time time) {
 		if (this.needBarrier.isEmpty()) {
-			this.lastBarrierAt = time.now() + MAX_GATHERING;
+			this.barrierDeadlineAt = time.now() + MAX_BARRIER_LINGER;
 		}
 		this.needBarrier.add(shard);
-		this.barrierAt = Math.min(time.now() + GATHERING, this.lastBarrierAt);
+		this.barrierAt = Math.min(time.now() + BARRIER_LINGER, this.barrierDeadlineAt);
 	}
 
-	void hurry() {
-		this.writeAt = Math.min(this.writeAt, this.lastWriteAt + URGENT_INTERVAL);
+	/** Brings the next write forward, because something is waiting for it. */
+	void flushSoon() {
+		this.writeAt = Math.min(this.writeAt, this.lastWriteAt + URGENT_WRITE_INTERVAL);
 	}
 
 	long wakeUpAt() {
-		return this.writing ? Time.NEVER : Math.max(Math.min(this.writeAt, this.barrierAt), this.notBeforeAt);
+		return this.writing ? Time.NEVER : Math.max(Math.min(this.writeAt, this.barrierAt), this.retryAt);
 	}
 
-	void advance(Time time) {
+	void writeIfDue(Time time) {
 		if (time.now() < wakeUpAt()) {
 			return;
 		}
@@ -102,48 +120,50 @@ final class ProgressWriter {
 		Map<ShardJob, Long> sequences = new LinkedHashMap<>();
 		List<String> lines = new ArrayList<>();
 		int bytes = 0;
-		for (Iterator<ShardJob> jobs = this.changed.iterator(); jobs.hasNext()
+		for (Iterator<ShardJob> jobs = this.dirty.iterator(); jobs.hasNext()
 				&& bytes < ProgressLog.TRANSACTION_BYTES;) {
 			ShardJob job = jobs.next();
 			jobs.remove();
 			if (job.storedSequence < job.sequence) {
-				String line = job.toStore(time).encode();
+				String line = job.progressToStore(time).encode();
 				lines.add(line);
 				sequences.put(job, job.sequence);
 				bytes += line.length() + 1;
 			}
 		}
-		// a barrier follows what this instance still has to write from an earlier epoch
-		boolean earlier = this.changed.stream().anyMatch((job) -> job.owned.stage == OwnedShard.Stage.ENDED);
-		List<OwnedShard> barriers = earlier ? List.of() : List.copyOf(this.needBarrier);
+		// Hold the barriers back while progress of a dropped shard is still unwritten. If
+		// that shard has returned to this instance, its barrier must come after that
+		// progress, or we would continue from an outdated state.
+		boolean droppedShardsDirty = this.dirty.stream().anyMatch((job) -> job.owned.stage == OwnedShard.Stage.ENDED);
+		List<OwnedShard> barriers = droppedShardsDirty ? List.of() : List.copyOf(this.needBarrier);
 		if (lines.isEmpty() && barriers.isEmpty()) {
 			return;
 		}
 		barriers.forEach(this.needBarrier::remove);
 		this.writing = true;
 		this.lastWriteAt = time.now();
-		if (!this.changed.isEmpty()) {
-			hurry();
+		if (!this.dirty.isEmpty()) {
+			flushSoon();
 		}
 		this.actions.commit(this.log.append(Transaction.builder(), lines).build(),
-				(revision) -> done(sequences, barriers, revision));
+				(revision) -> onCommitResult(sequences, barriers, revision));
 	}
 
-	private void done(Map<ShardJob, Long> sequences, List<OwnedShard> barriers, long revision) {
+	private void onCommitResult(Map<ShardJob, Long> sequences, List<OwnedShard> barriers, long revision) {
 		this.writing = false;
 		if (revision == 0) {
-			this.changed.addAll(sequences.keySet());
+			this.dirty.addAll(sequences.keySet());
 			this.needBarrier.addAll(barriers);
-			this.notBeforeAt = this.lastWriteAt + RETRY_DELAY;
-			hurry();
+			this.retryAt = this.lastWriteAt + RETRY_DELAY;
+			flushSoon();
 			return;
 		}
 		sequences.forEach((job, sequence) -> job.storedSequence = sequence);
 		for (OwnedShard shard : barriers) {
-			shard.barrier = revision;
+			shard.barrierRevision = revision;
 			shard.barrierSentAt = this.lastWriteAt;
 		}
-		this.written.run();
+		this.onWritten.run();
 	}
 
 }

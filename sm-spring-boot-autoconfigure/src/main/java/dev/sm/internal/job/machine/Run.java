@@ -7,63 +7,85 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a job's method. Its public methods are thread-safe.
+ * One call of a job's method for one shard. Its public methods are thread-safe.
  * <p>
- * A long run has a lease of its own, so that it can outlast its shard. The store records
- * the run while the shard is held. The lease ends a {@link #GRACE} after the shard was
- * last held, or after the run last began to renew the record, and at the run's timeout at
- * the latest. The next owner waits until the record shows the end of the run, or has not
- * changed for longer than that.
+ * A run that lasts longer than a second gets a lease, so that it can go on if this
+ * instance loses the shard, as in a short outage of the coordination store. The lease is
+ * written with the job's progress while the shard is still held. It expires
+ * {@link #LEASE_DURATION} after the shard was last held or the last confirmed renewal was
+ * requested, and at the run's timeout at the latest. The shard's next owner waits until
+ * the progress shows the end of the run, or has not changed for longer than the lease.
  */
 public final class Run {
 
-	/** Covers an outage of a minute, and the time to connect again. */
-	public static final Duration GRACE = Duration.ofSeconds(65);
+	/**
+	 * How long a run may go on without its shard or a renewal. That covers a one-minute
+	 * outage of the store, plus the time to reconnect.
+	 */
+	public static final Duration LEASE_DURATION = Duration.ofSeconds(65);
 
-	/** More than two clocks that are each 1 % off can differ within the grace. */
+	/**
+	 * How much longer than the lease the next owner waits. It covers the drift between
+	 * two clocks that are each 1 % off, so that two runs cannot overlap.
+	 */
 	static final long LEASE_MARGIN = Duration.ofMillis(1500).toNanos();
 
-	/** A run is long once it has lasted so long. */
-	static final long LONG = Duration.ofSeconds(1).toNanos();
+	/** A run that has lasted this long counts as a long run, and gets a lease. */
+	static final long LONG_RUN_THRESHOLD = Duration.ofSeconds(1).toNanos();
 
 	private static final long RENEWAL_INTERVAL = Duration.ofSeconds(5).toNanos();
 
 	final ShardJob shardJob;
 
-	final ShardJob.Turn turn;
+	final ShardJob.Trigger trigger;
 
+	/** The monotonic time of the run's start. */
 	final long startedAt;
 
-	/** The wall time of its start. */
-	final long started;
+	/** The wall time of the run's start. */
+	final Instant started;
 
-	/** When it times out; after an interrupt, when it counts as ignoring that. */
+	/**
+	 * When the run times out. Once it is interrupted, this is instead the time from which
+	 * it counts as ignoring the interrupt.
+	 */
 	long deadlineAt;
 
-	/** Whether it began before its shard was asked to leave, and may go on. */
+	/**
+	 * Whether a planned handoff is waiting for this run, so that shorter jobs of the
+	 * shard may run meanwhile. False if the run itself began during that wait, or the
+	 * wait has been cut short.
+	 */
 	boolean delaysHandoff;
 
 	volatile @Nullable Interruption interruption;
 
-	/** The sequence of its last record as a long run, or 0. */
-	long recordSequence;
+	/**
+	 * The sequence number of the progress that last wrote or renewed the run's lease, or
+	 * 0 if the run has asked for no lease.
+	 */
+	long leaseSequence;
 
-	/** Whether the store had that record while the shard was held. */
+	/**
+	 * Whether the store confirmed the lease while the shard was still held. Only then is
+	 * the next owner sure to see it, and only then may the run go on without the shard.
+	 */
 	volatile boolean leased;
 
-	private long recordedAt;
+	/** Until when the run may go on without its shard, if it is {@link #leased}. */
+	long leaseEndsAt;
 
-	private long leaseEndsAt;
+	private long leaseWrittenAt;
 
-	private final long due;
+	private final Instant due;
 
 	private final int attempt;
 
-	private final long lastSuccess;
+	private final Instant lastSuccess;
 
-	Run(ShardJob shardJob, ShardJob.Turn turn, Time time, long due, int attempt, long lastSuccess) {
+	Run(ShardJob shardJob, ShardJob.Trigger trigger, Time time, Instant due, int attempt, Instant lastSuccess) {
 		this.shardJob = shardJob;
-		this.turn = turn;
+		this.trigger = trigger;
 		this.startedAt = time.now();
 		this.started = time.wall();
 		this.deadlineAt = (job().timeout() != null) ? time.now() + job().timeout().toNanos() : Time.NEVER;
@@ -73,51 +95,55 @@ public final class Run {
 		this.lastSuccess = lastSuccess;
 	}
 
-	/** Extends the lease as far as is safe, and returns whether the run may go on. */
+	/**
+	 * Moves the end of the lease forward if the shard is held or a renewal is confirmed.
+	 * @return whether the run may go on, because it has its shard or a valid lease
+	 */
 	boolean extendLease(boolean held, long now) {
 		if (held) {
-			this.leased = isRecorded();
-			this.leaseEndsAt = now + GRACE.toNanos();
+			this.leased = isLeaseStored();
+			this.leaseEndsAt = now + LEASE_DURATION.toNanos();
 		}
-		else if (now < this.leaseEndsAt && isRecorded()) {
-			this.leaseEndsAt = Math.max(this.leaseEndsAt, this.recordedAt + GRACE.toNanos());
+		else if (now < this.leaseEndsAt && isLeaseStored()) {
+			this.leaseEndsAt = Math.max(this.leaseEndsAt, this.leaseWrittenAt + LEASE_DURATION.toNanos());
 		}
 		return held || (this.leased && now < this.leaseEndsAt);
 	}
 
-	private boolean isRecorded() {
-		return this.recordSequence > 0 && this.shardJob.storedSequence >= this.recordSequence;
-	}
-
-	/** Returns when to write its first record, or to renew it. */
-	long recordAt(boolean held) {
-		if (this.recordSequence == 0) {
-			return this.startedAt + LONG;
-		}
-		return (!held && isRecorded()) ? this.recordedAt + RENEWAL_INTERVAL : Time.NEVER;
-	}
-
-	void record(long now) {
-		this.recordSequence = ++this.shardJob.sequence;
-		this.recordedAt = now;
+	private boolean isLeaseStored() {
+		return this.leaseSequence > 0 && this.shardJob.storedSequence >= this.leaseSequence;
 	}
 
 	/**
-	 * Returns the lease that its record must state, in milliseconds; 0 without a record.
+	 * Returns when to write the lease for the first time, or to renew it. It needs
+	 * renewing only after the shard is lost.
 	 */
-	long lease(long now) {
+	long nextLeaseWriteAt(boolean held) {
+		if (this.leaseSequence == 0) {
+			return this.startedAt + LONG_RUN_THRESHOLD;
+		}
+		return (!held && isLeaseStored()) ? this.leaseWrittenAt + RENEWAL_INTERVAL : Time.NEVER;
+	}
+
+	/** Marks the job's progress as changed, so that its next write carries the lease. */
+	void writeLease(long now) {
+		this.leaseSequence = ++this.shardJob.sequence;
+		this.leaseWrittenAt = now;
+	}
+
+	/**
+	 * Returns the length of the lease to store, which never reaches past the run's
+	 * timeout; 0 if the run has asked for no lease.
+	 */
+	long leaseMillis(long now) {
 		Duration timeout = job().timeout();
 		long left = (timeout != null) ? timeout.minusNanos(now - this.startedAt).toMillis() : Long.MAX_VALUE;
-		return (this.recordSequence > 0) ? Math.max(1, Math.min(left, GRACE.toMillis())) : 0;
-	}
-
-	long leaseEndsAt() {
-		return this.leaseEndsAt;
+		return (this.leaseSequence > 0) ? Math.max(1, Math.min(left, LEASE_DURATION.toMillis())) : 0;
 	}
 
 	/**
-	 * Returns how it has ended. Without its shard only a normal end counts, since the
-	 * loss is the likely cause of an exception.
+	 * Classifies the end of the run. An exception after the loss of the shard counts as
+	 * an abort and not as a failure, because the loss probably caused it.
 	 * @param held whether its shard was held when it ended
 	 */
 	public Outcome outcome(boolean threw, boolean held) {
@@ -125,7 +151,7 @@ public final class Run {
 			return Outcome.FAILURE;
 		}
 		if (this.interruption != null || (!held && (threw || !this.leased))) {
-			return Outcome.CUT_OFF;
+			return Outcome.ABORTED;
 		}
 		return threw ? Outcome.FAILURE : Outcome.SUCCESS;
 	}
@@ -139,7 +165,7 @@ public final class Run {
 	}
 
 	public Instant due() {
-		return Instant.ofEpochMilli(this.due);
+		return this.due;
 	}
 
 	public int attempt() {
@@ -147,17 +173,12 @@ public final class Run {
 	}
 
 	public @Nullable Instant lastSuccess() {
-		return (this.lastSuccess != Time.NONE) ? Instant.ofEpochMilli(this.lastSuccess) : null;
+		return this.lastSuccess.equals(Time.WALL_NONE) ? null : this.lastSuccess;
 	}
 
-	/** Returns why it must end, or {@code null} while it may go on. */
+	/** Returns why the run was interrupted, or {@code null} if it was not. */
 	public @Nullable Interruption interruption() {
 		return this.interruption;
-	}
-
-	@Override
-	public String toString() {
-		return job().id() + " for " + shard() + ", due " + due() + ", attempt " + this.attempt;
 	}
 
 	/** Reason to interrupt a run. */
@@ -170,14 +191,17 @@ public final class Run {
 	/** How a run has ended. */
 	public enum Outcome {
 
-		/** It returned normally, was not interrupted, and had its shard or a lease. */
+		/**
+		 * The method returned normally without an interrupt, while the run had its shard
+		 * or a lease.
+		 */
 		SUCCESS,
 
-		/** It threw, or took too long. */
+		/** The method threw, or the run timed out. That uses up a retry. */
 		FAILURE,
 
-		/** It lost its shard, or the application stopped. That uses no retry. */
-		CUT_OFF
+		/** The run lost its shard, or the application stopped. That uses no retry. */
+		ABORTED
 
 	}
 

@@ -15,23 +15,32 @@ import org.springframework.scheduling.support.CronExpression;
 /** When a job is due for a shard. Immutable. */
 public sealed interface Schedule {
 
-	/** Returns a text that differs between schedules, and is the same in all versions. */
+	/**
+	 * Returns the text from which the fingerprint is computed. It must stay the same in
+	 * all versions of sm, or an upgrade would look like a change of the schedule.
+	 */
 	String text();
 
-	/** Returns what the store keeps of a schedule, to notice when it changes. */
+	/**
+	 * Returns a checksum that is stored with the job's progress, so that the next owner
+	 * notices if its own schedule is different.
+	 */
 	default long fingerprint() {
 		CRC32 crc = new CRC32();
 		crc.update(text().getBytes(StandardCharsets.UTF_8));
 		return crc.getValue();
 	}
 
-	/** Schedules by which nothing is due. */
+	/** Schedules under which no run is ever due. */
 	enum Off implements Schedule {
 
 		/** The application has switched the job off. */
 		DISABLED,
 
-		/** The shard's own schedule cannot be read. Its progress waits for a repair. */
+		/**
+		 * The shard's {@code shardSchedule} expression failed or gave an invalid value.
+		 * The job keeps its due time until that is fixed.
+		 */
 		INVALID;
 
 		@Override
@@ -41,7 +50,10 @@ public sealed interface Schedule {
 
 	}
 
-	/** Runs that follow each other by monotonic time. */
+	/**
+	 * A fixed delay, a fixed rate, or a single run after the initial delay. The intervals
+	 * are measured by the monotonic clock.
+	 */
 	record Periodic(Kind kind, Duration period, Duration initialDelay) implements Schedule {
 
 		/** Leaves out the initial delay, which may be random on each instance. */
@@ -59,18 +71,22 @@ public sealed interface Schedule {
 	}
 
 	/**
-	 * Runs at times of day. Daylight saving time is treated as the cron of Unix treats
-	 * it: a job with fixed times runs once for each, and a frequent job keeps its rhythm.
+	 * A cron expression in a time zone. Daylight saving time is handled as Unix cron
+	 * does: a job with fixed times of day runs once for each, even if the clocks skip or
+	 * repeat that time, and a job that runs at least hourly keeps its intervals.
 	 */
 	final class Cron implements Schedule {
 
-		/** Every hour, or a wildcard or step for the minutes. */
+		/**
+		 * Matches the expressions that keep their intervals when daylight saving time
+		 * changes: those for every hour, and those with a wildcard or step for minutes.
+		 */
 		private static final Pattern FREQUENT = Pattern
 			.compile("(?i)@hourly|\\S+ (\\S+ (\\*|[*0]/1|0-23)|\\S*[*/]\\S* \\S+) .*");
 
-		private static final long MIN_CORRECTION = Duration.ofMinutes(2).toMillis();
+		private static final long MIN_TOLERATED_STEP = Duration.ofMinutes(2).toMillis();
 
-		private static final long MAX_CORRECTION = Duration.ofHours(3).toMillis();
+		private static final long MAX_TOLERATED_STEP = Duration.ofHours(3).toMillis();
 
 		private final CronExpression expression;
 
@@ -80,8 +96,11 @@ public sealed interface Schedule {
 
 		private final boolean frequent;
 
-		/** The last result, which all shards of a job ask for. */
-		private volatile Gap known = new Gap(0, 0);
+		/**
+		 * Caches the last result of {@link #next}, because all shards of a job ask for
+		 * nearly the same time.
+		 */
+		private volatile Gap cachedGap = new Gap(Instant.EPOCH, Instant.EPOCH);
 
 		/**
 		 * Parses an expression.
@@ -100,31 +119,37 @@ public sealed interface Schedule {
 			return this.text;
 		}
 
-		/** Returns the first time after a wall time, or {@link Time#NEVER}. */
-		public long next(long after) {
-			if (after == Time.NEVER) {
-				return Time.NEVER;
+		/**
+		 * Returns the first matching time after the given one, or
+		 * {@link Time#WALL_NEVER}.
+		 */
+		public Instant next(Instant after) {
+			if (after.equals(Time.WALL_NEVER)) {
+				return Time.WALL_NEVER;
 			}
-			Gap gap = this.known;
-			if (after < gap.after() || after >= gap.next()) {
-				Instant instant = Instant.ofEpochMilli(after);
-				gap = new Gap(after, this.frequent ? nextInRhythm(instant) : nextTimeOfDay(instant));
-				this.known = gap;
+			Gap gap = this.cachedGap;
+			if (after.isBefore(gap.after()) || !after.isBefore(gap.next())) {
+				gap = new Gap(after, this.frequent ? nextForFrequentJob(after) : nextForFixedTimes(after));
+				this.cachedGap = gap;
 			}
 			return gap.next();
 		}
 
-		private long nextInRhythm(Instant after) {
+		/**
+		 * Evaluates the expression at one UTC offset after the other, so that an hour
+		 * that daylight saving time repeats has its runs twice.
+		 */
+		private Instant nextForFrequentJob(Instant after) {
 			Instant from = after;
 			ZoneOffset offset = this.zone.getRules().getOffset(after);
 			ZoneOffsetTransition change = this.zone.getRules().nextTransition(after);
 			while (true) {
 				LocalDateTime next = this.expression.next(LocalDateTime.ofInstant(from, offset));
 				if (next == null) {
-					return Time.NEVER;
+					return Time.WALL_NEVER;
 				}
 				if (change == null || next.toInstant(offset).isBefore(change.getInstant())) {
-					return next.toInstant(offset).toEpochMilli();
+					return next.toInstant(offset);
 				}
 				from = change.getInstant().minusMillis(1);
 				offset = change.getOffsetAfter();
@@ -133,43 +158,42 @@ public sealed interface Schedule {
 		}
 
 		/**
-		 * A time that a day lacks is due when the clocks change. One that it has twice is
-		 * due the first time.
+		 * Finds the next time of day. A time that daylight saving time skips is due at
+		 * the moment the clocks change. A time that it repeats is due only the first
+		 * time.
 		 */
-		private long nextTimeOfDay(Instant after) {
+		private Instant nextForFixedTimes(Instant after) {
 			LocalDateTime next = this.expression.next(LocalDateTime.ofInstant(after, this.zone));
 			while (next != null) {
 				ZoneOffsetTransition change = this.zone.getRules().getTransition(next);
 				Instant instant = (change != null && change.isGap()) ? change.getInstant()
 						: next.atZone(this.zone).toInstant();
 				if (instant.isAfter(after)) {
-					return instant.toEpochMilli();
+					return instant;
 				}
 				next = this.expression.next(next);
 			}
-			return Time.NEVER;
+			return Time.WALL_NEVER;
 		}
 
 		/**
-		 * Whether a due time lies so far ahead that a clock must be wrong, or was. After
-		 * a smaller step back the job waits, so that no time runs twice.
+		 * Whether a due time lies so far ahead that a clock must be wrong, or have been:
+		 * by more than three intervals, but at least 2 minutes and at most 3 hours. After
+		 * a smaller step back of the clock the job just waits, so that no time runs
+		 * twice.
 		 */
-		boolean isTooFarAhead(long due, long wall) {
-			long first = next(wall);
-			if (first >= due) {
+		boolean isTooFarAhead(Instant due, Instant wall) {
+			Instant first = next(wall);
+			if (!first.isBefore(due)) {
 				return false;
 			}
-			long interval = Math.min(next(first) - first, MAX_CORRECTION);
-			return next(wall + Math.max(MIN_CORRECTION, Math.min(3 * interval, MAX_CORRECTION))) < due;
+			long interval = Math.min(next(first).toEpochMilli() - first.toEpochMilli(), MAX_TOLERATED_STEP);
+			long toleratedStep = Math.max(MIN_TOLERATED_STEP, Math.min(3 * interval, MAX_TOLERATED_STEP));
+			return next(wall.plusMillis(toleratedStep)).isBefore(due);
 		}
 
-		@Override
-		public String toString() {
-			return this.text;
-		}
-
-		/** Two wall times between which nothing is due. */
-		private record Gap(long after, long next) {
+		/** A time that was asked for, and the first matching time after it. */
+		private record Gap(Instant after, Instant next) {
 		}
 
 	}

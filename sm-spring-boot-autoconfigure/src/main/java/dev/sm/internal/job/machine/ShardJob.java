@@ -1,8 +1,15 @@
 package dev.sm.internal.job.machine;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
 
 import dev.sm.internal.concurrent.ExponentialBackoff;
+import dev.sm.internal.job.machine.Progress.ActiveRun;
+import dev.sm.internal.job.machine.Progress.Attempts;
+import dev.sm.internal.job.machine.Progress.LastResult;
+import dev.sm.internal.job.machine.Progress.ScheduleState;
+import dev.sm.internal.job.machine.Progress.Version;
 import dev.sm.internal.job.machine.Schedule.Cron;
 import dev.sm.internal.job.machine.Schedule.Off;
 import dev.sm.internal.job.machine.Schedule.Periodic;
@@ -11,22 +18,29 @@ import dev.sm.job.ShardScheduled.Missed;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One job for one shard on its owner: which run is due, and what follows from its end.
- * {@link Progress} explains the fields that are stored.
+ * The state of one job for one shard on the shard's owner: which run is due, and what
+ * follows from its end. After {@link #takeOver}, each run passes through
+ * {@link #dueTrigger}, {@link #setTrigger}, {@link #start} and {@link #end}.
+ * <p>
+ * A run is <em>scheduled</em>, or <em>requested</em> by a user's command, or both. It
+ * <em>fails</em> if it throws or times out, which uses up a retry. It is <em>aborted</em>
+ * if a crash, a shutdown or the loss of the shard ends it, and is then repeated without
+ * using a retry, unless the job runs at most once.
  */
 final class ShardJob {
 
-	static final String INVALID_SCHEDULE = "invalid shardSchedule";
+	private static final String INVALID_SCHEDULE = "invalid shardSchedule";
 
-	private static final String CUT_OFF_TWICE = "cut off twice";
+	private static final String ABORTED_TWICE = "cut off twice";
 
-	private static final String CUT_OFF = "cut off three times";
+	private static final String ABORTED_TOO_OFTEN = "cut off three times";
 
-	private static final int MAX_CUT_OFFS = 3;
+	private static final int MAX_ABORTS_IN_A_ROW = 3;
 
 	/**
-	 * How long a job waits after its second and third cut-off in a row. The run may be
-	 * what ends its process, and would otherwise end all instances within seconds.
+	 * How long a job waits after the second and third abort in a row. The run itself may
+	 * be what crashes its process, and would otherwise take down all instances within
+	 * seconds.
 	 */
 	private static final long CRASH_BACKOFF = Duration.ofMinutes(1).toNanos();
 
@@ -34,558 +48,472 @@ final class ShardJob {
 
 	private static final long MAX_BACKOFF = Duration.ofMinutes(5).toNanos();
 
-	/** A smaller difference between the two clocks does not change a due time. */
-	private static final long MAX_DRIFT = Duration.ofSeconds(1).toMillis();
-
-	/** A run that is later than this may be so because the clock was set forward. */
-	private static final long MAX_LATENESS = Duration.ofMinutes(1).toMillis();
-
 	final Job job;
 
 	final OwnedShard owned;
 
 	final JobKey key;
 
-	/** The schedule that applies as soon as no run is in progress. */
-	Schedule wanted;
+	/** The shard's latest schedule. It takes effect as soon as no run is in progress. */
+	Schedule desiredSchedule;
 
+	/** The run in progress, until its method returns. */
 	@Nullable Run run;
 
 	/** How long the last run on this instance took, in nanoseconds. */
-	long lastDuration;
+	long lastRunDuration;
 
-	/** Grows with each change that the store must get. */
+	/** Counts the changes of this state that must be written to the store. */
 	long sequence;
 
-	/** The highest sequence that the store has confirmed. */
+	/** The highest {@link #sequence} whose write the store has confirmed. */
 	long storedSequence;
 
-	/** The progress with a former owner's long run, while this owner waits for it. */
-	@Nullable Progress former;
+	/** The {@link #sequence} that must be stored before the next run may start. */
+	private long sequenceRequiredToStart;
 
-	/** When the lease of that run has ended, unless it is renewed. */
-	long formerEndsAt = Time.NONE;
+	/** The progress last seen while waiting for a run of the previous owner to end. */
+	@Nullable Progress previousOwnersProgress;
 
-	/** What waits for its turn, or runs. */
-	private @Nullable Turn turn;
+	/** When the lease of the previous owner's run expires, unless it is renewed. */
+	long previousLeaseEndsAt = Time.NONE;
 
-	/** The sequence that the store must have before the turn may start. */
-	private long claimSequence;
-
-	private @Nullable Schedule schedule;
-
-	private long fingerprint;
-
-	private long due;
+	private final ScheduleCursor cursor = new ScheduleCursor();
 
 	/**
-	 * {@link #due} by the monotonic clock. It counts for a periodic schedule, and shows a
-	 * cron whether the wall clock was set.
+	 * Runs that were due before this time count as missed, because the shard had no owner
+	 * or no valid schedule then. An at-most-once job skips them.
 	 */
-	private long dueAt = Time.NEVER;
+	private Instant missedBefore = Time.WALL_NONE;
 
+	/** The reason for the run that is queued or in progress, if there is one. */
+	private @Nullable Trigger trigger;
+
+	private Attempts attempts = Attempts.NONE;
+
+	private LastResult lastResult = LastResult.NONE;
+
+	/** The end of the backoff after a failure or an abort, or {@link Time#NONE}. */
 	private long retryAt = Time.NONE;
 
-	/** Runs that were due before this wall time found no owner. */
-	private long missedBefore = Time.NONE;
+	/** The store revision of the last request to run that has been carried out. */
+	private long doneRequest;
 
-	private long abandoned;
+	/**
+	 * The store revision of the last request that a run has attempted. A newer request
+	 * starts at once, without waiting for the backoff.
+	 */
+	private long attemptedRequest;
 
-	private long paused;
+	/** Whether the stored progress counts the queued run as started already. */
+	private boolean startWrittenAhead;
 
-	private long request;
+	/**
+	 * Whether the previous owner may have crashed in a run whose start it had not stored.
+	 * If the next attempt crashes too, it then counts as two aborts.
+	 */
+	private boolean unrecordedCrashSuspected;
 
-	/** The last request that a run has tried; a later one does not wait for a retry. */
-	private long triedRequest;
-
-	private int failures;
-
-	private int cutOffs;
-
-	private int repeats;
-
-	/** Whether the store counts the turn as begun before it starts. */
-	private boolean announced;
-
-	/** Whether the last owner may have crashed in a run that it had not recorded yet. */
-	private boolean suspect;
-
-	private long lastSuccess;
-
-	private long lastFailure;
-
-	private String error = "";
-
-	private boolean begun;
-
-	private boolean failing;
-
+	/** Whether the progress tells the next owner that this was a planned handoff. */
 	private boolean handedOver;
 
 	ShardJob(Job job, OwnedShard owned, Schedule schedule) {
 		this.job = job;
 		this.owned = owned;
 		this.key = new JobKey(job.id(), owned.shard.id());
-		this.wanted = schedule;
+		this.desiredSchedule = schedule;
 	}
 
-	/** Until then nothing is written, which would hide what a former owner writes. */
-	boolean isAdopted() {
+	/**
+	 * Whether {@link #takeOver} has happened. Until then this owner must write nothing,
+	 * because its higher epoch would hide what the previous owner still writes.
+	 */
+	boolean hasTakenOver() {
 		return this.sequence > 0;
 	}
 
 	/**
-	 * Returns whether a former owner's run may still go on. Only a barrier from after the
-	 * end of its lease shows that it was not renewed.
+	 * Returns whether a run of the previous owner may still be going on under its lease.
+	 * Each change of the stored progress restarts the wait. It is over only when we have
+	 * read the store up to a write of our own (a barrier) that was sent after the lease's
+	 * end, because an older view could lack a renewal.
 	 */
-	boolean awaitsFormer(Progress last, Time time) {
-		if (last.lease() == 0) {
+	boolean mustWaitForPreviousOwner(Progress stored, Time time) {
+		if (stored.run().leaseMillis() == 0) {
 			return false;
 		}
-		if (!last.equals(this.former)) {
-			this.former = last;
-			this.formerEndsAt = time.now() + last.takeoverDelay();
+		if (!stored.equals(this.previousOwnersProgress)) {
+			this.previousOwnersProgress = stored;
+			this.previousLeaseEndsAt = time.now() + stored.takeoverDelay();
 		}
-		return this.owned.barrierSentAt < this.formerEndsAt;
+		return this.owned.barrierSentAt < this.previousLeaseEndsAt;
 	}
 
 	/**
-	 * Goes on from the last owner's progress.
-	 * @param handoffTime the longest time from a drop to an add that is still a handoff
+	 * Continues from the progress that the previous owner has stored.
+	 * @param request the latest request to run the job, if any
+	 * @param maxHandoffTime how long a planned handoff may take before the runs that were
+	 * due meanwhile count as missed
 	 */
-	void adopt(Progress last, @Nullable Command request, Duration handoffTime, Time time) {
-		this.sequence = ((last.epoch() == this.owned.shard.epoch()) ? last.sequence() : 0) + 1;
-		// or the next owner would take a crash in the first run for a planned drop
-		this.claimSequence = this.sequence;
-		this.fingerprint = last.schedule();
-		this.due = last.due();
-		this.abandoned = last.abandoned();
-		this.paused = last.paused();
-		this.request = last.request();
-		this.failures = last.failures();
-		this.cutOffs = last.cutOffs();
-		this.repeats = last.repeats();
-		this.suspect = last.epoch() > 0 && !last.handedOver() && this.cutOffs == 0;
-		this.lastSuccess = last.lastSuccess();
-		this.lastFailure = last.lastFailure();
-		this.error = last.error();
-		this.begun = last.begun();
-		this.failing = last.failing();
-		if (this.failures > 0 && last.started() == Time.NONE) {
-			retryAt(Math.min(time.toMonotonic(last.next()), time.now() + backoff()), request);
+	void takeOver(Progress stored, @Nullable Command request, Duration maxHandoffTime, Time time) {
+		Version version = stored.version();
+		this.sequence = ((version.epoch() == this.owned.shard.epoch()) ? version.sequence() : 0) + 1;
+		// Persist the takeover before the first run. Otherwise the store still says
+		// "handed over", and the next owner would mistake a crash for a planned handoff.
+		this.sequenceRequiredToStart = this.sequence;
+		this.cursor.restore(stored.schedule());
+		this.doneRequest = stored.doneRequest();
+		this.attempts = stored.attempts();
+		this.lastResult = stored.lastResult();
+		this.unrecordedCrashSuspected = version.epoch() > 0 && !stored.handedOver() && !wasAborted();
+		if (this.attempts.failures() > 0 && stored.run().started().equals(Time.WALL_NONE)) {
+			backOffUntil(Math.min(time.toMonotonic(stored.nextRun()), time.now() + retryDelay()), request);
 		}
-		if (this.cutOffs == MAX_CUT_OFFS - 1 && !last.handedOver()) {
-			recordFailure(CUT_OFF_TWICE, time);
+		if (this.attempts.abortsInARow() == MAX_ABORTS_IN_A_ROW - 1 && !stored.handedOver()) {
+			recordFailure(ABORTED_TWICE, time);
 		}
-		// counted from the stored failure, so that the wait survives a handoff
-		if (this.failing && this.cutOffs < MAX_CUT_OFFS
-				&& (this.error.equals(CUT_OFF_TWICE) || this.error.equals(CUT_OFF))) {
-			retryAt(Math.min(time.toMonotonic(this.lastFailure), time.now()) + CRASH_BACKOFF, request);
+		// The backoff after repeated aborts counts from the stored time of the failure,
+		// so that a handoff neither ends nor restarts it.
+		if (this.attempts.abortsInARow() < MAX_ABORTS_IN_A_ROW
+				&& (isFailingWith(ABORTED_TWICE) || isFailingWith(ABORTED_TOO_OFTEN))) {
+			backOffUntil(Math.min(time.toMonotonic(this.lastResult.failed()), time.now()) + CRASH_BACKOFF, request);
 		}
-		long owned = time.toWall(this.owned.ownedAt);
-		if (!last.handedOver() || last.written() < owned - handoffTime.toMillis()) {
-			this.missedBefore = owned;
+		Instant ownedSince = time.toWall(this.owned.ownedAt);
+		if (!stored.handedOver() || version.written().isBefore(ownedSince.minusMillis(maxHandoffTime.toMillis()))) {
+			this.missedBefore = ownedSince;
 		}
 	}
 
-	/**
-	 * Delays the next run. Only a request that comes after the given one does not wait.
-	 */
-	private void retryAt(long retryAt, @Nullable Command request) {
+	/** Delays the next run. Only a request newer than the given one can start earlier. */
+	private void backOffUntil(long retryAt, @Nullable Command request) {
 		this.retryAt = retryAt;
-		this.triedRequest = (request != null) ? request.revision() : 0;
+		this.attemptedRequest = (request != null) ? request.revision() : 0;
 	}
 
-	/** Brings the due time in line with schedule, pause and clock, between two runs. */
-	void reconcile(@Nullable Command lastSwitch, Time time) {
-		long before = this.due;
-		if (!this.wanted.equals(this.schedule)) {
-			apply(this.wanted, time);
+	/**
+	 * Updates the due time after a change of the schedule, a pause or a jump of the
+	 * clock. Call it only while no run is in progress.
+	 */
+	void reconcile(@Nullable Command pauseOrResume, Time time) {
+		Instant dueBefore = this.cursor.due;
+		if (!this.desiredSchedule.equals(this.cursor.schedule)) {
+			applySchedule(this.desiredSchedule, time);
 		}
-		followPause(lastSwitch, time);
-		if (!this.begun) {
-			followClock(time);
+		applyPauseOrResume(pauseOrResume, time);
+		if (!this.cursor.begun) {
+			this.cursor.adjustToClock(time);
 		}
-		if (this.due != before) {
+		if (!this.cursor.due.equals(dueBefore)) {
 			this.sequence++;
 		}
 	}
 
 	/**
-	 * Begins or ends a pause, also during a run, which may outlast it. A pause is part of
-	 * the progress, so it goes on if its command is lost.
+	 * Pauses or resumes the job as the latest command says. A run in progress goes on.
+	 * The pause is stored with the progress, so it lasts even if the command is lost.
 	 */
-	void followPause(@Nullable Command lastSwitch, Time time) {
-		if (lastSwitch == null) {
-			return;
+	void applyPauseOrResume(@Nullable Command command, Time time) {
+		if (command != null && command.kind() == Command.Kind.PAUSE && !this.cursor.isPaused()) {
+			this.cursor.pausedSince = Time.min(command.issued(), time.wall());
+			this.sequence++;
 		}
-		boolean pause = lastSwitch.kind() == Command.Kind.PAUSE;
-		if (pause != (this.paused != Time.NONE)) {
-			if (!pause && this.schedule instanceof Cron cron && !this.begun && this.due >= this.paused) {
-				this.due = Math.max(this.due, cron.next(time.wall()));
-			}
-			this.paused = pause ? Math.min(lastSwitch.issued(), time.wall()) : Time.NONE;
+		else if (command != null && command.kind() == Command.Kind.RESUME && this.cursor.isPaused()) {
+			this.cursor.resume(time);
 			this.sequence++;
 		}
 	}
 
-	private void apply(Schedule schedule, Time time) {
-		if (this.schedule == Off.INVALID) {
+	private void applySchedule(Schedule schedule, Time time) {
+		if (this.cursor.schedule == Off.INVALID) {
 			this.missedBefore = time.wall();
 		}
-		this.schedule = schedule;
+		this.cursor.schedule = schedule;
 		this.sequence++;
 		if (schedule == Off.INVALID) {
 			recordFailure(INVALID_SCHEDULE, time);
 			return;
 		}
-		this.failing &= !this.error.equals(INVALID_SCHEDULE);
-		if (schedule.fingerprint() != this.fingerprint) {
-			this.fingerprint = schedule.fingerprint();
-			change(schedule, time);
+		if (isFailingWith(INVALID_SCHEDULE)) {
+			this.lastResult = new LastResult(this.lastResult.succeeded(), this.lastResult.failed(), INVALID_SCHEDULE,
+					false);
+		}
+		if (this.cursor.restartIfChanged(schedule, lastRunEnd(), time)) {
+			this.attempts = Attempts.NONE;
+			this.retryAt = Time.NONE;
+			this.missedBefore = Time.WALL_NONE;
 		}
 		if (schedule instanceof Periodic periodic) {
-			// no clock, however wrong, delays a run by more than this
-			long longest = this.begun ? 0 : Math.max(periodic.period().toNanos(), periodic.initialDelay().toNanos());
-			this.dueAt = (this.due == Time.NEVER) ? Time.NEVER
-					: Math.min(time.toMonotonic(this.due), time.now() + longest);
+			this.cursor.deriveDueAt(periodic, time);
 		}
-		if (skips() && this.due < this.missedBefore && this.failures == 0) {
-			advance(time.now(), time);
+		if (isAtMostOnce() && this.cursor.due.isBefore(this.missedBefore) && this.attempts.failures() == 0) {
+			this.cursor.advance(time.now(), time);
 		}
-		this.missedBefore = Time.NONE;
+		this.missedBefore = Time.WALL_NONE;
 	}
 
-	private void change(Schedule schedule, Time time) {
-		this.abandoned = Time.NONE;
-		if (schedule instanceof Cron cron && this.due <= time.wall() && this.due != Time.NONE
-				&& cron.next(this.due - 1) == this.due) {
-			// the new schedule asks for the overdue run as well
-			return;
-		}
-		this.begun = false;
-		resetAttempts();
-		this.retryAt = Time.NONE;
-		this.missedBefore = Time.NONE;
-		long lastEnd = Math.min(Math.max(this.lastSuccess, this.lastFailure), time.wall());
-		if (schedule instanceof Periodic periodic && lastEnd == Time.NONE) {
-			this.due = time.wall() + periodic.initialDelay().toMillis();
-		}
-		else if (schedule instanceof Periodic periodic && periodic.kind() != Periodic.Kind.ONCE) {
-			this.due = Math.max(time.wall(), lastEnd + periodic.period().toMillis());
-		}
-		else {
-			this.due = (schedule instanceof Cron cron) ? cron.next(time.wall()) : Time.NEVER;
-		}
+	/** Returns the given request to run, or {@code null} if it has been carried out. */
+	@Nullable Command ifPending(@Nullable Command request) {
+		return (request != null && request.revision() > this.doneRequest) ? request : null;
 	}
 
-	private void followClock(Time time) {
-		if (this.schedule instanceof Periodic && Math.abs(time.toWall(this.dueAt) - this.due) > MAX_DRIFT) {
-			this.due = time.toWall(this.dueAt);
-		}
-		if (this.schedule instanceof Cron cron) {
-			// a run that is late by both clocks has only waited, and is still owed
-			boolean setForward = this.due < Math.min(time.wall(), time.toWall(this.dueAt)) - MAX_LATENESS;
-			if (this.abandoned != Time.NONE && setForward && cron.next(time.wall()) >= this.abandoned) {
-				// the clock is back where it was, so the runs before are done
-				this.due = Math.max(this.due, this.abandoned);
-			}
-			if (this.due >= this.abandoned) {
-				this.abandoned = Time.NONE;
-			}
-			if (cron.isTooFarAhead(this.due, time.wall())) {
-				this.abandoned = this.due;
-				this.due = cron.next(time.wall());
-			}
-			this.dueAt = time.toMonotonic(this.due);
-		}
-	}
-
-	/** Returns a request unless it is done. */
-	@Nullable Command open(@Nullable Command request) {
-		return (request != null && request.revision() > this.request) ? request : null;
-	}
-
-	/** Returns what could start now, or {@code null}. */
-	@Nullable Turn ready(@Nullable Command request, Time time) {
-		Command open = open(request);
-		if (time.now() < this.retryAt && (open == null || open.revision() <= this.triedRequest)) {
+	/** Returns the reason to start a run now, or {@code null} if there is none. */
+	@Nullable Trigger dueTrigger(@Nullable Command request, Time time) {
+		Command pending = ifPending(request);
+		if (time.now() < this.retryAt && (pending == null || pending.revision() <= this.attemptedRequest)) {
 			return null;
 		}
-		boolean scheduled = isScheduled() && (this.begun
-				|| ((this.schedule instanceof Cron) ? this.due <= time.wall() : this.dueAt <= time.now()));
-		// during a pause, a request is the next attempt of a run that has begun
-		scheduled |= open != null && this.begun && !(this.schedule instanceof Off);
-		this.suspect &= scheduled || open != null;
-		return (scheduled || open != null) ? new Turn(scheduled, open) : null;
+		boolean scheduled = isScheduleActive() && this.cursor.isDue(time);
+		// If a scheduled run has begun but is not done, a request counts as its next
+		// attempt, even while the job is paused.
+		scheduled |= pending != null && this.cursor.begun && !(this.cursor.schedule instanceof Off);
+		// If nothing is due, the previous owner cannot have crashed in a run.
+		this.unrecordedCrashSuspected &= scheduled || pending != null;
+		return (scheduled || pending != null) ? new Trigger(scheduled, pending) : null;
 	}
 
 	/**
-	 * Returns its place among the shards that wait: a run that was cut off or requested
-	 * for this shard comes first, and then the one that has waited longest.
+	 * Returns the time by which this run is sorted among the shards that wait for a
+	 * permit. First come runs that were aborted or requested for this very shard, then
+	 * the others by their due time. A retry goes to the back.
 	 */
-	long rank(Turn turn, Time time) {
-		if (this.failures > 0) {
+	Instant queueOrder(Trigger trigger, Time time) {
+		if (this.attempts.failures() > 0) {
 			return time.wall();
 		}
-		Command request = turn.request();
-		// a shard that is requested again during each run must not starve the others
-		boolean urgent = request != null && !request.target().isAllShards()
-				&& request.issued() > Math.max(this.lastSuccess, this.lastFailure);
-		if ((this.begun && turn.scheduled()) || urgent) {
-			return Time.NONE;
-		}
-		return (turn.scheduled() || request == null) ? this.due : request.issued();
+		Command request = trigger.request();
+		// A request gets priority only if it came after the last run ended. Otherwise a
+		// shard that is requested again during each run would starve the others.
+		boolean urgent = request != null && !request.target().isAllShards() && request.issued().isAfter(lastRunEnd());
+		return ((this.cursor.begun && trigger.scheduled()) || urgent) ? Time.WALL_NONE : dueTime(trigger);
 	}
 
-	private boolean isScheduled() {
-		return this.job.enabled() && this.paused == Time.NONE && !(this.schedule instanceof Off);
+	private Instant dueTime(Trigger trigger) {
+		return (trigger.scheduled() || trigger.request() == null) ? this.cursor.due : trigger.request().issued();
 	}
 
-	/** Returns the monotonic time at which it may be ready, or {@link Time#NEVER}. */
-	long readyAt(Time time) {
-		return (time.now() < this.retryAt) ? this.retryAt
-				: (isScheduled() && this.schedule instanceof Periodic) ? this.dueAt : Time.NEVER;
+	private Instant lastRunEnd() {
+		return Time.max(this.lastResult.succeeded(), this.lastResult.failed());
 	}
 
-	/** Returns the wall time at which it is ready, or {@link Time#NEVER}. */
-	long readyByWall() {
-		return (isScheduled() && this.schedule instanceof Cron) ? this.due : Time.NEVER;
+	private boolean isScheduleActive() {
+		return this.job.enabled() && !this.cursor.isPaused() && !(this.cursor.schedule instanceof Off);
 	}
 
 	/**
-	 * Sets what waits for its turn. If no run may happen twice, the store must first have
-	 * it as done.
-	 * @return whether it now waits for the store
+	 * Returns the monotonic time at which the backoff ends or a periodic run is due, or
+	 * {@link Time#NEVER}.
 	 */
-	boolean await(@Nullable Turn turn) {
-		boolean changed = (turn != null) ? !turn.equals(this.turn) : this.turn != null;
-		this.turn = turn;
-		if (changed && skips()) {
-			this.claimSequence = ++this.sequence;
+	long wakeUpAt(Time time) {
+		return (time.now() < this.retryAt) ? this.retryAt
+				: (isScheduleActive() && this.cursor.schedule instanceof Periodic) ? this.cursor.dueAt : Time.NEVER;
+	}
+
+	/** Returns when a cron run is due, or {@link Time#WALL_NEVER}. */
+	Instant wakeUpByWallClock() {
+		return (isScheduleActive() && this.cursor.schedule instanceof Cron) ? this.cursor.due : Time.WALL_NEVER;
+	}
+
+	/**
+	 * Sets the reason for the queued run, or {@code null} if none is queued. An
+	 * at-most-once job stores that run as done before it starts, so that no later owner
+	 * repeats it.
+	 * @return whether the run must wait for a write to the store
+	 */
+	boolean setTrigger(@Nullable Trigger trigger) {
+		if (!Objects.equals(trigger, this.trigger) && isAtMostOnce()) {
+			this.sequenceRequiredToStart = ++this.sequence;
 		}
-		if (turn != null && this.suspect) {
-			// all in one write, since a crash leaves thousands of shards overdue
-			announce();
+		this.trigger = trigger;
+		if (trigger != null && this.unrecordedCrashSuspected) {
+			// Write ahead now instead of when a permit is free. A crash leaves thousands
+			// of shards overdue, and this way they all share one write.
+			writeStartAhead();
 		}
-		else if (turn == null && this.announced) {
-			this.announced = false;
+		else if (trigger == null && this.startWrittenAhead) {
+			this.startWrittenAhead = false;
 			this.sequence++;
 		}
-		return turn != null && !mayStart();
+		return trigger != null && !mayStart();
 	}
 
 	/**
-	 * Lets the turn wait until the store has it, so that even an instant crash counts.
+	 * Makes the queued run wait until the store counts it as started. Otherwise a run
+	 * that crashes its process at once would never be counted as aborted.
 	 */
-	void announce() {
-		if (!this.announced && !skips()) {
-			this.announced = true;
-			this.claimSequence = ++this.sequence;
+	void writeStartAhead() {
+		if (!this.startWrittenAhead && !isAtMostOnce()) {
+			this.startWrittenAhead = true;
+			this.sequenceRequiredToStart = ++this.sequence;
 		}
 	}
 
-	boolean wasCutOff() {
-		return this.cutOffs > 0;
+	boolean wasAborted() {
+		return this.attempts.abortsInARow() > 0;
 	}
 
-	/** Lets a turn fail that was cut off too often, and returns whether it did. */
-	boolean giveUp(Turn turn, Time time) {
-		if (this.cutOffs < MAX_CUT_OFFS) {
+	/**
+	 * Counts the due run as failed and done if it was aborted too often in a row.
+	 * @return whether it was given up
+	 */
+	boolean giveUpIfAbortedTooOften(Trigger trigger, Time time) {
+		if (this.attempts.abortsInARow() < MAX_ABORTS_IN_A_ROW) {
 			return false;
 		}
-		recordFailure(CUT_OFF, time);
-		complete(turn, time.now(), time);
-		retryAt(time.now() + CRASH_BACKOFF, turn.request());
+		recordFailure(ABORTED_TOO_OFTEN, time);
+		markDone(trigger, time.now(), time);
+		backOffUntil(time.now() + CRASH_BACKOFF, trigger.request());
 		this.sequence++;
 		return true;
 	}
 
+	/** Whether the store has confirmed all that must be written before a run starts. */
 	boolean mayStart() {
-		return this.storedSequence >= this.claimSequence;
+		return this.storedSequence >= this.sequenceRequiredToStart;
 	}
 
-	private boolean skips() {
+	private boolean isAtMostOnce() {
 		return this.job.missed() == Missed.SKIP;
 	}
 
 	Run start(Time time) {
-		Turn turn = this.turn;
-		if (turn == null) {
-			throw new IllegalStateException(this.key + " must wait for its turn before it starts");
+		Trigger trigger = Objects.requireNonNull(this.trigger, "a run must be queued before it starts");
+		boolean newRun = trigger.scheduled() ? !this.cursor.begun
+				: this.attemptedRequest > 0 && trigger.requestRevision() > this.attemptedRequest;
+		if (newRun) {
+			// Failures of an earlier requested run must not use up this run's retries.
+			this.attempts = new Attempts(0, this.attempts.abortsInARow(), this.attempts.totalAborts());
 		}
-		Command request = turn.request();
-		if (turn.scheduled() && !this.begun) {
-			this.begun = true;
-			// a requested run that failed must not use up the retries of this one
-			this.failures = 0;
-		}
-		else if (!turn.scheduled() && this.triedRequest > 0 && turn.requestRevision() > this.triedRequest) {
-			// nor those of a later request
-			this.failures = 0;
-		}
-		this.triedRequest = turn.requestRevision();
+		this.cursor.begun |= trigger.scheduled();
+		this.attemptedRequest = trigger.requestRevision();
 		this.retryAt = Time.NONE;
-		this.announced = false;
+		this.startWrittenAhead = false;
 		this.sequence++;
-		this.run = new Run(this, turn, time, (turn.scheduled() || request == null) ? this.due : request.issued(),
-				this.failures + this.repeats + 1, this.lastSuccess);
+		int attempt = this.attempts.failures() + this.attempts.totalAborts() + 1;
+		this.run = new Run(this, trigger, time, dueTime(trigger), attempt, this.lastResult.succeeded());
 		return this.run;
 	}
 
-	/** Records the end of a run, which after a timeout may still be executing. */
+	/**
+	 * Records the outcome of a run, and decides whether it is done or tried again. At a
+	 * timeout this is called at once, while the job's method may still be executing.
+	 */
 	void end(Run run, Run.Outcome outcome, String error, Time time) {
-		this.turn = null;
-		this.suspect = false;
+		this.trigger = null;
+		this.unrecordedCrashSuspected = false;
 		this.sequence++;
-		switch (outcome) {
-			case SUCCESS -> {
-				this.lastSuccess = time.wall();
-				// a requested run does not repair the schedule
-				this.failing = this.schedule == Off.INVALID;
-				complete(run.turn, run.startedAt, time);
-			}
-			case FAILURE -> {
-				recordFailure(error, time);
-				if (this.failures < this.job.retries()) {
-					this.failures++;
-					this.cutOffs = 0;
-					// a requested run leaves the due time as it is
-					boolean stillDue = !run.turn.scheduled() && isScheduled();
-					this.retryAt = Math.min(time.now() + backoff(),
-							stillDue ? this.dueAt : followingAt(run.startedAt, time));
-				}
-				else {
-					complete(run.turn, run.startedAt, time);
-				}
-			}
-			case CUT_OFF -> {
-				if (skips()) {
-					complete(run.turn, run.startedAt, time);
-				}
-				else {
-					// a rolling deploy may stop every owner in turn, which is not the
-					// run's fault
-					int counted = (run.interruption != Run.Interruption.SHUTDOWN) ? 1 : 0;
-					this.cutOffs += counted;
-					this.repeats += counted;
-					// only the fence may have noticed yet that the shard has moved
-					this.retryAt = time.now() + FIRST_BACKOFF;
-				}
-			}
+		if (outcome == Run.Outcome.SUCCESS) {
+			// With an invalid schedule, the job stays failing after a requested run.
+			this.lastResult = new LastResult(time.wall(), this.lastResult.failed(), this.lastResult.error(),
+					this.cursor.schedule == Off.INVALID);
+		}
+		else if (outcome == Run.Outcome.FAILURE) {
+			recordFailure(error, time);
+		}
+		if (outcome == Run.Outcome.FAILURE && this.attempts.failures() < this.job.retries()) {
+			this.attempts = new Attempts(this.attempts.failures() + 1, 0, this.attempts.totalAborts());
+			// The backoff ends at the next scheduled time at the latest. After a run that
+			// was only requested, that is still the present due time.
+			boolean stillDue = !run.trigger.scheduled() && isScheduleActive();
+			this.retryAt = Math.min(time.now() + retryDelay(),
+					stillDue ? this.cursor.dueAt : this.cursor.nextDueAt(run.startedAt, time));
+		}
+		else if (outcome == Run.Outcome.ABORTED && !isAtMostOnce()) {
+			// A shutdown does not count against the run, because a rolling deploy may
+			// stop one owner after the other.
+			int counted = (run.interruption != Run.Interruption.SHUTDOWN) ? 1 : 0;
+			this.attempts = new Attempts(this.attempts.failures(), this.attempts.abortsInARow() + counted,
+					this.attempts.totalAborts() + counted);
+			// Do not repeat at once. The database's fence may have rejected the run while
+			// this instance still believes that it holds the shard.
+			this.retryAt = time.now() + FIRST_BACKOFF;
+		}
+		else {
+			markDone(run.trigger, run.startedAt, time);
 		}
 	}
 
 	private void recordFailure(String error, Time time) {
-		// a schedule that fails is no run from which a period could count
-		this.lastFailure = error.equals(INVALID_SCHEDULE) ? this.lastFailure : time.wall();
-		this.error = error;
-		this.failing = true;
+		// An invalid schedule keeps the old time of failure. That time counts as the end
+		// of a run, and would postpone the next periodic run.
+		Instant failed = error.equals(INVALID_SCHEDULE) ? this.lastResult.failed() : time.wall();
+		this.lastResult = new LastResult(this.lastResult.succeeded(), failed, error, true);
 	}
 
-	private long backoff() {
-		return ExponentialBackoff.delay(FIRST_BACKOFF, MAX_BACKOFF, this.failures - 1);
+	private boolean isFailingWith(String error) {
+		return this.lastResult.failing() && this.lastResult.error().equals(error);
 	}
 
-	private void complete(Turn turn, long startedAt, Time time) {
-		resetAttempts();
-		this.request = Math.max(this.request, turn.requestRevision());
-		if (turn.scheduled()) {
-			advance(startedAt, time);
+	private long retryDelay() {
+		return ExponentialBackoff.delay(FIRST_BACKOFF, MAX_BACKOFF, this.attempts.failures() - 1);
+	}
+
+	/** Finishes with a run for good, whether it has succeeded or not. */
+	private void markDone(Trigger trigger, long startedAt, Time time) {
+		this.attempts = Attempts.NONE;
+		this.doneRequest = Math.max(this.doneRequest, trigger.requestRevision());
+		if (trigger.scheduled()) {
+			this.cursor.advance(startedAt, time);
 		}
 	}
 
-	private void resetAttempts() {
-		this.failures = 0;
-		this.cutOffs = 0;
-		this.repeats = 0;
-	}
-
-	private void advance(long startedAt, Time time) {
-		long following = following(startedAt, time);
-		this.dueAt = followingAt(startedAt, time);
-		this.due = following;
-		this.begun = false;
-	}
-
-	/** Returns the due time that would follow if the run ended now. */
-	private long following(long startedAt, Time time) {
-		if (this.schedule instanceof Cron cron) {
-			return cron.next(Math.max(this.due, time.wall()));
-		}
-		long followingAt = followingAt(startedAt, time);
-		// whole periods, so that the due times of a rate do not drift
-		return (isFixedRate() && followingAt != Time.NEVER)
-				? this.due + Duration.ofNanos(followingAt - this.dueAt).toMillis() : time.toWall(followingAt);
-	}
-
-	private long followingAt(long startedAt, Time time) {
-		if (this.schedule instanceof Cron cron) {
-			return time.toMonotonic(cron.next(time.wall()));
-		}
-		if (!(this.schedule instanceof Periodic periodic) || periodic.kind() == Periodic.Kind.ONCE
-				|| this.dueAt == Time.NEVER) {
-			return Time.NEVER;
-		}
-		long period = periodic.period().toNanos();
-		return isFixedRate() ? startedAt + period - Math.floorMod(startedAt - this.dueAt, period) : time.now() + period;
-	}
-
-	private boolean isFixedRate() {
-		return this.schedule instanceof Periodic periodic && periodic.kind() == Periodic.Kind.FIXED_RATE;
-	}
-
+	/** Prepares the last write before a planned handoff. */
 	void handOver() {
-		// runs that were left undone here count as missed, and a suspicion passes on
-		this.handedOver = this.job.enabled() && (!this.suspect || skips());
+		// Two cases must look like a crash to the next owner: if jobs are disabled here,
+		// so that it counts the due runs as missed, and if we still suspect a crash of
+		// the previous owner, so that it inherits the suspicion.
+		this.handedOver = this.job.enabled() && (!this.unrecordedCrashSuspected || isAtMostOnce());
 		this.sequence++;
 	}
 
-	/** Returns what the store must have. */
-	Progress toStore(Time time) {
-		return progress(skips() ? this.turn : null, time);
+	/**
+	 * Returns the progress to write to the store. For an at-most-once job, it shows the
+	 * queued or running run as done in advance.
+	 */
+	Progress progressToStore(Time time) {
+		return progress(isAtMostOnce() ? this.trigger : null, time);
 	}
 
-	/** Returns how it really is. */
-	Progress toShow(Time time) {
+	/** Returns the progress for status queries, which shows no run as done in advance. */
+	Progress progressToReport(Time time) {
 		return progress(null, time);
 	}
 
-	private Progress progress(@Nullable Turn claimed, Time time) {
-		boolean claimedDue = claimed != null && claimed.scheduled();
-		long due = claimedDue ? following(time.now(), time) : this.due;
-		long next = due;
-		if (this.run != null && this.turn != null && this.turn.scheduled()) {
-			next = following(this.run.startedAt, time);
+	private Progress progress(@Nullable Trigger doneInAdvance, Time time) {
+		ScheduleState schedule = this.cursor.toState(doneInAdvance != null && doneInAdvance.scheduled(), time);
+		Instant nextRun = schedule.due();
+		if (this.run != null && this.trigger != null && this.trigger.scheduled()) {
+			nextRun = this.cursor.nextDue(this.run.startedAt, time);
 		}
-		else if (this.failures > 0 && this.retryAt != Time.NONE && claimed == null) {
-			next = time.toWall(this.retryAt);
+		else if (this.attempts.failures() > 0 && this.retryAt != Time.NONE && doneInAdvance == null) {
+			nextRun = time.toWall(this.retryAt);
 		}
-		else if (this.schedule instanceof Off) {
-			next = Time.NEVER;
+		else if (this.cursor.schedule instanceof Off) {
+			nextRun = Time.WALL_NEVER;
 		}
 		else if (this.retryAt > time.now()) {
-			next = Math.max(next, time.toWall(this.retryAt));
+			nextRun = Time.max(nextRun, time.toWall(this.retryAt));
 		}
-		Run run = this.run;
-		int underWay = (this.announced || (run != null && this.turn != null && !skips())) ? 1 : 0;
-		return new Progress(this.key, this.owned.shard.epoch(), this.sequence, time.wall(), this.fingerprint, due, next,
-				this.abandoned, this.paused, Math.max(this.request, (claimed != null) ? claimed.requestRevision() : 0),
-				(claimed != null) ? 0 : this.failures, this.cutOffs + (this.suspect ? 2 * underWay : underWay),
-				this.repeats + underWay, (run != null) ? this.owned.participant : "",
-				(run != null && this.owned.shard instanceof Tenure tenure) ? tenure.sessionId() : "",
-				(run != null) ? run.started : Time.NONE, (run != null) ? run.lease(time.now()) : 0, this.lastSuccess,
-				this.lastFailure, this.error, this.begun && !claimedDue, claimed != null, this.failing,
-				this.handedOver);
+		// Count the attempt in progress as aborted: a crash would leave no time to do so.
+		int inProgress = (this.startWrittenAhead || (this.run != null && this.trigger != null && !isAtMostOnce())) ? 1
+				: 0;
+		Attempts attempts = new Attempts((doneInAdvance != null) ? 0 : this.attempts.failures(),
+				this.attempts.abortsInARow() + (this.unrecordedCrashSuspected ? 2 * inProgress : inProgress),
+				this.attempts.totalAborts() + inProgress);
+		String session = (this.owned.shard instanceof Tenure tenure) ? tenure.sessionId() : "";
+		ActiveRun run = (this.run == null) ? ActiveRun.NONE
+				: new ActiveRun(this.owned.participant, session, this.run.started, this.run.leaseMillis(time.now()));
+		long doneRequest = Math.max(this.doneRequest, (doneInAdvance != null) ? doneInAdvance.requestRevision() : 0);
+		return new Progress(this.key, new Version(this.owned.shard.epoch(), this.sequence, time.wall()), schedule,
+				nextRun, doneRequest, attempts, run, this.lastResult, doneInAdvance != null, this.handedOver);
 	}
 
 	/**
-	 * Why a run takes place. One run serves both reasons.
+	 * The reason for a run. If the job is both due and requested, one run serves both.
 	 *
-	 * @param scheduled whether the schedule asks for it
-	 * @param request the command that asks for it, or {@code null}
+	 * @param scheduled whether the schedule asks for the run
+	 * @param request the user's command that asks for the run, or {@code null}
 	 */
-	record Turn(boolean scheduled, @Nullable Command request) {
+	record Trigger(boolean scheduled, @Nullable Command request) {
 
 		long requestRevision() {
 			return (this.request != null) ? this.request.revision() : 0;

@@ -1,39 +1,56 @@
 package dev.sm.internal.job.machine;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One instant by both clocks.
+ * The present moment by both clocks, with conversions between them. A monotonic time is
+ * always a {@code long} and a wall time an {@link Instant}, so they cannot be swapped.
  *
- * @param now the monotonic time in nanoseconds
- * @param wall the application's time in milliseconds
+ * @param now the monotonic time in nanoseconds, which only this instance can interpret
+ * @param wall the time by the application's clock, in whole milliseconds like the store's
  */
-public record Time(long now, long wall) {
+public record Time(long now, Instant wall) {
 
-	/** Later than every time, by either clock. */
+	/** The monotonic time of something that will not happen; later than any other. */
 	public static final long NEVER = Long.MAX_VALUE;
 
-	/** Stands for a wall time of something that has not happened. */
+	/** The monotonic time that stands for "not set"; earlier than any other. */
 	public static final long NONE = Long.MIN_VALUE;
 
-	/** The longest duration; two of them still fit into a {@code long} of nanoseconds. */
+	/** The wall time of something that will not happen; later than any other. */
+	public static final Instant WALL_NEVER = Instant.ofEpochMilli(Long.MAX_VALUE);
+
+	/** The wall time of something that has not happened; earlier than any other. */
+	public static final Instant WALL_NONE = Instant.ofEpochMilli(Long.MIN_VALUE);
+
+	/**
+	 * The cap on periods, delays and timeouts, so that adding two of them to a monotonic
+	 * time cannot overflow.
+	 */
 	public static final Duration MAX_DURATION = Duration.ofDays(100 * 365);
 
-	/** Converts a wall time to a monotonic one. */
-	long toMonotonic(long wall) {
-		long limit = MAX_DURATION.toMillis();
-		return (wall == NEVER) ? NEVER
-				: this.now + nanos(Math.max(this.wall - limit, Math.min(this.wall + limit, wall)) - this.wall);
+	/**
+	 * Converts a wall time to a monotonic one, at most {@link #MAX_DURATION} from now.
+	 */
+	long toMonotonic(Instant wall) {
+		Instant capped = max(this.wall.minus(MAX_DURATION), min(this.wall.plus(MAX_DURATION), wall));
+		return wall.equals(WALL_NEVER) ? NEVER : this.now + Duration.between(this.wall, capped).toNanos();
 	}
 
 	/** Converts a monotonic time to a wall time. */
-	long toWall(long monotonic) {
-		return (monotonic == NEVER) ? NEVER : this.wall + TimeUnit.NANOSECONDS.toMillis(monotonic - this.now);
+	Instant toWall(long monotonic) {
+		return (monotonic == NEVER) ? WALL_NEVER
+				: this.wall.plusMillis(TimeUnit.NANOSECONDS.toMillis(monotonic - this.now));
 	}
 
-	static long nanos(long millis) {
-		return TimeUnit.MILLISECONDS.toNanos(millis);
+	public static Instant min(Instant one, Instant other) {
+		return one.isBefore(other) ? one : other;
+	}
+
+	static Instant max(Instant one, Instant other) {
+		return one.isAfter(other) ? one : other;
 	}
 
 }

@@ -205,7 +205,7 @@ final class JobHistory {
 	}
 
 	boolean isFatal(Run run) {
-		if (this.fatal && run.turn.request() == null && this.world.clocks == Clocks.RIGHT
+		if (this.fatal && run.trigger.request() == null && this.world.clocks == Clocks.RIGHT
 				&& this.job.timeout() == null) {
 			if (this.deaths == 1 && !run.due().equals(this.fatalDue)) {
 				// the first instance had not even stored that its run was due
@@ -240,27 +240,29 @@ final class JobHistory {
 		check(lease.held(), "J1", "starts without its shard");
 		check(this.run == null || !this.run.shard().held(), "J1", "runs twice at once");
 		check(this.run == null || !owner(this.run).goesOn(this.run), "J1", "overlaps a former owner's run");
-		this.failuresAtStart = run.shardJob.toShow(new Time(run.startedAt, run.started)).failures();
+		this.failuresAtStart = run.shardJob.progressToReport(new Time(run.startedAt, run.started))
+			.attempts()
+			.failures();
 		check(this.failuresAtStart <= this.job.retries(), "J2", "is retried too often");
 		check(run.attempt() <= this.failuresAtStart + this.allLosses + 1, "J2", "counts too many attempts");
 		this.leftBehind = false;
 		this.run = run;
 		this.changesAtStart = this.changes;
 		this.startedAt = now();
-		long request = run.turn.requestRevision();
+		long request = run.trigger.requestRevision();
 		check(request == 0 || this.done.stream().allMatch((other) -> other.request() < request), "J5",
 				"runs twice for one request");
-		if (run.turn.scheduled()) {
+		if (run.trigger.scheduled()) {
 			checkAskedFor(run, lease);
 		}
 	}
 
 	private void checkAskedFor(Run run, Lease lease) {
 		check(!(this.schedule instanceof Schedule.Off), "J5", "runs although it is switched off");
-		check(!this.paused || this.pauseUnknown || !isSteady() || run.turn.request() != null, "J5",
+		check(!this.paused || this.pauseUnknown || !isSteady() || run.trigger.request() != null, "J5",
 				"runs although it is paused");
 		long due = run.due().toEpochMilli();
-		check(!(this.schedule instanceof Cron cron) || cron.next(due - 1) == due, "J5", "runs at another time");
+		check(!(this.schedule instanceof Cron cron) || next(cron, due - 1) == due, "J5", "runs at another time");
 		Done last = this.done.stream().filter(Done::scheduled).reduce(null, (first, second) -> second);
 		boolean sameOwner = last != null && last.epoch() == lease.epoch();
 		if (last != null && this.schedule instanceof Periodic periodic
@@ -307,29 +309,29 @@ final class JobHistory {
 		boolean over = switch (outcome) {
 			case SUCCESS -> true;
 			case FAILURE -> this.failuresAtStart >= this.job.retries();
-			case CUT_OFF -> skips();
+			case ABORTED -> skips();
 		};
 		if (outcome != Outcome.SUCCESS || (skips() && this.wanted != 0)) {
 			this.changedAt = now();
 		}
-		if (over && run.turn.requestRevision() >= this.wanted) {
+		if (over && run.trigger.requestRevision() >= this.wanted) {
 			this.wanted = 0;
 		}
-		if (over && outcome != Outcome.CUT_OFF) {
+		if (over && outcome != Outcome.ABORTED) {
 			this.done.add(done(run));
 		}
-		if (run.turn.scheduled()) {
+		if (run.trigger.scheduled()) {
 			this.owedAt = over ? Math.max(following(this.startedAt), now()) : now();
 		}
 	}
 
 	private void endedWithoutShard(Run run, Outcome outcome) {
 		this.changedAt = now();
-		if (outcome == Outcome.CUT_OFF && !skips()) {
+		if (outcome == Outcome.ABORTED && !skips()) {
 			return;
 		}
 		// the next owner may learn of this end, or not
-		this.wanted = (run.turn.requestRevision() >= this.wanted) ? 0 : this.wanted;
+		this.wanted = (run.trigger.requestRevision() >= this.wanted) ? 0 : this.wanted;
 		unsettle();
 		if (outcome == Outcome.SUCCESS && owner(run).isWellFor(TTL)
 				&& this.world.shards.containsKey(this.key.shard())) {
@@ -340,8 +342,8 @@ final class JobHistory {
 	}
 
 	private Done done(Run run) {
-		return new Done(run.shard().epoch(), this.changesAtStart, run.turn.scheduled(), run.turn.requestRevision(),
-				run.due().toEpochMilli(), now());
+		return new Done(run.shard().epoch(), this.changesAtStart, run.trigger.scheduled(),
+				run.trigger.requestRevision(), run.due().toEpochMilli(), now());
 	}
 
 	private static SimulatedInstance owner(Run run) {
@@ -361,9 +363,14 @@ final class JobHistory {
 		long wait = switch (this.world.clocks) {
 			case RIGHT -> 0;
 			case SKEWED -> 2 * SimulatedInstance.MAX_SKEW / MILLI;
-			case WRONG -> Math.max(120_000, Math.min(10_800_000, 3 * (cron.next(cron.next(wall)) - cron.next(wall))));
+			case WRONG ->
+				Math.max(120_000, Math.min(10_800_000, 3 * (next(cron, next(cron, wall)) - next(cron, wall))));
 		};
-		return now() + (cron.next(wall + wait) - wall) * MILLI;
+		return now() + (next(cron, wall + wait) - wall) * MILLI;
+	}
+
+	private static long next(Cron cron, long after) {
+		return cron.next(Instant.ofEpochMilli(after)).toEpochMilli();
 	}
 
 	/** Checks that no run is owed although nothing is in its way. */
@@ -392,15 +399,16 @@ final class JobHistory {
 
 	/** While the owner waits for a former owner's long run, it stores nothing. */
 	private boolean mayAwaitFormerOwner() {
-		long timeout = Objects.requireNonNullElse(this.job.timeout(), Run.GRACE).toNanos();
-		long takeover = Math.min(timeout, Run.GRACE.toNanos()) + Run.LEASE_MARGIN + TTL;
+		long timeout = Objects.requireNonNullElse(this.job.timeout(), Run.LEASE_DURATION).toNanos();
+		long takeover = Math.min(timeout, Run.LEASE_DURATION.toNanos()) + Run.LEASE_MARGIN + TTL;
 		return this.leftBehind
 				&& (this.run != null || now() - this.changedAt < takeover || !this.lease.owner().isWellFor(takeover));
 	}
 
 	/** The wait after two crashes begins when that for a former owner's run has ended. */
 	private boolean mayAwaitBackOff() {
-		long wait = CRASH_BACKOFF + WINDOW + (this.leftBehind ? Run.GRACE.toNanos() + Run.LEASE_MARGIN + TTL : 0);
+		long wait = CRASH_BACKOFF + WINDOW
+				+ (this.leftBehind ? Run.LEASE_DURATION.toNanos() + Run.LEASE_MARGIN + TTL : 0);
 		return this.backsOff && (now() - this.changedAt < wait || !this.lease.owner().isWellFor(wait));
 	}
 

@@ -1,6 +1,7 @@
 package dev.sm.internal.job.machine;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -142,7 +143,7 @@ final class JobSimulation {
 			advance(JobHistory.CRASH_BACKOFF);
 		}
 		if (histories().stream().anyMatch(JobHistory::isLeftBehind)) {
-			advance(Run.GRACE.toNanos() + Run.LEASE_MARGIN + 3 * TTL);
+			advance(Run.LEASE_DURATION.toNanos() + Run.LEASE_MARGIN + 3 * TTL);
 		}
 		if (this.shards.size() < SHARDS.size()) {
 			// what nobody has cleaned up at once takes two rounds
@@ -173,7 +174,7 @@ final class JobSimulation {
 	}
 
 	private boolean isStored(String shard) {
-		String field = " " + Fields.ofText(shard) + " ";
+		String field = " " + Fields.encodeText(shard) + " ";
 		return this.store.list(ROOT + "/log")
 			.entries()
 			.stream()
@@ -265,7 +266,7 @@ final class JobSimulation {
 		String job = this.time.oneOf(this.jobs).id();
 		JobKey target = (this.time.chance(0.5) && this.shards.containsKey(shard)) ? new JobKey(job, shard)
 				: JobKey.allShards(job);
-		Command command = new Command(kind, target, wall(), 0);
+		Command command = new Command(kind, target, Instant.ofEpochMilli(wall()), 0);
 		long revision = this.store.commit(Transaction.builder().put(command.key(ROOT), command.encode()).build())
 			.revision();
 		this.time.note("user", command);

@@ -1,6 +1,7 @@
 package dev.sm.internal.job.machine;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -127,7 +128,7 @@ final class SimulatedInstance implements JobActions {
 			this.inbox.add(event);
 		}
 		else if (this.trouble != Trouble.GONE) {
-			long wakeUp = this.machine.on(new Time(this.time.now() - this.born, wall()), event);
+			long wakeUp = this.machine.on(new Time(this.time.now() - this.born, Instant.ofEpochMilli(wall())), event);
 			long at = (wakeUp == Time.NEVER) ? wakeUp : wakeUp + this.born;
 			if (at < this.tickAt) {
 				this.tickAt = at;
@@ -276,7 +277,7 @@ final class SimulatedInstance implements JobActions {
 	void crash() {
 		if (this.trouble != Trouble.GONE) {
 			suffer(Trouble.GONE);
-			this.runs.keySet().forEach((run) -> history(run).ended(run, Run.Outcome.CUT_OFF));
+			this.runs.keySet().forEach((run) -> history(run).ended(run, Run.Outcome.ABORTED));
 			this.runs.clear();
 			loseSession();
 			this.world.gone(this);
@@ -287,7 +288,7 @@ final class SimulatedInstance implements JobActions {
 	}
 
 	void crashed(Set<String> sessions) {
-		later(this.time.between(0, SECOND), () -> this.machine.crashed(sessions));
+		later(this.time.between(0, SECOND), () -> this.machine.setCrashedSessions(sessions));
 	}
 
 	/** A shutdown, which waits for runs as long as it may. */
@@ -298,8 +299,8 @@ final class SimulatedInstance implements JobActions {
 			step(() -> this.machine.stopping(true));
 			List.copyOf(this.leases).forEach(Lease::handOver);
 			later(2 * TTL, () -> {
-				this.leases.forEach(this.machine::cutOff);
-				this.machine.cutOffOrphans();
+				this.leases.forEach(this.machine::interruptRuns);
+				this.machine.interruptOrphans();
 			});
 			this.time.after(2 * TTL + WINDOW, this::crash);
 			exitIfDone();
@@ -315,7 +316,8 @@ final class SimulatedInstance implements JobActions {
 	Lease own(String shard, long epoch) {
 		Lease lease = new Lease(shard, epoch);
 		this.leases.add(lease);
-		this.time.note(this.name, "owns " + lease + " " + this.world.jobs.stream().map(this.schedules::get).toList());
+		this.time.note(this.name,
+				"owns " + lease + " " + this.world.jobs.stream().map(this.schedules::get).map(Schedule::text).toList());
 		lease.histories().forEach((history) -> history.owned(lease));
 		step(() -> this.machine.add(lease, this.time.now() - this.born, lease.schedules::get));
 		return lease;
@@ -330,7 +332,7 @@ final class SimulatedInstance implements JobActions {
 					Snapshot snapshot = this.world.store.list(JobSimulation.ROOT);
 					List<Entry> entries = (this.world.fault != Fault.NO_COMMANDS) ? snapshot.entries()
 							: this.world.store.list(JobSimulation.ROOT + "/log").entries();
-					step(() -> this.machine.stored(entries.stream().map(this::read).toList(),
+					step(() -> this.machine.onSnapshot(entries.stream().map(this::read).toList(),
 							snapshot.revision() + ((this.world.fault == Fault.NO_BARRIER) ? 1000 : 0)));
 				}
 			});
@@ -373,18 +375,18 @@ final class SimulatedInstance implements JobActions {
 	}
 
 	@Override
-	public Map<String, Long> shards() {
+	public Map<String, Long> shardEpochs() {
 		return this.world.shards;
 	}
 
 	@Override
 	public void start(Run run) {
-		this.time.note(this.name, run);
+		this.time.note(this.name, describe(run));
 		this.world.counted();
 		this.world.check(!runs(run.shardJob.key), "J1", "two runs at once on one instance");
 		this.runs.put(run, false);
 		this.world.check(room(run.job()) >= 0, "J6", "too many runs at once");
-		this.world.check(isReadyFor(0) || run.turn.request() != null, "J5", "runs before the application is ready");
+		this.world.check(isReadyFor(0) || run.trigger.request() != null, "J5", "runs before the application is ready");
 		history(run).started(run, (Lease) run.shard());
 		if (!this.world.calm && history(run).isFatal(run)) {
 			this.time.after(this.time.chance(0.5) ? 0 : this.time.between(0, 3 * SECOND), () -> {
@@ -411,7 +413,7 @@ final class SimulatedInstance implements JobActions {
 		this.world.check(ignoredFor <= 5 * SECOND || !isWellFor(ignoredFor), "J1", "an ignored interrupt is not told");
 		boolean held = run.shard().held();
 		Run.Outcome outcome = (run.interruption() == Run.Interruption.TIMEOUT) ? Run.Outcome.FAILURE
-				: (interrupted || !(held || (error == null && run.leased))) ? Run.Outcome.CUT_OFF
+				: (interrupted || !(held || (error == null && run.leased))) ? Run.Outcome.ABORTED
 						: (error != null) ? Run.Outcome.FAILURE : Run.Outcome.SUCCESS;
 		this.time.note(this.name, outcome + " of " + run.shardJob.key);
 		history(run).ended(run, outcome);
@@ -420,7 +422,7 @@ final class SimulatedInstance implements JobActions {
 
 	@Override
 	public void interrupt(Run run) {
-		this.time.note(this.name, "interrupts " + run);
+		this.time.note(this.name, "interrupts " + describe(run));
 		this.runs.put(run, true);
 		this.unblamed.put(run, this.time.now());
 		Duration timeout = run.job().timeout();
@@ -449,6 +451,10 @@ final class SimulatedInstance implements JobActions {
 	public void gaveUp(Job job, Shard shard) {
 		this.time.note(this.name, "gives up " + job.id() + " for " + shard);
 		this.world.history(job, shard.id()).gaveUp();
+	}
+
+	private static String describe(Run run) {
+		return run.job().id() + " for " + run.shard() + ", due " + run.due() + ", attempt " + run.attempt();
 	}
 
 	private JobHistory history(Run run) {
@@ -494,7 +500,11 @@ final class SimulatedInstance implements JobActions {
 			step(() -> {
 				if (this.held) {
 					SimulatedInstance.this.time.note(SimulatedInstance.this.name,
-							this + " gets " + SimulatedInstance.this.world.jobs.stream().map(schedules::get).toList());
+							this + " gets "
+									+ SimulatedInstance.this.world.jobs.stream()
+										.map(schedules::get)
+										.map(Schedule::text)
+										.toList());
 					this.schedules = schedules;
 					histories().forEach(JobHistory::rescheduled);
 					SimulatedInstance.this.machine.reschedule(this, schedules::get);

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 import dev.sm.internal.job.machine.Schedule.Cron;
 import dev.sm.internal.job.machine.Schedule.Periodic;
@@ -40,9 +40,9 @@ class WallClockTests {
 	void fixedTimesRunOnceAndFrequentJobsKeepTheirRhythm(String expression, ZoneId zone, Instant from, String times) {
 		Cron cron = new Cron(expression, zone);
 		List<String> expected = List.of(times.split(" "));
-		assertThat(LongStream.iterate(cron.next(from.toEpochMilli()), cron::next)
+		assertThat(Stream.iterate(cron.next(from), cron::next)
 			.limit(expected.size())
-			.mapToObj((time) -> Instant.ofEpochMilli(time).toString().substring(5, 16))).isEqualTo(expected);
+			.map((time) -> time.toString().substring(5, 16))).isEqualTo(expected);
 	}
 
 	@Test
@@ -100,18 +100,18 @@ class WallClockTests {
 		ShardJob job = new ShardJob(new Job("job", false, Missed.RUN_ONCE, 1, null, 1, true),
 				new OwnedShard(TestShard.held("7"), "p1", this.now), DAILY);
 		Time before = time("2026-01-10T02:59:59Z");
-		job.adopt(Progress.none(job.key), null, Duration.ZERO, before);
+		job.takeOver(Progress.none(job.key), null, Duration.ZERO, before);
 		job.reconcile(null, before);
 		Command request = new Command(Command.Kind.RUN, job.key, before.wall(), 1);
 		assertThat(failedAttempt(job, request, "2026-01-10T02:59:59Z")).isEqualTo(1);
 		assertThat(failedAttempt(job, request, "2026-01-10T03:00:00Z")).isEqualTo(1);
 		assertThat(failedAttempt(job, request, "2026-01-10T03:00:01Z")).isEqualTo(2);
-		assertThat(job.ready(request, time("2026-01-10T03:00:02Z"))).isNull();
+		assertThat(job.dueTrigger(request, time("2026-01-10T03:00:02Z"))).isNull();
 	}
 
 	private int failedAttempt(ShardJob job, Command request, String wall) {
 		Time time = time(wall);
-		job.await(job.ready(request, time));
+		job.setTrigger(job.dueTrigger(request, time));
 		Run run = job.start(time);
 		job.end(run, Run.Outcome.FAILURE, "error", time);
 		job.run = null;
@@ -122,8 +122,8 @@ class WallClockTests {
 	private void own(Schedule schedule, String wall) {
 		ShardJob next = new ShardJob(new Job("job", false, Missed.RUN_ONCE, 1, null, 0, true),
 				new OwnedShard(TestShard.held("7"), "p1", this.now), schedule);
-		next.adopt((this.job != null) ? this.job.toStore(time(wall)) : Progress.none(next.key), null, Duration.ZERO,
-				time(wall));
+		next.takeOver((this.job != null) ? this.job.progressToStore(time(wall)) : Progress.none(next.key), null,
+				Duration.ZERO, time(wall));
 		next.reconcile(null, time(wall));
 		this.job = next;
 	}
@@ -131,17 +131,17 @@ class WallClockTests {
 	private boolean runs(String wall) {
 		Time time = time(wall);
 		this.job.reconcile(null, time);
-		ShardJob.Turn turn = this.job.ready(null, time);
-		if (turn != null) {
-			this.job.await(turn);
+		ShardJob.Trigger trigger = this.job.dueTrigger(null, time);
+		if (trigger != null) {
+			this.job.setTrigger(trigger);
 			this.job.end(this.job.start(time), Run.Outcome.SUCCESS, "", time);
 			this.job.run = null;
 		}
-		return turn != null;
+		return trigger != null;
 	}
 
 	private Time time(String wall) {
-		return new Time(this.now, Instant.parse(wall).toEpochMilli());
+		return new Time(this.now, Instant.parse(wall));
 	}
 
 }

@@ -1,0 +1,97 @@
+package dev.sm.internal.job.machine;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Limits how many runs of one job execute at once on this instance. It has as many
+ * permits as the job's concurrency, and a queue of the shards that wait for one.
+ */
+final class JobBulkhead {
+
+	/**
+	 * Orphaned and stuck runs hold no permit, and may hang for ever. This caps all runs
+	 * of the job together, so that their threads cannot pile up without limit.
+	 */
+	static final int MAX_RUNS_PER_PERMIT = 4;
+
+	/** A burst of runs is over when no short run has ended for this long. */
+	private static final long MAX_GAP_IN_BURST = Duration.ofSeconds(5).toNanos();
+
+	final Job job;
+
+	/** The shards whose run is due and waits for a permit, in the order to start them. */
+	final JobQueue<Instant> queue = new JobQueue<>(Time.WALL_NEVER);
+
+	/** The runs in progress whose shard this instance still holds, by shard id. */
+	final Map<String, Run> runs = new LinkedHashMap<>();
+
+	/** The runs that are still executing although this instance has lost their shard. */
+	final List<Run> orphans = new ArrayList<>();
+
+	/**
+	 * The runs that are still executing long after they were interrupted. They give up
+	 * their permits, so that they do not block the job for other shards.
+	 */
+	final Set<Run> stuck = new HashSet<>();
+
+	private long burstEndsAt = Time.NONE;
+
+	JobBulkhead(Job job) {
+		this.job = job;
+	}
+
+	/** Returns how many runs may start. */
+	int availablePermits() {
+		long permits = this.job.concurrency();
+		long freed = this.stuck.isEmpty() ? 0 : this.runs.values().stream().filter(this.stuck::contains).count();
+		return (int) (Math.min(permits + freed, MAX_RUNS_PER_PERMIT * permits - this.orphans.size())
+				- this.runs.size());
+	}
+
+	/**
+	 * Whether a run in progress keeps another from starting for a shard. A run that is
+	 * both orphaned and stuck does not: it would not hold up any other owner either, and
+	 * might block the shard here for ever.
+	 */
+	boolean isRunning(String shardId) {
+		return this.runs.containsKey(shardId) || (!this.orphans.isEmpty() && this.orphans.stream()
+			.anyMatch((run) -> !this.stuck.contains(run) && run.shard().id().equals(shardId)));
+	}
+
+	void markOrphaned(Run run) {
+		if (this.runs.remove(run.shard().id(), run)) {
+			this.orphans.add(run);
+		}
+	}
+
+	/**
+	 * Whether short runs of this job are following each other closely. Their starts and
+	 * ends are then stored in the periodic batches, because a write for each would
+	 * overload the store.
+	 */
+	boolean isInBurst(long now) {
+		return now < this.burstEndsAt;
+	}
+
+	/**
+	 * Removes a run that has ended.
+	 * @return whether to store its end at once, because it is not part of a burst
+	 */
+	boolean finished(Run run, long now) {
+		if (!this.runs.remove(run.shard().id(), run)) {
+			this.orphans.remove(run);
+		}
+		this.stuck.remove(run);
+		boolean wasInBurst = isInBurst(now);
+		this.burstEndsAt = (now - run.startedAt < Run.LONG_RUN_THRESHOLD) ? now + MAX_GAP_IN_BURST : Time.NONE;
+		return !wasInBurst || !isInBurst(now);
+	}
+
+}
