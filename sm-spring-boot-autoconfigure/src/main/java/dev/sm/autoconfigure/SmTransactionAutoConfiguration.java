@@ -14,8 +14,8 @@ import dev.sm.internal.fence.TransactionLocks;
 import dev.sm.internal.message.MessageTable;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.HandoffBlockedException;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.ShardCallInterceptor;
-import dev.sm.internal.ownership.Tenure;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.schema.Schema;
 import dev.sm.internal.schema.SchemaException;
@@ -166,7 +166,7 @@ public final class SmTransactionAutoConfiguration {
 			if (beans.containsSingleton(FENCE)) {
 				JdbcFencedTransactions fence = beans.getBean(FENCE, Fence.class).transactions();
 				Optional<ShardManager> manager = Optional.ofNullable(runtime.obtain().managers().get(shard.service()));
-				fence.sweep(Tenure.fencedService(shard), (service) -> manager.flatMap(ShardManager::known)
+				fence.sweep(ManagedShard.of(shard).fencedService(), (service) -> manager.flatMap(ShardManager::known)
 					.map((known) -> known.shards().stream().map(ShardInfo::id)));
 				try {
 					fence.raise(shard, () -> manager.map(ShardManager::held).orElse(Set.of()));

@@ -20,6 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import dev.sm.call.ShardKey;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.fixture.SwitchableStore;
+import dev.sm.handler.OnShardAdd;
+import dev.sm.handler.ShardHandler;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.job.JobRun;
 import dev.sm.job.JobStatus;
@@ -27,6 +29,7 @@ import dev.sm.job.Jobs;
 import dev.sm.job.ShardScheduled;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardState;
+import dev.sm.routing.ShardRouter;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import io.micrometer.observation.Observation;
@@ -36,10 +39,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.MDC;
 import reactor.core.publisher.Mono;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -99,11 +103,11 @@ class JobRunTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(booleans = { false, true })
-	void longRunOutlastsAnOutageButIsRepeatedIfItHasFoundItsShardLost(boolean onOtherThread) {
+	@EnumSource
+	void longRunOutlastsAnOutageButIsRepeatedIfItHasFoundItsShardLost(Question question) {
 		LocalCoordinationStore real = LocalCoordinationStore.shared(UUID.randomUUID().toString());
 		SwitchableStore store = new SwitchableStore(real);
-		Mailings job = new Mailings(onOtherThread);
+		Mailings job = new Mailings(question);
 		this.runner.withBean(Mailings.class, () -> job)
 			.withBean(Addresses.class)
 			.withBean(CoordinationStore.class, () -> store)
@@ -113,12 +117,13 @@ class JobRunTests {
 				store.cut();
 				eventually(() -> context.getBean(ShardManager.class).held().isEmpty());
 				job.finish.countDown();
+				job.asked.await();
 				store.join();
 				Jobs jobs = context.getBean(Jobs.class);
 				eventually(() -> jobs.status("plain").lastSuccess() != null
 						&& jobs.status("careful").lastSuccess() != null);
 				assertThat(job.sent).containsOnlyOnce("careful");
-				if (!onOtherThread) {
+				if (question != Question.SHARD_OF_THE_HANDLER) {
 					assertThat(job.sent).containsOnlyOnce("plain");
 				}
 			});
@@ -233,19 +238,42 @@ class JobRunTests {
 
 	}
 
+	/** How a run finds out that its shard is lost. */
+	enum Question {
+
+		OWN_SHARD, OWN_SHARD_ON_ANOTHER_THREAD, SHARD_OF_THE_HANDLER, MANAGER, ROUTER
+
+	}
+
+	@ShardHandler
 	static class Mailings {
 
 		final List<String> sent = new CopyOnWriteArrayList<>();
 
 		final CountDownLatch finish = new CountDownLatch(1);
 
-		private final boolean onOtherThread;
+		final CountDownLatch asked = new CountDownLatch(1);
+
+		private final Question question;
+
+		private volatile Shard added;
+
+		@Autowired
+		ObjectProvider<ShardManager> manager;
+
+		@Autowired
+		ObjectProvider<ShardRouter> router;
 
 		@Autowired
 		Addresses addresses;
 
-		Mailings(boolean onOtherThread) {
-			this.onOtherThread = onOtherThread;
+		Mailings(Question question) {
+			this.question = question;
+		}
+
+		@OnShardAdd
+		void add(Shard shard) {
+			this.added = shard;
 		}
 
 		@ShardScheduled(name = "plain", fixedDelayString = "1h")
@@ -258,9 +286,15 @@ class JobRunTests {
 		@ShardScheduled(name = "careful", fixedDelayString = "1h")
 		void careful(Shard shard) throws InterruptedException {
 			this.finish.await();
-			if (this.onOtherThread
-					? CompletableFuture.runAsync(shard::requireHeld).handle((none, ex) -> ex == null).join()
-					: shard.held()) {
+			boolean held = switch (this.question) {
+				case OWN_SHARD -> shard.held();
+				case OWN_SHARD_ON_ANOTHER_THREAD -> CompletableFuture.supplyAsync(shard::held).join();
+				case SHARD_OF_THE_HANDLER -> this.added.held();
+				case MANAGER -> !this.manager.getObject().held().isEmpty();
+				case ROUTER -> this.router.getObject().isOwner("key");
+			};
+			this.asked.countDown();
+			if (held) {
 				this.sent.add("careful");
 			}
 		}

@@ -10,11 +10,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import dev.sm.continuum.Continuum;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;
-import dev.sm.internal.ownership.CountedShard;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -99,26 +98,23 @@ class ShardCountChangeTests {
 	@ShardHandler
 	static class Owners {
 
-		final Map<String, CountedShard> byKey = new ConcurrentHashMap<>();
+		final Map<String, ManagedShard> byKey = new ConcurrentHashMap<>();
 
 		final Set<String> sharedKeys = ConcurrentHashMap.newKeySet();
 
 		@OnShardAdd
 		void add(Shard shard) {
-			CountedShard counted = (CountedShard) shard;
+			ManagedShard counted = (ManagedShard) shard;
 			keys(counted).filter((key) -> this.byKey.put(key, counted) != null).forEach(this.sharedKeys::add);
 		}
 
 		@OnShardDrop
 		void drop(Shard shard) {
-			keys((CountedShard) shard).forEach(this.byKey::remove);
+			keys((ManagedShard) shard).forEach(this.byKey::remove);
 		}
 
-		private static Stream<String> keys(CountedShard shard) {
-			Continuum mapping = CountedShard.mapping(shard.count());
-			return IntStream.range(0, KEYS)
-				.mapToObj((key) -> "k" + key)
-				.filter((key) -> mapping.nodeFor(key).equals(shard.id()));
+		private static Stream<String> keys(ManagedShard shard) {
+			return IntStream.range(0, KEYS).mapToObj((key) -> "k" + key).filter(shard::contains);
 		}
 
 	}

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import dev.sm.call.OutcomeUnknownException;
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.call.Reply.Outcome;
-import dev.sm.internal.call.ServedShards.Permit;
 import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.Permits.Permit;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 
@@ -117,7 +117,7 @@ final class CallHandler implements Peer {
 		}
 		String key = method.key(arguments);
 		int depth = Integer.parseInt(request.headers().getOrDefault(DEPTH, "0"));
-		try (Permit permit = this.shards.enter(method.service(), method.shardOf(key), depth > 0)) {
+		try (Permit permit = this.shards.tryAcquire(method.service(), method.shardOf(key), depth > 0)) {
 			// asks again, because the number of shards may have changed in between
 			if (permit == null || !permit.shard().id().equals(method.shardOf(key))) {
 				return Reply.of(Outcome.NOT_HERE, "the shard is on its way to an owner");

@@ -12,6 +12,7 @@ import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.concurrent.DaemonThreads;
 import dev.sm.internal.concurrent.EventLoop;
 import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.shard.Shard;
 import io.micrometer.observation.Observation;
@@ -73,7 +74,7 @@ public final class Calls implements AutoCloseable {
 			thread.setContextClassLoader(settings.classLoader());
 			return thread;
 		});
-		StreamServer streamServer = new StreamServer(exceptions);
+		StreamServer streamServer = new StreamServer(exceptions, this.threads);
 		this.owners = network.apply(
 				new CallHandler(methods, shards, streamServer, exceptions, this.observations, notices, settings),
 				this.threads);
@@ -98,7 +99,7 @@ public final class Calls implements AutoCloseable {
 		String key = method.key(invocation.getArguments());
 		Shard current = CurrentShard.get();
 		if (current != null && current.service().equals(method.service()) && current.id().equals(method.shardOf(key))
-				&& Boolean.TRUE.equals(CurrentShard.outsideJob(current::held))) {
+				&& ManagedShard.of(current).isValid()) {
 			method.fillIn(invocation.getArguments(), current);
 			return CurrentShard.runCall(current, key, () -> method.invoke(invocation.getArguments()));
 		}
@@ -146,8 +147,7 @@ public final class Calls implements AutoCloseable {
 		Observation observation = this.observations.startCall(method, method.shardOf(key), request.headers(), parent);
 		Call call = new Call(method, key, request, depth, System.nanoTime() + this.settings.timeout().toNanos(),
 				observation);
-		CurrentShard.outsideJob(() -> this.client.send(call));
-		return call;
+		return this.client.send(call);
 	}
 
 	/** Ends what is still under way. Methods that are running are not interrupted. */

@@ -5,15 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.call.Reply.Outcome;
-import dev.sm.internal.call.ServedShards.Permit;
+import dev.sm.internal.ownership.ManagedShard;
+import dev.sm.internal.ownership.Permits.Permit;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
@@ -49,8 +52,17 @@ final class StreamServer {
 
 	private final Map<String, Outbox> outboxes = new ConcurrentHashMap<>();
 
-	StreamServer(ExceptionCodec exceptions) {
+	/**
+	 * The shards whose loss is awaited, so that each has one callback for all its
+	 * streams.
+	 */
+	private final Set<ManagedShard> followed = ConcurrentHashMap.newKeySet();
+
+	private final Executor threads;
+
+	StreamServer(ExceptionCodec exceptions, Executor threads) {
 		this.exceptions = exceptions;
+		this.threads = threads;
 	}
 
 	/**
@@ -60,7 +72,21 @@ final class StreamServer {
 	String open(Flux<byte[]> source, Permit permit) {
 		Stream stream = new Stream(source, permit);
 		this.streams.put(stream.id, stream);
+		ManagedShard shard = ManagedShard.of(permit.shard());
+		if (this.followed.add(shard)) {
+			// on another thread, because the end of a stream runs the application's code
+			shard.lost().thenRunAsync(() -> endStreams(shard), this.threads);
+		}
 		return stream.id;
+	}
+
+	private void endStreams(ManagedShard lost) {
+		this.followed.remove(lost);
+		for (Stream stream : this.streams.values()) {
+			if (stream.permit.shard().equals(lost)) {
+				stream.end(shardHasLeft(stream.id));
+			}
+		}
 	}
 
 	Reply demand(Request request) {
@@ -100,7 +126,7 @@ final class StreamServer {
 		return this.outboxes.computeIfAbsent(channel, (same) -> new Outbox(System.nanoTime()));
 	}
 
-	/** Ends the streams whose shard has left, or whose caller has gone. */
+	/** Ends the streams whose caller has gone. */
 	void tick(long now) {
 		// a loop, because a lambda would load Stream and so Reactor, which may be missing
 		for (Stream stream : this.streams.values()) {
@@ -187,7 +213,7 @@ final class StreamServer {
 
 		synchronized void check(long now) {
 			long heardAt = (this.outbox != null) ? this.outbox.polledAt : this.openedAt;
-			if (!this.permit.isValid() || now - heardAt > SILENCE.toNanos()) {
+			if (now - heardAt > SILENCE.toNanos()) {
 				end(shardHasLeft(this.id));
 			}
 		}
@@ -222,7 +248,7 @@ final class StreamServer {
 			}
 		}
 
-		private void end(@Nullable Signal last) {
+		private synchronized void end(@Nullable Signal last) {
 			if (StreamServer.this.streams.containsKey(this.id) && this.outbox != null && last != null) {
 				this.outbox.signals.add(last);
 			}

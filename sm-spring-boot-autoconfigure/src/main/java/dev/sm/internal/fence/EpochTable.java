@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 
 import dev.sm.internal.jdbc.Statements;
-import dev.sm.internal.ownership.Tenure;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.Shard;
@@ -202,7 +202,8 @@ public final class EpochTable {
 	public record Row(String service, String shard, long epoch) {
 
 		public static Row of(Shard shard) {
-			return new Row(PortableName.of(Tenure.fencedService(shard)), PortableName.of(shard.id()), shard.epoch());
+			return new Row(PortableName.of(ManagedShard.of(shard).fencedService()), PortableName.of(shard.id()),
+					shard.epoch());
 		}
 
 	}

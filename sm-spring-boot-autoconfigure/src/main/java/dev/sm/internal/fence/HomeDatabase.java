@@ -22,9 +22,8 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import dev.sm.internal.fence.EpochTable.Row;
-import dev.sm.internal.ownership.CountedShard;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.RetiredShards;
-import dev.sm.internal.ownership.Tenure;
 import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.Shard;
@@ -127,7 +126,7 @@ final class HomeDatabase {
 	 * @param held the shards that this participant has received, added or not
 	 */
 	void raise(Shard shard, Supplier<? extends Collection<Shard>> held) {
-		fence(Tenure.fencedService(shard), retired(shard));
+		fence(ManagedShard.of(shard).fencedService(), ManagedShard.of(shard).retired());
 		if (!this.raised.containsKey(shard)) {
 			this.batch.lock();
 			try {
@@ -166,7 +165,7 @@ final class HomeDatabase {
 	}
 
 	private void raiseTogether(Shard first, Collection<Shard> held) {
-		this.raised.keySet().removeIf((shard) -> !shard.held());
+		this.raised.keySet().removeIf((shard) -> !ManagedShard.of(shard).isValid());
 		// an upsert must not name a row twice
 		List<Shard> shards = Stream
 			.concat(Stream.of(first),
@@ -186,7 +185,8 @@ final class HomeDatabase {
 	void compareEpochs(String service) {
 		List<Shard> held = this.raised.keySet()
 			.stream()
-			.filter((shard) -> shard.held() && Tenure.fencedService(shard).equals(service))
+			.filter((shard) -> ManagedShard.of(shard).isValid()
+					&& ManagedShard.of(shard).fencedService().equals(service))
 			.toList();
 		if (held.isEmpty()) {
 			return;
@@ -200,23 +200,19 @@ final class HomeDatabase {
 			logger.debug("Could not read the epochs of service '{}'", service, ex);
 		}
 		for (Shard shard : held) {
-			if (stored.getOrDefault(PortableName.of(shard.id()), 0L) > shard.epoch()
-					&& shard instanceof Tenure tenure) {
-				tenure.fencedOff();
+			if (stored.getOrDefault(PortableName.of(shard.id()), 0L) > shard.epoch()) {
+				ManagedShard.of(shard).fencedOff();
 			}
 		}
 	}
 
 	boolean isRaised(Shard shard) {
-		return this.raised.getOrDefault(shard, false) && isFenced(Tenure.fencedService(shard), retired(shard));
+		return this.raised.getOrDefault(shard, false)
+				&& isFenced(ManagedShard.of(shard).fencedService(), ManagedShard.of(shard).retired());
 	}
 
 	private boolean isFenced(String service, RetiredShards retired) {
 		return retired.count() == 0 || retired.equals(this.fenced.get(service));
-	}
-
-	private static RetiredShards retired(Shard shard) {
-		return (shard instanceof CountedShard counted) ? counted.retired() : RetiredShards.NONE;
 	}
 
 	/**
@@ -240,7 +236,7 @@ final class HomeDatabase {
 				// the ids may be older than the shards that this participant has received
 				Set<Row> own = this.raised.keySet()
 					.stream()
-					.filter(Shard::held)
+					.filter((shard) -> ManagedShard.of(shard).isValid())
 					.map(Row::of)
 					.collect(Collectors.toSet());
 				write((connection) -> this.epochs.delete(connection,

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 
 import dev.sm.handler.ShardHandler;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,7 +66,8 @@ final class ShardResources {
 				Assert.state(isResource(resource.getClass()),
 						() -> "@OnShardAdd must return objects that can be stopped or closed (had a "
 								+ resource.getClass().getName() + ")");
-				if (shard.held() && resource instanceof Lifecycle lifecycle && !lifecycle.isRunning()) {
+				if (ManagedShard.of(shard).isValid() && resource instanceof Lifecycle lifecycle
+						&& !lifecycle.isRunning()) {
 					start(lifecycle);
 				}
 			}
@@ -74,7 +76,7 @@ final class ShardResources {
 			stop(shard);
 			throw ex;
 		}
-		if (!shard.held()) {
+		if (!ManagedShard.of(shard).isValid()) {
 			stop(shard);
 		}
 	}

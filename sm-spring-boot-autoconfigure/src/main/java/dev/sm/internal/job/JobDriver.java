@@ -28,6 +28,7 @@ import dev.sm.internal.job.machine.JobActions;
 import dev.sm.internal.job.machine.JobStateMachine;
 import dev.sm.internal.job.machine.Run;
 import dev.sm.internal.job.machine.Time;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.shard.Shard;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
@@ -44,12 +45,6 @@ import org.slf4j.event.Level;
 final class JobDriver {
 
 	private static final Logger logger = LoggerFactory.getLogger(JobDriver.class);
-
-	/**
-	 * How often the runs in progress are checked, and so how soon one is interrupted
-	 * after the loss of its shard.
-	 */
-	private static final long RUN_CHECK_INTERVAL = Duration.ofMillis(50).toNanos();
 
 	/**
 	 * How often an idle machine is woken, so that it notices a jump of the wall clock.
@@ -135,6 +130,9 @@ final class JobDriver {
 
 	void add(Shard shard, long ownedAt) {
 		this.schedules.add(shard, (same, schedules) -> dispatch((machine) -> machine.add(shard, ownedAt, schedules)));
+		// The runs are interrupted at once, because their drop may have to wait for a
+		// thread.
+		ManagedShard.of(shard).lost().thenRun(() -> this.ticker.later(0, () -> dispatch(JobStateMachine::checkRuns)));
 	}
 
 	CompletableFuture<Boolean> quiesce(Shard shard) {
@@ -155,7 +153,7 @@ final class JobDriver {
 		AtomicBoolean waiting = new AtomicBoolean();
 		dispatch((machine) -> waiting.set(machine.interruptRuns(shard)));
 		while (waiting.get() && !Futures.await(quiet, DROP_WAIT)) {
-			waiting.set(shard.held() && !this.closed && !Thread.currentThread().isInterrupted());
+			waiting.set(ManagedShard.of(shard).isValid() && !this.closed && !Thread.currentThread().isInterrupted());
 		}
 		dispatch((machine) -> machine.drop(shard));
 	}
@@ -205,8 +203,8 @@ final class JobDriver {
 
 	private void setTimer(long wakeUpAt) {
 		long now = this.ticker.nanoTime();
-		long idleAt = this.ticker.isClockSettable() ? now + CLOCK_CHECK_INTERVAL : Time.NEVER;
-		long at = Math.min(wakeUpAt, this.machine.hasRuns() ? now + RUN_CHECK_INTERVAL : idleAt);
+		boolean needsChecks = this.ticker.isClockSettable() || this.machine.hasRuns();
+		long at = Math.min(wakeUpAt, needsChecks ? now + CLOCK_CHECK_INTERVAL : Time.NEVER);
 		if (at < this.tickAt && !this.closed) {
 			this.tickAt = at;
 			this.ticker.later(Math.max(at - now, 0), () -> dispatch((machine) -> {

@@ -2,7 +2,6 @@ package dev.sm.internal.job;
 
 import java.time.Instant;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -12,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 
 import dev.sm.internal.job.machine.Run;
 import dev.sm.internal.ownership.CurrentShard;
-import dev.sm.internal.ownership.Tenure;
+import dev.sm.internal.ownership.TrackedShard;
 import dev.sm.job.JobRun;
 import dev.sm.job.ShardScheduled;
 import dev.sm.shard.Shard;
@@ -61,7 +60,7 @@ final class JobRunner {
 		}
 		catch (RuntimeException | Error ex) {
 			logObservationFailure(run, ex);
-			return new Result(ex.getClass().getName(), run.shard().held());
+			return new Result(ex.getClass().getName(), run.shard().isValid());
 		}
 		finally {
 			// Clear the whole MDC, including what the job's method has left in it,
@@ -75,7 +74,7 @@ final class JobRunner {
 		Observation.Scope scope = observation.openScope();
 		try {
 			Throwable error = call(run, observation);
-			boolean held = run.shard().held() && !isCausedByShardLoss(run.shard(), error);
+			boolean held = run.shard().isValid() && !isCausedByShardLoss(run.shard(), error);
 			Run.Interruption interruption = run.interruption();
 			String outcome = "success";
 			if (interruption == Run.Interruption.TIMEOUT) {
@@ -115,21 +114,19 @@ final class JobRunner {
 
 	private @Nullable Throwable call(Run run, Observation observation) {
 		Throwable error = null;
-		JobRun argument = new DefaultJobRun(this.method.name(), run.shard(), run.due(), run.attempt(),
-				run.lastSuccess());
+		TrackedShard shard = new TrackedShard(run.shard());
+		JobRun argument = new DefaultJobRun(this.method.name(), shard, run.due(), run.attempt(), run.lastSuccess());
 		Call call = new Call(Thread.currentThread(), new CompletableFuture<>());
 		this.calls.put(run, call);
 		try {
-			Shard shard = run.shard();
-			Set<Shard> lost = new HashSet<>();
-			CurrentShard.runJob(shard, lost::add, () -> {
+			CurrentShard.runJob(shard, () -> {
 				// Throw if the shard is lost already. Otherwise a run with a lease could
 				// count as a success although its method was never called.
 				shard.requireHeld();
 				if (run.interruption() == null) {
 					this.method.call(argument, observation, call.interrupted());
 				}
-				if (lost.contains(shard) || (shard instanceof Tenure tenure && tenure.hasRefusedOtherThread())) {
+				if (shard.hasSeenLoss()) {
 					// The method was told that the shard is lost, so it may have returned
 					// early or caught the fence's exception. Throw, so that the run does
 					// not count as done.
@@ -150,7 +147,7 @@ final class JobRunner {
 
 	/**
 	 * Whether an exception or one of its causes says that this shard is no longer held.
-	 * The database's fence may know of a new owner while {@code held()} is still true.
+	 * The database's fence may know of a new owner while the shard is still valid here.
 	 */
 	private static boolean isCausedByShardLoss(Shard shard, @Nullable Throwable error) {
 		Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -193,7 +190,7 @@ final class JobRunner {
 		logger.warn(
 				"A run of {} for shard '{}' ignores its interrupt. {} Make it end at an interrupt, or give its connections a timeout",
 				this.method, run.shard().id(),
-				run.shard().held() ? "No other run starts for the shard until it returns."
+				run.shard().isValid() ? "No other run starts for the shard until it returns."
 						: "The next owner may run it too, and only a fence stops its writes.",
 				position);
 	}

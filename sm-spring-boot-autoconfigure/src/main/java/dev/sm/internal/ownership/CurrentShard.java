@@ -1,7 +1,5 @@
 package dev.sm.internal.ownership;
 
-import java.util.function.Consumer;
-
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CurrentShard {
 
-	private static final ThreadLocal<Scope> CURRENT = ThreadLocal.withInitial(() -> new Scope(null, null, null));
+	private static final ThreadLocal<Scope> CURRENT = ThreadLocal.withInitial(() -> new Scope(null, null, false));
 
 	private CurrentShard() {
 	}
@@ -28,42 +26,22 @@ public final class CurrentShard {
 
 	/** Whether the thread is in a run of a job. */
 	public static boolean isInJob() {
-		return CURRENT.get().job() != null;
-	}
-
-	/**
-	 * Tells the job that this thread runs, if any, that its code has found a shard lost.
-	 */
-	public static void foundLost(Shard shard) {
-		Consumer<Shard> job = CURRENT.get().job();
-		if (job != null) {
-			job.accept(shard);
-		}
-	}
-
-	/** Runs sm's own code, so the job of this thread is not told what it finds lost. */
-	public static <T> @Nullable T outsideJob(Action<T, RuntimeException> action) {
-		return run(new Scope(get(), key(), null), action);
+		return CURRENT.get().inJob();
 	}
 
 	/** Runs an action for a shard, and returns its result. */
 	public static <T, E extends Throwable> @Nullable T runFor(Shard shard, Action<T, E> action) throws E {
-		return run(new Scope(shard, null, null), action);
+		return run(new Scope(shard, null, false), action);
 	}
 
 	/** Runs a keyed method, and returns its result. */
 	public static <T, E extends Throwable> @Nullable T runCall(Shard shard, String key, Action<T, E> action) throws E {
-		return run(new Scope(shard, new Key(shard.service(), key), CURRENT.get().job()), action);
+		return run(new Scope(shard, new Key(shard.service(), key), isInJob()), action);
 	}
 
-	/**
-	 * Runs a job, and returns its result.
-	 * @param foundLost gets each shard for which {@link Shard#held()} is false on this
-	 * thread
-	 */
-	public static <T, E extends Throwable> @Nullable T runJob(Shard shard, Consumer<Shard> foundLost,
-			Action<T, E> action) throws E {
-		return run(new Scope(shard, null, foundLost), action);
+	/** Runs a job, and returns its result. */
+	public static <T, E extends Throwable> @Nullable T runJob(Shard shard, Action<T, E> action) throws E {
+		return run(new Scope(shard, null, true), action);
 	}
 
 	private static <T, E extends Throwable> @Nullable T run(Scope scope, Action<T, E> action) throws E {
@@ -81,7 +59,7 @@ public final class CurrentShard {
 	public record Key(String service, String text) {
 	}
 
-	private record Scope(@Nullable Shard shard, @Nullable Key key, @Nullable Consumer<Shard> job) {
+	private record Scope(@Nullable Shard shard, @Nullable Key key, boolean inJob) {
 	}
 
 	/** Work for a shard. */

@@ -9,8 +9,7 @@ import java.util.OptionalInt;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-import dev.sm.continuum.Continuum;
-import dev.sm.internal.ownership.CountedShard;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardOwner;
 import dev.sm.routing.ShardRouter;
@@ -31,9 +30,6 @@ public final class DefaultShardRouter implements ShardRouter {
 	private final Map<String, Integer> counts;
 
 	private final Map<String, ShardRouter> others = new ConcurrentHashMap<>();
-
-	/** By the number of shards, which changes for all instances together. */
-	private final Map<Integer, Continuum> mappings = new ConcurrentHashMap<>();
 
 	/**
 	 * Creates a router for the manager's service.
@@ -62,7 +58,7 @@ public final class DefaultShardRouter implements ShardRouter {
 			throw new IllegalStateException("service '" + this.manager.service()
 					+ "' has no fixed shards, so keys do not belong to a shard; use the id of a shard instead");
 		}
-		return this.mappings.computeIfAbsent(count, CountedShard::mapping).nodeFor(key);
+		return ManagedShard.idFor(key, count);
 	}
 
 	private int count() {

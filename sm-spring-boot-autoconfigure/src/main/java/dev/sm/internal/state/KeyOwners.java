@@ -1,12 +1,9 @@
 package dev.sm.internal.state;
 
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
-import dev.sm.continuum.Continuum;
-import dev.sm.internal.ownership.CountedShard;
 import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.shard.Shard;
 
 import org.springframework.util.Assert;
@@ -17,9 +14,6 @@ import org.springframework.util.Assert;
  * do. Its messages name no key, because keys may be secrets. Thread-safe.
  */
 final class KeyOwners {
-
-	/** By the number of shards, which can change while an instance runs. */
-	private final Map<Integer, Continuum> mappings = new ConcurrentHashMap<>();
 
 	private final String service;
 
@@ -64,13 +58,7 @@ final class KeyOwners {
 	}
 
 	private boolean owns(Shard shard, String key) {
-		if (this.named) {
-			return shard.id().equals(key);
-		}
-		return shard instanceof CountedShard counted && counted.count() > 0
-				&& this.mappings.computeIfAbsent(counted.count(), CountedShard::mapping)
-					.nodeFor(key)
-					.equals(shard.id());
+		return this.named ? shard.id().equals(key) : ManagedShard.of(shard).contains(key);
 	}
 
 	private static IllegalStateException misplaced(String state, String where) {

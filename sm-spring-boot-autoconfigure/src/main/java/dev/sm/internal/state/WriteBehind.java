@@ -12,6 +12,7 @@ import java.util.function.UnaryOperator;
 
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.fence.OpenTransactions.Outcome;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.state.StateCache.Access;
 import dev.sm.internal.state.StateCache.Cached;
 import dev.sm.internal.state.StateTable.Change;
@@ -85,7 +86,7 @@ final class WriteBehind implements Storage {
 
 	/** Begins an ownership, at its add or else at its first use. */
 	Buffer open(Shard shard) {
-		Buffer buffer = this.buffers.computeIfAbsent(shard, Buffer::new);
+		Buffer buffer = this.buffers.computeIfAbsent(shard, this::newBuffer);
 		if (!buffer.opened && !buffer.closed) {
 			buffer.writing.lock();
 			try {
@@ -98,6 +99,15 @@ final class WriteBehind implements Storage {
 				buffer.writing.unlock();
 			}
 		}
+		return buffer;
+	}
+
+	private Buffer newBuffer(Shard shard) {
+		Buffer buffer = new Buffer(shard);
+		ManagedShard.of(shard).lost().thenRun(() -> {
+			refuseUpdates(buffer);
+			buffer.lost = true;
+		});
 		return buffer;
 	}
 
@@ -191,7 +201,7 @@ final class WriteBehind implements Storage {
 			int rows = 0;
 			for (Buffer buffer : this.buffers.values()) {
 				// a buffer that is locked is being written by its drop
-				if ((!buffer.changes.isEmpty() || !buffer.shard.held()) && buffer.writing.tryLock()) {
+				if ((!buffer.changes.isEmpty() || buffer.lost) && buffer.writing.tryLock()) {
 					batch.add(buffer);
 					rows += buffer.changes.size();
 				}
@@ -213,14 +223,13 @@ final class WriteBehind implements Storage {
 
 	private void writeAndUnlock(List<Buffer> batch) {
 		try {
-			batch.stream().filter((buffer) -> !buffer.shard.held()).forEach(this::refuseUpdates);
 			write(batch);
 			for (Buffer buffer : batch) {
 				if (buffer.closed) {
 					finish(buffer);
 				}
 				// not earlier, because a late update would open it again
-				if (buffer.closed && !buffer.shard.held()) {
+				if (buffer.lost) {
 					this.buffers.remove(buffer.shard);
 				}
 			}
@@ -243,7 +252,8 @@ final class WriteBehind implements Storage {
 		refuseUpdates(buffer);
 		buffer.writing.lock();
 		try {
-			for (int attempt = 0; attempt < ATTEMPTS_IN_DROP && buffer.opened && shard.held(); attempt++) {
+			for (int attempt = 0; attempt < ATTEMPTS_IN_DROP && buffer.opened
+					&& ManagedShard.of(shard).isValid(); attempt++) {
 				try {
 					write(List.of(buffer));
 					finish(buffer);
@@ -339,6 +349,9 @@ final class WriteBehind implements Storage {
 		private volatile boolean opened;
 
 		private volatile boolean closed;
+
+		/** Whether its shard is lost, so that the next write is its last. */
+		private volatile boolean lost;
 
 		/** The time of its oldest change. */
 		private long since = NONE;

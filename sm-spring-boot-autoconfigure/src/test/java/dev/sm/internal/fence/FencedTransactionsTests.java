@@ -167,7 +167,7 @@ class FencedTransactionsTests {
 				this.fenced.join(former);
 				write(5);
 				elsewhere(() -> this.fenced.raise(new OwnedShard("7", 6), List::of));
-				former.owned().set(false);
+				former.lose();
 			}));
 		assertThat(written()).isZero();
 	}
@@ -175,7 +175,7 @@ class FencedTransactionsTests {
 	@Test
 	void refusesBeforeTheWorkWhatIsKnownToBeLost() {
 		OwnedShard shard = new OwnedShard("7", 5);
-		shard.owned().set(false);
+		shard.lose();
 		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> this.fenced.run(shard, () -> write(5)));
 		assertThat(written()).isZero();
 	}
@@ -361,7 +361,7 @@ class FencedTransactionsTests {
 		assertThatExceptionOfType(ShardNotHeldException.class)
 			.isThrownBy(() -> readOnly.executeWithoutResult((status) -> {
 				this.fenced.join(shard);
-				shard.owned().set(false);
+				shard.lose();
 			}));
 	}
 
@@ -410,7 +410,7 @@ class FencedTransactionsTests {
 		OwnedShard first = new OwnedShard("7", 5);
 		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> fence.run(first, () -> {
 			write.run();
-			first.owned().set(false);
+			first.lose();
 		}));
 		// the former owner does not know
 		assertThatExceptionOfType(ShardNotHeldException.class)

@@ -96,7 +96,7 @@ class FormerTransactionsTests {
 	}
 
 	private static void runJob(String shard, Runnable work) {
-		CurrentShard.runJob(new TestShard(shard), Shard::id, () -> {
+		CurrentShard.runJob(new TestShard(shard), () -> {
 			work.run();
 			return null;
 		});

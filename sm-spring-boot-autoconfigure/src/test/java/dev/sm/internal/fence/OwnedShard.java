@@ -1,16 +1,33 @@
 package dev.sm.internal.fence;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-
-import dev.sm.internal.ownership.CountedShard;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.RetiredShards;
 import org.jspecify.annotations.Nullable;
 
 /** A shard that a test gives and takes. */
-public record OwnedShard(String id, long epoch, AtomicBoolean owned, RetiredShards retired) implements CountedShard {
+public final class OwnedShard extends ManagedShard {
+
+	private final RetiredShards retired;
+
+	private volatile boolean valid = true;
 
 	public OwnedShard(String id, long epoch) {
-		this(id, epoch, new AtomicBoolean(true), RetiredShards.NONE);
+		this(id, epoch, RetiredShards.NONE);
+	}
+
+	public OwnedShard(String id, long epoch, RetiredShards retired) {
+		super("orders", id, epoch);
+		this.retired = retired;
+	}
+
+	public void lose() {
+		this.valid = false;
+		signalLoss();
+	}
+
+	@Override
+	public boolean isValid() {
+		return this.valid;
 	}
 
 	@Override
@@ -19,18 +36,13 @@ public record OwnedShard(String id, long epoch, AtomicBoolean owned, RetiredShar
 	}
 
 	@Override
-	public String service() {
-		return "orders";
+	public RetiredShards retired() {
+		return this.retired;
 	}
 
 	@Override
 	public @Nullable String task() {
 		return null;
-	}
-
-	@Override
-	public boolean held() {
-		return this.owned.get();
 	}
 
 }

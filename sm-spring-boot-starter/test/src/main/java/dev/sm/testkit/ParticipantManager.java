@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardManagerException;
@@ -49,7 +50,7 @@ final class ParticipantManager implements ShardManager {
 	public Set<Shard> held() {
 		Set<Shard> held = new LinkedHashSet<>();
 		if (this.participant.get() != null) {
-			this.participant.get().given(this.service).stream().filter(Shard::held).forEach(held::add);
+			this.participant.get().given(this.service).stream().filter((shard) -> ManagedShard.of(shard).isValid()).forEach(held::add);
 		}
 		return held;
 	}

@@ -15,7 +15,7 @@ import dev.sm.internal.cache.loading.Loads;
 import dev.sm.internal.cache.loading.ReadThroughLoad;
 import dev.sm.internal.cache.pool.KeyScan;
 import dev.sm.internal.cache.pool.Pool;
-import dev.sm.internal.ownership.Tenure;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.storage.Fence;
@@ -148,7 +148,7 @@ public class BlockingOperations implements ShardedOperations {
 		if (shard == null) {
 			throw new IllegalArgumentException("'shard' must not be null");
 		}
-		String service = Tenure.fencedService(shard);
+		String service = ManagedShard.of(shard).fencedService();
 		if (shard.epoch() <= 0) {
 			throw new ShardNotHeldException(shard.service(), shard.id(), shard.epoch());
 		}

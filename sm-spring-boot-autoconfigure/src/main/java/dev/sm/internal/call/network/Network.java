@@ -283,7 +283,7 @@ public final class Network implements Owners {
 
 	@Override
 	public @Nullable Peer ownerOf(String service, String shardId) {
-		if (this.runtime.manager(service).held(shardId).isPresent()) {
+		if (this.runtime.owns(service, shardId)) {
 			return this.self;
 		}
 		String session = this.runtime.sessionOfOwner(service, shardId);

@@ -259,7 +259,7 @@ public final class JobStateMachine {
 		List<Run> runs = owned.jobs.stream().map((job) -> job.run).filter(Objects::nonNull).toList();
 		for (Run run : runs) {
 			run.delaysHandoff = false;
-			if (shard.held()) {
+			if (owned.shard.isValid()) {
 				interrupt(run, Interruption.SHUTDOWN);
 			}
 			check(run);
@@ -349,8 +349,10 @@ public final class JobStateMachine {
 
 	/**
 	 * Checks all runs in progress: writes or renews the leases of long runs, and
-	 * interrupts those that have timed out or have neither their shard nor a lease. No
-	 * event reports the loss of a shard, so a driver polls this while {@link #hasRuns()}.
+	 * interrupts those that have timed out or have neither their shard nor a lease. A
+	 * driver calls this when a shard is lost. It also calls it now and then while
+	 * {@link #hasRuns()}, because a lease counts from the last check that found the shard
+	 * valid.
 	 */
 	public void checkRuns() {
 		this.checkRunsAt = Time.NEVER;
@@ -360,7 +362,7 @@ public final class JobStateMachine {
 	}
 
 	private void check(Run run) {
-		boolean held = run.shard().held();
+		boolean held = run.shard().isValid();
 		if (!run.extendLease(held, this.time.now()) || (!held && hasNewerOwnerWritten(run))) {
 			interrupt(run, Interruption.NOT_HELD);
 		}
@@ -415,7 +417,7 @@ public final class JobStateMachine {
 		run.deadlineAt = this.time.now() + INTERRUPT_GRACE;
 		this.checkRunsAt = Math.min(this.checkRunsAt, run.deadlineAt);
 		this.actions.interrupt(run);
-		if (run.leaseSequence > 0 && run.shard().held()) {
+		if (run.leaseSequence > 0 && run.shard().isValid()) {
 			// Withdraw the lease. The run will end before the shard is released, so the
 			// next owner need not wait for it.
 			run.leaseSequence = 0;
@@ -613,7 +615,7 @@ public final class JobStateMachine {
 	 * off for ever.
 	 */
 	private long earliestStartAt(ShardJob job) {
-		if (isBusy(job) || !job.owned.shard.held() || waitsForApplicationStart(job)) {
+		if (isBusy(job) || !job.owned.shard.isValid() || waitsForApplicationStart(job)) {
 			return Time.NEVER;
 		}
 		if (job.owned.stage == Stage.ACTIVE || (!this.stopping && this.loading.contains(job.owned))) {
@@ -648,7 +650,7 @@ public final class JobStateMachine {
 				return;
 			}
 			bulkhead.queue.set(job, Time.WALL_NEVER);
-			if (job.owned.shard.held()) {
+			if (job.owned.shard.isValid()) {
 				Run run = job.start(this.time);
 				bulkhead.runs.put(job.key.shard(), run);
 				this.checkRunsAt = Math.min(this.checkRunsAt, Math.min(run.deadlineAt, run.nextLeaseWriteAt(true)));

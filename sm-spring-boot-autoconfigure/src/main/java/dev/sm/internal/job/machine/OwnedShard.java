@@ -3,6 +3,7 @@ package dev.sm.internal.job.machine;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.shard.Shard;
 
 /**
@@ -11,7 +12,7 @@ import dev.sm.shard.Shard;
  */
 final class OwnedShard {
 
-	final Shard shard;
+	final ManagedShard shard;
 
 	/** The id of this instance, which is stored with each run in progress. */
 	final String participant;
@@ -40,7 +41,7 @@ final class OwnedShard {
 
 	OwnedShard(Shard shard, String participant, long ownedAt) {
 		this.participant = participant;
-		this.shard = shard;
+		this.shard = ManagedShard.of(shard);
 		this.ownedAt = ownedAt;
 	}
 

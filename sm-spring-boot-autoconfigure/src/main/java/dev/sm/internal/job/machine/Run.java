@@ -3,7 +3,7 @@ package dev.sm.internal.job.machine;
 import java.time.Duration;
 import java.time.Instant;
 
-import dev.sm.shard.Shard;
+import dev.sm.internal.ownership.ManagedShard;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -160,7 +160,7 @@ public final class Run {
 		return this.shardJob.job;
 	}
 
-	public Shard shard() {
+	public ManagedShard shard() {
 		return this.shardJob.owned.shard;
 	}
 

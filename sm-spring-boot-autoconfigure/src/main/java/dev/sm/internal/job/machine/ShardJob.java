@@ -13,7 +13,6 @@ import dev.sm.internal.job.machine.Progress.Version;
 import dev.sm.internal.job.machine.Schedule.Cron;
 import dev.sm.internal.job.machine.Schedule.Off;
 import dev.sm.internal.job.machine.Schedule.Periodic;
-import dev.sm.internal.ownership.Tenure;
 import dev.sm.job.ShardScheduled.Missed;
 import org.jspecify.annotations.Nullable;
 
@@ -499,7 +498,7 @@ final class ShardJob {
 		Attempts attempts = new Attempts((doneInAdvance != null) ? 0 : this.attempts.failures(),
 				this.attempts.abortsInARow() + (this.unrecordedCrashSuspected ? 2 * inProgress : inProgress),
 				this.attempts.totalAborts() + inProgress);
-		String session = (this.owned.shard instanceof Tenure tenure) ? tenure.sessionId() : "";
+		String session = this.owned.shard.sessionId();
 		ActiveRun run = (this.run == null) ? ActiveRun.NONE
 				: new ActiveRun(this.owned.participant, session, this.run.started, this.run.leaseMillis(time.now()));
 		long doneRequest = Math.max(this.doneRequest, (doneInAdvance != null) ? doneInAdvance.requestRevision() : 0);

@@ -200,7 +200,7 @@ final class LocalShard {
 			this.blockedAdds = 0;
 			this.localShards.succeeded(this.id);
 			if (this.shard != null) {
-				this.shard.accept();
+				this.shard.markAdded();
 			}
 			return;
 		}

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
 import dev.sm.internal.ownership.LoadTrackingSettings;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.ShardMap;
@@ -339,7 +340,7 @@ public final class LocalShards {
 	 * The shards that were added or are being added; some may no longer be held. Any
 	 * thread may read this map, which follows all changes.
 	 */
-	public Map<String, Shard> owned() {
+	public Map<String, ManagedShard> owned() {
 		return Collections.unmodifiableMap(this.owned);
 	}
 

@@ -5,27 +5,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 import dev.sm.internal.coordination.session.SessionValidity;
-import dev.sm.internal.ownership.CountedShard;
-import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.RetiredShards;
-import dev.sm.internal.ownership.Tenure;
 import dev.sm.internal.ownership.document.ShardCount;
-import dev.sm.shard.ShardNotHeldException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Shard at one epoch as this participant received it. Once {@linkplain #release()
  * released}, it is never held again. Thread-safe.
  */
-final class OwnedShard implements CountedShard, Tenure {
+final class OwnedShard extends ManagedShard {
 
 	private static final ShardCount NOT_FIXED = new ShardCount(0, null);
-
-	private final String service;
-
-	private final String id;
-
-	private final long epoch;
 
 	private final LongSupplier clock;
 
@@ -35,13 +26,11 @@ final class OwnedShard implements CountedShard, Tenure {
 
 	private volatile boolean owned;
 
-	private volatile boolean refusedOtherThread;
-
 	private final ShardCount fixed;
 
 	private final String fencedService;
 
-	private final CompletableFuture<Boolean> acceptance = new CompletableFuture<>();
+	private final CompletableFuture<Boolean> added = new CompletableFuture<>();
 
 	private final CompletableFuture<Boolean> fencedOff = new CompletableFuture<>();
 
@@ -53,25 +42,13 @@ final class OwnedShard implements CountedShard, Tenure {
 	 */
 	OwnedShard(String service, String fencedService, String id, @Nullable String task, long epoch, ShardCount count,
 			LongSupplier clock, @Nullable SessionValidity session) {
+		super(service, id, epoch);
 		this.fencedService = fencedService;
 		this.fixed = ShardCount.isFixed(id, count.count()) ? count : NOT_FIXED;
-		this.service = service;
-		this.id = id;
 		this.task = task;
-		this.epoch = epoch;
 		this.clock = clock;
 		this.session = session;
 		this.owned = epoch > 0;
-	}
-
-	@Override
-	public String id() {
-		return this.id;
-	}
-
-	@Override
-	public String service() {
-		return this.service;
 	}
 
 	@Override
@@ -80,41 +57,17 @@ final class OwnedShard implements CountedShard, Tenure {
 	}
 
 	@Override
-	public long epoch() {
-		return this.epoch;
+	public boolean isValid() {
+		return this.owned && (this.session == null || this.session.validAt(this.clock.getAsLong()));
 	}
 
 	@Override
-	public boolean held() {
-		boolean held = this.owned && (this.session == null || this.session.validAt(this.clock.getAsLong()));
-		if (!held) {
-			CurrentShard.foundLost(this);
-		}
-		return held;
+	public CompletionStage<?> added() {
+		return this.added;
 	}
 
-	@Override
-	public void requireHeld() {
-		if (!held()) {
-			if (CurrentShard.get() == null) {
-				this.refusedOtherThread = true;
-			}
-			throw new ShardNotHeldException(this.service, this.id, this.epoch);
-		}
-	}
-
-	@Override
-	public boolean hasRefusedOtherThread() {
-		return this.refusedOtherThread;
-	}
-
-	@Override
-	public CompletionStage<?> acceptance() {
-		return this.acceptance;
-	}
-
-	void accept() {
-		this.acceptance.complete(true);
+	void markAdded() {
+		this.added.complete(true);
 	}
 
 	@Override
@@ -153,15 +106,11 @@ final class OwnedShard implements CountedShard, Tenure {
 
 	void release() {
 		this.owned = false;
+		signalLoss();
 	}
 
 	void task(@Nullable String task) {
 		this.task = task;
-	}
-
-	@Override
-	public String toString() {
-		return this.service + "/" + this.id + "@" + this.epoch;
 	}
 
 }

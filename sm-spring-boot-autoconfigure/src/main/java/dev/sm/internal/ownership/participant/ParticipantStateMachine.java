@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
@@ -196,9 +197,9 @@ public final class ParticipantStateMachine {
 	private ShardMap<AssignmentDocument.Item> retained(AssignmentDocument document) {
 		ShardMap<AssignmentDocument.Item> retained = AssignmentDocument.NOTHING;
 		if (this.service.ownership() == OwnershipMode.AFFINITY && document.sessionId().equals(this.previousSessionId)) {
-			for (Shard shard : this.localShards.owned().values()) {
+			for (ManagedShard shard : this.localShards.owned().values()) {
 				AssignmentDocument.Item item = document.entries().get(shard.id());
-				if (item != null && item.epoch() == shard.epoch() && shard.held()) {
+				if (item != null && item.epoch() == shard.epoch() && shard.isValid()) {
 					retained = retained.with(shard.id(), item);
 				}
 			}

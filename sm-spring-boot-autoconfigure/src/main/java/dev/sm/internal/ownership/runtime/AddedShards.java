@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +76,7 @@ final class AddedShards {
 	void add(Shard shard) throws Exception {
 		Added entry = this.added.get(shard.id());
 		if (entry == null || entry.shard != shard) {
-			if (!shard.held()) {
+			if (!ManagedShard.of(shard).isValid()) {
 				return;
 			}
 			entry = new Added(shard);
@@ -137,9 +138,10 @@ final class AddedShards {
 		 * the drop follows it
 		 */
 		private synchronized boolean expire(Expiry expiry) {
-			if (this.shard.held() || this.expiry != null) {
+			if (ManagedShard.of(this.shard).isValid() || this.expiry != null) {
 				return false;
 			}
+			ManagedShard.of(this.shard).signalLoss();
 			this.expiry = expiry;
 			expiry.expectDrop();
 			return !this.adding;

@@ -10,8 +10,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
@@ -66,18 +69,30 @@ final class DefaultShardManager implements ShardManager {
 	@Override
 	public Set<Shard> held() {
 		Set<Shard> held = new LinkedHashSet<>();
-		for (Shard shard : new TreeMap<>(owned()).values()) {
-			if (shard.held()) {
-				held.add(shard);
-			}
-		}
+		new TreeMap<>(owned()).values().stream().filter(ManagedShard::isValid).forEach(held::add);
+		askCurrentShard((id) -> true);
 		return Collections.unmodifiableSet(held);
 	}
 
 	@Override
 	public Optional<Shard> held(String shardId) {
-		Shard shard = owned().get(shardId);
-		return Optional.ofNullable((shard != null && shard.held()) ? shard : null);
+		ManagedShard shard = owned().get(shardId);
+		if (shard != null && shard.isValid()) {
+			return Optional.of(shard);
+		}
+		askCurrentShard(shardId::equals);
+		return Optional.empty();
+	}
+
+	/**
+	 * Lets the shard that this thread works for take part in an answer. A job that learns
+	 * here of the loss of its shard, and stops early, would otherwise count as done.
+	 */
+	private void askCurrentShard(Predicate<String> asked) {
+		Shard current = CurrentShard.get();
+		if (current != null && current.service().equals(this.service) && asked.test(current.id())) {
+			current.held();
+		}
 	}
 
 	@Override
@@ -207,7 +222,7 @@ final class DefaultShardManager implements ShardManager {
 		return (driver != null) ? driver.published() : this.beforeStart;
 	}
 
-	private Map<String, Shard> owned() {
+	private Map<String, ManagedShard> owned() {
 		ServiceDriver driver = this.driver.get();
 		return (driver != null) ? driver.owned() : Map.of();
 	}

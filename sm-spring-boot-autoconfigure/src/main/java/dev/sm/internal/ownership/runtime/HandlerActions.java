@@ -12,9 +12,9 @@ import java.util.function.LongSupplier;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
-import dev.sm.internal.ownership.Tenure;
 import dev.sm.internal.ownership.view.ServiceAction;
 import dev.sm.internal.ownership.view.ServiceEvent;
 import dev.sm.shard.Shard;
@@ -97,12 +97,13 @@ final class HandlerActions {
 	}
 
 	private void invoke(ServiceAction.Invoke action) {
-		if (action.deferrable() && action.shard().held() && defers(action)) {
+		if (action.deferrable() && ManagedShard.of(action.shard()).isValid() && defers(action)) {
 			return;
 		}
 		Shard shard = action.shard();
-		if (action.call() == ServiceAction.Call.ADD && shard instanceof Tenure tenure) {
-			tenure.whenFencedOff(() -> this.post.accept(new ServiceEvent.FencedOff(shard.id(), shard.epoch())));
+		if (action.call() == ServiceAction.Call.ADD) {
+			ManagedShard.of(shard)
+				.whenFencedOff(() -> this.post.accept(new ServiceEvent.FencedOff(shard.id(), shard.epoch())));
 		}
 		Invocation invocation = new Invocation(action, this.callback, this.shards,
 				(error) -> failed(action.call().name(), action.shard(), error), (result) -> done(action, result));

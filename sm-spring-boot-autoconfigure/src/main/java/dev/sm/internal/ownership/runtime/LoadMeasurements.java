@@ -11,6 +11,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.document.StatusDocument;
 import dev.sm.shard.Shard;
@@ -145,7 +146,7 @@ final class LoadMeasurements {
 		}
 
 		private void measure(Shard shard) {
-			if (!shard.held()) {
+			if (!ManagedShard.of(shard).isValid()) {
 				return;
 			}
 			try {

@@ -10,6 +10,7 @@ import java.util.function.LongSupplier;
 import dev.sm.coordination.Entry;
 import dev.sm.internal.coordination.SessionWitness;
 import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
@@ -403,7 +404,7 @@ public final class OwnershipStateMachine {
 	 * {@link Shard#held()} to check whether one is held at an instant.
 	 * @return the shards by id, which any thread may read, and which follow all changes
 	 */
-	public Map<String, Shard> owned() {
+	public Map<String, ManagedShard> owned() {
 		return (this.participant != null) ? this.participant.localShards().owned() : Map.of();
 	}
 

@@ -24,6 +24,7 @@ import dev.sm.internal.coordination.session.DuplicateParticipantException;
 import dev.sm.internal.coordination.session.MembershipListener;
 import dev.sm.internal.coordination.session.SessionValidity;
 import dev.sm.internal.ownership.ForeignServiceException;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
@@ -31,7 +32,6 @@ import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.view.ServiceAction;
 import dev.sm.internal.ownership.view.ServiceEvent;
-import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -213,7 +213,7 @@ final class ServiceDriver implements MembershipListener {
 		return this.handlerActions.late();
 	}
 
-	Map<String, Shard> owned() {
+	Map<String, ManagedShard> owned() {
 		return this.machine.owned();
 	}
 

@@ -31,6 +31,7 @@ import dev.sm.internal.coordination.session.DuplicateParticipantException;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.coordination.session.SessionDriver;
 import dev.sm.internal.ownership.ForeignServiceException;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
@@ -501,6 +502,16 @@ public final class ShardingRuntime implements AutoCloseable {
 
 	public ServiceSettings settings(String service) {
 		return Objects.requireNonNull(this.services.get(service), () -> notInService(service));
+	}
+
+	/**
+	 * Whether this instance owns a shard now. Unlike a {@link ShardManager}, it tells no
+	 * job.
+	 */
+	public boolean owns(String service, String shardId) {
+		ServiceDriver driver = this.running.get(service);
+		ManagedShard shard = (driver != null) ? driver.owned().get(shardId) : null;
+		return shard != null && shard.isValid();
 	}
 
 	/** Returns the session of a shard's owner as last known, or {@code null}. */

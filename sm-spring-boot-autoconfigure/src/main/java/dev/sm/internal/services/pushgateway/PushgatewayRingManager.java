@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.services.pushgateway.PushgatewayStatus.State;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +125,7 @@ public final class PushgatewayRingManager implements AutoCloseable {
 
 	private boolean leads() {
 		Shard held = this.shard;
-		return held != null && held.held();
+		return held != null && ManagedShard.of(held).isValid();
 	}
 
 	private void tickIfLeading() {

@@ -10,8 +10,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 
 import dev.sm.coordination.CommitResult;
@@ -21,7 +19,7 @@ import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.job.machine.JobSimulation.Clocks;
 import dev.sm.internal.job.machine.JobSimulation.Fault;
-import dev.sm.internal.ownership.Tenure;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.simulation.Timeline;
 import dev.sm.shard.Shard;
 
@@ -212,7 +210,7 @@ final class SimulatedInstance implements JobActions {
 		this.trouble = trouble;
 	}
 
-	/** A driver does so all the time, which matters only just before a change. */
+	/** A driver does so each second, which matters only just before a change. */
 	private void lookAtRuns() {
 		if (this.trouble != Trouble.PAUSED) {
 			step(this.machine::checkRuns);
@@ -468,7 +466,7 @@ final class SimulatedInstance implements JobActions {
 	}
 
 	/** A shard of this instance at one epoch. */
-	final class Lease implements Shard, Tenure {
+	final class Lease extends ManagedShard {
 
 		Map<Job, Schedule> schedules = SimulatedInstance.this.schedules;
 
@@ -476,15 +474,10 @@ final class SimulatedInstance implements JobActions {
 
 		boolean removed;
 
-		private final String id;
-
-		private final long epoch;
-
 		private boolean held = true;
 
 		private Lease(String id, long epoch) {
-			this.id = id;
-			this.epoch = epoch;
+			super("test", id, epoch);
 		}
 
 		SimulatedInstance owner() {
@@ -493,7 +486,7 @@ final class SimulatedInstance implements JobActions {
 
 		private List<JobHistory> histories() {
 			JobSimulation world = SimulatedInstance.this.world;
-			return world.jobs.stream().map((job) -> world.history(job, this.id)).toList();
+			return world.jobs.stream().map((job) -> world.history(job, id())).toList();
 		}
 
 		void reschedule(Map<Job, Schedule> schedules) {
@@ -538,23 +531,8 @@ final class SimulatedInstance implements JobActions {
 		}
 
 		@Override
-		public CompletionStage<?> acceptance() {
-			return CompletableFuture.completedFuture(true);
-		}
-
-		@Override
 		public String sessionId() {
 			return SimulatedInstance.this.name;
-		}
-
-		@Override
-		public String id() {
-			return this.id;
-		}
-
-		@Override
-		public String service() {
-			return "test";
 		}
 
 		@Override
@@ -563,18 +541,13 @@ final class SimulatedInstance implements JobActions {
 		}
 
 		@Override
-		public long epoch() {
-			return this.epoch;
-		}
-
-		@Override
-		public boolean held() {
+		public boolean isValid() {
 			return this.held;
 		}
 
 		@Override
 		public String toString() {
-			return this.id + "@" + this.epoch;
+			return id() + "@" + epoch();
 		}
 
 	}

@@ -1,0 +1,226 @@
+package dev.sm.internal.ownership;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+import dev.sm.continuum.Continuum;
+import dev.sm.continuum.ContinuumSpec;
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One ownership of a shard, as sm's own code follows it. There are three ways to do so:
+ * <ul>
+ * <li>{@link #isValid()} asks the clock. Ask it before an action that only the owner may
+ * take, because a paused JVM gets no signal in time.
+ * <li>{@link #lost()} signals the end, so that nothing needs to poll for it.
+ * <li>A {@linkplain Permits permit} makes a planned drop wait for work in progress.
+ * </ul>
+ * {@link #held()} is for the application, and sm's own code must not call it. It
+ * remembers a negative answer, so that a job which has stopped early because of that
+ * answer is repeated. Thread-safe.
+ */
+public abstract class ManagedShard implements Shard {
+
+	/** By the number of shards, which can change while an instance runs. */
+	private static final Map<Integer, Continuum> MAPPINGS = new ConcurrentHashMap<>();
+
+	private final String service;
+
+	private final String id;
+
+	private final long epoch;
+
+	private final Permits calls = new Permits(this);
+
+	private final Permits listeners = new Permits(this);
+
+	private final CompletableFuture<Boolean> lost = new CompletableFuture<>();
+
+	private volatile boolean lossSeen;
+
+	protected ManagedShard(String service, String id, long epoch) {
+		this.service = service;
+		this.id = id;
+		this.epoch = epoch;
+	}
+
+	/**
+	 * Returns the ownership behind a shard. An application's own implementation of
+	 * {@link Shard}, as in its tests, gets an adapter that never signals a loss.
+	 */
+	public static ManagedShard of(Shard shard) {
+		if (shard instanceof TrackedShard view) {
+			return view.shard();
+		}
+		return (shard instanceof ManagedShard managed) ? managed : new Adapter(shard);
+	}
+
+	/**
+	 * Returns the id of the fixed shard that has a key. This mapping must not change
+	 * between versions, because another one would send every key elsewhere.
+	 * @param count the number of fixed shards, 1 or more
+	 */
+	public static String idFor(String key, int count) {
+		return MAPPINGS.computeIfAbsent(count, ManagedShard::mapping).nodeFor(key);
+	}
+
+	private static Continuum mapping(int count) {
+		Map<String, Integer> shards = new LinkedHashMap<>();
+		for (int shard = 0; shard < count; shard++) {
+			shards.put(Integer.toString(shard), 1);
+		}
+		return Continuum.of(new ContinuumSpec("jump", shards, null, null));
+	}
+
+	@Override
+	public final String service() {
+		return this.service;
+	}
+
+	@Override
+	public final String id() {
+		return this.id;
+	}
+
+	@Override
+	public final long epoch() {
+		return this.epoch;
+	}
+
+	@Override
+	public final boolean held() {
+		if (isValid()) {
+			return true;
+		}
+		this.lossSeen = true;
+		return false;
+	}
+
+	/** Whether {@link #held()} has told the application that the ownership has ended. */
+	boolean hasSeenLoss() {
+		return this.lossSeen;
+	}
+
+	/** Whether this instance owns the shard now. Once that is false, it stays false. */
+	public abstract boolean isValid();
+
+	/**
+	 * Returns a stage that completes soon after {@link #isValid()} has become false: when
+	 * the handler has dropped the shard, or the session has ended. Dependent actions must
+	 * not block.
+	 */
+	public final CompletionStage<?> lost() {
+		return this.lost;
+	}
+
+	/** Completes {@link #lost()}. Call it only once the shard is no longer valid. */
+	public final void signalLoss() {
+		this.lost.complete(true);
+	}
+
+	/**
+	 * Returns a stage that completes when the handler has added the shard within its
+	 * timeout. An add that returns later is repeated, which would undo any work begun
+	 * meanwhile. Dependent actions must not block.
+	 */
+	public CompletionStage<?> added() {
+		return CompletableFuture.completedFuture(true);
+	}
+
+	/** Returns the permits of keyed calls, which go on until the drop begins. */
+	public final Permits calls() {
+		return this.calls;
+	}
+
+	/** Returns the permits of inbox listeners, which end as soon as a drop is planned. */
+	public final Permits listeners() {
+		return this.listeners;
+	}
+
+	/**
+	 * Returns the number of fixed shards under which this one was assigned, or 0 if it is
+	 * not a fixed shard. Under another number, the same id has other keys.
+	 */
+	public int count() {
+		return 0;
+	}
+
+	/** Whether this is the fixed shard that has a key. */
+	public final boolean contains(String key) {
+		return count() > 0 && idFor(key, count()).equals(this.id);
+	}
+
+	/** Returns the shards that had the keys of this one before the number changed. */
+	public RetiredShards retired() {
+		return RetiredShards.NONE;
+	}
+
+	/**
+	 * Returns the name of its service in fences, with
+	 * {@code sm.coordination.fence-suffix}.
+	 */
+	public String fencedService() {
+		return this.service;
+	}
+
+	/**
+	 * Returns the session that the ownership ends with, or an empty string if it has
+	 * none.
+	 */
+	public String sessionId() {
+		return "";
+	}
+
+	/**
+	 * Notes that a fence has a higher epoch. If the shard is still valid, it is given up
+	 * and assigned again, because the fence would otherwise refuse its writes for ever.
+	 */
+	public void fencedOff() {
+	}
+
+	/** Runs an action, which must not block, at the first {@link #fencedOff()}. */
+	public void whenFencedOff(Runnable action) {
+	}
+
+	/** Equals itself and its views, so that each finds what a map has for another. */
+	@Override
+	public final boolean equals(@Nullable Object other) {
+		return other == this || (other instanceof TrackedShard view && view.shard() == this);
+	}
+
+	@Override
+	public final int hashCode() {
+		return System.identityHashCode(this);
+	}
+
+	@Override
+	public String toString() {
+		return this.service + "/" + this.id + "@" + this.epoch;
+	}
+
+	private static final class Adapter extends ManagedShard {
+
+		private final Shard shard;
+
+		Adapter(Shard shard) {
+			super(shard.service(), shard.id(), shard.epoch());
+			this.shard = shard;
+		}
+
+		@Override
+		public @Nullable String task() {
+			return this.shard.task();
+		}
+
+		@Override
+		public boolean isValid() {
+			return this.shard.held();
+		}
+
+	}
+
+}

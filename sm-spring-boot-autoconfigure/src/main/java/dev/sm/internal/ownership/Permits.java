@@ -1,0 +1,115 @@
+package dev.sm.internal.ownership;
+
+import java.util.concurrent.CompletableFuture;
+
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The permits of one kind of work for one ownership of a shard. A planned drop
+ * {@linkplain #drain() drains} them: new work goes to the next owner, and the drop waits
+ * for the work in progress. Thread-safe.
+ */
+public final class Permits {
+
+	private final ManagedShard shard;
+
+	private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
+
+	private volatile State state = State.OPEN;
+
+	/** The permits that are not closed yet. */
+	private int active;
+
+	/** Those of the active permits that were acquired before the drain began. */
+	private int activeFromBeforeDrain;
+
+	Permits(ManagedShard shard) {
+		this.shard = shard;
+	}
+
+	/** Whether new work is admitted: the shard is valid, and no drain has begun. */
+	public boolean isOpen() {
+		return this.state == State.OPEN && this.shard.isValid();
+	}
+
+	/**
+	 * Begins a piece of work.
+	 * @param nested whether work with another permit waits for it. It is then admitted
+	 * for as long as the drain waits for older work anyway. Otherwise two draining shards
+	 * whose calls call each other would wait for each other.
+	 * @return the permit, to be closed when the work ends, or {@code null} if it must not
+	 * run here
+	 */
+	public synchronized @Nullable Permit tryAcquire(boolean nested) {
+		boolean beforeDrain = this.state == State.OPEN;
+		if (!(beforeDrain || (nested && this.activeFromBeforeDrain > 0)) || !isValid()) {
+			return null;
+		}
+		this.active++;
+		this.activeFromBeforeDrain += beforeDrain ? 1 : 0;
+		return new Permit(beforeDrain);
+	}
+
+	private synchronized void release(boolean beforeDrain) {
+		this.activeFromBeforeDrain -= beforeDrain ? 1 : 0;
+		if (--this.active == 0 && this.state != State.OPEN) {
+			this.drained.complete(true);
+		}
+	}
+
+	/**
+	 * Admits no new work, and returns a future that completes when all work has ended.
+	 */
+	public synchronized CompletableFuture<Boolean> drain() {
+		this.state = (this.state == State.OPEN) ? State.DRAINING : this.state;
+		if (this.active == 0) {
+			this.drained.complete(true);
+		}
+		return this.drained;
+	}
+
+	/** Makes all permits invalid, because the drop does not wait for them any longer. */
+	public synchronized void revoke() {
+		this.state = State.REVOKED;
+	}
+
+	private boolean isValid() {
+		return this.state != State.REVOKED && this.shard.isValid();
+	}
+
+	private enum State {
+
+		OPEN, DRAINING, REVOKED
+
+	}
+
+	/** Permit of one piece of work. It delays a planned drop until it is closed, once. */
+	public final class Permit implements AutoCloseable {
+
+		private final Shard view = new TrackedShard(Permits.this.shard);
+
+		private final boolean beforeDrain;
+
+		private Permit(boolean beforeDrain) {
+			this.beforeDrain = beforeDrain;
+		}
+
+		/** Returns the shard as this work's code gets it. */
+		public Shard shard() {
+			return this.view;
+		}
+
+		/** Whether the shard is still owned, and its handler has not begun to drop it. */
+		public boolean isValid() {
+			return Permits.this.isValid();
+		}
+
+		@Override
+		public void close() {
+			release(this.beforeDrain);
+		}
+
+	}
+
+}

@@ -1,0 +1,77 @@
+package dev.sm.internal.ownership;
+
+import dev.sm.shard.Shard;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A shard as one run of a job, one keyed call or one listener gets it. The view remembers
+ * whether that work has found the shard lost, on whichever thread it has asked. So a run
+ * that stops early is repeated, and the other runs for the shard are not. Thread-safe.
+ */
+public final class TrackedShard implements Shard {
+
+	private final ManagedShard shard;
+
+	private volatile boolean lossSeen;
+
+	public TrackedShard(ManagedShard shard) {
+		this.shard = shard;
+	}
+
+	ManagedShard shard() {
+		return this.shard;
+	}
+
+	@Override
+	public String id() {
+		return this.shard.id();
+	}
+
+	@Override
+	public String service() {
+		return this.shard.service();
+	}
+
+	@Override
+	public @Nullable String task() {
+		return this.shard.task();
+	}
+
+	@Override
+	public long epoch() {
+		return this.shard.epoch();
+	}
+
+	@Override
+	public boolean held() {
+		if (this.shard.isValid()) {
+			return true;
+		}
+		this.lossSeen = true;
+		return false;
+	}
+
+	/**
+	 * Whether the work may have found the shard lost: through this view, or through the
+	 * object that the handler has got, which any work may share.
+	 */
+	public boolean hasSeenLoss() {
+		return this.lossSeen || this.shard.hasSeenLoss();
+	}
+
+	@Override
+	public boolean equals(@Nullable Object other) {
+		return this.shard.equals(other);
+	}
+
+	@Override
+	public int hashCode() {
+		return this.shard.hashCode();
+	}
+
+	@Override
+	public String toString() {
+		return this.shard.toString();
+	}
+
+}
