@@ -16,7 +16,10 @@ import dev.sm.fixture.DatabaseServerFixture;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.ShardNotHeldException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -32,98 +35,135 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 @Tag("full")
 class DatabaseServerFenceTests {
 
-	private final ExecutorService threads = Executors.newFixedThreadPool(8);
+	@Nested
+	class PostgreSql extends Contract {
 
-	private final HikariDataSource pool = new HikariDataSource();
+		PostgreSql() {
+			// PostgreSQL refuses to lock a row that is newer than the snapshot
+			super(DatabaseServerFixture.postgreSql(), "public", DataAccessException.class);
+		}
 
-	private final JdbcTemplate jdbc = new JdbcTemplate(this.pool);
-
-	private final JdbcTransactionManager manager = new JdbcTransactionManager(this.pool);
-
-	@AfterEach
-	void close() {
-		this.threads.shutdownNow();
-		this.pool.close();
 	}
 
-	@ParameterizedTest
-	@ValueSource(strings = { "postgresql", "mariadb", "mysql" })
-	void firstStartAndTakeover(String product) throws Exception {
-		DatabaseServerFixture server = switch (product) {
-			case "postgresql" -> DatabaseServerFixture.postgreSql();
-			case "mariadb" -> DatabaseServerFixture.mariaDb();
-			default -> DatabaseServerFixture.mySql();
-		};
-		this.pool.setJdbcUrl(server.url());
-		this.pool.setUsername(server.username());
-		this.pool.setPassword(server.password());
-		Schema schema = new Schema((product.equals("postgresql") ? "public" : "cache") + ".FIRST_", true);
-		instancesCreateAllTablesAtOnce(schema);
-		JdbcFencedTransactions fenced = new JdbcFencedTransactions(List.of(this.manager), null, schema,
-				Duration.ofSeconds(10));
-		newShardsDoNotDeadlock(fenced);
-		assertThat(this.jdbc.queryForObject("select count(*) from first_shard_epoch", Integer.class)).isEqualTo(300);
-		snapshotsHideNoEpoch(fenced, product);
-		runCreatesAMissingTable(fenced);
+	@Nested
+	class MariaDb extends Contract {
+
+		MariaDb() {
+			super(DatabaseServerFixture.mariaDb(), "cache", ShardNotHeldException.class);
+		}
+
 	}
 
-	private void instancesCreateAllTablesAtOnce(Schema schema) throws Exception {
-		atOnce(8, (number) -> () -> {
-			try (Connection connection = this.pool.getConnection()) {
-				for (Schema.Script script : Schema.Script.values()) {
-					schema.prepare(connection, script);
+	@Nested
+	class MySql extends Contract {
+
+		MySql() {
+			super(DatabaseServerFixture.mySql(), "cache", ShardNotHeldException.class);
+		}
+
+	}
+
+	abstract static class Contract {
+
+		private final ExecutorService threads = Executors.newFixedThreadPool(8);
+
+		private final HikariDataSource pool = new HikariDataSource();
+
+		private final JdbcTemplate jdbc = new JdbcTemplate(this.pool);
+
+		private final JdbcTransactionManager manager = new JdbcTransactionManager(this.pool);
+
+		private final String schemaName;
+
+		/** What a former owner may get when it commits with an old snapshot. */
+		private final Class<?> refusal;
+
+		private JdbcFencedTransactions fenced;
+
+		Contract(DatabaseServerFixture server, String schemaName, Class<?> refusal) {
+			this.pool.setJdbcUrl(server.url());
+			this.pool.setUsername(server.username());
+			this.pool.setPassword(server.password());
+			this.schemaName = schemaName;
+			this.refusal = refusal;
+		}
+
+		@BeforeEach
+		void startWithoutEpochs() {
+			this.fenced = new JdbcFencedTransactions(List.of(this.manager), null,
+					new Schema(this.schemaName + ".TAKEOVER_", true), Duration.ofSeconds(10));
+			this.jdbc.execute("delete from takeover_shard_epoch");
+		}
+
+		@AfterEach
+		void close() {
+			this.threads.shutdownNow();
+			this.pool.close();
+		}
+
+		@Test
+		void instancesCreateAllTablesAtOnce() throws Exception {
+			Schema schema = new Schema(this.schemaName + ".FIRST_", true);
+			atOnce(8, (number) -> () -> {
+				try (Connection connection = this.pool.getConnection()) {
+					for (Schema.Script script : Schema.Script.values()) {
+						schema.prepare(connection, script);
+					}
 				}
-			}
-			return null;
-		});
-	}
+				return null;
+			});
+		}
 
-	private void newShardsDoNotDeadlock(JdbcFencedTransactions fenced) throws Exception {
-		atOnce(300, (number) -> () -> {
-			OwnedShard shard = new OwnedShard("s" + number, 1);
-			if (number % 3 == 0) {
-				fenced.raise(shard, List::of);
-			}
-			if (number % 3 == 1) {
-				new TransactionTemplate(this.manager).executeWithoutResult((status) -> fenced.join(shard));
-			}
-			return fenced.call(shard, () -> this.jdbc.queryForObject("select 1", Integer.class));
-		});
-	}
+		@Test
+		void newShardsDoNotDeadlock() throws Exception {
+			atOnce(300, (number) -> () -> {
+				OwnedShard shard = new OwnedShard("s" + number, 1);
+				if (number % 3 == 0) {
+					this.fenced.raise(shard, List::of);
+				}
+				if (number % 3 == 1) {
+					new TransactionTemplate(this.manager).executeWithoutResult((status) -> this.fenced.join(shard));
+				}
+				return this.fenced.call(shard, () -> this.jdbc.queryForObject("select 1", Integer.class));
+			});
+			assertThat(this.jdbc.queryForObject("select count(*) from takeover_shard_epoch", Integer.class))
+				.isEqualTo(300);
+		}
 
-	private void runCreatesAMissingTable(JdbcFencedTransactions fenced) {
-		this.jdbc.execute("drop table first_shard_epoch");
-		fenced.run(new OwnedShard("new", 3),
-				() -> assertThat(this.jdbc.queryForList("select epoch from first_shard_epoch", Long.class))
-					.containsExactly(3L));
-	}
+		@Test
+		void runCreatesAMissingTable() {
+			this.jdbc.execute("drop table takeover_shard_epoch");
+			this.fenced.run(new OwnedShard("new", 3),
+					() -> assertThat(this.jdbc.queryForList("select epoch from takeover_shard_epoch", Long.class))
+						.containsExactly(3L));
+		}
 
-	private void snapshotsHideNoEpoch(JdbcFencedTransactions fenced, String product) {
-		this.jdbc.execute("create table first_written (epoch bigint)");
-		// PostgreSQL refuses to lock a row that is newer than the snapshot
-		Class<?> refusal = product.equals("postgresql") ? DataAccessException.class : ShardNotHeldException.class;
-		for (int isolation : new int[] { Connection.TRANSACTION_READ_COMMITTED, Connection.TRANSACTION_REPEATABLE_READ,
-				Connection.TRANSACTION_SERIALIZABLE }) {
-			OwnedShard former = new OwnedShard("s0", isolation);
-			fenced.raise(former, List::of);
+		@ParameterizedTest
+		@ValueSource(ints = { Connection.TRANSACTION_READ_COMMITTED, Connection.TRANSACTION_REPEATABLE_READ,
+				Connection.TRANSACTION_SERIALIZABLE })
+		void snapshotsHideNoEpoch(int isolation) {
+			this.jdbc.execute("drop table if exists takeover_written");
+			this.jdbc.execute("create table takeover_written (epoch bigint)");
+			OwnedShard former = new OwnedShard("s0", 1);
+			this.fenced.raise(former, List::of);
 			TransactionTemplate transaction = new TransactionTemplate(this.manager);
 			transaction.setIsolationLevel(isolation);
 			assertThatThrownBy(() -> transaction.executeWithoutResult((status) -> {
-				fenced.join(former);
-				this.jdbc.queryForList("select * from first_written");
-				this.jdbc.update("insert into first_written values (1)");
-				CompletableFuture
-					.runAsync(() -> fenced.raise(new OwnedShard("s0", isolation + 1), List::of), this.threads)
+				this.fenced.join(former);
+				this.jdbc.queryForList("select * from takeover_written");
+				this.jdbc.update("insert into takeover_written values (1)");
+				CompletableFuture.runAsync(() -> this.fenced.raise(new OwnedShard("s0", 2), List::of), this.threads)
 					.join();
-			})).isInstanceOfAny(ShardNotHeldException.class, refusal);
+			})).isInstanceOfAny(ShardNotHeldException.class, this.refusal);
+			assertThat(this.jdbc.queryForList("select * from takeover_written")).isEmpty();
 		}
-		assertThat(this.jdbc.queryForList("select * from first_written")).isEmpty();
-	}
 
-	private void atOnce(int count, IntFunction<Callable<Object>> task) throws Exception {
-		for (Future<Object> done : this.threads.invokeAll(IntStream.range(0, count).mapToObj(task).toList())) {
-			done.get();
+		private void atOnce(int count, IntFunction<Callable<Object>> task) throws Exception {
+			for (Future<Object> done : this.threads.invokeAll(IntStream.range(0, count).mapToObj(task).toList())) {
+				done.get();
+			}
 		}
+
 	}
 
 }

@@ -124,27 +124,23 @@ class StateApplicationTests {
 			.run((context) -> assertThat(context).hasNotFailed());
 	}
 
-	private static void survivesACrash(SimulatedCluster cluster) {
-		SimulatedParticipant first = cluster.ownerOfKey("ada");
-		first.bean(Visits.class).add("ada");
-		first.pause();
-		cluster.advance(Duration.ofMinutes(1));
-		cluster.settle();
-		SimulatedParticipant second = cluster.ownerOfKey("ada");
-		assertThat(second.bean(Visits.class).add("ada")).isEqualTo(2);
-		first.unpause();
-		second.kill();
-		cluster.settle();
-		assertThat(cluster.ownerOfKey("ada").bean(Visits.class).add("ada")).isEqualTo(3);
-	}
-
 	@Nested
 	@SmTest(value = { Visits.class, Database.class }, participants = 2)
 	class SimulationWithADatabase {
 
 		@RepeatedTest(2)
-		void usesItAndBeginsEmpty(SimulatedCluster cluster) {
-			survivesACrash(cluster);
+		void beginsEmptyAndSurvivesACrash(SimulatedCluster cluster) {
+			SimulatedParticipant first = cluster.ownerOfKey("ada");
+			first.bean(Visits.class).add("ada");
+			first.pause();
+			cluster.advance(Duration.ofMinutes(1));
+			cluster.settle();
+			SimulatedParticipant second = cluster.ownerOfKey("ada");
+			assertThat(second.bean(Visits.class).add("ada")).isEqualTo(2);
+			first.unpause();
+			second.kill();
+			cluster.settle();
+			assertThat(cluster.ownerOfKey("ada").bean(Visits.class).add("ada")).isEqualTo(3);
 			assertThat(new JdbcTemplate(cluster.ownerOfKey("ada").bean(DataSource.class))
 				.queryForList("select 1 from sm_test_keyed_state where service = 'test'")).hasSize(1);
 		}

@@ -1,0 +1,59 @@
+package dev.sm.internal.state;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.fixture.DatabaseServerFixture;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Opens pools to the databases that the tests of keyed states share. */
+final class StateDatabases {
+
+	private StateDatabases() {
+	}
+
+	/** H2 ignores case here, as MySQL does by default. Keys must differ all the same. */
+	static HikariDataSource h2() {
+		HikariDataSource pool = new HikariDataSource();
+		pool.setJdbcUrl("jdbc:h2:mem:keyed-states;LOCK_TIMEOUT=30000;IGNORECASE=TRUE;DB_CLOSE_DELAY=-1");
+		return pool;
+	}
+
+	static HikariDataSource postgreSql() {
+		return pool(DatabaseServerFixture.postgreSql());
+	}
+
+	static HikariDataSource mariaDb() {
+		return pool(DatabaseServerFixture.mariaDb());
+	}
+
+	static HikariDataSource mySqlWithoutAutoCommit() {
+		HikariDataSource pool = pool(DatabaseServerFixture.mySql());
+		pool.setAutoCommit(false);
+		return pool;
+	}
+
+	private static HikariDataSource pool(DatabaseServerFixture server) {
+		HikariDataSource pool = new HikariDataSource();
+		pool.setJdbcUrl(server.url());
+		pool.setUsername(server.username());
+		pool.setPassword(server.password());
+		return pool;
+	}
+
+	/**
+	 * Deletes what any {@link Owner} has written. An epoch that stayed would fence the
+	 * owners of the next test, which begin at 1.
+	 */
+	static void clear(DataSource dataSource) {
+		JdbcTemplate jdbc = new JdbcTemplate(dataSource);
+		new TransactionTemplate(new JdbcTransactionManager(dataSource)).executeWithoutResult((status) -> {
+			jdbc.execute(Owner.SCHEMA.named("delete from sm_shard_epoch"));
+			jdbc.execute(Owner.SCHEMA.named("delete from sm_keyed_state"));
+		});
+	}
+
+}
