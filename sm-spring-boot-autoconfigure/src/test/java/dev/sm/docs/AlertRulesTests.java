@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.call.ShardKey;
 import dev.sm.fixture.ApplicationProcesses;
+import dev.sm.fixture.DatabaseBeans;
 import dev.sm.fixture.Ports;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.handler.OnShardAdd;

@@ -12,6 +12,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 import dev.sm.fixture.ApplicationProcesses;
+import dev.sm.fixture.DatabaseBeans;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
 import dev.sm.shard.Shard;

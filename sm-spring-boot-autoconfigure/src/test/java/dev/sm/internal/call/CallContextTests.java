@@ -3,7 +3,6 @@ package dev.sm.internal.call;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -20,12 +19,11 @@ import jakarta.validation.Validation;
 import jakarta.validation.constraints.Positive;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.hibernate.validator.messageinterpolation.ParameterMessageInterpolator;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,7 +36,6 @@ import org.springframework.aop.Advisor;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
@@ -74,9 +71,8 @@ class CallContextTests {
 
 	private static final ThreadLocal<Tenant> TENANT = new ThreadLocal<>();
 
-	private static Instances instances;
-
-	private static Map<String, ConfigurableApplicationContext> contexts;
+	@RegisterExtension
+	static final TwoInstances instances = new TwoInstances(Beans.class, Bank.class, Tenants.class);
 
 	@Parameter
 	String owner;
@@ -85,23 +81,10 @@ class CallContextTests {
 
 	private String key;
 
-	@BeforeAll
-	static void start() {
-		instances = new Instances();
-		List<Class<?>> beans = List.of(Beans.class, Bank.class, Tenants.class);
-		contexts = Map.of("a", instances.start("a", beans), "b", instances.start("b", beans));
-		Instances.awaitEven(contexts.get("a"), contexts.get("b"));
-	}
-
-	@AfterAll
-	static void stop() {
-		instances.close();
-	}
-
 	@BeforeEach
 	void chooseKey() {
-		this.bank = contexts.get("a").getBean(Bank.class);
-		this.key = Instances.keyOwnedBy(contexts.get(this.owner));
+		this.bank = instances.get("a").getBean(Bank.class);
+		this.key = Instances.keyOwnedBy(instances.get(this.owner));
 		Bank.RUNS.clear();
 		Bank.CALLS.set(0);
 	}
@@ -201,7 +184,7 @@ class CallContextTests {
 		entered.join();
 		try {
 			assertThatExceptionOfType(InvocationRejectedException.class)
-				.isThrownBy(() -> contexts.get("b").getBean(Bank.class).alone(this.key));
+				.isThrownBy(() -> instances.get("b").getBean(Bank.class).alone(this.key));
 		}
 		finally {
 			released.complete(true);

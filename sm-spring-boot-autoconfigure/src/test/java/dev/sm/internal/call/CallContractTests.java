@@ -36,12 +36,11 @@ import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
 import org.aopalliance.intercept.MethodInterceptor;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,7 +52,6 @@ import org.springframework.aop.Advisor;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
@@ -85,9 +83,8 @@ class CallContractTests {
 
 	private static final ThreadLocal<String> TRACE = new ThreadLocal<>();
 
-	private static Instances instances;
-
-	private static Map<String, ConfigurableApplicationContext> contexts;
+	@RegisterExtension
+	static final TwoInstances instances = new TwoInstances(Beans.class, Shop.class, Facts.class);
 
 	@Parameter
 	String owner;
@@ -98,30 +95,17 @@ class CallContractTests {
 
 	private String key;
 
-	@BeforeAll
-	static void start() {
-		instances = new Instances();
-		List<Class<?>> beans = List.of(Beans.class, Shop.class, Facts.class);
-		contexts = Map.of("a", instances.start("a", beans), "b", instances.start("b", beans));
-		Instances.awaitEven(contexts.get("a"), contexts.get("b"));
-	}
-
-	@AfterAll
-	static void stop() {
-		instances.close();
-	}
-
 	@BeforeEach
 	void chooseKey() {
-		this.shop = contexts.get("a").getBean(Shop.class);
-		this.atOwner = contexts.get(this.owner).getBean(Facts.class);
-		this.key = Instances.keyOwnedBy(contexts.get(this.owner));
+		this.shop = instances.get("a").getBean(Shop.class);
+		this.atOwner = instances.get(this.owner).getBean(Facts.class);
+		this.key = Instances.keyOwnedBy(instances.get(this.owner));
 	}
 
 	@Test
 	void aMethodRunsAtTheOwnerWithItsShard() {
 		assertThat(this.shop.where(this.key, null))
-			.isEqualTo(this.owner + "/" + contexts.get("a").getBean(ShardRouter.class).shardFor(this.key));
+			.isEqualTo(this.owner + "/" + instances.get("a").getBean(ShardRouter.class).shardFor(this.key));
 	}
 
 	@Test
@@ -176,7 +160,7 @@ class CallContractTests {
 	@Test
 	void aCallInsideATransactionThrows() {
 		TransactionTemplate transaction = new TransactionTemplate(
-				contexts.get("a").getBean(PlatformTransactionManager.class));
+				instances.get("a").getBean(PlatformTransactionManager.class));
 		assertThatExceptionOfType(IllegalTransactionStateException.class)
 			.isThrownBy(() -> transaction.execute((status) -> this.shop.where(this.key, null)))
 			.withMessageContaining("put @Transactional on the keyed method");
@@ -209,7 +193,7 @@ class CallContractTests {
 	void callsInACircleEnd() {
 		assertThatExceptionOfType(OutcomeUnknownException.class)
 			.isThrownBy(() -> this.shop.circle(this.key,
-					Instances.keyOwnedBy(contexts.get(this.owner.equals("a") ? "b" : "a"))))
+					Instances.keyOwnedBy(instances.get(this.owner.equals("a") ? "b" : "a"))))
 			.withMessageContaining("in a circle");
 	}
 
@@ -302,7 +286,7 @@ class CallContractTests {
 	void eachCallIsTimedByMethodAndOutcome() {
 		this.shop.where(this.key, null);
 		assertThatExceptionOfType(IOException.class).isThrownBy(() -> this.shop.fail(this.key, "checked"));
-		MeterRegistry meters = contexts.get("a").getBean(MeterRegistry.class);
+		MeterRegistry meters = instances.get("a").getBean(MeterRegistry.class);
 		assertThat(meters.get("sm.call").tags("method", "shop.where", "outcome", "success").timer().count())
 			.isPositive();
 		assertThat(meters.get("sm.call").tags("method", "shop.fail", "outcome", "exception").timers()).isNotEmpty();

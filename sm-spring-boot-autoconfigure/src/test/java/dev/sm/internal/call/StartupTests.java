@@ -13,12 +13,9 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import javax.sql.DataSource;
-
-import com.zaxxer.hikari.HikariDataSource;
-import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.ShardKey;
+import dev.sm.fixture.DatabaseBeans;
 import dev.sm.manager.ShardManager;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
@@ -28,10 +25,9 @@ import org.junit.jupiter.api.Timeout;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.ApplicationRunner;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.context.annotation.Import;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -147,20 +143,8 @@ class StartupTests {
 		assertThat(ofFast.join()).containsOnly(450);
 	}
 
-	@ImportAutoConfiguration(SmTransactionAutoConfiguration.class)
+	@Import(DatabaseBeans.class)
 	static class Application {
-
-		@Bean
-		HikariDataSource dataSource(@Value("${database}") String url) {
-			HikariDataSource pool = new HikariDataSource();
-			pool.setJdbcUrl(url);
-			return pool;
-		}
-
-		@Bean
-		JdbcTransactionManager transactionManager(DataSource dataSource) {
-			return new JdbcTransactionManager(dataSource);
-		}
 
 		@Bean
 		ApplicationRunner runner(ConfigurableApplicationContext context, @Value("${sm.participant.id}") String id) {

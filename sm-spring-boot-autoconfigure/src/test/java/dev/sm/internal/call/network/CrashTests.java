@@ -8,13 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 
-import javax.sql.DataSource;
-
-import com.zaxxer.hikari.HikariDataSource;
-import dev.sm.autoconfigure.SmAutoConfiguration;
-import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
 import dev.sm.autoconfigure.routing.SmCallsAutoConfiguration;
 import dev.sm.fixture.ApplicationProcesses;
+import dev.sm.fixture.DatabaseBeans;
 import dev.sm.job.ShardScheduled;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
@@ -29,8 +25,8 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.simple.JdbcClient;
-import org.springframework.jdbc.support.JdbcTransactionManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -103,8 +99,8 @@ class CrashTests {
 		}
 	}
 
-	@ImportAutoConfiguration({ SmAutoConfiguration.class, SmCallsAutoConfiguration.class,
-			SmTransactionAutoConfiguration.class })
+	@Import(DatabaseBeans.class)
+	@ImportAutoConfiguration(SmCallsAutoConfiguration.class)
 	static class Application {
 
 		public static void main(String[] arguments) {
@@ -112,20 +108,8 @@ class CrashTests {
 		}
 
 		@Bean
-		HikariDataSource dataSource(@Value("${database}") String url) {
-			HikariDataSource pool = new HikariDataSource();
-			pool.setJdbcUrl(url);
-			return pool;
-		}
-
-		@Bean
-		JdbcTransactionManager transactionManager(DataSource dataSource) {
-			return new JdbcTransactionManager(dataSource);
-		}
-
-		@Bean
-		Journal journal(DataSource dataSource, @Value("${sm.participant.id}") String instance) {
-			return new Journal(JdbcClient.create(dataSource), instance);
+		Journal journal(JdbcClient jdbc, @Value("${sm.participant.id}") String instance) {
+			return new Journal(jdbc, instance);
 		}
 
 		@Bean
