@@ -34,7 +34,7 @@
     <module>sm-bom</module>
     <module>sm-spring-boot-autoconfigure</module>
     <module>sm-spring-boot-starter</module>
-    <module>sm-spring-boot-starter/test</module>
+    <module>sm-spring-boot-starter-test</module>
     <module>sample-app</module>
     <module>sm-spring-boot-autoconfigure/src/it/secured</module>
   </modules>

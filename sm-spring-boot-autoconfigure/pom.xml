@@ -353,7 +353,7 @@
             <configuration>
               <sources>
                 <source>../docs/examples/snippets/java</source>
-                <source>../sm-spring-boot-starter/test/src/main/java</source>
+                <source>../sm-spring-boot-starter-test/src/main/java</source>
               </sources>
             </configuration>
           </execution>

@@ -5,7 +5,6 @@
     <groupId>dev.sm</groupId>
     <artifactId>sm-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>sm-spring-boot-starter-test</artifactId>
   <name>sm Spring Boot starter for tests</name>
