@@ -40,6 +40,7 @@ import com.tngtech.archunit.lang.CompositeArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.jdbc.Dialect;
 import org.jspecify.annotations.NullMarked;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -77,6 +78,7 @@ final class ArchitectureRules {
 		rules.put("onlyTheWiringKnowsAutoConfiguration", onlyTheWiringKnowsAutoConfiguration());
 		rules.put("noCycles", noCycles());
 		rules.put("simulatedCodeReadsNoClock", simulatedCodeReadsNoClock());
+		rules.put("onlyDialectDetectsTheDatabase", onlyDialectDetectsTheDatabase());
 		rules.put("charsetsAreExplicit", charsetsAreExplicit());
 		rules.put("noObjectStreams", noObjectStreams());
 		rules.put("secretsAreNotShown", secretsAreNotShown());
@@ -295,6 +297,16 @@ final class ArchitectureRules {
 		}
 		return CLOCKS_THREADS_AND_CHANCE.stream().anyMatch(owner::isEquivalentTo) && !name.equals("currentThread")
 				&& !name.equals("interrupt") && !name.equals("interrupted");
+	}
+
+	private ArchRule onlyDialectDetectsTheDatabase() {
+		return noClasses().that()
+			.doNotBelongToAnyOf(Dialect.class)
+			.should()
+			.accessTargetWhere(DescribedPredicate.describe("the name of the database product is read",
+					(access) -> access.getName().equals("getDatabaseProductName")))
+			.because("features that each detect the database end up with different SQL for the same thing")
+			.allowEmptyShould(true);
 	}
 
 	private ArchRule charsetsAreExplicit() {

@@ -52,6 +52,7 @@ class ArchitectureRulesTests {
 			simulatedCodeReadsNoClock | internal.cache.pool: class Bad { Object random = new java.util.Random(); }
 			simulatedCodeReadsNoClock | internal.cache.pool: class Bad { Object thread = new Thread(); }
 			simulatedCodeReadsNoClock | internal.cache.pool: class Bad { void pause() throws Exception { Thread.sleep(1); } }
+			onlyDialectDetectsTheDatabase | internal.fence: class Bad { String of(java.sql.DatabaseMetaData server) throws Exception { return server.getDatabaseProductName(); } }
 			charsetsAreExplicit | cache: class Bad { byte[] bytes = "key".getBytes(); }
 			noObjectStreams | cache: class Bad { java.io.ObjectInputStream in; }
 			noObjectStreams | cache: class Bad { org.springframework.core.serializer.DefaultDeserializer reader; }

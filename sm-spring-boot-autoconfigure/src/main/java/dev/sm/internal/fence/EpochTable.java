@@ -5,10 +5,11 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
+import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.jdbc.Statements;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.document.PortableName;
@@ -26,40 +27,13 @@ public final class EpochTable {
 
 	private static final String ROW = " where service = ? and shard = ?";
 
-	private static final String VALUES = "(?, ?, ?)";
+	private final String table;
 
 	private final String read;
 
-	private final String insert;
-
-	private final String update;
-
-	private final String delete;
-
-	private final String list;
-
-	private final Dialect postgreSql;
-
-	private final Dialect mySql;
-
-	private final Dialect other;
-
 	public EpochTable(Schema schema) {
-		String table = schema.named("sm_shard_epoch");
-		this.read = "select epoch from " + table + ROW;
-		this.insert = "insert into " + table + " (service, shard, epoch) values (?, ?, ?)";
-		this.update = "update " + table + " set epoch = case when epoch < ? then ? else epoch end" + ROW;
-		this.delete = "delete from " + table + ROW + " and epoch = ?";
-		this.list = "select shard, epoch from " + table + " where service = ?";
-		// the server ends the transaction of an owner that freezes before its commit
-		this.postgreSql = new Dialect(
-				"select epoch, set_config('idle_in_transaction_session_timeout', '5000', true) from " + table + ROW
-						+ " for share",
-				"insert into " + table + " as t (service, shard, epoch) values (?, ?, ?) on conflict (service, shard)"
-						+ " do update set epoch = excluded.epoch where t.epoch < excluded.epoch");
-		this.mySql = new Dialect(this.read + " lock in share mode",
-				this.insert + " on duplicate key update epoch = greatest(epoch, values(epoch))");
-		this.other = new Dialect(this.read, "");
+		this.table = schema.named("sm_shard_epoch");
+		this.read = "select epoch from " + this.table + ROW;
 	}
 
 	/**
@@ -82,7 +56,7 @@ public final class EpochTable {
 	 */
 	long awaitFormerOwner(Connection connection, Row row, int timeout) throws SQLException {
 		long epoch = query(connection, this.read, row, timeout);
-		if (epoch < row.epoch() && dialect(connection).equals(this.mySql)) {
+		if (epoch < row.epoch() && Dialect.of(connection) == Dialect.MYSQL) {
 			// InnoDB keeps locks past a savepoint, and an undone insert locks the gap
 			raise(connection, List.of(row), timeout);
 		}
@@ -100,15 +74,15 @@ public final class EpochTable {
 	 */
 	public void raise(Connection connection, Collection<Row> rows, int timeout) throws SQLException {
 		List<Row> ordered = rows.stream().sorted(Comparator.comparing(Row::service).thenComparing(Row::shard)).toList();
-		Dialect dialect = dialect(connection);
-		if (dialect.upserts()) {
-			insert(connection, dialect.upsert(), ordered, timeout);
+		Dialect dialect = Dialect.of(connection);
+		if (hasUpsert(dialect)) {
+			insert(connection, upsert(dialect, rows.size()), ordered, timeout);
 			return;
 		}
 		for (Row row : ordered) {
 			if (!update(connection, row, timeout)) {
 				try {
-					insert(connection, this.insert, List.of(row), timeout);
+					insert(connection, "insert into " + this.table + values(1), List.of(row), timeout);
 				}
 				catch (SQLException ex) {
 					// class 23: another transaction has inserted the row meanwhile
@@ -120,8 +94,30 @@ public final class EpochTable {
 		}
 	}
 
+	/**
+	 * Whether one statement can insert a row or raise its epoch. Other databases take the
+	 * row's lock with an update. Callers detect the dialect on each connection, because
+	 * tenants may have different products.
+	 */
+	private static boolean hasUpsert(Dialect dialect) {
+		return dialect == Dialect.POSTGRESQL || dialect == Dialect.MYSQL;
+	}
+
+	/** Unlike {@link Dialect#upsert}, this statement never lowers an epoch. */
+	private String upsert(Dialect dialect, int rows) {
+		return "insert into " + this.table + ((dialect == Dialect.POSTGRESQL)
+				? " as t" + values(rows) + " on conflict (service, shard)"
+						+ " do update set epoch = excluded.epoch where t.epoch < excluded.epoch"
+				: values(rows) + " on duplicate key update epoch = greatest(epoch, values(epoch))");
+	}
+
+	private static String values(int rows) {
+		return " (service, shard, epoch) values " + Statements.repeat("(?, ?, ?)", rows, ", ");
+	}
+
 	private boolean update(Connection connection, Row row, int timeout) throws SQLException {
-		return Statements.execute(connection, timeout, this.update,
+		return Statements.execute(connection, timeout,
+				"update " + this.table + " set epoch = case when epoch < ? then ? else epoch end" + ROW,
 				List.of(row.epoch(), row.epoch(), row.service(), row.shard())) > 0;
 	}
 
@@ -131,12 +127,20 @@ public final class EpochTable {
 	 * @return false if the shard has a later owner
 	 */
 	boolean lock(Connection connection, Row row, int timeout) throws SQLException {
-		Dialect dialect = dialect(connection);
+		Dialect dialect = Dialect.of(connection);
+		String sql = switch (dialect) {
+			// the server ends the transaction of an owner that freezes before its commit
+			case POSTGRESQL -> "select epoch, set_config('idle_in_transaction_session_timeout', '5000', true) from "
+					+ this.table + ROW + dialect.forShare();
+			case MYSQL -> this.read + dialect.forShare();
+			// a plain read, because raise() always runs first here, and locks the row
+			case H2, OTHER -> this.read;
+		};
 		// without a timeout, which costs a timer: only a short write can block it
-		long epoch = dialect.upserts() ? query(connection, dialect.lock(), row, 0) : ABSENT;
+		long epoch = hasUpsert(dialect) ? query(connection, sql, row, 0) : ABSENT;
 		if (epoch < row.epoch()) {
 			raise(connection, List.of(row), timeout);
-			epoch = query(connection, dialect.lock(), row, 0);
+			epoch = query(connection, sql, row, 0);
 		}
 		return epoch == row.epoch();
 	}
@@ -148,15 +152,18 @@ public final class EpochTable {
 	}
 
 	public List<Row> list(Connection connection, String service) throws SQLException {
-		return Statements.query(connection, 0, this.list, List.of(service),
+		return Statements.query(connection, 0, "select shard, epoch from " + this.table + " where service = ?", List.of(service),
 				(result, number) -> new Row(service, result.getString(1), result.getLong(2)));
 	}
 
 	/** Deletes rows, unless a later owner has raised them. */
 	public void delete(Connection connection, Collection<Row> rows, int timeout) throws SQLException {
-		try (PreparedStatement statement = Statements.prepare(connection, timeout, this.delete, List.of())) {
+		String sql = "delete from " + this.table + ROW + " and epoch = ?";
+		try (PreparedStatement statement = Statements.prepare(connection, timeout, sql, List.of())) {
 			for (Row row : rows) {
-				bind(statement, 0, row);
+				statement.setString(1, row.service());
+				statement.setString(2, row.shard());
+				statement.setLong(3, row.epoch());
 				statement.addBatch();
 			}
 			statement.executeBatch();
@@ -174,28 +181,8 @@ public final class EpochTable {
 	 * form that fails with {@code binlog_format=STATEMENT}.
 	 */
 	private static void insert(Connection connection, String sql, List<Row> rows, int timeout) throws SQLException {
-		String all = sql.replace(VALUES, String.join(", ", Collections.nCopies(rows.size(), VALUES)));
-		try (PreparedStatement statement = Statements.prepare(connection, timeout, all, List.of())) {
-			for (int i = 0; i < rows.size(); i++) {
-				bind(statement, 3 * i, rows.get(i));
-			}
-			statement.executeUpdate();
-		}
-	}
-
-	private static void bind(PreparedStatement statement, int offset, Row row) throws SQLException {
-		statement.setString(offset + 1, row.service());
-		statement.setString(offset + 2, row.shard());
-		statement.setLong(offset + 3, row.epoch());
-	}
-
-	/** Asks each time, because tenants may have different products. It costs no query. */
-	private Dialect dialect(Connection connection) throws SQLException {
-		return switch (connection.getMetaData().getDatabaseProductName()) {
-			case "PostgreSQL" -> this.postgreSql;
-			case "MySQL", "MariaDB" -> this.mySql;
-			default -> this.other;
-		};
+		Statements.execute(connection, timeout, sql,
+				rows.stream().<Object>flatMap((row) -> Stream.of(row.service(), row.shard(), row.epoch())).toList());
 	}
 
 	/** Ownership of a shard, with names that no collation confuses. */
@@ -208,13 +195,6 @@ public final class EpochTable {
 
 	}
 
-	/** Statements of a database product. Without an upsert, an update takes the lock. */
-	private record Dialect(String lock, String upsert) {
-
-		boolean upserts() {
-			return !this.upsert.isEmpty();
-		}
-
-	}
+	
 
 }

@@ -1,7 +1,6 @@
 package dev.sm.internal.jdbc;
 
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -50,13 +49,10 @@ final class SnapshotIsolation {
 	}
 
 	private static boolean exists(Connection connection) throws SQLException {
-		DatabaseMetaData server = connection.getMetaData();
-		String product = server.getDatabaseProductName();
-		// MySQL's driver calls MariaDB "MySQL"
-		if (!product.equals("MariaDB") && !product.equals("MySQL")) {
+		if (Dialect.of(connection) != Dialect.MYSQL) {
 			return false;
 		}
-		String version = server.getDatabaseProductVersion();
+		String version = connection.getMetaData().getDatabaseProductVersion();
 		if (!versions.containsKey(version)) {
 			try (Statement statement = connection.createStatement();
 					ResultSet found = statement.executeQuery("show variables like 'innodb_snapshot_isolation'")) {

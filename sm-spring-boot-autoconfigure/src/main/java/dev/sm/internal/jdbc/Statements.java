@@ -3,16 +3,22 @@ package dev.sm.internal.jdbc;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.List;
 
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.core.RowMapperResultSetExtractor;
 
-/** Statements on a connection of the application's pool. */
+/** Builds statements, and runs them on a connection of the application's pool. */
 public final class Statements {
 
 	private Statements() {
+	}
+
+	/** Repeats a part of a statement, such as the placeholders of one row. */
+	public static String repeat(String sql, int times, String separator) {
+		return String.join(separator, Collections.nCopies(times, sql));
 	}
 
 	/** Returns work that commits each statement, also if the pool has auto-commit off. */

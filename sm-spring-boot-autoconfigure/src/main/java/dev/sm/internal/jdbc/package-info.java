@@ -1,5 +1,5 @@
 /**
- * What the store and the cache nodes need alike for their connections to a database.
+ * What all users of a database share: the SQL dialect, statements, and connections.
  */
 @NullMarked
 package dev.sm.internal.jdbc;

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 
 import javax.sql.DataSource;
 
+import dev.sm.internal.jdbc.Dialect;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.io.ClassPathResource;
@@ -198,21 +199,12 @@ public record Schema(String prefix, @Nullable Boolean create) {
 
 		/** Returns a query that fails if a table is missing. */
 		private String probe(Connection connection) throws SQLException {
-			boolean start = this == COORDINATION && platform(connection).equals("h2");
+			boolean start = this == COORDINATION && Dialect.of(connection) == Dialect.H2;
 			return "select count(*) from " + this.names + (start ? ", SM_START" : "") + " where 1 = 0";
 		}
 
 		private String location(Connection connection) throws SQLException {
-			return ((this == NODE) ? "dev/sm/storage/jdbc/schema-" : "dev/sm/jdbc/schema-") + platform(connection)
-					+ ".sql";
-		}
-
-		private static String platform(Connection connection) throws SQLException {
-			return switch (connection.getMetaData().getDatabaseProductName()) {
-				case "PostgreSQL" -> "postgresql";
-				case "MySQL", "MariaDB" -> "mysql";
-				default -> "h2";
-			};
+			return ((this == NODE) ? "dev/sm/storage/jdbc/" : "dev/sm/jdbc/") + Dialect.of(connection).scriptName();
 		}
 
 	}

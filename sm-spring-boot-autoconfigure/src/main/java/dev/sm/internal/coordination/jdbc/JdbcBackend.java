@@ -78,7 +78,7 @@ final class JdbcBackend implements PollingBackend {
 	public List<SessionState> sessions(Deadline deadline) {
 		return this.requests.statement(deadline,
 				(tables) -> tables.query(
-						"select " + tables.database().server() + " as server, id, ttl_millis, renewals from SM_SESSION",
+						"select " + StoreSql.serverId(tables.dialect()) + " as server, id, ttl_millis, renewals from SM_SESSION",
 						(row, number) -> new SessionState(row.getString("id"),
 								Duration.ofMillis(row.getLong("ttl_millis")), row.getLong("renewals"),
 								row.getString("server"))));

@@ -12,6 +12,7 @@ import dev.sm.coordination.StoreAccessException;
 import dev.sm.internal.concurrent.DaemonThreads;
 import dev.sm.internal.coordination.polling.PollingBackend.Deadline;
 import dev.sm.internal.jdbc.ConnectionPool;
+import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.schema.Schema;
 import dev.sm.internal.schema.SchemaException;
 import org.jspecify.annotations.Nullable;
@@ -146,7 +147,7 @@ final class JdbcRequests implements AutoCloseable {
 	/** Opens a connection for the pool, which keeps the settings of its session. */
 	private Connection login() throws SQLException {
 		Connection connection = this.physical.getConnection();
-		if (prepare(connection, true).tables().database() == Database.POSTGRESQL) {
+		if (prepare(connection, true).tables().dialect() == Dialect.POSTGRESQL) {
 			startListener();
 		}
 		return connection;
@@ -200,7 +201,7 @@ final class JdbcRequests implements AutoCloseable {
 			.of("update SM_STORE set revision = 0", "update SM_KEY set revision = 0", "delete from SM_KEY",
 					"update SM_SESSION set renewals = 0", "delete from SM_SESSION")
 			.forEach((statement) -> connection.limited().update(statement + " where 1 = 0"));
-		if (connection.tables().database() == Database.H2) {
+		if (connection.tables().dialect() == Dialect.H2) {
 			connection.tables().query("select id from SM_START", (row, number) -> number);
 		}
 	}

@@ -1,7 +1,6 @@
 package dev.sm.internal.coordination.jdbc;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,6 +11,7 @@ import dev.sm.coordination.Compare;
 import dev.sm.coordination.Operation;
 import dev.sm.coordination.SessionLostException;
 import dev.sm.coordination.Transaction;
+import dev.sm.internal.jdbc.Statements;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +71,7 @@ final class LockedStore {
 
 	private Head read() {
 		List<Head> read = new ArrayList<>();
-		this.tables.queueQuery(this.tables.database().lock(), (row) -> read.add(new Head(row.getLong("revision"),
+		this.tables.queueQuery(StoreSql.lock(this.tables.dialect()), (row) -> read.add(new Head(row.getLong("revision"),
 				row.getLong("oldest"), row.getString("server"), row.getString("present"))));
 		// statements of their own, so that they see what was committed during the wait
 		readKeys();
@@ -112,7 +112,7 @@ final class LockedStore {
 		if (!keys.isEmpty()) {
 			this.tables.queueQuery(
 					"select entry_key, revision, case when entry_value is null then 0 else 1 end as present"
-							+ " from SM_KEY where entry_key in (" + placeholders(keys.size()) + ")",
+							+ " from SM_KEY where entry_key in (" + Statements.repeat("?", keys.size(), ", ") + ")",
 					(row) -> this.rows.put(JdbcBackend.text(row.getBytes("entry_key")),
 							new Row(row.getLong("revision"), row.getInt("present") == 1)),
 					keys.stream().map(JdbcBackend::bytes).toArray());
@@ -127,7 +127,7 @@ final class LockedStore {
 		}
 		if (!this.lostSessions.isEmpty()) {
 			this.tables.queueQuery(
-					"select id from SM_SESSION where id in (" + placeholders(this.lostSessions.size()) + ")",
+					"select id from SM_SESSION where id in (" + Statements.repeat("?", this.lostSessions.size(), ", ") + ")",
 					(row) -> this.lostSessions.remove(row.getString("id")), this.lostSessions.toArray());
 		}
 	}
@@ -175,9 +175,7 @@ final class LockedStore {
 		return true;
 	}
 
-	private static String placeholders(int count) {
-		return String.join(", ", Collections.nCopies(count, "?"));
-	}
+	
 
 	/** Removes the keys that are bound to a session. */
 	void unbind(String session) {

@@ -56,7 +56,7 @@ public final class PhysicalConnections extends AbstractDataSource {
 		Connection connection = login(pool);
 		try {
 			// first, because the drivers of other databases may lack what follows
-			Database.of(connection.getMetaData().getDatabaseProductName());
+			StoreSql.requireDialect(connection);
 			connection.setNetworkTimeout(Runnable::run, (int) this.timeout.toMillis());
 			connection.setAutoCommit(true);
 			if (pool.getCatalog() != null) {

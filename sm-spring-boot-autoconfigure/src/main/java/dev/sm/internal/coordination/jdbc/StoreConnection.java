@@ -1,7 +1,6 @@
 package dev.sm.internal.coordination.jdbc;
 
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -11,6 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
+import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.jdbc.PostgreSql;
 import org.postgresql.PGConnection;
 
@@ -46,10 +46,8 @@ final class StoreConnection implements AutoCloseable {
 		this.statementMillis = timeout.toMillis() * 4 / 5;
 		this.idleMillis = Math.max(1000, 2 * timeout.toMillis());
 		try {
-			DatabaseMetaData server = connection.getMetaData();
-			Database database = Database.of(server.getDatabaseProductName());
-			this.tables = new Tables(new JdbcTemplate(new SingleConnectionDataSource(connection, true)), database,
-					server.getDatabaseProductVersion().contains("MariaDB"), prefix);
+			this.tables = new Tables(new JdbcTemplate(new SingleConnectionDataSource(connection, true)),
+					StoreSql.requireDialect(connection), Dialect.isMariaDb(connection), prefix);
 			configureDriver((int) timeout.toMillis());
 		}
 		catch (SQLException | RuntimeException ex) {
@@ -83,7 +81,7 @@ final class StoreConnection implements AutoCloseable {
 	 * afterwards.
 	 */
 	Tables limited() {
-		if (this.tables.database() == Database.POSTGRESQL) {
+		if (this.tables.dialect() == Dialect.POSTGRESQL) {
 			this.tables.queue("select set_config('statement_timeout', '" + this.statementMillis + "', true),"
 					+ " set_config('idle_in_transaction_session_timeout', '" + this.idleMillis + "', true)");
 		}
@@ -109,16 +107,16 @@ final class StoreConnection implements AutoCloseable {
 	 * so the store's own connections do it only once.
 	 */
 	void configureSession() throws SQLException {
-		Database database = this.tables.database();
-		if (database == Database.POSTGRESQL) {
+		Dialect dialect = this.tables.dialect();
+		if (dialect == Dialect.POSTGRESQL) {
 			return;
 		}
 		int isolation = this.connection.getTransactionIsolation();
 		// MySQL cannot write at 'read committed' with binlog_format=STATEMENT
-		this.connection.setTransactionIsolation((database == Database.MYSQL) ? Connection.TRANSACTION_REPEATABLE_READ
+		this.connection.setTransactionIsolation((dialect == Dialect.MYSQL) ? Connection.TRANSACTION_REPEATABLE_READ
 				: Connection.TRANSACTION_READ_COMMITTED);
 		this.resets.push(() -> this.connection.setTransactionIsolation(isolation));
-		if (database == Database.MYSQL) {
+		if (dialect == Dialect.MYSQL) {
 			Map<String, Object> variables = mySqlVariables();
 			execute(set(variables));
 			this.resets.push(() -> execute(reset(variables)));
@@ -160,18 +158,18 @@ final class StoreConnection implements AutoCloseable {
 
 	<T> T transaction(Function<Tables, T> statements) throws SQLException {
 		// MySQL has one limit for idle connections, in a transaction or not
-		boolean mySql = this.tables.database() == Database.MYSQL && !this.tables.mariaDb();
+		boolean mySql = this.tables.dialect() == Dialect.MYSQL && !this.tables.mariaDb();
 		Map<String, Object> idleLimit = Map.of("wait_timeout", this.idleMillis / 1000);
 		this.connection.setAutoCommit(false);
 		try {
 			if (mySql) {
 				execute(set(idleLimit));
 			}
-			else if (this.tables.database() == Database.POSTGRESQL) {
+			else if (this.tables.dialect() == Dialect.POSTGRESQL) {
 				this.tables.queue("set transaction isolation level read committed");
 			}
 			T result = statements.apply(limited());
-			if (this.tables.database() == Database.POSTGRESQL) {
+			if (this.tables.dialect() == Dialect.POSTGRESQL) {
 				// with the queued writes; the driver sees that nothing is left to commit
 				this.tables.update("commit");
 			}

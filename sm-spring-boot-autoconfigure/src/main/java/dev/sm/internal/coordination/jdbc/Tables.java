@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
+import dev.sm.internal.jdbc.Dialect;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
@@ -28,7 +29,7 @@ final class Tables {
 
 	private final JdbcOperations jdbc;
 
-	private final Database database;
+	private final Dialect dialect;
 
 	private final boolean mariaDb;
 
@@ -37,9 +38,9 @@ final class Tables {
 	/**
 	 * @param mariaDb whether the server is MariaDB, with whichever driver
 	 */
-	Tables(JdbcOperations jdbc, Database database, boolean mariaDb, String prefix) {
+	Tables(JdbcOperations jdbc, Dialect dialect, boolean mariaDb, String prefix) {
 		this.jdbc = jdbc;
-		this.database = database;
+		this.dialect = dialect;
 		this.mariaDb = mariaDb;
 		this.prefix = prefix;
 	}
@@ -48,8 +49,8 @@ final class Tables {
 		return this.jdbc;
 	}
 
-	Database database() {
-		return this.database;
+	Dialect dialect() {
+		return this.dialect;
 	}
 
 	boolean mariaDb() {
@@ -82,7 +83,7 @@ final class Tables {
 
 	/** Queues a statement once for each list of arguments. */
 	void queueAll(String sql, List<Object[]> arguments) {
-		if (this.database == Database.POSTGRESQL || arguments.size() <= 1 || !acceptsBatches()) {
+		if (this.dialect == Dialect.POSTGRESQL || arguments.size() <= 1 || !acceptsBatches()) {
 			arguments.forEach((row) -> queue(sql, row));
 		}
 		else {
@@ -98,7 +99,7 @@ final class Tables {
 	/** Queues a query, whose handler has seen all rows after the next {@link #flush}. */
 	void queueQuery(String sql, @Nullable RowCallbackHandler rows, Object... arguments) {
 		this.queue.add(new Queued(sql, rows, arguments));
-		if (this.database != Database.POSTGRESQL) {
+		if (this.dialect != Dialect.POSTGRESQL) {
 			flush();
 		}
 	}

@@ -22,19 +22,19 @@ final class DriverDataSource extends AbstractDriverBasedDataSource {
 	private final JdbcUrl url;
 
 	DriverDataSource(String node, JdbcUrl url) {
-		this.driver = load(node, url.dialect());
+		this.driver = load(node, url.driver());
 		this.url = url;
 		setConnectionProperties(url.properties());
 	}
 
-	private static Driver load(String node, Dialect dialect) {
+	private static Driver load(String node, NodeDriver driver) {
 		try {
-			Class<?> type = ClassUtils.forName(dialect.driver(), null);
+			Class<?> type = ClassUtils.forName(driver.className(), null);
 			return type.asSubclass(Driver.class).getDeclaredConstructor().newInstance();
 		}
 		catch (ReflectiveOperationException | LinkageError ex) {
 			throw new InvalidNodeException(node,
-					"its driver is not on the class path: add " + dialect.coordinates() + " to the dependencies", ex);
+					"its driver is not on the class path: add " + driver.coordinates() + " to the dependencies", ex);
 		}
 	}
 

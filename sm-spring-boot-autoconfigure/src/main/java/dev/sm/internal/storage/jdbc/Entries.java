@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import dev.sm.internal.jdbc.Statements;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyValue;
 import dev.sm.storage.NodeCommandException;
@@ -40,11 +41,7 @@ final class Entries {
 	/** The number of entries whose size is sampled for an estimate. */
 	private static final int SAMPLE = 1000;
 
-	private static final String TABLE = "sm_entry";
-
-	private static final String KEY = "entry_key";
-
-	private static final String[] COLUMNS = { "entry_value", "expires_at" };
+	private static final String INTO = "sm_entry (entry_key, entry_value, expires_at) values ";
 
 	private final JdbcSession session;
 
@@ -64,7 +61,7 @@ final class Entries {
 		for (List<byte[]> chunk : ParameterBatches.filled(sorted(keys))) {
 			this.session.query(
 					"select entry_key, entry_value, expires_at, " + this.session.now()
-							+ " from sm_entry where entry_key in (" + Dialect.list(chunk.size(), "?")
+							+ " from sm_entry where entry_key in (" + Statements.repeat("?", chunk.size(), ", ")
 							+ ") order by entry_key" + (lock ? " for update" : ""),
 					(row) -> found.put(ByteBuffer.wrap(row.getBytes(1)), row(row)), chunk);
 		}
@@ -102,8 +99,8 @@ final class Entries {
 			byKey.put(row.key(), row);
 		}
 		for (List<Expiring> chunk : ParameterBatches.exact(List.copyOf(byKey.values()), (row) -> row.value().length)) {
-			this.session.update(this.session.dialect().upsert(TABLE, KEY, Dialect.list(chunk.size(), part), COLUMNS),
-					parameters(chunk));
+			String into = INTO + Statements.repeat(part, chunk.size(), ", ");
+			this.session.update(this.session.dialect().upsert(into, "entry_key", "entry_value", "expires_at"), parameters(chunk));
 		}
 	}
 
@@ -127,7 +124,7 @@ final class Entries {
 					+ " + ? where entry_key = ?", value, ttl, key);
 			return;
 		}
-		String sql = this.session.dialect().create(TABLE, KEY, "(?, ?, " + this.session.now() + " + ?)", COLUMNS);
+		String sql = this.session.dialect().insertIfAbsent(INTO + "(?, ?, " + this.session.now() + " + ?)");
 		if (this.session.update(sql, key, value, ttl) == 0) {
 			throw new SQLTransactionRollbackException("another client wrote the key first", "40001");
 		}
@@ -152,7 +149,7 @@ final class Entries {
 		long deleted = 0;
 		for (List<byte[]> chunk : ParameterBatches.filled(sorted(keys))) {
 			deleted += this.session.update(
-					"delete from sm_entry where entry_key in (" + Dialect.list(chunk.size(), "?") + ")" + condition,
+					"delete from sm_entry where entry_key in (" + Statements.repeat("?", chunk.size(), ", ") + ")" + condition,
 					chunk);
 		}
 		return deleted;

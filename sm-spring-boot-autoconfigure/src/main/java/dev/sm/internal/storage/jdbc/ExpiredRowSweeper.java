@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 
+import dev.sm.internal.jdbc.Statements;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,16 +31,16 @@ final class ExpiredRowSweeper {
 
 	private final JdbcConnections connections;
 
-	private final Dialect dialect;
+	
 
 	private long touchedAt;
 
 	private byte @Nullable [] touched;
 
-	ExpiredRowSweeper(String node, JdbcConnections connections, Dialect dialect) {
+	ExpiredRowSweeper(String node, JdbcConnections connections) {
 		this.node = node;
 		this.connections = connections;
-		this.dialect = dialect;
+		
 	}
 
 	/**
@@ -69,14 +70,14 @@ final class ExpiredRowSweeper {
 	}
 
 	private int sweepBatch(String table, String key) throws SQLException {
-		String expired = "expires_at <= " + this.dialect.now();
 		try (Connection connection = this.connections.command()) {
 			JdbcSession session = this.connections.session(connection);
+			String expired = "expires_at <= " + session.now();
 			List<byte[]> keys = session.query(
 					"select " + key + " from " + table + " where " + expired + " limit " + BATCH,
 					(row) -> row.getBytes(1));
 			for (List<byte[]> chunk : ParameterBatches.filled(Entries.sorted(keys))) {
-				session.update("delete from " + table + " where " + key + " in (" + Dialect.list(chunk.size(), "?")
+				session.update("delete from " + table + " where " + key + " in (" + Statements.repeat("?", chunk.size(), ", ")
 						+ ") and " + expired, chunk);
 			}
 			session.commit();

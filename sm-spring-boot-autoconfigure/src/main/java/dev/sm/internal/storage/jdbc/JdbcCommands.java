@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import dev.sm.internal.jdbc.Statements;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeCommandException;
@@ -90,7 +91,7 @@ final class JdbcCommands {
 			parameters.add(lease);
 			List<Boolean> rows = session.query(
 					"select e.entry_key, e.entry_value from sm_writer_lease l left join sm_entry e on e.entry_key in ("
-							+ Dialect.list(chunk.size(), "?") + ") and (e.expires_at is null or e.expires_at > "
+							+ Statements.repeat("?", chunk.size(), ", ") + ") and (e.expires_at is null or e.expires_at > "
 							+ session.now() + ") where l.id = ?",
 					(row) -> {
 						byte[] key = row.getBytes(1);

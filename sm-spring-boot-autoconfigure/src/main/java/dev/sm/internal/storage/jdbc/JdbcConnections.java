@@ -19,7 +19,7 @@ final class JdbcConnections implements AutoCloseable {
 
 	private final DataSource dataSource;
 
-	private final Dialect dialect;
+	private final NodeDriver driver;
 
 	private final Duration timeout;
 
@@ -32,12 +32,12 @@ final class JdbcConnections implements AutoCloseable {
 	/**
 	 * @param size the maximum number of connections
 	 */
-	JdbcConnections(String node, DataSource dataSource, Dialect dialect, Duration timeout, int size, Schema schema) {
+	JdbcConnections(String node, DataSource dataSource, NodeDriver driver, Duration timeout, int size, Schema schema) {
 		this.dataSource = dataSource;
-		this.dialect = dialect;
+		this.driver = driver;
 		this.timeout = timeout;
 		this.schema = schema;
-		this.opening = dialect.transaction(timeout);
+		this.opening = driver.transaction(timeout);
 		this.pool = new ConnectionPool("sm-" + node, this::login, size,
 				(timeout.compareTo(MIN_WAIT) > 0) ? timeout : MIN_WAIT, timeout);
 		this.pool.setAutoCommit(false);
@@ -46,7 +46,7 @@ final class JdbcConnections implements AutoCloseable {
 	private Connection login() throws SQLException {
 		Connection connection = this.dataSource.getConnection();
 		try {
-			this.dialect.configure(connection, this.timeout);
+			this.driver.configure(connection, this.timeout);
 			return connection;
 		}
 		catch (SQLException | RuntimeException ex) {
@@ -61,7 +61,7 @@ final class JdbcConnections implements AutoCloseable {
 	}
 
 	JdbcSession session(Connection connection) {
-		return new JdbcSession(connection, this.dialect, this.schema, this.opening);
+		return new JdbcSession(connection, this.driver.dialect(), this.schema, this.opening);
 	}
 
 	/**

@@ -62,12 +62,12 @@ public final class JdbcNodeFactory implements NodeFactory {
 				() -> new DriverDataSource(config.id(), url));
 		JdbcErrors errors = new JdbcErrors(config);
 		JdbcCommands commands = new JdbcCommands(config.id());
-		JdbcConnections connections = new JdbcConnections(config.id(), dataSource, url.dialect(), config.timeout(),
+		JdbcConnections connections = new JdbcConnections(config.id(), dataSource, url.driver(), config.timeout(),
 				this.settings.connections() + 1, new Schema(this.tablePrefix.get(), create));
 		WriterLeaseIssuer issuer = new WriterLeaseIssuer(connections, errors, config.guard(), create);
 		JdbcCommandExecutor executor = new JdbcCommandExecutor(config.id(), connections, commands, issuer,
 				config.timeout(), config.reconnectWait(), this.settings.connections());
-		executor.sweep(new ExpiredRowSweeper(config.id(), connections, url.dialect()), this.settings.sweepInterval());
+		executor.sweep(new ExpiredRowSweeper(config.id(), connections), this.settings.sweepInterval());
 		return new JdbcNode(config.id(), executor, errors);
 	}
 

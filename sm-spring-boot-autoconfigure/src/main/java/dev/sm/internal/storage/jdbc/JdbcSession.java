@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 
+import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.schema.Schema;
 import org.jspecify.annotations.Nullable;
 
@@ -48,8 +49,13 @@ final class JdbcSession {
 		return this.dialect;
 	}
 
+	/** Returns an expression for the database's own time in milliseconds. */
 	String now() {
-		return this.dialect.now();
+		return switch (this.dialect) {
+			case POSTGRESQL -> "(extract(epoch from statement_timestamp()) * 1000)::bigint";
+			case MYSQL -> "cast(unix_timestamp(now(3)) * 1000 as signed)";
+			case H2, OTHER -> "cast(extract(epoch from current_timestamp) * 1000 as bigint)";
+		};
 	}
 
 	/** Returns the current time of the database. */

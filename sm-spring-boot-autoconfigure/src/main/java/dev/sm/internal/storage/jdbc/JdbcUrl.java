@@ -14,7 +14,7 @@ import dev.sm.storage.NodeConfig;
  *
  * @param properties the driver's settings in addition to the URL
  */
-record JdbcUrl(Dialect dialect, String url, Properties properties) {
+record JdbcUrl(NodeDriver driver, String url, Properties properties) {
 
 	private static final Pattern IN_MEMORY = Pattern.compile("(?i)jdbc:h2:mem:([^;]*)(;.*)?");
 
@@ -22,12 +22,12 @@ record JdbcUrl(Dialect dialect, String url, Properties properties) {
 
 	static JdbcUrl of(NodeConfig config) {
 		String url = config.url();
-		Dialect dialect = Arrays.stream(Dialect.values())
+		NodeDriver driver = Arrays.stream(NodeDriver.values())
 			.filter((known) -> url.regionMatches(true, 0, known.urlPrefix(), 0, known.urlPrefix().length()))
 			.findFirst()
 			.orElseThrow(() -> new InvalidNodeException(config.id(),
 					"its URL must start with "
-							+ Arrays.stream(Dialect.values()).map(Dialect::urlPrefix).collect(Collectors.joining(", ")),
+							+ Arrays.stream(NodeDriver.values()).map(NodeDriver::urlPrefix).collect(Collectors.joining(", ")),
 					null));
 		if (config.ssl() != null) {
 			throw new InvalidNodeException(config.id(),
@@ -36,7 +36,7 @@ record JdbcUrl(Dialect dialect, String url, Properties properties) {
 					null);
 		}
 		Properties properties = new Properties();
-		dialect.properties(config.timeout()).forEach((name, value) -> {
+		driver.properties(config.timeout()).forEach((name, value) -> {
 			if (!hasProperty(url, name)) {
 				properties.setProperty(name, value);
 			}
@@ -47,13 +47,13 @@ record JdbcUrl(Dialect dialect, String url, Properties properties) {
 		if (config.password() != null) {
 			properties.setProperty("password", config.password());
 		}
-		return new JdbcUrl(dialect, keptOpen(config, url), properties);
+		return new JdbcUrl(driver, keptOpen(config, url), properties);
 	}
 
 	/** Whether the database ends with this JVM. */
 	boolean embedded() {
 		String lower = this.url.toLowerCase(Locale.ROOT);
-		return this.dialect == Dialect.H2 && !lower.startsWith("jdbc:h2:tcp:") && !lower.startsWith("jdbc:h2:ssl:");
+		return this.driver == NodeDriver.H2 && !lower.startsWith("jdbc:h2:tcp:") && !lower.startsWith("jdbc:h2:ssl:");
 	}
 
 	private static boolean hasProperty(String url, String property) {
@@ -80,7 +80,7 @@ record JdbcUrl(Dialect dialect, String url, Properties properties) {
 
 	@Override
 	public String toString() {
-		return "JdbcUrl[" + this.dialect + "]";
+		return "JdbcUrl[" + this.driver + "]";
 	}
 
 }

@@ -177,7 +177,7 @@ final class KeyValueStatements implements NodeCommand.Visitor<Object, SQLExcepti
 			}
 		}
 		else {
-			seen = epoch(fence, this.session.dialect().share());
+			seen = epoch(fence, this.session.dialect().forShare());
 		}
 		return seen != null && seen <= fence.epoch();
 	}

@@ -242,7 +242,7 @@ final class MigrationSteps implements MigrationCommand.MigrationVisitor<Object, 
 	}
 
 	private Stage check(Guard guard, Predicate<Stage> allowed) throws SQLException {
-		return guard.check(this.node, read(this.session, guard.pool(), this.session.dialect().share()), allowed);
+		return guard.check(this.node, read(this.session, guard.pool(), this.session.dialect().forShare()), allowed);
 	}
 
 	static @Nullable NodeRecord read(JdbcSession session, String pool, String lock) throws SQLException {

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.internal.jdbc.Statements;
 import dev.sm.storage.KeyMove;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ final class MovedKeys {
 		Map<ByteBuffer, String> tokens = new HashMap<>();
 		for (List<byte[]> chunk : ParameterBatches.filled(keys)) {
 			this.session.query(
-					"select entry_key, token from sm_moved where entry_key in (" + Dialect.list(chunk.size(), "?")
+					"select entry_key, token from sm_moved where entry_key in (" + Statements.repeat("?", chunk.size(), ", ")
 							+ ")",
 					(row) -> tokens.put(ByteBuffer.wrap(row.getBytes(1)), JdbcSession.text(row.getBytes(2))) != null,
 					chunk);
@@ -44,8 +45,8 @@ final class MovedKeys {
 				parameters.add(move.key());
 				parameters.add(move.token());
 			}
-			this.session.update(this.session.dialect()
-				.upsert("sm_moved", "entry_key", Dialect.list(chunk.size(), "(?, ?)"), "token"), parameters);
+			String into = "sm_moved (entry_key, token) values " + Statements.repeat("(?, ?)", chunk.size(), ", ");
+			this.session.update(this.session.dialect().upsert(into, "entry_key", "token"), parameters);
 		}
 	}
 
@@ -59,7 +60,7 @@ final class MovedKeys {
 	/** Removes marks, whatever their token. */
 	void discard(List<byte[]> keys) throws SQLException {
 		for (List<byte[]> chunk : ParameterBatches.filled(keys)) {
-			this.session.update("delete from sm_moved where entry_key in (" + Dialect.list(chunk.size(), "?") + ")",
+			this.session.update("delete from sm_moved where entry_key in (" + Statements.repeat("?", chunk.size(), ", ") + ")",
 					chunk);
 		}
 	}

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.internal.jdbc.Statements;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyMove;
 import dev.sm.storage.MigrationCommand.Staging;
@@ -40,10 +41,8 @@ final class StagedCopies {
 				parameters.add(copy.bytes());
 				parameters.add((copy.remaining() == KeyCopy.NEVER) ? null : copy.remaining());
 			}
-			this.session.update(
-					this.session.dialect()
-						.upsert("sm_staged", "token", Dialect.list(chunk.size(), part), "entry_value", "expires_at"),
-					parameters);
+			String into = "sm_staged (token, entry_value, expires_at) values " + Statements.repeat(part, chunk.size(), ", ");
+			this.session.update(this.session.dialect().upsert(into, "token", "entry_value", "expires_at"), parameters);
 		}
 	}
 
@@ -66,7 +65,7 @@ final class StagedCopies {
 		for (List<String> chunk : ParameterBatches.filled(tokens)) {
 			this.session.query(
 					"select token, entry_value, expires_at, " + this.session.now() + " from sm_staged where token in ("
-							+ Dialect.list(chunk.size(), "?") + ") order by token for update",
+							+ Statements.repeat("?", chunk.size(), ", ") + ") order by token for update",
 					(row) -> {
 						long at = row.getLong(3);
 						Long expiresAt = row.wasNull() ? null : at;
@@ -82,7 +81,7 @@ final class StagedCopies {
 
 	void discard(List<String> tokens) throws SQLException {
 		for (List<String> chunk : ParameterBatches.filled(tokens)) {
-			this.session.update("delete from sm_staged where token in (" + Dialect.list(chunk.size(), "?") + ")",
+			this.session.update("delete from sm_staged where token in (" + Statements.repeat("?", chunk.size(), ", ") + ")",
 					chunk);
 		}
 	}

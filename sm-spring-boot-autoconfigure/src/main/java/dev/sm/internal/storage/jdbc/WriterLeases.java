@@ -30,7 +30,7 @@ final class WriterLeases {
 
 	/** Whether a lease is valid, and remains so until the commit. */
 	boolean hold(byte[] lease) throws SQLException {
-		return this.session.exists("select 1 from sm_writer_lease where id = ?" + this.session.dialect().share(),
+		return this.session.exists("select 1 from sm_writer_lease where id = ?" + this.session.dialect().forShare(),
 				lease);
 	}
 

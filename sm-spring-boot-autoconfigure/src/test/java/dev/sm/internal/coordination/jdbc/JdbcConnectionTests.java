@@ -33,6 +33,7 @@ import dev.sm.coordination.Transaction;
 import dev.sm.fixture.DatabaseServerFixture;
 import dev.sm.fixture.TcpProxyFixture;
 import dev.sm.internal.coordination.polling.PollingBackend.Deadline;
+import dev.sm.internal.jdbc.Dialect;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -133,13 +134,13 @@ class JdbcConnectionTests {
 			}
 		};
 		// one inside the other, so that the pool has two connections
-		requests.statement(deadline, (outer) -> requests.statement(deadline, Tables::database));
+		requests.statement(deadline, (outer) -> requests.statement(deadline, Tables::dialect));
 		busy.set(true);
 		assertThatException().isThrownBy(() -> requests.statement(deadline, (tables) -> {
 			throw new DataAccessResourceFailureException("slow",
 					new SQLException("I/O error", "08006", new SocketTimeoutException()));
 		}));
-		assertThat(requests.statement(deadline, Tables::database)).isEqualTo(Database.H2);
+		assertThat(requests.statement(deadline, Tables::dialect)).isEqualTo(Dialect.H2);
 	}
 
 	// https://github.com/ujeenet/rustango/issues/1224

@@ -76,7 +76,7 @@ class PostgreSqlNodeContractTests extends NodeStorageContractTests {
 	void unusedConnectionHasNoOpenTransaction() throws SQLException {
 		Duration timeout = Duration.ofSeconds(20);
 		DataSource driver = new DriverManagerDataSource(server.url(), server.username(), server.password());
-		try (JdbcConnections connections = new JdbcConnections("n1", driver, Dialect.POSTGRESQL, timeout, 1,
+		try (JdbcConnections connections = new JdbcConnections("n1", driver, NodeDriver.POSTGRESQL, timeout, 1,
 				new Schema("SM_", true)); Connection unused = connections.command()) {
 			int process = unused.unwrap(PGConnection.class).getBackendPID();
 			assertThat(new JdbcTemplate(driver).queryForObject("select state from pg_stat_activity where pid = ?",

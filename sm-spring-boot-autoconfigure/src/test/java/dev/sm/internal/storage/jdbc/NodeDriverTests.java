@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 
+import dev.sm.internal.jdbc.Dialect;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeFullException;
 import org.junit.jupiter.api.Test;
@@ -19,44 +20,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * What sm sends to each kind of database, above all where MySQL is not MariaDB.
  */
-class DialectTests {
+class NodeDriverTests {
 
 	private static final Duration TIMEOUT = Duration.ofMillis(2500);
 
 	@Test
 	void mySqlGetsNothingThatOnlyMariaDbKnows() {
-		assertThat(Dialect.MYSQL.session(TIMEOUT)).isEqualTo("set session time_zone = '+00:00',"
+		assertThat(NodeDriver.MYSQL.session(TIMEOUT)).isEqualTo("set session time_zone = '+00:00',"
 				+ " innodb_lock_wait_timeout = 3 /*!50708 , max_execution_time = 2500 */");
-		assertThat(Dialect.MARIADB.session(TIMEOUT))
+		assertThat(NodeDriver.MARIADB.session(TIMEOUT))
 			.endsWith(" /*M! , max_statement_time = 2.5, idle_transaction_timeout = 4 */"
 					+ " /*!50708 , max_execution_time = 2500 */");
-		assertThat(Dialect.MYSQL.session(TIMEOUT)).doesNotContain("max_statement_time", "idle_transaction_timeout");
+		assertThat(NodeDriver.MYSQL.session(TIMEOUT)).doesNotContain("max_statement_time", "idle_transaction_timeout");
 	}
 
-	/**
-	 * {@code values()} is deprecated in MySQL; what replaces it MariaDB does not know,
-	 * and skips by the number of the comment, as MySQL does with what is for MariaDB.
-	 */
-	@Test
-	void mySqlAndMariaDbWriteAlike() {
-		assertThat(Dialect.MARIADB.upsert("t", "k", "(?, ?, ?)", "a", "b"))
-			.isEqualTo("insert into t (k, a, b) values (?, ?, ?) on duplicate key update a = values(a), b = values(b)");
-		assertThat(Dialect.MYSQL.upsert("t", "k", "(?, ?, ?)", "a", "b"))
-			.isEqualTo("insert into t (k, a, b) values (?, ?, ?) /*!80019 as fresh */ on duplicate key update"
-					+ " a = /*!80019 fresh.a *//*M! values(a) */, b = /*!80019 fresh.b *//*M! values(b) */");
-		for (Dialect dialect : new Dialect[] { Dialect.MARIADB, Dialect.MYSQL }) {
-			assertThat(dialect.create("t", "k", "(?, ?)", "a")).isEqualTo("insert ignore into t (k, a) values (?, ?)");
-			assertThat(dialect.share()).isEqualTo(" lock in share mode");
-			assertThat(dialect.now()).isEqualTo("cast(unix_timestamp(now(3)) * 1000 as signed)");
-		}
-	}
+	
 
 	@ParameterizedTest
 	@CsvSource({ "jdbc:mysql://h/c, MYSQL", "JDBC:MySQL://h:3307/c?sslMode=VERIFY_IDENTITY, MYSQL",
 			"jdbc:mysql:loadbalance://a:3306/c, MYSQL", "jdbc:mariadb://h/c, MARIADB",
 			"jdbc:postgresql://h/c, POSTGRESQL", "jdbc:h2:mem:c, H2" })
-	void urlDeterminesTheDialect(String url, Dialect dialect) {
-		assertThat(JdbcUrl.of(config(url)).dialect()).isEqualTo(dialect);
+	void urlDeterminesTheDriver(String url, NodeDriver driver) {
+		assertThat(JdbcUrl.of(config(url)).driver()).isEqualTo(driver);
 	}
 
 	@Test
@@ -99,10 +84,9 @@ class DialectTests {
 	/**
 	 * What the tables need of MySQL: InnoDB, its largest index, and nothing of MariaDB.
 	 */
-	@ParameterizedTest
-	@ValueSource(strings = { "MYSQL", "MARIADB" })
-	void theTablesAreForBoth(Dialect dialect) throws IOException {
-		try (InputStream in = Dialect.class.getClassLoader().getResourceAsStream(dialect.schema())) {
+	@Test
+	void theTablesAreForBoth() throws IOException {
+		try (InputStream in = getClass().getResourceAsStream("/dev/sm/storage/jdbc/" + Dialect.MYSQL.scriptName())) {
 			String script = new String(in.readAllBytes(), StandardCharsets.UTF_8);
 			assertThat(script.split("create table if not exists sm_", -1)).hasSize(7);
 			assertThat(script.split("engine = InnoDB row_format = dynamic", -1)).hasSize(7);

@@ -1,0 +1,53 @@
+package dev.sm.internal.coordination.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+import dev.sm.coordination.StoreAccessException;
+import dev.sm.internal.jdbc.Dialect;
+
+/** The store's SQL that differs between databases. */
+final class StoreSql {
+
+	/**
+	 * Notifies the other instances at the commit, and makes PostgreSQL confirm that
+	 * commit only once it is on disk.
+	 */
+	private static final String NOTIFY_AND_SYNC = ", pg_notify('sm_store', ''), case current_setting('synchronous_commit')"
+			+ " when 'off' then set_config('synchronous_commit', 'on', true) end";
+
+	private StoreSql() {
+	}
+
+	/** Detects the dialect, and refuses a database that cannot hold the store. */
+	static Dialect requireDialect(Connection connection) throws SQLException {
+		Dialect dialect = Dialect.of(connection);
+		if (dialect == Dialect.OTHER) {
+			throw new StoreAccessException("sm cannot coordinate through " + Dialect.productName(connection)
+					+ ". It works with PostgreSQL, MariaDB, MySQL and H2: name such a DataSource in"
+					+ " 'sm.coordination.jdbc.data-source', or set 'sm.coordination.type' to redis, etcd, consul or raft",
+					null);
+		}
+		return dialect;
+	}
+
+	/** Returns an expression whose value changes with a restart or a failover. */
+	static String serverId(Dialect dialect) {
+		return switch (dialect) {
+			// a number, because each client would format a time in its own zone
+			case POSTGRESQL -> "cast(extract(epoch from pg_postmaster_start_time()) as text)";
+			// the high bits are the server's id and start time
+			case MYSQL -> "cast(uuid_short() >> 24 as char)";
+			// SM_START is empty after each start. The value is then a dash, because in
+			// Oracle mode an empty text is null.
+			case H2, OTHER -> "coalesce((select cast(max(id) as varchar) from SM_START), '-')";
+		};
+	}
+
+	/** Returns the query that locks the store, and also reads the {@link #serverId}. */
+	static String lock(Dialect dialect) {
+		return "select revision, oldest, server, " + serverId(dialect) + " as present"
+				+ ((dialect == Dialect.POSTGRESQL) ? NOTIFY_AND_SYNC : "") + " from SM_STORE where id = 1 for update";
+	}
+
+}

@@ -1,0 +1,114 @@
+package dev.sm.internal.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * Database product, with the SQL syntax that several features share. SQL that only one
+ * feature needs stays with that feature, and switches on this enum.
+ */
+public enum Dialect {
+
+	POSTGRESQL,
+
+	/** MySQL and MariaDB. {@link #isMariaDb} tells them apart. */
+	MYSQL,
+
+	H2,
+
+	/** Any other product. Only fenced transactions work there, with standard SQL. */
+	OTHER;
+
+	/** Detects the dialect. The drivers answer this without a query. */
+	public static Dialect of(Connection connection) throws SQLException {
+		return switch (productName(connection)) {
+			case "PostgreSQL" -> POSTGRESQL;
+			case "MySQL", "MariaDB" -> MYSQL;
+			case "H2" -> H2;
+			default -> OTHER;
+		};
+	}
+
+	/**
+	 * Detects the dialect for a feature that keeps the application's data.
+	 * @param feature the name of that feature, which begins the exception's message
+	 * @throws IllegalStateException if the dialect is {@link #OTHER}
+	 */
+	public static Dialect require(Connection connection, String feature) throws SQLException {
+		Dialect dialect = of(connection);
+		if (dialect == OTHER) {
+			throw new IllegalStateException(feature + " needs PostgreSQL, MySQL, MariaDB or H2, and the application's "
+					+ "database is " + productName(connection) + ". Use FencedTransactions with a table of your own");
+		}
+		return dialect;
+	}
+
+	/** Returns the name that the driver gives its database, for use in messages. */
+	public static String productName(Connection connection) throws SQLException {
+		return connection.getMetaData().getDatabaseProductName();
+	}
+
+	/** Looks at the server's version, because MySQL's driver calls MariaDB "MySQL". */
+	public static boolean isMariaDb(Connection connection) throws SQLException {
+		return connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
+	}
+
+	/**
+	 * Returns the file name of the script that creates sm's tables. Other products get
+	 * H2's script, which is the closest to standard SQL.
+	 */
+	public String scriptName() {
+		return "schema-" + ((this == OTHER) ? H2 : this).name().toLowerCase(Locale.ROOT) + ".sql";
+	}
+
+	/**
+	 * Returns the clause with which a query locks its rows against changes until the
+	 * commit. H2 has no shared row locks, so its readers also block each other.
+	 */
+	public String forShare() {
+		return switch (this) {
+			case POSTGRESQL -> " for share";
+			case MYSQL -> " lock in share mode";
+			case H2, OTHER -> " for update";
+		};
+	}
+
+	/**
+	 * Returns a statement that inserts rows, and updates those whose primary key exists.
+	 * MySQL has deprecated {@code values(column)}, but neither MariaDB nor MySQL before
+	 * 8.0.19 knows the row alias that replaces it.
+	 * @param into the text after "insert into", such as {@code t (k, v) values (?, ?)}
+	 * @param primaryKey the columns of the table's primary key
+	 * @param updated the columns to overwrite in an existing row. H2 overwrites all the
+	 * inserted columns, so the others must not differ
+	 */
+	public String upsert(String into, String primaryKey, String... updated) {
+		return switch (this) {
+			case POSTGRESQL -> "insert into " + into + " on conflict (" + primaryKey + ") do update set "
+					+ assign("%1$s = excluded.%1$s", updated);
+			case MYSQL -> "insert into " + into + " on duplicate key update " + assign("%1$s = values(%1$s)", updated);
+			case H2, OTHER -> "merge into " + into;
+		};
+	}
+
+	private static String assign(String format, String... columns) {
+		return Arrays.stream(columns).map(format::formatted).collect(Collectors.joining(", "));
+	}
+
+	/**
+	 * Returns a statement that inserts rows, and skips those whose primary key exists. H2
+	 * cannot skip them, and fails with a duplicate key instead.
+	 * @param into the text after "insert into"
+	 */
+	public String insertIfAbsent(String into) {
+		return switch (this) {
+			case POSTGRESQL -> "insert into " + into + " on conflict do nothing";
+			case MYSQL -> "insert ignore into " + into;
+			case H2, OTHER -> "insert into " + into;
+		};
+	}
+
+}

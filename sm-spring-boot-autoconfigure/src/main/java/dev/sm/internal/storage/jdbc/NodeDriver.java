@@ -1,0 +1,125 @@
+package dev.sm.internal.storage.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.jdbc.PostgreSql;
+import org.postgresql.PGConnection;
+
+/**
+ * JDBC driver of a cache node, with the settings that make its connections obey the
+ * node's timeout. The node's URL chooses it, before there is any connection.
+ */
+enum NodeDriver {
+
+	/** MariaDB's driver, which also connects to MySQL. */
+	MARIADB(Dialect.MYSQL, "jdbc:mariadb:", "org.mariadb.jdbc.Driver", "org.mariadb.jdbc:mariadb-java-client"),
+
+	/** MySQL's driver, which also connects to MariaDB. */
+	MYSQL(Dialect.MYSQL, "jdbc:mysql:", "com.mysql.cj.jdbc.Driver", "com.mysql:mysql-connector-j"),
+
+	POSTGRESQL(Dialect.POSTGRESQL, "jdbc:postgresql:", "org.postgresql.Driver", "org.postgresql:postgresql"),
+
+	H2(Dialect.H2, "jdbc:h2:", "org.h2.Driver", "com.h2database:h2");
+
+	private final Dialect dialect;
+
+	private final String urlPrefix;
+
+	private final String className;
+
+	private final String coordinates;
+
+	NodeDriver(Dialect dialect, String urlPrefix, String className, String coordinates) {
+		this.dialect = dialect;
+		this.urlPrefix = urlPrefix;
+		this.className = className;
+		this.coordinates = coordinates;
+	}
+
+	Dialect dialect() {
+		return this.dialect;
+	}
+
+	String urlPrefix() {
+		return this.urlPrefix;
+	}
+
+	String className() {
+		return this.className;
+	}
+
+	/** Returns the Maven coordinates of the driver. */
+	String coordinates() {
+		return this.coordinates;
+	}
+
+	/**
+	 * Sets up a new connection, which is in auto-commit mode. PostgreSQL's session gets
+	 * no settings, because PgBouncer gives it to other clients after each transaction. A
+	 * prepared statement would stay in that session too.
+	 */
+	void configure(Connection connection, Duration timeout) throws SQLException {
+		if (this != POSTGRESQL) {
+			connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+			try (Statement statement = connection.createStatement()) {
+				statement.execute(session(timeout));
+			}
+		}
+		else if (connection.isWrapperFor(PGConnection.class) && !PostgreSql.isDirect(connection)) {
+			connection.unwrap(PGConnection.class).setPrepareThreshold(0);
+		}
+	}
+
+	/** Returns the statements that each transaction begins with. */
+	List<String> transaction(Duration timeout) {
+		if (this != POSTGRESQL) {
+			return List.of();
+		}
+		return List.of("set transaction isolation level read committed",
+				"set local statement_timeout = " + timeout.toMillis(),
+				"set local lock_timeout = " + timeout.toMillis(),
+				"set local idle_in_transaction_session_timeout = " + (timeout.toMillis() + 1000));
+	}
+
+	/**
+	 * Returns the statement that limits all statements of a session on the server, for
+	 * any driver but PostgreSQL's. MySQL and MariaDB each skip the comment that is meant
+	 * for the other. MySQL's limit applies to queries only, not to transactions of silent
+	 * clients.
+	 */
+	String session(Duration timeout) {
+		if (this == H2) {
+			return "set lock_timeout " + timeout.toMillis() + "; set query_timeout " + timeout.toMillis();
+		}
+		String mariaDbLimits = " /*M! , max_statement_time = " + timeout.toMillis() / 1000.0
+				+ ", idle_transaction_timeout = " + (seconds(timeout) + 1) + " */";
+		String mySqlLimit = " /*!50708 , max_execution_time = " + timeout.toMillis() + " */";
+		return "set session time_zone = '+00:00', innodb_lock_wait_timeout = " + seconds(timeout)
+				+ ((this == MARIADB) ? mariaDbLimits : "") + mySqlLimit;
+	}
+
+	/**
+	 * Returns the driver's properties, which limit the duration of requests on the
+	 * client.
+	 */
+	Map<String, String> properties(Duration timeout) {
+		return switch (this) {
+			case MARIADB, MYSQL -> Map.of("connectTimeout", "" + timeout.toMillis(), "socketTimeout", "" + (timeout.toMillis() + 1000),
+				"useServerPrepStmts", "true", "cachePrepStmts", "true");
+			case POSTGRESQL -> Map.of("connectTimeout", "" + seconds(timeout), "socketTimeout", "" + (seconds(timeout) + 1),
+					"tcpKeepAlive", "true", "ApplicationName", "sm");
+			case H2 -> Map.of();
+		};
+	}
+
+	private static long seconds(Duration timeout) {
+		return Math.max(1, timeout.plusMillis(999).toSeconds());
+	}
+
+}

@@ -1,0 +1,47 @@
+package dev.sm.internal.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.mock;
+
+class DialectTests {
+
+	@ParameterizedTest
+	@CsvSource({ "PostgreSQL, POSTGRESQL, schema-postgresql.sql", "MySQL, MYSQL, schema-mysql.sql",
+			"MariaDB, MYSQL, schema-mysql.sql", "H2, H2, schema-h2.sql", "Oracle, OTHER, schema-h2.sql" })
+	void productDeterminesDialectAndScript(String product, Dialect dialect, String script) throws SQLException {
+		assertThat(Dialect.of(connectionTo(product))).isEqualTo(dialect);
+		assertThat(dialect.scriptName()).isEqualTo(script);
+	}
+
+	@Test
+	void featureRefusesAnUnknownProductByName() {
+		assertThatIllegalStateException().isThrownBy(() -> Dialect.require(connectionTo("Oracle"), "An inbox"))
+			.withMessageContainingAll("An inbox needs", "database is Oracle");
+	}
+
+	@Test
+	void upsertOverwritesOnlyTheNamedColumns() {
+		String into = "t (k, a, b, c) values (?, ?, ?, ?)";
+		assertThat(Dialect.POSTGRESQL.upsert(into, "k", "a", "b"))
+			.isEqualTo("insert into " + into + " on conflict (k) do update set a = excluded.a, b = excluded.b");
+		assertThat(Dialect.MYSQL.upsert(into, "k", "a", "b"))
+			.isEqualTo("insert into " + into + " on duplicate key update a = values(a), b = values(b)");
+	}
+
+	private static Connection connectionTo(String product) throws SQLException {
+		Connection connection = mock(Connection.class, RETURNS_DEEP_STUBS);
+		given(connection.getMetaData().getDatabaseProductName()).willReturn(product);
+		return connection;
+	}
+
+}
