@@ -6,11 +6,11 @@ import dev.sm.autoconfigure.properties.ParticipantProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.concurrent.ThreadTicker;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.coordination.StoreDecorator;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.coordination.polling.PollingCoordinationStore;
-import dev.sm.internal.handler.HandlerExecutors;
 import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.ownership.OwnershipSettings;
@@ -78,7 +78,7 @@ class OwnershipConfiguration {
 			ObjectProvider<StoreDecorator> decorator, Environment environment) {
 		ShardingRuntime runtime = new ShardingRuntime(decorator.getIfAvailable(() -> (same) -> same).decorate(store),
 				settings, services.settings(),
-				HandlerExecutors.create("sm-handler-", Threading.VIRTUAL.isActive(environment)));
+				Threads.threadPerTask("sm-handler-", Threading.VIRTUAL.isActive(environment)));
 		if (store instanceof PollingCoordinationStore polled) {
 			runtime.trust(polled.witness());
 		}

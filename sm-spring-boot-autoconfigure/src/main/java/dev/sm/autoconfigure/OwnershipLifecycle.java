@@ -8,7 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.StoreAccessException;
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.handler.ShardRefreshTimer;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
@@ -106,7 +106,7 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 
 	/** An application without a web server has nothing else that keeps the JVM alive. */
 	private static void keepAlive(CountDownLatch stopped) {
-		new Thread(() -> await(stopped), "sm-keep-alive").start();
+		Threads.createLikeCaller("sm-keep-alive", () -> await(stopped)).start();
 	}
 
 	private static void await(CountDownLatch stopped) {
@@ -149,7 +149,7 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 	@Override
 	public void stop(Runnable callback) {
 		this.stopping = true;
-		DaemonThreads.create("sm-stop", () -> {
+		Threads.create("sm-stop", () -> {
 			try {
 				stop();
 			}
@@ -182,8 +182,7 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 	 */
 	private void exit(String reason) {
 		logger.error("The application ends: {}", reason);
-		Thread thread = new Thread(() -> System.exit(SpringApplication.exit(this.context, () -> 1)), "sm-exit");
-		thread.start();
+		Threads.createLikeCaller("sm-exit", () -> System.exit(SpringApplication.exit(this.context, () -> 1))).start();
 	}
 
 	@Override

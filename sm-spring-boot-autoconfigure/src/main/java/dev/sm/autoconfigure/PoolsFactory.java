@@ -20,8 +20,8 @@ import dev.sm.internal.cache.bootstrap.PoolComponents;
 import dev.sm.internal.cache.bootstrap.PoolCoordination;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.command.PlainCodec;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
-import dev.sm.internal.handler.HandlerExecutors;
 import dev.sm.internal.storage.memory.MemoryNodeFactory;
 import dev.sm.storage.NodeFactory;
 import io.etcd.jetcd.api.Event;
@@ -99,7 +99,7 @@ final class PoolsFactory {
 				listener(all(CacheListener.class)),
 				this.context.getBeanProvider(NearCache.Factory.class).getIfAvailable(),
 				this.context.getBeanProvider(NodeDecorator.class).getIfAvailable(() -> NodeDecorator.NONE),
-				HandlerExecutors.create("sm-load-", Threading.VIRTUAL.isActive(this.context.getEnvironment())),
+				Threads.threadPerTask("sm-load-", Threading.VIRTUAL.isActive(this.context.getEnvironment())),
 				this.properties.participant().zone(), System::nanoTime);
 	}
 

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.Timer;
 import java.util.UUID;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiPredicate;
@@ -39,14 +41,17 @@ import com.tngtech.archunit.lang.ClassesTransformer;
 import com.tngtech.archunit.lang.CompositeArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.storage.ResponseThread;
 import org.jspecify.annotations.NullMarked;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.core.task.VirtualThreadTaskExecutor;
+import org.springframework.util.CustomizableThreadCreator;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.all;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -62,7 +67,10 @@ final class ArchitectureRules {
 	private static final String WIRING = "dev.sm.autoconfigure..";
 
 	private static final List<Class<?>> CLOCKS_THREADS_AND_CHANCE = List.of(Thread.class, Executors.class,
-			DaemonThreads.class, ThreadLocalRandom.class);
+			Threads.class, ThreadLocalRandom.class);
+
+	private static final List<Class<?>> THREAD_MAKERS = List.of(Thread.class, Timer.class, ExecutorService.class,
+			CustomizableThreadCreator.class, VirtualThreadTaskExecutor.class);
 
 	Map<String, ArchRule> byName() {
 		Map<String, ArchRule> rules = new LinkedHashMap<>();
@@ -79,6 +87,7 @@ final class ArchitectureRules {
 		rules.put("noCycles", noCycles());
 		rules.put("simulatedCodeReadsNoClock", simulatedCodeReadsNoClock());
 		rules.put("onlyDialectDetectsTheDatabase", onlyDialectDetectsTheDatabase());
+		rules.put("onlyConcurrentMakesThreads", onlyConcurrentMakesThreads());
 		rules.put("charsetsAreExplicit", charsetsAreExplicit());
 		rules.put("noObjectStreams", noObjectStreams());
 		rules.put("secretsAreNotShown", secretsAreNotShown());
@@ -307,6 +316,27 @@ final class ArchitectureRules {
 					(access) -> access.getName().equals("getDatabaseProductName")))
 			.because("features that each detect the database end up with different SQL for the same thing")
 			.allowEmptyShould(true);
+	}
+
+	private ArchRule onlyConcurrentMakesThreads() {
+		return noClasses().that()
+			.resideOutsideOfPackage("dev.sm.internal.concurrent")
+			.should()
+			.accessTargetWhere(
+					DescribedPredicate.describe("a thread or an executor is made", ArchitectureRules::makesThreads))
+			.because("Threads decides whether a thread is a daemon, and what it inherits")
+			.allowEmptyShould(true);
+	}
+
+	/** A storage adapter may subclass Thread, to mark it as a {@link ResponseThread}. */
+	private static boolean makesThreads(JavaAccess<?> access) {
+		JavaClass target = access.getTargetOwner();
+		if (target.isAssignableTo(ResponseThread.class)
+				|| access.getOriginOwner().isAssignableTo(ResponseThread.class)) {
+			return false;
+		}
+		return target.isEquivalentTo(Executors.class)
+				|| (access.getName().equals("<init>") && THREAD_MAKERS.stream().anyMatch(target::isAssignableTo));
 	}
 
 	private ArchRule charsetsAreExplicit() {

@@ -53,6 +53,10 @@ class ArchitectureRulesTests {
 			simulatedCodeReadsNoClock | internal.cache.pool: class Bad { Object thread = new Thread(); }
 			simulatedCodeReadsNoClock | internal.cache.pool: class Bad { void pause() throws Exception { Thread.sleep(1); } }
 			onlyDialectDetectsTheDatabase | internal.fence: class Bad { String of(java.sql.DatabaseMetaData server) throws Exception { return server.getDatabaseProductName(); } }
+			onlyConcurrentMakesThreads | internal.call: class Bad { Object made = new Thread(); }
+			onlyConcurrentMakesThreads | internal.call: class Bad { Object made = java.util.concurrent.Executors.newCachedThreadPool(); }
+			onlyConcurrentMakesThreads | internal.call: class Bad { Object made = new java.util.concurrent.ScheduledThreadPoolExecutor(1); }
+			onlyConcurrentMakesThreads | internal.call: class Bad { Object made = new org.springframework.core.task.SimpleAsyncTaskExecutor(); }
 			charsetsAreExplicit | cache: class Bad { byte[] bytes = "key".getBytes(); }
 			noObjectStreams | cache: class Bad { java.io.ObjectInputStream in; }
 			noObjectStreams | cache: class Bad { org.springframework.core.serializer.DefaultDeserializer reader; }

@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 import dev.sm.autoconfigure.properties.CallsProperties;
@@ -22,7 +21,7 @@ import dev.sm.internal.call.Peer;
 import dev.sm.internal.call.Reply;
 import dev.sm.internal.call.ServedShards;
 import dev.sm.internal.call.network.Network;
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.message.MessageRuntime;
@@ -103,7 +102,7 @@ final class CallsLifecycle implements SmartLifecycle, Notifier {
 
 	/** Opens the port for lifelines alone, which need no JSON library. */
 	private void openPort(SmProperties properties, ShardingRuntime runtime) {
-		ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("sm-call"));
+		ExecutorService threads = Threads.cachedPool("sm-call");
 		Peer self = () -> (request) -> Reply.of(Reply.Outcome.NOT_HERE, "the owner's release has no keyed methods");
 		Network network = Network.join(runtime, network(properties, Set.of()), self, threads);
 		this.closer = () -> {

@@ -4,7 +4,6 @@ import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.properties.PushgatewayProperties;
@@ -13,9 +12,9 @@ import dev.sm.continuum.ContinuumAlgorithm;
 import dev.sm.continuum.ContinuumAlgorithms;
 import dev.sm.continuum.ContinuumSpec;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.internal.concurrent.DaemonThreads;
-import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.loadbalancer.InstanceHealth;
+import dev.sm.internal.operations.diagnostics.InvalidPropertyException;
 import dev.sm.internal.services.pushgateway.KnownGateways;
 import dev.sm.internal.services.pushgateway.PushgatewayHandler;
 import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
@@ -66,7 +65,7 @@ public final class SmPushgatewayAutoConfiguration {
 	 * The threads that forward bodies: one for each request in progress; idle threads
 	 * end.
 	 */
-	private static final Executor BODIES = Executors.newCachedThreadPool(DaemonThreads.named("sm-pushgateway-body"));
+	private static final Executor BODIES = Threads.cachedPool("sm-pushgateway-body");
 
 	@Bean
 	@ConditionalOnMissingBean

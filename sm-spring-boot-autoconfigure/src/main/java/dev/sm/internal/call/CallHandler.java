@@ -14,12 +14,11 @@ import java.util.function.Consumer;
 import dev.sm.call.OutcomeUnknownException;
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.call.Reply.Outcome;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.Permits.Permit;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
-
-import org.springframework.core.task.VirtualThreadTaskExecutor;
 
 /**
  * The owner's end of calls, and this instance as a {@link Peer}. It runs a method on the
@@ -56,7 +55,7 @@ final class CallHandler implements Peer {
 
 	CallHandler(KeyedMethods methods, ServedShards shards, StreamServer streams, ExceptionCodec exceptions,
 			CallObservations observations, Consumer<String> notices, Calls.Settings settings) {
-		this.runner = settings.virtual() ? new VirtualThreadTaskExecutor("sm-call-") : Runnable::run;
+		this.runner = settings.virtual() ? Threads.threadPerTask("sm-call-", true) : Runnable::run;
 		this.settings = settings;
 		this.notices = notices;
 		this.methods = methods;

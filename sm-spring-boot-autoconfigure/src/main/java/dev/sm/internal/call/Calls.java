@@ -4,13 +4,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 import dev.sm.call.OwnerUnavailableException;
-import dev.sm.internal.concurrent.DaemonThreads;
 import dev.sm.internal.concurrent.EventLoop;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Offer.Stage;
@@ -69,11 +68,11 @@ public final class Calls implements AutoCloseable {
 		this.settings = settings;
 		this.observations = new CallObservations(observations);
 		ExceptionCodec exceptions = new ExceptionCodec(methods.mapper.mapper(), settings.classLoader());
-		this.threads = Executors.newCachedThreadPool((task) -> {
-			Thread thread = DaemonThreads.create("sm-call", task);
+		this.threads = Threads.cachedPool((task) -> {
+			Thread thread = Threads.create("sm-call", task);
 			thread.setContextClassLoader(settings.classLoader());
 			return thread;
-		});
+		}, Duration.ofMinutes(1));
 		StreamServer streamServer = new StreamServer(exceptions, this.threads);
 		this.owners = network.apply(
 				new CallHandler(methods, shards, streamServer, exceptions, this.observations, notices, settings),

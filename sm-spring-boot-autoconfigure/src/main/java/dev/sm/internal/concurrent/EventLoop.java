@@ -1,5 +1,6 @@
 package dev.sm.internal.concurrent;
 
+import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
@@ -32,7 +33,7 @@ public final class EventLoop implements Executor, AutoCloseable {
 	 */
 	public EventLoop(String threadName) {
 		this.executor = new ScheduledThreadPoolExecutor(1, (task) -> {
-			Thread thread = DaemonThreads.create(threadName, task);
+			Thread thread = Threads.create(threadName, task);
 			this.thread = thread;
 			return thread;
 		}, new ThreadPoolExecutor.DiscardPolicy());
@@ -75,12 +76,7 @@ public final class EventLoop implements Executor, AutoCloseable {
 	/** Ends the loop after all submitted tasks, and waits for them. */
 	public void close(long nanos) {
 		this.executor.shutdown();
-		try {
-			this.executor.awaitTermination(nanos, TimeUnit.NANOSECONDS);
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
+		Threads.awaitTermination(this.executor, Duration.ofNanos(nanos));
 	}
 
 	@Override

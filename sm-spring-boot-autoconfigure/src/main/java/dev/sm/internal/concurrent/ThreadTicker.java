@@ -2,12 +2,8 @@ package dev.sm.internal.concurrent;
 
 import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -26,7 +22,7 @@ public final class ThreadTicker implements Ticker, AutoCloseable {
 
 	private final EventLoop timer;
 
-	private final ExecutorService workers;
+	private final ThreadPoolExecutor workers;
 
 	/** Hands a task to the workers, whose new threads must inherit no tenant or user. */
 	private final Executor launcher;
@@ -36,16 +32,15 @@ public final class ThreadTicker implements Ticker, AutoCloseable {
 	 * @param classLoader the context class loader of the tasks
 	 */
 	public ThreadTicker(String name, boolean virtual, @Nullable ClassLoader classLoader) {
-		AtomicLong started = new AtomicLong();
 		ThreadFactory threads = virtual ? new VirtualThreadTaskExecutor(name + "-").getVirtualThreadFactory()
-				: (task) -> DaemonThreads.create(name + "-" + started.incrementAndGet(), task);
+				: Threads.numbered(name);
 		this.timer = new EventLoop(name + "-timer");
-		this.workers = new ThreadPoolExecutor(0, Integer.MAX_VALUE, virtual ? 0 : 1, TimeUnit.MINUTES,
-				new SynchronousQueue<>(), (task) -> {
-					Thread thread = threads.newThread(task);
-					thread.setContextClassLoader(classLoader);
-					return thread;
-				}, new ThreadPoolExecutor.DiscardPolicy());
+		this.workers = Threads.cachedPool((task) -> {
+			Thread thread = threads.newThread(task);
+			thread.setContextClassLoader(classLoader);
+			return thread;
+		}, Duration.ofMinutes(virtual ? 0 : 1));
+		this.workers.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
 		// virtual threads inherit from the thread that starts them, and the timer has
 		// nothing
 		this.launcher = virtual ? this.timer : Runnable::run;

@@ -56,7 +56,7 @@ public final class TimeoutScheduler implements AutoCloseable {
 
 	private synchronized void start() {
 		if (this.thread == null && !this.closed) {
-			Thread started = DaemonThreads.create(this.threadName, this::run);
+			Thread started = Threads.create(this.threadName, this::run);
 			this.thread = started;
 			started.start();
 		}

@@ -105,10 +105,11 @@ public final class EpochTable {
 
 	/** Unlike {@link Dialect#upsert}, this statement never lowers an epoch. */
 	private String upsert(Dialect dialect, int rows) {
-		return "insert into " + this.table + ((dialect == Dialect.POSTGRESQL)
-				? " as t" + values(rows) + " on conflict (service, shard)"
-						+ " do update set epoch = excluded.epoch where t.epoch < excluded.epoch"
-				: values(rows) + " on duplicate key update epoch = greatest(epoch, values(epoch))");
+		return "insert into " + this.table
+				+ ((dialect == Dialect.POSTGRESQL)
+						? " as t" + values(rows) + " on conflict (service, shard)"
+								+ " do update set epoch = excluded.epoch where t.epoch < excluded.epoch"
+						: values(rows) + " on duplicate key update epoch = greatest(epoch, values(epoch))");
 	}
 
 	private static String values(int rows) {
@@ -152,8 +153,8 @@ public final class EpochTable {
 	}
 
 	public List<Row> list(Connection connection, String service) throws SQLException {
-		return Statements.query(connection, 0, "select shard, epoch from " + this.table + " where service = ?", List.of(service),
-				(result, number) -> new Row(service, result.getString(1), result.getLong(2)));
+		return Statements.query(connection, 0, "select shard, epoch from " + this.table + " where service = ?",
+				List.of(service), (result, number) -> new Row(service, result.getString(1), result.getLong(2)));
 	}
 
 	/** Deletes rows, unless a later owner has raised them. */
@@ -194,7 +195,5 @@ public final class EpochTable {
 		}
 
 	}
-
-	
 
 }

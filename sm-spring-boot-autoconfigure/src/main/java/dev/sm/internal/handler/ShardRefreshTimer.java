@@ -7,7 +7,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardManagerException;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +57,7 @@ public final class ShardRefreshTimer implements Runnable, AutoCloseable {
 	public synchronized void run() {
 		boolean wanted = !this.closed && this.manager.controller().filter(this.participantId::equals).isPresent();
 		if (wanted && this.timer == null) {
-			Thread timer = DaemonThreads.create("sm-refresh-timer", this::refreshUntilInterrupted);
+			Thread timer = Threads.create("sm-refresh-timer", this::refreshUntilInterrupted);
 			timer.start();
 			this.timer = timer;
 		}
@@ -124,7 +124,7 @@ public final class ShardRefreshTimer implements Runnable, AutoCloseable {
 			return false;
 		}
 		try {
-			DaemonThreads.create("sm-refresh", () -> {
+			Threads.create("sm-refresh", () -> {
 				call.run();
 				this.calls.release();
 			}).start();

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +24,7 @@ public final class Closing {
 
 	/** Closes, and waits for it for two seconds at most. Ignores interrupts. */
 	public static void run(String node, Runnable close) {
-		CompletableFuture.runAsync(close, (task) -> DaemonThreads.create("sm-close-" + node, task).start())
+		CompletableFuture.runAsync(close, (task) -> Threads.create("sm-close-" + node, task).start())
 			.exceptionally((error) -> {
 				logger.warn("Node '{}' did not close properly", node, error);
 				return null;

@@ -7,15 +7,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.storage.ResponseThread;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,7 +22,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.data.redis.cache.CacheStatistics;
 import org.springframework.data.redis.cache.CacheStatisticsCollector;
 import org.springframework.data.redis.cache.RedisCacheWriter;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -54,13 +51,12 @@ public final class PoolCacheWriter implements RedisCacheWriter {
 	 */
 	public PoolCacheWriter(Function<String, Pool> pools) {
 		Map<Pool, PoolEntries> byPool = new ConcurrentHashMap<>();
-		CustomizableThreadFactory threads = new CustomizableThreadFactory("sm-cache-");
-		threads.setDaemon(true);
 		this.entries = (name) -> byPool.computeIfAbsent(pools.apply(name), PoolEntries::new);
 		this.statistics = CacheStatisticsCollector.none();
-		// idle threads end at once, so there is nothing to close
-		this.executor = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(),
-				threads);
+		// Idle threads end at once, so there is nothing to close. A new thread inherits
+		// the thread-locals of its creator, as those of handlers do.
+		this.executor = Threads.cachedPool(Threads.threadPerTask("sm-cache-", false)::createThread,
+				Duration.ofSeconds(1));
 	}
 
 	private PoolCacheWriter(PoolCacheWriter original, CacheStatisticsCollector statistics) {

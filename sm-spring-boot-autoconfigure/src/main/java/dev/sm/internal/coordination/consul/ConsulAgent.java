@@ -7,6 +7,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,7 +15,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -22,7 +22,7 @@ import javax.net.ssl.SSLException;
 
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.StoreAccessException;
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.consul.ConsulCoordinationStore.Settings;
 import dev.sm.internal.coordination.polling.PollingBackend.Deadline;
 import tools.jackson.core.JacksonException;
@@ -51,7 +51,7 @@ final class ConsulAgent {
 
 	private final Settings settings;
 
-	private final ExecutorService threads = Executors.newFixedThreadPool(2, DaemonThreads.named("sm-consul"));
+	private final ExecutorService threads = Threads.boundedPool(Threads.named("sm-consul"), 2, Duration.ofMinutes(1));
 
 	private final HttpClient http;
 

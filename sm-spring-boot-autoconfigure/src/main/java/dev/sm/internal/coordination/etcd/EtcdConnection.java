@@ -5,13 +5,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.SessionLostException;
 import dev.sm.coordination.StoreAccessException;
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.grpc.Context;
@@ -41,7 +41,7 @@ final class EtcdConnection {
 	/** The requests in progress, which jetcd does not complete when it is closed. */
 	private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
 
-	private final ScheduledThreadPoolExecutor timer;
+	private final ScheduledExecutorService timer;
 
 	private Deadline replaceAfter;
 
@@ -64,7 +64,7 @@ final class EtcdConnection {
 		this.settings = settings;
 		this.client = EtcdClients.open(settings, false);
 		this.replaceAfter = deadline();
-		this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("sm-etcd"));
+		this.timer = Threads.scheduler("sm-etcd");
 		// the client needs about a second to load, which overlaps with the application's
 		// start
 		this.timer.execute(this::warmUp);

@@ -76,12 +76,11 @@ final class JdbcBackend implements PollingBackend {
 
 	@Override
 	public List<SessionState> sessions(Deadline deadline) {
-		return this.requests.statement(deadline,
-				(tables) -> tables.query(
-						"select " + StoreSql.serverId(tables.dialect()) + " as server, id, ttl_millis, renewals from SM_SESSION",
-						(row, number) -> new SessionState(row.getString("id"),
-								Duration.ofMillis(row.getLong("ttl_millis")), row.getLong("renewals"),
-								row.getString("server"))));
+		return this.requests.statement(deadline, (tables) -> tables.query(
+				"select " + StoreSql.serverId(tables.dialect())
+						+ " as server, id, ttl_millis, renewals from SM_SESSION",
+				(row, number) -> new SessionState(row.getString("id"), Duration.ofMillis(row.getLong("ttl_millis")),
+						row.getLong("renewals"), row.getString("server"))));
 	}
 
 	@Override

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.StoreAccessException;
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.polling.PollingBackend.Deadline;
 import dev.sm.internal.jdbc.ConnectionPool;
 import dev.sm.internal.jdbc.Dialect;
@@ -210,7 +210,7 @@ final class JdbcRequests implements AutoCloseable {
 		if (this.notifications == null && !this.closed) {
 			PostgreSqlListener listener = new PostgreSqlListener(this.physical, () -> this.changed.run());
 			this.notifications = listener;
-			DaemonThreads.create("sm-store-listener", listener).start();
+			Threads.create("sm-store-listener", listener).start();
 		}
 	}
 

@@ -126,9 +126,11 @@ final class LockedStore {
 			}
 		}
 		if (!this.lostSessions.isEmpty()) {
-			this.tables.queueQuery(
-					"select id from SM_SESSION where id in (" + Statements.repeat("?", this.lostSessions.size(), ", ") + ")",
-					(row) -> this.lostSessions.remove(row.getString("id")), this.lostSessions.toArray());
+			this.tables
+				.queueQuery(
+						"select id from SM_SESSION where id in ("
+								+ Statements.repeat("?", this.lostSessions.size(), ", ") + ")",
+						(row) -> this.lostSessions.remove(row.getString("id")), this.lostSessions.toArray());
 		}
 	}
 
@@ -174,8 +176,6 @@ final class LockedStore {
 		this.changed |= created.size() + replaced.size() + removed.size() > 0;
 		return true;
 	}
-
-	
 
 	/** Removes the keys that are bound to a session. */
 	void unbind(String session) {

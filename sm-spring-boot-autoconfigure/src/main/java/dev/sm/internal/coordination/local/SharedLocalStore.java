@@ -6,15 +6,14 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.Change;
 import dev.sm.internal.coordination.HistoryWatch;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +48,7 @@ final class SharedLocalStore implements HistoryWatch.Source {
 	/** The watches, each with the view that started it. */
 	private final Map<HistoryWatch, Object> watches = new ConcurrentHashMap<>();
 
-	private final ScheduledThreadPoolExecutor timer;
+	private final ScheduledExecutorService timer;
 
 	private final ExecutorService deliveries;
 
@@ -61,9 +60,8 @@ final class SharedLocalStore implements HistoryWatch.Source {
 
 	private SharedLocalStore(String name) {
 		this.name = name;
-		this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("sm-local-timer-" + name));
-		this.timer.setRemoveOnCancelPolicy(true);
-		this.deliveries = Executors.newCachedThreadPool(DaemonThreads.named("sm-local-watch-" + name));
+		this.timer = Threads.scheduler("sm-local-timer-" + name);
+		this.deliveries = Threads.cachedPool("sm-local-watch-" + name);
 	}
 
 	static SharedLocalStore acquire(String name) {

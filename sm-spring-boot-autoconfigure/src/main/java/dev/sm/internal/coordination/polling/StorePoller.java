@@ -5,11 +5,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -17,7 +14,7 @@ import java.util.function.Consumer;
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchListener;
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.HistoryWatch;
 import dev.sm.internal.coordination.polling.PollingBackend.Deadline;
 import dev.sm.internal.coordination.polling.PollingBackend.SessionState;
@@ -69,9 +66,9 @@ final class StorePoller implements GuardedBackend.Poller {
 
 	private final @Nullable Duration pollInterval;
 
-	private final ThreadPoolExecutor requests;
+	private final ExecutorService requests;
 
-	private final ThreadPoolExecutor renewals;
+	private final ExecutorService renewals;
 
 	private final ExecutorService threads;
 
@@ -98,22 +95,16 @@ final class StorePoller implements GuardedBackend.Poller {
 		this.backend = new GuardedBackend(name, backend, this);
 		this.timeout = timeout;
 		this.pollInterval = pollInterval;
-		this.requests = newExecutor(MAX_CONCURRENT_REQUESTS, "sm-store-request");
-		this.renewals = newExecutor(1, "sm-store-renewal");
-		this.threads = Executors.newCachedThreadPool(DaemonThreads.named("sm-store-watch"));
+		this.requests = Threads.boundedPool(Threads.named("sm-store-request"), MAX_CONCURRENT_REQUESTS,
+				Duration.ofMinutes(1));
+		this.renewals = Threads.boundedPool(Threads.named("sm-store-renewal"), 1, Duration.ofMinutes(1));
+		this.threads = Threads.cachedPool("sm-store-watch");
 		this.feed = new ChangeFeed(name, this::deliver);
 		this.threads.execute(this::poll);
 		backend.listen(() -> {
 			this.notified.set(true);
 			wake();
 		});
-	}
-
-	private static ThreadPoolExecutor newExecutor(int size, String name) {
-		ThreadPoolExecutor executor = new ThreadPoolExecutor(size, size, 1, TimeUnit.MINUTES,
-				new LinkedBlockingQueue<>(), DaemonThreads.named(name));
-		executor.allowCoreThreadTimeOut(true);
-		return executor;
 	}
 
 	GuardedBackend backend() {
@@ -149,7 +140,7 @@ final class StorePoller implements GuardedBackend.Poller {
 	}
 
 	@SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
-	private <T> CompletableFuture<T> submit(ThreadPoolExecutor executor, String what, Request<T> request) {
+	private <T> CompletableFuture<T> submit(ExecutorService executor, String what, Request<T> request) {
 		CompletableFuture<T> result = new CompletableFuture<>();
 		this.pending.add(result);
 		result.whenComplete((value, error) -> this.pending.remove(result));
@@ -302,13 +293,8 @@ final class StorePoller implements GuardedBackend.Poller {
 		this.renewals.shutdown();
 		this.threads.shutdownNow();
 		this.pending.forEach((result) -> result.completeExceptionally(closedException()));
-		try {
-			// a pool warns of a connection that is closed in the middle of a poll
-			this.threads.awaitTermination(CLOSE_WAIT.toNanos(), TimeUnit.NANOSECONDS);
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
+		// a pool warns of a connection that is closed in the middle of a poll
+		Threads.awaitTermination(this.threads, CLOSE_WAIT);
 		this.backend.close();
 	}
 

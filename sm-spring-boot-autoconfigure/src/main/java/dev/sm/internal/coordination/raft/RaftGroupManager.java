@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 import dev.sm.coordination.CoordinationException;
+import dev.sm.internal.concurrent.Threads;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.Message;
@@ -61,7 +61,7 @@ final class RaftGroupManager {
 
 	private final LocalReplica replica;
 
-	private final ScheduledThreadPoolExecutor worker;
+	private final ScheduledExecutorService worker;
 
 	private final ClientId clientId = ClientId.randomId();
 
@@ -85,12 +85,12 @@ final class RaftGroupManager {
 
 	private volatile boolean closed;
 
-	RaftGroupManager(RaftCoordinationStore.Settings settings, LocalReplica replica, ThreadFactory threads) {
+	RaftGroupManager(RaftCoordinationStore.Settings settings, LocalReplica replica, String threadName) {
 		this.settings = settings;
 		this.self = settings.member();
 		this.replica = replica;
 		this.server = new MemberServer(settings, replica, System::nanoTime);
-		this.worker = new ScheduledThreadPoolExecutor(1, threads);
+		this.worker = Threads.scheduler(threadName);
 	}
 
 	/** Locks the data directory, binds the address, and starts. */
@@ -384,14 +384,9 @@ final class RaftGroupManager {
 		this.worker.shutdownNow();
 		Closing.close(this.requests);
 		Closing.close(this.groupCalls);
-		try {
-			// its pending operations end with the connections
-			if (!this.worker.awaitTermination(5, TimeUnit.SECONDS)) {
-				logger.warn("Raft member {} did not stop in time", this.self);
-			}
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
+		// its pending operations end with the connections
+		if (!Threads.awaitTermination(this.worker, Duration.ofSeconds(5))) {
+			logger.warn("Raft member {} did not stop in time", this.self);
 		}
 		this.server.close();
 		DataDirectory taken = this.directory;

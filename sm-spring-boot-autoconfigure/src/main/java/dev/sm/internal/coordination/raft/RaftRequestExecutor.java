@@ -8,11 +8,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,7 +20,7 @@ import java.util.function.Supplier;
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.WatchListener;
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.HistoryWatch;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -54,11 +52,11 @@ final class RaftRequestExecutor {
 
 	private final LocalReplica replica;
 
-	private final ScheduledThreadPoolExecutor timer;
+	private final ScheduledExecutorService timer;
 
-	private final ThreadPoolExecutor senders;
+	private final ExecutorService senders;
 
-	private final ThreadPoolExecutor deliveries;
+	private final ExecutorService deliveries;
 
 	private final RaftGroupManager group;
 
@@ -83,12 +81,11 @@ final class RaftRequestExecutor {
 	private RaftRequestExecutor(RaftCoordinationStore.Settings settings) {
 		this.settings = settings;
 		this.self = settings.member();
-		this.timer = new ScheduledThreadPoolExecutor(1, daemons("timer"));
-		this.timer.setRemoveOnCancelPolicy(true);
+		this.timer = Threads.scheduler(threadName("timer"));
 		this.senders = pool("sender");
 		this.deliveries = pool("watch");
 		this.replica = new LocalReplica(this.deliveries);
-		this.group = new RaftGroupManager(settings, this.replica, daemons("group"));
+		this.group = new RaftGroupManager(settings, this.replica, threadName("group"));
 	}
 
 	static RaftRequestExecutor open(RaftCoordinationStore.Settings settings) {
@@ -105,15 +102,12 @@ final class RaftRequestExecutor {
 		}
 	}
 
-	private ThreadFactory daemons(String what) {
-		return DaemonThreads.named("sm-raft-" + what + "-" + this.settings.member().port());
+	private String threadName(String what) {
+		return "sm-raft-" + what + "-" + this.settings.member().port();
 	}
 
-	private ThreadPoolExecutor pool(String what) {
-		ThreadPoolExecutor pool = new ThreadPoolExecutor(THREADS, THREADS, 10, TimeUnit.SECONDS,
-				new LinkedBlockingQueue<>(), daemons(what));
-		pool.allowCoreThreadTimeOut(true);
-		return pool;
+	private ExecutorService pool(String what) {
+		return Threads.boundedPool(Threads.named(threadName(what)), THREADS, Duration.ofSeconds(10));
 	}
 
 	private void tick() {

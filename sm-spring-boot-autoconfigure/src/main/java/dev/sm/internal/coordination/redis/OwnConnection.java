@@ -9,7 +9,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 import dev.sm.coordination.CoordinationException;
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +41,7 @@ final class OwnConnection implements AutoCloseable {
 	private static final Duration RECONNECT_DELAY = Duration.ofMillis(200);
 
 	/** No caller waits for a client that starts or stops. */
-	private static final Executor BACKGROUND = (task) -> DaemonThreads.create("sm-store-connect", task).start();
+	private static final Executor BACKGROUND = (task) -> Threads.create("sm-store-connect", task).start();
 
 	private final RedisConnectionFactory application;
 

@@ -2,11 +2,10 @@ package dev.sm.internal.coordination.redis;
 
 import java.net.SocketAddress;
 import java.time.Duration;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.sentinel.api.StatefulRedisSentinelConnection;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +25,7 @@ final class SentinelWatch implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(SentinelWatch.class);
 
-	private final ScheduledExecutorService thread = Executors
-		.newSingleThreadScheduledExecutor(DaemonThreads.named("sm-store-sentinel"));
+	private final ScheduledExecutorService thread = Threads.scheduler("sm-store-sentinel");
 
 	private final RedisClient client;
 

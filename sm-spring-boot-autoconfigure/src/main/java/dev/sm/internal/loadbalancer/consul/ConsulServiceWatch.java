@@ -10,11 +10,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,7 +85,7 @@ public final class ConsulServiceWatch implements SmartLifecycle {
 
 	@Override
 	public void start() {
-		ExecutorService started = Executors.newCachedThreadPool(DaemonThreads.named("sm-consul-services"));
+		ExecutorService started = Threads.cachedPool("sm-consul-services");
 		this.threads = started;
 		this.services.forEach((service) -> started.execute(() -> watch(service)));
 	}

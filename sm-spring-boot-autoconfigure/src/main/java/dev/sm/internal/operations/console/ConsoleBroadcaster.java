@@ -6,11 +6,10 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.operations.operator.RequestFailedException;
 import dev.sm.internal.ownership.lifecycle.UnpausedLifecycle;
 import dev.sm.internal.services.http.Responses;
@@ -43,10 +42,9 @@ public final class ConsoleBroadcaster extends UnpausedLifecycle implements Smart
 
 	private final MigrationFlows flows = new MigrationFlows();
 
-	private final ScheduledExecutorService poller = Executors
-		.newSingleThreadScheduledExecutor(DaemonThreads.named("sm-console"));
+	private final ScheduledExecutorService poller = Threads.scheduler("sm-console");
 
-	private final ExecutorService writers = Executors.newCachedThreadPool(DaemonThreads.named("sm-console-viewer"));
+	private final ExecutorService writers = Threads.cachedPool("sm-console-viewer");
 
 	private final Set<SseEmitter> viewers = ConcurrentHashMap.newKeySet();
 

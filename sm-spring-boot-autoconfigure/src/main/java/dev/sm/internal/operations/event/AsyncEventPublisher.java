@@ -4,15 +4,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 import dev.sm.event.SmEvent;
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,20 +31,17 @@ public final class AsyncEventPublisher implements AutoCloseable {
 
 	private final AtomicLong lost = new AtomicLong();
 
-	private final ThreadPoolExecutor thread = thread("sm-events");
+	private final ExecutorService thread = thread("sm-events");
 
 	/** The thread that finds out what has changed; listeners cannot delay it. */
-	private final ThreadPoolExecutor work = thread("sm-timeline");
+	private final ExecutorService work = thread("sm-timeline");
 
 	public AsyncEventPublisher(List<Consumer<? super SmEvent>> listeners) {
 		this.listeners = List.copyOf(listeners);
 	}
 
-	private static ThreadPoolExecutor thread(String name) {
-		ThreadPoolExecutor thread = new ThreadPoolExecutor(1, 1, IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS,
-				new LinkedBlockingQueue<>(MAX_WAITING), DaemonThreads.named(name));
-		thread.allowCoreThreadTimeOut(true);
-		return thread;
+	private static ExecutorService thread(String name) {
+		return Threads.boundedPool(Threads.named(name), 1, IDLE_TIMEOUT, MAX_WAITING);
 	}
 
 	/**
@@ -98,12 +94,7 @@ public final class AsyncEventPublisher implements AutoCloseable {
 	public void close() {
 		this.work.shutdown();
 		this.thread.shutdown();
-		try {
-			this.thread.awaitTermination(1, TimeUnit.SECONDS);
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
+		Threads.awaitTermination(this.thread, Duration.ofSeconds(1));
 	}
 
 }

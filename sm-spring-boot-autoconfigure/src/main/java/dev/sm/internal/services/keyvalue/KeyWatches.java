@@ -3,12 +3,11 @@ package dev.sm.internal.services.keyvalue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Snapshot;
-import dev.sm.internal.concurrent.DaemonThreads;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
 import dev.sm.internal.ownership.lifecycle.UnpausedLifecycle;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,7 @@ public final class KeyWatches extends UnpausedLifecycle {
 	private final Set<KeyWatch> open = ConcurrentHashMap.newKeySet();
 
 	/** Threads that write to clients, at most one for each. */
-	private final ExecutorService writers = Executors.newCachedThreadPool(DaemonThreads.named("sm-raft-http-watch"));
+	private final ExecutorService writers = Threads.cachedPool("sm-raft-http-watch");
 
 	public KeyWatches(CoordinationStore store) {
 		this.store = store;

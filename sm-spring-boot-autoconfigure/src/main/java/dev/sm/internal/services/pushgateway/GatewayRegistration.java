@@ -5,10 +5,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.loadbalancer.consul.AgentServices;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +41,7 @@ public final class GatewayRegistration implements InitializingBean, DisposableBe
 
 	private final Duration checkInterval;
 
-	private final ScheduledThreadPoolExecutor loop;
+	private final ScheduledExecutorService loop;
 
 	private final Set<String> registered = new HashSet<>();
 
@@ -52,7 +52,7 @@ public final class GatewayRegistration implements InitializingBean, DisposableBe
 		this.serviceName = serviceName;
 		this.gateways = gateways;
 		this.checkInterval = checkInterval;
-		this.loop = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("sm-pushgateway-registration"));
+		this.loop = Threads.scheduler("sm-pushgateway-registration");
 	}
 
 	@Override

@@ -8,13 +8,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 import dev.sm.continuum.ContinuumSpec;
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cloud.client.ServiceInstance;
@@ -32,8 +31,6 @@ public final class KnownGateways implements Supplier<Map<String, Integer>> {
 
 	/** How often one lookup is waited for before another one starts. */
 	private static final int MAX_WAITS = 30;
-
-	private static final ThreadFactory THREADS = DaemonThreads.named("sm-pushgateway-discovery");
 
 	private final String service;
 
@@ -80,7 +77,7 @@ public final class KnownGateways implements Supplier<Map<String, Integer>> {
 		if (lookup == null) {
 			lookup = new FutureTask<>(this::discover);
 			this.waits = 0;
-			THREADS.newThread(lookup).start();
+			Threads.create("sm-pushgateway-discovery", lookup).start();
 		}
 		this.lookup = null;
 		try {

@@ -11,15 +11,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.services.pushgateway.PushgatewayStatus.State;
 import dev.sm.shard.Shard;
@@ -56,7 +54,7 @@ public final class PushgatewayRingManager implements AutoCloseable {
 
 	private final Membership membership = new Membership();
 
-	private final ScheduledThreadPoolExecutor loop;
+	private final ScheduledExecutorService loop;
 
 	private final ExecutorService probes;
 
@@ -97,9 +95,8 @@ public final class PushgatewayRingManager implements AutoCloseable {
 		this.gateways = new HttpGateways(rest);
 		this.settle = settle;
 		this.pause = settle;
-		ThreadFactory threads = DaemonThreads.named("sm-pushgateway");
-		this.loop = new ScheduledThreadPoolExecutor(1, threads);
-		this.probes = Executors.newCachedThreadPool(threads);
+		this.loop = Threads.scheduler("sm-pushgateway");
+		this.probes = Threads.cachedPool("sm-pushgateway");
 	}
 
 	public void start(Duration interval) {

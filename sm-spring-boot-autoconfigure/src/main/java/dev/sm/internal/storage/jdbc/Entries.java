@@ -100,7 +100,8 @@ final class Entries {
 		}
 		for (List<Expiring> chunk : ParameterBatches.exact(List.copyOf(byKey.values()), (row) -> row.value().length)) {
 			String into = INTO + Statements.repeat(part, chunk.size(), ", ");
-			this.session.update(this.session.dialect().upsert(into, "entry_key", "entry_value", "expires_at"), parameters(chunk));
+			this.session.update(this.session.dialect().upsert(into, "entry_key", "entry_value", "expires_at"),
+					parameters(chunk));
 		}
 	}
 
@@ -148,9 +149,8 @@ final class Entries {
 	private long delete(Collection<byte[]> keys, String condition) throws SQLException {
 		long deleted = 0;
 		for (List<byte[]> chunk : ParameterBatches.filled(sorted(keys))) {
-			deleted += this.session.update(
-					"delete from sm_entry where entry_key in (" + Statements.repeat("?", chunk.size(), ", ") + ")" + condition,
-					chunk);
+			deleted += this.session.update("delete from sm_entry where entry_key in ("
+					+ Statements.repeat("?", chunk.size(), ", ") + ")" + condition, chunk);
 		}
 		return deleted;
 	}

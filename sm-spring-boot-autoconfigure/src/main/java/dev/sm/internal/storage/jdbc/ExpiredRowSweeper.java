@@ -31,8 +31,6 @@ final class ExpiredRowSweeper {
 
 	private final JdbcConnections connections;
 
-	
-
 	private long touchedAt;
 
 	private byte @Nullable [] touched;
@@ -40,7 +38,7 @@ final class ExpiredRowSweeper {
 	ExpiredRowSweeper(String node, JdbcConnections connections) {
 		this.node = node;
 		this.connections = connections;
-		
+
 	}
 
 	/**
@@ -77,8 +75,8 @@ final class ExpiredRowSweeper {
 					"select " + key + " from " + table + " where " + expired + " limit " + BATCH,
 					(row) -> row.getBytes(1));
 			for (List<byte[]> chunk : ParameterBatches.filled(Entries.sorted(keys))) {
-				session.update("delete from " + table + " where " + key + " in (" + Statements.repeat("?", chunk.size(), ", ")
-						+ ") and " + expired, chunk);
+				session.update("delete from " + table + " where " + key + " in ("
+						+ Statements.repeat("?", chunk.size(), ", ") + ") and " + expired, chunk);
 			}
 			session.commit();
 			return keys.size();

@@ -8,14 +8,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.storage.Closing;
 import dev.sm.internal.storage.NodeErrors;
 import dev.sm.internal.storage.Reconnector;
@@ -42,9 +41,9 @@ final class JdbcCommandExecutor implements AutoCloseable {
 
 	private final Duration timeout;
 
-	private final ThreadPoolExecutor workers;
+	private final ExecutorService workers;
 
-	private final ScheduledThreadPoolExecutor timer;
+	private final ScheduledExecutorService timer;
 
 	private final Set<JdbcCall<?>> pending = ConcurrentHashMap.newKeySet();
 
@@ -60,12 +59,8 @@ final class JdbcCommandExecutor implements AutoCloseable {
 		this.connections = connections;
 		this.commands = commands;
 		this.timeout = timeout;
-		this.workers = new ThreadPoolExecutor(threads, threads, IDLE_THREAD_TIMEOUT.toSeconds(), TimeUnit.SECONDS,
-				new LinkedBlockingQueue<>(), (task) -> new Worker(task, "sm-jdbc-" + node));
-		this.workers.allowCoreThreadTimeOut(true);
-		this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("sm-jdbc-timer-" + node));
-		this.timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-		this.timer.setRemoveOnCancelPolicy(true);
+		this.workers = Threads.boundedPool((task) -> new Worker(task, "sm-jdbc-" + node), threads, IDLE_THREAD_TIMEOUT);
+		this.timer = Threads.scheduler("sm-jdbc-timer-" + node);
 		this.leases = new Reconnector<>(node, issuer, this.timer, reconnectWait);
 	}
 

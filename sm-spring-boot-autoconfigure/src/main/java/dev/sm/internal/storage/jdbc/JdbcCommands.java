@@ -91,8 +91,8 @@ final class JdbcCommands {
 			parameters.add(lease);
 			List<Boolean> rows = session.query(
 					"select e.entry_key, e.entry_value from sm_writer_lease l left join sm_entry e on e.entry_key in ("
-							+ Statements.repeat("?", chunk.size(), ", ") + ") and (e.expires_at is null or e.expires_at > "
-							+ session.now() + ") where l.id = ?",
+							+ Statements.repeat("?", chunk.size(), ", ")
+							+ ") and (e.expires_at is null or e.expires_at > " + session.now() + ") where l.id = ?",
 					(row) -> {
 						byte[] key = row.getBytes(1);
 						byte[] value = row.getBytes(2);

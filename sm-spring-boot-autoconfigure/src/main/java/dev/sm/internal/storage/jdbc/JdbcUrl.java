@@ -25,9 +25,8 @@ record JdbcUrl(NodeDriver driver, String url, Properties properties) {
 		NodeDriver driver = Arrays.stream(NodeDriver.values())
 			.filter((known) -> url.regionMatches(true, 0, known.urlPrefix(), 0, known.urlPrefix().length()))
 			.findFirst()
-			.orElseThrow(() -> new InvalidNodeException(config.id(),
-					"its URL must start with "
-							+ Arrays.stream(NodeDriver.values()).map(NodeDriver::urlPrefix).collect(Collectors.joining(", ")),
+			.orElseThrow(() -> new InvalidNodeException(config.id(), "its URL must start with "
+					+ Arrays.stream(NodeDriver.values()).map(NodeDriver::urlPrefix).collect(Collectors.joining(", ")),
 					null));
 		if (config.ssl() != null) {
 			throw new InvalidNodeException(config.id(),

@@ -26,8 +26,8 @@ final class MovedKeys {
 		Map<ByteBuffer, String> tokens = new HashMap<>();
 		for (List<byte[]> chunk : ParameterBatches.filled(keys)) {
 			this.session.query(
-					"select entry_key, token from sm_moved where entry_key in (" + Statements.repeat("?", chunk.size(), ", ")
-							+ ")",
+					"select entry_key, token from sm_moved where entry_key in ("
+							+ Statements.repeat("?", chunk.size(), ", ") + ")",
 					(row) -> tokens.put(ByteBuffer.wrap(row.getBytes(1)), JdbcSession.text(row.getBytes(2))) != null,
 					chunk);
 		}
@@ -60,7 +60,8 @@ final class MovedKeys {
 	/** Removes marks, whatever their token. */
 	void discard(List<byte[]> keys) throws SQLException {
 		for (List<byte[]> chunk : ParameterBatches.filled(keys)) {
-			this.session.update("delete from sm_moved where entry_key in (" + Statements.repeat("?", chunk.size(), ", ") + ")",
+			this.session.update(
+					"delete from sm_moved where entry_key in (" + Statements.repeat("?", chunk.size(), ", ") + ")",
 					chunk);
 		}
 	}

@@ -82,8 +82,7 @@ enum NodeDriver {
 			return List.of();
 		}
 		return List.of("set transaction isolation level read committed",
-				"set local statement_timeout = " + timeout.toMillis(),
-				"set local lock_timeout = " + timeout.toMillis(),
+				"set local statement_timeout = " + timeout.toMillis(), "set local lock_timeout = " + timeout.toMillis(),
 				"set local idle_in_transaction_session_timeout = " + (timeout.toMillis() + 1000));
 	}
 
@@ -110,10 +109,10 @@ enum NodeDriver {
 	 */
 	Map<String, String> properties(Duration timeout) {
 		return switch (this) {
-			case MARIADB, MYSQL -> Map.of("connectTimeout", "" + timeout.toMillis(), "socketTimeout", "" + (timeout.toMillis() + 1000),
-				"useServerPrepStmts", "true", "cachePrepStmts", "true");
-			case POSTGRESQL -> Map.of("connectTimeout", "" + seconds(timeout), "socketTimeout", "" + (seconds(timeout) + 1),
-					"tcpKeepAlive", "true", "ApplicationName", "sm");
+			case MARIADB, MYSQL -> Map.of("connectTimeout", "" + timeout.toMillis(), "socketTimeout",
+					"" + (timeout.toMillis() + 1000), "useServerPrepStmts", "true", "cachePrepStmts", "true");
+			case POSTGRESQL -> Map.of("connectTimeout", "" + seconds(timeout), "socketTimeout",
+					"" + (seconds(timeout) + 1), "tcpKeepAlive", "true", "ApplicationName", "sm");
 			case H2 -> Map.of();
 		};
 	}

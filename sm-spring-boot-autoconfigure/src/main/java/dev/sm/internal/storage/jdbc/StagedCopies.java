@@ -41,7 +41,8 @@ final class StagedCopies {
 				parameters.add(copy.bytes());
 				parameters.add((copy.remaining() == KeyCopy.NEVER) ? null : copy.remaining());
 			}
-			String into = "sm_staged (token, entry_value, expires_at) values " + Statements.repeat(part, chunk.size(), ", ");
+			String into = "sm_staged (token, entry_value, expires_at) values "
+					+ Statements.repeat(part, chunk.size(), ", ");
 			this.session.update(this.session.dialect().upsert(into, "token", "entry_value", "expires_at"), parameters);
 		}
 	}
@@ -81,8 +82,8 @@ final class StagedCopies {
 
 	void discard(List<String> tokens) throws SQLException {
 		for (List<String> chunk : ParameterBatches.filled(tokens)) {
-			this.session.update("delete from sm_staged where token in (" + Statements.repeat("?", chunk.size(), ", ") + ")",
-					chunk);
+			this.session.update(
+					"delete from sm_staged where token in (" + Statements.repeat("?", chunk.size(), ", ") + ")", chunk);
 		}
 	}
 

@@ -2,12 +2,9 @@ package dev.sm.internal.storage.redis;
 
 import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
-import dev.sm.internal.concurrent.DaemonThreads;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.concurrent.TimeoutScheduler;
 import dev.sm.internal.storage.ResponseThread;
 import io.lettuce.core.event.DefaultEventPublisherOptions;
@@ -29,12 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedClientResources {
 
-	private static final AtomicInteger threads = new AtomicInteger();
-
 	/** Loading the client and resolving host names block, so both run here. */
-	private static final Executor connecting = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 200, TimeUnit.MILLISECONDS,
-			new SynchronousQueue<>(),
-			(task) -> DaemonThreads.create("sm-redis-connect-" + threads.incrementAndGet(), task));
+	private static final Executor connecting = Threads.cachedPool(Threads.numbered("sm-redis-connect"),
+			Duration.ofMillis(200));
 
 	private static @Nullable ClientResources resources;
 

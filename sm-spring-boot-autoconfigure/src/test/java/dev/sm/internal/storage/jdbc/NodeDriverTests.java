@@ -34,8 +34,6 @@ class NodeDriverTests {
 		assertThat(NodeDriver.MYSQL.session(TIMEOUT)).doesNotContain("max_statement_time", "idle_transaction_timeout");
 	}
 
-	
-
 	@ParameterizedTest
 	@CsvSource({ "jdbc:mysql://h/c, MYSQL", "JDBC:MySQL://h:3307/c?sslMode=VERIFY_IDENTITY, MYSQL",
 			"jdbc:mysql:loadbalance://a:3306/c, MYSQL", "jdbc:mariadb://h/c, MARIADB",

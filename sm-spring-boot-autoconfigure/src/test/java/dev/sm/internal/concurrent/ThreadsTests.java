@@ -1,4 +1,4 @@
-package dev.sm.internal.handler;
+package dev.sm.internal.concurrent;
 
 import java.util.concurrent.CompletableFuture;
 
@@ -8,14 +8,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-class HandlerExecutorsTests {
+class ThreadsTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void threadsDoNotKeepTheJvmAlive(boolean virtual) {
 		assumeTrue(!virtual || Runtime.version().feature() >= 21);
-		Thread thread = CompletableFuture
-			.supplyAsync(Thread::currentThread, HandlerExecutors.create("sm-test-", virtual))
+		Thread thread = CompletableFuture.supplyAsync(Thread::currentThread, Threads.threadPerTask("sm-test-", virtual))
 			.join();
 		assertThat(thread.isDaemon()).isTrue();
 		assertThat(thread.getName()).startsWith("sm-test-");
