@@ -64,7 +64,7 @@ final class ApplicationReadiness implements ApplicationListener<AvailabilityChan
 	 */
 	private void refuseTrafficWhileCutOff(ApplicationContext context, ApplicationAvailability availability) {
 		this.ticker.later(CHECK_INTERVAL.toNanos(), () -> refuseTrafficWhileCutOff(context, availability));
-		boolean cutOff = !this.runtime.unreachablePeers().isEmpty() && this.runtime.isRelieved();
+		boolean cutOff = !this.runtime.unreachablePeers().isEmpty() && this.runtime.isEvacuated();
 		ReadinessState wanted = cutOff ? ReadinessState.REFUSING_TRAFFIC : ReadinessState.ACCEPTING_TRAFFIC;
 		AvailabilityChangeEvent<ReadinessState> last = availability.getLastChangeEvent(ReadinessState.class);
 		if (last != null && last.getState() != wanted && (cutOff || equals(last.getSource()))) {
@@ -74,7 +74,7 @@ final class ApplicationReadiness implements ApplicationListener<AvailabilityChan
 
 	/** A runner that never returns would otherwise stop all listeners in silence. */
 	private void warnIfStarting() {
-		if (this.runtime.startupStage(false) != Stage.READY
+		if (this.runtime.startupStage() != Stage.READY
 				&& !(this.jobs.methods().isEmpty() && this.messages.names().isEmpty())) {
 			logger.warn("The application is not ready after a minute, so its jobs and listeners have not begun. "
 					+ "If an ApplicationRunner or CommandLineRunner never returns, move its work to a thread");

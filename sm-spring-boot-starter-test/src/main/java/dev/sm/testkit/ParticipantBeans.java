@@ -21,6 +21,7 @@ import dev.sm.internal.call.KeyedDeclaration;
 import dev.sm.internal.call.KeyedMethodAdvisor;
 import dev.sm.internal.call.KeyedMethods;
 import dev.sm.internal.call.ServedShards;
+import dev.sm.internal.call.Startup;
 import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.fence.JdbcFencedTransactions;
 import dev.sm.internal.handler.ShardHandlers;
@@ -363,10 +364,9 @@ final class ParticipantBeans implements AutoCloseable {
 		ShardRouter router = new DefaultShardRouter(this.cluster.manager(services.own()), services.counts());
 		KeyedMethods methods = new KeyedMethods(declarations, router, (service) -> services.counts().get(service) > 0,
 				bean(ValueMapper.class), this.context.getBeanFactory());
-		this.calls = new Calls(methods, shards,
-				new Calls.Settings(SimulatedCalls.TIMEOUT, CONCURRENT_CALLS, false, this.context.getClassLoader(),
-						(calling) -> Offer.Stage.READY),
-				bean(ObservationRegistry.class), bean(MessageRuntime.class)::noticed,
+		this.calls = new Calls(methods, shards, new Calls.Settings(SimulatedCalls.TIMEOUT, CONCURRENT_CALLS, false,
+				this.context.getClassLoader(), new Startup(() -> Offer.Stage.READY, () -> {
+				})), bean(ObservationRegistry.class), bean(MessageRuntime.class)::noticed,
 				(self, threads) -> this.cluster.calls()
 					.join(self, shards, () -> this.participant != null && this.participant.answersCalls()));
 	}

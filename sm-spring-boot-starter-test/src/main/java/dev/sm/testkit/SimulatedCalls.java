@@ -75,7 +75,7 @@ final class SimulatedCalls implements Owners {
 	}
 
 	@Override
-	public void checkAwaitable(String service, String shardId) {
+	public void checkOwnerExpected(String service, String shardId) {
 		if (!exists(service, shardId)) {
 			throw new UnknownShardException("The service '" + service + "' has no shard '" + shardId + "'");
 		}

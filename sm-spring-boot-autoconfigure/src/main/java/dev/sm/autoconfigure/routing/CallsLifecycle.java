@@ -20,7 +20,8 @@ import dev.sm.internal.call.Notifier;
 import dev.sm.internal.call.Peer;
 import dev.sm.internal.call.Reply;
 import dev.sm.internal.call.ServedShards;
-import dev.sm.internal.call.network.Network;
+import dev.sm.internal.call.Startup;
+import dev.sm.internal.call.network.PeerDirectory;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.job.JobRuntime;
@@ -42,10 +43,10 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.Environment;
 
 /**
- * Lifecycle of calls and their port within that of the application. They work before the
- * web server takes its first request, and until it has finished its last one. An
- * application with only handlers and jobs opens the port too, so that the other instances
- * notice its crash at once.
+ * Starts and stops the calls of keyed methods, and their port, with the application.
+ * Calls work before the web server takes its first request, and until it has finished its
+ * last one. An application with only handlers and jobs opens the port too, so that the
+ * other instances notice its crash at once.
  */
 final class CallsLifecycle implements SmartLifecycle, Notifier {
 
@@ -56,7 +57,10 @@ final class CallsLifecycle implements SmartLifecycle, Notifier {
 	/** Undoes the start; {@code null} while this is not running. */
 	private volatile @Nullable Runnable closer;
 
-	/** Gets its collaborators at the start, because they need all other beans. */
+	/**
+	 * Takes only the context. The beans that calls need are looked up at the start,
+	 * because they in turn need all other beans to exist.
+	 */
 	CallsLifecycle(ApplicationContext context) {
 		this.context = context;
 	}
@@ -96,17 +100,20 @@ final class CallsLifecycle implements SmartLifecycle, Notifier {
 		}
 		else if (runtime.mayOwn() && properties.participant().enabled()
 				&& !this.context.getBean(StoreDescription.class).local()) {
-			openPort(properties, runtime);
+			openPortForCrashDetection(properties, runtime);
 		}
 	}
 
-	/** Opens the port for lifelines alone, which need no JSON library. */
-	private void openPort(SmProperties properties, ShardingRuntime runtime) {
+	/**
+	 * Opens the port only so that other instances can detect a crash of this one. It
+	 * refuses all calls, and so works without a JSON library.
+	 */
+	private void openPortForCrashDetection(SmProperties properties, ShardingRuntime runtime) {
 		ExecutorService threads = Threads.cachedPool("sm-call");
 		Peer self = () -> (request) -> Reply.of(Reply.Outcome.NOT_HERE, "the owner's release has no keyed methods");
-		Network network = Network.join(runtime, network(properties, Set.of()), self, threads);
+		PeerDirectory peers = PeerDirectory.join(runtime, peerSettings(properties, Set.of()), self, threads);
 		this.closer = () -> {
-			network.close();
+			peers.close();
 			threads.shutdown();
 		};
 	}
@@ -116,48 +123,50 @@ final class CallsLifecycle implements SmartLifecycle, Notifier {
 		KeyedMethods methods = new KeyedMethods(declarations.all(), this.context.getBean(ShardRouter.class),
 				(service) -> runtime.settings(service).count() > 0, this.context.getBean(ValueMapper.class),
 				this.context);
-		// from now on, this instance follows the owners of all shards, not only its own
+		// The result is not needed. Describing a service makes this instance track the
+		// owners of all its shards from now on, which routing needs.
 		declarations.services().forEach((service) -> runtime.manager(service).describe());
-		Network.Settings network = network(properties, declarations.services());
+		PeerDirectory.Settings settings = peerSettings(properties, declarations.services());
 		Calls calls = new Calls(methods, this.context.getBean(ServedShards.class),
 				new Calls.Settings(properties.calls().timeout(), properties.calls().concurrency(),
 						Threading.VIRTUAL.isActive(this.context.getEnvironment()), this.context.getClassLoader(),
-						runtime::startupStage),
+						new Startup(runtime::startupStage, runtime::markCalling)),
 				this.context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP),
-				messages::noticed, (self, threads) -> Network.join(runtime, network, self, threads));
+				messages::noticed, (self, threads) -> PeerDirectory.join(runtime, settings, self, threads));
 		this.calls = calls;
 		this.closer = calls::close;
 	}
 
-	private Network.Settings network(SmProperties properties, Set<String> called) {
+	private PeerDirectory.Settings peerSettings(SmProperties properties, Set<String> keyedServices) {
 		CallsProperties calls = properties.calls();
 		Environment environment = this.context.getEnvironment();
 		String service = properties.determineService(environment);
 		JobRuntime jobs = this.context.getBean(JobRuntime.class);
 		Optional<Timeline> timeline = Optional
 			.ofNullable(this.context.getBeanProvider(Timeline.class).getIfAvailable());
-		Consumer<Map<String, String>> crashes = (participants) -> {
+		Consumer<Map<String, String>> crashListener = (participants) -> {
 			jobs.crashed(participants.keySet());
-			timeline.ifPresent((each) -> each.crashed(participants, Network.CRASH_CONFIRMATION));
+			timeline.ifPresent((each) -> each.crashed(participants, PeerDirectory.CRASH_CONFIRMATION_TIMEOUT));
 		};
 		Duration sessionTtl = properties.coordination().sessionTtl();
 		if (this.context.getBean(StoreDescription.class).local()) {
-			// only other application contexts in this JVM can call
+			// The store is local to this JVM, so only other application contexts in it
+			// can call, and the port need not be reachable from outside.
 			InetAddress loopback = InetAddress.getLoopbackAddress();
-			return new Network.Settings(service, called, loopback, calls.port(), List.of(loopback.getHostAddress()),
-					null, calls.timeout(), sessionTtl, crashes);
+			return new PeerDirectory.Settings(service, keyedServices, loopback, calls.port(),
+					List.of(loopback.getHostAddress()), null, calls.timeout(), sessionTtl, crashListener);
 		}
 		String address = Objects.requireNonNullElse(calls.address(), "");
 		int colon = address.lastIndexOf(':');
 		List<String> hosts = (colon > 0) ? List.of(address.substring(0, colon))
 				: ParticipantAddress.hosts(properties.participant().address(), environment);
-		// The port follows 'server.address' only if the others are told that address.
+		// Bind the port to 'server.address' only if that is also the advertised address.
 		// Behind a proxy it is often 127.0.0.1, where no other host could connect.
 		InetAddress bound = hosts.equals(ParticipantAddress.hosts(null, environment))
 				? Binder.get(environment).bind("server.address", InetAddress.class).orElse(null) : null;
-		return new Network.Settings(service, called, bound, calls.port(), hosts,
+		return new PeerDirectory.Settings(service, keyedServices, bound, calls.port(), hosts,
 				(colon > 0) ? Integer.valueOf(address.substring(colon + 1)) : null, calls.timeout(), sessionTtl,
-				crashes);
+				crashListener);
 	}
 
 	@Override

@@ -11,53 +11,64 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limit on the calls that are under way to one owner, or for one key. Further calls wait
- * in a queue as long as the owner keeps answering, however busy it is. Once it has
- * stalled, only a backlog waits: each waiting call holds a thread of the application,
- * which other keys need. Passive; times are nanoseconds of a monotonic clock. Not
- * thread-safe.
+ * Limits the concurrent calls to one owner, or for one key. A call without a permit waits
+ * in a queue. The first calls of the queue, the backlog, may always wait. Those behind
+ * them are refused after a maximum wait, or as soon as the owner has stalled, which means
+ * that no call has ended for a while. Otherwise a frozen owner would block all threads of
+ * the application, also those that other keys need. This class only decides, and never
+ * blocks. Times are nanoseconds of a monotonic clock. Not thread-safe.
  */
 final class Bulkhead<T> {
 
-	/** The longest silence that slow calls can excuse. */
-	static final Duration MAX_SILENCE = Duration.ofSeconds(5);
+	/**
+	 * The upper limit of the stall timeout, which grows when calls are slow. An owner
+	 * that ends no call for this long has stalled, however slow its calls were before.
+	 */
+	static final Duration MAX_STALL_TIMEOUT = Duration.ofSeconds(5);
 
+	/** How many calls may run at the same time. */
 	private final int permits;
 
 	private final int backlog;
 
-	private final long patience;
+	private final long minStallTimeout;
 
 	private final long maxWait;
 
-	/** When each waiting call came, oldest first. */
+	/** The waiting calls, oldest first, each with the time of its arrival. */
 	private final Map<T, Long> queue = new LinkedHashMap<>();
 
-	/** When each running call got its permit. */
+	/** The calls that hold a permit, each with the time at which it got it. */
 	private final Map<T, Long> running = new HashMap<>();
 
-	/** The longest time that a call has taken lately. Each further call fades it. */
-	private long slowest;
+	/**
+	 * The duration of the slowest recent call. It decays with each call that ends, so
+	 * that one slow call does not lengthen the stall timeout for ever.
+	 */
+	private long slowestCallNanos;
 
 	/** When a permit was last taken or released. */
-	private long progressAt;
+	private long lastProgressAt;
 
 	/**
-	 * @param backlog how many calls may wait without any limit on the time
-	 * @param patience the least time without the end of a call that counts as a stall
-	 * @param maxWait how long a call may wait for an owner that has not stalled
+	 * @param backlog how many calls at the head of the queue are never refused
+	 * @param minStallTimeout the owner has stalled if no call ends for this long, or for
+	 * as long as its slowest recent call took, whichever is longer
+	 * @param maxWait how long a call behind the backlog may wait for an owner that has
+	 * not stalled
 	 */
-	Bulkhead(int permits, int backlog, Duration patience, Duration maxWait) {
+	Bulkhead(int permits, int backlog, Duration minStallTimeout, Duration maxWait) {
 		this.permits = permits;
 		this.backlog = backlog;
-		this.patience = patience.toNanos();
+		this.minStallTimeout = minStallTimeout.toNanos();
 		this.maxWait = maxWait.toNanos();
 	}
 
+	/** Gives a new call a permit, queues it, or refuses it. */
 	Admission admit(T call, long now) {
 		if (this.running.size() < this.permits) {
 			this.running.put(call, now);
-			this.progressAt = now;
+			this.lastProgressAt = now;
 			return Admission.RUN;
 		}
 		if (this.queue.size() >= this.backlog && hasStalled(now)) {
@@ -69,9 +80,9 @@ final class Bulkhead<T> {
 
 	/** Releases a permit, and returns the waiting call that gets it, if any. */
 	@Nullable T release(T call, long now) {
-		long took = now - Objects.requireNonNull(this.running.remove(call));
-		this.slowest = Math.max(Math.min(took, MAX_SILENCE.toNanos()), this.slowest - this.slowest / this.permits);
-		this.progressAt = now;
+		long took = Math.min(now - Objects.requireNonNull(this.running.remove(call)), MAX_STALL_TIMEOUT.toNanos());
+		this.slowestCallNanos = Math.max(took, this.slowestCallNanos - this.slowestCallNanos / this.permits);
+		this.lastProgressAt = now;
 		T next = this.queue.keySet().stream().findFirst().orElse(null);
 		if (next != null) {
 			this.queue.remove(next);
@@ -88,15 +99,20 @@ final class Bulkhead<T> {
 		return refused;
 	}
 
-	/** The answers of an overloaded owner come in bursts, with gaps as long as a call. */
+	/**
+	 * Whether no permit has been taken or released for the stall timeout. That is at
+	 * least as long as the slowest recent call: an overloaded owner answers in bursts,
+	 * and the gaps between them would otherwise look like a stall.
+	 */
 	private boolean hasStalled(long now) {
-		return now - this.progressAt >= Math.max(this.patience, this.slowest);
+		return now - this.lastProgressAt >= Math.max(this.minStallTimeout, this.slowestCallNanos);
 	}
 
 	boolean isEmpty() {
 		return this.running.isEmpty();
 	}
 
+	/** What a new call does: run with a permit, wait in the queue, or fail. */
 	enum Admission {
 
 		RUN, WAIT, REFUSE

@@ -16,8 +16,10 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * One call at its caller, through all its attempts. It knows whether the method may have
- * run, which decides what a failure may claim. Thread-safe.
+ * One call of a keyed method on the caller's side, across all its attempts. It tracks
+ * whether the method may have run at an owner. That decides whether a call without an
+ * answer fails with {@link OutcomeUnknownException} or, if it has certainly not run, with
+ * {@link OwnerUnavailableException}. Thread-safe.
  */
 final class Call {
 
@@ -40,17 +42,20 @@ final class Call {
 
 	private Stage stage = Stage.WAITING;
 
-	/** Whether an earlier attempt of an idempotent call may have run. */
-	private boolean repeated;
+	/**
+	 * Whether an attempt has ended with an unknown outcome, so the method may have run.
+	 */
+	private boolean mayHaveRun;
 
 	/** The first owner at which an attempt has had an unknown outcome. */
-	private @Nullable Peer lostAt;
+	private @Nullable Peer unknownOutcomeOwner;
 
-	private String obstacle = "it was waiting for its turn, or for a connection to its owner";
+	/** Why the call has no answer yet, for the exception's message if it is given up. */
+	private String noAnswerReason = "it was waiting for its turn, or for a connection to its owner";
 
 	/**
-	 * @param depth how many keyed methods wait for this call, one inside the other
-	 * @param deadline in nanoseconds of the monotonic clock
+	 * @param depth how many keyed methods this call is nested in; 0 for one from outside
+	 * @param deadline when the call times out, in nanoseconds of the monotonic clock
 	 */
 	Call(KeyedMethod method, String key, Request request, int depth, long deadline, Observation observation) {
 		this.method = method;
@@ -85,7 +90,10 @@ final class Call {
 		return now - this.deadline >= 0;
 	}
 
-	/** If the caller cancels it, a request that is still waiting does not go out. */
+	/**
+	 * Returns the future of the call's result. If the caller cancels it, a request that
+	 * has not been sent yet is never sent.
+	 */
 	CompletableFuture<@Nullable Object> result() {
 		return this.result;
 	}
@@ -98,6 +106,7 @@ final class Call {
 		catch (InterruptedException ex) {
 			giveUp("its caller was interrupted");
 			try {
+				// returns or throws at once, because the call has ended now
 				return await();
 			}
 			finally {
@@ -106,53 +115,60 @@ final class Call {
 		}
 		catch (ExecutionException ex) {
 			Throwable failure = Objects.requireNonNull(ex.getCause());
-			// the owner's frames alone would not show who has made the call
+			// Append this thread's stack trace. The exception was created at the owner or
+			// on one of sm's threads, so its own trace does not show the caller.
 			failure.setStackTrace(Stream.concat(Stream.of(failure.getStackTrace()), Stream.of(ex.getStackTrace()))
 				.toArray(StackTraceElement[]::new));
 			throw failure;
 		}
 	}
 
-	/** Returns whether the request may go out: not if the call has ended. */
+	/**
+	 * Records that the request is about to be sent. Returns {@code false} if the call has
+	 * ended or was cancelled, and then the request must not be sent.
+	 */
 	synchronized boolean beginAttempt() {
-		if (isOpen()) {
+		if (isPending()) {
 			this.stage = Stage.SENT;
 		}
-		return isOpen();
+		return isPending();
 	}
 
-	/** Notes why the last attempt has brought no answer. */
+	/**
+	 * Records why an attempt has brought no result, and whether the method may have run.
+	 */
 	synchronized void attemptFailed(Reply reply) {
-		this.repeated |= reply.outcome() == Reply.Outcome.UNKNOWN;
-		this.obstacle = reply.reason();
+		this.mayHaveRun |= reply.outcome() == Reply.Outcome.UNKNOWN;
+		this.noAnswerReason = reply.reason();
 		if (this.stage == Stage.SENT) {
 			this.stage = Stage.WAITING;
 		}
 	}
 
 	/**
-	 * Returns whether to try again after an unknown outcome. Not after one at a second
-	 * owner: the call may be what ends their processes, and would go on to end all.
+	 * Returns whether to retry after an unknown outcome at an owner. Only an idempotent
+	 * call is retried, and only until a second owner gives an unknown outcome too: the
+	 * call itself may be what crashes its owners, and would crash all in turn.
 	 */
 	synchronized boolean mayRepeat(@Nullable Peer owner) {
-		this.lostAt = (this.lostAt != null) ? this.lostAt : owner;
-		return this.method.isIdempotent() && Objects.equals(this.lostAt, owner);
+		this.unknownOutcomeOwner = (this.unknownOutcomeOwner != null) ? this.unknownOutcomeOwner : owner;
+		return this.method.isIdempotent() && Objects.equals(this.unknownOutcomeOwner, owner);
 	}
 
-	synchronized boolean isOpen() {
+	synchronized boolean isPending() {
 		return this.stage != Stage.ENDED && !this.result.isCancelled();
 	}
 
 	/** Ends the call with what its method has returned, or with an exception. */
 	void complete(@Nullable Object value, @Nullable Throwable failure) {
 		if (end() != Stage.ENDED) {
-			publish(value, failure);
+			completeResult(value, failure);
 		}
 	}
 
 	/**
 	 * Ends the call without an answer. No attempt begins afterwards.
-	 * @param reason why, or {@code null} if its last attempt tells that
+	 * @param reason why, or {@code null} to report only the failure of the last attempt
 	 */
 	void giveUp(@Nullable String reason) {
 		Stage last = end();
@@ -161,25 +177,32 @@ final class Call {
 		}
 		String subject = "The call of " + this.method.name() + " for shard '" + shardId() + "'";
 		String why = ((reason != null) ? reason + "; " : "")
-				+ ((last == Stage.SENT) ? "its owner had not answered" : this.obstacle);
-		RuntimeException failure = (last == Stage.SENT || this.repeated)
+				+ ((last == Stage.SENT) ? "its owner had not answered" : this.noAnswerReason);
+		RuntimeException failure = (last == Stage.SENT || this.mayHaveRun)
 				? new OutcomeUnknownException(subject + " may have run: " + why)
 				: new OwnerUnavailableException(subject + " was not executed: " + why);
-		// Spring answers these exceptions with a status, and logs nothing
+		// Log the failure here. In a web request, Spring turns these exceptions into an
+		// HTTP status without logging them, so an operator would see nothing.
 		logger.atLevel(this.result.isCancelled() ? Level.DEBUG : Level.WARN, this.method.id() + failure.getClass())
 			.log(failure.getMessage());
-		publish(null, failure);
+		completeResult(null, failure);
 	}
 
-	/** Returns the stage in which the call was. */
+	/**
+	 * Marks the call as ended, and returns its previous stage. If that is {@code ENDED},
+	 * another thread was first, and completes the result.
+	 */
 	private synchronized Stage end() {
 		Stage last = this.stage;
 		this.stage = Stage.ENDED;
 		return last;
 	}
 
-	/** Runs the caller's code, so it must not hold the lock. */
-	private void publish(@Nullable Object value, @Nullable Throwable failure) {
+	/**
+	 * Stops the observation and completes the future. That runs the caller's callbacks,
+	 * which may block, so this must be called without the lock of this object.
+	 */
+	private void completeResult(@Nullable Object value, @Nullable Throwable failure) {
 		try {
 			CallObservations.stop(this.observation, failure);
 		}
@@ -187,6 +210,7 @@ final class Call {
 			if (failure != null) {
 				this.result.completeExceptionally(failure);
 			}
+			// has no effect after a failure
 			this.result.complete(value);
 		}
 	}

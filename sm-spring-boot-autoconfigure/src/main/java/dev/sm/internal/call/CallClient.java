@@ -19,20 +19,23 @@ import dev.sm.internal.ownership.CurrentShard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The caller's end of calls. It takes each call to the owner of its key, and follows the
- * shard if that moves. A call is repeated only if it has certainly not run, unless it is
- * idempotent. All waiting happens on sm's threads, whose number a {@link Bulkhead} for
- * each owner limits. Before that, a call passes one for its key, so that a hot key leaves
- * most places to the others. Thread-safe.
+ * The caller's side of calls. It sends each call to the owner of its key, and to the next
+ * owner if the shard moves. A call is retried only if it has certainly not run, or if it
+ * is idempotent. Attempts block sm's own threads, whose number a {@link Bulkhead} for
+ * each owner limits. Before that, a call needs a permit of a smaller bulkhead for its
+ * key, so that a hot key cannot take all permits of its owner. Thread-safe.
  */
 final class CallClient {
 
-	private static final long FIRST_PAUSE = Duration.ofMillis(2).toNanos();
+	private static final long INITIAL_BACKOFF = Duration.ofMillis(2).toNanos();
 
-	private static final long LONGEST_PAUSE = Duration.ofMillis(50).toNanos();
+	private static final long MAX_BACKOFF = Duration.ofMillis(50).toNanos();
 
-	/** How long an owner may answer no call before waiting ones are refused. */
-	private static final Duration PATIENCE = Duration.ofSeconds(1);
+	/**
+	 * The least time for which an owner must answer no call to count as stalled. Its
+	 * bulkhead then refuses the calls beyond its backlog.
+	 */
+	private static final Duration STALL_TIMEOUT = Duration.ofSeconds(1);
 
 	private final Owners owners;
 
@@ -42,9 +45,11 @@ final class CallClient {
 
 	private final Calls.Settings settings;
 
-	private final Map<Route, Bulkhead<Call>> bulkheads = new HashMap<>();
+	/** Created on demand, and removed by the next tick once unused. Guarded by this. */
+	private final Map<BulkheadId, Bulkhead<Call>> bulkheads = new HashMap<>();
 
-	private final Set<Call> open = ConcurrentHashMap.newKeySet();
+	/** The calls without a result yet, which a timeout or the shutdown must end. */
+	private final Set<Call> pendingCalls = ConcurrentHashMap.newKeySet();
 
 	CallClient(Owners owners, ExceptionCodec exceptions, Executor threads, Calls.Settings settings) {
 		this.owners = owners;
@@ -55,76 +60,89 @@ final class CallClient {
 
 	/** Begins a call, and returns it at once. */
 	Call send(Call call) {
-		this.open.add(call);
-		call.result().whenComplete((value, failure) -> this.open.remove(call));
+		this.pendingCalls.add(call);
+		call.result().whenComplete((value, failure) -> this.pendingCalls.remove(call));
 		enqueue(call);
 		return call;
 	}
 
+	/** Looks up the call's current owner, and queues the call at its key's bulkhead. */
 	private void enqueue(Call call) {
-		enter(new Route(ownerOf(call), call.depth(), call.key()), call);
+		acquirePermit(new BulkheadId(ownerOf(call), call.depth(), call.key()), call);
 	}
 
-	private void enter(Route route, Call call) {
-		switch (admit(route, call)) {
-			case RUN -> proceed(route, call);
-			case REFUSE -> refuse(route, call);
+	/** Asks a bulkhead for a permit, without blocking, and acts on its decision. */
+	private void acquirePermit(BulkheadId id, Call call) {
+		switch (admit(id, call)) {
+			case RUN -> onPermitAcquired(id, call);
+			case REFUSE -> refuse(id, call);
 			case WAIT -> {
-				// the end of an earlier call starts it
+				// the call goes on when an earlier one releases its permit
 			}
 		}
 	}
 
-	private void proceed(Route route, Call call) {
-		if (route.key() != null) {
-			enter(route.with(null), call);
+	/**
+	 * Takes the next step: from the key's bulkhead to the owner's, and from there to a
+	 * thread that sends the call.
+	 */
+	private void onPermitAcquired(BulkheadId id, Call call) {
+		if (id.key() != null) {
+			acquirePermit(id.withKey(null), call);
 		}
 		else {
-			this.threads.execute(() -> run(route, call));
+			this.threads.execute(() -> run(id, call));
 		}
 	}
 
-	private void leave(Route route, Call call) {
-		Call next = release(route, call);
+	/** Releases a call's permit, and resumes the waiting call that gets it. */
+	private void releasePermit(BulkheadId id, Call call) {
+		Call next = release(id, call);
 		if (next != null) {
-			// not on this thread, since each refusal of a long queue would nest the next
-			this.threads.execute((route.key() != null) ? () -> proceed(route, next) : () -> run(route, next));
+			// Resume it on another thread. If it is refused, it releases its permit too,
+			// and on this thread a long queue would overflow the stack.
+			this.threads.execute((id.key() != null) ? () -> onPermitAcquired(id, next) : () -> run(id, next));
 		}
 	}
 
-	private synchronized Bulkhead.Admission admit(Route route, Call call) {
-		return this.bulkheads.computeIfAbsent(route, this::newBulkhead).admit(call, System.nanoTime());
+	private synchronized Bulkhead.Admission admit(BulkheadId id, Call call) {
+		return this.bulkheads.computeIfAbsent(id, this::newBulkhead).admit(call, System.nanoTime());
 	}
 
-	private Bulkhead<Call> newBulkhead(Route route) {
-		int permits = (route.key() != null) ? Math.max(1, this.settings.concurrency() / 4)
-				: this.settings.concurrency();
-		// A first call that has waited longer would too often time out while it runs. The
-		// refusal of an inner one ends a method in the middle, so it is the last resort.
-		boolean first = route.depth() == 0;
-		return new Bulkhead<>(permits, this.settings.concurrency() - permits, first ? PATIENCE : Bulkhead.MAX_SILENCE,
-				this.settings.timeout().dividedBy(first ? 3 : 1));
+	private Bulkhead<Call> newBulkhead(BulkheadId id) {
+		int permits = (id.key() != null) ? Math.max(1, this.settings.concurrency() / 4) : this.settings.concurrency();
+		// An outermost call may queue for a third of its timeout. After a longer wait it
+		// would often time out while it runs, with an unknown outcome. A nested call may
+		// wait longer, because its refusal fails a keyed method that is half done.
+		boolean outermost = id.depth() == 0;
+		return new Bulkhead<>(permits, this.settings.concurrency() - permits,
+				outermost ? STALL_TIMEOUT : Bulkhead.MAX_STALL_TIMEOUT,
+				this.settings.timeout().dividedBy(outermost ? 3 : 1));
 	}
 
-	private synchronized @Nullable Call release(Route route, Call call) {
-		return Objects.requireNonNull(this.bulkheads.get(route)).release(call, System.nanoTime());
+	private synchronized @Nullable Call release(BulkheadId id, Call call) {
+		return Objects.requireNonNull(this.bulkheads.get(id)).release(call, System.nanoTime());
 	}
 
-	private void refuse(Route route, Call call) {
-		if (route.key() == null) {
-			leave(route.with(call.key()), call);
+	/**
+	 * Fails a call that a bulkhead has rejected. If that was the owner's bulkhead, the
+	 * call still holds the permit of its key, and releases it.
+	 */
+	private void refuse(BulkheadId id, Call call) {
+		if (id.key() == null) {
+			releasePermit(id.withKey(call.key()), call);
 		}
 		call.attemptFailed(Reply.of(Outcome.REFUSED, this.settings.concurrency() + " calls"
-				+ ((route.key() != null) ? " for this key" : "") + " are waiting already for "
-				+ Objects.requireNonNullElse(route.owner(), "shards without an owner")
+				+ ((id.key() != null) ? " for this key" : "") + " are waiting already for "
+				+ Objects.requireNonNullElse(id.owner(), "shards without an owner")
 				+ ". Unless the log says that it cannot be reached, make the calls shorter or raise 'sm.calls.concurrency'"));
 		call.giveUp(null);
 	}
 
-	private void run(Route route, Call call) {
+	private void run(BulkheadId id, Call call) {
 		Runnable end;
 		try {
-			end = attemptWhileOwnerStays(route.owner(), call);
+			end = attemptWhileOwnerStays(id.owner(), call);
 		}
 		catch (OwnerUnavailableException ex) {
 			end = () -> call.giveUp(ex.getMessage());
@@ -132,15 +150,20 @@ final class CallClient {
 		catch (RuntimeException | Error ex) {
 			end = () -> call.complete(null, ex);
 		}
-		// first, because the end runs the caller's code, which may wait for other calls
-		leave(route, call);
-		leave(route.with(call.key()), call);
+		// Release both permits before the call ends. Its end runs the caller's callbacks,
+		// which may wait for other calls that need these permits.
+		releasePermit(id, call);
+		releasePermit(id.withKey(call.key()), call);
 		end.run();
 	}
 
-	/** Returns what to do with the call once it has left its place in the bulkhead. */
+	/**
+	 * Sends the call, and retries it with backoff until it has an outcome or its shard
+	 * has another owner. Returns the step that ends the call, or queues it for the new
+	 * owner. That step must run after the call's permits are released.
+	 */
 	private Runnable attemptWhileOwnerStays(@Nullable Peer owner, Call call) {
-		for (int attempts = 0; call.isOpen(); attempts++) {
+		for (int attempts = 0; call.isPending(); attempts++) {
 			if (!Objects.equals(ownerOf(call), owner)) {
 				return () -> enqueue(call);
 			}
@@ -150,19 +173,20 @@ final class CallClient {
 				return () -> call.complete(null, this.exceptions.read(reply.body()));
 			}
 			if (outcome == Outcome.RETURNED) {
-				return () -> returned(call, Objects.requireNonNull(owner), reply);
+				return () -> completeWithResult(call, Objects.requireNonNull(owner), reply);
 			}
 			call.attemptFailed(reply);
 			if (outcome == Outcome.REFUSED || (outcome == Outcome.UNKNOWN && !call.mayRepeat(owner))) {
 				break;
 			}
+			// back off, but wake up at once if the call times out or is cancelled
 			Futures.await(call.result(),
-					Duration.ofNanos(ExponentialBackoff.delay(FIRST_PAUSE, LONGEST_PAUSE, attempts)));
+					Duration.ofNanos(ExponentialBackoff.delay(INITIAL_BACKOFF, MAX_BACKOFF, attempts)));
 		}
 		return () -> call.giveUp(null);
 	}
 
-	private static void returned(Call call, Peer owner, Reply reply) {
+	private static void completeWithResult(Call call, Peer owner, Reply reply) {
 		try {
 			call.complete((call.method().kind() == KeyedMethod.Kind.FLUX)
 					? new StreamClient.Stream(owner, reply.reason()) : call.method().readResult(reply.body()), null);
@@ -174,21 +198,23 @@ final class CallClient {
 
 	private Reply attempt(@Nullable Peer owner, Call call) {
 		if (owner == null) {
-			this.owners.checkAwaitable(call.method().service(), call.shardId());
+			this.owners.checkOwnerExpected(call.method().service(), call.shardId());
 			return Reply.of(Outcome.NOT_HERE, "the shard has no owner that takes calls");
 		}
-		if (owner.isCutOff()) {
+		if (owner.isKnownUnreachable()) {
 			return Reply.of(Outcome.REFUSED, owner + " cannot be reached. Keyed methods need a connection between the"
 					+ " instances: let this host connect to that port, or correct that one's 'sm.calls.address'");
 		}
-		Outcome ifItFails = Outcome.NOT_HERE;
+		// A failure to connect proves that nothing has run. After that, a failure leaves
+		// open whether the request has arrived.
+		Outcome outcomeOnFailure = Outcome.NOT_HERE;
 		try (Peer.Connection connection = owner.connect()) {
-			ifItFails = Outcome.UNKNOWN;
+			outcomeOnFailure = Outcome.UNKNOWN;
 			return call.beginAttempt() ? connection.exchange(call.request())
 					: Reply.of(Outcome.REFUSED, "it was given up");
 		}
 		catch (IOException ex) {
-			return Reply.of(ifItFails, owner + " cannot be reached (" + ex + ")");
+			return Reply.of(outcomeOnFailure, owner + " cannot be reached (" + ex + ")");
 		}
 	}
 
@@ -201,33 +227,34 @@ final class CallClient {
 		List<Runnable> ends = new ArrayList<>();
 		synchronized (this) {
 			this.bulkheads.values().removeIf(Bulkhead::isEmpty);
-			this.bulkheads.forEach(
-					(route, bulkhead) -> bulkhead.shed(now).forEach((call) -> ends.add(() -> refuse(route, call))));
+			this.bulkheads
+				.forEach((id, bulkhead) -> bulkhead.shed(now).forEach((call) -> ends.add(() -> refuse(id, call))));
 		}
-		this.open.stream()
+		this.pendingCalls.stream()
 			.filter((call) -> call.isOverdue(now))
 			.forEach((call) -> ends.add(() -> call.giveUp("'sm.calls.timeout' has passed")));
 		if (!ends.isEmpty()) {
-			// on another thread, because they run the callers' code
+			// Ending a call runs its caller's callbacks, which must not block the timer.
 			this.threads.execute(() -> ends.forEach(Runnable::run));
 		}
 	}
 
 	void close() {
-		this.open.forEach((call) -> call.giveUp("this instance has stopped"));
+		this.pendingCalls.forEach((call) -> call.giveUp("this instance has stopped"));
 	}
 
 	/**
-	 * What calls share a bulkhead by. The depth is a part of it, because calls that fill
-	 * one would otherwise wait for ever for the calls that they make themselves.
+	 * Identifies a bulkhead. Each nesting depth has its own bulkheads. Otherwise outer
+	 * calls could hold all permits, and deadlock with the nested calls that they wait
+	 * for.
 	 *
 	 * @param owner {@code null} for shards that have none
 	 * @param key {@code null} for the bulkhead that all keys share
 	 */
-	private record Route(@Nullable Peer owner, int depth, CurrentShard.@Nullable Key key) {
+	private record BulkheadId(@Nullable Peer owner, int depth, CurrentShard.@Nullable Key key) {
 
-		Route with(CurrentShard.@Nullable Key key) {
-			return new Route(this.owner, this.depth, key);
+		BulkheadId withKey(CurrentShard.@Nullable Key key) {
+			return new BulkheadId(this.owner, this.depth, key);
 		}
 
 	}

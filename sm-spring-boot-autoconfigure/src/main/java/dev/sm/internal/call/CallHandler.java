@@ -21,16 +21,20 @@ import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owner's end of calls, and this instance as a {@link Peer}. It runs a method on the
- * thread that brings the request, which is always one of sm's, or on a new virtual
- * thread. Thread-safe.
+ * The owner's side of calls: it takes a request, and runs the keyed method if this
+ * instance serves its shard. It is also the {@link Peer} through which this instance
+ * calls itself. A method runs on the thread that brings the request, which is always one
+ * of sm's, or on a new virtual thread. Thread-safe.
  */
 final class CallHandler implements Peer {
 
-	/** The header that says how many keyed methods wait for a call. */
-	static final String DEPTH = "depth";
+	/** The header that says how many keyed methods a call is nested in. */
+	static final String DEPTH_HEADER = "depth";
 
-	/** The depth of the calls that the current thread makes. */
+	/**
+	 * The nesting depth for calls that the current thread makes: 0 outside keyed methods,
+	 * and otherwise one more than that of the call which it is running.
+	 */
 	private static final ThreadLocal<Integer> NEXT_DEPTH = ThreadLocal.withInitial(() -> 0);
 
 	private final KeyedMethods methods;
@@ -43,21 +47,23 @@ final class CallHandler implements Peer {
 
 	private final CallObservations observations;
 
-	private final Consumer<String> notices;
+	/** Takes each notice, a one-way line of text that an instance sends to an owner. */
+	private final Consumer<String> noticeListener;
 
 	private final Calls.Settings settings;
 
 	/**
-	 * Runs the methods. Connections keep their platform threads, because a virtual one
-	 * would answer a ping only after the methods that compute ahead of it.
+	 * Runs each keyed method: on a new virtual thread if those are enabled, and otherwise
+	 * on the connection's thread. Connections always have platform threads. A virtual one
+	 * could not answer a ping while computing methods occupy all carrier threads.
 	 */
-	private final Executor runner;
+	private final Executor methodExecutor;
 
 	CallHandler(KeyedMethods methods, ServedShards shards, StreamServer streams, ExceptionCodec exceptions,
-			CallObservations observations, Consumer<String> notices, Calls.Settings settings) {
-		this.runner = settings.virtual() ? Threads.threadPerTask("sm-call-", true) : Runnable::run;
+			CallObservations observations, Consumer<String> noticeListener, Calls.Settings settings) {
+		this.methodExecutor = settings.virtualThreads() ? Threads.threadPerTask("sm-call-", true) : Runnable::run;
 		this.settings = settings;
-		this.notices = notices;
+		this.noticeListener = noticeListener;
 		this.methods = methods;
 		this.shards = shards;
 		this.streams = streams;
@@ -80,17 +86,18 @@ final class CallHandler implements Peer {
 				case StreamServer.DEMAND -> this.streams.demand(request);
 				case StreamServer.POLL -> this.streams.poll(request);
 				case NoticeClient.TARGET -> {
-					new String(request.body(), StandardCharsets.UTF_8).lines().forEach(this.notices);
+					new String(request.body(), StandardCharsets.UTF_8).lines().forEach(this.noticeListener);
 					yield Reply.of(Outcome.RETURNED, "");
 				}
-				default -> CompletableFuture.supplyAsync(() -> call(request), this.runner).join();
+				default -> CompletableFuture.supplyAsync(() -> call(request), this.methodExecutor).join();
 			};
 		}
 		catch (RuntimeException | Error ex) {
 			return Reply.of(Outcome.UNKNOWN, "its owner could not send the answer: " + ex);
 		}
 		finally {
-			// what a method leaves on its thread would hit the next call
+			// Clear thread-local values and the interrupt flag. The thread is reused, and
+			// the next call must not inherit what this method has left behind.
 			this.methods.context.restore(Map.of());
 			Thread.interrupted();
 		}
@@ -115,16 +122,18 @@ final class CallHandler implements Peer {
 			return Reply.of(Outcome.REFUSED, "the owner cannot read its arguments or its context: " + ex.getMessage());
 		}
 		String key = method.key(arguments);
-		int depth = Integer.parseInt(request.headers().getOrDefault(DEPTH, "0"));
+		int depth = Integer.parseInt(request.headers().getOrDefault(DEPTH_HEADER, "0"));
 		try (Permit permit = this.shards.tryAcquire(method.service(), method.shardOf(key), depth > 0)) {
-			// asks again, because the number of shards may have changed in between
+			// Map the key again now that the permit is held. If the number of shards has
+			// changed meanwhile, the key may belong to another shard.
 			if (permit == null || !permit.shard().id().equals(method.shardOf(key))) {
 				return Reply.of(Outcome.NOT_HERE, "the shard is on its way to an owner");
 			}
 			NEXT_DEPTH.set(depth + 1);
 			Observation observation = this.observations.startRun(method, permit.shard().id(), request.headers());
-			Reply reply = observation.scoped(() -> runAndStop(method, arguments, permit, observation));
-			// what the method has changed in memory may not have reached the next owner
+			Reply reply = observation.scoped(() -> runMethod(method, arguments, permit, observation));
+			// If the shard was lost during the call, do not report the result: the next
+			// owner may not see what the method has changed in memory.
 			return permit.isValid() ? reply : Reply.of(Outcome.UNKNOWN, "the shard left its owner during the call");
 		}
 		finally {
@@ -132,11 +141,13 @@ final class CallHandler implements Peer {
 		}
 	}
 
-	private Reply runAndStop(KeyedMethod method, @Nullable Object[] arguments, Permit permit, Observation observation) {
-		method.fillIn(arguments, permit.shard());
+	/** Runs the method, stops its observation, and returns its result or exception. */
+	private Reply runMethod(KeyedMethod method, @Nullable Object[] arguments, Permit permit, Observation observation) {
+		method.injectShard(arguments, permit.shard());
 		try {
 			Object result = CurrentShard.runCall(permit.shard(), method.key(arguments),
 					() -> resultOf(method, arguments, observation));
+			// for a Flux, the reply has only the id of a stream, to be polled later
 			byte[] body = (method.kind() != KeyedMethod.Kind.FLUX) ? method.writeResult(result)
 					: this.streams
 						.open(Reactive.source(method, result, permit, observation, this.methods.context), permit)
@@ -146,13 +157,15 @@ final class CallHandler implements Peer {
 		}
 		catch (Throwable ex) {
 			CallObservations.stop(observation, ex);
-			// "not executed" is true of the inner call only, since this method has begun
+			// This exception tells a caller that nothing has run. That is true only of
+			// the nested call that threw it. This method has begun, so report UNKNOWN.
 			return (ex instanceof OwnerUnavailableException)
 					? Reply.of(Outcome.UNKNOWN, "it ended at a call of its own. " + ex.getMessage())
 					: new Reply(Outcome.THREW, this.exceptions.write(ex));
 		}
 	}
 
+	/** Invokes the method, and waits for its value if it returns a future or a Mono. */
 	private @Nullable Object resultOf(KeyedMethod method, @Nullable Object[] arguments, Observation observation)
 			throws Throwable {
 		Object result = method.invoke(arguments);

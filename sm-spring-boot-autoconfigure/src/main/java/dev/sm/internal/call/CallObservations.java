@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 record CallObservations(ObservationRegistry registry) {
 
+	/** The value of the tag {@code outcome} for each of sm's own exceptions. */
 	private static final Map<Class<?>, String> OUTCOMES = Map.of(OwnerUnavailableException.class, "not-executed",
 			OutcomeUnknownException.class, "unknown", UnknownShardException.class, "unknown-shard");
 
@@ -49,7 +50,8 @@ record CallObservations(ObservationRegistry registry) {
 		return observation.isNoop() ? observation
 				: observation.contextualName(verb + method.name())
 					.lowCardinalityKeyValue("method", method.name())
-					// all meters of one name need the same tags, also while they run
+					// A placeholder until the call ends. Prometheus needs the same tag
+					// keys on all meters of a name, also on those of running calls.
 					.lowCardinalityKeyValue("outcome", "none")
 					.highCardinalityKeyValue("sm.shard", shardId)
 					.start();

@@ -24,16 +24,21 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * The calls of one running instance. It turns the invocation of a keyed method into a
- * call, and the answer into what the method's signature promises. It also owns the
- * threads and the clock of both ends. Thread-safe.
+ * The entry point for the calls of keyed methods in one running instance. It turns an
+ * intercepted invocation into a call to the key's owner, and the reply into the method's
+ * return type: a value, a future, a Mono or a Flux. It also creates the caller's and the
+ * owner's side, with their threads and the timer for their timeouts. Thread-safe.
  */
 public final class Calls implements AutoCloseable {
 
-	/** Keyed methods that call each other in a circle end at this depth. */
+	/**
+	 * The deepest nesting of calls. It stops keyed methods that call each other
+	 * endlessly.
+	 */
 	private static final int MAX_DEPTH = 16;
 
-	private static final Duration TICK = Duration.ofMillis(100);
+	/** How often calls and streams are checked for timeouts. */
+	private static final Duration TICK_INTERVAL = Duration.ofMillis(100);
 
 	private final boolean hasReactor = ClassUtils.isPresent("reactor.core.publisher.Mono",
 			Calls.class.getClassLoader());
@@ -58,12 +63,13 @@ public final class Calls implements AutoCloseable {
 
 	/**
 	 * Starts to make and to take calls.
-	 * @param notices takes each notice that arrives, and must not block
-	 * @param network joins this instance, as a peer and with threads to run it on, to the
-	 * others, and returns the way to them
+	 * @param noticeListener takes each one-way notice that is sent to this instance, and
+	 * must not block
+	 * @param joinPeers gets this instance's handler of requests and a thread pool, makes
+	 * the handler reachable for other instances, and returns the directory of owners
 	 */
 	public Calls(KeyedMethods methods, ServedShards shards, Settings settings, ObservationRegistry observations,
-			Consumer<String> notices, BiFunction<Peer, ExecutorService, Owners> network) {
+			Consumer<String> noticeListener, BiFunction<Peer, ExecutorService, Owners> joinPeers) {
 		this.methods = methods;
 		this.settings = settings;
 		this.observations = new CallObservations(observations);
@@ -74,8 +80,8 @@ public final class Calls implements AutoCloseable {
 			return thread;
 		}, Duration.ofMinutes(1));
 		StreamServer streamServer = new StreamServer(exceptions, this.threads);
-		this.owners = network.apply(
-				new CallHandler(methods, shards, streamServer, exceptions, this.observations, notices, settings),
+		this.owners = joinPeers.apply(
+				new CallHandler(methods, shards, streamServer, exceptions, this.observations, noticeListener, settings),
 				this.threads);
 		this.client = new CallClient(this.owners, exceptions, this.threads, settings);
 		this.streams = new StreamClient(exceptions, this.threads);
@@ -88,18 +94,21 @@ public final class Calls implements AutoCloseable {
 	}
 
 	private void tick(StreamServer streamServer) {
-		this.timer.later(TICK.toNanos(), () -> tick(streamServer));
+		this.timer.later(TICK_INTERVAL.toNanos(), () -> tick(streamServer));
 		this.client.tick(System.nanoTime());
 		streamServer.tick(System.nanoTime());
 	}
 
+	/** Runs an intercepted keyed method at the owner of its key. */
 	@Nullable Object invoke(MethodInvocation invocation) throws Throwable {
 		KeyedMethod method = this.methods.of(invocation);
 		String key = method.key(invocation.getArguments());
+		// A thread that already works for the key's shard invokes the method directly,
+		// with no serialization, bulkhead or change of thread.
 		Shard current = CurrentShard.get();
 		if (current != null && current.service().equals(method.service()) && current.id().equals(method.shardOf(key))
 				&& ManagedShard.of(current).isValid()) {
-			method.fillIn(invocation.getArguments(), current);
+			method.injectShard(invocation.getArguments(), current);
 			return CurrentShard.runCall(current, key, () -> method.invoke(invocation.getArguments()));
 		}
 		if (TransactionSynchronizationManager.isActualTransactionActive()) {
@@ -112,8 +121,9 @@ public final class Calls implements AutoCloseable {
 		}
 		byte[] arguments = method.writeArguments(invocation.getArguments());
 		Map<String, String> context = this.methods.context.capture();
-		context.put(CallHandler.DEPTH, Integer.toString(depth));
-		// a Mono begins a call for each subscriber, who may bring its own user
+		context.put(CallHandler.DEPTH_HEADER, Integer.toString(depth));
+		// Starts one call. A Mono or Flux does so for each subscription, and passes the
+		// subscriber's observation and user, which replace those of this thread.
 		BiFunction<@Nullable Observation, Map<String, String>, Call> begin = (parent, user) -> {
 			Map<String, String> headers = new HashMap<>(context);
 			headers.putAll(user);
@@ -140,7 +150,11 @@ public final class Calls implements AutoCloseable {
 	}
 
 	private Call begin(KeyedMethod method, String key, Request request, int depth, @Nullable Observation parent) {
-		if (this.settings.startup().stage(true) != Stage.READY) {
+		if (this.settings.startup().stage().get() == Stage.LOADING) {
+			this.settings.startup().markCalling().run();
+		}
+		if (this.settings.startup().stage().get() != Stage.READY) {
+			// an owner that is starting too accepts only calls with this header
 			request.headers().put(Startup.HEADER, "true");
 		}
 		Observation observation = this.observations.startCall(method, method.shardOf(key), request.headers(), parent);
@@ -149,7 +163,10 @@ public final class Calls implements AutoCloseable {
 		return this.client.send(call);
 	}
 
-	/** Ends what is still under way. Methods that are running are not interrupted. */
+	/**
+	 * Fails this instance's pending calls and streams, and stops taking calls. Keyed
+	 * methods that are running here are not interrupted.
+	 */
 	@Override
 	public void close() {
 		this.client.close();
@@ -162,12 +179,13 @@ public final class Calls implements AutoCloseable {
 	/**
 	 * Settings of calls.
 	 *
-	 * @param timeout the longest time of a call
+	 * @param timeout how long a call may take, with all its waiting and retries
 	 * @param concurrency how many calls may be under way to one owner
-	 * @param virtual whether methods run on virtual threads, which need Java 21
-	 * @param classLoader that of the application
+	 * @param virtualThreads whether methods run on virtual threads, which need Java 21
+	 * @param classLoader the application's class loader, for threads and exceptions
+	 * @param startup tells how far the application has started
 	 */
-	public record Settings(Duration timeout, int concurrency, boolean virtual, @Nullable ClassLoader classLoader,
+	public record Settings(Duration timeout, int concurrency, boolean virtualThreads, @Nullable ClassLoader classLoader,
 			Startup startup) {
 	}
 

@@ -45,7 +45,10 @@ import org.springframework.util.ReflectionUtils.FieldFilter;
  */
 final class ExceptionCodec {
 
-	/** What the exceptions of the JDK, of Spring's web support and of validation hold. */
+	/**
+	 * The classes besides exceptions and enums that may be deserialized. They are what
+	 * the exceptions of the JDK, of Spring's web support and of validation hold.
+	 */
 	private static final Pattern PLAIN_VALUES = Pattern.compile("""
 			java\\.lang\\.(Object|Enum|String|Character|Boolean|Number|Byte|Short|Integer|Long|Float|Double)\
 			|dev\\.sm\\.internal\\.call\\.ExceptionCodec\\$\\w+\
@@ -54,12 +57,14 @@ final class ExceptionCodec {
 			|org\\.springframework\\.http\\.\\w+|org\\.springframework\\.util\\.\\w+Map(Adapter|\\$1)?""");
 
 	/**
-	 * Calls only getters that have a field. Others may do work, as those of a service.
+	 * Converts an object to the JSON of its {@link StandIn}. It calls only getters that
+	 * are backed by a field, because others may have side effects, as in a service bean.
 	 */
-	private static final JsonMapper PROPERTIES = JsonMapper.builder()
+	private static final JsonMapper STAND_IN_MAPPER = JsonMapper.builder()
 		.enable(MapperFeature.REQUIRE_SETTERS_FOR_GETTERS, MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
 		.build();
 
+	/** The deepest object graph that is read, so that input cannot overflow the stack. */
 	private static final int MAX_DEPTH = 200;
 
 	private static final FieldFilter INSTANCE_FIELDS = (field) -> !Modifier.isStatic(field.getModifiers());
@@ -75,6 +80,10 @@ final class ExceptionCodec {
 		this.classLoader = classLoader;
 	}
 
+	/**
+	 * Serializes the exception's description, the exception, and its fields of type
+	 * {@code Class}, in this order. It does not fail if the exception cannot be written.
+	 */
 	byte[] write(Throwable exception) {
 		ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 		try (Output out = new Output(bytes)) {
@@ -83,7 +92,8 @@ final class ExceptionCodec {
 			out.writeObject(out.classFields.toArray(ClassField[]::new));
 		}
 		catch (IOException | RuntimeException | StackOverflowError ex) {
-			// the reader finds the stream broken, and reports the description
+			// Send the truncated bytes anyway. The reader fails on them, and reports the
+			// description, which was written first.
 			logger.failed("The copy of a keyed method's exception", ex);
 		}
 		return bytes.toByteArray();
@@ -102,27 +112,30 @@ final class ExceptionCodec {
 		try (Input in = new Input(bytes, standIns)) {
 			description = (String) in.readObject();
 			Throwable exception = (Throwable) in.readObject();
-			Stream.of((ClassField[]) in.readObject()).forEach(this::fill);
+			Stream.of((ClassField[]) in.readObject()).forEach(this::restoreClassField);
 			// throws if the message is made from a field that has not arrived
 			Objects.requireNonNull(exception.toString());
 			return exception;
 		}
 		catch (IOException | ClassNotFoundException | RuntimeException | LinkageError ex) {
+			// A ClassCastException means that a stand-in does not fit the type of its
+			// field. Then read once more, with null for all stand-ins.
 			return (standIns && ex instanceof ClassCastException) ? read(bytes, false) : new IllegalStateException(
 					"The keyed method threw " + description + ", which this instance cannot rebuild: " + ex);
 		}
 	}
 
 	/**
-	 * Puts a class where the stream has left {@link UnknownClass}, without initializing
-	 * it.
+	 * Restores an exception's field of type {@code Class}, which deserialization has set
+	 * to {@link UnknownClass}. The real class is loaded, but not initialized, so the
+	 * sender cannot make its static initializer run.
 	 */
-	private void fill(ClassField named) {
-		Field field = ReflectionUtils.findField(named.exception().getClass(), named.field());
-		if (field != null && valueOf(field, named.exception()) == UnknownClass.class
-				&& ClassUtils.isPresent(named.type(), this.classLoader)) {
-			ReflectionUtils.setField(field, named.exception(),
-					ClassUtils.resolveClassName(named.type(), this.classLoader));
+	private void restoreClassField(ClassField classField) {
+		Field field = ReflectionUtils.findField(classField.exception().getClass(), classField.field());
+		if (field != null && valueOf(field, classField.exception()) == UnknownClass.class
+				&& ClassUtils.isPresent(classField.type(), this.classLoader)) {
+			ReflectionUtils.setField(field, classField.exception(),
+					ClassUtils.resolveClassName(classField.type(), this.classLoader));
 		}
 	}
 
@@ -132,29 +145,33 @@ final class ExceptionCodec {
 
 	/**
 	 * Returns whether a class is serialized as it is.
-	 * @param declared collects the classes that an exception declares for its fields
+	 * @param declaredTypes collects the classes that an exception declares for its fields
 	 */
-	private static boolean isAllowed(Class<?> type, Map<String, Class<?>> declared) {
+	private static boolean isAllowed(Class<?> type, Map<String, Class<?>> declaredTypes) {
 		if (Throwable.class.isAssignableFrom(type)) {
-			ReflectionUtils.doWithFields(type, (field) -> collect(ResolvableType.forField(field), declared),
-					INSTANCE_FIELDS);
+			ReflectionUtils.doWithFields(type,
+					(field) -> collectDeclaredTypes(ResolvableType.forField(field), declaredTypes), INSTANCE_FIELDS);
 			return true;
 		}
-		return type.isArray() ? isAllowed(type.getComponentType(), declared) : type.isPrimitive()
+		return type.isArray() ? isAllowed(type.getComponentType(), declaredTypes) : type.isPrimitive()
 				|| Enum.class.isAssignableFrom(type) || PLAIN_VALUES.matcher(type.getName()).matches();
 	}
 
-	private static void collect(ResolvableType field, Map<String, Class<?>> declared) {
+	/** Adds a field's type, its type arguments, and their permitted subclasses. */
+	private static void collectDeclaredTypes(ResolvableType field, Map<String, Class<?>> declaredTypes) {
 		Stream.concat(Stream.of(field), Stream.of(field.getGenerics()))
 			.map(ResolvableType::toClass)
 			.flatMap((type) -> Stream.concat(Stream.of(type),
 					Stream.ofNullable(type.getPermittedSubclasses()).flatMap(Stream::of)))
-			// from JSON, Jackson's description of a type would initialize that type
+			// reading a JavaType from JSON would initialize any class that it names
 			.filter((type) -> !JavaType.class.isAssignableFrom(type))
-			.forEach((type) -> declared.put(type.getName(), type));
+			.forEach((type) -> declaredTypes.put(type.getName(), type));
 	}
 
-	/** An object of a declared type, on its way. */
+	/**
+	 * The serialized form of an object whose type an exception declares for a field: the
+	 * name of its class, and its JSON.
+	 */
 	private record Json(String type, byte[] bytes) implements Serializable {
 	}
 
@@ -171,18 +188,25 @@ final class ExceptionCodec {
 
 	}
 
-	/** A field whose value is a class, which serialization would initialize. */
+	/**
+	 * An exception's field that holds a {@code Class}. The class is sent by name, because
+	 * deserializing it would run its static initializer.
+	 */
 	private record ClassField(Throwable exception, String field, String type) implements Serializable {
 	}
 
-	/** What the reader takes for each class that is not allowed. It has no instances. */
+	/**
+	 * The placeholder that the reader substitutes for each class that is missing or not
+	 * allowed. It is an interface, so that no object of such a class can be created.
+	 */
 	private interface UnknownClass {
 
 	}
 
+	/** Replaces each object that is not allowed by its JSON, a stand-in or null. */
 	private final class Output extends ObjectOutputStream {
 
-		private final Map<String, Class<?>> declared = new HashMap<>();
+		private final Map<String, Class<?>> declaredTypes = new HashMap<>();
 
 		private final List<ClassField> classFields = new ArrayList<>();
 
@@ -201,13 +225,13 @@ final class ExceptionCodec {
 				}, INSTANCE_FIELDS);
 			}
 			String type = value.getClass().getName();
-			if (value instanceof Serializable && isAllowed(value.getClass(), this.declared)) {
+			if (value instanceof Serializable && isAllowed(value.getClass(), this.declaredTypes)) {
 				return value;
 			}
 			try {
-				return this.declared.containsKey(type)
+				return this.declaredTypes.containsKey(type)
 						? new Json(type, ExceptionCodec.this.mapper.writeValueAsBytes(value))
-						: new StandIn(value.toString(), PROPERTIES.convertValue(value, Object.class));
+						: new StandIn(value.toString(), STAND_IN_MAPPER.convertValue(value, Object.class));
 			}
 			catch (RuntimeException ex) {
 				return leaveOut(type);
@@ -216,6 +240,7 @@ final class ExceptionCodec {
 
 	}
 
+	/** Warns that a value cannot be copied, and returns the null that replaces it. */
 	private static @Nullable Object leaveOut(String type) {
 		logger.atLevel(Level.WARN, type)
 			.log("The exception of a keyed method holds a {}, which does not travel. The caller finds null instead. "
@@ -223,17 +248,20 @@ final class ExceptionCodec {
 		return null;
 	}
 
+	/** Deserializes only allowed classes, and turns {@link Json} back into objects. */
 	private final class Input extends ConfigurableObjectInputStream {
 
-		private final Map<String, Class<?>> declared = new HashMap<>();
+		private final Map<String, Class<?>> declaredTypes = new HashMap<>();
 
+		/** Whether stand-ins are kept. Otherwise each one is read as null. */
 		private final boolean standIns;
 
 		Input(byte[] bytes, boolean standIns) throws IOException {
 			super(new ByteArrayInputStream(bytes), ExceptionCodec.this.classLoader, false);
 			this.standIns = standIns;
 			enableResolveObject(true);
-			// a hash table is allocated for a few times as many entries as it has
+			// Limit arrays by the size of the input, so that a forged length cannot
+			// exhaust the heap. The factor allows for the empty slots of a hash table.
 			setObjectInputFilter((info) -> (info.depth() <= MAX_DEPTH && info.arrayLength() <= 8L * bytes.length)
 					? Status.ALLOWED : Status.REJECTED);
 		}
@@ -242,7 +270,7 @@ final class ExceptionCodec {
 		protected ObjectStreamClass readClassDescriptor() throws IOException, ClassNotFoundException {
 			ObjectStreamClass read = super.readClassDescriptor();
 			try {
-				return isAllowed(resolveClass(read), this.declared) ? read
+				return isAllowed(resolveClass(read), this.declaredTypes) ? read
 						: ObjectStreamClass.lookupAny(UnknownClass.class);
 			}
 			catch (ClassNotFoundException ex) {
@@ -255,7 +283,7 @@ final class ExceptionCodec {
 			if (!(value instanceof Json json)) {
 				return (this.standIns || !(value instanceof StandIn)) ? value : leaveOut("value behind an interface");
 			}
-			Class<?> type = this.declared.get(json.type());
+			Class<?> type = this.declaredTypes.get(json.type());
 			try {
 				return (type != null) ? ExceptionCodec.this.mapper.readValue(json.bytes(), type)
 						: leaveOut(json.type());

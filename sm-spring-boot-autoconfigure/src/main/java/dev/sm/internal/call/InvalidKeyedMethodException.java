@@ -4,7 +4,7 @@ import java.lang.reflect.Method;
 
 import org.springframework.util.ClassUtils;
 
-/** Thrown at the start for a keyed method whose calls cannot travel. */
+/** Thrown at startup for a keyed method that cannot be called on another instance. */
 @SuppressWarnings("serial")
 public final class InvalidKeyedMethodException extends RuntimeException {
 
@@ -15,7 +15,7 @@ public final class InvalidKeyedMethodException extends RuntimeException {
 		this.action = action;
 	}
 
-	/** What to change. */
+	/** Returns what the developer must change, for Spring Boot's failure analysis. */
 	public String getAction() {
 		return this.action;
 	}

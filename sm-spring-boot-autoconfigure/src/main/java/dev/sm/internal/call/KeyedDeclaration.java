@@ -40,7 +40,8 @@ public record KeyedDeclaration(String beanName, Object bean, Class<?> beanClass,
 	private static final Set<Class<?>> KEY_TYPES = Set.of(String.class, Long.class, Integer.class, Short.class,
 			Byte.class, BigInteger.class, UUID.class);
 
-	private static final Map<Class<?>, Map<Method, Key>> METHODS = new ConcurrentReferenceHashMap<>();
+	/** Caches the keyed methods of each class, with their key parameters. */
+	private static final Map<Class<?>, Map<Method, KeyParameter>> METHODS_BY_CLASS = new ConcurrentReferenceHashMap<>();
 
 	/**
 	 * Finds the keyed methods of all beans, once the singletons exist.
@@ -51,7 +52,8 @@ public record KeyedDeclaration(String beanName, Object bean, Class<?> beanClass,
 		for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
 			Class<?> declared = AutoProxyUtils.determineTargetClass(beans, name);
 			if (declared != null && !methodsOf(declared).isEmpty()) {
-				// a lazy bean may turn out to be of a subclass
+				// Inspect the instance, because a lazy bean may turn out to be of a
+				// subclass of its declared type, with further keyed methods.
 				Class<?> type = beans.isSingleton(name) ? AopProxyUtils.ultimateTargetClass(beans.getBean(name))
 						: declared;
 				methodsOf(type).forEach((method, key) -> found.add(of(beans, name, type, method, key, defaultService)));
@@ -61,7 +63,7 @@ public record KeyedDeclaration(String beanName, Object bean, Class<?> beanClass,
 	}
 
 	private static KeyedDeclaration of(ConfigurableListableBeanFactory beans, String name, Class<?> type, Method method,
-			Key key, String defaultService) {
+			KeyParameter key, String defaultService) {
 		if (!beans.isSingleton(name)) {
 			throw new InvalidKeyedMethodException(method, "belongs to the bean '" + name + "', which is no singleton",
 					"Move the method to a singleton bean.");
@@ -86,21 +88,21 @@ public record KeyedDeclaration(String beanName, Object bean, Class<?> beanClass,
 	 * Returns the keyed methods of a class, each in its most specific form. An annotation
 	 * on the method of an interface or a superclass counts too.
 	 */
-	static Map<Method, Key> methodsOf(Class<?> type) {
+	static Map<Method, KeyParameter> methodsOf(Class<?> type) {
 		// Most beans are Spring's own, and reading their methods would slow each start.
 		// Spring skips the same classes when it looks for event listeners.
 		if (type.getName().startsWith("org.springframework.")
 				&& !AnnotatedElementUtils.hasAnnotation(type, Component.class)) {
 			return Map.of();
 		}
-		return METHODS.computeIfAbsent(type, (same) -> findMethods(ClassUtils.getUserClass(type)));
+		return METHODS_BY_CLASS.computeIfAbsent(type, (same) -> findMethods(ClassUtils.getUserClass(type)));
 	}
 
-	private static Map<Method, Key> findMethods(Class<?> type) {
-		Map<Method, Key> found = new HashMap<>();
+	private static Map<Method, KeyParameter> findMethods(Class<?> type) {
+		Map<Method, KeyParameter> found = new HashMap<>();
 		Stream.concat(Stream.of(type), ClassUtils.getAllInterfacesForClassAsSet(type).stream())
 			.forEach((declaring) -> ReflectionUtils.doWithMethods(declaring, (method) -> {
-				Key key = keyOf(method);
+				KeyParameter key = keyOf(method);
 				if (key != null) {
 					found.putIfAbsent(AopUtils.getMostSpecificMethod(method, type), key);
 				}
@@ -108,8 +110,8 @@ public record KeyedDeclaration(String beanName, Object bean, Class<?> beanClass,
 		return found;
 	}
 
-	private static @Nullable Key keyOf(Method method) {
-		Key key = null;
+	private static @Nullable KeyParameter keyOf(Method method) {
+		KeyParameter key = null;
 		Parameter[] parameters = method.getParameters();
 		for (int i = 0; i < parameters.length; i++) {
 			ShardKey annotation = parameters[i].getAnnotation(ShardKey.class);
@@ -117,13 +119,13 @@ public record KeyedDeclaration(String beanName, Object bean, Class<?> beanClass,
 				throw new InvalidKeyedMethodException(method, "has several keys, but can run at one owner only",
 						"Leave @ShardKey on one parameter.");
 			}
-			key = (annotation != null) ? new Key(i, annotation) : key;
+			key = (annotation != null) ? new KeyParameter(i, annotation) : key;
 		}
 		return key;
 	}
 
-	/** The parameter that has the annotation. */
-	record Key(int index, ShardKey annotation) {
+	/** The position and the annotation of a method's {@link ShardKey} parameter. */
+	record KeyParameter(int index, ShardKey annotation) {
 	}
 
 }

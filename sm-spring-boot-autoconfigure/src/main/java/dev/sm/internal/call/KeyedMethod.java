@@ -39,8 +39,11 @@ final class KeyedMethod {
 
 	private static final Logger logger = LoggerFactory.getLogger(KeyedMethod.class);
 
-	/** Packages whose classes stand for requests, responses, users and streams. */
-	private static final List<String> FRAMEWORKS = List.of("org.springframework.", "jakarta.", "reactor.");
+	/**
+	 * Packages whose classes are rejected as arguments and results. They stand for live
+	 * objects, such as requests, responses, users and streams, which JSON cannot copy.
+	 */
+	private static final List<String> FRAMEWORK_PACKAGES = List.of("org.springframework.", "jakarta.", "reactor.");
 
 	private final KeyedDeclaration declaration;
 
@@ -48,21 +51,26 @@ final class KeyedMethod {
 
 	private final Object target;
 
+	/** The method to invoke on the target: that of an interface if it is a JDK proxy. */
 	private final Method invocable;
 
 	private final UnaryOperator<String> shardOfKey;
 
 	private final ValueMapper mapper;
 
-	/** The parameters that travel, by their indexes and in the order of their names. */
+	/**
+	 * The codecs of the parameters that are sent, by position. They are sorted by the
+	 * parameters' names, so that releases may order them differently. A {@link Shard}
+	 * parameter is not among them, because the owner supplies it.
+	 */
 	private final Map<Integer, ValueCodec> parameters = new LinkedHashMap<>();
 
 	private final Kind kind;
 
-	private final ValueCodec result;
+	private final ValueCodec resultCodec;
 
 	/**
-	 * @param target the bean with the advice that runs at the owner
+	 * @param target a proxy of the bean that has only the advice which runs at the owner
 	 * @throws InvalidKeyedMethodException if an argument or the result cannot travel
 	 */
 	KeyedMethod(KeyedDeclaration declaration, Object target, UnaryOperator<String> shardOfKey, ValueMapper mapper) {
@@ -82,17 +90,18 @@ final class KeyedMethod {
 			.forEach((index) -> this.parameters.put(index,
 					codec("takes", ResolvableType.forMethodParameter(method, index, declaration.beanClass()))));
 		Set<Method> keyed = KeyedDeclaration.methodsOf(declaration.beanClass()).keySet();
+		// the id has the parameters' types only if their names do not identify the method
 		boolean typed = names.isEmpty() || keyed.stream().anyMatch((other) -> isOverloadWithSameNames(method, other));
 		this.id = this.parameters.keySet()
 			.stream()
 			.map((i) -> (typed ? types[i].getSimpleName() + " " : "") + (names.isEmpty() ? "" : names.get(i)))
 			.collect(Collectors.joining(", ", name() + "(", ")"));
 		this.target = target;
-		this.invocable = AopUtils.isJdkDynamicProxy(target) ? inInterface(declaration, target) : method;
+		this.invocable = AopUtils.isJdkDynamicProxy(target) ? interfaceMethod(declaration, target) : method;
 		this.shardOfKey = shardOfKey;
 		ResolvableType returned = ResolvableType.forMethodReturnType(method, declaration.beanClass());
 		this.kind = Kind.of(returned.toClass());
-		this.result = codec("returns", (this.kind == Kind.VALUE) ? returned : returned.getGeneric(0));
+		this.resultCodec = codec("returns", (this.kind == Kind.VALUE) ? returned : returned.getGeneric(0));
 	}
 
 	private static boolean isOverloadWithSameNames(Method method, Method other) {
@@ -100,12 +109,12 @@ final class KeyedMethod {
 				&& Set.copyOf(namesOf(other)).equals(Set.copyOf(namesOf(method)));
 	}
 
-	/** Returns no names if the class file has none. */
+	/** Returns the parameters' names, or an empty list without {@code -parameters}. */
 	private static List<String> namesOf(Method method) {
 		return Stream.of(method.getParameters()).filter(Parameter::isNamePresent).map(Parameter::getName).toList();
 	}
 
-	private static Method inInterface(KeyedDeclaration declaration, Object proxy) {
+	private static Method interfaceMethod(KeyedDeclaration declaration, Object proxy) {
 		return Stream.of(proxy.getClass().getInterfaces())
 			.flatMap((type) -> Stream.of(type.getMethods()))
 			.filter((each) -> AopUtils.getMostSpecificMethod(each, declaration.beanClass())
@@ -115,28 +124,35 @@ final class KeyedMethod {
 					"is in no interface of its bean, whose proxy has only those", "Declare it in an interface."));
 	}
 
+	/**
+	 * Returns the codec for a parameter or the result, after checking its type. The verb,
+	 * "takes" or "returns", is for error messages.
+	 */
 	private ValueCodec codec(String verb, ResolvableType declared) {
 		Type type = (declared.resolve(void.class) == void.class) ? Object.class
 				: GenericTypeResolver.resolveType(declared.getType(), this.declaration.beanClass());
-		requireValue(verb, this.mapper.mapper().constructType(type));
+		requireJsonType(verb, this.mapper.mapper().constructType(type));
 		return new ValueCodec(this.mapper, type, "What the keyed method " + name() + " " + verb);
 	}
 
-	private void requireValue(String verb, JavaType type) {
+	private void requireJsonType(String verb, JavaType type) {
 		String name = type.getRawClass().getTypeName();
-		if (!type.isEnumType() && (FRAMEWORKS.stream().anyMatch(name::startsWith) || !canCreate(type))) {
+		if (!type.isEnumType() && (FRAMEWORK_PACKAGES.stream().anyMatch(name::startsWith) || !canDeserialize(type))) {
 			throw new InvalidKeyedMethodException(this.declaration.method(),
 					verb + " a " + name + ", which cannot travel to another instance as JSON",
 					"Move @ShardKey to a method of a service that takes and returns plain values, such as records, "
 							+ "and call that from here. An interface of your own needs @JsonTypeInfo.");
 		}
 		if (type.getContentType() != null) {
-			requireValue(verb, type.getContentType());
+			requireJsonType(verb, type.getContentType());
 		}
 	}
 
-	/** Asks Jackson whether it knows a class for an abstract type, as for a list. */
-	private boolean canCreate(JavaType type) {
+	/**
+	 * Whether Jackson can deserialize a type. An abstract one needs a known
+	 * implementation, as {@code List} has. A trial with an empty object finds that out.
+	 */
+	private boolean canDeserialize(JavaType type) {
 		try {
 			if (type.isAbstract()) {
 				this.mapper.mapper().readValue("{}", type);
@@ -149,16 +165,17 @@ final class KeyedMethod {
 	}
 
 	/**
-	 * What names the method on all instances, and in all releases that have it: the names
-	 * of its bean, of itself, and of its parameters in alphabetical order. So an argument
-	 * reaches the parameter of its name, or the call is refused. Types are a part of it
-	 * only if those names are unknown, or are those of an overload too.
+	 * Returns the id by which a request names this method, on all instances and in all
+	 * releases. It consists of the bean's name, the method's name, and the parameters'
+	 * names in alphabetical order. So an argument reaches the parameter of its name, or
+	 * the call is refused. It has the parameters' types too only if their names are
+	 * unknown, or if an overload has the same ones.
 	 */
 	String id() {
 		return this.id;
 	}
 
-	/** The names of bean and method, for people. */
+	/** Returns {@code bean.method}, for messages and metrics. */
 	String name() {
 		return this.declaration.beanName() + "." + this.declaration.method().getName();
 	}
@@ -188,8 +205,10 @@ final class KeyedMethod {
 		return this.shardOfKey.apply(key);
 	}
 
-	/** Puts the shard into the arguments that stand for it. */
-	void fillIn(@Nullable Object[] arguments, Shard shard) {
+	/**
+	 * Sets each argument of the type {@link Shard} to the shard that the call runs for.
+	 */
+	void injectShard(@Nullable Object[] arguments, Shard shard) {
 		for (int i = 0; i < arguments.length; i++) {
 			if (!this.parameters.containsKey(i)) {
 				arguments[i] = shard;
@@ -221,7 +240,10 @@ final class KeyedMethod {
 		return arguments;
 	}
 
-	/** Returns the final error for a result that cannot reach the caller. */
+	/**
+	 * Returns the exception for a method that has run, but whose result could not be
+	 * written or read as JSON.
+	 */
 	IllegalStateException resultLost(Throwable reason) {
 		return new IllegalStateException(name() + " has run, but its result is lost. " + reason.getMessage());
 	}
@@ -229,7 +251,7 @@ final class KeyedMethod {
 	/** Writes the result, or one element of it if it is a {@code Flux}. */
 	byte[] writeResult(@Nullable Object value) {
 		try {
-			return write(this.result, value);
+			return write(this.resultCodec, value);
 		}
 		catch (IllegalArgumentException ex) {
 			throw resultLost(ex);
@@ -237,12 +259,13 @@ final class KeyedMethod {
 	}
 
 	@Nullable Object readResult(byte[] bytes) {
-		return read(this.result, bytes);
+		return read(this.resultCodec, bytes);
 	}
 
 	/**
-	 * Writes no bytes for {@code null}. Reads each other value back too, because any one
-	 * may be the first to lose a field.
+	 * Returns a value's JSON, or no bytes for {@code null}. The codec also reads the JSON
+	 * back, and warns of fields that do not survive. It does so for every value, because
+	 * such a field may be set in only a few of them.
 	 */
 	private static byte[] write(ValueCodec codec, @Nullable Object value) {
 		return (value != null) ? codec.copy(value).json() : new byte[0];
@@ -257,7 +280,10 @@ final class KeyedMethod {
 
 		VALUE, FUTURE, MONO, FLUX;
 
-		/** Compares names, because an application may lack Reactor. */
+		/**
+		 * Returns the kind for a return type. It compares class names, because Reactor
+		 * may not be on the class path.
+		 */
 		static Kind of(Class<?> type) {
 			return switch (type.getName()) {
 				case "reactor.core.publisher.Mono" -> MONO;

@@ -30,11 +30,15 @@ import org.springframework.util.CollectionUtils;
 @SuppressWarnings("serial")
 public final class KeyedMethodAdvisor extends StaticMethodMatcherPointcutAdvisor {
 
-	/** Just before the advice that has no order, as that of transactions has none. */
+	/**
+	 * Just before advice with the default order, the lowest, such as that of
+	 * transactions. So that advice runs at the owner.
+	 */
 	private static final int ORDER = Ordered.LOWEST_PRECEDENCE - 1000;
 
 	/**
-	 * @param calls asked at each call, because advisors exist before all other beans
+	 * @param calls is asked at each invocation, because Spring creates advisors before
+	 * the beans that calls need
 	 */
 	public KeyedMethodAdvisor(Supplier<Calls> calls) {
 		super((MethodInterceptor) (invocation) -> calls.get().invoke(invocation));
@@ -52,16 +56,17 @@ public final class KeyedMethodAdvisor extends StaticMethodMatcherPointcutAdvisor
 	 * returns a proxy that has only the owner's side.
 	 * @return {@code null} if the bean is no proxy with this advisor
 	 */
-	static @Nullable Object divide(Object bean) {
+	static @Nullable Object splitAdvice(Object bean) {
 		Advisor[] advisors = (bean instanceof Advised advised) ? advised.getAdvisors() : new Advisor[0];
 		KeyedMethodAdvisor keyed = CollectionUtils.findValueOfType(List.of(advisors), KeyedMethodAdvisor.class);
-		return (keyed != null) ? keyed.divide((Advised) bean, advisors) : null;
+		return (keyed != null) ? keyed.splitAdvice((Advised) bean, advisors) : null;
 	}
 
-	private Object divide(Advised bean, Advisor[] advisors) {
-		// Spring places these two kinds without looking at any order. At the caller,
-		// @Retryable would repeat a call that may have run. At the owner, validation
-		// would throw violations that cannot travel.
+	private Object splitAdvice(Advised bean, Advisor[] advisors) {
+		// Spring adds the advisors for resilience and validation without regard to order,
+		// so move them, for keyed methods only. @Retryable belongs at the owner: at the
+		// caller it would repeat a call that may have run. Validation belongs at the
+		// caller: at the owner it would throw violations that cannot be sent back.
 		for (int i = advisors.length - 1; i >= 0; i--) {
 			boolean atCaller = bean.indexOf(advisors[i]) < bean.indexOf(this);
 			String misplaced = atCaller ? "org.springframework.resilience." : "org.springframework.validation.";
@@ -74,12 +79,13 @@ public final class KeyedMethodAdvisor extends StaticMethodMatcherPointcutAdvisor
 		ProxyFactory atOwner = new ProxyFactory(bean.getProxiedInterfaces());
 		atOwner.setTargetSource(bean.getTargetSource());
 		atOwner.setProxyTargetClass(bean.isProxyTargetClass());
-		// aspects find their join point through it
+		// AspectJ aspects fail without this advisor, which gives them their join point
 		atOwner.addAdvisor(ExposeInvocationInterceptor.ADVISOR);
 		Stream.of(bean.getAdvisors()).skip(bean.indexOf(this) + 1).forEach(atOwner::addAdvisor);
 		return atOwner.getProxy(bean.getClass().getClassLoader());
 	}
 
+	/** Returns a copy of an advisor that applies only to the given methods. */
 	private static Advisor restrict(PointcutAdvisor advisor, MethodMatcher methods) {
 		return new DefaultPointcutAdvisor(new ComposablePointcut(advisor.getPointcut()).intersection(methods),
 				advisor.getAdvice());

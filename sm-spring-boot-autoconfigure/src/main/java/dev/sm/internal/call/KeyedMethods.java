@@ -31,22 +31,26 @@ public final class KeyedMethods {
 
 	private final Map<String, KeyedMethod> byId = new HashMap<>();
 
+	/** The keyed methods of each bean, by the proxy that the application calls. */
 	private final IdentityHashMap<Object, Map<Method, KeyedMethod>> byProxy = new IdentityHashMap<>();
 
 	/**
-	 * @param hasFixedShards whether a service maps keys to shards, instead of naming them
-	 * @param beans has those that say which thread-local values travel
+	 * @param hasFixedShards whether a service hashes keys to a fixed number of shards;
+	 * otherwise a key is the id of its shard
+	 * @param beans is searched for the {@code ThreadLocalAccessor}s whose values are sent
+	 * with each call
 	 * @throws InvalidKeyedMethodException if the values of a method cannot travel
 	 */
 	public KeyedMethods(List<KeyedDeclaration> declarations, ShardRouter router, Predicate<String> hasFixedShards,
 			ValueMapper mapper, ListableBeanFactory beans) {
 		this.mapper = mapper;
 		this.context = new CallContext(beans, mapper);
-		// one for each bean, because @ConcurrencyLimit counts the calls of each proxy
+		// All methods of a bean share one owner-side proxy. @ConcurrencyLimit counts per
+		// proxy, so one for each method would multiply a limit on the class.
 		Map<String, @Nullable Object> targets = new HashMap<>();
 		for (KeyedDeclaration declaration : declarations) {
 			Object target = targets.computeIfAbsent(declaration.beanName(),
-					(name) -> KeyedMethodAdvisor.divide(declaration.bean()));
+					(name) -> KeyedMethodAdvisor.splitAdvice(declaration.bean()));
 			if (target == null) {
 				logger.warn(
 						"The bean '{}' is not behind sm's proxy, so its keyed method '{}' runs where it is called. "
@@ -76,7 +80,7 @@ public final class KeyedMethods {
 				Map.of());
 		KeyedMethod method = ofBean.get(invocation.getMethod());
 		if (method == null && invocation.getThis() != null) {
-			// a proxy of interfaces is called with the interface's method
+			// a JDK proxy passes the interface's method, but the map has the class's
 			method = ofBean
 				.get(AopUtils.getMostSpecificMethod(invocation.getMethod(), invocation.getThis().getClass()));
 		}

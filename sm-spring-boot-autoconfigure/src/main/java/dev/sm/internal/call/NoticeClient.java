@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sender's end of notices. One request to each owner is under way at a time, and the
- * next one takes all notices that have gathered meanwhile. Thread-safe.
+ * Sends notices, which are one-way hints of one line, to the owners of shards. At most
+ * one request to each owner is under way, and the next one carries all notices that have
+ * been queued meanwhile, without duplicates. Thread-safe.
  */
 final class NoticeClient implements Notifier {
 
@@ -24,9 +25,13 @@ final class NoticeClient implements Notifier {
 
 	private static final Logger logger = LoggerFactory.getLogger(NoticeClient.class);
 
+	/** How many notices are queued for one owner. Further ones are dropped. */
 	private static final int MAX_WAITING = 1000;
 
-	/** Has an entry for each owner that a thread is sending to. Guarded by this. */
+	/**
+	 * The unsent notices for each owner. An owner has an entry, even an empty one,
+	 * exactly as long as a thread is sending to it. Guarded by this.
+	 */
 	private final Map<Peer, Set<String>> waiting = new HashMap<>();
 
 	private final Owners owners;
@@ -51,7 +56,7 @@ final class NoticeClient implements Notifier {
 		}
 	}
 
-	/** Returns whether a thread has to be started for the owner. */
+	/** Queues a notice, and returns whether a sending thread must be started. */
 	private synchronized boolean add(Peer owner, String notice) {
 		boolean first = !this.waiting.containsKey(owner);
 		Set<String> notices = this.waiting.computeIfAbsent(owner, (same) -> new LinkedHashSet<>());
@@ -73,6 +78,10 @@ final class NoticeClient implements Notifier {
 		}
 	}
 
+	/**
+	 * Removes and returns an owner's queued notices. If there are none, it removes the
+	 * owner's entry too, and the sending thread must end.
+	 */
 	private synchronized Set<String> take(Peer owner) {
 		Set<String> notices = Objects.requireNonNull(this.waiting.remove(owner));
 		if (!notices.isEmpty()) {

@@ -1,7 +1,8 @@
 package dev.sm.internal.call;
 
 /**
- * Tells the owners of shards something, without an answer or a guarantee. Thread-safe.
+ * Sends one-way notices to the owners of shards. A notice gets no reply and may be lost,
+ * so it can only be a hint. Thread-safe.
  */
 @FunctionalInterface
 public interface Notifier {

@@ -14,13 +14,14 @@ public interface Owners {
 	@Nullable Peer ownerOf(String service, String shardId);
 
 	/**
-	 * Checks that it makes sense to wait for a shard that has no owner. May block.
+	 * Checks that a shard without an owner can be expected to get one, so that a call
+	 * does not wait for its whole timeout in vain. May block.
 	 * @throws UnknownShardException if the service has no such shard
 	 * @throws OwnerUnavailableException if no instance is left to take it
 	 */
-	void checkAwaitable(String service, String shardId);
+	void checkOwnerExpected(String service, String shardId);
 
-	/** Leaves the other instances. */
+	/** Stops taking calls, and closes the connections to other instances. */
 	default void close() {
 	}
 

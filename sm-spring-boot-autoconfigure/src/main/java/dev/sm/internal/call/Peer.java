@@ -20,18 +20,21 @@ public interface Peer {
 	 * Whether the instance is known to be unreachable, and its shards are not expected to
 	 * move. A call then fails at once, because waiting would not help.
 	 */
-	default boolean isCutOff() {
+	default boolean isKnownUnreachable() {
 		return false;
 	}
 
-	/** Sends a request, for a caller to whom it does not matter which step fails. */
+	/**
+	 * Connects, sends a request and waits for its reply. After a failure, the caller
+	 * cannot tell whether the request has arrived.
+	 */
 	default Reply exchange(Request request) throws IOException {
 		try (Connection connection = connect()) {
 			return connection.exchange(request);
 		}
 	}
 
-	/** Connection for one thread, which closes it. */
+	/** A connection that one thread uses for one request, and then closes. */
 	@FunctionalInterface
 	interface Connection extends AutoCloseable {
 

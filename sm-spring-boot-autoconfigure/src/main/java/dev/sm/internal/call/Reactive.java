@@ -40,7 +40,9 @@ final class Reactive {
 	}
 
 	/**
-	 * Warns once for each method, since all requests of an event loop wait with a call.
+	 * Warns, once for each method, if a blocking keyed method is called on a thread that
+	 * must not block. On an event loop of WebFlux, all other requests would wait for the
+	 * call.
 	 */
 	static void warnIfNonBlocking(KeyedMethod method) {
 		if (Schedulers.isInNonBlockingThread()) {
@@ -52,11 +54,13 @@ final class Reactive {
 
 	/**
 	 * Returns a {@code Mono} that makes one call for each subscription.
-	 * @param begin gets the subscriber's observation and user
+	 * @param begin starts a call, given the subscriber's observation and the header with
+	 * its user
+	 * @param carried turns the subscriber's user into that header
 	 */
 	static Mono<Object> mono(KeyedMethod method, BiFunction<@Nullable Observation, Map<String, String>, Call> begin,
 			CallContext carried) {
-		// WebFlux keeps the user in Reactor's context
+		// WebFlux keeps the user in the subscriber's context, not in a thread-local
 		Mono<Map<String, String>> user = (carried.users != null)
 				? ReactiveSecurityContextHolder.getContext().mapNotNull(Users::of).map(carried::headersOf)
 				: Mono.empty();
@@ -73,7 +77,8 @@ final class Reactive {
 			CallContext carried, StreamClient streams) {
 		return mono(method, open, carried).cast(StreamClient.Stream.class)
 			.flatMapMany((stream) -> Flux.<byte[]>create((sink) -> streams.subscribe(stream, sink)))
-			// so that a slow subscriber does not hold up the other streams of its channel
+			// One thread receives all streams from an owner. Leave that thread, so that
+			// a slow subscriber does not hold up the other streams.
 			.publishOn(Schedulers.boundedElastic(), PREFETCH)
 			.map((element) -> Objects.requireNonNull(method.readResult(element)));
 	}
@@ -104,6 +109,7 @@ final class Reactive {
 			.subscribeOn(Schedulers.fromExecutor(worker, true));
 	}
 
+	/** Returns a Reactor context with the observation and this thread's user. */
 	private static Context contextOf(Observation observation, CallContext carried) {
 		Authentication user = (carried.users != null) ? carried.users.context().getAuthentication() : null;
 		Context context = (user != null) ? ReactiveSecurityContextHolder.withAuthentication(user) : Context.empty();

@@ -5,9 +5,10 @@ import java.util.Map;
 /**
  * What one instance asks of another.
  *
- * @param target the id of a keyed method, or of an operation on streams
- * @param headers what travels beside the arguments, such as the trace
- * @param body JSON
+ * @param target the id of a keyed method, or the name of an internal operation, such as
+ * the poll of streams
+ * @param headers the context of the call, such as the trace and the user
+ * @param body the encoded arguments of the method or operation
  */
 public record Request(String target, Map<String, String> headers, byte[] body) {
 

@@ -12,9 +12,10 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shards for which this instance runs calls: from the end of the handler's add to the
- * start of its drop. Before a planned drop, running calls get time to finish, and new
- * ones go to the next owner. Thread-safe.
+ * The shards for which this instance runs calls. A shard is served from the end of its
+ * handler's add until the start of its drop. Before a planned drop, running calls get
+ * time to finish, while new ones are turned away and retry at the next owner.
+ * Thread-safe.
  */
 public final class ServedShards implements ShardCallInterceptor {
 

@@ -1,30 +1,31 @@
 package dev.sm.internal.call;
 
+import java.util.function.Supplier;
+
 import dev.sm.internal.ownership.Offer.Stage;
 
 /**
- * The start of the application, which keeps calls away until its runners have prepared
+ * Keeps calls away from an instance until its {@code ApplicationRunner}s have prepared
  * what keyed methods need.
  * <p>
  * An instance that is starting owns shards only while no ready one can take them. Its own
  * calls must work then. So must those of another instance that starts at the same time,
- * or the runners of both would wait for each other. An instance takes these once it has
- * made a call too, which shows that its runners have come as far.
+ * or the runners of both would wait for each other. So a starting instance accepts the
+ * calls of starting instances, but only once it has made a call itself, which shows that
+ * its runners have come as far.
+ *
+ * @param stage returns how far the application has started
+ * @param markCalling advances the stage from {@code LOADING} to {@code CALLING}
  */
-@FunctionalInterface
-public interface Startup {
+public record Startup(Supplier<Stage> stage, Runnable markCalling) {
 
 	/** The header that marks the calls of an instance that is starting. */
-	String HEADER = "starting";
+	static final String HEADER = "starting";
 
-	/**
-	 * Returns how far the application has started.
-	 * @param calling whether it is about to call a keyed method
-	 */
-	Stage stage(boolean calling);
-
-	default boolean admits(Request request) {
-		return stage(false) == Stage.READY || (stage(false) != Stage.LOADING && request.headers().containsKey(HEADER));
+	/** Whether this instance has started far enough to run a request. */
+	boolean admits(Request request) {
+		Stage now = this.stage.get();
+		return now == Stage.READY || (now != Stage.LOADING && request.headers().containsKey(HEADER));
 	}
 
 }

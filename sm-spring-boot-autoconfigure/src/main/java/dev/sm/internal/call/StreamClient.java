@@ -12,9 +12,11 @@ import reactor.core.publisher.FluxSink;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The caller's end of streams; see {@link StreamServer}. All streams from one owner share
- * a channel, which takes two threads at most: one polls, and one sends the demand. If
- * either fails, signals may be missing, so all its streams end. Thread-safe.
+ * The caller's side of streams, which carry the {@code Flux} of a keyed method; see
+ * {@link StreamServer}. All streams from one owner share a channel, which takes two
+ * threads at most: one polls for signals, and one sends the demand, the number of
+ * elements that subscribers have requested. If either fails, signals may be missing, so
+ * all streams of the channel fail. Thread-safe.
  */
 final class StreamClient {
 
@@ -22,7 +24,10 @@ final class StreamClient {
 
 	private final Executor threads;
 
-	/** A stream joins a channel, and a channel closes, atomically in this map. */
+	/**
+	 * The open channel to each owner. Streams join a channel, and an unused one is
+	 * closed, inside {@code compute}, so that no stream joins a channel that is closing.
+	 */
 	private final Map<Peer, Channel> channels = new ConcurrentHashMap<>();
 
 	StreamClient(ExceptionCodec exceptions, Executor threads) {
@@ -54,7 +59,7 @@ final class StreamClient {
 	private void sendDemand(Channel channel) {
 		try {
 			for (Map<String, Long> next = channel.takeDemand(); !next.isEmpty(); next = channel.takeDemand()) {
-				exchange(channel, StreamServer.DEMAND, new StreamServer.Demand(channel.name, next));
+				exchange(channel, StreamServer.DEMAND, new StreamServer.Demand(channel.id, next));
 			}
 		}
 		catch (IOException | RuntimeException ex) {
@@ -65,7 +70,7 @@ final class StreamClient {
 	private void poll(Channel channel) {
 		try {
 			for (long number = 0; !closeIfUnused(channel); number++) {
-				byte[] signals = exchange(channel, StreamServer.POLL, new StreamServer.Poll(channel.name, number));
+				byte[] signals = exchange(channel, StreamServer.POLL, new StreamServer.Poll(channel.id, number));
 				for (Signal signal : JsonMapper.shared().readValue(signals, Signal[].class)) {
 					deliver(channel, signal);
 				}
@@ -76,6 +81,7 @@ final class StreamClient {
 		}
 	}
 
+	/** Closes a channel that has no streams, and returns whether it is closed now. */
 	private boolean closeIfUnused(Channel channel) {
 		return this.channels.compute(channel.owner,
 				(owner, open) -> (open == channel && channel.sinks.isEmpty()) ? null : open) != channel;
@@ -112,39 +118,48 @@ final class StreamClient {
 		this.channels.values().forEach((channel) -> fail(channel, "this instance has stopped"));
 	}
 
-	/** A stream that waits at its owner for the first demand. */
+	/** A stream that its owner has opened. It starts to emit at the first demand. */
 	record Stream(Peer owner, String id) {
 	}
 
+	/** All streams that this instance receives from one owner. */
 	private static final class Channel {
 
-		private final String name = UUID.randomUUID().toString();
+		private final String id = UUID.randomUUID().toString();
 
 		private final Peer owner;
 
+		/** The subscriber of each stream, by the stream's id. */
 		private final Map<String, FluxSink<byte[]>> sinks = new ConcurrentHashMap<>();
 
-		private final Map<String, Long> unsent = new HashMap<>();
+		/** How many more elements each stream wants, or {@code CANCEL}, by its id. */
+		private final Map<String, Long> unsentDemand = new HashMap<>();
 
+		/** Whether a thread is sending this channel's demand. */
 		private boolean sending;
 
 		Channel(Peer owner) {
 			this.owner = owner;
 		}
 
-		/** Returns whether a thread must begin to send. */
+		/**
+		 * Adds to a stream's unsent demand, where a cancellation overrides all else.
+		 * Returns whether a sending thread must be started.
+		 */
 		synchronized boolean addDemand(String stream, long elements) {
-			this.unsent.merge(stream, elements, (before, more) -> (Math.min(before, more) == StreamServer.CANCEL)
+			this.unsentDemand.merge(stream, elements, (before, more) -> (Math.min(before, more) == StreamServer.CANCEL)
 					? StreamServer.CANCEL : before + more);
 			boolean idle = !this.sending;
 			this.sending = true;
 			return idle;
 		}
 
-		/** Returns nothing when the sending thread may end. */
+		/**
+		 * Removes and returns the unsent demand. If it is empty, the sending thread ends.
+		 */
 		synchronized Map<String, Long> takeDemand() {
-			Map<String, Long> taken = Map.copyOf(this.unsent);
-			this.unsent.clear();
+			Map<String, Long> taken = Map.copyOf(this.unsentDemand);
+			this.unsentDemand.clear();
 			this.sending = !taken.isEmpty();
 			return taken;
 		}

@@ -24,39 +24,43 @@ import reactor.core.publisher.Flux;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The owner's end of streams. A call of a method that returns a {@code Flux} only opens a
- * stream. Then the caller says how many elements it wants ({@link #DEMAND}), and fetches
- * the signals of all its streams with one long poll ({@link #POLL}). So a stream needs
- * neither a thread nor a connection of its own, and no more is buffered than was asked
- * for. Thread-safe.
+ * The owner's side of streams, which carry the {@code Flux} of a keyed method. The call
+ * of such a method only opens a stream. Then the caller says how many elements it wants
+ * ({@link #DEMAND}), and fetches the signals of all its streams with one long poll
+ * ({@link #POLL}). So a stream needs neither a thread nor a connection of its own, and no
+ * more is buffered than was asked for. Thread-safe.
  */
 final class StreamServer {
 
+	/** The target of a request whose body is a {@link Demand}. */
 	static final String DEMAND = "demand";
 
+	/** The target of a request whose body is a {@link Poll}. */
 	static final String POLL = "poll";
 
-	/** The demand that ends a stream. */
+	/** Sent instead of a number of elements to cancel a stream. */
 	static final long CANCEL = -1;
 
-	private static final Duration POLL_DURATION = Duration.ofSeconds(1);
+	/** How long a poll waits for a signal before it returns none. */
+	private static final Duration LONG_POLL_TIMEOUT = Duration.ofSeconds(1);
 
-	/** A caller that is silent for this long has gone, and its streams are cancelled. */
-	private static final Duration SILENCE = Duration.ofSeconds(15);
+	/** A caller that does not poll for this long has gone, and its streams end. */
+	private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(15);
 
-	private static final int MAX_BATCH = 1000;
+	private static final int MAX_SIGNALS_PER_POLL = 1000;
 
 	private final ExceptionCodec exceptions;
 
 	private final Map<String, Stream> streams = new ConcurrentHashMap<>();
 
+	/** The outbox of each channel, which is all streams of one caller, by its id. */
 	private final Map<String, Outbox> outboxes = new ConcurrentHashMap<>();
 
 	/**
-	 * The shards whose loss is awaited, so that each has one callback for all its
-	 * streams.
+	 * The shards that already have a callback which ends their streams when they are
+	 * lost. A callback cannot be removed, so one for each stream would leak memory.
 	 */
-	private final Set<ManagedShard> followed = ConcurrentHashMap.newKeySet();
+	private final Set<ManagedShard> watchedShards = ConcurrentHashMap.newKeySet();
 
 	private final Executor threads;
 
@@ -67,24 +71,26 @@ final class StreamServer {
 
 	/**
 	 * Keeps a source until its first demand, and returns the id of the stream.
-	 * @param permit the stream ends once it is no longer valid
+	 * @param permit that of the call which opens the stream. The stream ends once the
+	 * permit is invalid, because its shard was lost or dropped.
 	 */
 	String open(Flux<byte[]> source, Permit permit) {
 		Stream stream = new Stream(source, permit);
 		this.streams.put(stream.id, stream);
 		ManagedShard shard = ManagedShard.of(permit.shard());
-		if (this.followed.add(shard)) {
-			// on another thread, because the end of a stream runs the application's code
+		if (this.watchedShards.add(shard)) {
+			// Ending a stream runs the application's callbacks, which must not block the
+			// thread that reports the loss.
 			shard.lost().thenRunAsync(() -> endStreams(shard), this.threads);
 		}
 		return stream.id;
 	}
 
 	private void endStreams(ManagedShard lost) {
-		this.followed.remove(lost);
+		this.watchedShards.remove(lost);
 		for (Stream stream : this.streams.values()) {
 			if (stream.permit.shard().equals(lost)) {
-				stream.end(shardHasLeft(stream.id));
+				stream.end(shardLeftError(stream.id));
 			}
 		}
 	}
@@ -95,8 +101,9 @@ final class StreamServer {
 		demand.elements().forEach((id, elements) -> {
 			Stream stream = this.streams.get(id);
 			if (stream == null || !stream.demand(outbox, elements)) {
-				// the caller ignores this if it has cancelled, or has got a last signal
-				outbox.signals.add(shardHasLeft(id));
+				// The stream has ended, so make sure that its subscriber hears of it. A
+				// caller that has cancelled it, or got its last signal, ignores this.
+				outbox.signals.add(shardLeftError(id));
 			}
 		});
 		return Reply.of(Outcome.RETURNED, "");
@@ -110,10 +117,10 @@ final class StreamServer {
 		}
 		List<Signal> signals = new ArrayList<>();
 		try {
-			Signal first = outbox.signals.poll(POLL_DURATION.toNanos(), TimeUnit.NANOSECONDS);
+			Signal first = outbox.signals.poll(LONG_POLL_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
 			if (first != null) {
 				signals.add(first);
-				outbox.signals.drainTo(signals, MAX_BATCH);
+				outbox.signals.drainTo(signals, MAX_SIGNALS_PER_POLL);
 			}
 		}
 		catch (InterruptedException ex) {
@@ -128,14 +135,15 @@ final class StreamServer {
 
 	/** Ends the streams whose caller has gone. */
 	void tick(long now) {
-		// a loop, because a lambda would load Stream and so Reactor, which may be missing
+		// Keep this a loop. A lambda would load the class Stream, and with it Reactor,
+		// which may not be on the class path.
 		for (Stream stream : this.streams.values()) {
-			stream.check(now);
+			stream.endIfIdle(now);
 		}
-		this.outboxes.values().removeIf((outbox) -> now - outbox.polledAt > SILENCE.toNanos());
+		this.outboxes.values().removeIf((outbox) -> now - outbox.polledAt > IDLE_TIMEOUT.toNanos());
 	}
 
-	private Signal shardHasLeft(String stream) {
+	private Signal shardLeftError(String stream) {
 		return new Signal(stream, Signal.Type.ERROR, this.exceptions.write(new OwnerUnavailableException(
 				"The stream has ended, because its shard has left the owner. Subscribe again to reach the next one")));
 	}
@@ -143,7 +151,9 @@ final class StreamServer {
 	/**
 	 * How many more elements a caller wants of some streams.
 	 *
-	 * @param channel the caller's name for all its streams from this owner
+	 * @param channel the id that the caller has chosen for all its streams from this
+	 * owner
+	 * @param elements the number, or {@link #CANCEL}, by the id of the stream
 	 */
 	record Demand(String channel, Map<String, Long> elements) {
 	}
@@ -151,7 +161,8 @@ final class StreamServer {
 	/**
 	 * Request for the signals of a channel.
 	 *
-	 * @param number counts from 0, so that an owner notices if it has dropped the channel
+	 * @param number counts the channel's polls from 0. If the owner expects another
+	 * number, it has discarded the channel's signals as idle, and refuses the poll.
 	 */
 	record Poll(String channel, long number) {
 	}
@@ -163,19 +174,21 @@ final class StreamServer {
 
 		private volatile long polledAt;
 
-		private long polls;
+		private long nextPollNumber;
 
 		Outbox(long now) {
 			this.polledAt = now;
 		}
 
+		/** Records a poll, and returns whether it has the expected number. */
 		synchronized boolean beginPoll(long number, long now) {
 			this.polledAt = now;
-			return number == this.polls++;
+			return number == this.nextPollNumber++;
 		}
 
 	}
 
+	/** Subscribes to a method's {@code Flux}, and puts its signals into an outbox. */
 	private final class Stream extends BaseSubscriber<byte[]> {
 
 		private final String id = UUID.randomUUID().toString();
@@ -186,7 +199,9 @@ final class StreamServer {
 
 		private final Permit permit;
 
-		/** {@code null} before the first demand. */
+		/**
+		 * Where the signals go; {@code null} until the first demand names the channel.
+		 */
 		private @Nullable Outbox outbox;
 
 		Stream(Flux<byte[]> source, Permit permit) {
@@ -195,7 +210,8 @@ final class StreamServer {
 		}
 
 		/**
-		 * Returns whether the stream is still open, or has yet to send its last signal.
+		 * Requests more elements from the source, or cancels it. The first demand
+		 * subscribes. Returns {@code false} if the stream has ended and was removed.
 		 */
 		synchronized boolean demand(Outbox outbox, long elements) {
 			if (elements == CANCEL) {
@@ -211,16 +227,16 @@ final class StreamServer {
 			return StreamServer.this.streams.containsKey(this.id);
 		}
 
-		synchronized void check(long now) {
+		synchronized void endIfIdle(long now) {
 			long heardAt = (this.outbox != null) ? this.outbox.polledAt : this.openedAt;
-			if (now - heardAt > SILENCE.toNanos()) {
-				end(shardHasLeft(this.id));
+			if (now - heardAt > IDLE_TIMEOUT.toNanos()) {
+				end(shardLeftError(this.id));
 			}
 		}
 
 		@Override
 		protected void hookOnSubscribe(Subscription subscription) {
-			// only the caller asks for elements
+			// BaseSubscriber would request all elements; wait for the caller's demand
 		}
 
 		@Override
@@ -243,8 +259,10 @@ final class StreamServer {
 				Objects.requireNonNull(this.outbox).signals.add(signal);
 			}
 			else {
-				// a source that the handler's drop completes must not end the retries
-				end(this.permit.isValid() ? signal : shardHasLeft(this.id));
+				// Once the shard has left, always end with an error. The handler's drop
+				// may complete the source, and a subscriber would take that for the real
+				// end, instead of subscribing again at the next owner.
+				end(this.permit.isValid() ? signal : shardLeftError(this.id));
 			}
 		}
 
@@ -252,7 +270,8 @@ final class StreamServer {
 			if (StreamServer.this.streams.containsKey(this.id) && this.outbox != null && last != null) {
 				this.outbox.signals.add(last);
 			}
-			// only now, because a demand that misses the stream sends a last signal too
+			// Remove the stream only after its last signal is queued. A demand that finds
+			// no stream queues an error, which must not overtake that signal.
 			StreamServer.this.streams.remove(this.id);
 			dispose();
 		}

@@ -23,8 +23,9 @@ import org.springframework.security.core.context.SecurityContextHolderStrategy;
 import org.springframework.security.core.context.SecurityContextImpl;
 
 /**
- * The user of Spring Security, as far as it travels with a call. This class must not be
- * loaded in an application that lacks Spring Security. Thread-safe.
+ * Reads Spring Security's user at the caller, and sets it at the owner. Only the name,
+ * the authorities and the kind of login are sent. This class must not be loaded in an
+ * application that lacks Spring Security. Thread-safe.
  */
 final class Users {
 
@@ -43,8 +44,11 @@ final class Users {
 		return this.holder.getContext();
 	}
 
-	/** Code that tests for the application's principal would take the user for nobody. */
-	void warnOfOwnPrincipal() {
+	/**
+	 * Warns if the principal is of one of the application's own classes. The owner gets
+	 * only its name, so code that tests for that class there would find no user.
+	 */
+	void warnIfCustomPrincipal() {
 		Authentication user = context().getAuthentication();
 		Object principal = (user != null) ? user.getPrincipal() : null;
 		if (principal != null && !(principal instanceof String)
@@ -81,7 +85,8 @@ final class Users {
 	}
 
 	/**
-	 * Without it, {@code isAuthenticated()} would let an anonymous user in at the owner.
+	 * How the user has logged in. The owner needs it to rebuild the same kind of token.
+	 * Otherwise {@code isAuthenticated()} would let an anonymous user in there.
 	 */
 	enum Login {
 

@@ -37,7 +37,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(120)
 class StartupTests {
 
-	private static final Duration PATIENCE = Duration.ofSeconds(60);
+	private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
 	private static final List<Integer> invoices = new CopyOnWriteArrayList<>();
 
@@ -91,9 +91,9 @@ class StartupTests {
 	void anInstanceThatIsStartingLeavesAllWorkToOneThatIsReady() {
 		ConfigurableApplicationContext ready = start("ready", StartupTests::load);
 		ConfigurableApplicationContext loading = startLoading("loading");
-		await().atMost(PATIENCE).until(() -> ready.getBean(ShardManager.class).describe().participants().size() == 2);
+		await().atMost(TIMEOUT).until(() -> ready.getBean(ShardManager.class).describe().participants().size() == 2);
 		IntStream.range(0, 30).forEach((i) -> ready.getBean(Shop.class).invoice("key" + i));
-		await().atMost(PATIENCE).until(() -> invoices.size() == 30);
+		await().atMost(TIMEOUT).until(() -> invoices.size() == 30);
 		assertThat(invoices).containsOnly(450);
 		assertThat(quotes(ready)).containsOnly(450);
 		assertThat(quotes(loading)).containsOnly(450);
@@ -109,12 +109,12 @@ class StartupTests {
 		assertThat(quotes(only)).containsOnly(0);
 		ConfigurableApplicationContext client = start("client", StartupTests::load, "sm.participant.enabled=false",
 				"sm.calls.timeout=1s");
-		await().atMost(PATIENCE)
+		await().atMost(TIMEOUT)
 			.untilAsserted(() -> assertThatExceptionOfType(OwnerUnavailableException.class)
 				.isThrownBy(() -> client.getBean(Shop.class).quote("key"))
 				.withMessageContaining("still starting"));
 		this.loaded.complete(true);
-		await().atMost(PATIENCE).until(() -> !invoices.isEmpty());
+		await().atMost(TIMEOUT).until(() -> !invoices.isEmpty());
 		assertThat(invoices).containsExactly(450);
 	}
 

@@ -45,7 +45,7 @@ import static org.awaitility.Awaitility.await;
 @ExtendWith(OutputCaptureExtension.class)
 class UnreachableOwnerTests {
 
-	private static final Duration PATIENCE = Duration.ofSeconds(30);
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	private final Instances instances = new Instances();
 
@@ -55,10 +55,10 @@ class UnreachableOwnerTests {
 	}
 
 	@Test
-	void anOwnerWithAWrongAddressIsReportedAndRelieved(CapturedOutput output) {
+	void anOwnerWithAWrongAddressIsReportedAndEvacuated(CapturedOutput output) {
 		ConfigurableApplicationContext a = start("a");
 		ConfigurableApplicationContext b = start("b", "sm.calls.address=127.0.0.1:1");
-		await().atMost(PATIENCE).until(() -> health(b).getStatus().equals(Status.DOWN));
+		await().atMost(TIMEOUT).until(() -> health(b).getStatus().equals(Status.DOWN));
 		Instances.awaitEven(a);
 
 		assertThat(b.getBean(Echo.class).echo("key")).isEqualTo("key");
@@ -84,14 +84,14 @@ class UnreachableOwnerTests {
 		Instances.awaitEven(a);
 		ConfigurableApplicationContext b = start("b", noRoute);
 
-		await().atMost(PATIENCE).until(() -> readiness(b) == ReadinessState.REFUSING_TRAFFIC);
+		await().atMost(TIMEOUT).until(() -> readiness(b) == ReadinessState.REFUSING_TRAFFIC);
 		Instances.awaitEven(a);
 		assertFailsBeforeItsTimeout(b);
 		assertThat(readiness(a)).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
 		assertThat(output).contains("this instance has the same address");
 
 		a.close();
-		await().atMost(PATIENCE).until(() -> readiness(b) == ReadinessState.ACCEPTING_TRAFFIC);
+		await().atMost(TIMEOUT).until(() -> readiness(b) == ReadinessState.ACCEPTING_TRAFFIC);
 		assertThat(b.getBean(Echo.class).echo("key")).isEqualTo("key");
 	}
 
@@ -137,7 +137,7 @@ class UnreachableOwnerTests {
 		List<Class<?>> beans = List.of(Handler.class, Distant.class);
 		ConfigurableApplicationContext a = this.instances.start("a", beans);
 		ConfigurableApplicationContext b = this.instances.start("b", beans, "sm.calls.address=127.0.0.1:1");
-		await().atMost(PATIENCE).until(() -> output.getAll().contains("cannot reach"));
+		await().atMost(TIMEOUT).until(() -> output.getAll().contains("cannot reach"));
 		assertThat(output.getAll().lines().filter((line) -> line.contains("cannot reach"))).singleElement()
 			.asString()
 			.contains("INFO", "the instance 'b'");
@@ -159,7 +159,7 @@ class UnreachableOwnerTests {
 	}
 
 	private static void assertFailsBeforeItsTimeout(ConfigurableApplicationContext caller) {
-		assertThat(CompletableFuture.supplyAsync(() -> caller.getBean(Echo.class).echo("key"))).failsWithin(PATIENCE)
+		assertThat(CompletableFuture.supplyAsync(() -> caller.getBean(Echo.class).echo("key"))).failsWithin(TIMEOUT)
 			.withThrowableThat()
 			.havingCause()
 			.isInstanceOf(OwnerUnavailableException.class)

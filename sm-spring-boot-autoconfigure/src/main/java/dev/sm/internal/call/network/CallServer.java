@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The port on which an instance takes calls. Each connection has a thread, which also
- * runs the methods. Nothing is read from a peer that has not proven a registered key.
- * Thread-safe.
+ * The server for calls from other instances. Each connection has a thread, which also
+ * passes its requests to the handler. No request is read until the TLS handshake has
+ * proven that the peer has the key of a registered instance. Thread-safe.
  */
 final class CallServer implements AutoCloseable {
 
@@ -44,14 +44,18 @@ final class CallServer implements AutoCloseable {
 
 	private static final int PORTS_TO_TRY = 100;
 
-	private static final int BACKLOG = 1024;
+	private static final int ACCEPT_BACKLOG = 1024;
 
+	/** How many TLS handshakes may be unfinished, since each one takes a thread. */
 	private static final int MAX_HANDSHAKES = 256;
 
 	private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
-	/** The time in which a caller skips the ping, and more for one that was paused. */
-	private static final Duration LINGER = Wire.FRESH.plusSeconds(1);
+	/**
+	 * How long connections stay open after the port is closed. It covers the time in
+	 * which a caller reuses a connection without a ping, and a second for a paused one.
+	 */
+	private static final Duration LINGER = Wire.VALIDATE_AFTER_INACTIVITY.plusSeconds(1);
 
 	final Lifelines lifelines = new Lifelines();
 
@@ -59,37 +63,37 @@ final class CallServer implements AutoCloseable {
 
 	private final SSLSocketFactory tls;
 
-	private final Predicate<String> registered;
+	private final Predicate<String> isRegistered;
 
 	private final Peer handler;
 
 	private final Executor threads;
 
-	/** The plain sockets, each with a future that completes when its thread is done. */
+	/** The TCP sockets below TLS, each with a future for the end of its thread. */
 	private final Map<Socket, CompletableFuture<Boolean>> connections = new ConcurrentHashMap<>();
 
-	/** The connections whose peer has proven nothing yet, oldest first. */
+	/** The connections whose TLS handshake has not finished, oldest first. */
 	private final Deque<Socket> handshakes = new ConcurrentLinkedDeque<>();
 
 	/**
 	 * Opens the port, but accepts nothing before the {@linkplain #start() start}.
 	 * @param host {@code null} for all addresses
 	 * @param port {@code null} for the first free one from 7600
-	 * @param registered whether a fingerprint is that of a registered instance
+	 * @param isRegistered whether a fingerprint is that of a registered instance
 	 */
-	CallServer(@Nullable InetAddress host, @Nullable Integer port, Identity identity, Predicate<String> registered,
+	CallServer(@Nullable InetAddress host, @Nullable Integer port, Identity identity, Predicate<String> isRegistered,
 			Peer handler, Executor threads) {
 		this.listener = (port != null) ? listen(host, port, port)
 				: listen(host, DEFAULT_PORT, DEFAULT_PORT + PORTS_TO_TRY - 1);
-		this.tls = identity.sockets(registered);
-		this.registered = registered;
+		this.tls = identity.socketFactory(isRegistered);
+		this.isRegistered = isRegistered;
 		this.handler = handler;
 		this.threads = threads;
 	}
 
 	private static ServerSocket listen(@Nullable InetAddress host, int port, int lastPort) {
 		try {
-			return new ServerSocket(port, BACKLOG, host);
+			return new ServerSocket(port, ACCEPT_BACKLOG, host);
 		}
 		catch (IOException ex) {
 			if (ex instanceof BindException && port < lastPort) {
@@ -122,7 +126,8 @@ final class CallServer implements AutoCloseable {
 		this.connections.put(socket, done);
 		this.handshakes.add(socket);
 		if (this.handshakes.size() > MAX_HANDSHAKES) {
-			// the oldest, so that strangers who say nothing cannot keep instances out
+			// Close the oldest one, not the new one. Otherwise strangers who connect and
+			// send nothing could keep real instances out.
 			Closer.closeQuietly(this.handshakes.poll());
 		}
 		this.threads.execute(() -> {
@@ -133,6 +138,7 @@ final class CallServer implements AutoCloseable {
 				logger.debug("The connection for calls from {} has ended", socket.getRemoteSocketAddress(), ex);
 			}
 			finally {
+				// a lifeline must stay open: its watcher would take a close for a crash
 				if (!this.lifelines.holds(socket)) {
 					Closer.closeQuietly(socket);
 				}
@@ -156,9 +162,9 @@ final class CallServer implements AutoCloseable {
 		DefaultBHttpServerConnection connection = new DefaultBHttpServerConnection("https", Wire.HTTP);
 		connection.bind(secure);
 		for (Request request = Wire.receive(connection); request != null; request = Wire.receive(connection)) {
-			// for each request, because a connection may outlast its caller's
-			// registration
-			if (this.listener.isClosed() || !this.registered.test(caller)) {
+			// Check the caller for each request, because a connection may stay open after
+			// its caller's registration has ended.
+			if (this.listener.isClosed() || !this.isRegistered.test(caller)) {
 				Wire.send(connection, Reply.of(Outcome.NOT_HERE, "its owner stops, or does not know this instance"),
 						true);
 				return;
@@ -173,9 +179,9 @@ final class CallServer implements AutoCloseable {
 	}
 
 	/**
-	 * Closes the port. Connections stay for a moment, because a caller may not know yet
-	 * that the shards have left. It must hear that its call has not run, where a closed
-	 * connection would leave that unknown.
+	 * Closes the port, and after a moment the connections. A caller may not know yet that
+	 * the shards have left, and still send a request. It is then told that its call has
+	 * not run, and can retry. A closed connection would leave the outcome unknown.
 	 */
 	@Override
 	public void close() {

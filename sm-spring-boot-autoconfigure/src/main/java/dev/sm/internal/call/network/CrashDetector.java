@@ -15,46 +15,54 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the {@linkplain Lifelines lifelines} of a few other instances, and reports
- * those whose process has ended. One report is enough for all instances, because an ended
- * process stays ended. Only its event loop may call it.
+ * Watches a few other instances, and reports those whose process has ended. It keeps a
+ * {@linkplain Lifelines lifeline} to each: an idle connection that the peer's kernel
+ * closes when the process ends. One watcher's report is enough for all instances, because
+ * an ended process stays ended. Only its event loop may call it.
  */
 final class CrashDetector {
 
 	private static final Logger logger = LoggerFactory.getLogger(CrashDetector.class);
 
-	/** Limits the lifelines of an instance, however large the cluster is. */
+	/** How many peers one instance watches at most, however large the cluster is. */
 	private static final int MAX_WATCHED = 3;
 
 	private final EventLoop loop;
 
 	private final Executor threads;
 
-	private final Consumer<RemotePeer> crashes;
+	private final Consumer<RemotePeer> crashListener;
 
-	/** The peers that have a lifeline, and those that can have none. */
+	/**
+	 * The peers to which no new lifeline is opened: they have one, theirs has shown their
+	 * end, or a proxy in between makes one impossible.
+	 */
 	private final Set<RemotePeer> connected = new HashSet<>();
 
-	/** Also read by the threads of the lifelines, which end if their peer is not here. */
+	/**
+	 * The peers that this instance is to watch. Each lifeline's thread reads it too, and
+	 * ends once its peer is no longer in it.
+	 */
 	private volatile Set<RemotePeer> watched = Set.of();
 
 	/**
 	 * @param threads gives each lifeline a thread that waits for its end
-	 * @param crashes is called on the loop
+	 * @param crashListener is called on the loop with each peer whose process has ended
 	 */
-	CrashDetector(EventLoop loop, Executor threads, Consumer<RemotePeer> crashes) {
+	CrashDetector(EventLoop loop, Executor threads, Consumer<RemotePeer> crashListener) {
 		this.loop = loop;
 		this.threads = threads;
-		this.crashes = crashes;
+		this.crashListener = crashListener;
 	}
 
 	/**
-	 * Chooses the peers to watch: those whose sessions follow this instance's own on a
-	 * ring. All instances see the same ring, so each has as many watchers as it watches.
+	 * Chooses the peers to watch: the next few after this instance on a ring of the
+	 * sorted session ids. All instances compute the same ring, so each one is watched by
+	 * as many as it watches.
 	 * @param peers the other instances by their sessions
 	 * @return the sessions of the chosen ones
 	 */
-	Set<String> choose(String session, Map<String, RemotePeer> peers) {
+	Set<String> chooseWatched(String session, Map<String, RemotePeer> peers) {
 		Set<String> chosen = peers.keySet()
 			.stream()
 			.sorted(Comparator.comparing((String other) -> other.compareTo(session) < 0)
@@ -67,7 +75,7 @@ final class CrashDetector {
 	}
 
 	/** Opens a lifeline to a peer that has answered a ping, if it needs one. */
-	void answered(RemotePeer peer) {
+	void onProbeAnswered(RemotePeer peer) {
 		if (this.watched.contains(peer) && this.connected.add(peer)) {
 			this.threads.execute(() -> watch(peer));
 		}
@@ -75,22 +83,24 @@ final class CrashDetector {
 
 	private void watch(RemotePeer peer) {
 		try {
-			if (!peer.awaitEnd(() -> this.watched.contains(peer))) {
+			if (!peer.awaitProcessExit(() -> this.watched.contains(peer))) {
 				logger.info("A proxy or a port mapping lies between this instance and {}. "
 						+ "So a crash of that one is noticed only when its session expires", peer);
 				return;
 			}
 		}
 		catch (IOException | RuntimeException | Error ex) {
-			// This proves nothing. The next answer to a ping opens a new lifeline.
+			// A reset or a timeout does not prove that the process has ended. Open a new
+			// lifeline when the peer next answers a probe.
 			this.loop.execute(() -> this.connected.remove(peer));
 			return;
 		}
-		// a proxy that keeps addresses and ports can forge the FIN, so ask once more
+		// The lifeline was closed with a FIN. A transparent proxy could have sent that,
+		// so ping the peer, and report a crash only if it does not answer in time.
 		CompletableFuture<Boolean> alive = CompletableFuture.supplyAsync(() -> peer.ping() == null, this.threads);
-		this.loop.later(Network.CRASH_CONFIRMATION.toNanos(), () -> {
+		this.loop.later(PeerDirectory.CRASH_CONFIRMATION_TIMEOUT.toNanos(), () -> {
 			if (!alive.getNow(false)) {
-				this.crashes.accept(peer);
+				this.crashListener.accept(peer);
 			}
 		});
 	}

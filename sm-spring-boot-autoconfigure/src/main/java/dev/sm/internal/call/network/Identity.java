@@ -29,11 +29,12 @@ import javax.net.ssl.X509TrustManager;
  * JVM, so a copy of the coordination store lets nobody in. Others know the instance by
  * the fingerprint of its public key, and look at no name, date or authority. Immutable.
  *
+ * @param keys present the key and its certificate in TLS handshakes
  * @param fingerprint the SHA-256 of the public key, in hexadecimal digits
  */
 record Identity(KeyManager[] keys, String fingerprint) {
 
-	private static final int SEQUENCE = 0x30;
+	private static final int DER_SEQUENCE = 0x30;
 
 	static Identity generate() {
 		try {
@@ -41,7 +42,8 @@ record Identity(KeyManager[] keys, String fingerprint) {
 			generator.initialize(256);
 			KeyPair pair = generator.generateKeyPair();
 			Certificate certificate = certificate(pair);
-			// JKS, because PKCS #12 spends a long time on the password
+			// JKS, because PKCS #12 would slow the start by deriving a key from the
+			// password, which this store in memory does not need
 			KeyStore store = KeyStore.getInstance("JKS");
 			store.load(null, null);
 			store.setKeyEntry("sm", pair.getPrivate(), new char[0], new Certificate[] { certificate });
@@ -55,24 +57,27 @@ record Identity(KeyManager[] keys, String fingerprint) {
 	}
 
 	/**
-	 * TLS needs a certificate, and the JDK cannot write one. So this writes the smallest:
-	 * version 1, signed by itself, valid for all time (RFC 5280, section 4.1).
+	 * Builds a certificate by hand, because TLS needs one and the JDK has no API to
+	 * create it. It is the simplest possible: version 1, self-signed, and valid for all
+	 * time (RFC 5280, section 4.1).
 	 */
 	private static Certificate certificate(KeyPair pair) throws GeneralSecurityException {
-		byte[] ecdsaWithSha256 = der(SEQUENCE, HexFormat.of().parseHex("06082a8648ce3d040302"));
+		// DER tags: 0x02 integer, 0x03 bit string, 0x06 object id, 0x0c UTF-8 string,
+		// 0x17 and 0x18 times, 0x31 set
+		byte[] ecdsaWithSha256 = der(DER_SEQUENCE, HexFormat.of().parseHex("06082a8648ce3d040302"));
 		byte[] commonName = HexFormat.of().parseHex("0603550403");
-		byte[] name = der(SEQUENCE, der(0x31, der(SEQUENCE, commonName, der(0x0c, ascii("sm")))));
-		byte[] validity = der(SEQUENCE, der(0x17, ascii("700101000000Z")), der(0x18, ascii("99991231235959Z")));
+		byte[] name = der(DER_SEQUENCE, der(0x31, der(DER_SEQUENCE, commonName, der(0x0c, ascii("sm")))));
+		byte[] validity = der(DER_SEQUENCE, der(0x17, ascii("700101000000Z")), der(0x18, ascii("99991231235959Z")));
 		byte[] serial = der(0x02, new byte[] { 1 });
-		byte[] body = der(SEQUENCE, serial, ecdsaWithSha256, name, validity, name, pair.getPublic().getEncoded());
+		byte[] body = der(DER_SEQUENCE, serial, ecdsaWithSha256, name, validity, name, pair.getPublic().getEncoded());
 		Signature signature = Signature.getInstance("SHA256withECDSA");
 		signature.initSign(pair.getPrivate());
 		signature.update(body);
-		byte[] signed = der(SEQUENCE, body, ecdsaWithSha256, der(0x03, new byte[1], signature.sign()));
+		byte[] signed = der(DER_SEQUENCE, body, ecdsaWithSha256, der(0x03, new byte[1], signature.sign()));
 		return CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(signed));
 	}
 
-	/** Encodes a value of less than 64 KiB: its tag, its length, and its parts. */
+	/** Encodes an ASN.1 value of less than 64 KiB in DER: tag, length, and content. */
 	private static byte[] der(int tag, byte[]... parts) {
 		ByteArrayOutputStream content = new ByteArrayOutputStream();
 		for (byte[] part : parts) {
@@ -107,11 +112,14 @@ record Identity(KeyManager[] keys, String fingerprint) {
 		}
 	}
 
-	/** Returns sockets that show this key, and accept a peer by its fingerprint. */
-	SSLSocketFactory sockets(Predicate<String> trusted) {
+	/**
+	 * Returns a factory of TLS sockets that present this instance's key, and accept only
+	 * a peer whose fingerprint is trusted.
+	 */
+	SSLSocketFactory socketFactory(Predicate<String> trusted) {
 		try {
 			SSLContext context = SSLContext.getInstance("TLSv1.3");
-			context.init(this.keys, new TrustManager[] { new Pinning(trusted) }, null);
+			context.init(this.keys, new TrustManager[] { new PinningTrustManager(trusted) }, null);
 			return context.getSocketFactory();
 		}
 		catch (GeneralSecurityException ex) {
@@ -119,7 +127,8 @@ record Identity(KeyManager[] keys, String fingerprint) {
 		}
 	}
 
-	private record Pinning(Predicate<String> trusted) implements X509TrustManager {
+	/** Trusts a certificate by the fingerprint of its public key alone. */
+	private record PinningTrustManager(Predicate<String> trusted) implements X509TrustManager {
 
 		@Override
 		public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {

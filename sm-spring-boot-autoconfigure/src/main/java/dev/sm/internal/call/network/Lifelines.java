@@ -41,7 +41,10 @@ final class Lifelines {
 
 	private static final Logger logger = LoggerFactory.getLogger(Lifelines.class);
 
-	/** Keeps the TLS ends too, because Java 17 closes one when it collects it. */
+	/**
+	 * The open lifelines, by their TCP sockets. The values only keep the TLS sockets
+	 * reachable: Java 17 closes one that is garbage collected, which would send a FIN.
+	 */
 	private final Map<Socket, HttpServerConnection> held = new HashMap<>();
 
 	private boolean closed;
@@ -54,12 +57,18 @@ final class Lifelines {
 				addresses(socket.getLocalAddress(), socket.getLocalPort(), socket.getInetAddress(), socket.getPort()));
 	}
 
+	/**
+	 * Encodes both ends of a connection, so that the two sides can compare their views.
+	 */
 	private static byte[] addresses(InetAddress watcher, int watcherPort, InetAddress holder, int holderPort) {
 		return (Arrays.toString(watcher.getAddress()) + watcherPort + Arrays.toString(holder.getAddress()) + holderPort)
 			.getBytes(StandardCharsets.US_ASCII);
 	}
 
-	/** Answers a watcher's request, and keeps its connection if that is a direct one. */
+	/**
+	 * Answers a watcher's request, and keeps its connection as a lifeline. It refuses if
+	 * the two sides see different addresses, because then a proxy lies between them.
+	 */
 	synchronized void accept(Request request, HttpServerConnection connection, Socket socket)
 			throws IOException, HttpException {
 		boolean direct = Arrays.equals(request.body(),
@@ -78,8 +87,8 @@ final class Lifelines {
 	}
 
 	/**
-	 * Sends a zero byte on each lifeline. Without that, neither end would notice one that
-	 * a firewall has forgotten.
+	 * Sends a zero byte on each lifeline. Without traffic, neither end would notice that
+	 * a firewall has silently dropped the connection.
 	 */
 	synchronized void sendHeartbeats() {
 		for (Socket socket : List.copyOf(this.held.keySet())) {
@@ -92,12 +101,16 @@ final class Lifelines {
 		}
 	}
 
-	/** Resets all lifelines and accepts no more, because the process may live on. */
+	/**
+	 * Resets all lifelines, and accepts no more. The process may outlive the application
+	 * context, so the watchers must not get a FIN.
+	 */
 	synchronized void close() {
 		this.closed = true;
 		List.copyOf(this.held.keySet()).forEach(this::reset);
 	}
 
+	/** Closes a lifeline with a TCP reset instead of a FIN, by a linger time of zero. */
 	private void reset(Socket socket) {
 		Closer.closeQuietly(() -> {
 			socket.setSoLinger(true, 0);

@@ -10,9 +10,12 @@ import org.jspecify.annotations.Nullable;
  * a participant: an instance that has handed off its shards still calls others, for the
  * requests that its web server is finishing.
  *
- * @param session that which the instance also has as a participant
- * @param hosts the names or addresses, as a URI has them, at one of which the others may
- * reach it
+ * @param session the id of the instance's session in the store, the same that it has as a
+ * participant
+ * @param participant the instance's id as a participant
+ * @param fingerprint that of the public key which the instance presents in TLS
+ * @param hosts the host names or IP addresses, in the syntax of a URI, that the others
+ * try
  */
 record PeerRegistration(String session, String participant, String fingerprint, List<String> hosts, int port) {
 
@@ -21,7 +24,7 @@ record PeerRegistration(String session, String participant, String fingerprint, 
 				Integer.toString(this.port));
 	}
 
-	/** Returns {@code null} for a text that no instance has written. */
+	/** Parses what {@link #encode()} writes, or returns {@code null} if malformed. */
 	static @Nullable PeerRegistration decode(String text) {
 		List<String> lines = text.lines().toList();
 		if (lines.size() < 5 || !lines.get(4).matches("\\d{1,5}") || Integer.parseInt(lines.get(4)) > 65535) {

@@ -31,13 +31,17 @@ import org.apache.hc.core5.io.Closer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another instance, with the connections to it. They accept only the key that it has
- * registered, so a wrong address cannot lead a call astray. That key also decides which
- * of its addresses is used. Thread-safe.
+ * Another instance, with a pool of connections to it. A connection is accepted only if
+ * the other end has the key that this peer has registered, so a wrong address cannot lead
+ * a call to another process. Of the peer's addresses, the first at which that key answers
+ * is used. Thread-safe.
  */
 final class RemotePeer implements Peer {
 
-	/** How long a failure to connect stands, so that retries cause no flood of them. */
+	/**
+	 * For this long after a failure to connect, calls get the same exception without a
+	 * new attempt. Otherwise their retries would flood the peer with connections.
+	 */
 	private static final Duration RECONNECT_DELAY = Duration.ofMillis(100);
 
 	/**
@@ -54,42 +58,48 @@ final class RemotePeer implements Peer {
 
 	private final ExecutorService threads;
 
-	/** Last used first, so that those which are not needed grow old and end. */
+	/**
+	 * The idle connections, most recently used first. So surplus ones stay unused, and
+	 * the peer closes them after its idle timeout.
+	 */
 	private final Deque<PooledConnection> idle = new ConcurrentLinkedDeque<>();
 
+	/** The TCP sockets of all open connections, whether idle or in use. */
 	private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
-	private volatile @Nullable Failure failure;
+	/** The last failure to connect, if there was any. */
+	private volatile @Nullable ConnectFailure lastConnectFailure;
 
 	/**
-	 * The address that has led to the peer; {@code null} until then, and after a failure.
+	 * The address at which the peer was last reached. It is {@code null} at first and
+	 * after a failure to connect, and then all addresses are tried.
 	 */
 	private volatile @Nullable String host;
 
 	private volatile boolean crashed;
 
-	private volatile boolean cutOff;
+	private volatile boolean knownUnreachable;
 
 	/** Whether a call is opening a connection. Guarded by this. */
 	private boolean opening;
 
 	/** When the peer has last answered a call. */
-	private volatile long workedAt = System.nanoTime() - PROBE_TIMEOUT.toNanos();
+	private volatile long lastCallAnsweredAt = System.nanoTime() - PROBE_TIMEOUT.toNanos();
 
 	RemotePeer(PeerRegistration registration, Identity identity, Duration replyTimeout, ExecutorService threads) {
 		this.registration = registration;
-		this.tls = identity.sockets(registration.fingerprint()::equals);
+		this.tls = identity.socketFactory(registration.fingerprint()::equals);
 		this.replyTimeout = replyTimeout;
 		this.threads = threads;
 	}
 
 	@Override
-	public boolean isCutOff() {
-		return this.cutOff;
+	public boolean isKnownUnreachable() {
+		return this.knownUnreachable;
 	}
 
-	void setCutOff(boolean cutOff) {
-		this.cutOff = cutOff;
+	void setKnownUnreachable(boolean knownUnreachable) {
+		this.knownUnreachable = knownUnreachable;
 	}
 
 	@Override
@@ -100,7 +110,7 @@ final class RemotePeer implements Peer {
 			}
 		}
 		try {
-			Failure last = this.failure;
+			ConnectFailure last = this.lastConnectFailure;
 			if (last != null && System.nanoTime() - last.at() < RECONNECT_DELAY.toNanos()) {
 				throw last.cause();
 			}
@@ -115,9 +125,10 @@ final class RemotePeer implements Peer {
 	}
 
 	/**
-	 * Waits for an idle connection, or returns {@code null} if the caller is to open one.
-	 * They are opened one at a time, so that each resumes the TLS session of the last. In
-	 * a spike, full handshakes would take more processor time than the calls.
+	 * Waits for an idle connection, or returns {@code null} if it is the caller's turn to
+	 * open one. Calls open connections one at a time, so that each can resume the TLS
+	 * session of the one before. In a load spike, full handshakes would take more
+	 * processor time than the calls.
 	 */
 	private synchronized @Nullable PooledConnection awaitIdle() throws IOException {
 		try {
@@ -134,18 +145,18 @@ final class RemotePeer implements Peer {
 	}
 
 	/**
-	 * Finds out whether calls reach the peer. An answer to a call shows that as well as a
-	 * ping, for which a busy peer may be too slow.
-	 * @return why they do not, or {@code null}
+	 * Checks whether calls reach the peer. A recent answer to a call counts as success,
+	 * even if the ping fails, because a busy peer may be too slow for the ping.
+	 * @return the failure, or {@code null} if the peer is reachable
 	 */
 	@Nullable Exception probe() {
-		long since = System.nanoTime() - Wire.FRESH.toNanos();
-		Exception failure = (this.workedAt - since > 0) ? null : ping();
-		return (this.workedAt - since > 0) ? null : failure;
+		long since = System.nanoTime() - Wire.VALIDATE_AFTER_INACTIVITY.toNanos();
+		Exception failure = (this.lastCallAnsweredAt - since > 0) ? null : ping();
+		return (this.lastCallAnsweredAt - since > 0) ? null : failure;
 	}
 
 	/**
-	 * Sends one ping, on a connection that calls use too.
+	 * Pings the peer on an idle connection of the pool, or on a new one.
 	 * @return why it has failed, or {@code null}
 	 */
 	@Nullable Exception ping() {
@@ -167,11 +178,13 @@ final class RemotePeer implements Peer {
 
 	/**
 	 * Opens a {@linkplain Lifelines lifeline}, and blocks until the peer's process ends.
-	 * @param wanted is asked at each heartbeat whether to go on
-	 * @return {@code false} at once if the connection to the peer is not a direct one
-	 * @throws IOException if the lifeline has ended in another way, which proves nothing
+	 * @param keepWatching is asked after each heartbeat whether to keep watching
+	 * @return {@code true} when the process has ended, or {@code false} at once if a
+	 * proxy lies in between, so that no lifeline is possible
+	 * @throws IOException if the lifeline has ended in another way, such as a reset or a
+	 * timeout, after which the process may still be alive
 	 */
-	boolean awaitEnd(BooleanSupplier wanted) throws IOException {
+	boolean awaitProcessExit(BooleanSupplier keepWatching) throws IOException {
 		PooledConnection connection = open();
 		try {
 			Reply.Outcome outcome = connection.exchange(Lifelines.request(connection.socket), Wire.CONNECT_TIMEOUT)
@@ -179,8 +192,9 @@ final class RemotePeer implements Peer {
 			if (outcome == Reply.Outcome.REFUSED) {
 				return false;
 			}
+			// 0 is a heartbeat, and -1 is the FIN that shows the end of the process
 			int read = 0;
-			while (outcome == Reply.Outcome.RETURNED && read == 0 && wanted.getAsBoolean()) {
+			while (outcome == Reply.Outcome.RETURNED && read == 0 && keepWatching.getAsBoolean()) {
 				read = connection.socket.getInputStream().read();
 			}
 			if (read >= 0) {
@@ -189,8 +203,8 @@ final class RemotePeer implements Peer {
 			return true;
 		}
 		finally {
-			// Java 17 shuts down the input of a TLS socket that it collects, and that
-			// would look like the peer's FIN.
+			// Keep the TLS socket reachable until here. Java 17 shuts down the input of
+			// one that is garbage collected, and that would look like the peer's FIN.
 			Reference.reachabilityFence(connection);
 			discard(connection.socket);
 		}
@@ -205,6 +219,10 @@ final class RemotePeer implements Peer {
 		closeAll();
 	}
 
+	/**
+	 * Opens a connection, and pings the peer. In TLS 1.3, only a reply shows that the
+	 * peer has accepted this instance's key.
+	 */
 	private PooledConnection open() throws IOException {
 		if (this.crashed) {
 			throw new IOException("its process has ended");
@@ -219,7 +237,7 @@ final class RemotePeer implements Peer {
 		}
 		catch (IOException ex) {
 			this.host = null;
-			this.failure = new Failure(System.nanoTime(), ex);
+			this.lastConnectFailure = new ConnectFailure(System.nanoTime(), ex);
 			throw ex;
 		}
 	}
@@ -258,7 +276,10 @@ final class RemotePeer implements Peer {
 		}
 	}
 
-	/** Closes the plain socket, because closing TLS may wait for a frozen peer. */
+	/**
+	 * Closes a connection by its TCP socket. Closing the TLS socket instead would send a
+	 * last message, which may block if the peer is frozen.
+	 */
 	private void discard(Socket socket) {
 		this.sockets.remove(socket);
 		Closer.closeQuietly(socket);
@@ -270,7 +291,7 @@ final class RemotePeer implements Peer {
 		}
 	}
 
-	/** Also ends the calls that wait for an answer. */
+	/** Closes all connections, also those in use, whose calls then fail. */
 	void closeAll() {
 		this.sockets.forEach(this::discard);
 	}
@@ -280,7 +301,7 @@ final class RemotePeer implements Peer {
 		return this.registration.toString();
 	}
 
-	private record Failure(long at, IOException cause) {
+	private record ConnectFailure(long at, IOException cause) {
 	}
 
 	private final class PooledConnection implements Connection {
@@ -297,7 +318,8 @@ final class RemotePeer implements Peer {
 			socket.setTcpNoDelay(true);
 			socket.setSoTimeout((int) Wire.CONNECT_TIMEOUT.toMillis());
 			socket.connect(new InetSocketAddress(host, port), socket.getSoTimeout());
-			// the fingerprint stands for the host, which need not be a valid name in TLS
+			// Give TLS a fixed host name. The peer is verified by its fingerprint, and
+			// its real host name may be one that TLS rejects.
 			SSLSocket secure = (SSLSocket) RemotePeer.this.tls.createSocket(socket, "sm", port, true);
 			secure.setEnabledProtocols(Wire.PROTOCOLS);
 			secure.startHandshake();
@@ -305,8 +327,10 @@ final class RemotePeer implements Peer {
 		}
 
 		/**
-		 * A process that was killed has closed its connections, which a read shows at
-		 * once. One that is frozen, or whose host is gone, fails only a ping.
+		 * Checks an idle connection before a call uses it, and discards it if it is dead.
+		 * A non-blocking read shows whether the peer has closed it, as a killed process
+		 * does. A frozen process or a lost host closes nothing, so a connection that has
+		 * been inactive for a while is pinged too.
 		 */
 		boolean isUsable() {
 			try {
@@ -316,7 +340,7 @@ final class RemotePeer implements Peer {
 					throw new EOFException();
 				}
 				channel.configureBlocking(true);
-				if (System.nanoTime() - this.answeredAt >= Wire.FRESH.toNanos()) {
+				if (System.nanoTime() - this.answeredAt >= Wire.VALIDATE_AFTER_INACTIVITY.toNanos()) {
 					ping(Wire.CONNECT_TIMEOUT);
 				}
 				return true;
@@ -339,7 +363,7 @@ final class RemotePeer implements Peer {
 		public Reply exchange(Request request) throws IOException {
 			Reply reply = exchange(request, RemotePeer.this.replyTimeout);
 			if (reply.outcome() == Reply.Outcome.RETURNED || reply.outcome() == Reply.Outcome.THREW) {
-				RemotePeer.this.workedAt = this.answeredAt;
+				RemotePeer.this.lastCallAnsweredAt = this.answeredAt;
 			}
 			return reply;
 		}
@@ -353,12 +377,14 @@ final class RemotePeer implements Peer {
 			}
 			catch (IOException ex) {
 				discard(this.socket);
-				// the others are likely dead too, and would each cost a call its outcome
+				// The idle connections are probably dead too. A call that was sent on
+				// one of them would end with an unknown outcome.
 				closeIdle();
 				throw ex;
 			}
 		}
 
+		/** Returns the connection to the pool, and wakes a call that waits for one. */
 		@Override
 		public void close() {
 			synchronized (RemotePeer.this) {

@@ -28,7 +28,10 @@ import org.apache.hc.core5.http.message.BasicClassicHttpResponse;
 import org.apache.hc.core5.io.CloseMode;
 import org.jspecify.annotations.Nullable;
 
-/** Requests and replies as messages of HTTP/1.1, and what both ends must agree on. */
+/**
+ * The wire format: how requests and replies are written as HTTP/1.1 messages, with the
+ * settings that client and server must agree on.
+ */
 final class Wire {
 
 	static final String[] PROTOCOLS = { "TLSv1.3" };
@@ -37,18 +40,23 @@ final class Wire {
 	static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
 	/**
-	 * A request that asks nothing. Its reply shows that the other end is there and knows
-	 * this one, before a call goes out whose loss would leave its outcome unknown.
+	 * An empty request. Its reply shows that the peer is alive and accepts this instance.
+	 * It tests a connection before a call is sent, because a call on a dead connection
+	 * would end with an unknown outcome.
 	 */
 	static final Request PING = new Request("", Map.of(), new byte[0]);
 
-	/** How long after its last reply a connection is used without a ping. */
-	static final Duration FRESH = Duration.ofMillis(500);
+	/**
+	 * A pooled connection without a reply for this long is pinged before its next call.
+	 */
+	static final Duration VALIDATE_AFTER_INACTIVITY = Duration.ofMillis(500);
 
-	/** Limits no header, because one has all the authorities of a user. */
+	/**
+	 * Sets no limit on a header's length, because one holds all authorities of a user.
+	 */
 	static final Http1Config HTTP = Http1Config.custom().setMaxLineLength(-1).build();
 
-	private static final String OUTCOME = "Sm-Outcome";
+	private static final String OUTCOME_HEADER = "Sm-Outcome";
 
 	private Wire() {
 	}
@@ -63,7 +71,8 @@ final class Wire {
 			connection.flush();
 			ClassicHttpResponse response = connection.receiveResponseHeader();
 			connection.receiveResponseEntity(response);
-			Reply reply = new Reply(Outcome.valueOf(response.getHeader(OUTCOME).getValue()), bodyOf(response));
+			Reply reply = new Reply(Outcome.valueOf(response.getHeader(OUTCOME_HEADER).getValue()), bodyOf(response));
+			// the server sends this header only as "Connection: close"
 			if (response.containsHeader(HttpHeaders.CONNECTION)) {
 				connection.close(CloseMode.IMMEDIATE);
 			}
@@ -89,6 +98,7 @@ final class Wire {
 	}
 
 	/**
+	 * Writes a reply. Its status is always 200, and a header has the outcome.
 	 * @param last whether the connection is closed afterwards
 	 */
 	static void send(HttpServerConnection connection, Reply reply, boolean last) throws IOException, HttpException {
@@ -96,7 +106,7 @@ final class Wire {
 		if (last) {
 			response.addHeader(HttpHeaders.CONNECTION, "close");
 		}
-		response.addHeader(OUTCOME, reply.outcome().name());
+		response.addHeader(OUTCOME_HEADER, reply.outcome().name());
 		connection.sendResponseHeader(withBody(response, reply.body()));
 		connection.sendResponseEntity(response);
 		connection.flush();

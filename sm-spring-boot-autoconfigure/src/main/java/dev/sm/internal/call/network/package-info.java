@@ -1,5 +1,5 @@
 /**
- * The way of calls between instances: HTTP/1.1 over mutual TLS, with keys that the
+ * The transport of calls between instances: HTTP/1.1 over mutual TLS, with keys that the
  * instances publish in the coordination store.
  */
 @NullMarked

@@ -46,9 +46,9 @@ public class SmHealthIndicator extends AbstractHealthIndicator {
 	protected void doHealthCheck(Health.Builder builder) {
 		MembershipStatus status = this.runtime.status();
 		Collection<String> unreachable = this.runtime.unreachablePeers().values();
-		boolean relieved = this.runtime.isRelieved();
-		builder.status((status.valid() && !relieved) ? "UP" : "DOWN");
-		if (relieved) {
+		boolean evacuated = this.runtime.isEvacuated();
+		builder.status((status.valid() && !evacuated) ? "UP" : "DOWN");
+		if (evacuated) {
 			builder.withDetail("unreachable", "most other instances cannot reach this one on its port for calls");
 		}
 		if (!unreachable.isEmpty()) {

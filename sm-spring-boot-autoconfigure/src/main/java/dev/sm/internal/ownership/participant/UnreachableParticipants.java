@@ -35,7 +35,8 @@ final class UnreachableParticipants {
 				.thenComparingLong(Registration::seenEpoch)
 				.reversed()))
 			.toList();
-		// One at a time, and the relieved have no vote. So one side of a cut stays.
+		// Evacuate one suspect at a time, and ignore its reports from then on. Otherwise
+		// both sides of a network partition could vote each other out.
 		for (Map.Entry<String, Registration> suspect : suspects) {
 			if (mostCannotReach(suspect.getValue(), serving) && serving.entrySet()
 				.stream()

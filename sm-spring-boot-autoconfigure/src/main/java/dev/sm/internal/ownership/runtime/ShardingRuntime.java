@@ -219,16 +219,16 @@ public final class ShardingRuntime implements AutoCloseable {
 	}
 
 	/**
-	 * Returns how far the application has started.
-	 * @param calling whether it is about to call a keyed method
+	 * Records that the application is about to call a keyed method, which needs an owner.
+	 * This advances the stage from {@code LOADING} to {@code CALLING}, and keeps a later
+	 * one: the application may have become ready meanwhile.
 	 */
-	public Offer.Stage startupStage(boolean calling) {
-		if (calling && this.startup == Offer.Stage.LOADING) {
-			synchronized (this) {
-				// it may have become ready meanwhile
-				startup((this.startup == Offer.Stage.LOADING) ? Offer.Stage.CALLING : this.startup);
-			}
-		}
+	public synchronized void markCalling() {
+		startup((this.startup == Offer.Stage.LOADING) ? Offer.Stage.CALLING : this.startup);
+	}
+
+	/** Returns how far the application has started. */
+	public Offer.Stage startupStage() {
 		return this.startup;
 	}
 
@@ -537,7 +537,7 @@ public final class ShardingRuntime implements AutoCloseable {
 	}
 
 	/** Whether this instance gives up shards, because most others cannot call it. */
-	public boolean isRelieved() {
+	public boolean isEvacuated() {
 		return this.running.values().stream().anyMatch((driver) -> driver.published().isUnreachable(participantId()));
 	}
 

@@ -39,7 +39,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(300)
 class CrashTests {
 
-	private static final Duration PATIENCE = Duration.ofSeconds(90);
+	private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
 	@TempDir
 	private Path directory;
@@ -52,10 +52,10 @@ class CrashTests {
 		processes.jdbc().sql("create table journal (instance varchar(10), what varchar(100))").update();
 		for (String name : names) {
 			processes.start(name);
-			await().atMost(PATIENCE).until(() -> Files.readString(processes.log(name)).contains("Started "));
+			await().atMost(TIMEOUT).until(() -> Files.readString(processes.log(name)).contains("Started "));
 		}
 		for (String name : names) {
-			await().atMost(PATIENCE)
+			await().atMost(TIMEOUT)
 				.until(() -> Files.readAllLines(processes.log(name))
 					.stream()
 					.filter((line) -> line.contains("A lifeline from"))
@@ -76,7 +76,7 @@ class CrashTests {
 	void aLongRunIsRepeatedWithoutWaitingForItsSessionOrItsLease() throws Exception {
 		try (ApplicationProcesses processes = start("job", "a", "b")) {
 			// a run counts as long, and gets its lease, after a second
-			await().atMost(PATIENCE)
+			await().atMost(TIMEOUT)
 				.during(Duration.ofSeconds(3))
 				.until(() -> instancesThat(processes, "run").equals(List.of("a")));
 			processes.kill("a");
@@ -89,7 +89,7 @@ class CrashTests {
 	void aFatalMessageEndsTwoInstancesAndTheThirdGoesOn() throws Exception {
 		try (ApplicationProcesses processes = start("inbox", "a", "b", "c")) {
 			processes.jdbc().sql("insert into journal values ('', 'send')").update();
-			await().atMost(PATIENCE).until(() -> instancesThat(processes, "fatal").size() == 2);
+			await().atMost(TIMEOUT).until(() -> instancesThat(processes, "fatal").size() == 2);
 			processes.jdbc().sql("insert into journal values ('', 'send more')").update();
 			await().atMost(Duration.ofSeconds(50)).until(() -> instancesThat(processes, "key%").size() == 50);
 			assertThat(instancesThat(processes, "fatal")).hasSize(2).doesNotHaveDuplicates();

@@ -51,7 +51,7 @@ class LifelineTests {
 	@Test
 	void aPortThatClosesInALivingProcessProvesNothing() {
 		RemotePeer peer = peer("holder", this.server.port());
-		assertThatIOException().isThrownBy(() -> peer.awaitEnd(() -> {
+		assertThatIOException().isThrownBy(() -> peer.awaitProcessExit(() -> {
 			this.server.close();
 			return true;
 		}));
@@ -61,7 +61,7 @@ class LifelineTests {
 	void aLifelineOutlastsHeartbeatsAndGarbageCollections() {
 		AtomicInteger heartbeats = new AtomicInteger();
 		RemotePeer peer = peer("holder", this.server.port());
-		assertThatIOException().isThrownBy(() -> peer.awaitEnd(() -> {
+		assertThatIOException().isThrownBy(() -> peer.awaitProcessExit(() -> {
 			System.gc();
 			this.server.lifelines.sendHeartbeats();
 			return heartbeats.incrementAndGet() < 3;
@@ -72,7 +72,7 @@ class LifelineTests {
 	@Test
 	void noLifelineLeadsThroughAProxy() throws IOException {
 		try (TcpProxyFixture proxy = TcpProxyFixture.start(this.server.port())) {
-			assertThat(peer("holder", proxy.port()).awaitEnd(() -> true)).isFalse();
+			assertThat(peer("holder", proxy.port()).awaitProcessExit(() -> true)).isFalse();
 		}
 	}
 
@@ -86,7 +86,7 @@ class LifelineTests {
 				sessions.forEach((session) -> others.put(session, peer(session, 1)));
 				others.remove(own);
 				Set<String> chosen = new CrashDetector(loop, this.threads, (peer) -> {
-				}).choose(own, others);
+				}).chooseWatched(own, others);
 				assertThat(chosen).hasSize(3);
 				chosen.forEach((session) -> watchers.merge(session, 1, Integer::sum));
 			}

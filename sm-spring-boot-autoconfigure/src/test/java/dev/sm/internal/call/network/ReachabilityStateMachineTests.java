@@ -16,7 +16,7 @@ class ReachabilityStateMachineTests {
 
 	private long now;
 
-	private boolean relieved;
+	private boolean evacuated;
 
 	@Test
 	void shortFailuresDoNotAddUp() {
@@ -46,9 +46,9 @@ class ReachabilityStateMachineTests {
 	}
 
 	@Test
-	void aRelievedInstanceTakesBackItsReportFirst() {
+	void anEvacuatedInstanceTakesBackItsReportFirst() {
 		secondsUntilItFollows(false);
-		this.relieved = true;
+		this.evacuated = true;
 		assertThat(secondsUntilItFollows(true)).isEqualTo(4);
 	}
 
@@ -81,7 +81,7 @@ class ReachabilityStateMachineTests {
 	private void probe(boolean answered) {
 		this.now += SECOND;
 		this.machine.tick("a", Set.of("b"), this.now)
-			.forEach((peer) -> this.machine.probed(peer, answered, this.relieved, this.now));
+			.forEach((peer) -> this.machine.probed(peer, answered, this.evacuated, this.now));
 	}
 
 }

@@ -84,14 +84,14 @@ final class SimulatedPorts {
 		await(run, 45, this::reportsAreTrue, "the reports are not true");
 		run.test(this.time.now() + 5 * SECOND);
 		await(run, 45, this::reportsAreTrue, "the reports are not true");
-		await(run, 5, this::theRightOnesAreRelieved, "the wrong ones are relieved");
-		await(run, 80, this::relievedHoldNothing, "a relieved participant keeps its shards");
+		await(run, 5, this::theRightOnesAreEvacuated, "the wrong ones are evacuated");
+		await(run, 80, this::evacuatedHoldNothing, "an evacuated participant keeps its shards");
 		List<Entry> before = entries();
 		run.test(this.time.now() + 10 * SECOND);
 		this.world.checks().that(entries().equals(before), "R5", () -> "flaps from " + before + " to " + entries());
 		this.time.note("fate", "lets all calls pass");
 		this.firewalls.clear();
-		await(run, 45, () -> reportsAreTrue() && relieved().isEmpty(), "the recovery is not noticed");
+		await(run, 45, () -> reportsAreTrue() && evacuated().isEmpty(), "the recovery is not noticed");
 	}
 
 	private void await(LongPredicate run, int seconds, BooleanSupplier condition, String otherwise) {
@@ -116,9 +116,9 @@ final class SimulatedPorts {
 					.collect(Collectors.toSet())));
 	}
 
-	private boolean theRightOnesAreRelieved() {
+	private boolean theRightOnesAreEvacuated() {
 		Set<String> all = registrations().keySet();
-		Set<String> relieved = relieved();
+		Set<String> evacuated = evacuated();
 		List<String> suspects = all.stream()
 			.filter((to) -> 2 * all.stream().filter((from) -> blocks(from, to)).count() > all.size() - 1)
 			.toList();
@@ -127,24 +127,24 @@ final class SimulatedPorts {
 			.anyMatch((suspect) -> eligible.stream().anyMatch((other) -> !other.equals(suspect)));
 		boolean allCut = suspects.size() == all.size()
 				&& all.stream().allMatch((from) -> all.stream().allMatch((to) -> from.equals(to) || blocks(from, to)));
-		long serving = eligible.stream().filter((id) -> !relieved.contains(id)).count();
-		return suspects.containsAll(relieved) && somebodyCanGo == !relieved.isEmpty()
+		long serving = eligible.stream().filter((id) -> !evacuated.contains(id)).count();
+		return suspects.containsAll(evacuated) && somebodyCanGo == !evacuated.isEmpty()
 				&& (eligible.isEmpty() || (allCut ? serving == 1 : serving >= 1));
 	}
 
 	/** As in a drain, a shard stays if nobody else may own it. */
-	private boolean relievedHoldNothing() {
-		Set<String> relieved = relieved();
+	private boolean evacuatedHoldNothing() {
+		Set<String> evacuated = evacuated();
 		return this.world.shards()
 			.entrySet()
 			.stream()
 			.filter((shard) -> shard.getValue().isFree())
-			.allMatch((shard) -> relieved.isEmpty() || this.world.instances()
+			.allMatch((shard) -> evacuated.isEmpty() || this.world.instances()
 				.stream()
-				.anyMatch((each) -> !relieved.contains(each.id()) && each.heldShards().contains(shard.getKey())));
+				.anyMatch((each) -> !evacuated.contains(each.id()) && each.heldShards().contains(shard.getKey())));
 	}
 
-	private Set<String> relieved() {
+	private Set<String> evacuated() {
 		Map<String, Registration> all = registrations();
 		all.values().removeIf((each) -> !each.unreachable());
 		return all.keySet();
@@ -186,7 +186,7 @@ final class SimulatedPorts {
 
 		private Set<String> reported = Set.of();
 
-		private boolean relieved;
+		private boolean evacuated;
 
 		Prober(SimulatedInstance instance) {
 			this.instance = instance;
@@ -196,7 +196,7 @@ final class SimulatedPorts {
 			later(ReachabilityStateMachine.INTERVAL.toNanos(), this::tick);
 			Map<String, Registration> others = registrations();
 			Registration own = others.remove(this.instance.id());
-			this.relieved = own != null && own.unreachable();
+			this.evacuated = own != null && own.unreachable();
 			Map<String, String> ids = new TreeMap<>();
 			others.forEach((id, registration) -> ids.put(registration.sessionId(), id));
 			this.machine.tick((own != null) ? own.sessionId() : null, ids.keySet(), this.instance.clock())
@@ -210,7 +210,7 @@ final class SimulatedPorts {
 				.stream()
 				.anyMatch((each) -> each.id().equals(id) && !each.paused());
 			later((answered || !firewall.map(Firewall::drops).orElse(true)) ? SECOND / 1000 : 5 * SECOND, () -> {
-				this.machine.probed(session, answered, this.relieved, this.instance.clock());
+				this.machine.probed(session, answered, this.evacuated, this.instance.clock());
 				report();
 			});
 		}

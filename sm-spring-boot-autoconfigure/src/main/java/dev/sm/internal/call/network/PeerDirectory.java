@@ -34,29 +34,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This instance among the others of its application. It opens the port, keeps its
- * {@link PeerRegistration} in the store, and follows those of the others. These say both
- * where an owner is, and who may call. It also probes the others, tells ownership which
- * of them it cannot reach, and ends the sessions of those that crash. Thread-safe.
+ * The directory of the application's instances, which finds the peer that owns a shard.
+ * It opens the port for calls, keeps this instance's {@link PeerRegistration} in the
+ * coordination store, and watches those of the others. Registrations say both where an
+ * owner is, and who may call. It also probes the others, reports to the
+ * {@link ShardingRuntime} which of them it cannot reach, and ends the sessions of those
+ * that crash. Thread-safe.
  */
-public final class Network implements Owners {
+public final class PeerDirectory implements Owners {
 
-	/** How long an instance whose lifeline has ended may take to show that it lives. */
-	public static final Duration CRASH_CONFIRMATION = Duration.ofMillis(250);
+	/**
+	 * How long a peer has to answer a ping after its {@linkplain Lifelines lifeline} was
+	 * closed. Without an answer, it counts as crashed.
+	 */
+	public static final Duration CRASH_CONFIRMATION_TIMEOUT = Duration.ofMillis(250);
 
-	private static final Logger logger = LoggerFactory.getLogger(Network.class);
+	private static final Logger logger = LoggerFactory.getLogger(PeerDirectory.class);
 
-	private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+	private static final Duration REGISTRATION_CHECK_INTERVAL = Duration.ofMillis(100);
 
 	private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-	/** How long an instance that has left may still answer. One that stops does. */
-	private static final Duration LAST_ANSWERS = Duration.ofSeconds(1);
+	/**
+	 * How long busy connections to a peer stay open after its registration has gone. An
+	 * instance that is shutting down may still answer the calls on them.
+	 */
+	private static final Duration CLOSE_GRACE_PERIOD = Duration.ofSeconds(1);
 
-	/** Ends the key under which a watcher tells all instances of a crash. */
-	private static final String CRASHED = ".crashed";
+	/** The suffix of the store's key that tells all instances that a peer has crashed. */
+	private static final String CRASH_SUFFIX = ".crashed";
 
-	/** How long that key stays: longer than the lease of a job's run, which it ends. */
+	/**
+	 * How long the key that announces a crash stays in the store. It must outlast the
+	 * lease of a job's run, because it tells the next owner not to wait for that lease.
+	 */
 	private static final Duration CRASH_RETENTION = Duration.ofMinutes(2);
 
 	private final ShardingRuntime runtime;
@@ -69,6 +80,7 @@ public final class Network implements Owners {
 
 	private final EventLoop loop = new EventLoop("sm-peers");
 
+	/** The store's key below which all instances of the application register. */
 	private final String prefix;
 
 	private final StoreCache registrations;
@@ -85,21 +97,23 @@ public final class Network implements Owners {
 	private final ExecutorService threads;
 
 	/** The sessions of the peers that the log has named as unreachable. */
-	private final Set<String> logged = new HashSet<>();
+	private final Set<String> loggedAsUnreachable = new HashSet<>();
 
+	/** All registered instances, including this one, by their session ids. */
 	private volatile Map<String, Peer> bySession = Map.of();
 
+	/** The fingerprints of the other instances' keys. Only these may call this one. */
 	private volatile Set<String> fingerprints = Set.of();
 
-	private Network(ShardingRuntime runtime, Settings settings, Peer self, ExecutorService threads) {
+	private PeerDirectory(ShardingRuntime runtime, Settings settings, Peer self, ExecutorService threads) {
 		this.runtime = runtime;
 		this.settings = settings;
 		this.self = self;
 		this.threads = threads;
-		this.crashDetector = new CrashDetector(this.loop, threads, this::crashed);
+		this.crashDetector = new CrashDetector(this.loop, threads, this::onCrash);
 		this.prefix = Keys.child(Keys.child(runtime.prefix(), settings.service()), "peers");
 		this.registrations = new StoreCache(runtime.store(), this.prefix, this.loop,
-				(task) -> this.loop.later(RETRY_DELAY.toNanos(), task), this::changed);
+				(task) -> this.loop.later(RETRY_DELAY.toNanos(), task), this::onRegistrationsChanged);
 		this.server = new CallServer(settings.bindAddress(), settings.port(), this.identity,
 				(fingerprint) -> this.fingerprints.contains(fingerprint), self, threads);
 	}
@@ -108,15 +122,15 @@ public final class Network implements Owners {
 	 * Opens the port, and registers this instance as soon as it has a session.
 	 * @param self runs the calls that arrive
 	 */
-	public static Network join(ShardingRuntime runtime, Settings settings, Peer self, ExecutorService threads) {
-		Network network = new Network(runtime, settings, self, threads);
-		network.server.start();
-		network.loop.execute(network.registrations::read);
-		network.loop.execute(network::keepRegistered);
-		network.loop.execute(network::tick);
-		logger.info("This instance listens for the others on port {}. They know it as {}", network.server.port(),
-				network.registration(""));
-		return network;
+	public static PeerDirectory join(ShardingRuntime runtime, Settings settings, Peer self, ExecutorService threads) {
+		PeerDirectory directory = new PeerDirectory(runtime, settings, self, threads);
+		directory.server.start();
+		directory.loop.execute(directory.registrations::read);
+		directory.loop.execute(directory::keepRegistered);
+		directory.loop.execute(directory::tick);
+		logger.info("This instance listens for the others on port {}. They know it as {}", directory.server.port(),
+				directory.registration(""));
+		return directory;
 	}
 
 	private PeerRegistration registration(String session) {
@@ -125,12 +139,15 @@ public final class Network implements Owners {
 				Objects.requireNonNullElse(this.settings.advertisedPort(), this.server.port()));
 	}
 
-	/** Each new session needs a new registration, and a write may fail. */
+	/**
+	 * Writes this instance's registration whenever the store has none for its current
+	 * session, and schedules itself again. So it covers new sessions and failed writes.
+	 */
 	private void keepRegistered() {
 		MembershipStatus status = this.runtime.status();
 		String session = status.sessionId();
 		if (!status.valid() || session == null || this.bySession.containsKey(session)) {
-			this.loop.later(CHECK_INTERVAL.toNanos(), this::keepRegistered);
+			this.loop.later(REGISTRATION_CHECK_INTERVAL.toNanos(), this::keepRegistered);
 			return;
 		}
 		Transaction put = Transaction.builder().put(key(session), registration(session).encode(), session).build();
@@ -139,11 +156,14 @@ public final class Network implements Owners {
 	}
 
 	private String key(String session) {
-		// the id of a session need not be a valid part of a key
+		// hash the session id, because it may have characters that a key must not have
 		return Keys.child(this.prefix, UUID.nameUUIDFromBytes(session.getBytes(StandardCharsets.UTF_8)).toString());
 	}
 
-	/** Returns the session of this instance, if the others can know it. */
+	/**
+	 * Returns this instance's session id, or {@code null} unless the session is valid and
+	 * its registration is in the store. Until then, the others refuse this instance.
+	 */
 	private @Nullable String registeredSession() {
 		MembershipStatus status = this.runtime.status();
 		String session = status.sessionId();
@@ -160,32 +180,34 @@ public final class Network implements Owners {
 		String session = registeredSession();
 		Map<String, RemotePeer> others = new HashMap<>();
 		this.peers.forEach((registration, peer) -> others.put(registration.session(), peer));
-		Set<String> watched = (session != null) ? this.crashDetector.choose(session, others) : Set.of();
-		// without keyed methods, only a lifeline needs a connection
-		Set<String> probed = this.settings.called().isEmpty() ? watched : others.keySet();
-		this.logged.retainAll(others.keySet());
+		Set<String> watched = (session != null) ? this.crashDetector.chooseWatched(session, others) : Set.of();
+		// Without keyed methods there are no calls, so probe only the peers that are
+		// watched for crashes. Their lifelines are opened after a successful probe.
+		Set<String> probed = this.settings.keyedServices().isEmpty() ? watched : others.keySet();
+		this.loggedAsUnreachable.retainAll(others.keySet());
 		for (String due : this.reachability.tick(session, probed, this.loop.now())) {
 			RemotePeer peer = Objects.requireNonNull(others.get(due));
 			this.threads.execute(() -> {
 				Exception failure = peer.probe();
-				this.loop.execute(() -> probed(due, peer, failure));
+				this.loop.execute(() -> onProbeResult(due, peer, failure));
 			});
 		}
-		report();
+		reportUnreachable();
 	}
 
-	private void probed(String session, RemotePeer peer, @Nullable Exception failure) {
-		this.reachability.probed(session, failure == null, this.runtime.isRelieved(), this.loop.now());
+	private void onProbeResult(String session, RemotePeer peer, @Nullable Exception failure) {
+		this.reachability.probed(session, failure == null, this.runtime.isEvacuated(), this.loop.now());
 		if (failure == null) {
-			this.crashDetector.answered(peer);
+			this.crashDetector.onProbeAnswered(peer);
 		}
 		boolean unreachable = this.reachability.unreachable().contains(session);
-		if (!(unreachable ? this.logged.add(session) : this.logged.remove(session))) {
+		// go on only if the verdict has changed, so that each change is logged once
+		if (!(unreachable ? this.loggedAsUnreachable.add(session) : this.loggedAsUnreachable.remove(session))) {
 			return;
 		}
-		String reason = hasOwnAddress(peer.registration) ? "this instance has the same address"
+		String reason = hasSameAddress(peer.registration) ? "this instance has the same address"
 				: String.valueOf(failure);
-		if (unreachable && this.settings.called().isEmpty()) {
+		if (unreachable && this.settings.keyedServices().isEmpty()) {
 			logger.info("This instance cannot reach {} ({}). So a crash of that one is noticed only when its "
 					+ "session expires", peer, reason);
 		}
@@ -196,64 +218,72 @@ public final class Network implements Owners {
 		else if (failure == null) {
 			logger.info("This instance reaches {} again", peer);
 		}
-		report();
+		reportUnreachable();
 	}
 
 	/**
-	 * True of containers behind NAT, and of web servers that listen on the loopback
-	 * address.
+	 * Whether a peer advertises the same hosts and port as this instance, so that it
+	 * cannot be reached there. That happens to containers behind NAT, and to web servers
+	 * that listen on the loopback address.
 	 */
-	private boolean hasOwnAddress(PeerRegistration peer) {
+	private boolean hasSameAddress(PeerRegistration peer) {
 		PeerRegistration own = registration("");
 		return own.hosts().equals(peer.hosts()) && own.port() == peer.port();
 	}
 
-	private void crashed(RemotePeer peer) {
+	private void onCrash(RemotePeer peer) {
 		logger.info("The process of {} has ended without a handoff. Its shards move now", peer);
 		endSession(peer.registration);
-		Transaction delete = Transaction.builder().delete(key(peer.registration.session()) + CRASHED).build();
+		Transaction delete = Transaction.builder().delete(key(peer.registration.session()) + CRASH_SUFFIX).build();
 		this.loop.later(CRASH_RETENTION.toNanos(), () -> Futures.send(() -> this.runtime.store().commit(delete)));
 	}
 
 	/**
-	 * Tells all instances of a crash, since not all watch the victim, and then ends its
-	 * session. Tries again for as long as the victim is registered.
+	 * Announces a crash in the store, since only a few instances watch each peer. Then it
+	 * ends the peer's session, so that its shards move before the session would expire.
+	 * It tries again for as long as both that peer and this instance are registered.
 	 */
-	private void endSession(PeerRegistration victim) {
+	private void endSession(PeerRegistration peer) {
 		String own = registeredSession();
-		if (!this.peers.containsKey(victim) || own == null) {
+		if (!this.peers.containsKey(peer) || own == null) {
 			return;
 		}
 		CoordinationStore store = this.runtime.store();
-		Transaction notice = Transaction.builder().put(key(victim.session()) + CRASHED, victim.encode(), own).build();
-		Futures.send(() -> store.commit(notice).thenCompose((stored) -> store.endSession(victim.session())))
-			.whenComplete((result, failure) -> this.loop.later(RETRY_DELAY.toNanos(), () -> endSession(victim)));
+		Transaction put = Transaction.builder().put(key(peer.session()) + CRASH_SUFFIX, peer.encode(), own).build();
+		Futures.send(() -> store.commit(put).thenCompose((stored) -> store.endSession(peer.session())))
+			.whenComplete((result, failure) -> this.loop.later(RETRY_DELAY.toNanos(), () -> endSession(peer)));
 	}
 
-	private void report() {
-		// an application without keyed methods loses nothing but time after a crash
-		Set<String> sessions = this.settings.called().isEmpty() ? Set.of() : this.reachability.unreachable();
+	/**
+	 * Tells the runtime which peers this instance cannot reach, and marks the peers to
+	 * which calls are to fail at once.
+	 */
+	private void reportUnreachable() {
+		// Report none if there are no keyed methods. An unreachable peer then only delays
+		// the detection of its crash, which is no reason to move its shards.
+		Set<String> sessions = this.settings.keyedServices().isEmpty() ? Set.of() : this.reachability.unreachable();
 		Map<String, String> unreachable = new TreeMap<>();
 		this.peers.keySet()
 			.stream()
 			.filter((peer) -> sessions.contains(peer.session()))
 			.forEach((peer) -> unreachable.put(peer.session(), peer.toString()));
-		this.runtime.reportUnreachable(this.settings.called(), unreachable);
-		// Calls wait for an unreachable owner while its session may expire, or it may
-		// give
-		// up its shards. Neither is to be expected if this instance has given up its own.
-		Duration wait = this.runtime.isRelieved() ? Duration.ZERO : this.settings.sessionTtl();
+		this.runtime.reportUnreachable(this.settings.keyedServices(), unreachable);
+		// For one session TTL, calls wait for an unreachable owner, because its session
+		// may expire or it may give up its shards. After that they fail at once. If this
+		// instance is the evacuated one, the owner will stay, so they do not wait at all.
+		Duration wait = this.runtime.isEvacuated() ? Duration.ZERO : this.settings.sessionTtl();
 		this.peers.forEach((registration, peer) -> peer
-			.setCutOff(this.reachability.isUnreachableFor(registration.session(), wait, this.loop.now())));
+			.setKnownUnreachable(this.reachability.isUnreachableFor(registration.session(), wait, this.loop.now())));
 	}
 
-	private void changed(StoreCache cache) {
+	/** Updates the peers and the known crashes from the entries in the store. */
+	private void onRegistrationsChanged(StoreCache cache) {
 		Map<PeerRegistration, RemotePeer> gone = new HashMap<>(this.peers);
 		Map<String, Peer> bySession = new HashMap<>();
 		Map<String, String> crashes = new HashMap<>();
 		for (Entry entry : cache.below(this.prefix)) {
 			PeerRegistration registration = PeerRegistration.decode(entry.value());
-			if (registration != null && entry.key().endsWith(CRASHED)) {
+			if (registration != null && entry.key().endsWith(CRASH_SUFFIX)) {
 				crashes.put(registration.session(), registration.participant());
 				Optional.ofNullable(this.peers.get(registration)).ifPresent(RemotePeer::markCrashed);
 			}
@@ -265,17 +295,19 @@ public final class Network implements Owners {
 		gone.forEach((registration, peer) -> {
 			this.peers.remove(registration);
 			peer.closeIdle();
-			this.loop.later(LAST_ANSWERS.toNanos(), peer::closeAll);
+			this.loop.later(CLOSE_GRACE_PERIOD.toNanos(), peer::closeAll);
 		});
-		this.settings.crashes().accept(crashes);
+		this.settings.crashListener().accept(crashes);
 		this.bySession = bySession;
 		this.fingerprints = this.peers.keySet().stream().map(PeerRegistration::fingerprint).collect(Collectors.toSet());
-		// at once, so that a new instance has its lifelines when it gets its first shard
+		// Probe now instead of at the next tick, so that a new instance is already
+		// watched for a crash when it gets its first shard.
 		probeAll();
 	}
 
 	private Peer peer(PeerRegistration registration) {
-		// longer than any call or poll, each of which ends by itself
+		// The socket's timeout is only a last resort. It is longer than the timeouts of
+		// calls and of the polls of streams, so that those apply first.
 		Duration replyTimeout = this.settings.timeout().plus(Wire.CONNECT_TIMEOUT);
 		return registration.fingerprint().equals(this.identity.fingerprint()) ? this.self : this.peers
 			.computeIfAbsent(registration, (same) -> new RemotePeer(same, this.identity, replyTimeout, this.threads));
@@ -291,7 +323,7 @@ public final class Network implements Owners {
 	}
 
 	@Override
-	public void checkAwaitable(String service, String shardId) {
+	public void checkOwnerExpected(String service, String shardId) {
 		if (this.runtime.hasNoSuccessor(service)) {
 			throw new OwnerUnavailableException("this instance stops, and no other one takes over");
 		}
@@ -311,22 +343,22 @@ public final class Network implements Owners {
 	}
 
 	/**
-	 * Where this instance takes calls.
+	 * Settings of the port, and of this instance's registration.
 	 *
-	 * @param service the application's own; its instances may call each other
-	 * @param called the services that have keyed methods
+	 * @param service the application's own service, whose instances may call each other
+	 * @param keyedServices the services that have keyed methods
 	 * @param bindAddress {@code null} for all addresses
 	 * @param port {@code null} for the first free one from 7600
 	 * @param advertisedHosts the addresses that the others try
 	 * @param advertisedPort {@code null} for the port itself
-	 * @param timeout the longest time of a call
+	 * @param timeout how long a call may take
 	 * @param sessionTtl the time after which the shards of a lost host move
-	 * @param crashes takes the participants whose processes have ended lately, by their
-	 * sessions, and must not block
+	 * @param crashListener gets the ids of the participants that have crashed lately, by
+	 * their session ids, and must not block
 	 */
-	public record Settings(String service, Set<String> called, @Nullable InetAddress bindAddress,
+	public record Settings(String service, Set<String> keyedServices, @Nullable InetAddress bindAddress,
 			@Nullable Integer port, List<String> advertisedHosts, @Nullable Integer advertisedPort, Duration timeout,
-			Duration sessionTtl, Consumer<Map<String, String>> crashes) {
+			Duration sessionTtl, Consumer<Map<String, String>> crashListener) {
 	}
 
 }
