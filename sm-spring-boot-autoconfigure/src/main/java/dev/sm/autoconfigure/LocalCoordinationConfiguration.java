@@ -10,6 +10,7 @@ import javax.sql.DataSource;
 import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
+import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.schema.Schema;
 import org.slf4j.Logger;
@@ -68,7 +69,7 @@ class LocalCoordinationConfiguration {
 		try (Connection connection = dataSource.getConnection();
 				ResultSet tables = connection.getMetaData().getTables(connection.getCatalog(), null, table, null)) {
 			// in H2, sm creates the tables by itself
-			if (!tables.next() || connection.getMetaData().getDatabaseProductName().equals("H2")) {
+			if (!tables.next() || Dialect.of(connection) == Dialect.H2) {
 				return;
 			}
 		}

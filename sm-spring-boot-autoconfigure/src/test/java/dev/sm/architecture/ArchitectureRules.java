@@ -44,6 +44,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.storage.ResponseThread;
+import dev.sm.shard.Shard;
 import org.jspecify.annotations.NullMarked;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -88,6 +89,7 @@ final class ArchitectureRules {
 		rules.put("simulatedCodeReadsNoClock", simulatedCodeReadsNoClock());
 		rules.put("onlyDialectDetectsTheDatabase", onlyDialectDetectsTheDatabase());
 		rules.put("onlyConcurrentMakesThreads", onlyConcurrentMakesThreads());
+		rules.put("heldIsForTheApplication", heldIsForTheApplication());
 		rules.put("charsetsAreExplicit", charsetsAreExplicit());
 		rules.put("noObjectStreams", noObjectStreams());
 		rules.put("secretsAreNotShown", secretsAreNotShown());
@@ -315,6 +317,19 @@ final class ArchitectureRules {
 			.accessTargetWhere(DescribedPredicate.describe("the name of the database product is read",
 					(access) -> access.getName().equals("getDatabaseProductName")))
 			.because("features that each detect the database end up with different SQL for the same thing")
+			.allowEmptyShould(true);
+	}
+
+	/** The two exceptions ask on behalf of the application. */
+	private ArchRule heldIsForTheApplication() {
+		return noClasses().that()
+			.resideInAnyPackage(INTERNAL, WIRING)
+			.and()
+			.haveNameNotMatching(".*\\.(ManagedShard\\$Adapter|DefaultShardManager)")
+			.should()
+			.accessTargetWhere(DescribedPredicate.describe("a shard is asked whether it is held",
+					(JavaAccess<?> access) -> access.getName().equals("held") && access.getTargetOwner().isAssignableTo(Shard.class)))
+			.because("a negative answer repeats the shard's jobs, which ManagedShard.isValid() does not")
 			.allowEmptyShould(true);
 	}
 

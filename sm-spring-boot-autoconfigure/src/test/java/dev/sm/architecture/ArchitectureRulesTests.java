@@ -52,6 +52,7 @@ class ArchitectureRulesTests {
 			simulatedCodeReadsNoClock | internal.cache.pool: class Bad { Object random = new java.util.Random(); }
 			simulatedCodeReadsNoClock | internal.cache.pool: class Bad { Object thread = new Thread(); }
 			simulatedCodeReadsNoClock | internal.cache.pool: class Bad { void pause() throws Exception { Thread.sleep(1); } }
+			heldIsForTheApplication | internal.state: class Bad { boolean owns(dev.sm.shard.Shard shard) { return shard.held(); } }
 			onlyDialectDetectsTheDatabase | internal.fence: class Bad { String of(java.sql.DatabaseMetaData server) throws Exception { return server.getDatabaseProductName(); } }
 			onlyConcurrentMakesThreads | internal.call: class Bad { Object made = new Thread(); }
 			onlyConcurrentMakesThreads | internal.call: class Bad { Object made = java.util.concurrent.Executors.newCachedThreadPool(); }
