@@ -3,21 +3,22 @@ package dev.sm.internal.message;
 import dev.sm.internal.schema.RowHash;
 
 /**
- * Where a message or a timer goes.
+ * Where a message or a timer goes: a key of an inbox, and for a timer also which of the
+ * key's timers it is.
  *
- * @param hash finds the rows of the key in this inbox
+ * @param hash the hash of service, inbox and key, by which the table finds the key's rows
  * @param shard the shard of the key, as the sender has computed it
- * @param timer the {@code seq} of a timer's row, which is negative; {@link #MESSAGES} for
- * a message
+ * @param timerSeq the value in the {@code seq} column of a timer's row, which is
+ * negative; {@link #NO_TIMER} for a message
  */
-record Address(String inbox, String key, String hash, FixedShard shard, long timer) {
+record Address(String inbox, String key, String hash, FixedShard shard, long timerSeq) {
 
-	static final long MESSAGES = 0;
+	static final long NO_TIMER = 0;
 
 	/**
-	 * Returns the address of one of this key's timers. Its name becomes 63 bits of a
-	 * hash, so the chance that two of a key's 100,000 timers collide is one in two
-	 * billion.
+	 * Returns the address of this key's timer with a name. Only 63 bits of the name's
+	 * hash are stored. If a key has 100,000 timers, the chance that two collide is one in
+	 * two billion.
 	 */
 	Address timer(String name) {
 		long seq = Long.parseUnsignedLong(RowHash.of(name), 0, 16, 16) | Long.MIN_VALUE;
@@ -25,12 +26,12 @@ record Address(String inbox, String key, String hash, FixedShard shard, long tim
 	}
 
 	boolean isTimer() {
-		return this.timer != MESSAGES;
+		return this.timerSeq != NO_TIMER;
 	}
 
-	/** Returns what tells a timer from all others, of all keys and inboxes. */
+	/** Returns an id of this timer that is unique among all keys and inboxes. */
 	String timerId() {
-		return this.hash + this.timer;
+		return this.hash + this.timerSeq;
 	}
 
 }

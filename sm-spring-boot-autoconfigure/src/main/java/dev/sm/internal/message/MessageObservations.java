@@ -11,12 +11,16 @@ import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
 
 /**
- * Observations at both ends of a message. Micrometer's handlers carry the trace and its
- * baggage from one to the other, in headers that the row keeps as lines. Thread-safe.
+ * Creates the Micrometer observations for sending a message and for running its listener.
+ * The sender's tracing headers are stored in the message's row as lines of {@code
+ * name:value}, so that the listener can continue the trace. Thread-safe.
  */
 record MessageObservations(ObservationRegistry registry) {
 
-	/** Runs the write of a message, and gives it the lines to store. */
+	/**
+	 * Observes the sending of a message.
+	 * @param write stores the message, together with the tracing headers that it is given
+	 */
 	void send(Address to, Consumer<String> write) {
 		StringJoiner lines = new StringJoiner("\n");
 		SenderContext<StringJoiner> context = new SenderContext<>(
@@ -26,9 +30,9 @@ record MessageObservations(ObservationRegistry registry) {
 	}
 
 	/**
-	 * Starts the observation of a listener. One message continues the trace of its
-	 * sender. Several begin a new one, because the baggage of one sender, such as a
-	 * tenant, would be wrong for the others.
+	 * Starts the observation of one call of a listener. For a single message, it
+	 * continues the sender's trace. For a batch, it begins a new trace, because the
+	 * baggage of one sender, such as a tenant, would be wrong for the other messages.
 	 */
 	Observation startRun(String inbox, List<StoredMessage> messages, Shard shard) {
 		ReceiverContext<String> context = new ReceiverContext<>((lines, name) -> lines.lines()

@@ -1,10 +1,11 @@
 package dev.sm.internal.message;
 
 /**
- * A message or a timer that is about to be written.
+ * A message or a timer that is about to be written to the message table.
  *
- * @param dueAt in milliseconds since 1970
- * @param trace the headers of the sender's trace, one on each line
+ * @param dueAt when it may be delivered, in milliseconds since 1970
+ * @param payload the application's message as JSON
+ * @param trace the sender's tracing headers, as lines of {@code name:value}
  */
 record NewMessage(Address to, long dueAt, byte[] payload, String trace) {
 }

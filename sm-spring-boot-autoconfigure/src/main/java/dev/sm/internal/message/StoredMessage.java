@@ -1,15 +1,22 @@
 package dev.sm.internal.message;
 
 /**
- * The row of a message or a timer. Times are milliseconds since 1970.
+ * A message or a timer, as read from its row. Times are milliseconds since 1970.
  *
- * @param seq orders the messages of a key; negative for a timer
- * @param id new each time that a timer is set, so it also serves as the row's version
- * @param nextAt when a poll finds the row
- * @param attempts how often its listener has failed, or was running at a repeated crash
- * @param postponed whether its listener has last asked for a retry at {@code nextAt}
- * @param wakeUps how often someone has asked to retry it now
- * @param trace the headers of the sender's trace, one on each line
+ * @param hash the hash of service, inbox and key, which all rows of the key share
+ * @param seq the sequence number that orders a key's messages; for a timer, a negative
+ * hash of its name
+ * @param id unique, and new each time that a timer is set, so it also tells whether the
+ * row was replaced
+ * @param dueAt when the message was sent, or the time that the timer was set to
+ * @param nextAt from when polls find the row: at first {@code dueAt}, and later if it
+ * waits for a retry or is parked (hidden from polls as part of a backlog)
+ * @param attempts how many deliveries have failed, including those that were recorded as
+ * failed in advance because they might crash the process
+ * @param postponed whether its listener, when it last ran, asked to get it again later
+ * @param wakeUps how often someone has asked to retry it now; a change shows that such a
+ * request came while its listener was running
+ * @param trace the sender's tracing headers, as lines of {@code name:value}
  * @param error the text of its last failure, or {@code ""}
  */
 record StoredMessage(String hash, long seq, String id, String key, long dueAt, long nextAt, int attempts,
@@ -20,23 +27,29 @@ record StoredMessage(String hash, long seq, String id, String key, long dueAt, l
 	}
 
 	/**
-	 * Whether its listener has thrown, so that {@link #nextAt} is the time of a retry.
+	 * Whether an earlier delivery has failed or was postponed, so that {@link #nextAt} is
+	 * the time of the next attempt.
 	 */
 	boolean isRetry() {
 		return this.attempts > 0 || this.postponed;
 	}
 
-	/** A message that waits for no retry is ready in its turn, even if it is parked. */
+	/**
+	 * Whether the row may be delivered now. Timers and retries must wait for
+	 * {@link #nextAt}. Other messages need not: for them, that time only hides them from
+	 * polls.
+	 */
 	boolean isReady(long now) {
 		return this.nextAt <= now || (!isTimer() && !isRetry());
 	}
 
 	/**
-	 * Whether it was running at a repeated crash when it was last delivered, alone or in
-	 * a batch.
+	 * Whether the row has the error that is written before a delivery that might crash
+	 * the process. If it is still there, that delivery has not finished, so the message
+	 * or another of its batch may have caused a crash.
 	 */
-	boolean isFatal() {
-		return MessageTable.FATAL.equals(this.error);
+	boolean hasCrashMarker() {
+		return MessageTable.CRASH_MARKER.equals(this.error);
 	}
 
 }

@@ -1,8 +1,9 @@
 /**
  * Messages and timers. They are rows of {@code MessageTable}, which {@code DeclaredInbox}
- * writes and delivers. {@code MessageRuntime} learns which keys have work, from notices
- * and from {@code Poll}, and gives them turns in the order that {@code TurnQueue}
- * decides.
+ * writes for senders and passes to its listener. The owner of a key learns that it has
+ * due rows from a sender's notice ({@code OwnerNotifier}) or from a {@code Poll}.
+ * {@code KeyTaskQueue} decides which key is served next, and {@code Dispatcher} delivers
+ * its rows. {@code MessageRuntime} connects all this to the application and its shards.
  */
 @NullMarked
 package dev.sm.internal.message;

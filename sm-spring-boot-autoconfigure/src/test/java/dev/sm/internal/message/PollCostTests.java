@@ -66,7 +66,7 @@ class PollCostTests {
 	}
 
 	@Test
-	void turnReadsOnlyTheNextOfAKeysManyTimers() {
+	void taskReadsOnlyTheNextOfAKeysManyTimers() {
 		insert(100_000, 1, true, NOW);
 		String hash = this.jdbc.queryForObject("select md5('0')", String.class);
 		assertThat(rowsReadBy(() -> assertThat(this.table.read(List.of(hash), 32, NOW).get(hash)).hasSize(2)))

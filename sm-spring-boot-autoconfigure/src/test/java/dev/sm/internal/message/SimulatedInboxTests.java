@@ -294,7 +294,7 @@ class SimulatedInboxTests {
 			};
 			Inbox<String> batched = cluster.participant("p1").bean(Reminders.class).batched();
 			batched.send("ada", "first");
-			// the turn in which "first" succeeds delivers up to 100 one by one
+			// the task in which "first" succeeds delivers up to 100 one by one
 			IntStream.range(0, late ? 120 : 3).forEach((n) -> batched.send("ada", "harmless"));
 			List.of("fatal", "behind it").forEach((text) -> batched.send("ada", text));
 			batched.send("bob", "tea");

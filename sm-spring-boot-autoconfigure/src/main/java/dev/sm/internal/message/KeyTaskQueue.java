@@ -1,0 +1,256 @@
+package dev.sm.internal.message;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Decides which key's messages are delivered next, and when to poll the message table.
+ * Each inbox has a bounded queue with at most one task for each key. A worker is a thread
+ * that runs one task, or one batch of tasks. A key that then has more messages goes to
+ * the end of the queue, so that keys are served round robin. Keys that do not fit stay in
+ * the table, where a later poll finds them.
+ * <p>
+ * This class only decides: its caller runs the workers and the polls. Times are
+ * nanoseconds of a monotonic clock. Not thread-safe.
+ */
+final class KeyTaskQueue {
+
+	/** A time that never comes. It also stands for a missing sequence number. */
+	static final long NEVER = Long.MAX_VALUE;
+
+	/**
+	 * The most tasks in the queue of one inbox. Notices from senders may fill only half
+	 * of it, so that there is still room for the due timers that a poll finds.
+	 */
+	private static final int MAX_WAITING = 1000;
+
+	/**
+	 * If a queue has fewer tasks than this, and the table has more work for its inbox,
+	 * the next poll starts early to refill it.
+	 */
+	private static final int REFILL_BELOW = 100;
+
+	/**
+	 * The least time from the end of one poll to the start of the next. Otherwise many
+	 * timers that come due in quick succession would cause one query each.
+	 */
+	private static final long MIN_POLL_GAP = Duration.ofMillis(20).toNanos();
+
+	/**
+	 * The queues by the name of their inbox. The one that has started a worker last is at
+	 * the end, so that inboxes get free transactions round robin.
+	 */
+	private final Map<String, InboxQueue> queues = new LinkedHashMap<>();
+
+	private final int concurrency;
+
+	private final int maxTransactions;
+
+	private final long pollInterval;
+
+	/** How many workers of transactional inboxes are running. */
+	private int runningTransactions;
+
+	/** When the next poll is wanted: after the interval, or earlier on request. */
+	private long pollAt;
+
+	/** No poll starts before this time, even if one is wanted. */
+	private long earliestPollAt;
+
+	private boolean polling;
+
+	/**
+	 * Creates a queue without inboxes, whose first poll is due at once.
+	 * @param concurrency the most workers of one inbox at a time
+	 * @param maxTransactions the most workers of all transactional inboxes together
+	 */
+	KeyTaskQueue(int concurrency, int maxTransactions, Duration pollInterval, long now) {
+		this.concurrency = concurrency;
+		this.maxTransactions = maxTransactions;
+		this.pollInterval = pollInterval.toNanos();
+		this.pollAt = now;
+		this.earliestPollAt = now;
+	}
+
+	/**
+	 * Creates the empty queue of an inbox.
+	 * @param maxBatchKeys the most keys that one worker delivers in one transaction; 1 if
+	 * the inbox is not batched
+	 */
+	void addInbox(String inbox, boolean transactional, int maxBatchKeys) {
+		this.queues.put(inbox, new InboxQueue(transactional, maxBatchKeys));
+	}
+
+	/**
+	 * Queues a task. If its key is queued already, the key keeps its position. If the
+	 * queue is full, the task is dropped, and a later poll finds the key again.
+	 */
+	void offer(KeyTask task) {
+		InboxQueue queue = this.queues.get(task.inbox());
+		if (queue == null) {
+			// The sender has an inbox that is not declared here, as during a rolling
+			// upgrade. The message stays in the table.
+			return;
+		}
+		if (queue.waiting.size() < (task.polled() ? MAX_WAITING : MAX_WAITING / 2)) {
+			queue.waiting.merge(task.hash(), task, (earlier, later) -> later.polled() ? later : earlier);
+		}
+		else {
+			queue.moreInTable = true;
+		}
+	}
+
+	/**
+	 * Counts a new worker as running, and returns the tasks that it must run: one, or
+	 * several of one shard for a batch. The caller must pass them to {@link #end}
+	 * afterwards. Returns an empty list if no worker may start now.
+	 */
+	List<KeyTask> begin() {
+		for (InboxQueue queue : this.queues.values()) {
+			List<KeyTask> tasks = mayStartWorker(queue) ? queue.takeNext() : List.of();
+			if (!tasks.isEmpty()) {
+				queue.workers++;
+				this.runningTransactions += queue.transactional ? 1 : 0;
+				// move this inbox to the end, so that the others come first next time
+				this.queues.remove(tasks.get(0).inbox());
+				this.queues.put(tasks.get(0).inbox(), queue);
+				return tasks;
+			}
+		}
+		return List.of();
+	}
+
+	/**
+	 * Whether the limits on workers and transactions allow an inbox one more worker. An
+	 * inbox that has a worker already must leave one transaction free for each idle
+	 * transactional inbox, up to about a quarter of all transactions. Otherwise one slow
+	 * inbox could take them all, and stop the others.
+	 */
+	private boolean mayStartWorker(InboxQueue queue) {
+		long idle = this.queues.values().stream().filter((each) -> each.transactional && each.workers == 0).count();
+		long limit = (queue.workers == 0) ? this.maxTransactions
+				: Math.max(this.maxTransactions - idle, this.maxTransactions * 3L / 4);
+		return queue.workers < this.concurrency && (!queue.transactional || this.runningTransactions < limit);
+	}
+
+	/**
+	 * Records that a worker has finished the tasks that {@link #begin} gave it.
+	 * @param unfinished those tasks whose keys may have more messages; they are queued
+	 * again
+	 */
+	void end(List<KeyTask> tasks, List<KeyTask> unfinished) {
+		InboxQueue queue = Objects.requireNonNull(this.queues.get(tasks.get(0).inbox()));
+		queue.workers--;
+		this.runningTransactions -= queue.transactional ? 1 : 0;
+		tasks.forEach((task) -> queue.running.remove(task.hash()));
+		unfinished.forEach(
+				(task) -> queue.waiting.putIfAbsent(task.hash(), KeyTask.of(task.inbox(), task.hash(), task.shard())));
+	}
+
+	/** Brings the next poll forward to a time, unless it is due earlier anyway. */
+	void pollNoLaterThan(long time) {
+		this.pollAt = Math.min(this.pollAt, time);
+	}
+
+	/** Returns when the next poll is due; {@link #NEVER} while one runs. */
+	long nextPoll() {
+		if (this.polling) {
+			return NEVER;
+		}
+		boolean refill = this.queues.values()
+			.stream()
+			.anyMatch((queue) -> queue.moreInTable && queue.waiting.size() < REFILL_BELOW);
+		return refill ? this.earliestPollAt : Math.max(this.pollAt, this.earliestPollAt);
+	}
+
+	void beginPoll(long now) {
+		this.polling = true;
+		this.pollAt = now + this.pollInterval;
+		this.queues.values().forEach((queue) -> queue.moreInTable = false);
+	}
+
+	/**
+	 * Records that the poll has finished, and queues the tasks that it has found.
+	 * @param inboxesWithMore the inboxes that may have more due rows than the poll has
+	 * read
+	 */
+	void endPoll(List<KeyTask> found, Set<String> inboxesWithMore, long now) {
+		this.polling = false;
+		this.earliestPollAt = now + MIN_POLL_GAP;
+		found.forEach(this::offer);
+		this.queues.forEach((inbox, queue) -> queue.moreInTable |= inboxesWithMore.contains(inbox));
+	}
+
+	/**
+	 * The task to read and deliver the due messages and timers of one key.
+	 *
+	 * @param hash identifies the key's rows in the message table
+	 * @param shard the id of the key's shard, according to the notice or the poll
+	 * @param polled whether a poll has found the key, rather than a sender's notice
+	 * @param firstDueSeq the lowest sequence number among the key's due messages that the
+	 * poll has found; {@link #NEVER} if it found only timers, or without a poll
+	 */
+	record KeyTask(String inbox, String hash, int shard, boolean polled, long firstDueSeq) {
+
+		/** Returns the task for a key that did not come from a poll. */
+		static KeyTask of(String inbox, String hash, int shard) {
+			return new KeyTask(inbox, hash, shard, false, NEVER);
+		}
+
+	}
+
+	/** The waiting and the running tasks of one inbox. */
+	private static final class InboxQueue {
+
+		private final boolean transactional;
+
+		private final int maxBatchKeys;
+
+		/**
+		 * The queued tasks by the hash of their key, oldest first. A key can wait here
+		 * while it is running, because a message may have arrived after its worker read
+		 * the table.
+		 */
+		private final Map<String, KeyTask> waiting = new LinkedHashMap<>();
+
+		/** The hashes of the keys that a worker is delivering now. */
+		private final Set<String> running = new HashSet<>();
+
+		/** Whether the table has due rows whose keys are not in the queue. */
+		private boolean moreInTable;
+
+		/** How many workers of this inbox are running. A batch counts as one. */
+		private int workers;
+
+		InboxQueue(boolean transactional, int maxBatchKeys) {
+			this.transactional = transactional;
+			this.maxBatchKeys = maxBatchKeys;
+		}
+
+		/**
+		 * Takes the oldest task whose key is not running, and marks the key as running.
+		 * For a batch, it does the same with further tasks of the same shard.
+		 */
+		List<KeyTask> takeNext() {
+			List<KeyTask> tasks = new ArrayList<>();
+			Iterator<KeyTask> waiting = this.waiting.values().iterator();
+			while (tasks.size() < this.maxBatchKeys && waiting.hasNext()) {
+				KeyTask task = waiting.next();
+				if ((tasks.isEmpty() || task.shard() == tasks.get(0).shard()) && this.running.add(task.hash())) {
+					tasks.add(task);
+					waiting.remove();
+				}
+			}
+			return tasks;
+		}
+
+	}
+
+}

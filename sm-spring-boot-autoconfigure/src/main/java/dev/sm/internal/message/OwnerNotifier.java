@@ -1,0 +1,77 @@
+package dev.sm.internal.message;
+
+import java.time.Clock;
+import java.time.Duration;
+
+import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.message.MessageRuntime.Cluster;
+
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Tells the instance that owns a key that the key has a row to deliver, so that it need
+ * not wait for its next poll of the message table. Such a notice may get lost.
+ * Thread-safe.
+ */
+record OwnerNotifier(Cluster cluster, Ticker ticker, Clock clock, Duration pollInterval) {
+
+	FixedShard shardOf(String key) {
+		return FixedShard.of(key, this.cluster.shardCount());
+	}
+
+	/**
+	 * Sends a notice after this thread's transaction has committed, when the owner can
+	 * see the row. Without a transaction, it sends it at once.
+	 * @param dueAt when the row is due, in milliseconds since 1970
+	 */
+	void notifyOwner(Address to, long dueAt) {
+		// A row that is due after the owner's next regular poll needs no notice: polls
+		// look one interval ahead, so they find it in time.
+		if (dueAt > this.clock.millis() + this.pollInterval.toMillis()) {
+			return;
+		}
+		Notice notice = new Notice(this.cluster, to);
+		if (!registerIfInTransaction(notice)) {
+			notice.afterCommit();
+		}
+	}
+
+	/**
+	 * Runs a task on another thread once this thread's transaction has committed.
+	 * @return false if there is no transaction; the task then never runs
+	 */
+	boolean runAfterCommit(Runnable task) {
+		return registerIfInTransaction(new TransactionSynchronization() {
+			@Override
+			public void afterCommit() {
+				ticker().execute(task);
+			}
+		});
+	}
+
+	private static boolean registerIfInTransaction(TransactionSynchronization synchronization) {
+		boolean inTransaction = TransactionSynchronizationManager.isSynchronizationActive()
+				&& TransactionSynchronizationManager.isActualTransactionActive();
+		if (inTransaction) {
+			TransactionSynchronizationManager.registerSynchronization(synchronization);
+		}
+		return inTransaction;
+	}
+
+	/**
+	 * Sends one notice after the commit. Spring keeps synchronizations in a set, and
+	 * records with the same address are equal. So a transaction sends only one notice,
+	 * however many messages it has for that address.
+	 */
+	private record Notice(Cluster cluster, Address to) implements TransactionSynchronization {
+
+		@Override
+		public void afterCommit() {
+			String shard = Integer.toString(this.to.shard().id());
+			this.cluster.notifyOwner(shard, String.join(" ", this.to.inbox(), this.to.hash(), shard));
+		}
+
+	}
+
+}
