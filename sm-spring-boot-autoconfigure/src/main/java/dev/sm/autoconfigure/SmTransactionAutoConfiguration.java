@@ -10,7 +10,7 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.fence.JdbcFencedTransactions;
-import dev.sm.internal.fence.TransactionLocks;
+import dev.sm.internal.fence.TransactionListeners;
 import dev.sm.internal.message.MessageTable;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.HandoffBlockedException;
@@ -47,8 +47,9 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Auto-configuration of fenced transactions, if there is a database with a transaction
- * manager. The table for them is created only if a bean injects them.
+ * Auto-configuration of fenced transactions, and of the tables of keyed states and
+ * inboxes, if the application has a transaction manager. Each table is created only if
+ * the application uses a feature that needs it.
  */
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(after = SmAutoConfiguration.class,
@@ -61,14 +62,23 @@ public final class SmTransactionAutoConfiguration {
 
 	private static final Logger logger = LoggerFactory.getLogger(SmTransactionAutoConfiguration.class);
 
-	private static final String FENCE = "smFence";
+	private static final String FENCE_BEAN = "smFence";
 
+	/**
+	 * How often an instance with keyed states looks for higher epochs in the database.
+	 */
 	private static final Duration EPOCH_CHECK_INTERVAL = Duration.ofSeconds(5);
 
-	private static final String MANAGER = "transactionManager";
+	/**
+	 * The bean that begins fenced transactions if none of several managers is primary.
+	 */
+	private static final String DEFAULT_MANAGER_BEAN = "transactionManager";
 
-	/** Lazy, so that its table is created only if a bean injects it. */
-	@Bean(FENCE)
+	/**
+	 * Lazy, so that the table of epochs is created only if a bean needs fenced
+	 * transactions, a state or an inbox.
+	 */
+	@Bean(FENCE_BEAN)
 	@Lazy
 	@ConditionalOnBean(DataSource.class)
 	@ConditionalOnMissingBean(FencedTransactions.class)
@@ -80,9 +90,9 @@ public final class SmTransactionAutoConfiguration {
 		}
 		ObjectProvider<PlatformTransactionManager> managers = beans.getBeanProvider(PlatformTransactionManager.class);
 		PlatformTransactionManager preferred = managers.getIfUnique();
-		if (preferred == null && beans.containsBean(MANAGER)
-				&& beans.isTypeMatch(MANAGER, PlatformTransactionManager.class)) {
-			preferred = beans.getBean(MANAGER, PlatformTransactionManager.class);
+		if (preferred == null && beans.containsBean(DEFAULT_MANAGER_BEAN)
+				&& beans.isTypeMatch(DEFAULT_MANAGER_BEAN, PlatformTransactionManager.class)) {
+			preferred = beans.getBean(DEFAULT_MANAGER_BEAN, PlatformTransactionManager.class);
 		}
 		try {
 			return new Fence(new JdbcFencedTransactions(managers.stream().toList(), preferred, schema,
@@ -107,7 +117,9 @@ public final class SmTransactionAutoConfiguration {
 	@ConditionalOnBean(Fence.class)
 	StateTable smStateTable(Fence fence, Schema schema, OwnedServices services, Ticker ticker,
 			SmProperties properties) {
-		// reads from memory would not notice a stray instance that uses another store
+		// States are read from memory, without a fence. Without this check, they would
+		// stay stale if a misconfigured instance with another coordination store wrote to
+		// the same database under a higher epoch.
 		ticker.repeat(EPOCH_CHECK_INTERVAL,
 				() -> services.settings()
 					.forEach((each) -> fence.transactions()
@@ -136,35 +148,43 @@ public final class SmTransactionAutoConfiguration {
 		}
 	}
 
-	/** A turn is given up early enough for the caller to learn why. */
+	/**
+	 * A transaction waits for a permit to begin for at most half of a call's timeout. So
+	 * the caller gets an error that names the cause, and not just a timeout.
+	 */
 	@Bean
-	TransactionLocks smTransactionLocks(SmProperties properties, Schema schema, Environment environment) {
-		String application = String.join("\n", environment.getProperty("spring.application.name", ""),
+	TransactionListeners smTransactionLocks(SmProperties properties, Schema schema, Environment environment) {
+		String applicationId = String.join("\n", environment.getProperty("spring.application.name", ""),
 				properties.coordination().prefix(), schema.prefix());
-		return new TransactionLocks(application, properties.calls().timeout().dividedBy(2));
+		return new TransactionListeners(applicationId, properties.calls().timeout().dividedBy(2));
 	}
 
+	/** Adds sm's listeners to all transaction managers, once these have been created. */
 	@Bean
-	SmartInitializingSingleton smTransactionListeners(TransactionLocks locks,
+	SmartInitializingSingleton smTransactionListeners(TransactionListeners listeners,
 			ObjectProvider<PlatformTransactionManager> managers) {
-		return () -> managers.stream().distinct().forEach(locks::listenTo);
+		return () -> managers.stream().distinct().forEach(listeners::listenTo);
 	}
 
 	/**
-	 * Begins to end the transactions of former owners, and then writes the new epoch to
-	 * the table, which may wait for one of them. Only then is the shard added.
+	 * Prepares the database before a shard is added. It begins to end the transactions
+	 * that former owners have left open, and then raises the shard's epoch. The order
+	 * matters, because raising the epoch may have to wait for one of those transactions.
 	 */
 	@Bean
 	static ShardCallInterceptor smFencedCallbacks(ConfigurableListableBeanFactory beans) {
 		SingletonSupplier<ShardingRuntime> runtime = SingletonSupplier.of(() -> beans.getBean(ShardingRuntime.class));
 		SingletonSupplier<StoreDescription> store = SingletonSupplier.of(() -> beans.getBean(StoreDescription.class));
 		return ShardCallInterceptor.beforeAdd((shard) -> {
+			// Another instance's transaction is an orphan only if a shard has one owner
+			// at a time. With a local store, other instances are independent of this one.
 			if (!store.obtain().local()
 					&& runtime.obtain().settings(shard.service()).ownership() == OwnershipMode.EXCLUSIVE) {
-				beans.getBean(TransactionLocks.class).received(shard);
+				beans.getBean(TransactionListeners.class).shardReceived(shard);
 			}
-			if (beans.containsSingleton(FENCE)) {
-				JdbcFencedTransactions fence = beans.getBean(FENCE, Fence.class).transactions();
+			// the fence is lazy, and must not be created here if nothing else uses it
+			if (beans.containsSingleton(FENCE_BEAN)) {
+				JdbcFencedTransactions fence = beans.getBean(FENCE_BEAN, Fence.class).transactions();
 				Optional<ShardManager> manager = Optional.ofNullable(runtime.obtain().managers().get(shard.service()));
 				fence.sweep(ManagedShard.of(shard).fencedService(), (service) -> manager.flatMap(ShardManager::known)
 					.map((known) -> known.shards().stream().map(ShardInfo::id)));
@@ -179,7 +199,11 @@ public final class SmTransactionAutoConfiguration {
 		});
 	}
 
-	/** What sm itself uses. The bean that users get may be wrapped in a proxy. */
+	/**
+	 * Holds the fenced transactions for sm's own beans, which need the concrete class.
+	 * The {@link FencedTransactions} bean that applications get may be wrapped in a
+	 * proxy.
+	 */
 	record Fence(JdbcFencedTransactions transactions) {
 	}
 

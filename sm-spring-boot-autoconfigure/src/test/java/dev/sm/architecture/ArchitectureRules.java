@@ -328,7 +328,8 @@ final class ArchitectureRules {
 			.haveNameNotMatching(".*\\.(ManagedShard\\$Adapter|DefaultShardManager)")
 			.should()
 			.accessTargetWhere(DescribedPredicate.describe("a shard is asked whether it is held",
-					(JavaAccess<?> access) -> access.getName().equals("held") && access.getTargetOwner().isAssignableTo(Shard.class)))
+					(JavaAccess<?> access) -> access.getName().equals("held")
+							&& access.getTargetOwner().isAssignableTo(Shard.class)))
 			.because("a negative answer repeats the shard's jobs, which ManagedShard.isValid() does not")
 			.allowEmptyShould(true);
 	}

@@ -50,7 +50,11 @@ final class ParticipantManager implements ShardManager {
 	public Set<Shard> held() {
 		Set<Shard> held = new LinkedHashSet<>();
 		if (this.participant.get() != null) {
-			this.participant.get().given(this.service).stream().filter((shard) -> ManagedShard.of(shard).isValid()).forEach(held::add);
+			this.participant.get()
+				.given(this.service)
+				.stream()
+				.filter((shard) -> ManagedShard.of(shard).isValid())
+				.forEach(held::add);
 		}
 		return held;
 	}

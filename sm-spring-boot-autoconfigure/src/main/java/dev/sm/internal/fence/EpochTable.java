@@ -17,32 +17,38 @@ import dev.sm.internal.schema.Schema;
 import dev.sm.shard.Shard;
 
 /**
- * Table with the highest epoch of each shard, in the database and the transaction of the
- * given connection. A lock on a row lasts until the transaction ends. So an epoch is
- * raised either before or after the commit of a former owner, and never in between.
+ * The table with the highest epoch of each shard. An epoch is a fencing token: each new
+ * owner of a shard has a higher one. All methods work in the database and the transaction
+ * of the given connection. Timeouts are in seconds, and 0 means none.
+ * <p>
+ * An owner locks its row just before it commits, and the lock lasts until the transaction
+ * ends. So the next owner raises the epoch either before that check, which then fails, or
+ * after the commit, and never in between.
  */
 public final class EpochTable {
 
-	private static final long ABSENT = Long.MIN_VALUE;
+	/** The epoch of a shard that has no row. It is lower than any real one. */
+	private static final long NO_EPOCH = Long.MIN_VALUE;
 
-	private static final String ROW = " where service = ? and shard = ?";
+	private static final String WHERE_SHARD = " where service = ? and shard = ?";
 
 	private final String table;
 
-	private final String read;
+	private final String selectEpoch;
 
 	public EpochTable(Schema schema) {
 		this.table = schema.named("sm_shard_epoch");
-		this.read = "select epoch from " + this.table + ROW;
+		this.selectEpoch = "select epoch from " + this.table + WHERE_SHARD;
 	}
 
 	/**
-	 * Raises the epoch of a shard if it is lower, and otherwise takes no lock.
-	 * @param timeout how long to wait for the commit of a former owner, in seconds
-	 * @return false if the shard is known to have a later owner
+	 * Raises the stored epoch of a shard to the given one if it is lower. Otherwise this
+	 * only reads, and takes no lock.
+	 * @param timeout how long to wait for the commit of a former owner
+	 * @return false if the stored epoch is higher, so that the shard has a later owner
 	 */
 	boolean raiseIfLower(Connection connection, Row row, int timeout) throws SQLException {
-		long epoch = query(connection, this.read, row, timeout);
+		long epoch = queryEpoch(connection, this.selectEpoch, row, timeout);
 		if (epoch < row.epoch()) {
 			raise(connection, List.of(row), timeout);
 		}
@@ -50,14 +56,17 @@ public final class EpochTable {
 	}
 
 	/**
-	 * Waits for the commit of a former owner in a transaction that goes on. It takes the
-	 * change back, because its lock would make the next owner wait for all the work.
-	 * @return the epoch in the table
+	 * Waits until a former owner's commit in progress is done, from inside a transaction
+	 * that has more work to do. It waits by raising the epoch. Except on MySQL it then
+	 * undoes that, because the row's lock would make the next owner wait for all the
+	 * work.
+	 * @return the epoch that was stored before
 	 */
 	long awaitFormerOwner(Connection connection, Row row, int timeout) throws SQLException {
-		long epoch = query(connection, this.read, row, timeout);
+		long epoch = queryEpoch(connection, this.selectEpoch, row, timeout);
 		if (epoch < row.epoch() && Dialect.of(connection) == Dialect.MYSQL) {
-			// InnoDB keeps locks past a savepoint, and an undone insert locks the gap
+			// Undoing would not help here. InnoDB keeps row locks after a rollback to a
+			// savepoint, and an undone insert even locks the gap in the index.
 			raise(connection, List.of(row), timeout);
 		}
 		else if (epoch < row.epoch()) {
@@ -69,10 +78,13 @@ public final class EpochTable {
 	}
 
 	/**
-	 * Raises epochs without looking first: on MySQL, a lock on a missing row covers the
-	 * gap, and inserts of different shards deadlock.
+	 * Raises the stored epochs to the given ones, inserts missing rows, and never lowers
+	 * an epoch. It does not lock the rows with a read first: on MySQL, a lock on a
+	 * missing row covers the gap in the index, so that inserts of different shards would
+	 * deadlock.
 	 */
 	public void raise(Connection connection, Collection<Row> rows, int timeout) throws SQLException {
+		// all callers lock rows in the same order, so that two batches cannot deadlock
 		List<Row> ordered = rows.stream().sorted(Comparator.comparing(Row::service).thenComparing(Row::shard)).toList();
 		Dialect dialect = Dialect.of(connection);
 		if (hasUpsert(dialect)) {
@@ -85,7 +97,8 @@ public final class EpochTable {
 					insert(connection, "insert into " + this.table + values(1), List.of(row), timeout);
 				}
 				catch (SQLException ex) {
-					// class 23: another transaction has inserted the row meanwhile
+					// SQL state 23xxx is a duplicate key: another transaction has
+					// inserted the row meanwhile, so update that one.
 					if (!String.valueOf(ex.getSQLState()).startsWith("23") || !update(connection, row, timeout)) {
 						throw ex;
 					}
@@ -116,40 +129,44 @@ public final class EpochTable {
 		return " (service, shard, epoch) values " + Statements.repeat("(?, ?, ?)", rows, ", ");
 	}
 
+	/** Locks a row and raises its epoch if lower. Returns false if the row is missing. */
 	private boolean update(Connection connection, Row row, int timeout) throws SQLException {
 		return Statements.execute(connection, timeout,
-				"update " + this.table + " set epoch = case when epoch < ? then ? else epoch end" + ROW,
+				"update " + this.table + " set epoch = case when epoch < ? then ? else epoch end" + WHERE_SHARD,
 				List.of(row.epoch(), row.epoch(), row.service(), row.shard())) > 0;
 	}
 
 	/**
-	 * Locks the row of a shard, and raises its epoch if that is lower. A locking read
-	 * sees the latest epoch, or fails, whatever snapshot the transaction has.
+	 * Locks the row of a shard until the transaction ends, and raises its epoch if that
+	 * is lower. Unlike a plain read, a locking read sees the latest epoch or fails,
+	 * however old the transaction's snapshot is.
 	 * @return false if the shard has a later owner
 	 */
 	boolean lock(Connection connection, Row row, int timeout) throws SQLException {
 		Dialect dialect = Dialect.of(connection);
 		String sql = switch (dialect) {
-			// the server ends the transaction of an owner that freezes before its commit
+			// The setting makes the server end this transaction after 5 idle seconds, so
+			// that an owner that freezes before its commit does not keep the lock.
 			case POSTGRESQL -> "select epoch, set_config('idle_in_transaction_session_timeout', '5000', true) from "
-					+ this.table + ROW + dialect.forShare();
-			case MYSQL -> this.read + dialect.forShare();
-			// a plain read, because raise() always runs first here, and locks the row
-			case H2, OTHER -> this.read;
+					+ this.table + WHERE_SHARD + dialect.forShare();
+			case MYSQL -> this.selectEpoch + dialect.forShare();
+			// a plain read is enough: for these, raise() below always locks the row first
+			case H2, OTHER -> this.selectEpoch;
 		};
-		// without a timeout, which costs a timer: only a short write can block it
-		long epoch = hasUpsert(dialect) ? query(connection, sql, row, 0) : ABSENT;
+		// The read has no query timeout, which would cost the driver a timer at each
+		// commit. Only the raising of an epoch can block it, and that is usually short.
+		long epoch = hasUpsert(dialect) ? queryEpoch(connection, sql, row, 0) : NO_EPOCH;
 		if (epoch < row.epoch()) {
 			raise(connection, List.of(row), timeout);
-			epoch = query(connection, sql, row, 0);
+			epoch = queryEpoch(connection, sql, row, 0);
 		}
 		return epoch == row.epoch();
 	}
 
 	/** Whether a shard has a row with a lower epoch. */
-	public boolean hasLower(Connection connection, Row row) throws SQLException {
-		long epoch = query(connection, this.read, row, 0);
-		return epoch != ABSENT && epoch < row.epoch();
+	public boolean hasLowerEpoch(Connection connection, Row row) throws SQLException {
+		long epoch = queryEpoch(connection, this.selectEpoch, row, 0);
+		return epoch != NO_EPOCH && epoch < row.epoch();
 	}
 
 	public List<Row> list(Connection connection, String service) throws SQLException {
@@ -157,9 +174,9 @@ public final class EpochTable {
 				List.of(service), (result, number) -> new Row(service, result.getString(1), result.getLong(2)));
 	}
 
-	/** Deletes rows, unless a later owner has raised them. */
+	/** Deletes rows, except those whose stored epoch is no longer the given one. */
 	public void delete(Connection connection, Collection<Row> rows, int timeout) throws SQLException {
-		String sql = "delete from " + this.table + ROW + " and epoch = ?";
+		String sql = "delete from " + this.table + WHERE_SHARD + " and epoch = ?";
 		try (PreparedStatement statement = Statements.prepare(connection, timeout, sql, List.of())) {
 			for (Row row : rows) {
 				statement.setString(1, row.service());
@@ -171,22 +188,26 @@ public final class EpochTable {
 		}
 	}
 
-	private static long query(Connection connection, String sql, Row row, int timeout) throws SQLException {
+	private static long queryEpoch(Connection connection, String sql, Row row, int timeout) throws SQLException {
 		List<Long> found = Statements.query(connection, timeout, sql, List.of(row.service(), row.shard()),
 				(result, number) -> result.getLong(1));
-		return found.isEmpty() ? ABSENT : found.get(0);
+		return found.isEmpty() ? NO_EPOCH : found.get(0);
 	}
 
 	/**
-	 * Executes one statement for all rows. MariaDB's driver sends a batch of inserts in a
-	 * form that fails with {@code binlog_format=STATEMENT}.
+	 * Inserts all rows with one statement, and not with a JDBC batch. MariaDB's driver
+	 * sends a batch of inserts in a form that fails with {@code binlog_format=STATEMENT}.
 	 */
 	private static void insert(Connection connection, String sql, List<Row> rows, int timeout) throws SQLException {
 		Statements.execute(connection, timeout, sql,
 				rows.stream().<Object>flatMap((row) -> Stream.of(row.service(), row.shard(), row.epoch())).toList());
 	}
 
-	/** Ownership of a shard, with names that no collation confuses. */
+	/**
+	 * A row of the table: one epoch of a shard. The names of the service and the shard
+	 * are encoded by {@link PortableName}, so that a collation, such as one that ignores
+	 * case, cannot take two of them for the same.
+	 */
 	public record Row(String service, String shard, long epoch) {
 
 		public static Row of(Shard shard) {

@@ -4,24 +4,38 @@ import dev.sm.internal.jdbc.Dialect;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Statements that mark a transaction with a lock that blocks nobody, and that others can
- * see. A mark has 48 bits, and the number of an instance 16.
+ * The SQL with which {@link OrphanedTransactionReaper} marks, finds and ends transactions
+ * in one database product. A mark is a number of 48 bits that stands for a shard. A
+ * transaction takes an advisory lock with that number, which blocks nobody, but which
+ * other sessions can see. A number of 16 bits tells which instance has set it.
  *
- * @param mark is formatted with the instance, and has the mark as its parameter
- * @param unmark has the mark as its parameter; {@code null} if the mark ends with its
- * transaction
- * @param find selects the session and the mark of other instances' transactions; it is
- * formatted with a list of marks, and the instance
- * @param end is formatted with the mark, the instance and the session. It looks for the
- * mark again, because a pool or PgBouncer may have given the session to other work
+ * @param mark marks the current transaction. It is formatted with the instance's number,
+ * and has the mark as its JDBC parameter
+ * @param unmark removes the mark that is its JDBC parameter; {@code null} if the database
+ * does that at the end of the transaction
+ * @param findOthers selects the session and the mark of other instances' transactions. It
+ * is formatted with a list of marks, and this instance's number
+ * @param kill ends a session. It is formatted with the mark, this instance's number and
+ * the session. It looks for the mark again, because a pool or PgBouncer may have given
+ * the session to other work meanwhile
  */
-record MarkStatements(String mark, @Nullable String unmark, String find, String end) {
+record MarkStatements(String mark, @Nullable String unmark, String findOthers, String kill) {
 
-	/** The error of MySQL and MariaDB if the session no longer has the mark. */
+	/**
+	 * The error code of MySQL and MariaDB for a {@code kill} of an unknown session. The
+	 * terminating statement causes it if the session no longer has the mark.
+	 */
 	static final int NO_SUCH_SESSION = 1094;
 
+	/**
+	 * Extracts the mark from a row of {@code pg_locks}, which splits a lock's 64 bits
+	 * into two columns. The upper 48 are the mark, and the lower 16 the instance.
+	 */
 	private static final String PG_MARK = "((classid::bigint << 16) | (objid::bigint >> 16))";
 
+	/**
+	 * Selects the locks that have one of the given marks and another instance's number.
+	 */
 	private static final String PG_OTHERS = " from pg_locks where locktype = 'advisory' and mode = 'ShareLock' and "
 			+ PG_MARK + " in (%1$s) and (objid::bigint & 65535) <> %2$s";
 
@@ -30,8 +44,10 @@ record MarkStatements(String mark, @Nullable String unmark, String find, String 
 			"select pid, " + PG_MARK + PG_OTHERS, "select pg_terminate_backend(pid)" + PG_OTHERS + " and pid = %3$s");
 
 	/**
-	 * Locks are exclusive here, and can only be looked up by name. So each name has its
-	 * session in it, and a second lock, which stays, tells whose session that is.
+	 * MySQL's named locks are exclusive, and can only be looked up by name. So a mark's
+	 * name includes the session's id, which keeps two transactions from competing for it.
+	 * A second lock, {@code sm-of-<instance>-<session>}, lasts as long as the session,
+	 * and tells which instance it belongs to.
 	 */
 	private static final MarkStatements MYSQL = new MarkStatements(
 			"""
@@ -44,8 +60,8 @@ record MarkStatements(String mark, @Nullable String unmark, String find, String 
 					is_free_lock(concat('sm-of-%2$s-', p.id)), 0)""", "kill coalesce(is_used_lock('sm-%1$s-%3$s'), 0)");
 
 	/**
-	 * Returns the statements for a database. An unknown product gets PostgreSQL's, and
-	 * rejects the first of them.
+	 * Returns the statements for a database. An unknown product gets PostgreSQL's. If it
+	 * rejects them when they are first tried, its transactions are not marked.
 	 */
 	static MarkStatements of(Dialect dialect) {
 		return (dialect == Dialect.MYSQL) ? MYSQL : POSTGRESQL;

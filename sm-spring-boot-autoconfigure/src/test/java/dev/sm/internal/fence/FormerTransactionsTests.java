@@ -76,12 +76,13 @@ class FormerTransactionsTests {
 		Future<?> deadRun = former.hang(4, (work) -> runJob("dead run", work));
 		Future<?> own = next.hang(5, (work) -> runFor("call", work));
 		Future<?> foreign = new Instance(server, server.url(), "other").hang(6, (work) -> runFor("call", work));
-		List.of("long run", "dead run", "call", "fenced").forEach((id) -> next.locks.received(new TestShard(id)));
+		List.of("long run", "dead run", "call", "fenced")
+			.forEach((id) -> next.listeners.shardReceived(new TestShard(id)));
 		this.threads.submit(() -> next.add(1) + next.add(2)).get(30, TimeUnit.SECONDS);
 		this.threads.submit(() -> runJob("dead run", () -> next.add(4))).get(30, TimeUnit.SECONDS);
 		this.resume.complete(true);
-		for (Future<?> spared : List.of(kept, longRun, own, foreign)) {
-			spared.get();
+		for (Future<?> survivor : List.of(kept, longRun, own, foreign)) {
+			survivor.get();
 		}
 		List.of(call, fenced, deadRun).forEach((ended) -> assertThatException().isThrownBy(ended::get));
 		assertThat(next.jdbc.queryForList("select n from " + this.table + " order by id", Integer.class))
@@ -114,7 +115,7 @@ class FormerTransactionsTests {
 			Instance next = new Instance(DatabaseServerFixture.postgreSql(), bouncer.url() + "?prepareThreshold=0");
 			next.createRows();
 			former.hang(0, (work) -> runFor("call", work));
-			next.locks.received(new TestShard("call"));
+			next.listeners.shardReceived(new TestShard("call"));
 			assertThat(FormerTransactionsTests.this.threads.submit(() -> next.add(0)).get(30, TimeUnit.SECONDS))
 				.isOne();
 		}
@@ -123,7 +124,7 @@ class FormerTransactionsTests {
 
 	private final class Instance {
 
-		private final TransactionLocks locks;
+		private final TransactionListeners listeners;
 
 		private final String table = FormerTransactionsTests.this.table;
 
@@ -136,7 +137,7 @@ class FormerTransactionsTests {
 		}
 
 		Instance(DatabaseServerFixture server, String url, String name) {
-			this.locks = new TransactionLocks(name + FormerTransactionsTests.this.application, Duration.ZERO);
+			this.listeners = new TransactionListeners(name + FormerTransactionsTests.this.application, Duration.ZERO);
 			HikariDataSource pool = new HikariDataSource();
 			FormerTransactionsTests.this.pools.add(pool);
 			pool.setJdbcUrl(url);
@@ -146,14 +147,14 @@ class FormerTransactionsTests {
 			JdbcTransactionManager manager = new JdbcTransactionManager(pool);
 			this.jdbc = new JdbcTemplate(pool);
 			this.transactions = new TransactionTemplate(manager);
-			this.locks.listenTo(manager);
+			this.listeners.listenTo(manager);
 			// the first shard makes it look at the database, and marks begin after that
-			this.locks.received(new TestShard("first"));
+			this.listeners.shardReceived(new TestShard("first"));
 			await().atMost(Duration.ofSeconds(30))
 				.until(() -> manager.getTransactionExecutionListeners()
 					.stream()
-					.anyMatch((listener) -> listener instanceof MarkedTransactions
-							&& ReflectionTestUtils.getField(listener, "database") != null));
+					.anyMatch((listener) -> listener instanceof OrphanedTransactionReaper
+							&& ReflectionTestUtils.getField(listener, "marking") != null));
 		}
 
 		JdbcFencedTransactions fence() {

@@ -70,7 +70,7 @@ class HotKeyTests {
 	@Test
 	void onlyOutermostWritersWaitAndNotForEver() {
 		JdbcTransactionManager manager = new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
-		new TransactionLocks("shop", Duration.ofMillis(1)).listenTo(manager);
+		new TransactionListeners("shop", Duration.ofMillis(1)).listenTo(manager);
 		TransactionTemplate writes = new TransactionTemplate(manager);
 		writes.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
 		TransactionTemplate reads = new TransactionTemplate(manager);
@@ -121,7 +121,7 @@ class HotKeyTests {
 			routing.setTargetDataSources(Map.of("other", new DriverManagerDataSource("jdbc:h2:mem:")));
 			routing.afterPropertiesSet();
 			JdbcTransactionManager manager = new JdbcTransactionManager(routing);
-			new TransactionLocks("shop", Duration.ofMillis(1)).listenTo(manager);
+			new TransactionListeners("shop", Duration.ofMillis(1)).listenTo(manager);
 			TransactionTemplate transactions = new TransactionTemplate(manager);
 			inCall(transactions, () -> assertThat(CompletableFuture.supplyAsync(() -> {
 				tenant.set("other");

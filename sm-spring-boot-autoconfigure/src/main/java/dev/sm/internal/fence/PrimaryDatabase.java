@@ -39,22 +39,27 @@ import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Database that a data source leads to if no tenant is selected. An owner raises its
- * epoch there before it adds a shard. The first add does so for all shards that wait for
- * theirs, so that these need no connection and block no thread. Thread-safe.
+ * The database that the application's main data source leads to if no tenant is selected.
+ * An owner raises a shard's epoch there before it adds the shard, which stops all former
+ * owners from committing. The first add raises the epochs of all received shards in one
+ * batch, so that the other adds need no connection. Thread-safe.
  */
-final class HomeDatabase {
+final class PrimaryDatabase {
 
-	private static final Logger logger = LoggerFactory.getLogger(HomeDatabase.class);
+	private static final Logger logger = LoggerFactory.getLogger(PrimaryDatabase.class);
 
-	/** How long one locked row may delay the others of its batch, in seconds. */
-	private static final int BATCH_TIMEOUT = 1;
+	/**
+	 * How long a statement for many rows waits for a lock. It is short, because one
+	 * locked row delays all others of its batch.
+	 */
+	private static final int BATCH_TIMEOUT_SECONDS = 1;
 
 	private static final int MAX_BATCH_ROWS = 1000;
 
-	private static final int MIN_SWEEP_ADDS = 100;
+	/** The least number of shards that are added between two sweeps of a service. */
+	private static final int MIN_ADDS_BETWEEN_SWEEPS = 100;
 
-	/** A sweep delays one add. */
+	/** Limits the rows that one sweep deletes, because a shard's add waits for it. */
 	private static final int MAX_SWEPT_ROWS = 10_000;
 
 	private final JdbcTemplate jdbc;
@@ -63,29 +68,39 @@ final class HomeDatabase {
 
 	private final EpochTable epochs;
 
-	private final int timeout;
+	/** How long raising an epoch may wait for the commit of a former owner. */
+	private final int timeoutSeconds;
 
-	/** Whether the epoch of a shard is raised; false if its batch has failed. */
+	/**
+	 * Has {@code true} for a shard whose epoch is raised, and {@code false} if its batch
+	 * has failed, so that it must be raised alone. A missing shard is still to be tried.
+	 */
 	private final Map<Shard, Boolean> raised = new ConcurrentHashMap<>();
 
+	/** For each service, how many more shards are added before its next sweep. */
 	private final Map<String, AtomicInteger> addsUntilSweep = new ConcurrentHashMap<>();
 
-	private final Map<String, RetiredShards> fenced = new ConcurrentHashMap<>();
+	/**
+	 * For each service whose number of shards has changed, the shards from before that
+	 * change whose epochs this instance has raised.
+	 */
+	private final Map<String, RetiredShards> fencedRetiredShards = new ConcurrentHashMap<>();
 
-	private final Lock batch = new ReentrantLock();
+	/** Lets one thread raise a batch, while the others wait for its result. */
+	private final Lock batchLock = new ReentrantLock();
 
-	private HomeDatabase(DataSource dataSource, EpochTable epochs, int timeout) {
+	private PrimaryDatabase(DataSource dataSource, EpochTable epochs, int timeoutSeconds) {
 		this.jdbc = new JdbcTemplate(dataSource);
 		this.transactions = new TransactionTemplate(new JdbcTransactionManager(dataSource));
 		this.epochs = epochs;
-		this.timeout = timeout;
+		this.timeoutSeconds = timeoutSeconds;
 	}
 
 	/**
-	 * Finds the database and prepares its table.
-	 * @return {@code null} if the data source routes and has no default
+	 * Connects to the database, and prepares the table of epochs in it.
+	 * @return {@code null} if the data source routes among databases and has no default
 	 */
-	static @Nullable HomeDatabase of(DataSource dataSource, Schema schema, EpochTable epochs, int timeout) {
+	static @Nullable PrimaryDatabase of(DataSource dataSource, Schema schema, EpochTable epochs, int timeoutSeconds) {
 		try (Connection connection = connect(dataSource)) {
 			if (connection == null) {
 				return null;
@@ -96,17 +111,21 @@ final class HomeDatabase {
 								+ "remove a setting such as 'spring.datasource.hikari.read-only'");
 			}
 			schema.prepare(connection, Schema.Script.FENCE);
-			return new HomeDatabase(dataSource, epochs, timeout);
+			return new PrimaryDatabase(dataSource, epochs, timeoutSeconds);
 		}
 		catch (SQLException ex) {
 			throw new IllegalStateException("the database for fenced transactions failed: " + ex.getMessage(), ex);
 		}
 	}
 
+	/**
+	 * Returns a connection, or {@code null} if the data source has no default database. A
+	 * routing data source reports that with a runtime exception.
+	 */
 	private static @Nullable Connection connect(DataSource dataSource) throws SQLException {
 		try {
 			try (Connection connection = dataSource.getConnection()) {
-				// a lazy connection chooses its target only now
+				// makes a lazy connection choose its database, or fail without one
 				connection.getMetaData();
 			}
 			return dataSource.getConnection();
@@ -122,58 +141,68 @@ final class HomeDatabase {
 	}
 
 	/**
-	 * Returns once no former owner can commit in this database.
-	 * @param held the shards that this participant has received, added or not
+	 * Raises a shard's epoch, and returns once no former owner can commit here.
+	 * @param held the shards that this instance has received, added or not, whose epochs
+	 * are raised in the same batch
 	 */
 	void raise(Shard shard, Supplier<? extends Collection<Shard>> held) {
-		fence(ManagedShard.of(shard).fencedService(), ManagedShard.of(shard).retired());
+		fenceRetiredShards(ManagedShard.of(shard).fencedService(), ManagedShard.of(shard).retired());
 		if (!this.raised.containsKey(shard)) {
-			this.batch.lock();
+			this.batchLock.lock();
 			try {
 				if (!this.raised.containsKey(shard)) {
-					raiseTogether(shard, held.get());
+					raiseBatch(shard, held.get());
 				}
 			}
 			finally {
-				this.batch.unlock();
+				this.batchLock.unlock();
 			}
 		}
 		if (!isRaised(shard)) {
-			write((connection) -> this.epochs.raise(connection, List.of(Row.of(shard)), this.timeout));
+			inTransaction((connection) -> this.epochs.raise(connection, List.of(Row.of(shard)), this.timeoutSeconds));
 			this.raised.put(shard, true);
 		}
 	}
 
-	/** After the number of shards has changed, any former shard may have had a key. */
-	private void fence(String service, RetiredShards retired) {
-		if (isFenced(service, retired)) {
+	/**
+	 * Raises the epochs of all shards from before the number of shards changed. Any of
+	 * them may have had a key that now belongs to a shard with another id, so raising
+	 * only that shard's epoch would not stop the key's former owner.
+	 */
+	private void fenceRetiredShards(String service, RetiredShards retired) {
+		if (areRetiredShardsFenced(service, retired)) {
 			return;
 		}
 		Set<String> ids = IntStream.range(0, retired.count())
 			.mapToObj((id) -> PortableName.of(Integer.toString(id)))
 			.collect(Collectors.toSet());
 		List<Row> rows = new ArrayList<>();
-		write((connection) -> this.epochs.list(connection, PortableName.of(service))
+		inTransaction((connection) -> this.epochs.list(connection, PortableName.of(service))
 			.stream()
 			.filter((row) -> ids.contains(row.shard()) && row.epoch() <= retired.lastEpoch())
 			.forEach((row) -> rows.add(new Row(row.service(), row.shard(), retired.lastEpoch() + 1))));
 		for (int from = 0; from < rows.size(); from += MAX_BATCH_ROWS) {
 			List<Row> part = rows.subList(from, Math.min(from + MAX_BATCH_ROWS, rows.size()));
-			write((connection) -> this.epochs.raise(connection, part, this.timeout));
+			inTransaction((connection) -> this.epochs.raise(connection, part, this.timeoutSeconds));
 		}
-		this.fenced.put(service, retired);
+		this.fencedRetiredShards.put(service, retired);
 	}
 
-	private void raiseTogether(Shard first, Collection<Shard> held) {
+	/**
+	 * Tries to raise the epochs of many shards in one transaction, and records the result
+	 * for each. It also forgets the shards that this instance has lost.
+	 */
+	private void raiseBatch(Shard first, Collection<Shard> held) {
 		this.raised.keySet().removeIf((shard) -> !ManagedShard.of(shard).isValid());
-		// an upsert must not name a row twice
+		// the filter skips the first shard, because an upsert must not name a row twice
 		List<Shard> shards = Stream
 			.concat(Stream.of(first),
 					held.stream().filter((shard) -> !this.raised.containsKey(shard) && !shard.id().equals(first.id())))
 			.limit(MAX_BATCH_ROWS)
 			.toList();
 		try {
-			write((connection) -> this.epochs.raise(connection, shards.stream().map(Row::of).toList(), BATCH_TIMEOUT));
+			inTransaction((connection) -> this.epochs.raise(connection, shards.stream().map(Row::of).toList(),
+					BATCH_TIMEOUT_SECONDS));
 			shards.forEach((shard) -> this.raised.put(shard, true));
 		}
 		catch (RuntimeException ex) {
@@ -182,6 +211,10 @@ final class HomeDatabase {
 		}
 	}
 
+	/**
+	 * Makes this instance give up each shard of a service for which the table has a
+	 * higher epoch. If the table cannot be read, nothing happens.
+	 */
 	void compareEpochs(String service) {
 		List<Shard> held = this.raised.keySet()
 			.stream()
@@ -193,7 +226,7 @@ final class HomeDatabase {
 		}
 		Map<String, Long> stored = new HashMap<>();
 		try {
-			write((connection) -> this.epochs.list(connection, PortableName.of(service))
+			inTransaction((connection) -> this.epochs.list(connection, PortableName.of(service))
 				.forEach((row) -> stored.put(row.shard(), row.epoch())));
 		}
 		catch (RuntimeException ex) {
@@ -206,66 +239,71 @@ final class HomeDatabase {
 		}
 	}
 
+	/** Whether no former owner of the shard's keys can commit in this database. */
 	boolean isRaised(Shard shard) {
 		return this.raised.getOrDefault(shard, false)
-				&& isFenced(ManagedShard.of(shard).fencedService(), ManagedShard.of(shard).retired());
+				&& areRetiredShardsFenced(ManagedShard.of(shard).fencedService(), ManagedShard.of(shard).retired());
 	}
 
-	private boolean isFenced(String service, RetiredShards retired) {
-		return retired.count() == 0 || retired.equals(this.fenced.get(service));
+	private boolean areRetiredShardsFenced(String service, RetiredShards retired) {
+		return retired.count() == 0 || retired.equals(this.fencedRetiredShards.get(service));
 	}
 
 	/**
-	 * Deletes the rows of shards that no longer exist, now and then. Only adds make rows,
-	 * so their number decides when. A former owner without a row still cannot commit,
-	 * because it does not hold the shard.
-	 * @param existing the ids of all shards of the service, if this instance knows them
+	 * Counts the add of a shard, and now and then deletes the rows of shards that no
+	 * longer exist. Rows come from adds, so it counts those and not time. Deleting is
+	 * safe: a former owner without a row still cannot commit, because each commit also
+	 * checks that the shard is held.
+	 * @param existing returns the ids of all shards of the service, if this instance
+	 * knows them
 	 */
 	void sweep(String service, Function<String, Optional<Stream<String>>> existing) {
 		AtomicInteger adds = this.addsUntilSweep.computeIfAbsent(service, (name) -> new AtomicInteger());
 		if (adds.getAndDecrement() != 0) {
 			return;
 		}
-		int next = 0;
+		int addsUntilNext = 0;
 		try {
 			Set<String> ids = existing.apply(service)
 				.map((all) -> all.map(PortableName::of).collect(Collectors.toSet()))
 				.orElse(Set.of());
 			if (!ids.isEmpty()) {
-				next = Math.max(MIN_SWEEP_ADDS, ids.size());
-				// the ids may be older than the shards that this participant has received
-				Set<Row> own = this.raised.keySet()
+				addsUntilNext = Math.max(MIN_ADDS_BETWEEN_SWEEPS, ids.size());
+				// Keep the rows of this instance's shards. The list of ids may be stale,
+				// and lack a shard that was created since.
+				Set<Row> heldRows = this.raised.keySet()
 					.stream()
 					.filter((shard) -> ManagedShard.of(shard).isValid())
 					.map(Row::of)
 					.collect(Collectors.toSet());
-				write((connection) -> this.epochs.delete(connection,
+				inTransaction((connection) -> this.epochs.delete(connection,
 						this.epochs.list(connection, PortableName.of(service))
 							.stream()
-							.filter((row) -> !ids.contains(row.shard()) && !own.contains(row))
+							.filter((row) -> !ids.contains(row.shard()) && !heldRows.contains(row))
 							.limit(MAX_SWEPT_ROWS)
 							.toList(),
-						BATCH_TIMEOUT));
+						BATCH_TIMEOUT_SECONDS));
 			}
 		}
 		catch (DataAccessException | TransactionException ex) {
 			logger.debug("Could not delete the epochs of removed shards of service '{}'", service, ex);
 		}
 		finally {
-			adds.set(next);
+			adds.set(addsUntilNext);
 		}
 	}
 
-	private void write(Statements statements) {
+	/** Runs statements in a transaction that is neither fenced nor limited. */
+	private void inTransaction(SqlWork work) {
 		this.transactions
 			.executeWithoutResult((status) -> this.jdbc.execute((ConnectionCallback<Boolean>) (connection) -> {
-				statements.execute(connection);
+				work.execute(connection);
 				return true;
 			}));
 	}
 
 	@FunctionalInterface
-	private interface Statements {
+	private interface SqlWork {
 
 		void execute(Connection connection) throws SQLException;
 

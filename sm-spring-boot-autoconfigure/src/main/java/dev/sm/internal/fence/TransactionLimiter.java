@@ -1,0 +1,136 @@
+package dev.sm.internal.fence;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+import dev.sm.internal.ownership.CurrentShard;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.transaction.CannotCreateTransactionException;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+
+/**
+ * Limits the writing transactions that run for shards, before they take a connection from
+ * the pool. There are two limits:
+ * <ul>
+ * <li>Per key of a keyed method. The transactions of one key mostly wait for the same
+ * rows, and a busy key would otherwise hold all connections while it waits.
+ * <li>In total, one less than the size of the pool. A transaction may be waiting for a
+ * state update that runs outside any transaction, and that update needs a connection to
+ * finish.
+ * </ul>
+ * Thread-safe.
+ */
+final class TransactionLimiter implements TransactionExecutionListener {
+
+	/**
+	 * How many transactions of one key may be open at once. It is more than one, so that
+	 * a single long transaction does not block its key.
+	 */
+	private static final int MAX_PER_KEY = 2;
+
+	/** The permit of this thread's outermost limited transaction, if it has one. */
+	private static final ThreadLocal<@Nullable Permit> CURRENT_PERMIT = new ThreadLocal<>();
+
+	/** Has an entry only while a transaction of the key is open or waiting. */
+	private final Map<CurrentShard.Key, KeyLimit> keyLimits = new ConcurrentHashMap<>();
+
+	/** How long a transaction may wait to begin, for both limits together. */
+	private final Duration timeout;
+
+	/** Enforces the total limit: one permit for each pooled connection but one. */
+	private final Semaphore connectionPermits;
+
+	TransactionLimiter(Duration timeout, int poolSize) {
+		this.timeout = timeout;
+		this.connectionPermits = new Semaphore(Math.max(1, poolSize - 1), true);
+	}
+
+	@Override
+	public void beforeBegin(TransactionExecution transaction) {
+		// Only writing transactions for a shard are limited. A nested one needs no
+		// permit: it would wait for transactions that are waiting for its outer one.
+		if (CurrentShard.get() == null || transaction.isReadOnly() || CURRENT_PERMIT.get() != null) {
+			return;
+		}
+		long deadlineNanos = System.nanoTime() + this.timeout.toNanos();
+		Runnable releaseKeyPermit = acquireKeyPermit(CurrentShard.key(), deadlineNanos);
+		if (!acquire(this.connectionPermits, deadlineNanos)) {
+			releaseKeyPermit.run();
+			throw new CannotCreateTransactionException("A transaction did not get a connection within "
+					+ this.timeout.toMillis() + " ms, because those of other keys have them all. Keep them short, or "
+					+ "raise 'spring.datasource.hikari.maximum-pool-size'");
+		}
+		CURRENT_PERMIT.set(new Permit(transaction, () -> {
+			CURRENT_PERMIT.remove();
+			this.connectionPermits.release();
+			releaseKeyPermit.run();
+		}));
+	}
+
+	/**
+	 * Waits for one of a key's permits, and returns the action that releases it. A job or
+	 * a handler's callback has no key, and does not wait here.
+	 */
+	private Runnable acquireKeyPermit(CurrentShard.@Nullable Key key, long deadlineNanos) {
+		if (key == null) {
+			return () -> {
+			};
+		}
+		KeyLimit limit = this.keyLimits.merge(key, new KeyLimit(new Semaphore(MAX_PER_KEY, true), 1),
+				(old, first) -> old.plus(1));
+		if (!acquire(limit.permits(), deadlineNanos)) {
+			unregisterTransaction(key);
+			throw new CannotCreateTransactionException("A transaction did not get its turn within "
+					+ this.timeout.toMillis() + " ms: " + MAX_PER_KEY + " others for the same key of service '"
+					+ key.service() + "' are open. Keep them short, and make those that only read 'readOnly'");
+		}
+		return () -> {
+			limit.permits().release();
+			unregisterTransaction(key);
+		};
+	}
+
+	private static boolean acquire(Semaphore permits, long deadlineNanos) {
+		try {
+			return permits.tryAcquire(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			// Still take a permit that is free, because a job's run that was interrupted
+			// may want to save a checkpoint.
+			return permits.tryAcquire();
+		}
+	}
+
+	/** Counts one transaction less for a key, and forgets the key after the last. */
+	private void unregisterTransaction(CurrentShard.Key key) {
+		this.keyLimits.computeIfPresent(key, (same, limit) -> (limit.transactions() > 1) ? limit.plus(-1) : null);
+	}
+
+	@Override
+	public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+		Permit permit = CURRENT_PERMIT.get();
+		if (permit != null && permit.transaction() == transaction) {
+			TransactionListeners.afterCompletion(permit.release());
+		}
+	}
+
+	/** The right of a transaction to be open, and the action that gives it back. */
+	private record Permit(TransactionExecution transaction, Runnable release) {
+	}
+
+	/** The permits of one key, and the number of transactions that hold or await one. */
+	private record KeyLimit(Semaphore permits, int transactions) {
+
+		KeyLimit plus(int change) {
+			return new KeyLimit(this.permits, this.transactions + change);
+		}
+
+	}
+
+}
