@@ -13,32 +13,38 @@ import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 
 /**
- * The table of an application that has no database, and so only one instance. The
- * participants of a simulated cluster share one, so it has a fence too. Thread-safe.
+ * A state table in memory, for an application that has no database and so runs as one
+ * instance. The participants of a simulated cluster share one such table, so it checks
+ * epochs as a database does. It is also its own strategy for durable states, because rows
+ * in memory need no cache. Thread-safe.
  */
-public final class InMemoryStateTable extends StateTable implements Storage {
+public final class InMemoryStateTable extends StateTable implements WriteStrategy {
 
-	private final Map<StateKey, Stored> rows = new ConcurrentHashMap<>();
+	private final Map<StateKey, StateRow> rows = new ConcurrentHashMap<>();
 
+	/** The highest epoch that was seen for each shard. Guarded by this. */
 	private final Map<ShardId, Long> epochs = new HashMap<>();
 
-	private final Set<ShardId> open = new HashSet<>();
+	/**
+	 * The shards whose owner may have unwritten write-behind changes. Guarded by this.
+	 */
+	private final Set<ShardId> dirtyShards = new HashSet<>();
 
 	private final KeyLocks locks = new KeyLocks();
 
 	@Override
-	Storage writeThrough(StateCache cache) {
+	WriteStrategy writeThrough(StateCache cache) {
 		return this;
 	}
 
 	@Override
-	public Stored get(StateKey key, Shard shard) {
+	public StateRow get(StateKey key, Shard shard) {
 		return readLatest(key);
 	}
 
 	@Override
 	@SuppressWarnings("try")
-	public void update(StateKey key, Shard shard, boolean expires, UnaryOperator<Stored> change) {
+	public void update(StateKey key, Shard shard, boolean hasTtl, UnaryOperator<StateRow> change) {
 		try (KeyLocks.Lock lock = this.locks.lock(key, LOCK_TIMEOUT)) {
 			if (!write(List.of(new Change(key, shard, change.apply(readLatest(key)))))) {
 				throw new ShardNotHeldException(shard.service(), shard.id(), shard.epoch());
@@ -47,24 +53,28 @@ public final class InMemoryStateTable extends StateTable implements Storage {
 	}
 
 	@Override
-	synchronized boolean open(Shard shard) {
-		return isLatestOwner(shard) && !this.open.add(ShardId.of(shard));
+	synchronized boolean markDirty(Shard shard) {
+		return isLatestOwner(shard) && !this.dirtyShards.add(ShardId.of(shard));
 	}
 
 	@Override
-	synchronized void close(Shard shard) {
+	synchronized void markClean(Shard shard) {
 		if (isLatestOwner(shard)) {
-			this.open.remove(ShardId.of(shard));
+			this.dirtyShards.remove(ShardId.of(shard));
 		}
 	}
 
+	/**
+	 * Whether no owner with a higher epoch has used a shard. It also records this owner's
+	 * epoch, which fences out all earlier owners.
+	 */
 	private boolean isLatestOwner(Shard shard) {
 		return this.epochs.merge(ShardId.of(shard), shard.epoch(), Math::max) == shard.epoch();
 	}
 
 	@Override
-	Stored readLatest(StateKey key) {
-		return this.rows.getOrDefault(key, Stored.ABSENT);
+	StateRow readLatest(StateKey key) {
+		return this.rows.getOrDefault(key, StateRow.ABSENT);
 	}
 
 	@Override
@@ -73,12 +83,12 @@ public final class InMemoryStateTable extends StateTable implements Storage {
 			return false;
 		}
 		changes.forEach((change) -> this.rows.compute(change.key(),
-				(key, old) -> (change.stored().json != null) ? change.stored() : null));
+				(key, old) -> (change.row().json != null) ? change.row() : null));
 		return true;
 	}
 
 	@Override
-	Stream<Map.Entry<String, Stored>> scan(String service, String state) {
+	Stream<Map.Entry<String, StateRow>> scan(String service, String state) {
 		return this.rows.entrySet()
 			.stream()
 			.filter((row) -> row.getKey().service().equals(service) && row.getKey().state().equals(state))
@@ -86,11 +96,12 @@ public final class InMemoryStateTable extends StateTable implements Storage {
 	}
 
 	@Override
-	void expire(String service, String state, long writtenUntil) {
+	void deleteExpired(String service, String state, long writtenUntil) {
 		scan(service, state).filter((row) -> row.getValue().writtenAt <= writtenUntil)
 			.forEach((row) -> this.rows.remove(new StateKey(service, state, row.getKey()), row.getValue()));
 	}
 
+	/** Identifies a shard across all its owners, so without an epoch. */
 	private record ShardId(String service, String id) {
 
 		static ShardId of(Shard shard) {

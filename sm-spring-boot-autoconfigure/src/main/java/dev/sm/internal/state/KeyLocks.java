@@ -12,48 +12,57 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks that let one update at a time change a key, in the order of arrival. A lock takes
- * memory only while it is in use. Messages name no key, because keys may be secrets.
- * Thread-safe.
+ * In-memory locks, one for each key of a state, that let one update at a time change the
+ * key. Waiting threads get a lock in their order of arrival. A lock takes memory only
+ * while it is held or awaited. Error messages never include the key, because keys may be
+ * secrets. Thread-safe.
  */
 final class KeyLocks {
 
-	private final Map<StateKey, Turns> keys = new ConcurrentHashMap<>();
-
-	/** What each thread waits for, in any kind of state. Guarded by itself. */
-	private static final Map<Thread, Turns> waiting = new HashMap<>();
+	/** The locks that some thread holds or waits for. */
+	private final Map<StateKey, KeyLock> locks = new ConcurrentHashMap<>();
 
 	/**
-	 * Waits until no other update has a key.
-	 * @throws IllegalStateException if this thread has the key, if waiting would be a
-	 * deadlock, after the timeout, or if the thread is interrupted while it waits
+	 * The lock that each blocked thread is waiting for, to detect deadlocks. It is
+	 * static, because a deadlock can involve the locks of several instances of this
+	 * class. Guarded by its own monitor.
+	 */
+	private static final Map<Thread, KeyLock> awaitedLocks = new HashMap<>();
+
+	/**
+	 * Locks a key, and waits if another update holds its lock.
+	 * @throws IllegalStateException if this thread already holds the lock, if waiting
+	 * would be a deadlock, after the timeout, or if the thread is interrupted while it
+	 * waits
 	 */
 	Lock lock(StateKey key, Duration timeout) {
-		Turns turns = this.keys.compute(key, (same, known) -> ((known != null) ? known : new Turns()).join());
+		KeyLock keyLock = this.locks.compute(key, (same, known) -> ((known != null) ? known : new KeyLock()).addUser());
 		try {
-			if (turns.permit.hasQueuedThreads() || !turns.permit.tryAcquire()) {
-				await(key, turns, timeout);
+			// Look at the queue first, because tryAcquire() would overtake the threads
+			// that are already waiting.
+			if (keyLock.permit.hasQueuedThreads() || !keyLock.permit.tryAcquire()) {
+				await(key, keyLock, timeout);
 			}
 		}
 		catch (RuntimeException ex) {
-			leave(key);
+			releaseReference(key);
 			throw ex;
 		}
-		turns.holder = Thread.currentThread();
+		keyLock.holder = Thread.currentThread();
 		AtomicBoolean closed = new AtomicBoolean();
 		return () -> {
 			if (closed.compareAndSet(false, true)) {
-				turns.holder = null;
-				turns.permit.release();
-				leave(key);
+				keyLock.holder = null;
+				keyLock.permit.release();
+				releaseReference(key);
 			}
 		};
 	}
 
-	private void await(StateKey key, Turns turns, Duration timeout) {
-		announce(key, turns);
+	private void await(StateKey key, KeyLock keyLock, Duration timeout) {
+		registerWaiter(key, keyLock);
 		try {
-			if (!turns.permit.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+			if (!keyLock.permit.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
 				throw new IllegalStateException("A key of state '" + key.state() + "' was busy with other updates for "
 						+ timeout.toMillis() + " ms. Keep changes and their transactions short");
 			}
@@ -63,40 +72,49 @@ final class KeyLocks {
 			throw new IllegalStateException("Interrupted while waiting for a key of state '" + key.state() + "'", ex);
 		}
 		finally {
-			synchronized (waiting) {
-				waiting.remove(Thread.currentThread());
+			synchronized (awaitedLocks) {
+				awaitedLocks.remove(Thread.currentThread());
 			}
 		}
 	}
 
-	/** Notes that this thread waits, unless that would close a circle. */
-	private void announce(StateKey key, Turns wanted) {
+	/**
+	 * Records that this thread is about to wait for a lock, or throws if that would be a
+	 * deadlock. It follows the chain from the lock to its holder, to the lock which that
+	 * holder waits for, and so on. A chain that leads back to this thread is a deadlock.
+	 */
+	private void registerWaiter(StateKey key, KeyLock wanted) {
 		Thread self = Thread.currentThread();
-		synchronized (waiting) {
-			Turns turns = wanted;
-			for (int steps = 0; turns != null && steps <= waiting.size(); steps++) {
-				Thread holder = turns.holder;
+		synchronized (awaitedLocks) {
+			KeyLock keyLock = wanted;
+			for (int steps = 0; keyLock != null && steps <= awaitedLocks.size(); steps++) {
+				Thread holder = keyLock.holder;
 				if (self.equals(holder)) {
-					throw (steps == 0) ? updatesItself(key)
+					throw (steps == 0) ? reentrantUpdate(key)
 							: new IllegalStateException("Updates of state '" + key.state()
 									+ "' wait for each other's keys. Update several keys always in the same order");
 				}
-				turns = waiting.get(holder);
+				keyLock = awaitedLocks.get(holder);
 			}
-			waiting.put(self, wanted);
+			awaitedLocks.put(self, wanted);
 		}
 	}
 
-	static IllegalStateException updatesItself(StateKey key) {
+	/** Returns the error for an update that starts another update of the same key. */
+	static IllegalStateException reentrantUpdate(StateKey key) {
 		return new IllegalStateException(
 				"An update of state '" + key.state() + "' updates its own key. Return the new value instead");
 	}
 
-	private void leave(StateKey key) {
-		this.keys.compute(key, (same, turns) -> Objects.requireNonNull(turns).leave());
+	/** Counts one user of a key's lock less, and removes the lock if it was the last. */
+	private void releaseReference(StateKey key) {
+		this.locks.compute(key, (same, keyLock) -> Objects.requireNonNull(keyLock).removeUser());
 	}
 
-	/** Lock of one key. Any thread may close it, also twice. */
+	/**
+	 * A held lock, which closing releases. Any thread may close it, and closing it again
+	 * has no effect.
+	 */
 	interface Lock extends AutoCloseable {
 
 		@Override
@@ -104,22 +122,26 @@ final class KeyLocks {
 
 	}
 
-	/** The updates that have or want one key. */
-	private static final class Turns {
+	/** The lock of one key, with a reference count that tells when it can be removed. */
+	private static final class KeyLock {
 
 		private final Semaphore permit = new Semaphore(1, true);
 
 		private volatile @Nullable Thread holder;
 
-		/** Guarded by the entry of the map. */
+		/**
+		 * How many updates hold this lock or wait for it. It is changed only inside
+		 * {@code compute} on the map of locks, which makes that thread-safe.
+		 */
 		private int users;
 
-		Turns join() {
+		KeyLock addUser() {
 			this.users++;
 			return this;
 		}
 
-		@Nullable Turns leave() {
+		/** Counts one user less, and returns {@code null} if none is left. */
+		@Nullable KeyLock removeUser() {
 			this.users--;
 			return (this.users > 0) ? this : null;
 		}

@@ -11,180 +11,238 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows that are in memory. A row is here only while it is known to be the latest, and
- * counts only for the ownership that put it here. Those that were not used for longest
- * make room for others. Thread-safe.
+ * In-memory cache of state rows, which evicts the least recently used ones when it is
+ * full. A row is returned only to the ownership that cached it, which is one
+ * {@link Shard} object. So an instance that loses a shard and gets it back does not see
+ * its stale rows. The cache also tracks the reads and writes in progress, so that a slow
+ * one cannot replace a newer row with an older one. Thread-safe.
  */
 final class StateCache {
 
-	private static final int ENTRY_BYTES = 300;
-
-	/** An estimate, for the JSON and for the objects that it stands for. */
-	private static final int HEAP_PER_JSON_BYTE = 4;
-
-	/** Stands for a key whose last write has an unknown outcome. */
-	private static final Cached IN_DOUBT = new Cached(null, Stored.ABSENT, false);
-
-	private static final long NEVER = -1;
-
-	private final Map<StateKey, Cached> rows = new LinkedHashMap<>(16, 0.75f, true);
-
-	private final Map<StateKey, Activity> active = new HashMap<>();
-
-	private final long capacity;
-
-	private long weight;
+	/** The estimated heap for one entry, without its key and value. */
+	private static final int OVERHEAD_BYTES = 300;
 
 	/**
-	 * @param capacity the heap for all rows, in bytes
+	 * The estimated heap for each byte of a value's JSON. It covers the JSON itself and
+	 * the objects that are deserialized from it.
 	 */
-	StateCache(long capacity) {
-		this.capacity = capacity;
+	private static final int HEAP_PER_JSON_BYTE = 4;
+
+	/**
+	 * The entry of a key whose last write has an unknown outcome, for example because the
+	 * connection broke. That write may still commit, so reads of the key are not cached
+	 * until a later write has committed.
+	 */
+	private static final CachedRow IN_DOUBT = new CachedRow(null, StateRow.ABSENT, false);
+
+	/**
+	 * The generation of a read that began during a write. It matches no generation of a
+	 * key, so the result of that read is never cached.
+	 */
+	private static final long STALE_GENERATION = -1;
+
+	/** The cached rows, with the least recently used one first. */
+	private final Map<StateKey, CachedRow> rows = new LinkedHashMap<>(16, 0.75f, true);
+
+	/** The keys that are being read from the table or written right now. */
+	private final Map<StateKey, KeyActivity> inProgress = new HashMap<>();
+
+	private final long capacityBytes;
+
+	/** The estimated heap that all cached rows use. */
+	private long usedBytes;
+
+	/**
+	 * Creates an empty cache.
+	 * @param capacityBytes how much heap all cached rows together may use
+	 */
+	StateCache(long capacityBytes) {
+		this.capacityBytes = capacityBytes;
 	}
 
-	synchronized @Nullable Stored get(StateKey key, Shard shard) {
-		Cached cached = this.rows.get(key);
-		return (cached != null && cached.certain() && shard.equals(cached.shard())) ? cached.stored() : null;
+	/**
+	 * Returns the row that this ownership has cached for a key, or {@code null} if there
+	 * is none or it is not verified.
+	 */
+	synchronized @Nullable StateRow get(StateKey key, Shard shard) {
+		CachedRow cached = this.rows.get(key);
+		return (cached != null && cached.verified() && shard.equals(cached.shard())) ? cached.row() : null;
 	}
 
-	/** Returns a row even if it is not certain, for a write that compares its version. */
-	synchronized @Nullable Stored expected(StateKey key, Shard shard) {
-		Cached cached = this.rows.get(key);
-		return (cached != null && shard.equals(cached.shard())) ? cached.stored() : null;
+	/**
+	 * Returns the row that this ownership has cached for a key, even if it is not
+	 * verified and so may differ from the table. Use it only for a write that compares
+	 * the version of the row, and so fails if the row was wrong.
+	 */
+	synchronized @Nullable StateRow getUnverified(StateKey key, Shard shard) {
+		CachedRow cached = this.rows.get(key);
+		return (cached != null && shard.equals(cached.shard())) ? cached.row() : null;
 	}
 
+	/** Whether a write of a key has ended without telling if it has committed. */
 	synchronized boolean isInDoubt(StateKey key) {
 		return IN_DOUBT.equals(this.rows.get(key));
 	}
 
 	synchronized boolean isBeingWritten(StateKey key) {
-		Activity activity = this.active.get(key);
+		KeyActivity activity = this.inProgress.get(key);
 		return activity != null && activity.writers > 0;
 	}
 
-	/** Reads a row, and keeps it unless a write may have overtaken the read. */
-	Stored load(StateKey key, Shard shard, Supplier<Stored> table) {
+	/**
+	 * Reads a row with the given loader, and caches it. It is not cached if a write of
+	 * the key has overlapped with the read or is in doubt, because the row may then be
+	 * stale.
+	 */
+	StateRow load(StateKey key, Shard shard, Supplier<StateRow> loader) {
 		Access read = beginRead(key);
-		Stored stored = null;
+		StateRow row = null;
 		try {
-			stored = table.get();
-			return stored;
+			row = loader.get();
+			return row;
 		}
 		finally {
-			endRead(read, shard, stored);
+			endRead(read, shard, row);
 		}
 	}
 
 	private synchronized Access beginRead(StateKey key) {
-		Activity activity = this.active.computeIfAbsent(key, (same) -> new Activity());
+		KeyActivity activity = this.inProgress.computeIfAbsent(key, (same) -> new KeyActivity());
 		activity.readers++;
-		return new Access(key, activity, (activity.writers == 0) ? activity.turn : NEVER);
+		return new Access(key, activity, (activity.writers == 0) ? activity.generation : STALE_GENERATION);
 	}
 
-	private synchronized void endRead(Access read, Shard shard, @Nullable Stored stored) {
+	private synchronized void endRead(Access read, Shard shard, @Nullable StateRow row) {
 		read.activity.readers--;
-		if (stored != null && read.turn == read.activity.turn && !isInDoubt(read.key)) {
-			put(read.key, new Cached(shard, stored, true));
+		if (row != null && read.generation == read.activity.generation && !isInDoubt(read.key)) {
+			put(read.key, new CachedRow(shard, row, true));
 		}
-		leave(read);
+		untrackIfIdle(read);
 	}
 
-	/** Notes that a row is about to change. Until the end, no read is kept. */
+	/**
+	 * Records that a row is about to be written. Until the caller passes the result to
+	 * {@link #endWrite}, no read of the key is cached.
+	 */
 	synchronized Access beginWrite(StateKey key) {
-		Activity activity = this.active.computeIfAbsent(key, (same) -> new Activity());
+		KeyActivity activity = this.inProgress.computeIfAbsent(key, (same) -> new KeyActivity());
 		activity.writers++;
-		return new Access(key, activity, ++activity.turn);
+		return new Access(key, activity, ++activity.generation);
 	}
 
-	/** Notes that a write has the lock of its row, so that all others commit later. */
-	synchronized void locked(Access write) {
-		write.turn = ++write.activity.turn;
+	/**
+	 * Records that a write has obtained the database's lock on its row. That makes it the
+	 * latest write of the key so far, even if others began after it: writes commit in the
+	 * order in which they get that lock.
+	 */
+	synchronized void markRowLocked(Access write) {
+		write.generation = ++write.activity.generation;
 	}
 
-	/** Sends the readers of a key to the database. */
-	synchronized void unload(StateKey key) {
+	/**
+	 * Removes the cached row of a key, so that its readers go to the database. A key that
+	 * is in doubt stays marked as such.
+	 */
+	synchronized void invalidate(StateKey key) {
 		if (!isInDoubt(key)) {
 			put(key, null);
 		}
 	}
 
 	/**
-	 * @param written the row after a commit, if it is known
+	 * Records the end of a write. Its row is cached only if it has committed, is the
+	 * latest write of the key, and no other one is in progress. An unknown outcome marks
+	 * the key as in doubt. In all other cases the cached row is removed.
+	 * @param written the row that the write leaves if it commits, or {@code null} if that
+	 * is not known
 	 */
-	synchronized void endWrite(Access write, Outcome outcome, @Nullable Cached written) {
+	synchronized void endWrite(Access write, Outcome outcome, @Nullable CachedRow written) {
 		write.activity.writers--;
 		if (outcome == Outcome.UNKNOWN) {
 			put(write.key, IN_DOUBT);
 		}
-		else if (outcome == Outcome.COMMITTED && write.turn == write.activity.turn && write.activity.writers == 0) {
+		else if (outcome == Outcome.COMMITTED && write.generation == write.activity.generation
+				&& write.activity.writers == 0) {
 			put(write.key, written);
 		}
 		else {
-			unload(write.key);
+			invalidate(write.key);
 		}
-		leave(write);
+		untrackIfIdle(write);
 	}
 
-	private void leave(Access access) {
+	/** Stops tracking a key once its last read or write has ended. */
+	private void untrackIfIdle(Access access) {
 		if (access.activity.readers + access.activity.writers == 0) {
-			this.active.remove(access.key);
+			this.inProgress.remove(access.key);
 		}
 	}
 
-	private void put(StateKey key, @Nullable Cached cached) {
-		this.weight -= weight(key, this.rows.remove(key));
-		if (cached == null || weight(key, cached) > this.capacity) {
+	/**
+	 * Replaces the entry of a key, or removes it if given {@code null}. Then it evicts
+	 * the least recently used entries until the cache is within its capacity.
+	 */
+	private void put(StateKey key, @Nullable CachedRow cached) {
+		this.usedBytes -= estimateBytes(key, this.rows.remove(key));
+		if (cached == null || estimateBytes(key, cached) > this.capacityBytes) {
 			return;
 		}
 		this.rows.put(key, cached);
-		this.weight += weight(key, cached);
-		Iterator<Map.Entry<StateKey, Cached>> eldest = this.rows.entrySet().iterator();
-		while (this.weight > this.capacity) {
-			Map.Entry<StateKey, Cached> entry = eldest.next();
-			this.weight -= weight(entry.getKey(), entry.getValue());
+		this.usedBytes += estimateBytes(key, cached);
+		Iterator<Map.Entry<StateKey, CachedRow>> eldest = this.rows.entrySet().iterator();
+		while (this.usedBytes > this.capacityBytes) {
+			Map.Entry<StateKey, CachedRow> entry = eldest.next();
+			this.usedBytes -= estimateBytes(entry.getKey(), entry.getValue());
 			eldest.remove();
 		}
 	}
 
-	private static long weight(StateKey key, @Nullable Cached cached) {
+	private static long estimateBytes(StateKey key, @Nullable CachedRow cached) {
 		return (cached != null)
-				? ENTRY_BYTES + 2L * key.key().length() + (long) HEAP_PER_JSON_BYTE * cached.stored().size() : 0;
+				? OVERHEAD_BYTES + 2L * key.key().length() + (long) HEAP_PER_JSON_BYTE * cached.row().jsonBytes() : 0;
 	}
 
 	/**
-	 * A row, as one ownership knows it.
+	 * An entry of the cache.
 	 *
-	 * @param certain false if the application's transaction wrote it, because only the
-	 * database knows of all returns to a savepoint
+	 * @param shard the ownership that cached the row, and that alone may use it
+	 * @param verified whether the row is known to be what the table has. It is false for
+	 * a row that was written in a transaction which ran the application's code: a
+	 * rollback to a savepoint may have undone the write without sm noticing
 	 */
-	record Cached(@Nullable Shard shard, Stored stored, boolean certain) {
+	record CachedRow(@Nullable Shard shard, StateRow row, boolean verified) {
 	}
 
-	/** Read or write that is under way. */
+	/** Handle for one read or write of a key, from its beginning to its end. */
 	static final class Access {
 
 		private final StateKey key;
 
-		private final Activity activity;
+		private final KeyActivity activity;
 
-		private long turn;
+		/**
+		 * The generation of the key when this access began, or when it locked the row. If
+		 * the key has another one at the end, a write has come in between.
+		 */
+		private long generation;
 
-		private Access(StateKey key, Activity activity, long turn) {
+		private Access(StateKey key, KeyActivity activity, long generation) {
 			this.key = key;
 			this.activity = activity;
-			this.turn = turn;
+			this.generation = generation;
 		}
 
 	}
 
-	/** All reads and writes of one key that are under way. */
-	private static final class Activity {
+	/** Counts the reads and writes of one key that are in progress. */
+	private static final class KeyActivity {
 
 		private int readers;
 
 		private int writers;
 
-		private long turn;
+		/** Increases whenever a write of the key begins or obtains the row's lock. */
+		private long generation;
 
 	}
 

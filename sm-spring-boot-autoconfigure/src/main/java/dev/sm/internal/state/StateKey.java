@@ -5,8 +5,9 @@ import java.util.Comparator;
 import dev.sm.internal.schema.RowHash;
 
 /**
- * The name of one value. It names no shard, so it does not depend on their number.
- * Comparable, so that keys with equal hash codes cannot make a map slow.
+ * Identifies one value: a key within a named state of a service. It does not include the
+ * shard, so values stay where they are when the number of shards changes. It is
+ * comparable, so that a hash map stays fast even if many keys have the same hash code.
  */
 record StateKey(String service, String state, String key) implements Comparable<StateKey> {
 
@@ -15,8 +16,9 @@ record StateKey(String service, String state, String key) implements Comparable<
 		.thenComparing(StateKey::key);
 
 	/**
-	 * Returns what finds the row. The state is a part of it, because a database may
-	 * ignore the case of that column.
+	 * Returns the hash by which the table looks up this key's row. It covers the name of
+	 * the state too. A database may ignore case in the column with that name, and would
+	 * otherwise mix up states whose names differ only in case.
 	 */
 	String hash() {
 		return RowHash.of(this.state + '/' + this.key);

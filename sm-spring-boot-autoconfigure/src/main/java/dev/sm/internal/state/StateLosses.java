@@ -9,47 +9,60 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shards whose former owner ended without a last write of its write-behind states.
- * Thread-safe.
+ * Records the shards that may have lost updates of write-behind states, because their
+ * former owner crashed or lost its session before its final write. The log, the health
+ * indicator and a metric report them. Thread-safe.
  */
 public final class StateLosses {
 
 	private static final Logger logger = LoggerFactory.getLogger(StateLosses.class);
 
-	private static final int MAX_NAMED = 20;
+	/** How many of the latest affected shards are remembered by name. */
+	private static final int MAX_RECENT = 20;
 
 	private final Deque<String> recent = new ArrayDeque<>();
 
 	private long count;
 
-	private long logged;
+	/** The value of {@link #count} at the last warning in the log. */
+	private long loggedCount;
 
-	synchronized void found(Shard shard) {
+	/** Records that this instance has taken over a shard that may have lost updates. */
+	synchronized void record(Shard shard) {
 		this.count++;
 		this.recent.addLast(shard.service() + "/" + shard.id());
-		if (this.recent.size() > MAX_NAMED) {
+		if (this.recent.size() > MAX_RECENT) {
 			this.recent.removeFirst();
 		}
 	}
 
-	/** Logs the new ones in one line, because a crash may hit thousands of shards. */
-	synchronized void log() {
-		long added = this.count - this.logged;
+	/**
+	 * Logs a warning for the shards that were recorded since the last call. It is one
+	 * line for all of them, because a crash may affect thousands of shards.
+	 */
+	synchronized void logNewLosses() {
+		long added = this.count - this.loggedCount;
 		if (added > 0) {
 			logger.warn(
 					"The write-behind states of {} shards may have lost their last updates, because the former owner "
 							+ "crashed or lost its session. Among them: {}. Use 'durable' where that must not happen",
 					added, this.recent.stream().skip(Math.max(0, this.recent.size() - added)).toList());
-			this.logged = this.count;
+			this.loggedCount = this.count;
 		}
 	}
 
-	/** Returns how many such shards this instance has received since its start. */
+	/**
+	 * Returns how often this instance has taken over a shard that may have lost updates,
+	 * since its start.
+	 */
 	public synchronized long count() {
 		return this.count;
 	}
 
-	/** Returns the last of them, each as {@code service/id}. */
+	/**
+	 * Returns the latest shards that may have lost updates, each as {@code service/id},
+	 * oldest first.
+	 */
 	public synchronized List<String> recent() {
 		return List.copyOf(this.recent);
 	}

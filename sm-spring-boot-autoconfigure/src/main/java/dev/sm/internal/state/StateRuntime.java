@@ -32,24 +32,34 @@ import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 /**
- * The keyed states of one instance. It needs a table, and repeats its tasks, only once a
- * state is declared. Thread-safe.
+ * Creates and runs the keyed states of one application instance. It schedules their
+ * background tasks, and opens and closes the write-behind buffers when shards are added
+ * and dropped. Until the first state is declared, it needs no table and schedules
+ * nothing. Thread-safe.
  */
 public final class StateRuntime implements ShardCallInterceptor, Ordered {
 
 	private static final Logger logger = LoggerFactory.getLogger(StateRuntime.class);
 
+	/** What the name of a state must look like. */
 	private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,100}");
 
+	/**
+	 * The write-behind buffers of a service may grow as large as the cache, but at least
+	 * to this size, so that a small cache does not block updates.
+	 */
 	private static final long MIN_BUFFER_BYTES = 16 * 1024 * 1024;
 
-	private static final long MIN_EXPIRY_SECONDS = 5;
+	/** The shortest interval between two deletions of the expired rows of a state. */
+	private static final long MIN_CLEANUP_SECONDS = 5;
 
-	private static final long MAX_EXPIRY_SECONDS = 3600;
+	/** The longest interval between two deletions of the expired rows of a state. */
+	private static final long MAX_CLEANUP_SECONDS = 3600;
 
+	/** The declared states, by the pair of service and name. Guarded by this. */
 	private final Map<List<String>, DeclaredState<?>> states = new HashMap<>();
 
-	/** The storage of write-behind states, for each service that has one. */
+	/** For each service that has write-behind states, the strategy that they share. */
 	private final Map<String, WriteBehind> writeBehind = new ConcurrentHashMap<>();
 
 	private final StateLosses losses = new StateLosses();
@@ -60,7 +70,8 @@ public final class StateRuntime implements ShardCallInterceptor, Ordered {
 
 	private final StateCache cache;
 
-	private @Nullable Storage writeThrough;
+	/** The strategy that all durable states share, created with the first of them. */
+	private @Nullable WriteStrategy writeThrough;
 
 	public StateRuntime(Settings settings, Ticker ticker) {
 		this.settings = settings;
@@ -69,24 +80,30 @@ public final class StateRuntime implements ShardCallInterceptor, Ordered {
 	}
 
 	/**
-	 * Returns what the application injects.
-	 * @param table returns the one table, or throws if a service cannot have states
+	 * Returns the bean with which the application declares its states.
+	 * @param service the service that states belong to, unless they name another one
+	 * @param table returns the state table, which is the same for all services. It gets
+	 * the name of a service, and throws if that service cannot have states
 	 * @param clock decides when values expire
 	 */
 	public KeyedStates states(String service, Function<String, StateTable> table, ValueMapper mapper, Clock clock) {
-		return new States(service, table, mapper, clock);
+		return new ServiceStates(service, table, mapper, clock);
 	}
 
 	public StateLosses losses() {
 		return this.losses;
 	}
 
+	/**
+	 * Opens a shard's write-behind buffer before the handler adds the shard, and flushes
+	 * and closes it after the handler has dropped the shard.
+	 */
 	@Override
 	public void intercept(Event event, Shard shard, Call call) throws Exception {
-		WriteBehind storage = this.writeBehind.get(shard.service());
-		if (event == Event.ADD && storage != null) {
+		WriteBehind strategy = this.writeBehind.get(shard.service());
+		if (event == Event.ADD && strategy != null) {
 			try {
-				storage.open(shard);
+				strategy.openBuffer(shard);
 			}
 			catch (RuntimeException ex) {
 				throw new HandoffBlockedException("the database of its states fails: " + ex.getMessage(), ex);
@@ -96,56 +113,64 @@ public final class StateRuntime implements ShardCallInterceptor, Ordered {
 			call.proceed();
 		}
 		finally {
-			// looked up again, because the handler may be the first to use a lazy bean
-			storage = this.writeBehind.get(shard.service());
-			if (event == Event.DROP && storage != null) {
-				storage.close(shard);
+			// Look it up again: the handler may have just declared the first
+			// write-behind state of the service, by using a lazy bean.
+			strategy = this.writeBehind.get(shard.service());
+			if (event == Event.DROP && strategy != null) {
+				strategy.closeBuffer(shard);
 			}
 		}
 	}
 
-	/** Next to the handler: after the fence in an add, and after the calls in a drop. */
+	/**
+	 * Makes this the innermost interceptor, directly around the application's handler. In
+	 * an add, the fence is then already raised. In a drop, running calls have ended, so
+	 * the final flush includes their updates.
+	 */
 	@Override
 	public int getOrder() {
 		return Ordered.HIGHEST_PRECEDENCE;
 	}
 
+	/** Creates a state, or returns the existing one with the same service and name. */
 	private synchronized DeclaredState<?> register(Declaration declaration, StateTable table, ValueMapper mapper,
 			Clock clock) {
 		String service = declaration.service();
 		return this.states.computeIfAbsent(List.of(service, declaration.name()), (absent) -> {
-			KeyOwners owners = new KeyOwners(service,
+			KeyAccessCheck accessCheck = new KeyAccessCheck(service,
 					Integer.valueOf(0).equals(this.settings.shardCounts().get(service)),
 					this.settings.shardCounts().keySet());
-			DeclaredState<?> state = new DeclaredState<>(declaration, owners,
+			DeclaredState<?> state = new DeclaredState<>(declaration, accessCheck,
 					(declaration.kind() == Kind.DURABLE) ? writeThrough(table) : writeBehind(service, table), table,
 					new ValueCodec(mapper, declaration.type(), "State '" + declaration.name() + "'"), clock);
 			Duration timeToLive = declaration.timeToLive();
 			if (timeToLive != null) {
-				// a round reads all rows of the state, and more live longer if they may
-				long seconds = Math.max(MIN_EXPIRY_SECONDS, Math.min(MAX_EXPIRY_SECONDS, timeToLive.toSeconds() / 2));
+				// The cleanup of expired rows runs twice per time to live, within limits.
+				// A longer-lived state gets fewer runs, because each run reads all of its
+				// rows, and it tends to have more of them.
+				long seconds = Math.max(MIN_CLEANUP_SECONDS, Math.min(MAX_CLEANUP_SECONDS, timeToLive.toSeconds() / 2));
 				this.ticker.repeat(Duration.ofSeconds(seconds), () -> deleteExpiredRows(state));
 			}
 			return state;
 		});
 	}
 
-	private Storage writeThrough(StateTable table) {
+	private WriteStrategy writeThrough(StateTable table) {
 		if (this.writeThrough == null) {
 			this.writeThrough = table.writeThrough(this.cache);
 		}
 		return this.writeThrough;
 	}
 
-	private Storage writeBehind(String service, StateTable table) {
+	private WriteStrategy writeBehind(String service, StateTable table) {
 		return this.writeBehind.computeIfAbsent(service, (absent) -> {
-			WriteBehind storage = new WriteBehind(table, this.cache, this.losses, this.ticker::nanoTime,
+			WriteBehind strategy = new WriteBehind(table, this.cache, this.losses, this.ticker::nanoTime,
 					this.settings.writeInterval(), Math.max(MIN_BUFFER_BYTES, this.settings.cacheBytes()));
 			this.ticker.repeat(this.settings.writeInterval(), () -> {
-				this.losses.log();
-				storage.write();
+				this.losses.logNewLosses();
+				strategy.flushAll();
 			});
-			return storage;
+			return strategy;
 		});
 	}
 
@@ -160,18 +185,19 @@ public final class StateRuntime implements ShardCallInterceptor, Ordered {
 	}
 
 	/**
-	 * Settings of all states.
+	 * Settings that apply to all keyed states.
 	 *
 	 * @param shardCounts the configured number of fixed shards of each service; 0 if its
 	 * shards have names
-	 * @param cacheBytes the heap for values
-	 * @param writeInterval how often write-behind states are written
+	 * @param cacheBytes how much heap the cache of values may use
+	 * @param writeInterval how often the changes of write-behind states are written to
+	 * the table
 	 */
 	public record Settings(Map<String, Integer> shardCounts, long cacheBytes, Duration writeInterval) {
 	}
 
-	/** The states of one service. */
-	private final class States implements KeyedStates {
+	/** Declares states for one service. This is the bean that the application gets. */
+	private final class ServiceStates implements KeyedStates {
 
 		private final String service;
 
@@ -181,7 +207,7 @@ public final class StateRuntime implements ShardCallInterceptor, Ordered {
 
 		private final Clock clock;
 
-		States(String service, Function<String, StateTable> table, ValueMapper mapper, Clock clock) {
+		ServiceStates(String service, Function<String, StateTable> table, ValueMapper mapper, Clock clock) {
 			this.service = service;
 			this.table = table;
 			this.mapper = mapper;
@@ -194,7 +220,7 @@ public final class StateRuntime implements ShardCallInterceptor, Ordered {
 			Assert.isTrue(services.contains(service),
 					() -> "A keyed state names the service '" + service + "', but this application takes part in "
 							+ new TreeSet<>(services) + ". Use the name in the @ShardHandler of its shards");
-			return new States(service, this.table, this.mapper, this.clock);
+			return new ServiceStates(service, this.table, this.mapper, this.clock);
 		}
 
 		@Override
@@ -209,7 +235,7 @@ public final class StateRuntime implements ShardCallInterceptor, Ordered {
 			return declare(name, Kind.WRITE_BEHIND, type.getType(), timeToLive);
 		}
 
-		@SuppressWarnings("unchecked") // the types are equal
+		@SuppressWarnings("unchecked") // the declarations, and so their types, are equal
 		private <V> KeyedState<V> declare(String name, Kind kind, Type type, @Nullable Duration timeToLive) {
 			Assert.isTrue(NAME.matcher(name).matches(), () -> "The name of a keyed state must have 1 to 100 letters, "
 					+ "digits, dots, hyphens or underscores (was '" + name + "')");
@@ -218,12 +244,13 @@ public final class StateRuntime implements ShardCallInterceptor, Ordered {
 			Declaration declaration = new Declaration(this.service, name, kind,
 					(type instanceof Class<?> plain) ? ClassUtils.resolvePrimitiveIfNecessary(plain) : type,
 					timeToLive);
-			// the table outside the lock, because it may create beans
-			DeclaredState<?> first = register(declaration, this.table.apply(this.service), this.mapper, this.clock);
-			Assert.isTrue(first.declaration().equals(declaration),
-					() -> "The keyed state '" + name + "' is declared as " + first.declaration() + " and as "
+			// Get the table before register() takes its lock. Getting it may create
+			// beans, which could deadlock with a thread that declares a state.
+			DeclaredState<?> state = register(declaration, this.table.apply(this.service), this.mapper, this.clock);
+			Assert.isTrue(state.declaration().equals(declaration),
+					() -> "The keyed state '" + name + "' is declared as " + state.declaration() + " and as "
 							+ declaration + ". Give one of them another name");
-			return (KeyedState<V>) first;
+			return (KeyedState<V>) state;
 		}
 
 	}

@@ -6,43 +6,68 @@ import java.util.stream.Stream;
 
 import dev.sm.shard.Shard;
 
-/** The table with the values of all states. Thread-safe. */
+/**
+ * The table that stores the values of all keyed states, with one row for each key of a
+ * state. It is fenced: once a shard has an owner with a higher epoch, it refuses the
+ * writes of former owners. Thread-safe.
+ */
 public abstract sealed class StateTable permits JdbcStateTable, InMemoryStateTable {
 
-	/** Returns the storage of durable states, which is another one for each table. */
-	abstract Storage writeThrough(StateCache cache);
-
 	/**
-	 * Shuts out the former owners of a shard, and notes that this one may have changes
-	 * that are only in its memory.
-	 * @return whether a former owner has left such a note
+	 * Returns the strategy for durable states, which writes each update to this table at
+	 * once. The table supplies it, because a database needs other code than memory does.
 	 */
-	abstract boolean open(Shard shard);
-
-	/** Removes that note, unless a later owner has made it its own. */
-	abstract void close(Shard shard);
-
-	/** Returns the latest row, whatever transaction this thread has. */
-	abstract Stored readLatest(StateKey key);
+	abstract WriteStrategy writeThrough(StateCache cache);
 
 	/**
-	 * Writes changes of one service, apart from any transaction of this thread.
+	 * Fences out the former owners of a shard, and stores a dirty marker for it. The
+	 * marker says that the owner may have write-behind changes that are only in its
+	 * memory, so that the next owner can detect a crash.
+	 * @return whether a former owner has left its marker behind, and so may have lost
+	 * changes
+	 */
+	abstract boolean markDirty(Shard shard);
+
+	/**
+	 * Removes the dirty marker of a shard, after the owner has written all its changes.
+	 * If a later owner has marked the shard since, that marker stays.
+	 */
+	abstract void markClean(Shard shard);
+
+	/**
+	 * Returns the current row of a key, even if this thread's transaction reads from an
+	 * older snapshot or from a replica.
+	 * @return {@link StateRow#ABSENT} if the key has no row
+	 */
+	abstract StateRow readLatest(StateKey key);
+
+	/**
+	 * Writes and commits changes of one service, independently of any transaction that
+	 * this thread has open.
 	 * @return false if one of their shards has a later owner; some of the other changes
 	 * may have been written
 	 */
 	abstract boolean write(List<Change> changes);
 
 	/**
-	 * Returns the rows of a state in pages, which are read as they are needed. The values
-	 * of all owners are among them.
+	 * Returns all keys of a state with their rows, whichever instance owns them. The
+	 * stream is lazy, so a large state need not fit into memory.
 	 */
-	abstract Stream<Map.Entry<String, Stored>> scan(String service, String state);
+	abstract Stream<Map.Entry<String, StateRow>> scan(String service, String state);
 
-	/** Deletes the rows of a state that were last written at or before an instant. */
-	abstract void expire(String service, String state, long writtenUntil);
+	/**
+	 * Deletes the rows of a state that were last written at or before an instant.
+	 * @param writtenUntil that instant, in milliseconds since 1970
+	 */
+	abstract void deleteExpired(String service, String state, long writtenUntil);
 
-	/** The next content of a row, and the ownership under which it was made. */
-	record Change(StateKey key, Shard shard, Stored stored) {
+	/**
+	 * A new row to be written for a key. A row without a value deletes the key.
+	 *
+	 * @param shard the ownership under which the change was made, whose epoch the fence
+	 * checks
+	 */
+	record Change(StateKey key, Shard shard, StateRow row) {
 	}
 
 }

@@ -14,7 +14,7 @@ import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.fence.OpenTransactions.Outcome;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.state.StateCache.Access;
-import dev.sm.internal.state.StateCache.Cached;
+import dev.sm.internal.state.StateCache.CachedRow;
 import dev.sm.internal.state.StateTable.Change;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
@@ -26,28 +26,40 @@ import org.slf4j.event.Level;
 import org.springframework.dao.TransientDataAccessResourceException;
 
 /**
- * The storage of write-behind states. An update changes memory. Each ownership has a
- * buffer with the changes that the table lacks, and {@link #write()} empties the buffers.
- * An update is refused while its buffer has a change that is two intervals old, and that
- * bounds what a crash can lose. Thread-safe; starts no thread.
+ * The strategy for the write-behind states of one service: an update changes only memory,
+ * and reaches the table later. Each ownership of a shard has a buffer of unwritten
+ * changes, which {@link #flushAll()} writes at a fixed interval. While a buffer has a
+ * change that is two intervals old, further updates of its shard wait or fail. That
+ * limits how much a crash can lose. Thread-safe; starts no thread.
  */
-final class WriteBehind implements Storage {
+final class WriteBehind implements WriteStrategy {
 
 	private static final Logger logger = LoggerFactory.getLogger(WriteBehind.class);
 
+	/** The most rows that one statement writes. */
 	private static final int BATCH_ROWS = 500;
 
-	/** Well below the smallest default of MySQL's {@code max_allowed_packet}. */
+	/**
+	 * The size at which a statement takes no further rows. It is well below the smallest
+	 * default of MySQL's {@code max_allowed_packet}, above which a statement fails.
+	 */
 	private static final int BATCH_BYTES = 1024 * 1024;
 
-	private static final int ROW_BYTES = 200;
+	/** The estimated size of a buffered change, without the JSON of its value. */
+	private static final int ROW_OVERHEAD_BYTES = 200;
 
-	/** A broken connection fails the first attempt, and the pool then has a new one. */
-	private static final int ATTEMPTS_IN_DROP = 3;
+	/**
+	 * How often a drop tries the final flush of its shard. One attempt is not enough: it
+	 * may fail on a broken connection, which the pool then replaces.
+	 */
+	private static final int FINAL_FLUSH_ATTEMPTS = 3;
 
-	private static final long NONE = Long.MAX_VALUE;
+	/**
+	 * Stands for no time at all. It is later than any real one, so {@code min} skips it.
+	 */
+	private static final long NO_TIME = Long.MAX_VALUE;
 
-	private final ThrottledLogger failures = new ThrottledLogger(logger, Duration.ofMinutes(1));
+	private final ThrottledLogger failureLog = new ThrottledLogger(logger, Duration.ofMinutes(1));
 
 	private final Map<Shard, Buffer> buffers = new ConcurrentHashMap<>();
 
@@ -61,18 +73,27 @@ final class WriteBehind implements Storage {
 
 	private final LongSupplier nanoTime;
 
-	private final long maxDelay;
+	/**
+	 * The age of a buffer's oldest change at which further updates have to wait. It is
+	 * also the longest time for which they wait.
+	 */
+	private final long maxAgeNanos;
 
 	private final long maxBytes;
 
-	/** The size of all buffers. Guarded by this, as is their content. */
-	private long bytes;
+	/**
+	 * The estimated size of the changes in all buffers. This field and the contents of
+	 * the buffers are changed only under the monitor of this object.
+	 */
+	private long bufferedBytes;
 
+	/** Why the last periodic flush failed, or {@code null} if it succeeded. */
 	private volatile @Nullable RuntimeException lastFailure;
 
 	/**
-	 * @param interval how often {@link #write()} is called
-	 * @param maxBytes the size of all buffers at which updates wait
+	 * Creates the strategy for one service.
+	 * @param interval how often the caller will call {@link #flushAll()}
+	 * @param maxBytes the total size of all buffers at which updates have to wait
 	 */
 	WriteBehind(StateTable table, StateCache cache, StateLosses losses, LongSupplier nanoTime, Duration interval,
 			long maxBytes) {
@@ -80,23 +101,28 @@ final class WriteBehind implements Storage {
 		this.cache = cache;
 		this.losses = losses;
 		this.nanoTime = nanoTime;
-		this.maxDelay = 2 * interval.toNanos();
+		this.maxAgeNanos = 2 * interval.toNanos();
 		this.maxBytes = maxBytes;
 	}
 
-	/** Begins an ownership, at its add or else at its first use. */
-	Buffer open(Shard shard) {
+	/**
+	 * Returns the buffer of a shard. The first call creates it, marks the shard as dirty
+	 * in the table, and records a possible loss if the former owner has left its marker
+	 * there. That is normally when the shard is added, or at its first use if it was
+	 * added before any write-behind state was declared.
+	 */
+	Buffer openBuffer(Shard shard) {
 		Buffer buffer = this.buffers.computeIfAbsent(shard, this::newBuffer);
-		if (!buffer.opened && !buffer.closed) {
-			buffer.writing.lock();
+		if (!buffer.markedDirty && !buffer.closed) {
+			buffer.flushLock.lock();
 			try {
-				if (!buffer.opened && this.table.open(shard)) {
-					this.losses.found(shard);
+				if (!buffer.markedDirty && this.table.markDirty(shard)) {
+					this.losses.record(shard);
 				}
-				buffer.opened = true;
+				buffer.markedDirty = true;
 			}
 			finally {
-				buffer.writing.unlock();
+				buffer.flushLock.unlock();
 			}
 		}
 		return buffer;
@@ -112,62 +138,70 @@ final class WriteBehind implements Storage {
 	}
 
 	@Override
-	public Stored get(StateKey key, Shard shard) {
-		Stored cached = this.cache.get(key, shard);
+	public StateRow get(StateKey key, Shard shard) {
+		StateRow cached = this.cache.get(key, shard);
 		if (cached != null) {
 			return cached;
 		}
-		Buffer buffer = open(shard);
+		Buffer buffer = openBuffer(shard);
 		return this.cache.load(key, shard, () -> {
+			// The cache may have evicted a row whose change is still in the buffer, and
+			// is newer than the table.
 			Change unwritten = buffer.changes.get(key);
-			return (unwritten != null) ? unwritten.stored() : this.table.readLatest(key);
+			return (unwritten != null) ? unwritten.row() : this.table.readLatest(key);
 		});
 	}
 
 	@Override
 	@SuppressWarnings("try")
-	public void update(StateKey key, Shard shard, boolean expires, UnaryOperator<Stored> change) {
-		Buffer buffer = open(shard);
-		// before the lock too, so that the updates of a busy key do not wait in turns
-		awaitRoom(buffer);
+	public void update(StateKey key, Shard shard, boolean hasTtl, UnaryOperator<StateRow> change) {
+		Buffer buffer = openBuffer(shard);
+		// Wait before taking the key's lock too, not only in addToBuffer(). Otherwise
+		// the updates of a busy key would each wait out the timeout, one after another.
+		awaitCapacity(buffer);
 		try (KeyLocks.Lock lock = this.locks.lock(key, LOCK_TIMEOUT)) {
-			Stored current = get(key, shard);
-			Stored next = change.apply(current);
+			StateRow current = get(key, shard);
+			StateRow next = change.apply(current);
 			if (next == current) {
 				return;
 			}
 			Access write = this.cache.beginWrite(key);
 			Outcome outcome = Outcome.ROLLED_BACK;
 			try {
-				add(buffer, new Change(key, shard, next));
+				addToBuffer(buffer, new Change(key, shard, next));
 				outcome = Outcome.COMMITTED;
 			}
 			finally {
-				this.cache.endWrite(write, outcome, new Cached(shard, next, true));
+				this.cache.endWrite(write, outcome, new CachedRow(shard, next, true));
 			}
 		}
 	}
 
-	private synchronized void add(Buffer buffer, Change change) {
-		long now = awaitRoom(buffer);
-		this.bytes += size(change) - size(buffer.changes.put(change.key(), change));
-		buffer.since = Math.min(buffer.since, now);
-		buffer.untakenSince = Math.min(buffer.untakenSince, now);
+	private synchronized void addToBuffer(Buffer buffer, Change change) {
+		long now = awaitCapacity(buffer);
+		this.bufferedBytes += sizeOf(change) - sizeOf(buffer.changes.put(change.key(), change));
+		buffer.oldestChangeAt = Math.min(buffer.oldestChangeAt, now);
+		buffer.newChangesSince = Math.min(buffer.newChangesSince, now);
 	}
 
 	/**
-	 * Waits for a write that is only slow, but not for one that fails. Returns the time.
+	 * Waits until a buffer may take another change: its oldest change is not too old, and
+	 * the buffers are not full. It waits for a slow flush up to a timeout, but throws at
+	 * once if the last flush has failed or the buffer is closed.
+	 * @return the current time of {@link #nanoTime}
 	 */
-	private synchronized long awaitRoom(Buffer buffer) {
-		long waitingSince = NONE;
+	private synchronized long awaitCapacity(Buffer buffer) {
+		long waitingSince = NO_TIME;
 		while (!buffer.closed) {
 			long now = this.nanoTime.getAsLong();
-			if ((buffer.since == NONE || now - buffer.since < this.maxDelay) && this.bytes < this.maxBytes) {
+			if ((buffer.oldestChangeAt == NO_TIME || now - buffer.oldestChangeAt < this.maxAgeNanos)
+					&& this.bufferedBytes < this.maxBytes) {
 				return now;
 			}
-			// by real time, because a simulated one does not pass while this thread waits
+			// Measure the timeout in real time. The injected clock may be simulated, and
+			// would then not advance while this thread waits.
 			waitingSince = Math.min(waitingSince, System.nanoTime());
-			long left = this.maxDelay - (System.nanoTime() - waitingSince);
+			long left = this.maxAgeNanos - (System.nanoTime() - waitingSince);
 			RuntimeException failure = this.lastFailure;
 			if (left <= 0 || failure != null || !await(left)) {
 				String message = "A write-behind state was not updated, because earlier updates have not reached the "
@@ -179,6 +213,7 @@ final class WriteBehind implements Storage {
 		throw new ShardNotHeldException(buffer.shard.service(), buffer.shard.id(), buffer.shard.epoch());
 	}
 
+	/** Waits for a notification or the timeout. Returns false if interrupted. */
 	private boolean await(long nanos) {
 		try {
 			TimeUnit.NANOSECONDS.timedWait(this, nanos);
@@ -191,81 +226,89 @@ final class WriteBehind implements Storage {
 	}
 
 	/**
-	 * Writes all buffers, those of many shards in one statement. That includes shards
-	 * that were lost with a session: until they have a next owner, the fence lets them
-	 * through.
+	 * Writes the changes of all buffers to the table, combining many shards in one
+	 * statement. A failure is logged, and the next call tries again. Shards that this
+	 * instance has lost with its session are included: the fence accepts their changes
+	 * until they have a new owner.
 	 */
-	void write() {
+	void flushAll() {
 		List<Buffer> batch = new ArrayList<>();
 		try {
 			int rows = 0;
 			for (Buffer buffer : this.buffers.values()) {
-				// a buffer that is locked is being written by its drop
-				if ((!buffer.changes.isEmpty() || buffer.lost) && buffer.writing.tryLock()) {
+				// Skip a buffer that another thread has locked, as a drop does for its
+				// final flush.
+				if ((!buffer.changes.isEmpty() || buffer.lost) && buffer.flushLock.tryLock()) {
 					batch.add(buffer);
 					rows += buffer.changes.size();
 				}
 				if (rows >= BATCH_ROWS) {
-					writeAndUnlock(batch);
+					flushAndUnlock(batch);
 					rows = 0;
 				}
 			}
-			writeAndUnlock(batch);
+			flushAndUnlock(batch);
 			this.lastFailure = null;
 		}
 		catch (RuntimeException ex) {
 			this.lastFailure = ex;
-			this.failures.atLevel(Level.WARN, "write")
+			this.failureLog.atLevel(Level.WARN, "write")
 				.log("Could not write the changes of write-behind states: {}. Their updates fail until that works",
 						ex.toString());
 		}
 	}
 
-	private void writeAndUnlock(List<Buffer> batch) {
+	/**
+	 * Flushes buffers that this thread has locked, and cleans up those that are closed.
+	 * Even after a failure, it unlocks them and empties the list.
+	 */
+	private void flushAndUnlock(List<Buffer> batch) {
 		try {
-			write(batch);
+			flush(batch);
 			for (Buffer buffer : batch) {
 				if (buffer.closed) {
-					finish(buffer);
+					markCleanIfEmpty(buffer);
 				}
-				// not earlier, because a late update would open it again
+				// Keep a closed buffer until its shard is lost. Otherwise a late update
+				// would create a new buffer, and mark the shard as dirty again.
 				if (buffer.lost) {
 					this.buffers.remove(buffer.shard);
 				}
 			}
 		}
 		finally {
-			batch.forEach((buffer) -> buffer.writing.unlock());
+			batch.forEach((buffer) -> buffer.flushLock.unlock());
 			batch.clear();
 		}
 	}
 
 	/**
-	 * Ends an ownership, at its drop. If that fails, {@link #write()} goes on trying, and
-	 * the next owner reports what came too late.
+	 * Refuses further updates of a shard that is being dropped, writes its remaining
+	 * changes, and marks it as clean. If that fails, {@link #flushAll()} keeps trying. A
+	 * next owner that comes first finds the dirty marker, and reports a possible loss.
 	 */
-	void close(Shard shard) {
+	void closeBuffer(Shard shard) {
 		Buffer buffer = this.buffers.get(shard);
 		if (buffer == null) {
 			return;
 		}
 		refuseUpdates(buffer);
-		buffer.writing.lock();
+		buffer.flushLock.lock();
 		try {
-			for (int attempt = 0; attempt < ATTEMPTS_IN_DROP && buffer.opened
+			for (int attempt = 0; attempt < FINAL_FLUSH_ATTEMPTS && buffer.markedDirty
 					&& ManagedShard.of(shard).isValid(); attempt++) {
 				try {
-					write(List.of(buffer));
-					finish(buffer);
+					flush(List.of(buffer));
+					markCleanIfEmpty(buffer);
 				}
 				catch (RuntimeException ex) {
-					this.failures.atLevel(Level.WARN, "drop")
+					this.failureLog.atLevel(Level.WARN, "drop")
 						.log("Could not write the last changes of shard '{}': {}", shard.id(), ex.toString());
 				}
 			}
 		}
 		finally {
-			buffer.writing.unlock();
+			buffer.flushLock.unlock();
 		}
 	}
 
@@ -274,43 +317,59 @@ final class WriteBehind implements Storage {
 		notifyAll();
 	}
 
-	/** Tells the next owner that nothing is missing. */
-	private void finish(Buffer buffer) {
-		if (buffer.opened && buffer.changes.isEmpty()) {
-			this.table.close(buffer.shard);
-			buffer.opened = false;
+	/**
+	 * Removes a shard's dirty marker if all its changes are written, so that the next
+	 * owner reports no loss. The buffer must be closed.
+	 */
+	private void markCleanIfEmpty(Buffer buffer) {
+		if (buffer.markedDirty && buffer.changes.isEmpty()) {
+			this.table.markClean(buffer.shard);
+			buffer.markedDirty = false;
 		}
 	}
 
-	/** Writes buffers that this thread has locked. */
-	private void write(List<Buffer> batch) {
-		List<Change> changes = take(batch);
-		if (writeInParts(changes)) {
-			forget(batch, changes);
+	/**
+	 * Writes the changes of buffers that this thread has locked. The table refuses a
+	 * statement if any of its shards has a later owner. The buffers are then written one
+	 * by one to find that shard, whose changes are discarded.
+	 */
+	private void flush(List<Buffer> batch) {
+		List<Change> changes = snapshotChanges(batch);
+		if (writeInChunks(changes)) {
+			removeFlushed(batch, changes);
 		}
 		else if (batch.size() > 1) {
-			batch.forEach((buffer) -> write(List.of(buffer)));
+			batch.forEach((buffer) -> flush(List.of(buffer)));
 		}
 		else {
-			Buffer overtaken = batch.get(0);
-			refuseUpdates(overtaken);
-			overtaken.opened = false;
+			Buffer fencedOut = batch.get(0);
+			refuseUpdates(fencedOut);
+			fencedOut.markedDirty = false;
 			logger.warn("Shard '{}' of service '{}' has a later owner, so the last changes of {} keys are lost",
-					overtaken.shard.id(), overtaken.shard.service(), overtaken.changes.size());
-			forget(batch, take(batch));
+					fencedOut.shard.id(), fencedOut.shard.service(), fencedOut.changes.size());
+			removeFlushed(batch, snapshotChanges(batch));
 		}
 	}
 
-	private synchronized List<Change> take(List<Buffer> batch) {
-		batch.forEach((buffer) -> buffer.untakenSince = NONE);
+	/**
+	 * Returns the current changes of some buffers, for a flush. The changes stay in the
+	 * buffers until they are written, so that reads find them and a failed flush loses
+	 * nothing.
+	 */
+	private synchronized List<Change> snapshotChanges(List<Buffer> batch) {
+		batch.forEach((buffer) -> buffer.newChangesSince = NO_TIME);
 		return batch.stream().flatMap((buffer) -> buffer.changes.values().stream()).toList();
 	}
 
-	private boolean writeInParts(List<Change> changes) {
+	/**
+	 * Writes changes in statements of limited size. Returns false as soon as the table
+	 * refuses one, because a shard has a later owner.
+	 */
+	private boolean writeInChunks(List<Change> changes) {
 		int from = 0;
 		long size = 0;
 		for (int to = 1; to <= changes.size(); to++) {
-			size += size(changes.get(to - 1));
+			size += sizeOf(changes.get(to - 1));
 			if (to == changes.size() || to - from == BATCH_ROWS || size >= BATCH_BYTES) {
 				if (!this.table.write(changes.subList(from, to))) {
 					return false;
@@ -322,42 +381,62 @@ final class WriteBehind implements Storage {
 		return true;
 	}
 
-	private synchronized void forget(List<Buffer> batch, List<Change> written) {
+	/**
+	 * Removes flushed changes from their buffers, and wakes the updates that wait for
+	 * capacity. A key that was updated again during the flush keeps its newer change.
+	 */
+	private synchronized void removeFlushed(List<Buffer> batch, List<Change> written) {
 		for (Change change : written) {
 			Buffer buffer = this.buffers.get(change.shard());
-			this.bytes -= (buffer != null && buffer.changes.remove(change.key(), change)) ? size(change) : 0;
+			this.bufferedBytes -= (buffer != null && buffer.changes.remove(change.key(), change)) ? sizeOf(change) : 0;
 		}
-		batch.forEach((buffer) -> buffer.since = buffer.changes.isEmpty() ? NONE : buffer.untakenSince);
+		batch.forEach((buffer) -> buffer.oldestChangeAt = buffer.changes.isEmpty() ? NO_TIME : buffer.newChangesSince);
 		notifyAll();
 	}
 
-	private static long size(@Nullable Change change) {
-		return (change != null) ? ROW_BYTES + change.stored().size() : 0;
+	private static long sizeOf(@Nullable Change change) {
+		return (change != null) ? ROW_OVERHEAD_BYTES + change.row().jsonBytes() : 0;
 	}
 
-	/** The changes of one ownership that the table lacks. */
+	/**
+	 * The changes that were made under one ownership of a shard, and are not yet in the
+	 * table. Only the latest change of each key is kept.
+	 */
 	static final class Buffer {
 
 		private final Shard shard;
 
 		private final Map<StateKey, Change> changes = new ConcurrentHashMap<>();
 
-		/** Keeps its statements in order. */
-		private final ReentrantLock writing = new ReentrantLock();
+		/**
+		 * Held while this buffer's changes or its dirty marker are written, so that the
+		 * statements of different threads cannot overtake each other.
+		 */
+		private final ReentrantLock flushLock = new ReentrantLock();
 
-		/** Whether the table has the note of this ownership. */
-		private volatile boolean opened;
+		/** Whether this ownership has its dirty marker in the table. */
+		private volatile boolean markedDirty;
 
+		/**
+		 * Whether updates are refused, because the shard is being dropped, is lost, or
+		 * has a later owner.
+		 */
 		private volatile boolean closed;
 
-		/** Whether its shard is lost, so that the next write is its last. */
+		/**
+		 * Whether the ownership has ended. The buffer is then removed after its next
+		 * successful flush.
+		 */
 		private volatile boolean lost;
 
-		/** The time of its oldest change. */
-		private long since = NONE;
+		/** When the oldest unwritten change was made, in nanoseconds. */
+		private long oldestChangeAt = NO_TIME;
 
-		/** The time of the oldest change that no write has taken. */
-		private long untakenSince = NONE;
+		/**
+		 * When the first change was made that the latest flush does not include, in
+		 * nanoseconds. It becomes {@link #oldestChangeAt} when that flush has succeeded.
+		 */
+		private long newChangesSince = NO_TIME;
 
 		private Buffer(Shard shard) {
 			this.shard = shard;

@@ -1,7 +1,9 @@
 /**
- * Keyed state. Its values live in one table, and the memory of their owner is a cache.
- * {@code DeclaredState} has the rules that all states share. {@code WriteThrough} and
- * {@code WriteBehind} are the two ways to the table.
+ * Keyed state: one value for each key, which only the owner of the key's shard changes.
+ * The values of all states are rows of one {@code StateTable}, and the owner caches them
+ * in memory. {@code DeclaredState} has the rules that all states share. A
+ * {@code WriteStrategy} decides when an update reaches the table: {@code WriteThrough}
+ * writes it at once, and {@code WriteBehind} later, in a batch.
  */
 @NullMarked
 package dev.sm.internal.state;

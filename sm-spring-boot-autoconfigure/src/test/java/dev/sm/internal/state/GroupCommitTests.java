@@ -151,7 +151,7 @@ class GroupCommitTests {
 			Update helper = start(() -> {
 				await().atMost(TIMEOUT)
 					.until(() -> Stream.of(self.getStackTrace())
-						.anyMatch((frame) -> frame.getMethodName().equals("drain")));
+						.anyMatch((frame) -> frame.getMethodName().equals("awaitGroups")));
 				returnConnections();
 				return "returned";
 			});

@@ -1,0 +1,31 @@
+package dev.sm.internal.state;
+
+import java.time.Duration;
+import java.util.function.UnaryOperator;
+
+import dev.sm.shard.Shard;
+
+/**
+ * How one kind of keyed state reads its rows and gets its updates into the table: at once
+ * (durable states) or later (write-behind states). The caller has already checked that
+ * the key belongs to the shard. Thread-safe.
+ */
+interface WriteStrategy {
+
+	/** How long an update waits for a key that another update has locked. */
+	Duration LOCK_TIMEOUT = Duration.ofSeconds(30);
+
+	/** Returns the current row of a key, or {@link StateRow#ABSENT} if it has none. */
+	StateRow get(StateKey key, Shard shard);
+
+	/**
+	 * Replaces the row of a key with the result of a function. Updates of the same key
+	 * take effect one after the other.
+	 * @param hasTtl whether the state has a time to live, so that the cleanup of expired
+	 * rows may delete the row during the update
+	 * @param change gets the current row and returns the new one, or its argument to
+	 * leave the row as it is. It runs at most once, on this thread
+	 */
+	void update(StateKey key, Shard shard, boolean hasTtl, UnaryOperator<StateRow> change);
+
+}
