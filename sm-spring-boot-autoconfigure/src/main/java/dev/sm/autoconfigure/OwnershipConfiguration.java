@@ -14,7 +14,7 @@ import dev.sm.internal.coordination.polling.PollingCoordinationStore;
 import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.ownership.OwnershipSettings;
-import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.routing.DefaultShardRouter;
 import dev.sm.job.Jobs;
@@ -119,7 +119,7 @@ class OwnershipConfiguration {
 
 	@Bean
 	OwnershipLifecycle smOwnershipLifecycle(ShardingRuntime runtime, OwnedServices services, ApplicationJobs jobs,
-			ObjectProvider<ShardCallInterceptor> interceptors) {
+			ObjectProvider<ShardLifecycleInterceptor> interceptors) {
 		ShardCallbacks callbacks = new ShardCallbacks(this.context.getBeanFactory(), this.service, interceptors, jobs,
 				services.programs());
 		return new OwnershipLifecycle(this.properties, this.context, runtime, callbacks, jobs,

@@ -13,8 +13,8 @@ import dev.sm.internal.handler.program.ProgramCallback;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.InterceptedCallback;
 import dev.sm.internal.ownership.OwnedWithoutHandler;
-import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +35,7 @@ final class ShardCallbacks {
 
 	private final String defaultService;
 
-	private final ObjectProvider<ShardCallInterceptor> interceptors;
+	private final ObjectProvider<ShardLifecycleInterceptor> interceptors;
 
 	private final ApplicationJobs jobs;
 
@@ -46,7 +46,7 @@ final class ShardCallbacks {
 	 * @param programs the URLs of external processes that replace handlers, by service
 	 */
 	ShardCallbacks(ListableBeanFactory beanFactory, String defaultService,
-			ObjectProvider<ShardCallInterceptor> interceptors, ApplicationJobs jobs, Map<String, URI> programs) {
+			ObjectProvider<ShardLifecycleInterceptor> interceptors, ApplicationJobs jobs, Map<String, URI> programs) {
 		this.jobs = jobs;
 		this.programs = programs;
 		this.beanFactory = beanFactory;

@@ -15,7 +15,7 @@ import dev.sm.internal.message.MessageTable;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.HandoffBlockedException;
 import dev.sm.internal.ownership.ManagedShard;
-import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.schema.Schema;
 import dev.sm.internal.schema.SchemaException;
@@ -172,10 +172,10 @@ public final class SmTransactionAutoConfiguration {
 	 * matters, because raising the epoch may have to wait for one of those transactions.
 	 */
 	@Bean
-	static ShardCallInterceptor smFencedCallbacks(ConfigurableListableBeanFactory beans) {
+	static ShardLifecycleInterceptor smFencedCallbacks(ConfigurableListableBeanFactory beans) {
 		SingletonSupplier<ShardingRuntime> runtime = SingletonSupplier.of(() -> beans.getBean(ShardingRuntime.class));
 		SingletonSupplier<StoreDescription> store = SingletonSupplier.of(() -> beans.getBean(StoreDescription.class));
-		return ShardCallInterceptor.beforeAdd((shard) -> {
+		return ShardLifecycleInterceptor.beforeAdd((shard) -> {
 			// Another instance's transaction is an orphan only if a shard has one owner
 			// at a time. With a local store, other instances are independent of this one.
 			if (!store.obtain().local()

@@ -32,8 +32,8 @@ import dev.sm.internal.message.MessageTable;
 import dev.sm.internal.ownership.InterceptedCallback;
 import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
-import dev.sm.internal.ownership.ShardCallInterceptor;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.internal.routing.DefaultShardRouter;
 import dev.sm.internal.schema.Schema;
 import dev.sm.internal.simulation.Timeline;
@@ -191,11 +191,12 @@ final class ParticipantBeans implements AutoCloseable {
 		register("smObservationRegistry", ObservationRegistry.class, this::observations);
 		register("smVirtualClock", VirtualClock.class, this::clock);
 		register("smFencedTransactions", FencedTransactions.class, this::fence);
-		register("smFencedCallbacks", ShardCallInterceptor.class, () -> ShardCallInterceptor.beforeAdd((shard) -> {
-			if (this.fence != null) {
-				this.fence.raise(shard, List::of);
-			}
-		}));
+		register("smFencedCallbacks", ShardLifecycleInterceptor.class,
+				() -> ShardLifecycleInterceptor.beforeAdd((shard) -> {
+					if (this.fence != null) {
+						this.fence.raise(shard, List::of);
+					}
+				}));
 		register("smStateRuntime", StateRuntime.class, this::stateRuntime);
 		register("smKeyedStates", KeyedStates.class, this::keyedStates);
 		register("smMessageRuntime", MessageRuntime.class, this::messageRuntime);
@@ -374,7 +375,7 @@ final class ParticipantBeans implements AutoCloseable {
 	/** Applies the participant's own interceptors, not those of the test's context. */
 	private ShardCallback intercepted(ShardCallback callback) {
 		return new InterceptedCallback(callback,
-				List.copyOf(this.context.getBeansOfType(ShardCallInterceptor.class).values()));
+				List.copyOf(this.context.getBeansOfType(ShardLifecycleInterceptor.class).values()));
 	}
 
 	void belongTo(SimulatedParticipant participant) {

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Permits.Permit;
-import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * time to finish, while new ones are turned away and retry at the next owner.
  * Thread-safe.
  */
-public final class ServedShards implements ShardCallInterceptor {
+public final class ServedShards implements ShardLifecycleInterceptor {
 
 	private final Map<Id, ManagedShard> shards = new ConcurrentHashMap<>();
 

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-import dev.sm.internal.ownership.ShardCallInterceptor.Call;
-import dev.sm.internal.ownership.ShardCallInterceptor.Event;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor.Call;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param interceptors the innermost first
  */
 public record InterceptedCallback(ShardCallback delegate,
-		List<ShardCallInterceptor> interceptors) implements ShardCallback {
+		List<ShardLifecycleInterceptor> interceptors) implements ShardCallback {
 
 	@Override
 	public @Nullable Collection<ShardSpec> shards() throws Exception {

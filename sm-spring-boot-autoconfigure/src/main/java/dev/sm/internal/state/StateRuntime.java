@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.json.ValueCodec;
 import dev.sm.internal.ownership.HandoffBlockedException;
-import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.internal.state.DeclaredState.Declaration;
 import dev.sm.internal.state.DeclaredState.Kind;
 import dev.sm.json.ValueMapper;
@@ -37,7 +37,7 @@ import org.springframework.util.ClassUtils;
  * and dropped. Until the first state is declared, it needs no table and schedules
  * nothing. Thread-safe.
  */
-public final class StateRuntime implements ShardCallInterceptor, Ordered {
+public final class StateRuntime implements ShardLifecycleInterceptor, Ordered {
 
 	private static final Logger logger = LoggerFactory.getLogger(StateRuntime.class);
 

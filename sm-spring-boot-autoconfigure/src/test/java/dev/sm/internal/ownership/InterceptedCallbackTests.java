@@ -33,7 +33,7 @@ class InterceptedCallbackTests {
 		assertThat(this.calls).containsExactly("second begins", "first begins", "drop", "first ends", "second ends");
 	}
 
-	private ShardCallInterceptor interceptor(String name) {
+	private ShardLifecycleInterceptor interceptor(String name) {
 		return (event, shard, call) -> {
 			note(name + " begins");
 			call.proceed();

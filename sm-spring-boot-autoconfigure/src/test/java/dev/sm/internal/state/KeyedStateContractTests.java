@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.sm.internal.ownership.ShardCallInterceptor.Event;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedState;
 import org.junit.jupiter.api.AfterEach;

@@ -16,7 +16,7 @@ import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.fence.JdbcFencedTransactions;
 import dev.sm.internal.fence.OwnedShard;
 import dev.sm.internal.ownership.CurrentShard;
-import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.internal.schema.Schema;
 import dev.sm.json.ValueMapper;
 import dev.sm.state.KeyedState;
@@ -78,7 +78,7 @@ final class Owner implements Ticker {
 		return (KeyedState<V>) proxy.getProxy();
 	}
 
-	void on(ShardCallInterceptor.Event event) throws Exception {
+	void on(ShardLifecycleInterceptor.Event event) throws Exception {
 		this.runtime.intercept(event, this.shard, () -> {
 		});
 	}

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 
 import dev.sm.event.ShardEvent;
 import dev.sm.event.SmEvent;
-import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ShardManager;
@@ -23,7 +23,7 @@ import org.slf4j.event.Level;
  * Observer of all services, which publishes their events as this instance sees them. It
  * also keeps the {@link Timeline}, and logs its entries. Thread-safe.
  */
-public final class OwnershipEvents implements ShardCallInterceptor {
+public final class OwnershipEvents implements ShardLifecycleInterceptor {
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnershipEvents.class);
 

@@ -2,7 +2,7 @@ package dev.sm.internal.operations.metrics;
 
 import java.util.Locale;
 
-import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.shard.Shard;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -12,7 +12,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
  * Metrics of the duration and failures of shard handlers' calls. It records nothing
  * before it is bound, so handlers can run before there are registries. Thread-safe.
  */
-public class HandlerMetrics implements MeterBinder, ShardCallInterceptor {
+public class HandlerMetrics implements MeterBinder, ShardLifecycleInterceptor {
 
 	private final Timers<TimedCall> timers = new Timers<>(HandlerMetrics::timer);
 

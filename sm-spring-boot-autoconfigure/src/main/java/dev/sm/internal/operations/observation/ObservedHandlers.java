@@ -3,7 +3,7 @@ package dev.sm.internal.operations.observation;
 import java.time.Duration;
 import java.util.Locale;
 
-import dev.sm.internal.ownership.ShardCallInterceptor;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.shard.Shard;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
@@ -13,7 +13,7 @@ import io.micrometer.observation.ObservationRegistry;
  * shard handler, but at most 500 in ten seconds: thousands of shards would flood the
  * tracer, and wait for it. Thread-safe.
  */
-public final class ObservedHandlers implements ShardCallInterceptor {
+public final class ObservedHandlers implements ShardLifecycleInterceptor {
 
 	private static final int MAX_CALLS = 500;
 

@@ -2,7 +2,7 @@ package dev.sm.internal.operations.observation;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-import dev.sm.internal.ownership.ShardCallInterceptor.Event;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
 import dev.sm.internal.ownership.TestShard;
 import io.micrometer.observation.ObservationRegistry;
 import org.junit.jupiter.api.Test;

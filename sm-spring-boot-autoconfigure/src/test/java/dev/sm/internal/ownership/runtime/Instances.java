@@ -13,14 +13,14 @@ import java.util.concurrent.Executors;
 
 import dev.sm.fixture.SwitchableStore;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
-import dev.sm.internal.ownership.InterceptedCallback;
 import dev.sm.internal.ownership.Application;
+import dev.sm.internal.ownership.InterceptedCallback;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
-import dev.sm.internal.ownership.ShardCallInterceptor;
-import dev.sm.internal.ownership.ShardCallInterceptor.Call;
-import dev.sm.internal.ownership.ShardCallInterceptor.Event;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor.Call;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
 import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardState;
@@ -155,7 +155,7 @@ final class Instances implements AutoCloseable {
 			this.runtime = new ShardingRuntime(this.store, settings, List.of(Instances.this.service),
 					Instances.this.executor);
 			if (callback != null) {
-				ShardCallInterceptor recorder = this::record;
+				ShardLifecycleInterceptor recorder = this::record;
 				this.runtime.register(SERVICE, new InterceptedCallback(callback, List.of(recorder)));
 			}
 		}

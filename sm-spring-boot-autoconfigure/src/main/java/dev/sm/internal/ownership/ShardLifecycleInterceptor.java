@@ -19,7 +19,7 @@ import dev.sm.shard.Shard;
  * drop also follows an add that has failed, perhaps before it reached this interceptor.
  */
 @FunctionalInterface
-public interface ShardCallInterceptor {
+public interface ShardLifecycleInterceptor {
 
 	/**
 	 * Intercepts a call.
@@ -39,7 +39,7 @@ public interface ShardCallInterceptor {
 	 * Creates an interceptor that acts before each shard is added.
 	 * @param action the action; if it throws, the shard is not added
 	 */
-	static ShardCallInterceptor beforeAdd(Action action) {
+	static ShardLifecycleInterceptor beforeAdd(Action action) {
 		return (event, shard, call) -> {
 			if (event == Event.ADD) {
 				action.accept(shard);
