@@ -59,8 +59,9 @@ final class ApplicationReadiness implements ApplicationListener<AvailabilityChan
 	}
 
 	/**
-	 * An instance that has given up its shards, and cannot reach the others, can make no
-	 * keyed call. This method takes back only its own refusal, never the application's.
+	 * An instance that has given up its shards, and cannot reach some or all of the
+	 * others, would fail keyed calls. This method takes back only its own refusal, never
+	 * the application's.
 	 */
 	private void refuseTrafficWhileCutOff(ApplicationContext context, ApplicationAvailability availability) {
 		this.ticker.later(CHECK_INTERVAL.toNanos(), () -> refuseTrafficWhileCutOff(context, availability));

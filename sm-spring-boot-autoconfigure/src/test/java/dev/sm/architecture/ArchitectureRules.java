@@ -43,6 +43,7 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.storage.ResponseThread;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.NullMarked;
@@ -320,12 +321,12 @@ final class ArchitectureRules {
 			.allowEmptyShould(true);
 	}
 
-	/** The two exceptions ask on behalf of the application. */
+	/** ManagedShard itself asks on behalf of the application. */
 	private ArchRule heldIsForTheApplication() {
 		return noClasses().that()
 			.resideInAnyPackage(INTERNAL, WIRING)
 			.and()
-			.haveNameNotMatching(".*\\.(ManagedShard\\$Adapter|DefaultShardManager)")
+			.haveNameNotMatching(".*\\.ManagedShard(\\$Adapter)?")
 			.should()
 			.accessTargetWhere(DescribedPredicate.describe("a shard is asked whether it is held",
 					(JavaAccess<?> access) -> access.getName().equals("held")

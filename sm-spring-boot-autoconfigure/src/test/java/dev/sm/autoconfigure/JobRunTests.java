@@ -21,6 +21,7 @@ import dev.sm.call.ShardKey;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.fixture.SwitchableStore;
 import dev.sm.handler.OnShardAdd;
+import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.job.JobRun;
@@ -123,7 +124,7 @@ class JobRunTests {
 				eventually(() -> jobs.status("plain").lastSuccess() != null
 						&& jobs.status("careful").lastSuccess() != null);
 				assertThat(job.sent).containsOnlyOnce("careful");
-				if (question != Question.SHARD_OF_THE_HANDLER) {
+				if (question != Question.SHARD_OF_THE_HANDLER && question != Question.OWN_SHARD_ON_ANOTHER_THREAD) {
 					assertThat(job.sent).containsOnlyOnce("plain");
 				}
 			});
@@ -274,6 +275,12 @@ class JobRunTests {
 		@OnShardAdd
 		void add(Shard shard) {
 			this.added = shard;
+		}
+
+		@OnShardDrop
+		void drop(Shard shard) {
+			// what the handler finds must repeat no run
+			this.sent.add("dropped while held: " + shard.held());
 		}
 
 		@ShardScheduled(name = "plain", fixedDelayString = "1h")

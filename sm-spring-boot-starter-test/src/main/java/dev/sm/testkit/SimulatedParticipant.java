@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import dev.sm.cache.StaleEpochException;
 import dev.sm.internal.coordination.session.SessionStateMachine;
 import dev.sm.internal.ownership.HandoffBlockedException;
-import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
@@ -144,8 +143,6 @@ public final class SimulatedParticipant {
 	public void kill() {
 		this.cluster.note(this.id, "is killed");
 		this.process.crash();
-		// the streams that it serves end now, as they would with its connections
-		this.services.keySet().forEach((name) -> given(name).forEach((shard) -> ManagedShard.of(shard).signalLoss()));
 	}
 
 	/** Freezes it, as in a long garbage collection. */

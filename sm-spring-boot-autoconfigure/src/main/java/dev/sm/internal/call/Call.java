@@ -54,7 +54,7 @@ final class Call {
 	private String noAnswerReason = "it was waiting for its turn, or for a connection to its owner";
 
 	/**
-	 * @param depth how many keyed methods this call is nested in; 0 for one from outside
+	 * @param depth how many other calls this one is nested in; 0 for one from outside
 	 * @param deadline when the call times out, in nanoseconds of the monotonic clock
 	 */
 	Call(KeyedMethod method, String key, Request request, int depth, long deadline, Observation observation) {

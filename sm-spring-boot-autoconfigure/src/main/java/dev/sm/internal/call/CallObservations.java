@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 record CallObservations(ObservationRegistry registry) {
 
-	/** The value of the tag {@code outcome} for each of sm's own exceptions. */
+	/** The value of the tag {@code outcome} for each exception by which a call fails. */
 	private static final Map<Class<?>, String> OUTCOMES = Map.of(OwnerUnavailableException.class, "not-executed",
 			OutcomeUnknownException.class, "unknown", UnknownShardException.class, "unknown-shard");
 

@@ -79,7 +79,7 @@ public final class Calls implements AutoCloseable {
 			thread.setContextClassLoader(settings.classLoader());
 			return thread;
 		}, Duration.ofMinutes(1));
-		StreamServer streamServer = new StreamServer(exceptions, this.threads);
+		StreamServer streamServer = new StreamServer(exceptions);
 		this.owners = joinPeers.apply(
 				new CallHandler(methods, shards, streamServer, exceptions, this.observations, noticeListener, settings),
 				this.threads);

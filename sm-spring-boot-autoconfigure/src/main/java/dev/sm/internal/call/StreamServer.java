@@ -5,17 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.call.Reply.Outcome;
-import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Permits.Permit;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
@@ -56,17 +53,8 @@ final class StreamServer {
 	/** The outbox of each channel, which is all streams of one caller, by its id. */
 	private final Map<String, Outbox> outboxes = new ConcurrentHashMap<>();
 
-	/**
-	 * The shards that already have a callback which ends their streams when they are
-	 * lost. A callback cannot be removed, so one for each stream would leak memory.
-	 */
-	private final Set<ManagedShard> watchedShards = ConcurrentHashMap.newKeySet();
-
-	private final Executor threads;
-
-	StreamServer(ExceptionCodec exceptions, Executor threads) {
+	StreamServer(ExceptionCodec exceptions) {
 		this.exceptions = exceptions;
-		this.threads = threads;
 	}
 
 	/**
@@ -77,22 +65,7 @@ final class StreamServer {
 	String open(Flux<byte[]> source, Permit permit) {
 		Stream stream = new Stream(source, permit);
 		this.streams.put(stream.id, stream);
-		ManagedShard shard = ManagedShard.of(permit.shard());
-		if (this.watchedShards.add(shard)) {
-			// Ending a stream runs the application's callbacks, which must not block the
-			// thread that reports the loss.
-			shard.lost().thenRunAsync(() -> endStreams(shard), this.threads);
-		}
 		return stream.id;
-	}
-
-	private void endStreams(ManagedShard lost) {
-		this.watchedShards.remove(lost);
-		for (Stream stream : this.streams.values()) {
-			if (stream.permit.shard().equals(lost)) {
-				stream.end(shardLeftError(stream.id));
-			}
-		}
 	}
 
 	Reply demand(Request request) {
@@ -133,12 +106,12 @@ final class StreamServer {
 		return this.outboxes.computeIfAbsent(channel, (same) -> new Outbox(System.nanoTime()));
 	}
 
-	/** Ends the streams whose caller has gone. */
+	/** Ends the streams whose permit is invalid, or whose caller has gone. */
 	void tick(long now) {
 		// Keep this a loop. A lambda would load the class Stream, and with it Reactor,
 		// which may not be on the class path.
 		for (Stream stream : this.streams.values()) {
-			stream.endIfIdle(now);
+			stream.endIfInvalidOrIdle(now);
 		}
 		this.outboxes.values().removeIf((outbox) -> now - outbox.polledAt > IDLE_TIMEOUT.toNanos());
 	}
@@ -227,9 +200,9 @@ final class StreamServer {
 			return StreamServer.this.streams.containsKey(this.id);
 		}
 
-		synchronized void endIfIdle(long now) {
+		synchronized void endIfInvalidOrIdle(long now) {
 			long heardAt = (this.outbox != null) ? this.outbox.polledAt : this.openedAt;
-			if (now - heardAt > IDLE_TIMEOUT.toNanos()) {
+			if (!this.permit.isValid() || now - heardAt > IDLE_TIMEOUT.toNanos()) {
 				end(shardLeftError(this.id));
 			}
 		}
@@ -266,7 +239,7 @@ final class StreamServer {
 			}
 		}
 
-		private synchronized void end(@Nullable Signal last) {
+		private void end(@Nullable Signal last) {
 			if (StreamServer.this.streams.containsKey(this.id) && this.outbox != null && last != null) {
 				this.outbox.signals.add(last);
 			}

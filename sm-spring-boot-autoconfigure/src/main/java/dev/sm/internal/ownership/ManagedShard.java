@@ -93,14 +93,34 @@ public abstract class ManagedShard implements Shard {
 
 	@Override
 	public final boolean held() {
-		if (isValid()) {
-			return true;
-		}
-		this.lossSeen = true;
-		return false;
+		return answerHeld(this);
 	}
 
-	/** Whether {@link #held()} has told the application that the ownership has ended. */
+	/**
+	 * Answers {@code held()} for this object or one of its views. If the thread works
+	 * with that very object, a negative answer concerns only its own work. Otherwise
+	 * nobody knows who has asked, such as a thread that a job has started, so it counts
+	 * for all work on the shard.
+	 */
+	@SuppressWarnings("ReferenceEquality")
+	final boolean answerHeld(Shard asked) {
+		boolean valid = isValid();
+		if (!valid && CurrentShard.get() != asked) {
+			this.lossSeen = true;
+		}
+		return valid;
+	}
+
+	/**
+	 * Lets work remember that its shard is lost, if it is. Call it when sm tells the
+	 * application so in another way than by {@link #held()}, or a job that stops early
+	 * would count as done.
+	 */
+	public static void rememberIfLost(Shard shard) {
+		shard.held();
+	}
+
+	/** Whether any work on this shard may have been told that the ownership has ended. */
 	boolean hasSeenLoss() {
 		return this.lossSeen;
 	}

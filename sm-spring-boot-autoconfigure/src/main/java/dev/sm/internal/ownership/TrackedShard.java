@@ -4,9 +4,10 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard as one run of a job, one keyed call or one listener gets it. The view remembers
- * whether that work has found the shard lost, on whichever thread it has asked. So a run
- * that stops early is repeated, and the other runs for the shard are not. Thread-safe.
+ * A shard as one run of a job, one keyed call or one listener gets it. This view
+ * remembers whether that work has found the shard lost, on whichever thread it has asked.
+ * So a run that stops early is repeated, while a failing call repeats no run.
+ * Thread-safe.
  */
 public final class TrackedShard implements Shard {
 
@@ -44,7 +45,7 @@ public final class TrackedShard implements Shard {
 
 	@Override
 	public boolean held() {
-		if (this.shard.isValid()) {
+		if (this.shard.answerHeld(this)) {
 			return true;
 		}
 		this.lossSeen = true;
@@ -52,8 +53,9 @@ public final class TrackedShard implements Shard {
 	}
 
 	/**
-	 * Whether the work may have found the shard lost: through this view, or through the
-	 * object that the handler has got, which any work may share.
+	 * Whether the work may have found the shard lost: through this view, or through
+	 * another object for the same shard, such as one that the handler or an earlier run
+	 * has kept.
 	 */
 	public boolean hasSeenLoss() {
 		return this.lossSeen || this.shard.hasSeenLoss();

@@ -75,7 +75,7 @@ final class WriteBehind implements WriteStrategy {
 
 	/**
 	 * The age of a buffer's oldest change at which further updates have to wait. It is
-	 * also the longest time for which they wait.
+	 * also the timeout of each such wait.
 	 */
 	private final long maxAgeNanos;
 
@@ -266,12 +266,15 @@ final class WriteBehind implements WriteStrategy {
 		try {
 			flush(batch);
 			for (Buffer buffer : batch) {
+				// Read this first: a buffer that is lost was closed before.
+				boolean lost = buffer.lost;
 				if (buffer.closed) {
 					markCleanIfEmpty(buffer);
 				}
 				// Keep a closed buffer until its shard is lost. Otherwise a late update
-				// would create a new buffer, and mark the shard as dirty again.
-				if (buffer.lost) {
+				// would create a new buffer, and mark the shard as dirty again. Changes
+				// that came during this flush need the next one.
+				if (lost && buffer.changes.isEmpty()) {
 					this.buffers.remove(buffer.shard);
 				}
 			}

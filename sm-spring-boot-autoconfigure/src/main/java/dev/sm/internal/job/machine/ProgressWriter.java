@@ -19,7 +19,7 @@ final class ProgressWriter {
 
 	/**
 	 * The normal time between two writes. A crash can lose the changes of this long, so
-	 * that the next owner repeats those runs.
+	 * that the next owner repeats those runs, unless the job says {@code SKIP}.
 	 */
 	private static final long WRITE_INTERVAL = Duration.ofSeconds(1).toNanos();
 

@@ -91,7 +91,7 @@ final class DefaultShardManager implements ShardManager {
 	private void askCurrentShard(Predicate<String> asked) {
 		Shard current = CurrentShard.get();
 		if (current != null && current.service().equals(this.service) && asked.test(current.id())) {
-			current.held();
+			ManagedShard.rememberIfLost(current);
 		}
 	}
 
