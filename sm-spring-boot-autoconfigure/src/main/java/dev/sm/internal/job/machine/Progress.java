@@ -64,6 +64,8 @@ public record Progress(JobKey key, Version version, ScheduleState schedule, Inst
 	 * @throws IllegalArgumentException if it is malformed
 	 */
 	static Progress decode(String line) {
+		// 22 must stay the minimum, or stored lines would count as damaged. A later field
+		// is optional, and an older release drops it when it rewrites the line.
 		String[] fields = Fields.split(line, 22);
 		String flags = fields[19];
 		return new Progress(new JobKey(decodeText(fields[0]), decodeText(fields[1])),

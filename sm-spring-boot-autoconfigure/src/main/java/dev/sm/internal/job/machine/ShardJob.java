@@ -59,7 +59,10 @@ final class ShardJob {
 	/** The run in progress, until its method returns. */
 	@Nullable Run run;
 
-	/** How long the last run on this instance took, in nanoseconds. */
+	/**
+	 * How long the last run on this instance took, in nanoseconds. It is not stored, and
+	 * only decides whether another run fits into the wait of a handoff.
+	 */
 	long lastRunDuration;
 
 	/** Counts the changes of this state that must be written to the store. */
