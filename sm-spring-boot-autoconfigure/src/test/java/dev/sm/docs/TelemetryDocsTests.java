@@ -82,6 +82,9 @@ class TelemetryDocsTests {
 		await(() -> listener.events.contains(new ElectionEvent("orders", "first", true)));
 		ConfigurableApplicationContext other = application("second");
 		await(() -> held(context) == 4 && held(other) == 4);
+		// Events come from comparing snapshots. If the shards came back before the next
+		// snapshot, no handoff would show.
+		await(() -> observations.named("sm.handoff").size() >= 4);
 		context.getBean(ShardedTemplates.class).get("near").set("a", "b");
 		context.getBean(ShardedTemplates.class).get("plain").set("a", "b");
 		context.getBean(CacheMetrics.class).onEvent("plain", "n1", Event.CLOSED);

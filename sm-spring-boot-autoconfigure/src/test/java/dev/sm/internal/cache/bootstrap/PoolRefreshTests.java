@@ -87,7 +87,10 @@ class PoolRefreshTests {
 		refresh(pools, settings((pool) -> pool.onChange(OnChange.MIGRATE), 0, 100, 100));
 		await().until(() -> weights(pools).get("n1") == 0 && stable(pools));
 		assertFilled(pools.get("p"), 300);
-		assertThat(refresh(pools, without("n1", settings(0, 100, 100)))).isEqualTo(new Outcome(Result.UNCHANGED, null));
+		// The pool is stable before it has deleted the leftovers on that node. Until
+		// then, it refuses a configuration without it.
+		await().untilAsserted(() -> assertThat(refresh(pools, without("n1", settings(0, 100, 100))))
+			.isEqualTo(new Outcome(Result.UNCHANGED, null)));
 		assertFilled(pools.get("p"), 300);
 	}
 
