@@ -29,7 +29,9 @@ final class CallClient {
 
 	private static final long INITIAL_BACKOFF = Duration.ofMillis(2).toNanos();
 
-	private static final long MAX_BACKOFF = Duration.ofMillis(50).toNanos();
+	private static final long HANDOFF_BACKOFF = Duration.ofMillis(50).toNanos();
+
+	private static final long MAX_BACKOFF = Duration.ofMillis(500).toNanos();
 
 	/**
 	 * The least time for which an owner must answer no call to count as stalled. Its
@@ -163,6 +165,7 @@ final class CallClient {
 	 * owner. That step must run after the call's permits are released.
 	 */
 	private Runnable attemptWhileOwnerStays(@Nullable Peer owner, Call call) {
+		long begun = System.nanoTime();
 		for (int attempts = 0; call.isPending(); attempts++) {
 			if (!Objects.equals(ownerOf(call), owner)) {
 				return () -> enqueue(call);
@@ -180,10 +183,21 @@ final class CallClient {
 				break;
 			}
 			// back off, but wake up at once if the call times out or is cancelled
-			Futures.await(call.result(),
-					Duration.ofNanos(ExponentialBackoff.delay(INITIAL_BACKOFF, MAX_BACKOFF, attempts)));
+			Futures.await(call.result(), backoff(attempts, System.nanoTime() - begun));
 		}
 		return () -> call.giveUp(null);
+	}
+
+	/**
+	 * Returns the pause before the next attempt at the same owner. It is short in the
+	 * first second, where a handoff usually ends, and then a twentieth of the time spent
+	 * so far. While the store is down, every waiting call is turned away by its former
+	 * owner, and with short pauses those attempts alone would use up the processors.
+	 * @param waited the nanoseconds since the first attempt at this owner
+	 */
+	static Duration backoff(int retries, long waited) {
+		long max = Math.min(Math.max(HANDOFF_BACKOFF, waited / 20), MAX_BACKOFF);
+		return Duration.ofNanos(ExponentialBackoff.delay(INITIAL_BACKOFF, max, retries));
 	}
 
 	private static void completeWithResult(Call call, Peer owner, Reply reply) {
