@@ -27,14 +27,11 @@ record CompatibleHash(String name, KeyHash function, long values) {
 			(key, offset, length) -> unsigned(Hashing.murmur3_32().hashBytesToInt(key, offset, length)));
 
 	/** The functions of twemproxy, which have the same names in libmemcached. */
-	static final Map<String, CompatibleHash> TWEMPROXY = byName(MD5,
-			full("one_at_a_time", (key, from, length) -> unsigned(SignedHashes.oneAtATime(key, from, length))),
+	static final Map<String, CompatibleHash> TWEMPROXY = byName(MD5, full("one_at_a_time", CompatibleHash::oneAtATime),
 			full("crc16", (key, from, length) -> unsigned(Crc.sixteenUnmasked(key, from, length))),
 			new CompatibleHash("crc32", Crc::upper15, 1 << 15), full("crc32a", Crc::thirtyTwo),
-			full("fnv1_64", (key, from, length) -> unsigned(SignedHashes.fnv1Of64(key, from, length))),
-			full("fnv1a_64", (key, from, length) -> unsigned(SignedHashes.fnv1aOf64(key, from, length))),
-			full("fnv1_32", (key, from, length) -> unsigned(SignedHashes.fnv1(key, from, length))),
-			full("fnv1a_32", (key, from, length) -> unsigned(SignedHashes.fnv1a(key, from, length))),
+			full("fnv1_64", Fnv.FNV1_64::ofSignedBytes), full("fnv1a_64", Fnv.FNV1A_64::ofSignedBytes),
+			full("fnv1_32", Fnv.FNV1_32::ofSignedBytes), full("fnv1a_32", Fnv.FNV1A_32::ofSignedBytes),
 			full("hsieh", (key, from, length) -> unsigned(WordHashes.hsieh(key, from, length))),
 			full("murmur", (key, from, length) -> unsigned(WordHashes.murmur(key, from, length))),
 			full("jenkins", (key, from, length) -> unsigned(WordHashes.jenkins(key, from, length))));
@@ -44,9 +41,9 @@ record CompatibleHash(String name, KeyHash function, long values) {
 	 * UTF-8 text.
 	 */
 	static final Map<String, CompatibleHash> SPYMEMCACHED = byName(MD5,
-			new CompatibleHash("crc32", Crc::upper15, 1 << 15), ofCharacters("fnv1_64", CharHashes::fnv1Of64),
-			ofCharacters("fnv1a_64", CharHashes::fnv1aOf64), ofCharacters("fnv1_32", CharHashes::fnv1),
-			ofCharacters("fnv1a_32", CharHashes::fnv1a), ofCharacters("native", String::hashCode));
+			new CompatibleHash("crc32", Crc::upper15, 1 << 15), ofCharacters("fnv1_64", Fnv.FNV1_64::ofCharacters),
+			ofCharacters("fnv1a_64", Fnv.FNV1A_64::ofCharacters), ofCharacters("fnv1_32", Fnv.FNV1_32::ofCharacters),
+			ofCharacters("fnv1a_32", Fnv.FNV1A_32::ofCharacters), ofCharacters("native", String::hashCode));
 
 	private static CompatibleHash full(String name, KeyHash function) {
 		return new CompatibleHash(name, function, VALUES_32);
@@ -89,54 +86,17 @@ record CompatibleHash(String name, KeyHash function, long values) {
 		return Integer.toUnsignedLong(hash);
 	}
 
-	/**
-	 * FNV hashes of characters, as in spymemcached, which keeps the lower 32 of 64 bits.
-	 */
-	private static final class CharHashes {
-
-		private static final long INIT_64 = 0xcbf29ce484222325L;
-
-		private static final long PRIME_64 = 0x100000001b3L;
-
-		private static final int INIT_32 = 0x811c9dc5;
-
-		private static final int PRIME_32 = 0x1000193;
-
-		private CharHashes() {
+	/** The one-at-a-time hash by Bob Jenkins, of signed bytes. */
+	private static long oneAtATime(byte[] key, int from, int length) {
+		int hash = 0;
+		for (int i = from; i < from + length; i++) {
+			hash += key[i];
+			hash += hash << 10;
+			hash ^= hash >>> 6;
 		}
-
-		static int fnv1Of64(String key) {
-			long hash = INIT_64;
-			for (int i = 0; i < key.length(); i++) {
-				hash = (hash * PRIME_64) ^ key.charAt(i);
-			}
-			return (int) hash;
-		}
-
-		static int fnv1aOf64(String key) {
-			long hash = INIT_64;
-			for (int i = 0; i < key.length(); i++) {
-				hash = (hash ^ key.charAt(i)) * PRIME_64;
-			}
-			return (int) hash;
-		}
-
-		static int fnv1(String key) {
-			int hash = INIT_32;
-			for (int i = 0; i < key.length(); i++) {
-				hash = (hash * PRIME_32) ^ key.charAt(i);
-			}
-			return hash;
-		}
-
-		static int fnv1a(String key) {
-			int hash = INIT_32;
-			for (int i = 0; i < key.length(); i++) {
-				hash = (hash ^ key.charAt(i)) * PRIME_32;
-			}
-			return hash;
-		}
-
+		hash += hash << 3;
+		hash ^= hash >>> 11;
+		return unsigned(hash + (hash << 15));
 	}
 
 }

@@ -26,14 +26,8 @@ final class Crc {
 	}
 
 	/**
-	 * CRC-16 (XMODEM), as in Redis Cluster.
-	 */
-	static int sixteen(byte[] key, int from, int length) {
-		return sixteenUnmasked(key, from, length) & 0xffff;
-	}
-
-	/**
-	 * CRC-16 that keeps the upper bits of the shifts, as in twemproxy.
+	 * CRC-16 (XMODEM) that keeps the upper bits of the shifts, as in twemproxy. The lower
+	 * 16 bits are the standard checksum, which Redis Cluster uses.
 	 */
 	static int sixteenUnmasked(byte[] key, int from, int length) {
 		int crc = 0;

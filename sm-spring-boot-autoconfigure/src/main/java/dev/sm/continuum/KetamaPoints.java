@@ -12,7 +12,7 @@ enum KetamaPoints {
 	LIBKETAMA {
 		@Override
 		int digests(RingNodes nodes, int node) {
-			return floor((float) (part(nodes, node) * 40.0 * nodes.count()));
+			return (int) Math.floor((float) (part(nodes, node) * 40.0 * nodes.count()));
 		}
 	},
 
@@ -20,7 +20,7 @@ enum KetamaPoints {
 	LIBMEMCACHED {
 		@Override
 		int digests(RingNodes nodes, int node) {
-			return floor((float) (part(nodes, node) * PER_NODE / 4 * nodes.count() + 1e-10));
+			return (int) Math.floor((float) (part(nodes, node) * PER_NODE / 4 * nodes.count() + 1e-10));
 		}
 	},
 
@@ -60,10 +60,6 @@ enum KetamaPoints {
 
 	private static float part(RingNodes nodes, int node) {
 		return (float) nodes.weights()[node] / (float) nodes.total();
-	}
-
-	private static int floor(float digests) {
-		return (int) Math.floor(digests);
 	}
 
 }

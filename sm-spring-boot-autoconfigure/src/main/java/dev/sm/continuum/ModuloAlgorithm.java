@@ -1,5 +1,6 @@
 package dev.sm.continuum;
 
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -65,9 +66,7 @@ final class ModuloAlgorithm implements ContinuumAlgorithm {
 			super(spec, hash.function(), spec.nodes().keySet().toArray(String[]::new));
 			this.hash = hash;
 			int[] weights = spec.nodes().values().stream().mapToInt(Integer::intValue).toArray();
-			this.owners = IntStream.range(0, weights.length)
-				.flatMap((node) -> IntStream.generate(() -> node).limit(weights[node]))
-				.toArray();
+			this.owners = JumpBuckets.of(weights).owners();
 		}
 
 		private int bucket(long hash) {
@@ -100,16 +99,12 @@ final class ModuloAlgorithm implements ContinuumAlgorithm {
 			if (!(to instanceof ModuloContinuum other) || !this.hash.name().equals(other.hash.name())) {
 				return false;
 			}
-			long remainders = (long) this.owners.length / gcd(this.owners.length, other.owners.length)
-					* other.owners.length;
+			long gcd = BigInteger.valueOf(this.owners.length).gcd(BigInteger.valueOf(other.owners.length)).longValue();
+			long remainders = this.owners.length / gcd * other.owners.length;
 			for (long hash = 0; hash < remainders && remainders <= MAX_COMPARED; hash++) {
 				tally.add(name(node(hash)), other.name(other.node(hash)), 1.0 / remainders);
 			}
 			return remainders <= MAX_COMPARED;
-		}
-
-		private static int gcd(int one, int other) {
-			return (other == 0) ? one : gcd(other, one % other);
 		}
 
 	}

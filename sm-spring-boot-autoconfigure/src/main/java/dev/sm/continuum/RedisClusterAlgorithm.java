@@ -29,7 +29,7 @@ final class RedisClusterAlgorithm implements ContinuumAlgorithm {
 	public Continuum create(ContinuumSpec spec) {
 		RingNodes nodes = RingNodes.of(spec);
 		CompatibleHash crc16 = new CompatibleHash("crc16",
-				(key, from, length) -> Crc.sixteen(key, from, length) % SLOTS, SLOTS);
+				(key, from, length) -> Crc.sixteenUnmasked(key, from, length) & (SLOTS - 1), SLOTS);
 		CompatibleHash hash = CompatibleHash.of(spec, Map.of(crc16.name(), crc16), crc16);
 		return SegmentContinuum.slots(spec, nodes.names(), hash, slots(nodes), "{}");
 	}

@@ -8,7 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * Algorithm with the same placement as {@code ShardedJedis}: a hash ring of signed 64-bit
@@ -127,12 +129,10 @@ final class ShardedJedisAlgorithm implements ContinuumAlgorithm {
 			if (!(to instanceof SignedRing other) || !this.function.equals(other.function)) {
 				return false;
 			}
-			TreeMap<Long, Boolean> ends = new TreeMap<>();
-			for (long[] all : new long[][] { this.points, other.points }) {
-				Arrays.stream(all).forEach((point) -> ends.put(point, true));
-			}
-			long before = ends.lastKey();
-			for (long end : ends.keySet()) {
+			TreeSet<Long> ends = new TreeSet<>();
+			LongStream.concat(Arrays.stream(this.points), Arrays.stream(other.points)).forEach(ends::add);
+			long before = ends.last();
+			for (long end : ends) {
 				tally.add(name(node(end)), other.name(other.node(end)), part(before, end));
 				before = end;
 			}
