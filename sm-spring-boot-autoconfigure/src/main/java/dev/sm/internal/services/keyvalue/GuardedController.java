@@ -16,6 +16,7 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.context.request.async.AsyncRequestNotUsableException;
 import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
+import org.springframework.web.server.ResponseStatusException;
 
 /**
  * Base class for controllers that return errors as {@code {"error": ...}}, and check
@@ -37,11 +38,11 @@ abstract class GuardedController {
 	}
 
 	@ExceptionHandler
-	void failed(HttpFailure failure, HttpServletResponse response) throws IOException {
-		if (failure.status() == HttpStatus.UNAUTHORIZED) {
+	void failed(ResponseStatusException failure, HttpServletResponse response) throws IOException {
+		if (failure.getStatusCode().isSameCodeAs(HttpStatus.UNAUTHORIZED)) {
 			response.setHeader(HttpHeaders.WWW_AUTHENTICATE, "Bearer");
 		}
-		Responses.error(response, failure.status().value(), failure.getMessage());
+		Responses.error(response, failure.getStatusCode().value(), failure.getReason());
 	}
 
 	@ExceptionHandler({ IllegalArgumentException.class, MissingServletRequestParameterException.class,

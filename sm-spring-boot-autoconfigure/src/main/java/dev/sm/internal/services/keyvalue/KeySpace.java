@@ -8,6 +8,7 @@ import java.util.Base64;
 import dev.sm.coordination.Keys;
 
 import org.springframework.http.HttpStatus;
+import org.springframework.web.server.ResponseStatusException;
 
 /**
  * Mapping between the keys and values of HTTP clients and those in the store. Values are
@@ -48,7 +49,7 @@ public final class KeySpace {
 
 	static String encode(byte[] bytes) {
 		if (bytes.length > MAX_BYTES) {
-			throw new HttpFailure(HttpStatus.CONTENT_TOO_LARGE,
+			throw new ResponseStatusException(HttpStatus.CONTENT_TOO_LARGE,
 					"a value must have at most " + MAX_BYTES + " bytes (had at least " + bytes.length + ")");
 		}
 		try {

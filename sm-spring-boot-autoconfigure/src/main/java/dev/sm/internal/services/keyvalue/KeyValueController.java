@@ -24,6 +24,7 @@ import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.context.request.ServletWebRequest;
+import org.springframework.web.server.ResponseStatusException;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
@@ -64,7 +65,7 @@ public final class KeyValueController extends GuardedController {
 					"'level' must be stale, default or consistent (was '" + level + "')");
 		};
 		if (entry == null) {
-			throw new HttpFailure(HttpStatus.NOT_FOUND, "there is no key '" + key + "'");
+			throw new ResponseStatusException(HttpStatus.NOT_FOUND, "there is no key '" + key + "'");
 		}
 		if (!new ServletWebRequest(request, response).checkNotModified(Long.toString(entry.revision()))) {
 			Responses.bytes(response, MediaType.APPLICATION_OCTET_STREAM, KeySpace.decode(entry.value()));
@@ -123,7 +124,7 @@ public final class KeyValueController extends GuardedController {
 	private void commit(String key, Transaction.Builder transaction, HttpServletResponse response) {
 		var result = Futures.join(this.store.commit(transaction.build()));
 		if (!result.applied()) {
-			throw new HttpFailure(HttpStatus.PRECONDITION_FAILED,
+			throw new ResponseStatusException(HttpStatus.PRECONDITION_FAILED,
 					"the key '" + key + "' does not match the condition of the request");
 		}
 		response.setHeader(HttpHeaders.ETAG, "\"" + result.revision() + "\"");

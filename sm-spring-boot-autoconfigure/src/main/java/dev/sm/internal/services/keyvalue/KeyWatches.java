@@ -13,6 +13,7 @@ import dev.sm.internal.ownership.lifecycle.UnpausedLifecycle;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.http.HttpStatus;
+import org.springframework.web.server.ResponseStatusException;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
@@ -43,7 +44,7 @@ public final class KeyWatches extends UnpausedLifecycle {
 		this.open.add(watch);
 		try {
 			if (isStopped() || this.open.size() > MAX_WATCHES) {
-				throw new HttpFailure(HttpStatus.SERVICE_UNAVAILABLE,
+				throw new ResponseStatusException(HttpStatus.SERVICE_UNAVAILABLE,
 						isStopped() ? "the application is stopping" : "there are " + MAX_WATCHES + " watches already");
 			}
 			long from;

@@ -13,7 +13,6 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.StringNode;
 
 import org.springframework.stereotype.Controller;
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
@@ -64,7 +63,7 @@ public final class LeaseController extends GuardedController {
 		Responses.json(response, this.leases.timeToLive(id));
 	}
 
-	@GetMapping("/kv/{*key}")
+	@RequestMapping(path = "/kv/{*key}", method = { RequestMethod.GET, RequestMethod.POST })
 	void find(@PathVariable String key, @RequestParam(defaultValue = "") String prefix, HttpServletResponse response)
 			throws IOException {
 		Responses.json(response,
@@ -72,12 +71,6 @@ public final class LeaseController extends GuardedController {
 					.stream()
 					.map(this::json)
 					.toList());
-	}
-
-	@PostMapping("/kv/{*key}")
-	void findByForm(@PathVariable String key, @RequestParam(defaultValue = "") String prefix,
-			HttpServletResponse response) throws IOException {
-		find(key, prefix, response);
 	}
 
 	/**

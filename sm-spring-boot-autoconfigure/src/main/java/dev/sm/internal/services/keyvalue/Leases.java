@@ -20,6 +20,7 @@ import dev.sm.internal.concurrent.Futures;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.http.HttpStatus;
+import org.springframework.web.server.ResponseStatusException;
 
 /**
  * Registry of leases, which exist as long as they are renewed. Each key of a lease is
@@ -109,7 +110,8 @@ final class Leases {
 	private void checkRoom(long id, String path) {
 		List<Entry> keys = keysOf(id);
 		if (keys.size() >= MAX_KEYS && keys.stream().noneMatch((entry) -> entry.key().equals(path))) {
-			throw new HttpFailure(HttpStatus.CONFLICT, "lease " + id + " must have at most " + MAX_KEYS + " keys");
+			throw new ResponseStatusException(HttpStatus.CONFLICT,
+					"lease " + id + " must have at most " + MAX_KEYS + " keys");
 		}
 	}
 
@@ -183,8 +185,8 @@ final class Leases {
 		return record;
 	}
 
-	private static HttpFailure notFound(long id) {
-		return new HttpFailure(HttpStatus.NOT_FOUND, "there is no lease " + id);
+	private static ResponseStatusException notFound(long id) {
+		return new ResponseStatusException(HttpStatus.NOT_FOUND, "there is no lease " + id);
 	}
 
 }

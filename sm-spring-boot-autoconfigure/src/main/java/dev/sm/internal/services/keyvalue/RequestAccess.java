@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
+import org.springframework.web.server.ResponseStatusException;
 
 /**
  * Access check for the HTTP API of keys, leases and members. A request needs the token.
@@ -52,21 +53,21 @@ public final class RequestAccess {
 
 	/**
 	 * Rejects requests without permission.
-	 * @throws HttpFailure with the status of the response
+	 * @throws ResponseStatusException with the status of the response
 	 */
 	void check(HttpServletRequest request) {
 		if (this.token != null) {
 			if (!carriesToken(request, this.token)) {
-				throw new HttpFailure(HttpStatus.UNAUTHORIZED,
+				throw new ResponseStatusException(HttpStatus.UNAUTHORIZED,
 						"the request must have the header 'Authorization: Bearer TOKEN'");
 			}
 		}
 		else if (!this.trustsLoopback) {
-			throw new HttpFailure(HttpStatus.FORBIDDEN,
+			throw new ResponseStatusException(HttpStatus.FORBIDDEN,
 					"requests may come through a proxy, so each needs a token: set 'sm.coordination.raft.http.token'");
 		}
 		else if (!isThisHost(request)) {
-			throw new HttpFailure(HttpStatus.FORBIDDEN,
+			throw new ResponseStatusException(HttpStatus.FORBIDDEN,
 					"without 'sm.coordination.raft.http.token', only requests from this host are accepted");
 		}
 	}

@@ -4,6 +4,8 @@ import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.web.server.ResponseStatusException;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -18,7 +20,7 @@ class KeyWatchesTests {
 			Awaitility.await()
 				.untilAsserted(() -> assertThatExceptionOfType(IllegalStateException.class)
 					.isThrownBy(() -> stream.send("more")));
-			assertThatExceptionOfType(HttpFailure.class).isThrownBy(() -> watches.open("/k", null));
+			assertThatExceptionOfType(ResponseStatusException.class).isThrownBy(() -> watches.open("/k", null));
 			watches.start();
 			assertThat(watches.open("/k", null)).isNotNull();
 		}
@@ -31,9 +33,9 @@ class KeyWatchesTests {
 			for (int i = 0; i < 200; i++) {
 				assertThat(watches.open("/k", null)).isNotNull();
 			}
-			assertThatExceptionOfType(HttpFailure.class).isThrownBy(() -> watches.open("/k", null))
+			assertThatExceptionOfType(ResponseStatusException.class).isThrownBy(() -> watches.open("/k", null))
 				.withMessageContaining("there are 200 watches already")
-				.satisfies((ex) -> assertThat(ex.status().value()).isEqualTo(503));
+				.satisfies((ex) -> assertThat(ex.getStatusCode().value()).isEqualTo(503));
 		}
 	}
 

@@ -24,6 +24,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.web.HttpRequestHandler;
 import org.springframework.web.filter.ForwardedHeaderFilter;
+import org.springframework.web.server.ResponseStatusException;
 import org.springframework.web.servlet.DispatcherServlet;
 import org.springframework.web.servlet.handler.SimpleUrlHandlerMapping;
 
@@ -85,7 +86,7 @@ class RequestAccessTests {
 				try {
 					access.check(request);
 				}
-				catch (HttpFailure ex) {
+				catch (ResponseStatusException ex) {
 					response.setStatus(403);
 				}
 			};
