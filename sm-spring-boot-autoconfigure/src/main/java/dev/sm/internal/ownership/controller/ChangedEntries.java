@@ -10,7 +10,6 @@ import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.ShardMap;
 import dev.sm.internal.ownership.document.Versioned;
 import dev.sm.internal.ownership.view.ServiceState;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tracker of the shards whose entries in assignment documents have changed since the last
@@ -42,23 +41,17 @@ final class ChangedEntries {
 		this.state.assignments().forEach((id, document) -> {
 			Versioned<AssignmentDocument> before = this.seen.put(id, document);
 			if (before != document) {
-				touch(touched, items(before), items(document));
+				touch(touched, ServiceState.entries(before), ServiceState.entries(document));
 			}
 		});
-		if (this.seen.size() > this.state.assignments().size()) {
-			this.seen.entrySet().removeIf((entry) -> {
-				boolean gone = !this.state.assignments().containsKey(entry.getKey());
-				if (gone) {
-					touch(touched, items(entry.getValue()), AssignmentDocument.NOTHING);
-				}
-				return gone;
-			});
-		}
+		this.seen.entrySet().removeIf((entry) -> {
+			boolean gone = !this.state.assignments().containsKey(entry.getKey());
+			if (gone) {
+				touch(touched, ServiceState.entries(entry.getValue()), AssignmentDocument.NOTHING);
+			}
+			return gone;
+		});
 		return touched;
-	}
-
-	private static ShardMap<Item> items(@Nullable Versioned<AssignmentDocument> document) {
-		return (document != null) ? document.value().entries() : AssignmentDocument.NOTHING;
 	}
 
 	private static void touch(Set<String> touched, ShardMap<Item> before, ShardMap<Item> after) {

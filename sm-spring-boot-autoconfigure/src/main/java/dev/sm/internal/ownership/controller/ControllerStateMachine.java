@@ -234,8 +234,8 @@ public final class ControllerStateMachine {
 		NextDeadline due = new NextDeadline(now);
 		this.firstAssignment.wake(due);
 		this.replanThrottle.wake(due);
-		this.executor.wake(due, now);
-		this.recoveryGrace.wake(due, now);
+		this.executor.wake(due);
+		this.recoveryGrace.wake(due);
 		this.storeLoss.wake(due);
 		due.at(this.plannedAt + REPLAN_INTERVAL.toNanos());
 		return due.get();

@@ -58,10 +58,7 @@ final class KnownOwners {
 				nowActive.add(id);
 			}
 		});
-		Set<String> changed = new HashSet<>(nowActive);
-		changed.addAll(this.active);
-		changed.removeIf((id) -> nowActive.contains(id) && this.active.contains(id));
-		if (!changed.isEmpty()) {
+		if (!nowActive.equals(this.active)) {
 			this.state.assignments()
 				.values()
 				.forEach((document) -> document.value().entries().forEach((shard, item) -> {

@@ -53,13 +53,8 @@ final class Preparations {
 		this.since.keySet().retainAll(shards);
 	}
 
-	void wake(NextDeadline wakeUp, long now) {
-		this.since.forEach((shard, from) -> {
-			long deadline = from + this.timeout;
-			if (now - deadline < 0) {
-				wakeUp.at(deadline);
-			}
-		});
+	void wake(NextDeadline wakeUp) {
+		this.since.values().forEach((from) -> wakeUp.at(from + this.timeout));
 	}
 
 }

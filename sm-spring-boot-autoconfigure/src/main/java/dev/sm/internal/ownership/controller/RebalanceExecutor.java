@@ -403,9 +403,9 @@ final class RebalanceExecutor {
 		return this.refused;
 	}
 
-	void wake(NextDeadline wakeUp, long now) {
+	void wake(NextDeadline wakeUp) {
 		this.handoffs.wake(wakeUp);
-		this.preparations.wake(wakeUp, now);
+		this.preparations.wake(wakeUp);
 	}
 
 }

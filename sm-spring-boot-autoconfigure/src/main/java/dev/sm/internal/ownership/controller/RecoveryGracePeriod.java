@@ -44,12 +44,8 @@ final class RecoveryGracePeriod {
 		return awaited;
 	}
 
-	void wake(NextDeadline wakeUp, long now) {
-		for (long from : this.since.values()) {
-			if (now - from - this.grace < 0) {
-				wakeUp.at(from + this.grace);
-			}
-		}
+	void wake(NextDeadline wakeUp) {
+		this.since.values().forEach((from) -> wakeUp.at(from + this.grace));
 	}
 
 }

@@ -3,7 +3,6 @@ package dev.sm.internal.ownership.document;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -88,8 +87,12 @@ public final class ShardMap<V> extends AbstractMap<String, V> {
 	}
 
 	/** Returns the entries of the shards whose positions start with these bits. */
-	List<? extends Map.Entry<String, V>> part(String bits) {
-		return ShardTree.part(this.tree, bits).lines();
+	List<Map.Entry<String, V>> part(String bits) {
+		return ShardTree.part(this.tree, bits)
+			.lines()
+			.stream()
+			.map((line) -> Map.entry(line.shard(), line.value()))
+			.toList();
 	}
 
 	/** The size of all entries in a document. */
@@ -123,7 +126,7 @@ public final class ShardMap<V> extends AbstractMap<String, V> {
 
 			@Override
 			public Iterator<Map.Entry<String, V>> iterator() {
-				return Collections.<Map.Entry<String, V>>unmodifiableList(ShardMap.this.tree.lines()).iterator();
+				return part("").iterator();
 			}
 
 			@Override

@@ -2,7 +2,6 @@ package dev.sm.internal.ownership.document;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
@@ -146,22 +145,7 @@ abstract sealed class ShardTree<V> {
 	}
 
 	/** Entry of one shard, with its position and its size. */
-	record Line<V>(String shard, int path, V value, int bytes) implements Map.Entry<String, V> {
-
-		@Override
-		public String getKey() {
-			return this.shard;
-		}
-
-		@Override
-		public V getValue() {
-			return this.value;
-		}
-
-		@Override
-		public V setValue(V value) {
-			throw new UnsupportedOperationException();
-		}
+	record Line<V>(String shard, int path, V value, int bytes) {
 
 		private int order(Line<V> other) {
 			return (this.path != other.path) ? Integer.compare(this.path, other.path)

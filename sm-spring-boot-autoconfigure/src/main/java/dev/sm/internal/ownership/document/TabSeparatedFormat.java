@@ -1,6 +1,7 @@
 package dev.sm.internal.ownership.document;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 import dev.sm.coordination.Keys;
@@ -41,7 +42,9 @@ final class TabSeparatedFormat {
 	static List<List<String>> read(String text) {
 		List<List<String>> lines = new ArrayList<>();
 		for (String line : text.split("\n", -1)) {
-			lines.add(fields(line));
+			List<String> fields = Arrays.asList(line.split("\t", -1));
+			fields.replaceAll(TabSeparatedFormat::unescape);
+			lines.add(fields);
 		}
 		String version = lines.get(0).get(0);
 		if (!version.equals(VERSION)) {
@@ -51,31 +54,7 @@ final class TabSeparatedFormat {
 		return lines;
 	}
 
-	private static List<String> fields(String line) {
-		List<String> fields = new ArrayList<>(6);
-		int start = 0;
-		for (int tab = line.indexOf('\t'); tab >= 0; tab = line.indexOf('\t', start)) {
-			fields.add(line.substring(start, tab));
-			start = tab + 1;
-		}
-		fields.add(line.substring(start));
-		if (line.indexOf('\\') >= 0) {
-			fields.replaceAll(TabSeparatedFormat::unescape);
-		}
-		return fields;
-	}
-
 	private static String escape(String field) {
-		for (int i = 0; i < field.length(); i++) {
-			char ch = field.charAt(i);
-			if (ch == '\\' || ch == '\t' || ch == '\n' || ch == '\r') {
-				return escapeAll(field);
-			}
-		}
-		return field;
-	}
-
-	private static String escapeAll(String field) {
 		return field.replace("\\", "\\\\").replace("\t", "\\t").replace("\n", "\\n").replace("\r", "\\r");
 	}
 

@@ -1,6 +1,8 @@
 package dev.sm.internal.ownership.lifecycle;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.SmartLifecycle;
@@ -43,8 +45,16 @@ public final class ShutdownPhases {
 	 */
 	public static Duration budget(Environment environment) {
 		Duration timeout = timeout(environment);
-		Duration tenth = timeout.dividedBy(10);
-		return timeout.minus((tenth.compareTo(MAX_RESERVE) < 0) ? tenth : MAX_RESERVE);
+		return timeout.minus(reserve(timeout));
+	}
+
+	/**
+	 * The part of a time to stop that is kept for the last steps: a tenth, and at most
+	 * one second. Without it, the session could not be closed, and the remaining shards
+	 * would wait until its TTL expires.
+	 */
+	public static Duration reserve(Duration time) {
+		return Collections.min(List.of(time.dividedBy(10), MAX_RESERVE));
 	}
 
 }

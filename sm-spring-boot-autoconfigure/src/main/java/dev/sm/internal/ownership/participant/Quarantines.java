@@ -73,9 +73,6 @@ final class Quarantines {
 	 * @return the shards whose quarantine has ended
 	 */
 	List<String> end(Predicate<String> givenUp, long now) {
-		if (this.quarantines.isEmpty()) {
-			return List.of();
-		}
 		List<String> ended = this.quarantines.entrySet()
 			.stream()
 			.filter((entry) -> now - entry.getValue().until >= 0 && !givenUp.test(entry.getKey()))

@@ -64,12 +64,7 @@ final class Descriptions {
 	}
 
 	private static boolean isNumber(String id) {
-		for (int i = 0; i < id.length(); i++) {
-			if (id.charAt(i) < '0' || id.charAt(i) > '9') {
-				return false;
-			}
-		}
-		return id.length() <= 9;
+		return id.length() <= 9 && id.chars().allMatch((ch) -> ch >= '0' && ch <= '9');
 	}
 
 	Assignment assignment() {

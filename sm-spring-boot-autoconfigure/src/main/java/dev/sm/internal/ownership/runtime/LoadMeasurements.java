@@ -62,7 +62,7 @@ final class LoadMeasurements {
 
 	/** Starts a measurement, unless the last one is still in progress. */
 	void measure(List<Shard> shards) {
-		if (this.run != null && !this.run.hasEnded() && !this.run.endIfStuck()) {
+		if (this.run != null && !this.run.endIfStuck()) {
 			return;
 		}
 		Set<String> skipped = new HashSet<>(this.stuck);
@@ -93,10 +93,6 @@ final class LoadMeasurements {
 
 		private Run(List<Shard> shards) {
 			this.shards = shards;
-		}
-
-		private boolean hasEnded() {
-			return this.ended;
 		}
 
 		@Override

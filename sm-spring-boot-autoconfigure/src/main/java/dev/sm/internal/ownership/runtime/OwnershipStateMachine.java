@@ -98,14 +98,6 @@ public final class OwnershipStateMachine {
 	}
 
 	/**
-	 * Processes an event.
-	 * @param now the monotonic time in nanoseconds
-	 */
-	public List<ServiceAction> on(ServiceEvent event, long now) {
-		return on(List.of(event), now);
-	}
-
-	/**
 	 * Processes all events since the last call together, so that expensive checks run
 	 * once. An event that fails does not affect the others.
 	 * @param now the monotonic time in nanoseconds
@@ -195,16 +187,10 @@ public final class OwnershipStateMachine {
 
 	private void takeResponse(ServiceEvent event, long now) {
 		if (event instanceof ServiceEvent.Listed listed) {
-			ActionQueue.ListHandler handler = this.out.takeList(listed.requestId());
-			if (handler != null) {
-				handler.done(listed.snapshot(), "", now);
-			}
+			this.out.listed(listed.requestId(), listed.snapshot(), "", now);
 		}
 		else if (event instanceof ServiceEvent.ListFailed failed) {
-			ActionQueue.ListHandler handler = this.out.takeList(failed.requestId());
-			if (handler != null) {
-				handler.done(null, failed.reason(), now);
-			}
+			this.out.listed(failed.requestId(), null, failed.reason(), now);
 		}
 		else if (event instanceof ServiceEvent.Committed committed) {
 			this.fault = "";

@@ -39,6 +39,7 @@ import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.document.Registration;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.document.ShardCount;
+import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.ParticipantState;
 import dev.sm.manager.ShardManager;
@@ -60,8 +61,6 @@ public final class ShardingRuntime implements AutoCloseable {
 
 	/** How long after the very first start the handlers may take to list their shards. */
 	private static final Duration FIRST_LISTING = Duration.ofSeconds(3);
-
-	private static final Duration MAX_CLOSE_RESERVE = Duration.ofSeconds(1);
 
 	private final CoordinationStore store;
 
@@ -402,12 +401,12 @@ public final class ShardingRuntime implements AutoCloseable {
 		if (!advanceTo(Stage.HANDED_OFF) || budget.isZero()) {
 			return;
 		}
-		Duration handoffBudget = budget.minus(reserve(budget));
+		Duration handoffBudget = budget.minus(ShutdownPhases.reserve(budget));
 		if (!Futures.await(CompletableFuture.allOf(each(this.running, (driver) -> driver.stop(handoffBudget))),
 				handoffBudget)) {
 			logger.warn("Participant '{}' could not hand off all shards within {} ms", this.settings.participantId(),
 					handoffBudget.toMillis());
-			stop(reserve(budget));
+			stop(ShutdownPhases.reserve(budget));
 		}
 	}
 
@@ -480,15 +479,6 @@ public final class ShardingRuntime implements AutoCloseable {
 		MembershipStatus status = this.sessionDriver.status();
 		String reason = this.exited.getNow("");
 		return reason.isEmpty() ? status : new MembershipStatus(false, status.sessionId(), reason);
-	}
-
-	/**
-	 * The part of a budget that is reserved for closing the session in the store.
-	 * Otherwise the remaining shards would wait until its TTL expires.
-	 */
-	private static Duration reserve(Duration budget) {
-		Duration tenth = budget.dividedBy(10);
-		return (tenth.compareTo(MAX_CLOSE_RESERVE) < 0) ? tenth : MAX_CLOSE_RESERVE;
 	}
 
 	/**

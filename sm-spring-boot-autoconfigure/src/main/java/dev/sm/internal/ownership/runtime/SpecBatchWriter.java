@@ -135,7 +135,8 @@ final class SpecBatchWriter {
 		return batches.build();
 	}
 
-	private static long revision(@Nullable Entry entry) {
+	/** The revision that a transaction must expect of a key; 0 if it is absent. */
+	static long revision(@Nullable Entry entry) {
 		return (entry != null) ? entry.revision() : 0;
 	}
 

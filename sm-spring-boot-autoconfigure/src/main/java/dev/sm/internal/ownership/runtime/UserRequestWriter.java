@@ -96,7 +96,7 @@ final class UserRequestWriter {
 			Entry participant = participant(store, participantId);
 			checkMayOwn(store, shardId, spec, participantId, participant);
 			return Transaction.builder()
-				.ifUnchanged(specKey(shardId), revision(spec))
+				.ifUnchanged(specKey(shardId), SpecBatchWriter.revision(spec))
 				.ifUnchanged(participant.key(), participant.revision())
 				.ifAbsent(this.keys.drain(participantId))
 				.put(this.keys.move(shardId), UserRequests.move(participantId));
@@ -184,7 +184,7 @@ final class UserRequestWriter {
 		if (spec == null && !ShardCount.isFixed(shardId, this.fixedCount)) {
 			throw noShard(shardId);
 		}
-		return revision(spec);
+		return SpecBatchWriter.revision(spec);
 	}
 
 	private Entry participant(BlockingStore store, String participantId) {
@@ -211,10 +211,6 @@ final class UserRequestWriter {
 		catch (IllegalArgumentException ex) {
 			throw noParticipant(participantId);
 		}
-	}
-
-	private static long revision(@Nullable Entry entry) {
-		return (entry != null) ? entry.revision() : 0;
 	}
 
 	private String shard(String shardId) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
@@ -45,10 +46,6 @@ public final class ActionQueue {
 		add(new ServiceAction.Notify(message, Level.WARN));
 	}
 
-	public void error(String message) {
-		add(new ServiceAction.Notify(message, Level.ERROR));
-	}
-
 	public void commit(Transaction transaction, CommitHandler handler) {
 		long id = nextId();
 		this.commits.put(id, new Pending(transaction, handler));
@@ -65,8 +62,12 @@ public final class ActionQueue {
 		return this.commits.remove(id);
 	}
 
-	public @Nullable ListHandler takeList(long id) {
-		return this.lists.remove(id);
+	/**
+	 * Passes the response to a list request on to its handler.
+	 * @param snapshot the keys, or {@code null} if the request failed for {@code reason}
+	 */
+	public void listed(long id, @Nullable Snapshot snapshot, String reason, long now) {
+		Optional.ofNullable(this.lists.remove(id)).ifPresent((handler) -> handler.done(snapshot, reason, now));
 	}
 
 	public List<ServiceAction> drain() {

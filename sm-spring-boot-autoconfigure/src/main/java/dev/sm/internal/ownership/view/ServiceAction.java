@@ -71,10 +71,6 @@ public sealed interface ServiceAction {
 	 */
 	record Invoke(long invocationId, Call call, Shard shard, boolean deferrable) implements ServiceAction {
 
-		public Invoke(long invocationId, Call call, Shard shard) {
-			this(invocationId, call, shard, false);
-		}
-
 		@Override
 		public String toString() {
 			return this.call + " " + this.shard + " (invocation " + this.invocationId + ")";

@@ -65,12 +65,7 @@ public final class ServiceCache {
 
 	/** Whether no change is known to be missing. */
 	public boolean synced() {
-		for (PrefixCache part : this.prefixes.values()) {
-			if (!part.synced()) {
-				return false;
-			}
-		}
-		return !this.prefixes.isEmpty();
+		return !this.prefixes.isEmpty() && this.prefixes.values().stream().allMatch(PrefixCache::synced);
 	}
 
 	/** Whether all required prefixes were read. */

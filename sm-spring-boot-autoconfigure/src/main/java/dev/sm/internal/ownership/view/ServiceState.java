@@ -216,7 +216,8 @@ public final class ServiceState implements ServiceDocuments {
 		this.generation = Math.max(this.generation + 1, (after != null) ? after.revision() : 0);
 	}
 
-	private static ShardMap<AssignmentDocument.Item> entries(@Nullable Versioned<AssignmentDocument> document) {
+	/** The entries of an assignment document, or none if there is no document. */
+	public static ShardMap<AssignmentDocument.Item> entries(@Nullable Versioned<AssignmentDocument> document) {
 		return (document != null) ? document.value().entries() : AssignmentDocument.NOTHING;
 	}
 

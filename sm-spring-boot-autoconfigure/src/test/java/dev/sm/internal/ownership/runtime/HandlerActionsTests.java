@@ -28,7 +28,8 @@ class HandlerActionsTests {
 
 	@Test
 	void resultHasTheIdOfItsInvocation() {
-		handler(Runnable::run).perform(new ServiceAction.Invoke(42, ServiceAction.Call.ADD, TestShard.held("7")));
+		handler(Runnable::run)
+			.perform(new ServiceAction.Invoke(42, ServiceAction.Call.ADD, TestShard.held("7"), false));
 		assertThat(this.calls).containsExactly("add 7");
 		assertThat(this.posted).containsExactly(new ServiceEvent.InvocationDone(42, null));
 	}
@@ -48,7 +49,7 @@ class HandlerActionsTests {
 	void rejectedInvocationHasAResult() {
 		handler((task) -> {
 			throw new RejectedExecutionException("full");
-		}).perform(new ServiceAction.Invoke(42, ServiceAction.Call.ADD, TestShard.held("7")));
+		}).perform(new ServiceAction.Invoke(42, ServiceAction.Call.ADD, TestShard.held("7"), false));
 		assertThat(this.posted)
 			.containsExactly(new ServiceEvent.InvocationDone(42, "the executor rejected the handler call: full"));
 	}
@@ -57,7 +58,7 @@ class HandlerActionsTests {
 	void invocationInterruptedBeforeItBeganEndsInItsTurn() {
 		List<Runnable> waiting = new ArrayList<>();
 		HandlerActions handler = handler(waiting::add);
-		handler.perform(new ServiceAction.Invoke(42, ServiceAction.Call.ADD, TestShard.held("7")));
+		handler.perform(new ServiceAction.Invoke(42, ServiceAction.Call.ADD, TestShard.held("7"), false));
 		handler.perform(new ServiceAction.Interrupt(42));
 		assertThat(this.posted).isEmpty();
 		waiting.forEach(Runnable::run);

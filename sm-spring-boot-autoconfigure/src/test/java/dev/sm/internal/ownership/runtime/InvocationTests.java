@@ -118,7 +118,7 @@ class InvocationTests {
 		if (call == ServiceAction.Call.DROP) {
 			assertThatNoException().isThrownBy(() -> shards.add(shard));
 		}
-		return new Invocation(new ServiceAction.Invoke(1, call, shard), callback, shards, this.failures::add,
+		return new Invocation(new ServiceAction.Invoke(1, call, shard, false), callback, shards, this.failures::add,
 				(result) -> this.done.add(result.error()));
 	}
 

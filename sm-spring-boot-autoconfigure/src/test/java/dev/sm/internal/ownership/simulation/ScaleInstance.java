@@ -1,6 +1,7 @@
 package dev.sm.internal.ownership.simulation;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
@@ -43,7 +44,7 @@ final class ScaleInstance {
 	}
 
 	private void tell(ServiceEvent event) {
-		this.service.on(event, this.world.time.now()).forEach(this::act);
+		this.service.on(List.of(event), this.world.time.now()).forEach(this::act);
 		schedule();
 	}
 

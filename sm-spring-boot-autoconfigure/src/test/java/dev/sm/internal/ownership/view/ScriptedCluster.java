@@ -443,7 +443,7 @@ public final class ScriptedCluster {
 		}
 
 		void deliver(ServiceEvent event) {
-			ScriptedCluster.this.todo.add(() -> this.machine.on(event, now()).forEach(this::act));
+			ScriptedCluster.this.todo.add(() -> this.machine.on(List.of(event), now()).forEach(this::act));
 		}
 
 		private void act(ServiceAction action) {
