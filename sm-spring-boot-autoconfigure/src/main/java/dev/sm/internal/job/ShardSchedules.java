@@ -29,7 +29,7 @@ final class ShardSchedules {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardScheduled.class);
 
-	private static final long CHECK_INTERVAL = Duration.ofSeconds(1).toNanos();
+	private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
 	/**
 	 * When a failed expression is evaluated again. Its failure may be temporary, as when
@@ -63,24 +63,13 @@ final class ShardSchedules {
 		if (this.methods.stream().anyMatch((method) -> method.schedules().hasShardSchedule())) {
 			this.evaluations.put(shard, evaluation);
 			if (this.pollingStarted.compareAndSet(false, true)) {
-				checkLater();
+				this.ticker.repeat(CHECK_INTERVAL, () -> this.evaluations.forEach(this::check));
 			}
 		}
 	}
 
 	void remove(Shard shard) {
 		this.evaluations.remove(shard);
-	}
-
-	private void checkLater() {
-		this.ticker.later(CHECK_INTERVAL, () -> this.ticker.execute(() -> {
-			try {
-				this.evaluations.forEach(this::check);
-			}
-			finally {
-				checkLater();
-			}
-		}));
 	}
 
 	private void check(Shard shard, Evaluation last) {

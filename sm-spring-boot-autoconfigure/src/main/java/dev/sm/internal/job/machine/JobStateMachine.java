@@ -356,9 +356,7 @@ public final class JobStateMachine {
 	 */
 	public void checkRuns() {
 		this.checkRunsAt = Time.NEVER;
-		if (hasRuns()) {
-			runs().forEach(this::check);
-		}
+		runs().forEach(this::check);
 	}
 
 	private void check(Run run) {
@@ -682,12 +680,7 @@ public final class JobStateMachine {
 	}
 
 	public boolean hasRuns() {
-		for (JobBulkhead bulkhead : this.bulkheads.values()) {
-			if (!bulkhead.runs.isEmpty() || !bulkhead.orphans.isEmpty()) {
-				return true;
-			}
-		}
-		return false;
+		return !runs().isEmpty();
 	}
 
 	/**

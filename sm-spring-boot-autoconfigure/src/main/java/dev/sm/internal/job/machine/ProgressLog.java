@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
@@ -75,8 +75,7 @@ final class ProgressLog {
 	 * @return whether a segment has been deleted since the last update
 	 */
 	boolean update(List<Entry> entries) {
-		Set<String> present = new HashSet<>(2 * entries.size());
-		entries.forEach((entry) -> present.add(entry.key()));
+		Set<String> present = entries.stream().map(Entry::key).collect(Collectors.toSet());
 		boolean gone = this.segments.keySet().retainAll(present);
 		if (gone) {
 			this.latest.clear();
