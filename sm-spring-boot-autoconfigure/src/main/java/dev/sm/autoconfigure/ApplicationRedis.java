@@ -29,16 +29,11 @@ final class ApplicationRedis {
 
 	/** Looks at properties and bean definitions, and creates no bean. */
 	static boolean isConfigured(ConfigurableListableBeanFactory beans, Environment environment) {
-		return hasDetails(beans, environment) || defines(beans, RedisConnectionFactory.class);
-	}
-
-	/** Whether the application says where Boot's own factory would connect. */
-	private static boolean hasDetails(ConfigurableListableBeanFactory beans, Environment environment) {
 		Map<String, String> properties = Binder.get(environment)
 			.bind("spring.data.redis", Bindable.mapOf(String.class, String.class))
 			.orElse(Map.of());
 		return properties.keySet().stream().anyMatch((key) -> CONNECTION_PROPERTIES.contains(key.split("\\.", 2)[0]))
-				|| defines(beans, DataRedisConnectionDetails.class);
+				|| defines(beans, DataRedisConnectionDetails.class) || defines(beans, RedisConnectionFactory.class);
 	}
 
 	private static boolean defines(ConfigurableListableBeanFactory beans, Class<?> type) {

@@ -94,10 +94,7 @@ record OwnedServices(List<ServiceSettings> settings, Map<String, Duration> refre
 					"The service '" + name + "' has the name that sm uses for the single jobs of '" + own + "'.",
 					"Give the service another name.");
 		}
-		ServiceSettings base = this.settings.stream()
-			.filter((service) -> service.service().equals(own))
-			.findFirst()
-			.orElseThrow();
+		ServiceSettings base = settings(own);
 		return new ServiceSettings(name, 0, OwnershipMode.EXCLUSIVE, base.handlerTimeout(), DropTimeoutPolicy.WAIT,
 				base.maxMovesInFlight(), base.tolerance(), base.recoveryGrace(), base.zoneSpread(), base.loads(),
 				base.documentBytes(), base.maxRemoval());

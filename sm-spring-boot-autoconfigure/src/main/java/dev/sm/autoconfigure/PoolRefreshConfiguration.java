@@ -26,14 +26,10 @@ class PoolRefreshConfiguration {
 	@Bean
 	ApplicationListener<EnvironmentChangeEvent> smPoolRefreshListener(ObjectProvider<PoolRefresh> refresh) {
 		return (event) -> {
-			if (event.getKeys().stream().anyMatch(PoolRefreshConfiguration::concerns)) {
+			if (event.getKeys().stream().anyMatch((key) -> key.startsWith(PoolSettingsMapper.PREFIX))) {
 				refresh(refresh.getObject());
 			}
 		};
-	}
-
-	private static boolean concerns(String key) {
-		return key.startsWith(PoolSettingsMapper.PREFIX);
 	}
 
 	/**

@@ -103,20 +103,17 @@ final class PoolSettingsMapper {
 				? new NearSettings(pool.nearCache().maxEntries(), pool.nearCache().maxStaleness()) : null;
 		FailoverSettings failover = StringUtils.hasText(pool.failoverPool())
 				? new FailoverSettings(pool.failoverPool(), pool.failoverTtl()) : null;
+		LoadSettings load = new LoadSettings(pool.load().deadline(), pool.load().negativeTtl());
 		ValueSettings values = new ValueSettings(bytes(pool.values().maxSize()), bytes(pool.values().compressAbove()));
 		return new PoolSettings(name, PoolSettings.Type.valueOf(pool.type().name()), pool.continuum(), pool.hash(),
-				pool.hashTag(), pool.keyPrefix(), pool.ownsAllKeys(), pool.defaultTtl(), pool.timeout(),
-				load(pool.load()), PoolSettings.OnChange.valueOf(pool.onChange().name()), pool.migration().rate(),
+				pool.hashTag(), pool.keyPrefix(), pool.ownsAllKeys(), pool.defaultTtl(), pool.timeout(), load,
+				PoolSettings.OnChange.valueOf(pool.onChange().name()), pool.migration().rate(),
 				PoolSettings.MigrationFence.valueOf(pool.migration().fence().name()), health(pool.health()),
 				replicas(pool), near, failover, values, nodes);
 	}
 
 	private static @Nullable Integer bytes(@Nullable DataSize size) {
 		return (size != null) ? Math.toIntExact(size.toBytes()) : null;
-	}
-
-	private static LoadSettings load(CacheProperties.Load load) {
-		return new LoadSettings(load.deadline(), load.negativeTtl());
 	}
 
 	private static HealthSettings health(CacheProperties.Health health) {

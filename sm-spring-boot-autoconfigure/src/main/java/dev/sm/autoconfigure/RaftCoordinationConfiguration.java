@@ -3,6 +3,7 @@ package dev.sm.autoconfigure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 
 import javax.net.ssl.KeyManager;
@@ -92,17 +93,9 @@ class RaftCoordinationConfiguration {
 		String self = StringUtils.hasText(raft.id()) ? raft.id().trim() + "@" + address : address;
 		String dataDir = StringUtils.hasText(raft.dataDir()) ? raft.dataDir()
 				: "sm-raft/" + self.replaceAll("[^\\p{Alnum}._-]", "_");
-		Duration quarter = sessionTtl.dividedBy(4);
+		Duration electionTimeout = Collections.min(List.of(sessionTtl.dividedBy(4), MAX_ELECTION_TIMEOUT));
 		return new RaftCoordinationStore.Settings(self, peers, Path.of(dataDir), tls, raft.insecure(),
-				RequestTimeout.of(sessionTtl), max(min(quarter, MAX_ELECTION_TIMEOUT), MIN_ELECTION_TIMEOUT));
-	}
-
-	private static Duration min(Duration a, Duration b) {
-		return (a.compareTo(b) < 0) ? a : b;
-	}
-
-	private static Duration max(Duration a, Duration b) {
-		return (a.compareTo(b) > 0) ? a : b;
+				RequestTimeout.of(sessionTtl), Collections.max(List.of(electionTimeout, MIN_ELECTION_TIMEOUT)));
 	}
 
 	/**
@@ -110,8 +103,7 @@ class RaftCoordinationConfiguration {
 	 * its address is.
 	 */
 	private static List<String> peers(CoordinationProperties.Raft raft, Environment environment) {
-		boolean named = Binder.get(environment).bind(PREFIX + ".peers", Bindable.listOf(String.class)).isBound();
-		if (named) {
+		if (Binder.get(environment).bind(PREFIX + ".peers", Bindable.listOf(String.class)).isBound()) {
 			return raft.peers();
 		}
 		return List.of(StringUtils.hasText(raft.id()) ? raft.id().trim() + "@" + raft.address() : raft.address());

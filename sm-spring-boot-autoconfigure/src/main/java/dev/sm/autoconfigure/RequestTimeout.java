@@ -1,6 +1,8 @@
 package dev.sm.autoconfigure;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /** Timeout of requests to a coordination store. */
 final class RequestTimeout {
@@ -12,8 +14,7 @@ final class RequestTimeout {
 
 	/** At most the interval between two renewals, which is a quarter of the TTL. */
 	static Duration of(Duration sessionTtl) {
-		Duration timeout = sessionTtl.dividedBy(4);
-		return (timeout.compareTo(MAX) < 0) ? timeout : MAX;
+		return Collections.min(List.of(sessionTtl.dividedBy(4), MAX));
 	}
 
 }

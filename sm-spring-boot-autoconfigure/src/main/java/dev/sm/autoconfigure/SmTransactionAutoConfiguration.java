@@ -3,6 +3,7 @@ package dev.sm.autoconfigure;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
@@ -89,19 +90,14 @@ public final class SmTransactionAutoConfiguration {
 					+ "its states and messages. Set 'spring.datasource.url' to a database that all of them share");
 		}
 		ObjectProvider<PlatformTransactionManager> managers = beans.getBeanProvider(PlatformTransactionManager.class);
-		PlatformTransactionManager preferred = managers.getIfUnique();
-		if (preferred == null && beans.containsBean(DEFAULT_MANAGER_BEAN)
-				&& beans.isTypeMatch(DEFAULT_MANAGER_BEAN, PlatformTransactionManager.class)) {
-			preferred = beans.getBean(DEFAULT_MANAGER_BEAN, PlatformTransactionManager.class);
-		}
-		try {
-			return new Fence(new JdbcFencedTransactions(managers.stream().toList(), preferred, schema,
-					properties.shards().handlerTimeout().dividedBy(2)));
-		}
-		catch (SchemaException ex) {
-			throw new StartFailureException("Fenced transactions and keyed states cannot start: " + ex.getMessage(),
-					"Provide the table, and let the application's user write to it.", ex);
-		}
+		PlatformTransactionManager unique = managers.getIfUnique();
+		boolean useDefault = unique == null && beans.containsBean(DEFAULT_MANAGER_BEAN)
+				&& beans.isTypeMatch(DEFAULT_MANAGER_BEAN, PlatformTransactionManager.class);
+		PlatformTransactionManager preferred = useDefault
+				? beans.getBean(DEFAULT_MANAGER_BEAN, PlatformTransactionManager.class) : unique;
+		return requireTable("Fenced transactions and keyed states",
+				() -> new Fence(new JdbcFencedTransactions(managers.stream().toList(), preferred, schema,
+						properties.shards().handlerTimeout().dividedBy(2))));
 	}
 
 	@Bean
@@ -124,13 +120,7 @@ public final class SmTransactionAutoConfiguration {
 				() -> services.settings()
 					.forEach((each) -> fence.transactions()
 						.compareEpochs(each.service() + properties.coordination().fenceSuffix())));
-		try {
-			return new JdbcStateTable(fence.transactions(), schema);
-		}
-		catch (SchemaException ex) {
-			throw new StartFailureException("Keyed states cannot start: " + ex.getMessage(),
-					"Provide the table, and let the application's user write to it.", ex);
-		}
+		return requireTable("Keyed states", () -> new JdbcStateTable(fence.transactions(), schema));
 	}
 
 	/** Lazy, so that its table is created only if an inbox is declared. */
@@ -139,11 +129,17 @@ public final class SmTransactionAutoConfiguration {
 	@ConditionalOnBean(Fence.class)
 	MessageTable smMessageTable(Fence fence, Schema schema, SmProperties properties, Environment environment) {
 		Identity.warnIfUnnamed("each inbox", properties, environment);
+		return requireTable("Inboxes",
+				() -> new MessageTable(fence.transactions(), schema, properties.determineService(environment)));
+	}
+
+	/** Creates an object that needs a table, or fails the start with a remedy. */
+	private static <T> T requireTable(String feature, Supplier<T> factory) {
 		try {
-			return new MessageTable(fence.transactions(), schema, properties.determineService(environment));
+			return factory.get();
 		}
 		catch (SchemaException ex) {
-			throw new StartFailureException("Inboxes cannot start: " + ex.getMessage(),
+			throw new StartFailureException(feature + " cannot start: " + ex.getMessage(),
 					"Provide the table, and let the application's user write to it.", ex);
 		}
 	}

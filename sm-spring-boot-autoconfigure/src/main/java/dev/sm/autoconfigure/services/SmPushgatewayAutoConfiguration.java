@@ -2,6 +2,7 @@ package dev.sm.autoconfigure.services;
 
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Executor;
 
@@ -86,7 +87,7 @@ public final class SmPushgatewayAutoConfiguration {
 		InstanceHealth maintenance = health.getIfAvailable(() -> (instance) -> true);
 		KnownGateways gateways = new KnownGateways(settings.service(), settings.gateways(),
 				discovery.orderedStream().toList(), () -> maintenance.inMaintenance(settings.service()));
-		Duration probe = (settings.timeout().compareTo(MAX_PROBE_TIMEOUT) < 0) ? settings.timeout() : MAX_PROBE_TIMEOUT;
+		Duration probe = Collections.min(List.of(settings.timeout(), MAX_PROBE_TIMEOUT));
 		return new PushgatewayRingManager(store, properties.coordination().prefix(), settings.service(), router,
 				gateways, client(probe), settings.stabilizationWindow());
 	}
@@ -122,7 +123,7 @@ public final class SmPushgatewayAutoConfiguration {
 	private static RestClient client(Duration timeout) {
 		HttpClient http = HttpClient.newBuilder()
 			.version(HttpClient.Version.HTTP_1_1)
-			.connectTimeout((timeout.compareTo(MAX_PROBE_TIMEOUT) < 0) ? timeout : MAX_PROBE_TIMEOUT)
+			.connectTimeout(Collections.min(List.of(timeout, MAX_PROBE_TIMEOUT)))
 			.followRedirects(HttpClient.Redirect.NEVER)
 			.proxy(HttpClient.Builder.NO_PROXY)
 			// its own code does not block

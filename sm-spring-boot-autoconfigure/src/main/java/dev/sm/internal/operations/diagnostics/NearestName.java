@@ -3,6 +3,7 @@ package dev.sm.internal.operations.diagnostics;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Search for the most similar name. */
 final class NearestName {
@@ -19,11 +20,8 @@ final class NearestName {
 
 	/** The Levenshtein distance, computed with two rows of the matrix. */
 	private static int distance(String left, String right) {
-		int[] previous = new int[right.length() + 1];
+		int[] previous = IntStream.rangeClosed(0, right.length()).toArray();
 		int[] current = new int[right.length() + 1];
-		for (int column = 0; column <= right.length(); column++) {
-			previous[column] = column;
-		}
 		for (int row = 1; row <= left.length(); row++) {
 			current[0] = row;
 			for (int column = 1; column <= right.length(); column++) {

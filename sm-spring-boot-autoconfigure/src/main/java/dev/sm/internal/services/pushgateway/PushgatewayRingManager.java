@@ -2,6 +2,7 @@ package dev.sm.internal.services.pushgateway;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -207,12 +208,9 @@ public final class PushgatewayRingManager implements AutoCloseable {
 			}
 		}
 		boolean settled = cleanUp.misplaced() == 0 && cleanUp.duplicates() == 0;
-		this.pause = settled ? SETTLED_PAUSE : min(this.pause.multipliedBy(2), MAX_UNSETTLED_PAUSE);
+		this.pause = settled ? SETTLED_PAUSE
+				: Collections.min(List.of(this.pause.multipliedBy(2), MAX_UNSETTLED_PAUSE));
 		this.cleanAt = System.nanoTime() + (cleanUp.removals().isEmpty() ? this.pause : this.settle).toNanos();
-	}
-
-	private static Duration min(Duration one, Duration other) {
-		return (one.compareTo(other) < 0) ? one : other;
 	}
 
 	private Map<String, List<GroupCopy>> copies(Set<String> nodes) {
