@@ -11,8 +11,8 @@ final class SmRuntimeHints implements RuntimeHintsRegistrar {
 	@Override
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 		hints.resources()
-			.registerPattern("dev/sm/storage/jdbc/*.sql")
-			.registerPattern("dev/sm/jdbc/*.sql")
+			.registerPattern("dev/sm/storage/jdbc/*/*.sql")
+			.registerPattern("dev/sm/jdbc/*/*.sql")
 			.registerPattern("dev/sm/internal/coordination/redis/*.lua")
 			.registerPattern("META-INF/sm/console/*");
 	}

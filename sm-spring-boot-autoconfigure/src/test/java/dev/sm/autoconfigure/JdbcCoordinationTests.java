@@ -134,8 +134,8 @@ class JdbcCoordinationTests {
 	@Timeout(60)
 	void startThatIsRefusedAfterTheSessionHasOpenedWaitsForNoHandoff() {
 		JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(this.url));
-		jdbc.execute("runscript from 'classpath:/dev/sm/jdbc/schema-h2.sql'");
-		jdbc.execute("alter table SM_KEY drop column entry_value");
+		jdbc.execute("runscript from 'classpath:/dev/sm/jdbc/h2/V1__sm.sql'");
+		jdbc.execute("alter table sm_key drop column entry_value");
 		this.runner.withUserConfiguration(OwnershipTests.Handlers.class)
 			.withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=10m")
 			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("rejected this application"));
@@ -153,7 +153,7 @@ class JdbcCoordinationTests {
 		ApplicationContextRunner handler = unused.withUserConfiguration(OwnershipTests.Handlers.class);
 		handler.run((context) -> assertThat(context).hasNotFailed());
 
-		new ResourceDatabasePopulator(new ClassPathResource("dev/sm/jdbc/schema-postgresql.sql")).execute(database);
+		new ResourceDatabasePopulator(new ClassPathResource("dev/sm/jdbc/postgresql/V1__sm.sql")).execute(database);
 
 		handler.run((context) -> assertThat(context).getFailure()
 			.hasStackTraceContaining("no coordination store is configured"));

@@ -49,7 +49,7 @@ class JdbcNodesTests {
 			})
 			.withPropertyValues("sm.coordination.type=jdbc", "sm.cache.jdbc.initialize-schema=never");
 		ApplicationContextRunner user = noTables.withBean(CacheUser.class);
-		String script = "dev/sm/storage/jdbc/schema-h2.sql";
+		String script = "dev/sm/storage/jdbc/h2/V1__sm.sql";
 		noTables.run((context) -> assertThat(context).hasNotFailed());
 		user.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(script));
 		noTables.withBean(PoolsUser.class)

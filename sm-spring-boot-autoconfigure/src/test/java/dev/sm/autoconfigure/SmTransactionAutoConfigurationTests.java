@@ -80,7 +80,7 @@ class SmTransactionAutoConfigurationTests {
 		Migration migration(DataSource dataSource) {
 			List<String> before = tables(dataSource);
 			new JdbcTemplate(dataSource).execute("create schema \"My-locks\"");
-			new ResourceDatabasePopulator(new ClassPathResource("dev/sm/jdbc/schema-h2.sql")).execute(dataSource);
+			new ResourceDatabasePopulator(new ClassPathResource("dev/sm/jdbc/h2/V1__sm.sql")).execute(dataSource);
 			return new Migration(before);
 		}
 

@@ -15,7 +15,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * digits and underscores. May begin with a schema and a dot.
  */
 public record JdbcProperties(@DefaultValue("embedded") InitializeSchema initializeSchema,
-		@DefaultValue("SM_") String tablePrefix) {
+		@DefaultValue("sm_") String tablePrefix) {
 
 	/** Mode for the creation of missing tables. */
 	public enum InitializeSchema {

@@ -69,7 +69,7 @@ public enum Dialect {
 	 * H2's script, which is the closest to standard SQL.
 	 */
 	public String scriptName() {
-		return "schema-" + ((this == OTHER) ? H2 : this).name().toLowerCase(Locale.ROOT) + ".sql";
+		return ((this == OTHER) ? H2 : this).name().toLowerCase(Locale.ROOT) + "/V1__sm.sql";
 	}
 
 	/**

@@ -20,7 +20,7 @@ import org.springframework.core.io.ClassPathResource;
 /**
  * Names of sm's tables, and the rule for their creation.
  *
- * @param prefix replaces {@code SM_}; may begin with a schema, quoted or not, and a dot
+ * @param prefix replaces {@code sm_}; may begin with a schema, quoted or not, and a dot
  * @param create whether to create missing tables; {@code null}: only in a database inside
  * this JVM
  */
@@ -31,7 +31,7 @@ public record Schema(String prefix, @Nullable Boolean create) {
 	private static final Pattern PREFIX = Pattern
 		.compile("(([A-Za-z_]\\w*|\"[\\p{L}\\w -]+\"|`[\\p{L}\\w -]+`)\\.)?[A-Za-z_]\\w{0,39}");
 
-	private static final Pattern NAME = Pattern.compile("(\\bindex (?:if not exists )?)?\\b(SM_|sm_)");
+	private static final Pattern NAME = Pattern.compile("(\\bindex (?:if not exists )?)?\\bsm_");
 
 	private static final Pattern STATEMENT_END = Pattern.compile(";\\s*(\\n|$)");
 
@@ -47,23 +47,20 @@ public record Schema(String prefix, @Nullable Boolean create) {
 		if (!PREFIX.matcher(prefix).matches()) {
 			throw new IllegalArgumentException("the table prefix must begin with a letter and have at most 40 letters,"
 					+ " digits and '_', after a schema and '.' if there is one (was '" + prefix + "');"
-					+ " quote a schema as your SQL does: \"my-schema\".SM_, or `my-schema`.SM_ on MySQL");
+					+ " quote a schema as your SQL does: \"my-schema\".sm_, or `my-schema`.sm_ on MySQL");
 		}
+		// MySQL tells the cases of table names apart, so SM_ and sm_ would be two stores
+		int dot = prefix.indexOf('.') + 1;
+		prefix = prefix.substring(0, dot) + prefix.substring(dot).toLowerCase(Locale.ROOT);
 	}
 
-	/**
-	 * Puts the prefix into SQL. A name in lower case stays in lower case, because MySQL
-	 * tells the cases apart. An index has no schema: it is in that of its table.
-	 */
+	/** Puts the prefix into SQL. An index has no schema: it is in that of its table. */
 	public String named(String sql) {
-		if (this.prefix.equals("SM_")) {
+		if (this.prefix.equals("sm_")) {
 			return sql;
 		}
-		int dot = this.prefix.indexOf('.') + 1;
-		String name = this.prefix.substring(dot);
-		return NAME.matcher(sql)
-			.replaceAll((match) -> ((match.group(1) != null) ? match.group(1) : this.prefix.substring(0, dot))
-					+ (match.group(2).equals("SM_") ? name : name.toLowerCase(Locale.ROOT)));
+		String name = this.prefix.substring(this.prefix.indexOf('.') + 1);
+		return NAME.matcher(sql).replaceAll((match) -> (match.group(1) != null) ? match.group(1) + name : this.prefix);
 	}
 
 	/**
@@ -129,7 +126,7 @@ public record Schema(String prefix, @Nullable Boolean create) {
 
 	private String byHand(Statement statement, Script script) throws SQLException {
 		return "run " + script.location(statement.getConnection()) + " of sm's jar in a migration"
-				+ (this.prefix.equals("SM_") ? "" : ", with the prefix '" + this.prefix + "'")
+				+ (this.prefix.equals("sm_") ? "" : ", with the prefix '" + this.prefix + "'")
 				+ ", and let the application's user select, insert, update and delete there";
 	}
 
@@ -173,7 +170,7 @@ public record Schema(String prefix, @Nullable Boolean create) {
 	public enum Script {
 
 		/** The tables of the coordination store. */
-		COORDINATION("the tables 'SM_STORE', 'SM_KEY' and 'SM_SESSION'", "SM_STORE, SM_KEY, SM_SESSION"),
+		COORDINATION("the tables 'sm_store', 'sm_key' and 'sm_session'", "sm_store, sm_key, sm_session"),
 
 		/** The table of fenced transactions. */
 		FENCE("the table 'sm_shard_epoch' for fenced transactions", "sm_shard_epoch"),
@@ -200,7 +197,7 @@ public record Schema(String prefix, @Nullable Boolean create) {
 		/** Returns a query that fails if a table is missing. */
 		private String probe(Connection connection) throws SQLException {
 			boolean start = this == COORDINATION && Dialect.of(connection) == Dialect.H2;
-			return "select count(*) from " + this.names + (start ? ", SM_START" : "") + " where 1 = 0";
+			return "select count(*) from " + this.names + (start ? ", sm_start" : "") + " where 1 = 0";
 		}
 
 		private String location(Connection connection) throws SQLException {

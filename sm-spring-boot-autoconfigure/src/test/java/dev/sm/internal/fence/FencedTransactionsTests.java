@@ -69,7 +69,7 @@ class FencedTransactionsTests {
 		this.manager = new JdbcTransactionManager(this.dataSource);
 		this.jdbc = new JdbcTemplate(this.dataSource);
 		this.jdbc.execute("create table written (epoch bigint)");
-		this.fenced = new JdbcFencedTransactions(List.of(this.manager), null, new Schema("SM_", null),
+		this.fenced = new JdbcFencedTransactions(List.of(this.manager), null, new Schema("sm_", null),
 				Duration.ofSeconds(5));
 	}
 
@@ -238,7 +238,7 @@ class FencedTransactionsTests {
 		JdbcDataSource empty = new JdbcDataSource();
 		empty.setURL("jdbc:h2:mem:" + UUID.randomUUID());
 		assertThatThrownBy(() -> new JdbcFencedTransactions(List.of(new JdbcTransactionManager(empty)), null,
-				new Schema("SM_", false), Duration.ofSeconds(5)))
+				new Schema("sm_", false), Duration.ofSeconds(5)))
 			.hasMessageContaining("sm_shard_epoch")
 			.hasMessageContaining("sm.jdbc.initialize-schema");
 	}
@@ -252,7 +252,7 @@ class FencedTransactionsTests {
 		there.execute("create table written (epoch bigint)");
 		JdbcFencedTransactions next = fence(other);
 		JdbcFencedTransactions both = new JdbcFencedTransactions(List.of(this.manager, other), this.manager,
-				new Schema("SM_", null), Duration.ofSeconds(5));
+				new Schema("sm_", null), Duration.ofSeconds(5));
 		assertThatExceptionOfType(ShardNotHeldException.class)
 			.isThrownBy(() -> new TransactionTemplate(other).executeWithoutResult((status) -> {
 				both.run(new OwnedShard("7", 5), () -> there.update("insert into written values (5)"));
@@ -429,7 +429,7 @@ class FencedTransactionsTests {
 	}
 
 	private static JdbcFencedTransactions fence(PlatformTransactionManager manager) {
-		return new JdbcFencedTransactions(List.of(manager), null, new Schema("SM_", null), Duration.ofSeconds(5));
+		return new JdbcFencedTransactions(List.of(manager), null, new Schema("sm_", null), Duration.ofSeconds(5));
 	}
 
 	@Test

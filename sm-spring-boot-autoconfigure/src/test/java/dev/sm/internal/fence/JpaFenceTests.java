@@ -68,7 +68,7 @@ class JpaFenceTests {
 	private final JpaTransactionManager manager = new JpaTransactionManager(factory);
 
 	private final JdbcFencedTransactions fenced = new JdbcFencedTransactions(List.of(this.manager), null,
-			new Schema("SM_", null), Duration.ofSeconds(5));
+			new Schema("sm_", null), Duration.ofSeconds(5));
 
 	private final Shard shard = new OwnedShard("7", 5);
 

@@ -68,7 +68,7 @@ final class PausedOwners implements AutoCloseable {
 		this.jdbc.execute("create table written (epoch bigint, amount int)");
 		DataSource paused = pausing(dataSource);
 		JdbcTransactionManager manager = new JdbcTransactionManager(paused);
-		this.fenced = new JdbcFencedTransactions(List.of(manager), manager, new Schema("SM_", true),
+		this.fenced = new JdbcFencedTransactions(List.of(manager), manager, new Schema("sm_", true),
 				Duration.ofSeconds(10));
 		this.plain = new TransactionTemplate(manager);
 		this.fence = fence;

@@ -16,8 +16,8 @@ import static org.mockito.Mockito.mock;
 class DialectTests {
 
 	@ParameterizedTest
-	@CsvSource({ "PostgreSQL, POSTGRESQL, schema-postgresql.sql", "MySQL, MYSQL, schema-mysql.sql",
-			"MariaDB, MYSQL, schema-mysql.sql", "H2, H2, schema-h2.sql", "Oracle, OTHER, schema-h2.sql" })
+	@CsvSource({ "PostgreSQL, POSTGRESQL, postgresql/V1__sm.sql", "MySQL, MYSQL, mysql/V1__sm.sql",
+			"MariaDB, MYSQL, mysql/V1__sm.sql", "H2, H2, h2/V1__sm.sql", "Oracle, OTHER, h2/V1__sm.sql" })
 	void productDeterminesDialectAndScript(String product, Dialect dialect, String script) throws SQLException {
 		assertThat(Dialect.of(connectionTo(product))).isEqualTo(dialect);
 		assertThat(dialect.scriptName()).isEqualTo(script);

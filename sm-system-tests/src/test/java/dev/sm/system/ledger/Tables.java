@@ -46,7 +46,7 @@ record Tables(Map<String, Account> accounts, Map<String, Account> visits, Map<St
 	/** Creates the tables as the guide says: with Flyway, from a copy of sm's script. */
 	static void create(String url, Path directory) throws IOException {
 		Path migrations = Files.createDirectory(directory.resolve("migrations"));
-		String script = "dev/sm/jdbc/schema-%s.sql"
+		String script = "dev/sm/jdbc/%s/V1__sm.sql"
 			.formatted(url.startsWith("jdbc:postgresql") ? "postgresql" : "mysql");
 		Files.writeString(migrations.resolve("V1__ledger.sql"), CREATE);
 		Files.write(migrations.resolve("V2__sm.sql"), new ClassPathResource(script).getContentAsByteArray());

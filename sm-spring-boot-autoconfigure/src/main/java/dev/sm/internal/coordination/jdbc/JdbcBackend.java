@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Polling backend that reads and writes the tables of a relational database. A
- * transaction that changes keys locks the one row of {@code SM_STORE} first, so that
+ * transaction that changes keys locks the one row of {@code sm_store} first, so that
  * revisions become visible in their order. Reads take no locks and are one statement
  * each. On PostgreSQL a commit takes two round trips: one locks and reads, and the other
  * writes and commits.
@@ -41,7 +41,7 @@ final class JdbcBackend implements PollingBackend {
 			// No timeout ends a commit that waits for a replica. With the lock, only one
 			// can.
 			LockedStore store = new LockedStore(tables);
-			tables.queue("insert into SM_SESSION (id, ttl_millis, renewals) values (?, ?, 0)", id, ttl.toMillis());
+			tables.queue("insert into sm_session (id, ttl_millis, renewals) values (?, ?, 0)", id, ttl.toMillis());
 			return store.save();
 		});
 	}
@@ -49,14 +49,14 @@ final class JdbcBackend implements PollingBackend {
 	@Override
 	public boolean renewSession(String id, Deadline deadline) {
 		return this.requests.statement(deadline,
-				(tables) -> tables.update("update SM_SESSION set renewals = renewals + 1 where id = ?", id)) > 0;
+				(tables) -> tables.update("update sm_session set renewals = renewals + 1 where id = ?", id)) > 0;
 	}
 
 	@Override
 	public void closeSession(String id, Deadline deadline) {
 		this.requests.transaction(deadline, (tables) -> {
 			LockedStore store = new LockedStore(tables);
-			tables.queue("delete from SM_SESSION where id = ?", id);
+			tables.queue("delete from sm_session where id = ?", id);
 			store.unbind(id);
 			return store.save();
 		});
@@ -66,7 +66,7 @@ final class JdbcBackend implements PollingBackend {
 	public void expireSession(SessionState seen, Deadline deadline) {
 		this.requests.transaction(deadline, (tables) -> {
 			LockedStore store = new LockedStore(tables);
-			if (store.isServer(seen.server()) && tables.update("delete from SM_SESSION where id = ? and renewals = ?",
+			if (store.isServer(seen.server()) && tables.update("delete from sm_session where id = ? and renewals = ?",
 					seen.id(), seen.renewals()) > 0) {
 				store.unbind(seen.id());
 			}
@@ -78,7 +78,7 @@ final class JdbcBackend implements PollingBackend {
 	public List<SessionState> sessions(Deadline deadline) {
 		return this.requests.statement(deadline, (tables) -> tables.query(
 				"select " + StoreSql.serverId(tables.dialect())
-						+ " as server, id, ttl_millis, renewals from SM_SESSION",
+						+ " as server, id, ttl_millis, renewals from sm_session",
 				(row, number) -> new SessionState(row.getString("id"), Duration.ofMillis(row.getLong("ttl_millis")),
 						row.getLong("renewals"), row.getString("server"))));
 	}
@@ -87,7 +87,7 @@ final class JdbcBackend implements PollingBackend {
 	public @Nullable Entry get(String key, Deadline deadline) {
 		List<Entry> found = this.requests.statement(deadline,
 				(tables) -> tables.query(
-						"select " + ENTRY + " from SM_KEY k where k.entry_key = ? and k.entry_value is not null",
+						"select " + ENTRY + " from sm_key k where k.entry_key = ? and k.entry_value is not null",
 						(row, number) -> entry(row, bytes(row, "entry_value")), bytes(key)));
 		return found.isEmpty() ? null : found.get(0);
 	}
@@ -98,7 +98,7 @@ final class JdbcBackend implements PollingBackend {
 			List<Entry> entries = new ArrayList<>();
 			long[] revision = new long[1];
 			// '0' is the character after '/'
-			tables.query("select t.revision as present, " + ENTRY + " from SM_STORE t left join SM_KEY k"
+			tables.query("select t.revision as present, " + ENTRY + " from sm_store t left join sm_key k"
 					+ " on k.entry_value is not null and (k.entry_key = ? or (k.entry_key > ? and k.entry_key < ?))"
 					+ " where t.id = 1", (row) -> {
 						revision[0] = row.getLong("present");
@@ -126,7 +126,7 @@ final class JdbcBackend implements PollingBackend {
 			long[] store = new long[2];
 			TreeMap<Long, List<WatchEvent>> events = new TreeMap<>();
 			tables.query("select t.revision as present, t.oldest, " + ENTRY
-					+ " from SM_STORE t left join SM_KEY k on k.revision > ? where t.id = 1", (row) -> {
+					+ " from sm_store t left join sm_key k on k.revision > ? where t.id = 1", (row) -> {
 						store[0] = row.getLong("present");
 						store[1] = row.getLong("oldest");
 						if (row.getBytes("entry_key") != null) {

@@ -198,11 +198,11 @@ final class JdbcRequests implements AutoCloseable {
 	/** Otherwise a missing right may show only when an instance has crashed. */
 	private static void checkRights(StoreConnection connection) {
 		Stream
-			.of("update SM_STORE set revision = 0", "update SM_KEY set revision = 0", "delete from SM_KEY",
-					"update SM_SESSION set renewals = 0", "delete from SM_SESSION")
+			.of("update sm_store set revision = 0", "update sm_key set revision = 0", "delete from sm_key",
+					"update sm_session set renewals = 0", "delete from sm_session")
 			.forEach((statement) -> connection.limited().update(statement + " where 1 = 0"));
 		if (connection.tables().dialect() == Dialect.H2) {
-			connection.tables().query("select id from SM_START", (row, number) -> number);
+			connection.tables().query("select id from sm_start", (row, number) -> number);
 		}
 	}
 

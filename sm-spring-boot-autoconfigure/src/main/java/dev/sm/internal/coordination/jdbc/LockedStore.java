@@ -63,7 +63,7 @@ final class LockedStore {
 		Head read = read();
 		if (read.present().equals("-")) {
 			// the first transaction since H2 was started
-			this.tables.update("insert into SM_START (id) values (random_uuid())");
+			this.tables.update("insert into sm_start (id) values (random_uuid())");
 			return read();
 		}
 		return read;
@@ -81,8 +81,8 @@ final class LockedStore {
 			// Somebody deleted the row. The clock in microseconds is above the lost
 			// revisions.
 			this.tables.update(
-					"insert into SM_STORE (id, revision, oldest, server)"
-							+ " select 1, greatest(coalesce(max(revision), 0), ?), 1, '-' from SM_KEY",
+					"insert into sm_store (id, revision, oldest, server)"
+							+ " select 1, greatest(coalesce(max(revision), 0), ?), 1, '-' from sm_key",
 					System.currentTimeMillis() * 1_000);
 			return read();
 		}
@@ -112,7 +112,7 @@ final class LockedStore {
 		if (!keys.isEmpty()) {
 			this.tables.queueQuery(
 					"select entry_key, revision, case when entry_value is null then 0 else 1 end as present"
-							+ " from SM_KEY where entry_key in (" + Statements.repeat("?", keys.size(), ", ") + ")",
+							+ " from sm_key where entry_key in (" + Statements.repeat("?", keys.size(), ", ") + ")",
 					(row) -> this.rows.put(JdbcBackend.text(row.getBytes("entry_key")),
 							new Row(row.getLong("revision"), row.getInt("present") == 1)),
 					keys.stream().map(JdbcBackend::bytes).toArray());
@@ -128,7 +128,7 @@ final class LockedStore {
 		if (!this.lostSessions.isEmpty()) {
 			this.tables
 				.queueQuery(
-						"select id from SM_SESSION where id in ("
+						"select id from sm_session where id in ("
 								+ Statements.repeat("?", this.lostSessions.size(), ", ") + ")",
 						(row) -> this.lostSessions.remove(row.getString("id")), this.lostSessions.toArray());
 		}
@@ -167,12 +167,12 @@ final class LockedStore {
 				removed.add(new Object[] { this.next, key });
 			}
 		}
-		this.tables.queueAll("insert into SM_KEY (entry_value, session_id, revision, entry_key) values (?, ?, ?, ?)",
+		this.tables.queueAll("insert into sm_key (entry_value, session_id, revision, entry_key) values (?, ?, ?, ?)",
 				created);
-		this.tables.queueAll("update SM_KEY set entry_value = ?, session_id = ?, revision = ? where entry_key = ?",
+		this.tables.queueAll("update sm_key set entry_value = ?, session_id = ?, revision = ? where entry_key = ?",
 				replaced);
 		this.tables.queueAll(
-				"update SM_KEY set entry_value = null, session_id = null, revision = ? where entry_key = ?", removed);
+				"update sm_key set entry_value = null, session_id = null, revision = ? where entry_key = ?", removed);
 		this.changed |= created.size() + replaced.size() + removed.size() > 0;
 		return true;
 	}
@@ -180,7 +180,7 @@ final class LockedStore {
 	/** Removes the keys that are bound to a session. */
 	void unbind(String session) {
 		this.changed |= this.tables.update(
-				"update SM_KEY set entry_value = null, session_id = null, revision = ? where session_id = ?", this.next,
+				"update sm_key set entry_value = null, session_id = null, revision = ? where session_id = ?", this.next,
 				session) > 0;
 	}
 
@@ -192,9 +192,9 @@ final class LockedStore {
 		long oldest = this.head.isMoved() ? this.next - 1 : this.head.oldest();
 		if (this.next % CLEANUP_INTERVAL == 0 && this.next - REMEMBERED > oldest) {
 			oldest = this.next - REMEMBERED;
-			this.tables.queue("delete from SM_KEY where entry_value is null and revision <= ?", oldest);
+			this.tables.queue("delete from sm_key where entry_value is null and revision <= ?", oldest);
 		}
-		this.tables.queue("update SM_STORE set revision = ?, oldest = ?, server = ? where id = 1", this.next, oldest,
+		this.tables.queue("update sm_store set revision = ?, oldest = ?, server = ? where id = 1", this.next, oldest,
 				this.head.present());
 		return this.next;
 	}

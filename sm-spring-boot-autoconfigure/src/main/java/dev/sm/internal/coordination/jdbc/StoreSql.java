@@ -34,18 +34,18 @@ final class StoreSql {
 
 	/**
 	 * Returns an expression whose value changes with a restart or a failover. On H2,
-	 * SM_START is empty after each start. The value is then a dash, because in Oracle
+	 * sm_start is empty after each start. The value is then a dash, because in Oracle
 	 * mode an empty text is null.
 	 */
 	static String serverId(Dialect dialect) {
 		return Objects.requireNonNullElse(dialect.serverId(),
-				"coalesce((select cast(max(id) as varchar) from SM_START), '-')");
+				"coalesce((select cast(max(id) as varchar) from sm_start), '-')");
 	}
 
 	/** Returns the query that locks the store, and also reads the {@link #serverId}. */
 	static String lock(Dialect dialect) {
 		return "select revision, oldest, server, " + serverId(dialect) + " as present"
-				+ ((dialect == Dialect.POSTGRESQL) ? NOTIFY_AND_SYNC : "") + " from SM_STORE where id = 1 for update";
+				+ ((dialect == Dialect.POSTGRESQL) ? NOTIFY_AND_SYNC : "") + " from sm_store where id = 1 for update";
 	}
 
 }

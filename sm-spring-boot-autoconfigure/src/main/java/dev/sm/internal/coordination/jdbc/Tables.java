@@ -18,7 +18,7 @@ import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.core.RowMapper;
 
 /**
- * Executor of SQL statements, in which it replaces the default table prefix {@code SM_}.
+ * Executor of SQL statements, in which it replaces the default table prefix {@code sm_}.
  * A statement whose result is not needed at once is queued. PostgreSQL gets the whole
  * queue in one round trip, with the next statement that is not queued. The drivers of the
  * other databases cannot do that, and send each at once. Not thread-safe.
@@ -58,7 +58,8 @@ final class Tables {
 	}
 
 	private String named(String sql) {
-		return sql.replace("SM_", this.prefix);
+		// the space spares 'sm_store', the channel on which all instances listen
+		return sql.replace(" sm_", " " + this.prefix);
 	}
 
 	int update(String sql, Object... arguments) {

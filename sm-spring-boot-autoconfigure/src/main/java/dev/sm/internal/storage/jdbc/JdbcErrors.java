@@ -118,7 +118,7 @@ final class JdbcErrors {
 
 	private NodeCommandException missingTable(SQLException error) {
 		return new NodeCommandException("node '" + this.node + "' lacks sm's tables (" + message(error)
-				+ "): create them with the script dev/sm/storage/jdbc/schema-*.sql in the jar, or set"
+				+ "): create them with the script dev/sm/storage/jdbc/*/V1__sm.sql in the jar, or set"
 				+ " 'sm.cache.jdbc.initialize-schema' to always", safeCause(error));
 	}
 

@@ -33,7 +33,7 @@ public final class JdbcNodeFactory implements NodeFactory {
 	private final Function<NodeConfig, @Nullable DataSource> sources;
 
 	public JdbcNodeFactory(Settings settings) {
-		this(settings, () -> "SM_", (config) -> null);
+		this(settings, () -> "sm_", (config) -> null);
 	}
 
 	/**

@@ -64,7 +64,7 @@ class JdbcConnectionTests {
 
 	private static final Duration LONG = Duration.ofSeconds(20);
 
-	private static final String PREFIX = "LINK_";
+	private static final String PREFIX = "link_";
 
 	private String h2 = "jdbc:h2:mem:" + UUID.randomUUID();
 
@@ -247,7 +247,7 @@ class JdbcConnectionTests {
 		try (JdbcCoordinationStore first = store(dataSource, LONG)) {
 			join(put(first));
 		}
-		admin.execute("delete from LINK_STORE; delete from LINK_KEY");
+		admin.execute("delete from link_store; delete from link_key");
 		assertThat(session(closing(
 				new JdbcCoordinationStore(new JdbcCoordinationStore.Settings(dataSource, PREFIX, false, LONG, null)))))
 			.isNotNull();
@@ -272,7 +272,7 @@ class JdbcConnectionTests {
 			join(put(first));
 		}
 		JdbcTemplate admin = new JdbcTemplate(new SingleConnectionDataSource(closing(server.connect()), true));
-		admin.execute("begin; lock table LINK_STORE");
+		admin.execute("begin; lock table link_store");
 		JdbcCoordinationStore store = store(pool(server, server.url()), TIMEOUT);
 		eventually().untilAsserted(() -> assertThatException().isThrownBy(() -> join(put(store)))
 			.withMessageContaining("statement timeout"));
@@ -285,7 +285,7 @@ class JdbcConnectionTests {
 		JdbcCoordinationStore store = store(pool(server, server.url()), Duration.ofMillis(1500));
 		eventually(() -> put(store));
 		JdbcTemplate admin = new JdbcTemplate(new SingleConnectionDataSource(closing(server.connect()), true));
-		admin.execute("begin; lock table LINK_KEY");
+		admin.execute("begin; lock table link_key");
 		assertThatException().isThrownBy(() -> join(store.get("/k")));
 		eventually().until(() -> admin.queryForList("select pid from pg_locks where not granted").isEmpty());
 	}
@@ -411,7 +411,7 @@ class JdbcConnectionTests {
 		eventually(() -> put(store));
 		JdbcTemplate admin = new JdbcTemplate(new SingleConnectionDataSource(closing(server.connect()), true));
 		admin.execute("begin");
-		admin.execute("select id from LINK_STORE for update");
+		admin.execute("select id from link_store for update");
 		// the server's words: it has ended the statement, and holds no connection for it
 		eventually().untilAsserted(() -> assertThatException().isThrownBy(() -> join(put(store)))
 			.withMessageMatching(".*(statement timeout|Lock wait timeout|max_statement_time).*"));
@@ -423,7 +423,7 @@ class JdbcConnectionTests {
 			new LockedStore(tables);
 			eventually(() -> put(store));
 			overtaken[0] = true;
-			return tables.update("update SM_STORE set revision = revision");
+			return tables.update("update sm_store set revision = revision");
 		}));
 		assertThat(overtaken[0]).isTrue();
 	}
@@ -473,7 +473,7 @@ class JdbcConnectionTests {
 	@Test
 	void tablesAreCreatedWhereTheDefaultRowFormatLimitsKeysTo767Bytes() throws SQLException {
 		DatabaseServerFixture server = server("mariadb");
-		server.execute("drop table if exists LINK_KEY, LINK_SESSION, LINK_STORE");
+		server.execute("drop table if exists link_key, link_session, link_store");
 		JdbcTemplate root = new JdbcTemplate(
 				new SingleConnectionDataSource(closing(DriverManager.getConnection(server.url(), "root", "")), true));
 		this.resources.push(() -> root.execute("set global innodb_default_row_format = default"));

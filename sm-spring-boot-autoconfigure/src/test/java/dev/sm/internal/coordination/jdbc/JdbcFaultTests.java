@@ -43,7 +43,7 @@ class JdbcFaultTests {
 	private final JdbcCoordinationStore store = open(true);
 
 	private JdbcCoordinationStore open(boolean initializeSchema) {
-		return new JdbcCoordinationStore(new JdbcCoordinationStore.Settings(this.application, "APP_", initializeSchema,
+		return new JdbcCoordinationStore(new JdbcCoordinationStore.Settings(this.application, "app_", initializeSchema,
 				Duration.ofSeconds(15), null));
 	}
 
@@ -57,7 +57,7 @@ class JdbcFaultTests {
 	void missingTablesAreNamedWithTheRemedy() {
 		try (JdbcCoordinationStore stranger = open(false)) {
 			assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> resultOf(stranger.get("/k")))
-				.withMessageContaining("APP_STORE")
+				.withMessageContaining("app_store")
 				.withMessageContaining("'sm.jdbc.initialize-schema'");
 		}
 	}
@@ -67,7 +67,7 @@ class JdbcFaultTests {
 		put("/k", "v", null);
 		HikariDataSource stranger = JdbcStoreContract.pool(this.application.getJdbcUrl(), "sa", "wrong");
 		try (JdbcCoordinationStore store = new JdbcCoordinationStore(
-				new JdbcCoordinationStore.Settings(stranger, "APP_", false, Duration.ofSeconds(15), null))) {
+				new JdbcCoordinationStore.Settings(stranger, "app_", false, Duration.ofSeconds(15), null))) {
 			assertThatExceptionOfType(StoreAccessException.class).isThrownBy(() -> resultOf(store.get("/k")))
 				.withMessageContaining("Wrong user name or password");
 		}
@@ -76,14 +76,14 @@ class JdbcFaultTests {
 	@Test
 	void serverThatLacksTheLastWritesUsesNoRevisionTwice() {
 		long before = put("/k", "old", null);
-		List<long[]> head = this.jdbc.query("select revision, oldest from APP_STORE",
+		List<long[]> head = this.jdbc.query("select revision, oldest from app_store",
 				(row, number) -> new long[] { row.getLong(1), row.getLong(2) });
 		long lost = put("/k", "lost", null);
 		try (StoreMirror mirror = new StoreMirror(this.store, "/k").start()) {
 			// the replica that takes over: another start, and a write less
-			this.jdbc.execute("delete from APP_START");
-			this.jdbc.update("update APP_KEY set revision = ?, entry_value = ?", before, "old".getBytes());
-			this.jdbc.update("update APP_STORE set revision = ?, oldest = ?", head.get(0)[0], head.get(0)[1]);
+			this.jdbc.execute("delete from app_start");
+			this.jdbc.update("update app_key set revision = ?, entry_value = ?", before, "old".getBytes());
+			this.jdbc.update("update app_store set revision = ?, oldest = ?", head.get(0)[0], head.get(0)[1]);
 			long next = put("/other", "v", null);
 			assertThat(next).isGreaterThan(lost + 1_000_000);
 			assertThat(resultOf(this.store.commit(Transaction.builder().ifUnchanged("/k", lost).put("/k", "x").build()))
@@ -97,10 +97,10 @@ class JdbcFaultTests {
 	void serverThatMayLackARenewalGivesSessionsTheirTimeToLiveAgain() {
 		Session session = resultOf(this.store.openSession(SHORT_TTL));
 		put("/k", "v", session.id());
-		List<Long> renewals = this.jdbc.queryForList("select renewals from APP_SESSION", Long.class);
+		List<Long> renewals = this.jdbc.queryForList("select renewals from app_session", Long.class);
 		resultOf(session.renew());
-		this.jdbc.execute("delete from APP_START");
-		this.jdbc.update("update APP_SESSION set renewals = ?", renewals.get(0));
+		this.jdbc.execute("delete from app_start");
+		this.jdbc.update("update app_session set renewals = ?", renewals.get(0));
 		long start = System.nanoTime();
 		put("/other", "v", null);
 		eventually().ignoreExceptions().until(() -> get("/k") == null);
@@ -112,7 +112,7 @@ class JdbcFaultTests {
 		Session session = resultOf(this.store.openSession(SHORT_TTL));
 		long before = put("/k", "v", session.id());
 		// another start of the server, which nobody has written to yet
-		this.jdbc.execute("update APP_START set id = random_uuid()");
+		this.jdbc.execute("update app_start set id = random_uuid()");
 		eventually().until(() -> resultOf(this.store.list("/k")).revision() != before);
 		// the first write ends the session, and does not only note the new start
 		assertThat(get("/k")).isNull();
@@ -121,7 +121,7 @@ class JdbcFaultTests {
 	@Test
 	void keysOfAVanishedSessionAreRemoved() {
 		long before = put("/k", "v", resultOf(this.store.openSession(SHORT_TTL)).id());
-		this.jdbc.execute("delete from APP_SESSION; delete from APP_STORE");
+		this.jdbc.execute("delete from app_session; delete from app_store");
 		assertThat(put("/other", "v", null)).isGreaterThan(before);
 		eventually().ignoreExceptions().until(() -> resultOf(this.store.list("/k")).entries().isEmpty());
 	}
@@ -131,9 +131,9 @@ class JdbcFaultTests {
 		long early = put("/k", "v", null);
 		put("/gone", "v", null);
 		resultOf(this.store.commit(Transaction.builder().delete("/gone").build()));
-		this.jdbc.update("update APP_STORE set revision = 3000000999 where id = 1");
+		this.jdbc.update("update app_store set revision = 3000000999 where id = 1");
 		put("/k", "w", null);
-		assertThat(this.jdbc.queryForObject("select count(*) from APP_KEY", Integer.class)).isEqualTo(1);
+		assertThat(this.jdbc.queryForObject("select count(*) from app_key", Integer.class)).isEqualTo(1);
 		try (StoreMirror mirror = new StoreMirror(this.store, "/k").startAfter(early)) {
 			eventually().until(() -> mirror.gaps() > 0);
 		}

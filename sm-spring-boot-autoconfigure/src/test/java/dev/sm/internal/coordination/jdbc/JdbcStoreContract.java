@@ -35,7 +35,7 @@ abstract class JdbcStoreContract extends CoordinationStoreContractTests {
 	protected CoordinationStore open() {
 		return new JdbcCoordinationStore(
 				new JdbcCoordinationStore.Settings(applications.computeIfAbsent(getClass(), (type) -> dataSource()),
-						"SM_", true, Duration.ofSeconds(5), null));
+						"sm_", true, Duration.ofSeconds(5), null));
 	}
 
 }

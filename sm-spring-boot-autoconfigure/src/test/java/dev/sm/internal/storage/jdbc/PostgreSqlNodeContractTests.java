@@ -57,7 +57,7 @@ class PostgreSqlNodeContractTests extends NodeStorageContractTests {
 			}
 		};
 		try (NodeStorage node = new JdbcNodeFactory(new JdbcNodeFactory.Settings(true, 2, Duration.ofMinutes(1)),
-				() -> "SM_", (config) -> source)
+				() -> "sm_", (config) -> source)
 			.create(new NodeConfig("n1", server.url(), null, null, Duration.ofSeconds(20), null))) {
 			JdbcNodes.assertWritable(node);
 			readOnly.set(true);
@@ -77,7 +77,7 @@ class PostgreSqlNodeContractTests extends NodeStorageContractTests {
 		Duration timeout = Duration.ofSeconds(20);
 		DataSource driver = new DriverManagerDataSource(server.url(), server.username(), server.password());
 		try (JdbcConnections connections = new JdbcConnections("n1", driver, NodeDriver.POSTGRESQL, timeout, 1,
-				new Schema("SM_", true)); Connection unused = connections.command()) {
+				new Schema("sm_", true)); Connection unused = connections.command()) {
 			int process = unused.unwrap(PGConnection.class).getBackendPID();
 			assertThat(new JdbcTemplate(driver).queryForObject("select state from pg_stat_activity where pid = ?",
 					String.class, process))

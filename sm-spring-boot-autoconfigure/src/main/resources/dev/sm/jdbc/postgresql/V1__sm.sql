@@ -2,31 +2,31 @@
 
 -- The coordination store: its keys, the sessions of the instances, and its revision.
 
-create table if not exists SM_KEY (
+create table if not exists sm_key (
 	entry_key bytea not null primary key,
 	entry_value bytea,
 	revision bigint not null,
 	session_id varchar(36)
 );
 
-create index if not exists SM_KEY_REVISION on SM_KEY (revision);
+create index if not exists sm_key_revision on sm_key (revision);
 
-create index if not exists SM_KEY_SESSION on SM_KEY (session_id);
+create index if not exists sm_key_session on sm_key (session_id);
 
-create table if not exists SM_SESSION (
+create table if not exists sm_session (
 	id varchar(36) not null primary key,
 	ttl_millis bigint not null,
 	renewals bigint not null
 );
 
-create table if not exists SM_STORE (
+create table if not exists sm_store (
 	id int not null primary key,
 	revision bigint not null,
 	oldest bigint not null,
 	server varchar(100) not null
 );
 
-insert into SM_STORE (id, revision, oldest, server) values (1, 1, 1, '') on conflict do nothing;
+insert into sm_store (id, revision, oldest, server) values (1, 1, 1, '') on conflict do nothing;
 
 -- The highest epoch of each shard, for fenced transactions.
 
