@@ -2,6 +2,8 @@ package dev.sm.message;
 
 import java.time.Instant;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A message or a timer, as its listener gets it.
  *
@@ -14,6 +16,8 @@ import java.time.Instant;
  * milliseconds
  * @param attempt 1 at first, and one more after each time that the listener has failed. A
  * {@link RetryLaterException} does not count
+ * @param timer the name of the timer, which is empty if it was set without one;
+ * {@code null} for a message
  */
-public record Delivery<M>(String key, M message, String id, Instant due, int attempt) {
+public record Delivery<M>(String key, M message, String id, Instant due, int attempt, @Nullable String timer) {
 }

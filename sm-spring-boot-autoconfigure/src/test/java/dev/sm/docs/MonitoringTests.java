@@ -80,7 +80,8 @@ class MonitoringTests {
 			context.getBean(ShardedTemplate.class).set("a", "b");
 			PrometheusMeterRegistry registry = context.getBean(PrometheusMeterRegistry.class);
 			Awaitility.await().until(() -> registry.find("sm.handler").timer() != null);
-			new InboxMetrics((inbox) -> new InboxStatus.Backlog(0, 0, Duration.ZERO), context.getBean(Ticker.class))
+			new InboxMetrics(() -> true, (inbox) -> new InboxStatus.Backlog(0, 0, Duration.ZERO),
+					context.getBean(Ticker.class))
 				.bindTo(registry, Set.of("mails"));
 			SAMPLE.matcher(registry.scrape()).results().forEach((sample) -> known.add(sample.group(1)));
 		}

@@ -126,7 +126,8 @@ class TelemetryDocsTests {
 		MeterRegistry registry = context.getBean(MeterRegistry.class);
 		await(() -> registry.find("sm.handoff.gap").timer() != null);
 		new PushgatewayMetrics(() -> new PushgatewayStatus(false, List.of(), 0, 0, 0)).bindTo(registry);
-		new InboxMetrics((inbox) -> new InboxStatus.Backlog(0, 0, Duration.ZERO), context.getBean(Ticker.class))
+		new InboxMetrics(() -> true, (inbox) -> new InboxStatus.Backlog(0, 0, Duration.ZERO),
+				context.getBean(Ticker.class))
 			.bindTo(registry, Set.of("mails"));
 		Map<String, String> found = new TreeMap<>();
 		Set<String> observed = TelemetryPage.rows("Observations").keySet();

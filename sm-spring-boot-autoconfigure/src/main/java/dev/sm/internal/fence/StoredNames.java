@@ -1,5 +1,6 @@
 package dev.sm.internal.fence;
 
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.jdbc.IndexedStatements;
 import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.internal.schema.Schema;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.dao.support.DataAccessUtils;
 import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowMapper;
 
 /**
  * Reads which states and inboxes have rows in the primary database. It needs neither
@@ -26,9 +29,9 @@ public final class StoredNames {
 	/**
 	 * Jumps through the index, so that the cost grows with the names, and not the rows.
 	 */
-	private static final String NEXT_NAME = "select %2$s from %1$s where service = ? and %2$s > ? order by service, %2$s limit 1";
+	private static final String NEXT_NAME = "select %2$s from %1$s where service = ? and %2$s > ? %3$s %4$s limit 1";
 
-	private static final String COUNT_ROWS = "select count(*) from (select 1 as one from %s where service = ? and %s = ? limit 1000000) r";
+	private static final String COUNT_ROWS = "select count(*) from (select 1 as one from %s where service = ? and %s = ? %s limit 1000000) r";
 
 	private static final int TIMEOUT_SECONDS = 10;
 
@@ -41,13 +44,12 @@ public final class StoredNames {
 
 	private final Schema schema;
 
+	private final Dialect dialect;
+
 	public StoredNames(JdbcFencedTransactions fence, Schema schema) {
 		this.jdbc = new JdbcTemplate(fence.requireOneDatabase("A keyed state or an inbox"));
 		this.schema = schema;
-		// H2 would keep the timeout for all later statements on the connection
-		if (Objects.requireNonNull(fence.primary()).dialect() != Dialect.H2) {
-			this.jdbc.setQueryTimeout(TIMEOUT_SECONDS);
-		}
+		this.dialect = Objects.requireNonNull(fence.primary()).dialect();
 	}
 
 	/** Returns the states and inboxes of a service that have at least one row. */
@@ -66,8 +68,8 @@ public final class StoredNames {
 			return null;
 		}
 		try {
-			return DataAccessUtils.singleResult(this.jdbc.query(sql(NEXT_NAME, kind),
-					(row, number) -> new Name(kind, service, row.getString(1)), PortableName.of(service), after));
+			return DataAccessUtils.singleResult(query(NEXT_NAME, new Name(kind, service, after),
+					(row, number) -> new Name(kind, service, row.getString(1))));
 		}
 		catch (BadSqlGrammarException ex) {
 			this.withoutTable.add(kind);
@@ -77,12 +79,16 @@ public final class StoredNames {
 
 	/** Counts the rows of a state or inbox, up to a million. */
 	public long count(Name name) {
-		return this.jdbc.queryForObject(sql(COUNT_ROWS, name.kind()), (row, number) -> row.getLong(1),
-				PortableName.of(name.service()), name.name());
+		return query(COUNT_ROWS, name, (row, number) -> row.getLong(1)).get(0);
 	}
 
-	private String sql(String statement, Kind kind) {
-		return statement.formatted(this.schema.named((kind == Kind.STATE) ? "sm_keyed_state" : "sm_message"), kind);
+	private <T> List<T> query(String statement, Name name, RowMapper<T> mapper) {
+		boolean state = name.kind() == Kind.STATE;
+		// PostgreSQL uses the index of inboxes only with the condition on shard_count
+		String sql = statement.formatted(this.schema.named(state ? "sm_keyed_state" : "sm_message"), name.kind(),
+				state ? "" : "and shard_count > 0", this.dialect.orderBy("service", name.kind().toString()));
+		return this.jdbc.execute((Connection connection) -> IndexedStatements.query(connection, TIMEOUT_SECONDS, sql,
+				List.of(PortableName.of(name.service()), name.name()), mapper));
 	}
 
 	/** What a name belongs to. Its text is also the column that has the name. */

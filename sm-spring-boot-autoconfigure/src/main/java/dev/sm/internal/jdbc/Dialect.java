@@ -121,6 +121,16 @@ public enum Dialect {
 	}
 
 	/**
+	 * Returns a clause that orders by a column of an index without a sort. H2 sorts
+	 * unless the clause also names the columns before it, and MariaDB may sort if it
+	 * does.
+	 * @param constants those earlier columns, for each of which the query has one value
+	 */
+	public String orderBy(String constants, String column) {
+		return "order by " + ((this == H2) ? constants + ", " : "") + column;
+	}
+
+	/**
 	 * Returns a statement that inserts rows, and updates those whose primary key exists.
 	 * MySQL has deprecated {@code values(column)}, but neither MariaDB nor MySQL before
 	 * 8.0.19 knows the row alias that replaces it.

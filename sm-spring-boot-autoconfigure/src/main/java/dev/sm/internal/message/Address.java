@@ -1,37 +1,36 @@
 package dev.sm.internal.message;
 
+import java.util.Objects;
+
 import dev.sm.internal.schema.RowHash;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where a message or a timer goes: a key of an inbox, and for a timer also which of the
  * key's timers it is.
  *
- * @param hash the hash of service, inbox and key, by which the table finds the key's rows
+ * @param hash the hash of the key, by which the table finds its rows
  * @param shard the shard of the key, as the sender has computed it
- * @param timerSeq the value in the {@code seq} column of a timer's row, which is
- * negative; {@link #NO_TIMER} for a message
+ * @param timer the name of the timer; {@code null} for a message
  */
-record Address(String inbox, String key, String hash, FixedShard shard, long timerSeq) {
-
-	static final long NO_TIMER = 0;
-
-	/**
-	 * Returns the address of this key's timer with a name. Only 63 bits of the name's
-	 * hash are stored. If a key has 100,000 timers, the chance that two collide is one in
-	 * two billion.
-	 */
-	Address timer(String name) {
-		long seq = Long.parseUnsignedLong(RowHash.of(name), 0, 16, 16) | Long.MIN_VALUE;
-		return new Address(this.inbox, this.key, this.hash, this.shard, seq);
-	}
+record Address(String inbox, String key, String hash, FixedShard shard, @Nullable String timer) {
 
 	boolean isTimer() {
-		return this.timerSeq != NO_TIMER;
+		return this.timer != null;
+	}
+
+	/**
+	 * Returns the {@code seq} of a timer's row: a negative number with 63 bits of the
+	 * name's hash. If a key has 100,000 timers, the chance that two collide is one in two
+	 * billion.
+	 */
+	long timerSeq() {
+		return Long.parseUnsignedLong(RowHash.of(Objects.requireNonNull(this.timer)), 0, 16, 16) | Long.MIN_VALUE;
 	}
 
 	/** Returns an id of this timer that is unique among all keys and inboxes. */
 	String timerId() {
-		return this.hash + this.timerSeq;
+		return this.hash + this.inbox + (isTimer() ? " " + this.timer : "");
 	}
 
 }

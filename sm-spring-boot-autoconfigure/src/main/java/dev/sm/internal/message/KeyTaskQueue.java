@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Decides which key's messages are delivered next, and when to poll the message table.
@@ -44,6 +45,11 @@ final class KeyTaskQueue {
 	private static final long MIN_POLL_GAP = Duration.ofMillis(20).toNanos();
 
 	/**
+	 * For each place among an inbox's workers, this many more may wait for their delete.
+	 */
+	private static final int DELETES_PER_WORKER = 3;
+
+	/**
 	 * The queues by the name of their inbox. The one that has started a worker last is at
 	 * the end, so that inboxes get free transactions round robin.
 	 */
@@ -58,7 +64,7 @@ final class KeyTaskQueue {
 	/** How many workers of transactional inboxes are running. */
 	private int runningTransactions;
 
-	/** When the next poll is wanted: after the interval, or earlier on request. */
+	/** When the next poll of all inboxes is wanted. */
 	private long pollAt;
 
 	/** No poll starts before this time, even if one is wanted. */
@@ -146,17 +152,50 @@ final class KeyTaskQueue {
 	 * again
 	 */
 	void end(List<KeyTask> tasks, List<KeyTask> unfinished) {
-		InboxQueue queue = Objects.requireNonNull(this.queues.get(tasks.get(0).inbox()));
-		queue.workers--;
+		InboxQueue queue = queue(tasks.get(0).inbox());
+		if (!queue.deleting.remove(tasks.get(0).hash())) {
+			queue.workers--;
+		}
 		this.runningTransactions -= queue.transactional ? 1 : 0;
 		tasks.forEach((task) -> queue.running.remove(task.hash()));
 		unfinished.forEach(
 				(task) -> queue.waiting.putIfAbsent(task.hash(), KeyTask.of(task.inbox(), task.hash(), task.shard())));
 	}
 
-	/** Brings the next poll forward to a time, unless it is due earlier anyway. */
-	void pollNoLaterThan(long time) {
-		this.pollAt = Math.min(this.pollAt, time);
+	/**
+	 * Gives the place of a worker whose last listener has returned to another key, unless
+	 * too many wait for their delete already. Its own key is running until {@link #end}.
+	 * @return whether other keys are waiting
+	 */
+	boolean onlyDeleteLeft(KeyTask task) {
+		InboxQueue queue = queue(task.inbox());
+		if (!queue.waiting.isEmpty() && queue.deleting.size() / DELETES_PER_WORKER < this.concurrency
+				&& queue.deleting.add(task.hash())) {
+			queue.workers--;
+		}
+		return !queue.waiting.isEmpty();
+	}
+
+	/**
+	 * Returns the hashes of an inbox's waiting keys that are not running, in their order.
+	 */
+	Stream<String> upcoming(String inbox) {
+		InboxQueue queue = queue(inbox);
+		return queue.waiting.keySet().stream().filter((hash) -> !queue.running.contains(hash));
+	}
+
+	private InboxQueue queue(String inbox) {
+		return Objects.requireNonNull(this.queues.get(inbox));
+	}
+
+	/** Asks for a poll of all inboxes as soon as possible. */
+	void pollAll() {
+		this.pollAt = Long.MIN_VALUE;
+	}
+
+	/** Asks for a poll of one inbox at a time, unless it gets an earlier one anyway. */
+	void pollNoLaterThan(String inbox, long time) {
+		queue(inbox).pollAt = Math.min(queue(inbox).pollAt, time);
 	}
 
 	/** Returns when the next poll is due; {@link #NEVER} while one runs. */
@@ -164,16 +203,30 @@ final class KeyTaskQueue {
 		if (this.polling) {
 			return NEVER;
 		}
-		boolean refill = this.queues.values()
-			.stream()
-			.anyMatch((queue) -> queue.moreInTable && queue.waiting.size() < REFILL_BELOW);
-		return refill ? this.earliestPollAt : Math.max(this.pollAt, this.earliestPollAt);
+		long wanted = this.queues.values().stream().mapToLong(InboxQueue::nextPoll).reduce(this.pollAt, Math::min);
+		return Math.max(wanted, this.earliestPollAt);
 	}
 
-	void beginPoll(long now) {
+	/**
+	 * Records that a poll starts, and returns the inboxes that it must search. One whose
+	 * queue is full is left out, because what the poll found would be dropped.
+	 */
+	List<String> beginPoll(long now) {
 		this.polling = true;
-		this.pollAt = now + this.pollInterval;
-		this.queues.values().forEach((queue) -> queue.moreInTable = false);
+		List<String> inboxes = new ArrayList<>();
+		this.queues.forEach((inbox, queue) -> {
+			if (Math.min(this.pollAt, queue.nextPoll()) <= now) {
+				queue.pollAt = NEVER;
+				queue.moreInTable = queue.waiting.size() >= MAX_WAITING;
+				if (!queue.moreInTable) {
+					inboxes.add(inbox);
+				}
+			}
+		});
+		if (this.pollAt <= now) {
+			this.pollAt = now + this.pollInterval;
+		}
+		return inboxes;
 	}
 
 	/**
@@ -223,6 +276,12 @@ final class KeyTaskQueue {
 		/** The hashes of the keys that a worker is delivering now. */
 		private final Set<String> running = new HashSet<>();
 
+		/** The hashes of the running keys whose worker has given up its place. */
+		private final Set<String> deleting = new HashSet<>();
+
+		/** When a poll of this inbox was asked for. */
+		private long pollAt = NEVER;
+
 		/** Whether the table has due rows whose keys are not in the queue. */
 		private boolean moreInTable;
 
@@ -232,6 +291,10 @@ final class KeyTaskQueue {
 		InboxQueue(boolean transactional, int maxBatchKeys) {
 			this.transactional = transactional;
 			this.maxBatchKeys = maxBatchKeys;
+		}
+
+		long nextPoll() {
+			return (this.moreInTable && this.waiting.size() < REFILL_BELOW) ? Long.MIN_VALUE : this.pollAt;
 		}
 
 		/**

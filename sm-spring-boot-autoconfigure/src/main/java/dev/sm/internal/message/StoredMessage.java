@@ -1,13 +1,16 @@
 package dev.sm.internal.message;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A message or a timer, as read from its row. Times are milliseconds since 1970.
  *
- * @param hash the hash of service, inbox and key, which all rows of the key share
+ * @param hash the hash of the key, which all rows of the key share
  * @param seq the sequence number that orders a key's messages; for a timer, a negative
  * hash of its name
  * @param id unique, and new each time that a timer is set, so it also tells whether the
  * row was replaced
+ * @param timer the name of a timer; {@code null} for a message
  * @param dueAt when the message was sent, or the time that the timer was set to
  * @param nextAt from when polls find the row: at first {@code dueAt}, and later if it
  * waits for a retry or is parked (hidden from polls as part of a backlog)
@@ -16,12 +19,14 @@ package dev.sm.internal.message;
  * @param postponed whether its listener, when it last ran, asked to get it again later
  * @param wakeUps how often someone has asked to retry it now; a change shows that such a
  * request came while its listener was running
+ * @param payload the JSON; {@code null} if it is too large to be read in advance
  * @param trace the sender's tracing headers, as lines of {@code name:value}
  * @param error the text of its last failure, or {@code ""}
  * @param readAtNanos the {@link System#nanoTime()} before the query that has read the row
  */
-record StoredMessage(String hash, long seq, String id, String key, long dueAt, long nextAt, int attempts,
-		boolean postponed, int wakeUps, byte[] payload, String trace, String error, long readAtNanos) {
+record StoredMessage(String inbox, String hash, long seq, String id, String key, @Nullable String timer, long dueAt,
+		long nextAt, int attempts, boolean postponed, int wakeUps, byte @Nullable [] payload, String trace,
+		String error, long readAtNanos) {
 
 	boolean isTimer() {
 		return this.seq < 0;

@@ -15,6 +15,7 @@
  * <li>Later messages may be parked behind a key's first one. Whoever removes that one
  * must wake the next, and notify the owner.
  * <li>Use {@code MessageTable.write}, which refuses a transaction on another database.
+ * <li>Run each statement that looks for rows through {@code IndexedStatements}.
  * </ul>
  */
 @NullMarked

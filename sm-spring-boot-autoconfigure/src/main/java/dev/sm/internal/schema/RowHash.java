@@ -1,6 +1,7 @@
 package dev.sm.internal.schema;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -12,14 +13,21 @@ public final class RowHash {
 	}
 
 	/**
-	 * Returns the SHA-256 hash of a text in 64 hexadecimal digits. It hashes UTF-16,
-	 * because UTF-8 would make one character of all halves of surrogate pairs.
+	 * Returns the SHA-256 hash of a text's UTF-8 bytes, in 64 hexadecimal digits. It is
+	 * stored in the tables, so any change here would hide all existing rows.
 	 */
 	public static String of(String text) {
-		ByteBuffer characters = ByteBuffer.allocate(2 * text.length());
-		characters.asCharBuffer().put(text);
+		byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+		if (!text.equals(new String(bytes, StandardCharsets.UTF_8))) {
+			// UTF-8 turns each half of a surrogate pair into '?', which would mix up
+			// keys.
+			// Hash the characters instead, after a byte that UTF-8 never has.
+			ByteBuffer characters = ByteBuffer.allocate(1 + 2 * text.length()).put((byte) 0xff);
+			characters.asCharBuffer().put(text);
+			bytes = characters.array();
+		}
 		try {
-			return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(characters.array()));
+			return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
 		}
 		catch (NoSuchAlgorithmException ex) {
 			throw new IllegalStateException("every Java platform has SHA-256", ex);

@@ -16,12 +16,11 @@ record StateKey(String service, String state, String key) implements Comparable<
 		.thenComparing(StateKey::key);
 
 	/**
-	 * Returns the hash by which the table looks up this key's row. It covers the name of
-	 * the state too. A database may ignore case in the column with that name, and would
-	 * otherwise mix up states whose names differ only in case.
+	 * Returns the hash by which the table looks up this key's row. It is the same in all
+	 * states and inboxes.
 	 */
 	String hash() {
-		return RowHash.of(this.state + '/' + this.key);
+		return RowHash.of(this.key);
 	}
 
 	@Override

@@ -35,8 +35,8 @@ create table if not exists sm_shard_epoch (
 	primary key (service, shard)
 ) engine = InnoDB row_format = dynamic default character set utf8mb4 collate utf8mb4_bin;
 
--- The values of keyed states. A key is found by a SHA-256 hash, so it may have any length,
--- and no collation applies. Keys are UTF-8, values are JSON, and written_at counts
+-- The values of keyed states. key_hash is the SHA-256 hash of the key, so a key may have any
+-- length, and no collation applies. Keys are UTF-8, values are JSON, and written_at counts
 -- milliseconds since 1970.
 
 create table if not exists sm_keyed_state (
@@ -50,9 +50,10 @@ create table if not exists sm_keyed_state (
 	primary key (service, state, key_hash)
 ) engine = InnoDB row_format = dynamic default character set utf8mb4 collate utf8mb4_bin;
 
--- Messages and timers that have not been handled yet. key_hash is a SHA-256 hash of service,
--- inbox and key. seq orders the messages of a key, and is a negative hash of the name for a
--- timer. Keys are UTF-8, payloads are JSON, and times count milliseconds since 1970.
+-- Messages and timers that have not been handled yet. key_hash is the same as for states.
+-- seq orders the messages of a key, and is a negative hash of the name for a timer. Keys and
+-- names of timers are UTF-8, payloads are JSON, and times count milliseconds since 1970.
+-- context is reserved for values of the sender's thread, such as its tenant.
 
 create table if not exists sm_message (
 	key_hash varchar(64) not null,
@@ -62,6 +63,7 @@ create table if not exists sm_message (
 	inbox varchar(100) not null,
 	timer boolean not null,
 	entry_key longblob not null,
+	timer_name longblob,
 	shard int not null,
 	shard_count int not null,
 	due_at bigint not null,
@@ -69,11 +71,12 @@ create table if not exists sm_message (
 	attempts int not null,
 	payload longblob not null,
 	trace text,
+	context mediumtext,
 	error text,
 	postponed boolean default false not null,
 	wake_ups int default 0 not null,
-	primary key (key_hash, seq),
+	primary key (key_hash, service, inbox, seq),
 	key by_seq (seq),
-	key by_next_at (service, inbox, timer, next_at),
-	key by_key_timers (key_hash, timer, next_at)
+	key by_next_at (service, inbox, timer, shard_count, shard, next_at),
+	key by_key_timers (key_hash, service, inbox, timer, next_at)
 ) engine = InnoDB row_format = dynamic default character set utf8mb4 collate utf8mb4_bin;

@@ -37,8 +37,8 @@ create table if not exists sm_shard_epoch (
 	primary key (service, shard)
 );
 
--- The values of keyed states. A key is found by a SHA-256 hash, so it may have any length,
--- and no collation applies. Keys are UTF-8, values are JSON, and written_at counts
+-- The values of keyed states. key_hash is the SHA-256 hash of the key, so a key may have any
+-- length, and no collation applies. Keys are UTF-8, values are JSON, and written_at counts
 -- milliseconds since 1970.
 
 create table if not exists sm_keyed_state (
@@ -52,9 +52,10 @@ create table if not exists sm_keyed_state (
 	primary key (service, state, key_hash)
 );
 
--- Messages and timers that have not been handled yet. key_hash is a SHA-256 hash of service,
--- inbox and key. seq orders the messages of a key, and is a negative hash of the name for a
--- timer. Keys are UTF-8, payloads are JSON, and times count milliseconds since 1970.
+-- Messages and timers that have not been handled yet. key_hash is the same as for states.
+-- seq orders the messages of a key, and is a negative hash of the name for a timer. Keys and
+-- names of timers are UTF-8, payloads are JSON, and times count milliseconds since 1970.
+-- context is reserved for values of the sender's thread, such as its tenant.
 
 create table if not exists sm_message (
 	key_hash varchar(64) not null,
@@ -64,6 +65,7 @@ create table if not exists sm_message (
 	inbox varchar(100) not null,
 	timer boolean not null,
 	entry_key bytea not null,
+	timer_name bytea,
 	shard int not null,
 	shard_count int not null,
 	due_at bigint not null,
@@ -71,12 +73,17 @@ create table if not exists sm_message (
 	attempts int not null,
 	payload bytea not null,
 	trace text,
+	context text,
 	error text,
 	postponed boolean default false not null,
 	wake_ups int default 0 not null,
-	primary key (key_hash, seq)
+	primary key (key_hash, service, inbox, seq)
 );
 
-create index if not exists sm_message_next on sm_message (service, inbox, timer, next_at);
+-- The condition holds for all rows. It keeps the statements for one key from choosing this
+-- index, as they might while the statistics are out of date.
 
-create index if not exists sm_message_timers on sm_message (key_hash, next_at) where timer;
+create index if not exists sm_message_next on sm_message (service, inbox, timer, shard_count, shard, next_at)
+	where shard_count > 0;
+
+create index if not exists sm_message_timers on sm_message (key_hash, service, inbox, next_at) where timer;

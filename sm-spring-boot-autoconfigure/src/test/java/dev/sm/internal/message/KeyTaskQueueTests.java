@@ -63,6 +63,34 @@ class KeyTaskQueueTests {
 	}
 
 	@Test
+	void pollSearchesOnlyTheInboxesThatNeedItAndHaveRoom() {
+		List.of("idle", "timers", "full").forEach((inbox) -> this.queue.addInbox(inbox, false, 1));
+		assertThat(this.queue.beginPoll(0)).hasSize(3);
+		this.queue.endPoll(
+				IntStream.range(0, 1000).mapToObj((key) -> new KeyTask("full", "key" + key, 0, true, 1)).toList(),
+				Set.of("full"), 0);
+		this.queue.pollNoLaterThan("timers", SECOND / 2);
+		assertThat(this.queue.beginPoll(this.queue.nextPoll())).containsExactly("timers");
+		this.queue.endPoll(List.of(), Set.of(), SECOND / 2);
+		assertThat(this.queue.nextPoll()).isEqualTo(SECOND);
+		assertThat(this.queue.beginPoll(SECOND)).containsExactly("idle", "timers");
+	}
+
+	@Test
+	void workersThatOnlyDeleteMakeRoomForALimitedNumberOfOtherKeys() {
+		this.queue.addInbox("mail", false, 1);
+		IntStream.range(0, 20).forEach((key) -> this.queue.offer(KeyTask.of("mail", "key" + key, 0)));
+		List<KeyTask> begun = new ArrayList<>();
+		for (List<KeyTask> tasks = this.queue.begin(); !tasks.isEmpty(); tasks = this.queue.begin()) {
+			begun.addAll(tasks);
+			this.queue.onlyDeleteLeft(tasks.get(0));
+		}
+		assertThat(begun).hasSize(8);
+		begun.forEach((task) -> this.queue.end(List.of(task), List.of()));
+		assertThat(Stream.generate(this.queue::begin).takeWhile((tasks) -> !tasks.isEmpty())).hasSize(2);
+	}
+
+	@Test
 	void batchHasWaitingKeysOfOneShardThatAreNotRunning() {
 		KeyTaskQueue queue = new KeyTaskQueue(16, 7, Duration.ofSeconds(1), 0);
 		queue.addInbox("x", true, 3);

@@ -46,12 +46,11 @@ class MessageObservationsTests {
 	private String sendAndReceive(Map<String, String> fields) {
 		this.baggage.send(fields);
 		AtomicReference<String> stored = new AtomicReference<>();
-		this.observations.send(new Address("mails", "ada", "hash", FixedShard.of("ada", 1), Address.NO_TIMER),
-				stored::set);
+		this.observations.send(new Address("mails", "ada", "hash", FixedShard.of("ada", 1), null), stored::set);
 		Shard shard = mock();
 		given(shard.id()).willReturn("0");
-		StoredMessage message = new StoredMessage("hash", 1, "id", "ada", 0, 0, 0, false, 0, new byte[0], stored.get(),
-				"", 0);
+		StoredMessage message = new StoredMessage("mails", "hash", 1, "id", "ada", null, 0, 0, 0, false, 0, new byte[0],
+				stored.get(), "", 0);
 		this.observations.startRun("mails", List.of(message), shard).stop();
 		return stored.get();
 	}

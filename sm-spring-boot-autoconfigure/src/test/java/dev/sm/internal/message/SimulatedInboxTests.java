@@ -316,7 +316,7 @@ class SimulatedInboxTests {
 	}
 
 	@Test
-	void timerComesAloneAndIsPunctualBesideBatches() {
+	void timerIsPunctualBesideBatches() {
 		try (SimulatedCluster cluster = start(1, 1, "p1")) {
 			Inbox<String> batched = cluster.participant("p1").bean(Reminders.class).batched();
 			Instant now = cluster.clock().instant().truncatedTo(ChronoUnit.MILLIS);
@@ -325,7 +325,78 @@ class SimulatedInboxTests {
 			IntStream.range(0, 150).forEach((n) -> batched.send("bob", "message"));
 			cluster.advance(Duration.ofMillis(101));
 			assertThat(this.journal.handled).hasSize(152).last().extracting(Delivery::message).isEqualTo("soon");
-			assertThat(this.journal.batches).containsExactlyInAnyOrder(1, 100, 50, 1);
+			assertThat(this.journal.batches).containsExactlyInAnyOrder(1, 99, 51, 1);
+		}
+	}
+
+	@Test
+	void dueTimersComeTogetherInTheirOrderAndNoneComesEarly() {
+		try (SimulatedCluster cluster = start(1, 1, "p1")) {
+			Inbox<String> batched = cluster.participant("p1").bean(Reminders.class).batched();
+			Instant now = cluster.clock().instant().truncatedTo(ChronoUnit.MILLIS);
+			List<String> names = IntStream.range(0, 120).mapToObj((n) -> "hold" + n).toList();
+			names.forEach((name) -> batched.schedule("ada", name, "tea", now.minusMillis(200 - names.indexOf(name))));
+			batched.schedule("ada", "soon", "tea", now.plusMillis(100));
+			cluster.advance(Duration.ofMillis(99));
+			assertThat(this.journal.handled).extracting(Delivery::timer).isEqualTo(names);
+			assertThat(this.journal.batches).containsExactly(50, 50, 20);
+			cluster.advance(Duration.ofMillis(2));
+			assertThat(this.journal.handled).last().extracting(Delivery::timer).isEqualTo("soon");
+		}
+	}
+
+	@Test
+	void timerThatFailsItsBatchCostsEachOtherOneMoreDelivery() {
+		try (SimulatedCluster cluster = start(1, 1, "p1")) {
+			cluster.allowFailures();
+			List<Delivery<String>> runs = new ArrayList<>();
+			this.journal.fails = (delivery) -> runs.add(delivery) && delivery.message().equals("39")
+					&& delivery.attempt() == 1;
+			Inbox<String> batched = cluster.participant("p1").bean(Reminders.class).batched();
+			IntStream.range(0, 40).forEach((n) -> batched.schedule("ada", "" + n, "" + n, Instant.ofEpochSecond(n)));
+			cluster.advance(Duration.ofSeconds(2));
+			assertThat(this.journal.handled).hasSize(40);
+			assertThat(runs).hasSize(81);
+		}
+	}
+
+	@Test
+	void timersThatAreNearlyDueHideNoDueOneOfAnotherShard() {
+		try (SimulatedCluster cluster = start(1, 2, "p1")) {
+			Inbox<String> inbox = inbox(cluster.participant("p1"));
+			Instant due = cluster.clock().instant().truncatedTo(ChronoUnit.MILLIS).plusSeconds(10);
+			keysOfShard(0, 2).limit(600).forEach((key) -> inbox.schedule(key, "later", due.plusMillis(50)));
+			keysOfShard(1, 2).limit(1).forEach((key) -> inbox.schedule(key, "first", due));
+			cluster.advance(Duration.ofMillis(10_021));
+			assertThat(this.journal.handled).extracting(Delivery::message).containsExactly("first");
+		}
+	}
+
+	@Test
+	void backlogOfOneShardDelaysTheNextByOnePage() {
+		try (SimulatedCluster cluster = start(1, 2, "p1")) {
+			Inbox<String> inbox = inbox(cluster.participant("p1"));
+			Instant due = cluster.clock().instant().plusSeconds(10);
+			keysOfShard(0, 2).limit(1100).forEach((key) -> inbox.schedule(key, "many", due));
+			keysOfShard(1, 2).limit(1).forEach((key) -> inbox.schedule(key, "one", due));
+			cluster.advance(Duration.ofSeconds(11));
+			assertThat(this.journal.handled).hasSize(1101).element(500).extracting(Delivery::message).isEqualTo("one");
+		}
+	}
+
+	private static Stream<String> keysOfShard(int id, int count) {
+		return Stream.iterate(0, (n) -> n + 1)
+			.map((n) -> "key" + n)
+			.filter((key) -> FixedShard.of(key, count).id() == id);
+	}
+
+	@Test
+	void oneInstanceCountsTheBacklogs() {
+		try (SimulatedCluster cluster = start(1, 6, "p1", "p2", "p3")) {
+			cluster.advance(Duration.ofSeconds(1));
+			assertThat(Stream.of("p1", "p2", "p3")
+				.map((id) -> cluster.participant(id).bean(MessageRuntime.class).countsBacklogs()))
+				.containsOnlyOnce(true);
 		}
 	}
 
@@ -417,11 +488,17 @@ class SimulatedInboxTests {
 		}
 	}
 
-	@Test
-	void mailWhoseRowCouldNotBeDeletedIsSentOnceAndHoldsUpOnlyItsKey() {
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void mailWhoseRowCouldNotBeDeletedIsSentOnceAndHoldsUpOnlyItsKey(boolean byError) {
 		try (SimulatedCluster cluster = start(1, 4, "p1")) {
 			Inbox<String> mails = cluster.participant("p1").bean(Reminders.class).of(Kind.AT_LEAST_ONCE);
-			this.database.refuses = (sql) -> sql.startsWith("delete");
+			this.database.refuses = (sql) -> {
+				if (byError && sql.startsWith("delete")) {
+					throw new OutOfMemoryError("the heap is full");
+				}
+				return sql.startsWith("delete");
+			};
 			mails.send("ada", "first");
 			mails.send("ada", "second");
 			cluster.advance(Duration.ofSeconds(10));

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
@@ -14,7 +15,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 
 /**
  * Gauges of inboxes. They are read in the background, so that a scrape never waits for
- * the database. Thread-safe.
+ * the database. One instance reads them for all, and the others report NaN. Thread-safe.
  */
 public final class InboxMetrics {
 
@@ -27,9 +28,15 @@ public final class InboxMetrics {
 
 	private final Function<String, Backlog> backlogs;
 
+	private final BooleanSupplier counts;
+
 	private final Ticker ticker;
 
-	public InboxMetrics(Function<String, Backlog> backlogs, Ticker ticker) {
+	/**
+	 * @param counts whether it is this instance that reads the backlogs now
+	 */
+	public InboxMetrics(BooleanSupplier counts, Function<String, Backlog> backlogs, Ticker ticker) {
+		this.counts = counts;
 		this.backlogs = backlogs;
 		this.ticker = ticker;
 	}
@@ -46,8 +53,14 @@ public final class InboxMetrics {
 			gauge("sm.inbox.oldest.age", inbox, (backlog) -> backlog.oldest().toMillis() / 1000.0).baseUnit("seconds")
 				.description("How long the oldest message or timer has been due")
 				.register(registry);
-			Runnable read = () -> this.readings.put(inbox,
-					new Reading(this.backlogs.apply(inbox), this.ticker.nanoTime()));
+			Runnable read = () -> {
+				if (this.counts.getAsBoolean()) {
+					this.readings.put(inbox, new Reading(this.backlogs.apply(inbox), this.ticker.nanoTime()));
+				}
+				else {
+					this.readings.remove(inbox);
+				}
+			};
 			this.ticker.execute(read);
 			this.ticker.repeat(INTERVAL, read);
 		}

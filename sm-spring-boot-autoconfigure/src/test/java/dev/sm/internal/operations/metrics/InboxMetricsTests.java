@@ -22,8 +22,21 @@ class InboxMetricsTests {
 
 	private final AtomicInteger queries = new AtomicInteger();
 
-	private final InboxMetrics metrics = new InboxMetrics(
+	private boolean counts = true;
+
+	private final InboxMetrics metrics = new InboxMetrics(() -> this.counts,
 			(inbox) -> new Backlog(10 + this.queries.incrementAndGet(), 2, Duration.ofMillis(1500)), this.ticker);
+
+	@Test
+	void instanceThatNoLongerCountsSendsNoQueryAndShowsNoValue() {
+		this.metrics.bindTo(this.registry, Set.of("mails"));
+		this.ticker.tasks.forEach(Runnable::run);
+		this.counts = false;
+		this.queries.set(0);
+		this.ticker.tasks.forEach(Runnable::run);
+		assertThat(this.queries).hasValue(0);
+		assertThat(value("sm.inbox.due")).isNaN();
+	}
 
 	@Test
 	void scrapeShowsTheLastReadingUntilThatIsTooOld() {

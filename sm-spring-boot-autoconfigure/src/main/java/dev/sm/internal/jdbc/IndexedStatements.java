@@ -1,0 +1,72 @@
+package dev.sm.internal.jdbc;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.List;
+
+import org.springframework.jdbc.core.PreparedStatementCallback;
+import org.springframework.jdbc.core.RowMapper;
+import org.springframework.jdbc.core.RowMapperResultSetExtractor;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Runs statements that must use an index, whatever the database believes about the table.
+ * <p>
+ * A queue is nearly empty most of the time, and PostgreSQL then plans to read all of it.
+ * It keeps that plan until the next analyze, so a burst would cost its square. PostgreSQL
+ * has no hints. Instead, each statement here is preceded, in the same round trip, by
+ * settings that discourage table scans and sorts. They never outlast the transaction, so
+ * they are safe behind PgBouncer. Other databases get the statement as it is.
+ * <p>
+ * A statement's conditions and its order should fit exactly one index.
+ */
+public final class IndexedStatements {
+
+	/** JIT is off, because an estimate that is too high would cost a slow compilation. */
+	private static final String ALONE = """
+			select set_config('enable_seqscan', 'off', true), set_config('enable_sort', 'off', true),
+			  set_config('jit', 'off', true);
+			%s""";
+
+	/** Resets the settings, so that they do not change the plans of the application. */
+	private static final String IN_TRANSACTION = """
+			select set_config('enable_seqscan', 'off', true), set_config('enable_sort', 'off', true);
+			%s;
+			select set_config('enable_seqscan', null, true), set_config('enable_sort', null, true)""";
+
+	private IndexedStatements() {
+	}
+
+	/**
+	 * Executes an update or delete, and returns how many rows it has found.
+	 * @param timeout in seconds; 0 for none. H2 gets none, because it would keep it for
+	 * all later statements on the connection
+	 */
+	public static int execute(Connection connection, int timeout, String sql, List<Object> parameters)
+			throws SQLException {
+		return run(connection, timeout, sql, parameters, PreparedStatement::getUpdateCount);
+	}
+
+	/** Like {@link #execute}, for a statement that returns rows. */
+	public static <T> List<T> query(Connection connection, int timeout, String sql, List<Object> parameters,
+			RowMapper<T> mapper) throws SQLException {
+		return run(connection, timeout, sql, parameters,
+				(statement) -> new RowMapperResultSetExtractor<>(mapper).extractData(statement.getResultSet()));
+	}
+
+	private static <T> T run(Connection connection, int timeout, String sql, List<Object> parameters,
+			PreparedStatementCallback<T> result) throws SQLException {
+		Dialect dialect = Dialect.of(connection);
+		String withSettings = TransactionSynchronizationManager.isActualTransactionActive() ? IN_TRANSACTION : ALONE;
+		try (PreparedStatement statement = Statements.prepare(connection, (dialect == Dialect.H2) ? 0 : timeout,
+				(dialect == Dialect.POSTGRESQL) ? withSettings.formatted(sql) : sql, parameters)) {
+			statement.execute();
+			if (dialect == Dialect.POSTGRESQL) {
+				statement.getMoreResults();
+			}
+			return result.doInPreparedStatement(statement);
+		}
+	}
+
+}

@@ -1,0 +1,244 @@
+package dev.sm.internal.message;
+
+import java.sql.Connection;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.jdbc.IndexedStatements;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowMapper;
+import org.springframework.util.StringUtils;
+
+/**
+ * The queries that search an inbox's rows without knowing their keys: polls, and counts
+ * for operators. They use the index on service, inbox, {@code timer},
+ * {@code shard_count}, {@code shard} and {@code next_at}, with one probe for each shard.
+ * So a poll reads neither the rows of other instances nor timers that lie far in the
+ * future. Times are milliseconds since 1970. Thread-safe.
+ */
+final class MessageSearch {
+
+	private static final int TIMEOUT_SECONDS = 10;
+
+	/** Counts for operators stop at this many rows of a kind. */
+	private static final int MAX_COUNTED = 1_000_000;
+
+	/**
+	 * The condition on {@code shard_count} is always true. On PostgreSQL it is the
+	 * predicate of the index, which keeps the statements for one key from choosing it.
+	 */
+	private static final String FROM_INBOX = "from %s where service = ? and inbox = ? and timer = %s and shard_count > 0";
+
+	private static final String NEXT_SECTION = "(select %s, shard_count %s and shard_count >= ? %s limit 1)";
+
+	private static final String ROWS_OF_SHARDS = """
+			select %1$s %2$s and shard_count = ? and shard in (%3$s) and next_at <= ? %4$s
+			order by shard, next_at limit %5$s""";
+
+	/** The same for PostgreSQL, which might treat a list of shards as a mere filter. */
+	private static final String ROWS_OF_SHARDS_LATERAL = """
+			select r.* from unnest(cast('{%3$s}' as int[])) s, lateral (
+			  select %1$s %2$s and shard_count = ? and shard = s and next_at <= ? %4$s
+			  order by next_at limit %5$s) r
+			limit %5$s""";
+
+	private static final String POLLED_COLUMNS = "key_hash, seq, next_at, shard, case when shard_count <> %s then entry_key end";
+
+	/**
+	 * Each group is one timer, or the messages of one key. Unlike a subquery for the
+	 * postponed keys, this reads each row once under any plan.
+	 */
+	private static final String BACKLOG = """
+			select sum(due), sum(failing), min(oldest) from (
+			  select count(*) due, count(case when attempts > 0 then 1 end) failing, min(due_at) oldest
+			  from %s group by key_hash, least(seq, 0)
+			  having count(case when postponed = true and next_at > ? then 1 end) = 0) g""";
+
+	private static final String FAILURES = "select * from %s and attempts > 0 and postponed = false order by due_at limit 20";
+
+	private static final String FAILING_ROW = "select * from %s and attempts > 0 and id = ?";
+
+	private static final String LATER_TIMERS = "select count(*) from (select 1 one %s and due_at > ? limit %s) r";
+
+	private final JdbcTemplate jdbc;
+
+	private final String table;
+
+	private final String service;
+
+	private final Dialect dialect;
+
+	private final String rowsOfShards;
+
+	/**
+	 * @param table the table's name, with a hint for the index if the database has hints
+	 * @param lateralJoins whether to use PostgreSQL's lateral joins
+	 */
+	MessageSearch(JdbcTemplate jdbc, String table, String service, Dialect dialect, boolean lateralJoins) {
+		this.dialect = dialect;
+		this.jdbc = jdbc;
+		this.table = table;
+		this.service = service;
+		this.rowsOfShards = lateralJoins ? ROWS_OF_SHARDS_LATERAL : ROWS_OF_SHARDS;
+	}
+
+	/**
+	 * Returns the sections of some inboxes that have rows, those with timers first. It
+	 * jumps through the index, so that empty inboxes cost one statement together.
+	 */
+	List<Section> sections(List<String> inboxes) {
+		List<Section> all = new ArrayList<>();
+		List<Section> found = inboxes.stream()
+			.flatMap((inbox) -> Stream.of(new Section(inbox, true, 0), new Section(inbox, false, 0)))
+			.toList();
+		while (!found.isEmpty()) {
+			found = nextSections(found);
+			all.addAll(found);
+		}
+		all.sort(Comparator.comparing(Section::timers).reversed());
+		return all;
+	}
+
+	/**
+	 * Returns, for each section, the one with the next higher number of shards, if any.
+	 */
+	private List<Section> nextSections(List<Section> sections) {
+		List<String> queries = new ArrayList<>();
+		List<Object> parameters = new ArrayList<>();
+		for (Section section : sections) {
+			queries.add(NEXT_SECTION.formatted(queries.size(), fromInbox(section.timers()),
+					this.dialect.orderBy("service, inbox, timer", "shard_count")));
+			Collections.addAll(parameters, this.service, section.inbox(), section.shardCount() + 1);
+		}
+		return query(String.join(" union all ", queries), parameters, (row, number) -> {
+			Section previous = sections.get(row.getInt(1));
+			return new Section(previous.inbox(), previous.timers(), row.getInt(2));
+		});
+	}
+
+	/**
+	 * Reads one page of a section, ordered by shard, and then by {@code next_at}.
+	 * @param shards ids under the section's number of shards, in ascending order
+	 * @param count the current number of shards
+	 * @param until rows whose {@code next_at} is later are left out
+	 * @param skipped the hashes of keys to leave out
+	 */
+	List<PolledRow> poll(Section section, List<Integer> shards, int count, long until, Collection<String> skipped) {
+		String sql = rowsOfShards(POLLED_COLUMNS.formatted(count), section, shards,
+				" and key_hash <> ?".repeat(skipped.size()), MessageTable.PAGE);
+		List<Object> parameters = new ArrayList<>(List.of(this.service, section.inbox(), section.shardCount(), until));
+		parameters.addAll(skipped);
+		return query(sql, parameters,
+				(row, number) -> new PolledRow(row.getString(1), row.getLong(2), row.getLong(3), row.getInt(4),
+						(section.shardCount() == count) ? new FixedShard(row.getInt(4), count)
+								: FixedShard.of(MessageTable.text(row.getBytes(5)), count)));
+	}
+
+	/**
+	 * Counts an inbox's due rows. Leaves out those that a listener has postponed, and the
+	 * messages that wait behind a postponed message.
+	 */
+	InboxStatus.Backlog backlog(String inbox, long now) {
+		return queryDue(BACKLOG, "key_hash, seq, due_at, next_at, attempts, postponed", inbox, now,
+				(row, number) -> new InboxStatus.Backlog(row.getLong(1), row.getLong(2),
+						Duration.ofMillis((row.getLong(1) > 0) ? now - row.getLong(3) : 0)),
+				now)
+			.get(0);
+	}
+
+	List<InboxStatus.Failure> failures(String inbox, long now) {
+		return queryDue(FAILURES, "id, entry_key, timer, due_at, attempts, next_at, error, postponed", inbox, now,
+				(row, number) -> new InboxStatus.Failure(row.getString(1), MessageTable.text(row.getBytes(2)),
+						row.getBoolean(3), Instant.ofEpochMilli(row.getLong(4)), row.getInt(5),
+						Instant.ofEpochMilli(row.getLong(6)), row.getString(7)));
+	}
+
+	/** Returns the hash of the key that has a failing row with some id. */
+	Optional<String> findFailingKey(String inbox, String id, long now) {
+		return queryDue(FAILING_ROW, "key_hash, id, due_at, attempts", inbox, now, (row, number) -> row.getString(1),
+				id)
+			.stream()
+			.findFirst();
+	}
+
+	long countLaterTimers(String inbox, long now) {
+		return query(LATER_TIMERS.formatted(fromInbox(true), MAX_COUNTED), List.of(this.service, inbox, now),
+				(row, number) -> row.getLong(1))
+			.get(0);
+	}
+
+	/**
+	 * Runs a query on an inbox's due rows in all shards, including parked ones and those
+	 * that wait for a retry.
+	 * @param statement has a place for a derived table and its where clause
+	 * @param columns those of the derived table
+	 * @param others the statement's own parameters
+	 */
+	private <T> List<T> queryDue(String statement, String columns, String inbox, long now, RowMapper<T> mapper,
+			Object... others) {
+		StringJoiner rows = new StringJoiner(") union all (", "((", ")) d where due_at <= ?");
+		rows.add("select " + columns + " " + fromInbox(false) + " limit " + MAX_COUNTED);
+		List<Object> parameters = new ArrayList<>(List.of(this.service, inbox));
+		for (Section section : sections(List.of(inbox))) {
+			if (section.timers()) {
+				// no backoff is longer than this bound, which skips the later timers
+				rows.add(rowsOfShards(columns, section, section.allShards(), "", MAX_COUNTED));
+				Collections.addAll(parameters, this.service, inbox, section.shardCount(),
+						now + MessageTable.PARKED_MILLIS);
+			}
+		}
+		parameters.add(now);
+		Collections.addAll(parameters, others);
+		return query(statement.formatted(rows), parameters, mapper);
+	}
+
+	private String rowsOfShards(String columns, Section section, List<Integer> shards, String condition, int limit) {
+		return this.rowsOfShards.formatted(columns, fromInbox(section.timers()),
+				StringUtils.collectionToCommaDelimitedString(shards), condition, limit);
+	}
+
+	private String fromInbox(boolean timers) {
+		return FROM_INBOX.formatted(this.table, timers);
+	}
+
+	private <T> List<T> query(String sql, List<Object> parameters, RowMapper<T> mapper) {
+		return this.jdbc.execute((Connection connection) -> IndexedStatements.query(connection, TIMEOUT_SECONDS, sql,
+				parameters, mapper));
+	}
+
+	/**
+	 * A contiguous part of the index: the timers, or the messages, that were sent to one
+	 * inbox under one number of shards.
+	 */
+	record Section(String inbox, boolean timers, int shardCount) {
+
+		List<Integer> allShards() {
+			return IntStream.range(0, this.shardCount).boxed().toList();
+		}
+
+	}
+
+	/**
+	 * A row that a poll has found.
+	 *
+	 * @param hash identifies the row's key
+	 * @param seq negative for a timer
+	 * @param nextAt from when the row is due for polls; it may lie in the near future
+	 * @param storedShard the id of its shard under the section's number of shards
+	 * @param shard the key's shard under the current number of shards
+	 */
+	record PolledRow(String hash, long seq, long nextAt, int storedShard, FixedShard shard) {
+	}
+
+}

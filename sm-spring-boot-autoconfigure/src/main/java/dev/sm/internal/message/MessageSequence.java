@@ -1,0 +1,157 @@
+package dev.sm.internal.message;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.jdbc.IndexedStatements;
+import dev.sm.internal.jdbc.Statements;
+import dev.sm.message.Inbox;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.jdbc.core.RowMapperResultSetExtractor;
+
+/**
+ * Inserts messages on PostgreSQL, and makes sure that their sequence numbers keep them in
+ * order. A new message would overtake older ones if the sequence is behind the rows, as
+ * after logical replication, or if each connection caches numbers.
+ * <p>
+ * A periodic check would come too late for the first messages after a switchover. So each
+ * insert itself has the condition that the sequence is still the one that was checked. If
+ * it is not, the sender checks and repairs it first. MySQL and MariaDB need none of this,
+ * because their counter follows the inserted rows. Thread-safe.
+ */
+final class MessageSequence {
+
+	private static final Logger logger = LoggerFactory.getLogger(Inbox.class);
+
+	private static final String FIND_SEQUENCE = """
+			select name, has_sequence_privilege(name, 'select') from pg_get_serial_sequence(?, 'seq') name""";
+
+	/** Changes with the server, and whenever the sequence is altered or created anew. */
+	private static final String IDENTITY = "concat(%s, ' ', pg_relation_filepath('%s'))";
+
+	private static final String INSPECT = """
+			select %s, (select seqcache from pg_sequence where seqrelid = to_regclass('%s'))""";
+
+	private static final String HIGHEST_STORED = """
+			select max(seq) from %s where service = ? and inbox = ? and timer = false and shard_count > 0""";
+
+	/** Takes a number by an insert, which needs no privilege on the sequence. */
+	private static final String TAKE_NUMBER = """
+			insert into %1$s (key_hash, service, inbox, id, timer, entry_key, shard, shard_count,
+			  due_at, next_at, attempts, payload)
+			values ('', '', '', '', false, '', 0, 0, 0, 0, 0, '') returning seq;
+			delete from %1$s where key_hash = ''""";
+
+	/**
+	 * Never lowers the sequence: the lock excludes a second repair, and the margin covers
+	 * the numbers that other senders take meanwhile.
+	 */
+	private static final String ADVANCE = "select setval('%1$s', greatest(nextval('%1$s'), %2$s) + 1000000)"
+			+ " from pg_advisory_xact_lock('%1$s'::regclass::bigint)";
+
+	private static final String INSERT = "insert into %s (%s) select * from (values %s) v where %s returning seq";
+
+	/** What the last insert of each inbox has seen. */
+	private final Map<String, Position> positions = new ConcurrentHashMap<>();
+
+	private final String table;
+
+	private final String service;
+
+	private final String sequence;
+
+	private final String identity;
+
+	/** A condition whose parameters are the components of a {@link Position}. */
+	private final String unchanged;
+
+	MessageSequence(Connection connection, String table, String service) throws SQLException {
+		Map.Entry<String, Boolean> found = Statements.query(connection, 0, FIND_SEQUENCE, List.of(table),
+				(row, number) -> Map.entry(Objects.requireNonNull(row.getString(1),
+						"The column 'seq' of " + table + " must be an identity column"), row.getBoolean(2)))
+			.get(0);
+		this.table = table;
+		this.service = service;
+		this.sequence = found.getKey();
+		this.identity = IDENTITY.formatted(Dialect.POSTGRESQL.serverId(), this.sequence);
+		// setval() keeps the identity, so also compare the value if the user may read it
+		this.unchanged = this.identity + " = ? and ? <= "
+				+ (found.getValue() ? "(select last_value from " + this.sequence + ")" : Long.MAX_VALUE);
+	}
+
+	/**
+	 * Inserts messages of one inbox, and returns their number.
+	 * @param values SQL for the rows, each in parentheses
+	 * @throws IllegalStateException if the sequence needs a repair, and that fails
+	 */
+	int insert(Connection connection, String inbox, String columns, String values, List<Object> parameters)
+			throws SQLException {
+		Position last = this.positions.getOrDefault(inbox, new Position("", 0));
+		String identity = last.identity();
+		List<Long> seqs = numbers(connection, INSERT.formatted(this.table, columns, values, this.unchanged),
+				Stream.concat(parameters.stream(), Stream.of(identity, last.seq())).toList());
+		if (seqs.isEmpty()) {
+			identity = check(connection, inbox);
+			seqs = numbers(connection, INSERT.formatted(this.table, columns, values, "true"), parameters);
+		}
+		this.positions.put(inbox, new Position(identity, Collections.max(seqs)));
+		return seqs.size();
+	}
+
+	/** Repairs the sequence if an inbox needs that, and returns its identity before. */
+	private String check(Connection connection, String inbox) throws SQLException {
+		Map.Entry<String, Long> found = Statements
+			.query(connection, 0, INSPECT.formatted(this.identity, this.sequence), List.of(),
+					(row, number) -> Map.entry(row.getString(1), row.getLong(2)))
+			.get(0);
+		if (found.getValue() > 1) {
+			repair(connection, "lets each connection cache " + found.getValue() + " numbers",
+					"alter sequence " + this.sequence + " cache 1");
+		}
+		long highest = IndexedStatements
+			.query(connection, 0, HIGHEST_STORED.formatted(this.table), List.of(this.service, inbox),
+					(row, number) -> row.getLong(1))
+			.get(0);
+		if (highest > 0 && numbers(connection, TAKE_NUMBER.formatted(this.table), List.of()).get(0) < highest) {
+			repair(connection, "is behind the stored number " + highest, ADVANCE.formatted(this.sequence, highest));
+		}
+		return found.getKey();
+	}
+
+	private void repair(Connection connection, String fault, String sql) {
+		String problem = "The sequence " + this.sequence + " " + fault
+				+ ", so new messages would overtake older ones. ";
+		try (Statement statement = connection.createStatement()) {
+			statement.execute(sql);
+			logger.warn("{}sm has repaired it with: {}", problem, sql);
+		}
+		catch (SQLException ex) {
+			throw new IllegalStateException(problem + "sm could not repair it. Run this as its owner: " + sql, ex);
+		}
+	}
+
+	/** Executes one or more statements, and returns the first column of the first. */
+	private static List<Long> numbers(Connection connection, String sql, List<Object> parameters) throws SQLException {
+		try (PreparedStatement statement = Statements.prepare(connection, 0, sql, parameters)) {
+			statement.execute();
+			return new RowMapperResultSetExtractor<>((row, number) -> row.getLong(1))
+				.extractData(statement.getResultSet());
+		}
+	}
+
+	/** The identity of a sequence that was checked, and a number that it has reached. */
+	private record Position(String identity, long seq) {
+	}
+
+}
