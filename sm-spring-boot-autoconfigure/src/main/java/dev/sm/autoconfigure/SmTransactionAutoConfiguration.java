@@ -190,7 +190,7 @@ public final class SmTransactionAutoConfiguration {
 		}
 		catch (SchemaException ex) {
 			throw new StartFailureException(feature + " cannot start: " + ex.getMessage(),
-					"Provide the table, and let the application's user write to it.", ex);
+					"Prepare the database as described above, and start again.", ex);
 		}
 	}
 

@@ -1,5 +1,7 @@
 package dev.sm.autoconfigure;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.UUID;
 
@@ -14,6 +16,7 @@ import dev.sm.internal.operations.diagnostics.MissingClientException;
 import dev.sm.manager.ShardManager;
 import dev.sm.transaction.FencedTransactions;
 import org.awaitility.Awaitility;
+import org.h2.api.Trigger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -135,7 +138,8 @@ class JdbcCoordinationTests {
 	void startThatIsRefusedAfterTheSessionHasOpenedWaitsForNoHandoff() {
 		JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(this.url));
 		jdbc.execute("runscript from 'classpath:/dev/sm/jdbc/h2/V1__sm.sql'");
-		jdbc.execute("alter table sm_key drop column entry_value");
+		jdbc.execute(
+				"create trigger refuse before insert on sm_key for each row call '" + Refusal.class.getName() + "'");
 		this.runner.withUserConfiguration(OwnershipTests.Handlers.class)
 			.withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=10m")
 			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("rejected this application"));
@@ -252,6 +256,16 @@ class JdbcCoordinationTests {
 		@Bean
 		JdbcTransactionManager transactionManager(DataSource dataSource) {
 			return new JdbcTransactionManager(dataSource);
+		}
+
+	}
+
+	/** Fails a statement as a missing right does. */
+	public static class Refusal implements Trigger {
+
+		@Override
+		public void fire(Connection connection, Object[] oldRow, Object[] newRow) throws SQLException {
+			throw new SQLException("permission denied", "42501");
 		}
 
 	}

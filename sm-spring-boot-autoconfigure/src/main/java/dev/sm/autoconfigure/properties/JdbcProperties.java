@@ -8,7 +8,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Tables of sm in the application's database. Unless another coordination store is
  * configured, any of these properties selects the database as the store.
  *
- * @param initializeSchema When to create the missing tables of coordination, fenced
+ * @param initializeSchema When to create or upgrade the tables of coordination, fenced
  * transactions, keyed states, inboxes and database nodes: in embedded databases only,
  * always, or never. They are created after Flyway and Liquibase have run.
  * @param tablePrefix Prefix of the names of all of sm's tables, at most 40 letters,

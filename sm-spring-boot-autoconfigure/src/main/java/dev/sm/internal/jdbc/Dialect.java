@@ -65,11 +65,11 @@ public enum Dialect {
 	}
 
 	/**
-	 * Returns the file name of the script that creates sm's tables. Other products get
-	 * H2's script, which is the closest to standard SQL.
+	 * Returns the folder and name of the script for a version of sm's tables. Other
+	 * products get H2's script, which is the closest to standard SQL.
 	 */
-	public String scriptName() {
-		return ((this == OTHER) ? H2 : this).name().toLowerCase(Locale.ROOT) + "/V1__sm.sql";
+	public String scriptName(int version) {
+		return ((this == OTHER) ? H2 : this).name().toLowerCase(Locale.ROOT) + "/V" + version + "__sm.sql";
 	}
 
 	/**

@@ -1,47 +1,48 @@
 package dev.sm.internal.schema;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLTransientException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
 import dev.sm.internal.jdbc.Dialect;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.core.io.ClassPathResource;
-
 /**
  * Names of sm's tables, and the rule for their creation.
  *
  * @param prefix replaces {@code sm_}; may begin with a schema, quoted or not, and a dot
- * @param create whether to create missing tables; {@code null}: only in a database inside
+ * @param create whether to run missing scripts; {@code null}: only in a database inside
  * this JVM
  */
 public record Schema(String prefix, @Nullable Boolean create) {
 
-	private static final String PROPERTY = "'sm.jdbc.initialize-schema'";
+	/** The version of the tables that this release needs: that of its last script. */
+	public static final int VERSION = 1;
 
 	private static final Pattern PREFIX = Pattern
 		.compile("(([A-Za-z_]\\w*|\"[\\p{L}\\w -]+\"|`[\\p{L}\\w -]+`)\\.)?[A-Za-z_]\\w{0,39}");
 
 	private static final Pattern NAME = Pattern.compile("(\\bindex (?:if not exists )?)?\\bsm_");
 
-	private static final Pattern STATEMENT_END = Pattern.compile(";\\s*(\\n|$)");
-
 	private static final Pattern EMBEDDED = Pattern.compile("(?i)jdbc:(h2|hsqldb):(?!tcp:|ssl:|hsql|http).*");
 
 	/** The SQL states of an unknown table or schema, and of a missing right. */
 	private static final Pattern UNUSABLE = Pattern.compile("42...|3F000|90079");
 
-	/** The SQL states of a lost connection, a deadlock, and a server that stops. */
-	private static final Pattern TRANSIENT = Pattern.compile("(08|40|57)...");
+	/**
+	 * Marks in the versions of engines that the drivers take for PostgreSQL or MySQL.
+	 * YugabyteDB and TiDB hand out the numbers of a sequence out of order, so messages
+	 * would overtake each other. TiDB and CockroachDB may skip the shared lock of the
+	 * fence. Vitess may commit only a part of a transaction.
+	 */
+	private static final Pattern IMITATION = Pattern.compile("-YB-|-TiDB-|CockroachDB|-Vitess");
 
 	public Schema {
 		if (!PREFIX.matcher(prefix).matches()) {
@@ -64,10 +65,10 @@ public record Schema(String prefix, @Nullable Boolean create) {
 	}
 
 	/**
-	 * Makes sure that tables exist. It looks first, because the user may lack the right
-	 * to create them. Several instances may call it at once.
+	 * Makes sure that this release can use the database and its tables. Several instances
+	 * may call it at once.
 	 * @param connection a connection without uncommitted work
-	 * @throws SchemaException if the tables are missing and cannot or may not be created
+	 * @throws SchemaException if it cannot, and scripts do not help or may not be run
 	 * @throws SQLException if the database failed, and a later call may succeed
 	 */
 	public void prepare(Connection connection, Script script) throws SQLException {
@@ -75,14 +76,12 @@ public record Schema(String prefix, @Nullable Boolean create) {
 		// PostgreSQL accepts nothing more in a transaction in which a statement failed
 		connection.setAutoCommit(true);
 		try (Statement statement = connection.createStatement()) {
-			SchemaException missing = check(statement, script);
-			if (missing != null) {
-				if (!((this.create != null) ? this.create
-						: EMBEDDED.matcher(connection.getMetaData().getURL()).matches())) {
-					throw missing;
-				}
-				create(statement, script);
+			Dialect dialect = Dialect.of(connection);
+			if (dialect == Dialect.POSTGRESQL || dialect == Dialect.MYSQL) {
+				refuseImitation(statement);
 			}
+			new SchemaCheck(this, script, statement, script.locations(dialect)).run((this.create != null) ? this.create
+					: EMBEDDED.matcher(String.valueOf(connection.getMetaData().getURL())).matches());
 		}
 		finally {
 			if (!connection.isClosed()) {
@@ -91,16 +90,13 @@ public record Schema(String prefix, @Nullable Boolean create) {
 		}
 	}
 
-	private @Nullable SchemaException check(Statement statement, Script script) throws SQLException {
-		try {
-			statement.execute(named(script.probe(statement.getConnection())));
-			return null;
-		}
-		catch (SQLException ex) {
-			if (!isUnusable(ex)) {
-				throw ex;
+	private static void refuseImitation(Statement statement) throws SQLException {
+		try (ResultSet row = statement.executeQuery("select version()")) {
+			if (row.next() && IMITATION.matcher(row.getString(1)).find()) {
+				throw new SchemaException("sm cannot use the database '" + row.getString(1)
+						+ "', whose locks, sequences or commits would break its guarantees. Use PostgreSQL, MySQL or MariaDB",
+						null);
 			}
-			return missing(statement, script, ex);
 		}
 	}
 
@@ -119,89 +115,67 @@ public record Schema(String prefix, @Nullable Boolean create) {
 		return UNUSABLE.matcher(String.valueOf(ex.getSQLState())).matches();
 	}
 
-	private SchemaException missing(Statement statement, Script script, SQLException cause) throws SQLException {
-		return new SchemaException("sm cannot use " + named(script.tables) + " (" + cause.getMessage() + "); set "
-				+ PROPERTY + " to 'always', or " + byHand(statement, script), cause);
-	}
-
-	private String byHand(Statement statement, Script script) throws SQLException {
-		return "run " + script.location(statement.getConnection()) + " of sm's jar in a migration"
-				+ (this.prefix.equals("sm_") ? "" : ", with the prefix '" + this.prefix + "'")
-				+ ", and let the application's user select, insert, update and delete there";
-	}
-
-	private void create(Statement statement, Script script) throws SQLException {
-		try {
-			for (String sql : STATEMENT_END.split(named(read(script.location(statement.getConnection()))), 0)) {
-				try {
-					statement.execute(sql);
-				}
-				catch (SQLException ex) {
-					// "if not exists" fails if another instance creates the same at that
-					// moment, and then it exists
-					statement.execute(sql);
-				}
-			}
-			statement.execute(named(script.probe(statement.getConnection())));
-		}
-		catch (SQLException ex) {
-			if (ex instanceof SQLTransientException || TRANSIENT.matcher(String.valueOf(ex.getSQLState())).matches()) {
-				throw ex;
-			}
-			throw new SchemaException("sm cannot create or use " + named(script.tables) + " (" + ex.getMessage()
-					+ "); remove that cause, or " + byHand(statement, script), ex);
-		}
-	}
-
-	private static String read(String location) {
-		try {
-			return new ClassPathResource(location, Schema.class.getClassLoader())
-				.getContentAsString(StandardCharsets.UTF_8);
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
-	}
-
 	/**
-	 * The tables that one feature needs, and the script in sm's jar that creates them.
-	 * All features share one script, but cache nodes, which may be in other databases.
+	 * The tables that one feature needs, and the scripts in sm's jar that create them.
+	 * All features share the same scripts, but cache nodes, which may be in other
+	 * databases.
 	 */
 	public enum Script {
 
 		/** The tables of the coordination store. */
-		COORDINATION("the tables 'sm_store', 'sm_key' and 'sm_session'", "sm_store, sm_key, sm_session"),
+		COORDINATION("the tables 'sm_store', 'sm_key' and 'sm_session'", """
+				t.id, t.revision, oldest, server, entry_key, entry_value, k.revision, session_id,
+				s.id, ttl_millis, renewals from sm_store t, sm_key k, sm_session s"""),
 
 		/** The table of fenced transactions. */
-		FENCE("the table 'sm_shard_epoch' for fenced transactions", "sm_shard_epoch"),
+		FENCE("the table 'sm_shard_epoch' for fenced transactions", "service, shard, epoch from sm_shard_epoch"),
 
 		/** The table of keyed states. */
-		STATE("the table 'sm_keyed_state' for keyed states", "sm_keyed_state"),
+		STATE("the table 'sm_keyed_state' for keyed states",
+				"service, state, key_hash, entry_key, entry_value, version, written_at from sm_keyed_state"),
 
 		/** The table of inboxes. */
-		MESSAGE("the table 'sm_message' for inboxes", "sm_message"),
+		MESSAGE("the table 'sm_message' for inboxes", """
+				key_hash, seq, id, service, inbox, timer, entry_key, shard, shard_count, due_at, next_at,
+				timer_name, attempts, payload, trace, context, error, postponed, wake_ups from sm_message"""),
 
 		/** The tables of a cache node. */
 		NODE("the tables 'sm_entry', ... of a cache node",
-				"sm_entry, sm_staged, sm_moved, sm_record, sm_fence, sm_writer_lease");
+				"1 from sm_entry, sm_staged, sm_moved, sm_record, sm_fence, sm_writer_lease");
 
 		private final String tables;
 
-		private final String names;
+		private final String selection;
 
-		Script(String tables, String names) {
+		Script(String tables, String selection) {
 			this.tables = tables;
-			this.names = names;
+			this.selection = selection;
 		}
 
-		/** Returns a query that fails if a table is missing. */
-		private String probe(Connection connection) throws SQLException {
-			boolean start = this == COORDINATION && Dialect.of(connection) == Dialect.H2;
-			return "select count(*) from " + this.names + (start ? ", sm_start" : "") + " where 1 = 0";
+		String tables() {
+			return this.tables;
 		}
 
-		private String location(Connection connection) throws SQLException {
-			return ((this == NODE) ? "dev/sm/storage/jdbc/" : "dev/sm/jdbc/") + Dialect.of(connection).scriptName();
+		/**
+		 * Whether the tables are refused without a recorded version. The table of epochs
+		 * may be made by hand, in a tenant's database or on another product, and so must
+		 * never change. The tables of cache nodes have had only one version.
+		 */
+		boolean needsVersion() {
+			return this != FENCE && this != NODE;
+		}
+
+		/** Returns a query that fails if a table or a column is missing. */
+		String probe(Dialect dialect) {
+			boolean start = this == COORDINATION && dialect == Dialect.H2;
+			return "select " + this.selection + (start ? ", sm_start" : "") + " where 1 = 0";
+		}
+
+		List<String> locations(Dialect dialect) {
+			return (this == NODE) ? List.of("dev/sm/storage/jdbc/" + dialect.scriptName(1))
+					: IntStream.rangeClosed(1, VERSION)
+						.mapToObj((version) -> "dev/sm/jdbc/" + dialect.scriptName(version))
+						.toList();
 		}
 
 	}

@@ -5,8 +5,8 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exception for tables that are missing and stay so, however long sm waits. The message
- * has the database's reason and the fix.
+ * Exception for a database or tables that sm cannot use, however long sm waits. The
+ * message has the database's reason and the fix.
  */
 public final class SchemaException extends IllegalStateException {
 

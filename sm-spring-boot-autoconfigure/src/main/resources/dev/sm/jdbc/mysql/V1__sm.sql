@@ -1,5 +1,13 @@
 -- The tables of sm in the application's database, for MySQL and MariaDB.
 
+-- One row for each script that has run. oldest_compatible is the oldest version whose
+-- releases of sm may still use the tables after that script.
+
+create table if not exists sm_schema_version (
+	version int not null primary key,
+	oldest_compatible int not null
+) engine = InnoDB;
+
 -- The coordination store: its keys, the sessions of the instances, and its revision.
 
 create table if not exists sm_key (
@@ -80,3 +88,12 @@ create table if not exists sm_message (
 	key by_next_at (service, inbox, timer, shard_count, shard, next_at),
 	key by_key_timers (key_hash, service, inbox, timer, next_at)
 ) engine = InnoDB row_format = dynamic default character set utf8mb4 collate utf8mb4_bin;
+
+-- Tables from before version 1 must not get this row. Their keys are hashed in another way,
+-- so sm would start on them and not find their data. They lack timer_name, so this fails there.
+
+insert into sm_schema_version (version, oldest_compatible)
+	select 1, 1 from dual
+	where not exists (select version from sm_schema_version)
+	and not exists (select key_hash from sm_keyed_state)
+	and not exists (select timer_name from sm_message);

@@ -1,5 +1,13 @@
 -- The tables of sm in the application's database, for PostgreSQL.
 
+-- One row for each script that has run. oldest_compatible is the oldest version whose
+-- releases of sm may still use the tables after that script.
+
+create table if not exists sm_schema_version (
+	version int not null primary key,
+	oldest_compatible int not null
+);
+
 -- The coordination store: its keys, the sessions of the instances, and its revision.
 
 create table if not exists sm_key (
@@ -87,3 +95,12 @@ create index if not exists sm_message_next on sm_message (service, inbox, timer,
 	where shard_count > 0;
 
 create index if not exists sm_message_timers on sm_message (key_hash, service, inbox, next_at) where timer;
+
+-- Tables from before version 1 must not get this row. Their keys are hashed in another way,
+-- so sm would start on them and not find their data. They lack timer_name, so this fails there.
+
+insert into sm_schema_version (version, oldest_compatible)
+	select 1, 1
+	where not exists (select version from sm_schema_version)
+	and not exists (select key_hash from sm_keyed_state)
+	and not exists (select timer_name from sm_message);

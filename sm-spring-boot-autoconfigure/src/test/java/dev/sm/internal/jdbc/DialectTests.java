@@ -20,7 +20,7 @@ class DialectTests {
 			"MariaDB, MYSQL, mysql/V1__sm.sql", "H2, H2, h2/V1__sm.sql", "Oracle, OTHER, h2/V1__sm.sql" })
 	void productDeterminesDialectAndScript(String product, Dialect dialect, String script) throws SQLException {
 		assertThat(Dialect.of(connectionTo(product))).isEqualTo(dialect);
-		assertThat(dialect.scriptName()).isEqualTo(script);
+		assertThat(dialect.scriptName(1)).isEqualTo(script);
 	}
 
 	@Test

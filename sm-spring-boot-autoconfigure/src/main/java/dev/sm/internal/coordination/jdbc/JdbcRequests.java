@@ -188,6 +188,8 @@ final class JdbcRequests implements AutoCloseable {
 			if (foundBefore || Failures.causes(ex).stream().noneMatch(Schema::isUnusable)) {
 				throw ex;
 			}
+		}
+		if (!foundBefore) {
 			new Schema(this.settings.tablePrefix(), this.settings.initializeSchema()).prepare(opened,
 					Schema.Script.COORDINATION);
 			checkRights(connection);

@@ -84,7 +84,7 @@ class NodeDriverTests {
 	 */
 	@Test
 	void theTablesAreForBoth() throws IOException {
-		try (InputStream in = getClass().getResourceAsStream("/dev/sm/storage/jdbc/" + Dialect.MYSQL.scriptName())) {
+		try (InputStream in = getClass().getResourceAsStream("/dev/sm/storage/jdbc/" + Dialect.MYSQL.scriptName(1))) {
 			String script = new String(in.readAllBytes(), StandardCharsets.UTF_8);
 			assertThat(script.split("create table if not exists sm_", -1)).hasSize(7);
 			assertThat(script.split("engine = InnoDB row_format = dynamic", -1)).hasSize(7);

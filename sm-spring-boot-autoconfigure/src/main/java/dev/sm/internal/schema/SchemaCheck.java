@@ -1,0 +1,185 @@
+package dev.sm.internal.schema;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTransientException;
+import java.sql.Statement;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.schema.Schema.Script;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.io.ClassPathResource;
+
+/**
+ * One check of the tables that a feature needs, which may run the scripts that are
+ * missing. Each script records itself in {@code sm_schema_version}, so it makes no
+ * difference whether sm, a migration tool or a person has run it. Not thread-safe.
+ */
+final class SchemaCheck {
+
+	private static final String VERSIONS = "select version, oldest_compatible from sm_schema_version";
+
+	private static final Pattern STATEMENT_END = Pattern.compile(";\\s*(\\n|$)");
+
+	/** The SQL states of a lost connection, a deadlock, and a server that stops. */
+	private static final Pattern TRANSIENT = Pattern.compile("(08|40|57)...");
+
+	/** MySQL's driver gives this error the state of a deadlock. */
+	private static final int LOCK_WAIT_TIMEOUT = 1205;
+
+	private final Schema schema;
+
+	private final Script script;
+
+	private final Statement statement;
+
+	private final Dialect dialect;
+
+	private final List<String> locations;
+
+	private boolean inTransaction;
+
+	/**
+	 * @param statement one of a connection in auto-commit mode
+	 * @param locations the scripts on the class path, one for each version from 1
+	 */
+	SchemaCheck(Schema schema, Script script, Statement statement, List<String> locations) throws SQLException {
+		this.schema = schema;
+		this.script = script;
+		this.statement = statement;
+		this.dialect = Dialect.of(statement.getConnection());
+		this.locations = locations;
+	}
+
+	/** Looks before it locks, because the user may lack the right to create anything. */
+	@SuppressWarnings("try")
+	void run(boolean mayRunScripts) throws SQLException {
+		Problem problem = findProblem();
+		if (problem != null && mayRunScripts) {
+			try (SchemaLock lock = SchemaLock.take(this.statement, this.schema)) {
+				this.inTransaction = this.dialect == Dialect.POSTGRESQL;
+				runMissingScripts();
+				problem = findProblem();
+			}
+			catch (SQLException ex) {
+				boolean mayPass = ex instanceof SQLTransientException
+						|| TRANSIENT.matcher(String.valueOf(ex.getSQLState())).matches();
+				if (problem == null || (mayPass && ex.getErrorCode() != LOCK_WAIT_TIMEOUT)) {
+					throw ex;
+				}
+				throw new SchemaException(problem.message() + ". sm's own attempt failed: " + ex.getMessage(), ex);
+			}
+		}
+		if (problem != null) {
+			throw new SchemaException(problem.message()
+					+ (mayRunScripts ? "" : ". sm runs its scripts itself if 'sm.jdbc.initialize-schema' is 'always'"),
+					problem.cause());
+		}
+	}
+
+	private void runMissingScripts() throws SQLException {
+		// another instance may have run them while this one waited for the lock
+		Problem problem = findProblem();
+		for (String location : (problem != null) ? problem.scripts() : List.<String>of()) {
+			for (String sql : STATEMENT_END.split(this.schema.named(read(location)), 0)) {
+				this.statement.execute(sql);
+			}
+		}
+	}
+
+	private @Nullable Problem findProblem() throws SQLException {
+		SQLException unusable = failureOf(this.script.probe(this.dialect));
+		if (unusable == null && !this.script.needsVersion()) {
+			return null;
+		}
+		SQLException noVersions = failureOf(VERSIONS);
+		Set<Integer> versions = (noVersions == null && this.script != Script.NODE) ? readVersions() : Set.of();
+		List<String> missing = IntStream.range(0, this.locations.size())
+			.filter((index) -> !versions.contains(index + 1))
+			.mapToObj(this.locations::get)
+			.toList();
+		if (missing.isEmpty()) {
+			// the first script may run again, and brings back a table that was dropped
+			return (unusable == null) ? null : problem("a table, a column or a right is missing", unusable,
+					"Make the tables match", this.locations.subList(0, 1));
+		}
+		if (!versions.contains(1) && this.script.needsVersion()
+				&& failureOf("select 1 from sm_keyed_state where 1 = 0") == null) {
+			return problem("'sm_schema_version' does not show version 1", noVersions,
+					"Tables from before version 1 cannot be upgraded. If these are such, drop or rename all of them, then run",
+					missing);
+		}
+		return problem("this release needs version " + this.locations.size() + " of the tables", unusable, "Run",
+				missing);
+	}
+
+	/** Returns the versions whose scripts have run, unless one shuts this release out. */
+	private Set<Integer> readVersions() throws SQLException {
+		Set<Integer> versions = new HashSet<>();
+		try (ResultSet row = this.statement.executeQuery(this.schema.named(VERSIONS))) {
+			while (row.next()) {
+				if (row.getInt(2) > this.locations.size()) {
+					throw new SchemaException(
+							"sm's tables have version %d, and this release of sm is made for version %d. Deploy one that is made for version %d or later"
+								.formatted(row.getInt(1), this.locations.size(), row.getInt(2)),
+							null);
+				}
+				versions.add(row.getInt(1));
+			}
+		}
+		return versions;
+	}
+
+	/** Runs a query, and returns its failure if a table, column or right is missing. */
+	private @Nullable SQLException failureOf(String query) throws SQLException {
+		// Without a savepoint, a failure would end PostgreSQL's transaction and its lock.
+		try {
+			this.statement.execute((this.inTransaction ? "savepoint probe; " : "") + this.schema.named(query)
+					+ (this.inTransaction ? "; release probe" : ""));
+			return null;
+		}
+		catch (SQLException ex) {
+			if (!Schema.isUnusable(ex)) {
+				throw ex;
+			}
+			if (this.inTransaction) {
+				this.statement.execute("rollback to probe; release probe");
+			}
+			return ex;
+		}
+	}
+
+	private Problem problem(String reason, @Nullable SQLException cause, String remedy, List<String> scripts) {
+		String message = this.schema.named("sm cannot use " + this.script.tables() + ": " + reason)
+				+ ((cause != null) ? " (" + cause.getMessage() + "). " : ". ") + remedy + " "
+				+ String.join(" and ", scripts) + " of sm's jar"
+				+ (this.schema.prefix().equals("sm_") ? "" : ", with the prefix '" + this.schema.prefix() + "'")
+				+ ", and let the application's user select, insert, update and delete there";
+		return new Problem(message, cause, scripts);
+	}
+
+	private static String read(String location) {
+		try {
+			return new ClassPathResource(location, Schema.class.getClassLoader())
+				.getContentAsString(StandardCharsets.UTF_8);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	/** Why the tables cannot be used, and the scripts that may change that. */
+	private record Problem(String message, @Nullable SQLException cause, List<String> scripts) {
+
+	}
+
+}
