@@ -59,9 +59,11 @@ public record ServiceDescription(String service, long generation, @Nullable Stri
 	 * @param state whether it takes shards
 	 * @param load the sum of the loads that it reported
 	 * @param shards the number of shards that it owns
+	 * @param smVersion the version of sm that it runs, or {@code "unknown"}
+	 * @param protocol the level of sm's protocol that it understands, or 0 if unknown
 	 */
 	public record ParticipantInfo(String id, @Nullable String address, String zone, double weight,
-			ParticipantState state, double load, int shards) {
+			ParticipantState state, double load, int shards, String smVersion, int protocol) {
 
 	}
 

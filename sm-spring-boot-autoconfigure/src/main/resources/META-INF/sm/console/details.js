@@ -84,6 +84,7 @@ export function openParticipant(service, id) {
   dialog(id, facts({
     service: service.name, state: drains ? shards.length > 0 ? 'draining' : 'drained: it can be stopped now' : 'takes part', role: id === service.controller ? 'controller' : null,
     address: participant.address, zone: participant.zone, weight: participant.weight === 1 ? null : participant.weight, shards: count(shards.length),
+    'version of sm': participant.smVersion, 'protocol level': participant.protocol,
     load: participant.load > 0 ? amount(participant.load) : null, page: here ? 'this page comes from it' : null,
   }), shards.length > 0 ? h('p', { class: 'path' }, shards.slice(0, 200).map((shard) => h('span', { class: 'own', css: { background: color(service, id) } }, shard.id)),
     shards.length > 200 ? h('span', {}, `and ${some(shards.length - 200)} more`) : null) : null,

@@ -218,7 +218,7 @@ class JdbcCoordinationTests {
 	void missingTablesFailTheStartAtOnceWithTheRemedy() {
 		this.runner.withPropertyValues("sm.jdbc.initialize-schema=never", "sm.coordination.start-timeout=1h")
 			.run((context) -> assertThat(context).getFailure()
-				.hasRootCauseInstanceOf(java.sql.SQLException.class)
+				.hasRootCauseInstanceOf(SQLException.class)
 				.hasStackTraceContaining("set 'sm.jdbc.initialize-schema' to 'always'"));
 	}
 

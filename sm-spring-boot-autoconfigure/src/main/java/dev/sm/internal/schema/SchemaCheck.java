@@ -81,7 +81,7 @@ final class SchemaCheck {
 		}
 		if (problem != null) {
 			throw new SchemaException(problem.message()
-					+ (mayRunScripts ? "" : ". sm runs its scripts itself if 'sm.jdbc.initialize-schema' is 'always'"),
+					+ (mayRunScripts ? "" : ". To let sm run its scripts, set 'sm.jdbc.initialize-schema' to 'always'"),
 					problem.cause());
 		}
 	}

@@ -78,8 +78,8 @@ public final class RecordingShardManager implements ShardManager {
 	@Override
 	public ServiceDescription describe() {
 		ParticipantInfo participant = new ParticipantInfo("p1", "http://localhost:8080", "z1", 2,
-				ParticipantState.ACTIVE, 0.5, this.held.size());
-		ParticipantInfo other = new ParticipantInfo("p2", null, "", 1, ParticipantState.DRAINING, 0, 0);
+				ParticipantState.ACTIVE, 0.5, this.held.size(), "1.0.0", 1);
+		ParticipantInfo other = new ParticipantInfo("p2", null, "", 1, ParticipantState.DRAINING, 0, 0, "1.0.0", 1);
 		return new ServiceDescription(this.service, 3, this.shards.isEmpty() ? null : "p1", List.of(participant, other),
 				this.shards);
 	}

@@ -159,7 +159,7 @@ class DefaultShardRouterTests {
 
 		private KnownShards participant(String id, String address) {
 			List<ParticipantInfo> participants = new java.util.ArrayList<>(this.description.participants());
-			participants.add(new ParticipantInfo(id, address, "", 1, ParticipantState.ACTIVE, 0, 0));
+			participants.add(new ParticipantInfo(id, address, "", 1, ParticipantState.ACTIVE, 0, 0, "1.0.0", 1));
 			this.description = new ServiceDescription(this.service, 1, null, participants, this.description.shards());
 			return this;
 		}

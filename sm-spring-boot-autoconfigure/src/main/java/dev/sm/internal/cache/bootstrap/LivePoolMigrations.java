@@ -287,7 +287,7 @@ final class LivePoolMigrations implements PoolMigrations {
 			}
 			Transaction transaction = Transaction.builder()
 				.ifUnchanged(key, entry.revision())
-				.put(key, PhaseDocument.format(next))
+				.put(key, PhaseDocument.format(next, entry.value()))
 				.build();
 			if (blocking().commit(transaction)) {
 				return;

@@ -28,7 +28,7 @@ sealed interface ControllerEvent {
 	 * @param controller the key of the election, or {@code null}
 	 * @param confirmations the confirmations of participants, by their keys
 	 */
-	record Seen(long revision, @Nullable Phase phase, long phaseRevision, @Nullable Entry controller,
+	record Seen(long revision, @Nullable Phase phase, long phaseRevision, String phaseText, @Nullable Entry controller,
 			Map<String, Confirmation> confirmations) implements ControllerEvent {
 
 	}

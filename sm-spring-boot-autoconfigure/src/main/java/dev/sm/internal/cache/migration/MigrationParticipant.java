@@ -189,9 +189,9 @@ public final class MigrationParticipant implements MigrationHooks {
 			confirmations.put(participant.key(),
 					(confirmation != null) ? confirmation : new Confirmation(-1, true, participant.key()));
 		}
-		this.controller
-			.on(new ControllerEvent.Seen(storeCache.revision(), phase, (entry != null) ? entry.revision() : 0,
-					storeCache.get(this.context.names().controller()), confirmations));
+		this.controller.on(new ControllerEvent.Seen(storeCache.revision(), phase,
+				(entry != null) ? entry.revision() : 0, (entry != null) ? entry.value() : "",
+				storeCache.get(this.context.names().controller()), confirmations));
 	}
 
 	private void follow(Phase phase, Entry entry) {

@@ -243,7 +243,7 @@ final class MigrationStateMachine {
 		}
 		Transaction.Builder transaction = this.election
 			.compare(Transaction.builder().ifUnchanged(this.names.phase(), seen.phaseRevision()))
-			.put(this.names.phase(), PhaseDocument.format(next));
+			.put(this.names.phase(), PhaseDocument.format(next, seen.phaseText()));
 
 		commit(transaction.build());
 	}

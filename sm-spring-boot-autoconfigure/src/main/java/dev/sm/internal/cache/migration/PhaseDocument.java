@@ -3,6 +3,7 @@ package dev.sm.internal.cache.migration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 import dev.sm.cache.MigrationMode;
 import dev.sm.cache.MigrationPhase;
@@ -16,6 +17,10 @@ import dev.sm.internal.cache.NodeSettings;
 public final class PhaseDocument {
 
 	private static final String HEADER = "sm-phase 1";
+
+	private static final Pattern KNOWN_LINE = Pattern.compile(
+			HEADER + "|(m|step|mode|copying|automatic|sweep|startedAt)=.*|(from|to|continuum|hash|hash-tag)\\..*",
+			Pattern.DOTALL);
 
 	private PhaseDocument() {
 	}
@@ -31,6 +36,18 @@ public final class PhaseDocument {
 		line(text, "startedAt", phase.startedAt());
 		layout(text, "from", phase.from());
 		layout(text, "to", phase.to());
+		return text.toString();
+	}
+
+	/**
+	 * Formats a phase, and keeps the lines that a later release has added to the text
+	 * that it replaces.
+	 */
+	public static String format(Phase phase, String replaced) {
+		StringBuilder text = new StringBuilder(format(phase));
+		for (String line : replaced.split("\n", 0)) {
+			text.append(KNOWN_LINE.matcher(line).matches() ? "" : line + "\n");
+		}
 		return text.toString();
 	}
 

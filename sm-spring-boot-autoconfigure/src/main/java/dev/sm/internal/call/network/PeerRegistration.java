@@ -2,6 +2,7 @@ package dev.sm.internal.call.network;
 
 import java.util.List;
 
+import dev.sm.internal.ownership.document.Release;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 record PeerRegistration(String session, String participant, String fingerprint, List<String> hosts, int port) {
 
+	/**
+	 * Returns the text to publish. It ends with this instance's {@link Release}, for
+	 * later releases to read.
+	 */
 	String encode() {
 		return String.join("\n", this.session, this.participant, this.fingerprint, String.join(" ", this.hosts),
-				Integer.toString(this.port));
+				Integer.toString(this.port), Release.OWN.version(), Integer.toString(Release.OWN.protocol()));
 	}
 
 	/** Parses what {@link #encode()} writes, or returns {@code null} if malformed. */

@@ -26,6 +26,12 @@ import static dev.sm.internal.job.machine.Fields.encodeTime;
 public record Progress(JobKey key, Version version, ScheduleState schedule, Instant nextRun, long doneRequest,
 		Attempts attempts, ActiveRun run, LastResult lastResult, boolean doneInAdvance, boolean handedOver) {
 
+	/**
+	 * This must stay the minimum, or stored lines would count as damaged. A later field
+	 * is optional.
+	 */
+	private static final int FIELDS = 22;
+
 	/** Returns the progress of a job that has no history. */
 	static Progress none(JobKey key) {
 		return new Progress(key, new Version(0, 0, Time.WALL_NONE),
@@ -64,9 +70,7 @@ public record Progress(JobKey key, Version version, ScheduleState schedule, Inst
 	 * @throws IllegalArgumentException if it is malformed
 	 */
 	static Progress decode(String line) {
-		// 22 must stay the minimum, or stored lines would count as damaged. A later field
-		// is optional, and an older release drops it when it rewrites the line.
-		String[] fields = Fields.split(line, 22);
+		String[] fields = Fields.split(line, FIELDS);
 		String flags = fields[19];
 		return new Progress(new JobKey(decodeText(fields[0]), decodeText(fields[1])),
 				new Version(decodeNumber(fields[2]), decodeNumber(fields[3]), decodeTime(fields[4])),
@@ -80,6 +84,12 @@ public record Progress(JobKey key, Version version, ScheduleState schedule, Inst
 				new LastResult(decodeTime(fields[12]), decodeTime(fields[13]), decodeText(fields[14]),
 						flags.contains("f")),
 				flags.contains("c"), flags.contains("h"));
+	}
+
+	/** Returns the end of a line that a later release has appended, or an empty text. */
+	static String unknownFields(String line) {
+		String[] fields = line.split(" ", FIELDS + 1);
+		return (fields.length > FIELDS) ? " " + fields[FIELDS] : "";
 	}
 
 	/**

@@ -97,7 +97,7 @@ final class ProgressLog {
 		String problem = segment.readable ? null : "it does not begin with '" + FORMAT + "'";
 		for (int i = 1; segment.readable && i < lines.length; i++) {
 			try {
-				segment.lines.add(new Line(Progress.decode(lines[i]), lines[i].length() + 1, segment));
+				segment.lines.add(new Line(Progress.decode(lines[i]), lines[i], segment));
 			}
 			catch (IllegalArgumentException ex) {
 				problem = ex.getMessage();
@@ -127,6 +127,15 @@ final class ProgressLog {
 	@Nullable Progress get(JobKey key) {
 		Line line = this.latest.get(key);
 		return (line != null) ? line.progress() : null;
+	}
+
+	/**
+	 * Returns the line for new progress. It keeps the fields that a later release has
+	 * appended to the line that it replaces.
+	 */
+	String encode(Progress progress) {
+		Line replaced = this.latest.get(progress.key());
+		return progress.encode() + ((replaced != null) ? Progress.unknownFields(replaced.text()) : "");
 	}
 
 	Collection<Progress> all() {
@@ -191,7 +200,7 @@ final class ProgressLog {
 			for (Line line : segment.lines) {
 				JobKey key = line.progress().key();
 				if (line.equals(this.latest.get(key)) && !removed.contains(key)) {
-					kept.add(line.progress().encode());
+					kept.add(line.text());
 					bytes += line.bytes();
 				}
 			}
@@ -224,7 +233,11 @@ final class ProgressLog {
 
 	}
 
-	private record Line(Progress progress, int bytes, Segment segment) {
+	private record Line(Progress progress, String text, Segment segment) {
+
+		int bytes() {
+			return this.text.length() + 1;
+		}
 
 		/**
 		 * Whether this line is newer than another for the same job and shard. Between two

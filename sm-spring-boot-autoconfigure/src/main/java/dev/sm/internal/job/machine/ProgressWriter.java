@@ -125,7 +125,7 @@ final class ProgressWriter {
 			ShardJob job = jobs.next();
 			jobs.remove();
 			if (job.storedSequence < job.sequence) {
-				String line = job.progressToStore(time).encode();
+				String line = this.log.encode(job.progressToStore(time));
 				lines.add(line);
 				sequences.put(job, job.sequence);
 				bytes += line.length() + 1;

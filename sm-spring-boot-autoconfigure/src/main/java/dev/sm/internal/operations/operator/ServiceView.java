@@ -35,11 +35,12 @@ public record ServiceView(long generation, @Nullable String controller, @Nullabl
 
 	@JsonInclude(JsonInclude.Include.ALWAYS)
 	public record ParticipantView(String id, @Nullable String address, String zone, double weight, String state,
-			double load, int shards) {
+			double load, int shards, String smVersion, int protocol) {
 
 		static ParticipantView of(ParticipantInfo info, @Nullable String outdated) {
 			return new ParticipantView(info.id(), info.address(), info.zone(), info.weight(),
-					(outdated != null) ? UNKNOWN : info.state().name(), finite(info.load()), info.shards());
+					(outdated != null) ? UNKNOWN : info.state().name(), finite(info.load()), info.shards(),
+					info.smVersion(), info.protocol());
 		}
 
 	}

@@ -41,11 +41,12 @@ public record AssignmentDocument(String sessionId, ShardMap<Item> entries, boole
 
 	static int bytes(String shardId, Item item) {
 		NextOwner nextOwner = item.nextOwner();
+		int unknown = item.unknownFields().isEmpty() ? 0 : 3 + TabSeparatedFormat.bytes(item.unknownFields());
 		if (nextOwner != null) {
 			return bytes(shardId) + TabSeparatedFormat.bytes(nextOwner.participant())
-					+ TabSeparatedFormat.bytes(nextOwner.sessionId());
+					+ TabSeparatedFormat.bytes(nextOwner.sessionId()) + unknown;
 		}
-		return TabSeparatedFormat.bytes(shardId) + BYTES_OF_EPOCH;
+		return TabSeparatedFormat.bytes(shardId) + BYTES_OF_EPOCH + unknown;
 	}
 
 	public String encode() {
@@ -119,8 +120,14 @@ public record AssignmentDocument(String sessionId, ShardMap<Item> entries, boole
 	 * @param epoch the epoch of its ownership; 0 to prepare it
 	 * @param nextOwner the next owner once this participant has dropped the shard, or
 	 * {@code null} if the controller decides then
+	 * @param unknownFields what a later release has appended after the six fields of an
+	 * order, as it is written. It stays when the document is rewritten for another shard
 	 */
-	public record Item(Mark mark, long epoch, @Nullable NextOwner nextOwner) {
+	public record Item(Mark mark, long epoch, @Nullable NextOwner nextOwner, String unknownFields) {
+
+		public Item(Mark mark, long epoch, @Nullable NextOwner nextOwner) {
+			this(mark, epoch, nextOwner, "");
+		}
 
 		public Item(Mark mark, long epoch) {
 			this(mark, epoch, null);
@@ -137,17 +144,19 @@ public record AssignmentDocument(String sessionId, ShardMap<Item> entries, boole
 		String line(String shard) {
 			if (this.nextOwner != null) {
 				return TabSeparatedFormat.line(this.mark.letter, shard, this.epoch, this.nextOwner.participant(),
-						this.nextOwner.sessionId(), this.nextOwner.epoch());
+						this.nextOwner.sessionId(), this.nextOwner.epoch()) + this.unknownFields;
 			}
-			return TabSeparatedFormat.line(this.mark.letter, shard, this.epoch);
+			return TabSeparatedFormat.line(this.mark.letter, shard, this.epoch)
+					+ (this.unknownFields.isEmpty() ? "" : "\t\t\t" + this.unknownFields);
 		}
 
 		private static Item read(List<String> line) {
 			Mark mark = Mark.of(line.get(0));
 			long epoch = epoch(line.get(2));
-			NextOwner nextOwner = (mark == Mark.DROP && line.size() > 5)
+			NextOwner nextOwner = (mark == Mark.DROP && line.size() > 5 && !line.get(5).isEmpty())
 					? new NextOwner(line.get(3), line.get(4), epoch(line.get(5))) : null;
-			return new Item(mark, epoch, nextOwner);
+			return new Item(mark, epoch, nextOwner,
+					(line.size() > 6) ? "\t" + TabSeparatedFormat.line(line.subList(6, line.size()).toArray()) : "");
 		}
 
 		private static long epoch(String text) {

@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record Registration(String sessionId, @Nullable String address, String zone, double weight,
 		@Nullable Integer maxShards, Set<String> tags, boolean draining, long seenEpoch, @Nullable Integer count,
-		boolean prepares, Offer offered, Set<String> cannotReach, boolean unreachable) {
+		boolean prepares, Offer offered, Set<String> cannotReach, boolean unreachable, Release release) {
+
+	private static final String RELEASE = "release";
 
 	private static final String OFFERS = "offers";
 
@@ -56,7 +58,7 @@ public record Registration(String sessionId, @Nullable String address, String zo
 		Integer maxShards = unlimited ? null : settings.maxShards();
 		return new Registration(sessionId, (settings.address() != null) ? settings.address().toString() : null,
 				settings.zone(), settings.weight(), maxShards, settings.tags(), draining, seenEpoch, count, prepares,
-				offered, cannotReach, unreachable);
+				offered, cannotReach, unreachable, Release.OWN);
 	}
 
 	/**
@@ -65,7 +67,7 @@ public record Registration(String sessionId, @Nullable String address, String zo
 	 */
 	public static Registration unreadable(String sessionId) {
 		return new Registration(sessionId, null, "", 0, null, Set.of(), true, 0, null, true, Offer.NONE, Set.of(),
-				false);
+				false, Release.UNKNOWN);
 	}
 
 	public Participant participant(String id, boolean drained) {
@@ -79,6 +81,7 @@ public record Registration(String sessionId, @Nullable String address, String zo
 						this.zone, this.weight, TabSeparatedFormat.optional(this.maxShards), this.draining));
 		fields.addAll(this.tags);
 		return TabSeparatedFormat.line(fields.toArray()) + "\n" + TabSeparatedFormat.line(SEEN_EPOCH, this.seenEpoch)
+				+ "\n" + TabSeparatedFormat.line(RELEASE, this.release.version(), this.release.protocol())
 				+ ((this.count != null) ? "\n" + TabSeparatedFormat.line(COUNT, this.count) : "")
 				+ (this.prepares ? "" : "\n" + TabSeparatedFormat.line(PREPARES, false))
 				+ ((this.offered.stage() != Stage.READY)
@@ -108,6 +111,7 @@ public record Registration(String sessionId, @Nullable String address, String zo
 		Set<String> lastResort = new TreeSet<>();
 		Set<String> cannotReach = new TreeSet<>();
 		boolean unreachable = false;
+		Release release = Release.UNKNOWN;
 		for (List<String> line : lines.subList(1, lines.size())) {
 			switch (line.get(0)) {
 				case SEEN_EPOCH -> seenEpoch = DocumentCodec.checkEpoch(Long.parseLong(line.get(1)));
@@ -118,8 +122,10 @@ public record Registration(String sessionId, @Nullable String address, String zo
 				case LAST_RESORT -> lastResort.add(line.get(1));
 				case CANNOT_REACH -> cannotReach.add(line.get(1));
 				case UNREACHABLE -> unreachable = true;
+				case RELEASE -> release = new Release(line.get(1), Integer.parseInt(line.get(2)));
 				default -> {
-					// a later release may add lines
+					// a later release may add lines, but no field to the first, which
+					// ends with tags
 				}
 			}
 		}
@@ -128,7 +134,7 @@ public record Registration(String sessionId, @Nullable String address, String zo
 		Registration read = new Registration(fields.get(1), TabSeparatedFormat.present(fields.get(2)), fields.get(3),
 				Double.parseDouble(fields.get(4)), (maxShards != null) ? Integer.valueOf(maxShards) : null,
 				new TreeSet<>(fields.subList(7, fields.size())), Boolean.parseBoolean(fields.get(6)), seenEpoch, count,
-				prepares, new Offer(offered, lastResort, stage), cannotReach, unreachable);
+				prepares, new Offer(offered, lastResort, stage), cannotReach, unreachable, release);
 		// This checks the ranges of weight and limit, which would otherwise fail a plan.
 		read.participant("-", false);
 		return read;

@@ -149,7 +149,7 @@ final class Descriptions {
 		return new ParticipantInfo(id, address, registration.zone(), registration.weight(),
 				draining ? ParticipantState.DRAINING
 						: registration.unreachable() ? ParticipantState.UNREACHABLE : ParticipantState.ACTIVE,
-				load, shards);
+				load, shards, registration.release().version(), registration.release().protocol());
 	}
 
 	private ShardInfo owned(String shard, String owner, Item item) {

@@ -29,6 +29,7 @@ class StoredPoolDocumentsTests {
 		for (String phase : phases) {
 			String text = this.former.get(phase);
 			assertThat(PhaseDocument.format(PhaseDocument.parse(text))).as(phase).isEqualTo(text);
+			assertThat(PhaseDocument.format(PhaseDocument.parse(text), text)).as(phase).isEqualTo(text);
 		}
 		Phase turned = PhaseDocument.parse(this.former.get("phase turned"));
 		assertThat(turned.view().isMigrating()).isTrue();

@@ -8,6 +8,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationPhase;
 import dev.sm.coordination.CommitResult;
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.CoordinationStore;
@@ -21,16 +23,18 @@ import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchListener;
 import dev.sm.internal.cache.InvalidPoolException;
 import dev.sm.internal.cache.NodeSettingsBuilder;
-import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettings.OnChange;
+import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
+import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.offset;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Pools whose weights are in a store.
@@ -103,6 +107,24 @@ class StoredWeightsTests {
 		this.store.silent = true;
 		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> open(1, 3, OnChange.KEEP, SHORT))
 			.withMessageContainingAll("weights of pools", "500 ms");
+	}
+
+	@Test
+	void migrationKeepsALineThatALaterReleaseHasAdded() {
+		try (CoordinationStore local = LocalCoordinationStore.shared("later-release")) {
+			local.commit(Transaction.builder().put(KEY, stable(100, 100) + "later=x\n").build())
+				.toCompletableFuture()
+				.join();
+			try (Pools pools = TestPools.builder()
+				.pools(List.of(TestPools.memory(2)))
+				.coordinationStore(local, "/sm", Duration.ofSeconds(20))
+				.participant("older", Duration.ofSeconds(30))
+				.build()) {
+				pools.migrations().begin("p", Map.of("n1", 100, "n2", 50), MigrationMode.PASSIVE);
+				await().until(() -> pools.migrations().status("p").step() == MigrationPhase.RUN);
+				assertThat(local.get(KEY).toCompletableFuture().join().value()).containsOnlyOnce("later=x");
+			}
+		}
 	}
 
 	private static String stable(int first, int second) {

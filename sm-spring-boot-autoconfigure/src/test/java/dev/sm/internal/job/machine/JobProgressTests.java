@@ -1,7 +1,10 @@
 package dev.sm.internal.job.machine;
 
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.IntStream;
 
+import dev.sm.coordination.Entry;
 import dev.sm.internal.job.machine.Progress.ActiveRun;
 import dev.sm.internal.job.machine.Progress.Attempts;
 import dev.sm.internal.job.machine.Progress.LastResult;
@@ -33,6 +36,26 @@ class JobProgressTests {
 	@Test
 	void aFieldThatALaterReleaseHasAppendedIsIgnored() {
 		assertThat(Progress.decode(LINE + " later")).isEqualTo(PROGRESS);
+	}
+
+	@Test
+	void compactionKeepsTheFlagsAndFieldsOfALaterRelease() {
+		String segment = "progress 1\n" + LINE.replace("bcfh", "bcfhz") + " later";
+		ProgressLog log = new ProgressLog("/jobs", "me");
+		log.update(IntStream.rangeClosed(1, 16)
+			.mapToObj((n) -> new Entry("/jobs/log/p1-" + n, segment, n, null))
+			.toList());
+		assertThat(log.compact().operations()).filteredOn("key", "/jobs/log/me-1")
+			.extracting("value")
+			.containsExactly(segment);
+	}
+
+	@Test
+	void nextOwnerKeepsTheFieldsOfALaterRelease() {
+		ProgressLog log = new ProgressLog("/jobs", "me");
+		log.update(List.of(new Entry("/jobs/log/p1-1", "progress 1\n" + LINE + " two more", 1, null)));
+		Progress next = Progress.none(PROGRESS.key());
+		assertThat(log.encode(next)).isEqualTo(next.encode() + " two more");
 	}
 
 	private static Instant at(long epochMilli) {

@@ -93,6 +93,7 @@ class ConsolePageTests {
 			// by keyboard alone: to a participant, to what would happen, and back
 			browser.find("[data-participant=me]").sendKeys(Keys.ENTER);
 			await().until(() -> browser.text("#dialog-title").equals("me"));
+			assertThat(browser.text("#dialog")).containsPattern("(?i)version of sm\\s*\\S+\\s*protocol level\\s*[1-9]");
 			browser.find("#dialog button.main").sendKeys(Keys.ENTER);
 			await().until(() -> browser.text("#dialog").contains("Drain me? No other participant can take its shards"));
 			browser.driver().switchTo().activeElement().sendKeys(Keys.ESCAPE);

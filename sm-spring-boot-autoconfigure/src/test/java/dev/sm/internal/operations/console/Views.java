@@ -44,7 +44,7 @@ final class Views {
 	}
 
 	static ParticipantInfo participant(String id, String zone) {
-		return new ParticipantInfo(id, "http://127.0.0.1:8080", zone, 1, ParticipantState.ACTIVE, 0, 1);
+		return new ParticipantInfo(id, "http://127.0.0.1:8080", zone, 1, ParticipantState.ACTIVE, 0, 1, "1.0.0", 1);
 	}
 
 	static ShardInfo held(String id, String owner, long epoch) {
@@ -53,8 +53,9 @@ final class Views {
 
 	/** A cluster in which every text is the same one. */
 	static ConsoleView saying(String text, int turn) {
-		List<ParticipantInfo> participants = List
-			.of(new ParticipantInfo(text, text, text, 1, ParticipantState.ACTIVE, 0, 2), participant("p2", text));
+		List<ParticipantInfo> participants = List.of(
+				new ParticipantInfo(text, text, text, 1, ParticipantState.ACTIVE, 0, 2, "1.0.0", 1),
+				participant("p2", text));
 		List<ShardInfo> shards = List.of(
 				new ShardInfo(text, (turn % 2 == 0) ? text : "p2", turn + 1, ShardState.HELD, 0, text),
 				new ShardInfo(text + "2", text, 1, ShardState.QUARANTINED, 0, text),
@@ -75,7 +76,8 @@ final class Views {
 		List<ParticipantInfo> infos = new ArrayList<>();
 		for (int p = 0; p < participants; p++) {
 			infos.add(new ParticipantInfo("worker-" + p, "http://10.0.0.1:8080", "zone-" + (p % 3), 1,
-					(p % 97 == 96) ? ParticipantState.DRAINING : ParticipantState.ACTIVE, p, shards / participants));
+					(p % 97 == 96) ? ParticipantState.DRAINING : ParticipantState.ACTIVE, p, shards / participants,
+					"1.0.0", 1));
 		}
 		List<ShardInfo> all = new ArrayList<>();
 		for (int s = 0; s < shards; s++) {

@@ -119,7 +119,7 @@ class ServiceChangesTests {
 	}
 
 	private static ParticipantInfo participant(String id, ParticipantState state) {
-		return new ParticipantInfo(id, null, "", 1, state, 0, 0);
+		return new ParticipantInfo(id, null, "", 1, state, 0, 0, "1.0.0", 1);
 	}
 
 	private static ShardInfo shard(String id, @Nullable String owner, long epoch, ShardState state) {

@@ -288,7 +288,7 @@ class TimelineTests {
 	private void observe() {
 		List<ParticipantInfo> participants = new ArrayList<>();
 		this.states.forEach((id, state) -> participants.add(new ParticipantInfo(id, null, "", 1, state, 0,
-				(int) this.shards.values().stream().filter((shard) -> id.equals(shard.owner())).count())));
+				(int) this.shards.values().stream().filter((shard) -> id.equals(shard.owner())).count(), "1.0.0", 1)));
 		ServiceDescription now = new ServiceDescription("s", 1, this.controller, participants,
 				List.copyOf(this.shards.values()));
 		ServiceChanges changes = this.changes.computeIfAbsent("s", (service) -> new ServiceChanges("p1"));

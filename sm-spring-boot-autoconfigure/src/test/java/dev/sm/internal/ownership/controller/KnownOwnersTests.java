@@ -13,6 +13,7 @@ import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
 import dev.sm.internal.ownership.document.Registration;
+import dev.sm.internal.ownership.document.Release;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.planner.Participant;
 import dev.sm.internal.ownership.planner.Plan;
@@ -45,7 +46,7 @@ class KnownOwnersTests {
 		List.of("p1", "p2").forEach((id) -> {
 			this.participants.put(id, new Participant(id, "", 1, null, Set.of(), false));
 			Registration registration = new Registration("session-" + id, null, "", 1, null, Set.of(), false, 0, null,
-					true, Offer.NONE, Set.of(), false);
+					true, Offer.NONE, Set.of(), false, Release.OWN);
 			put(this.state.keys().participant(id), registration.encode());
 		});
 	}

@@ -37,7 +37,8 @@ class DocumentTests {
 	@Test
 	void registrationIsReadAsItWasWritten() {
 		Registration registration = new Registration("s7", "http://h:1", "z\t1", 1.5, 3, Set.of("a"), true, 5, 64,
-				false, new Offer(Set.of("a\tjob"), Set.of("a\tjob"), Offer.Stage.CALLING), Set.of("s8", "s\t9"), true);
+				false, new Offer(Set.of("a\tjob"), Set.of("a\tjob"), Offer.Stage.CALLING), Set.of("s8", "s\t9"), true,
+				new Release("2.1.0", 3));
 		assertThat(Registration.decode(registration.encode())).isEqualTo(registration);
 	}
 
@@ -56,6 +57,26 @@ class DocumentTests {
 				new TreeMap<>(Map.of("a", new AssignmentDocument.Item(AssignmentDocument.Mark.OWN, 5), "b",
 						new AssignmentDocument.Item(AssignmentDocument.Mark.PREPARE, 0))));
 		assertThat(AssignmentDocument.decode(document.encode())).isEqualTo(document);
+	}
+
+	@Test
+	void assignmentKeepsTheFieldsOfALaterReleaseWhenAnotherShardIsAdded() {
+		String later = "v1\ts7\nO\ta\t5\t\t\t\tx\\ty\tz\nD\tb\t6\t\t\t\tx\nD\tc\t7\tp2\ts8\t8\tx";
+		ShardMap<AssignmentDocument.Item> entries = AssignmentDocument.decode(later)
+			.entries()
+			.with("d", new AssignmentDocument.Item(AssignmentDocument.Mark.OWN, 9));
+		assertThat(new AssignmentDocument("s7", entries, true).encode()).isEqualTo(later + "\nO\td\t9");
+	}
+
+	@Test
+	void additionsOfALaterReleaseAreSkipped() {
+		Registration registration = Registration.unreadable("s7");
+		assertThat(Registration.decode(registration.encode() + "\tlater\nlater\tx")).isEqualTo(registration);
+		assertThat(StatusDocument.decode("v1\ts7\t1\tlater\nH\ta\t5\t1.0\tlater").encode())
+			.isEqualTo("v1\ts7\t1\nH\ta\t5\t1.0");
+		assertThat(ShardCount.decode("v1\t8\nlater\tx")).isEqualTo(new ShardCount(8, null));
+		ShardSpec spec = ShardSpec.of("a");
+		assertThat(UserRequests.readSpec("a", UserRequests.spec(spec) + "\nlater\tx")).isEqualTo(spec);
 	}
 
 	@ParameterizedTest

@@ -6,6 +6,7 @@ import java.util.Set;
 import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.document.DocumentCodec;
 import dev.sm.internal.ownership.document.Registration;
+import dev.sm.internal.ownership.document.Release;
 import dev.sm.internal.ownership.document.UserRequests;
 import dev.sm.internal.simulation.TestSettings;
 import dev.sm.shard.ShardSpec;
@@ -107,9 +108,9 @@ class ForeignWriteTests {
 	@Test
 	void participantTellsTheControllerWhatTheStoreHasLost() {
 		this.cluster.wipe();
-		this.cluster.write("participants/p0",
-				new Registration("s77", null, "", 1, null, Set.of(), true, HIGH, 64, true, Offer.NONE, Set.of(), false)
-					.encode());
+		this.cluster.write("participants/p0", new Registration("s77", null, "", 1, null, Set.of(), true, HIGH, 64, true,
+				Offer.NONE, Set.of(), false, Release.OWN)
+			.encode());
 		this.p1.openSession();
 		this.cluster.pass(Duration.ofSeconds(3));
 		assertThat(this.p1.machine().assignment().owners().get("0").epoch()).isGreaterThan(HIGH);
