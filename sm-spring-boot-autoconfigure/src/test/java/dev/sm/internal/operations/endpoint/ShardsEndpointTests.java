@@ -27,9 +27,9 @@ class ShardsEndpointTests {
 
 	private static final String PARTICIPANTS = "\"participants\":["
 			+ "{\"id\":\"p1\",\"address\":\"http://localhost:8080\",\"zone\":\"z1\",\"weight\":2.0,"
-			+ "\"state\":\"ACTIVE\",\"load\":0.5,\"shards\":1},"
+			+ "\"state\":\"ACTIVE\",\"load\":0.5,\"shards\":1,\"smVersion\":\"1.0.0\",\"protocol\":1},"
 			+ "{\"id\":\"p2\",\"address\":null,\"zone\":\"\",\"weight\":1.0,"
-			+ "\"state\":\"DRAINING\",\"load\":0.0,\"shards\":0}]";
+			+ "\"state\":\"DRAINING\",\"load\":0.0,\"shards\":0,\"smVersion\":\"1.0.0\",\"protocol\":1}]";
 
 	private static final String HELD = "{\"id\":\"0\",\"owner\":\"p1\",\"since\":null,\"epoch\":7,\"state\":\"HELD\",\"load\":0.5,"
 			+ "\"reason\":\"\"}";
