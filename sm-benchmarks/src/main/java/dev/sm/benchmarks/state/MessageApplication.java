@@ -81,7 +81,8 @@ class MessageApplication {
 	}
 
 	/**
-	 * Knows a poll of the inbox by its SQL, and times it until its connection is back.
+	 * Knows the queries of a poll by their SQL, and times each until its connection is
+	 * back. The gauges search the same index, but only they read {@code due_at}.
 	 */
 	static class TimedPool extends HikariDataSource {
 
@@ -98,8 +99,8 @@ class MessageApplication {
 			AtomicBoolean isPoll = new AtomicBoolean();
 			return (Connection) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { Connection.class },
 					(proxy, method, args) -> {
-						if (method.getName().equals("prepareStatement")
-								&& args[0].toString().startsWith("(select 0, key_hash")) {
+						if (method.getName().equals("prepareStatement") && args[0] instanceof String sql
+								&& sql.contains("shard_count >") && !sql.contains("due_at")) {
 							isPoll.set(true);
 						}
 						if (method.getName().equals("close") && isPoll.getAndSet(false)) {

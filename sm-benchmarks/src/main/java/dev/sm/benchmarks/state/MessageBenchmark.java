@@ -72,7 +72,7 @@ public final class MessageBenchmark {
 			long millis = (System.nanoTime() - begun) / 1_000_000;
 			Waits.sleep(500);
 			owner.polls().clear();
-			print(what + ", idle poll", take(owner.polls(), 5));
+			print(what + ", idle poll query", take(owner.polls(), 5));
 			System.gc();
 			System.out.printf("%-50s first message after %d ms, %.1f MB of heap%n", what, millis,
 					ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / 1e6);
@@ -85,8 +85,8 @@ public final class MessageBenchmark {
 			inbox.send("first", 0L);
 			take(owner.application().delays, 1);
 			inbox.send(MessageApplication.HANGING, 0L);
-			copy("not timer and entry_key = '" + MessageApplication.HANGING + "'", "key_hash", "seq + 1000000 + n",
-					100_000);
+			copy("not timer and entry_key = '" + MessageApplication.HANGING + "'", "key_hash",
+					"nextval(pg_get_serial_sequence('sm_message', 'seq'))", 100_000);
 			owner.polls().clear();
 			// due too late for a notice, so that a poll must find them behind the backlog
 			for (int n = 0; n < 50; n++) {
@@ -95,26 +95,26 @@ public final class MessageBenchmark {
 				Waits.sleep(50);
 			}
 			print("behind a hanging key, a timer is late by", take(owner.application().delays, 50));
-			print("behind a hanging key, poll", List.copyOf(owner.polls()));
+			print("behind a hanging key, poll query", List.copyOf(owner.polls()));
 			for (int n = 0; n < 100; n++) {
 				inbox.send("key-" + n, System.nanoTime());
 				Waits.sleep(10);
 			}
 			print("behind a hanging key, from commit to listener", take(owner.application().delays, 100));
 			owner.polls().clear();
-			print("behind a hanging key, later idle poll", take(owner.polls(), 3));
+			print("behind a hanging key, later idle poll query", take(owner.polls(), 3));
 		}
 	}
 
 	/** Copies the one row that meets a condition, under other primary keys. */
 	private void copy(String condition, String hash, String seq, int copies) {
-		String columns = "id, service, inbox, timer, entry_key, shard, shard_count, due_at, next_at, attempts, payload";
+		String columns = "id, service, inbox, timer, timer_name, entry_key, shard, shard_count,"
+				+ " due_at, next_at, attempts, payload";
 		int rows = this.jdbc.update("""
 				insert into sm_message (key_hash, seq, %s) select %s, %s, %1$s
 				from sm_message, generate_series(1, %d) n where %s order by 1, 2""".formatted(columns, hash, seq,
 				copies, condition));
 		Assert.state(rows == copies, () -> rows + " rows were copied");
-		this.jdbc.execute("analyze sm_message");
 	}
 
 	/** An owner has handled a message when this returns. A sender owns no shard. */

@@ -1,7 +1,6 @@
 package dev.sm.benchmarks.state;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,10 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
-import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-import dev.sm.benchmarks.PostgreSqlProxy;
 import dev.sm.benchmarks.state.ThroughputApplication.Entries;
 import dev.sm.benchmarks.state.ThroughputApplication.Peer;
 import dev.sm.benchmarks.state.ThroughputApplication.WithSm;
@@ -45,8 +42,6 @@ import org.springframework.util.Assert;
  */
 public final class ThroughputBenchmark {
 
-	private static final Duration ROUND_TRIP = Duration.ofNanos(1_500_000);
-
 	private static final int CALLERS = 64;
 
 	private static final int KEYS = 10_000;
@@ -59,7 +54,7 @@ public final class ThroughputBenchmark {
 
 	private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-	private final PostgreSqlProxy proxy;
+	private final DistantDatabase distant;
 
 	/** Does not go through the proxy. */
 	private final JdbcTemplate jdbc;
@@ -74,10 +69,8 @@ public final class ThroughputBenchmark {
 		this.jdbc = new JdbcTemplate(new SingleConnectionDataSource(url, true));
 		this.jdbc.execute(ThroughputApplication.TABLES);
 		this.jdbc.execute(MessageApplication.TABLES);
-		URI server = URI.create(url.substring("jdbc:".length()));
-		this.proxy = new PostgreSqlProxy(server.getHost(), server.getPort());
-		this.owner = start(url.replace(server.getAuthority(), "127.0.0.1:" + this.proxy.port())
-				+ "&sslmode=disable&gssEncMode=disable", true);
+		this.distant = new DistantDatabase(url);
+		this.owner = start(this.distant.url(), true);
 		this.other = start(url, false);
 		this.entries = this.owner.getBean(Entries.class);
 	}
@@ -164,7 +157,8 @@ public final class ThroughputBenchmark {
 			this.owner.getBean(Peer.class).scheduler.start();
 			createCounters();
 			warmUp(cases);
-			String conditions = slowDown();
+			String conditions = "%s, a pool of 10, %d callers"
+				.formatted(this.distant.slowDown(this.owner.getBean(JdbcTemplate.class)), CALLERS);
 			System.out.printf("%s%n%-12s %-42s %8s %8s %7s %6s%n", conditions, "case", "operations a second", "sm",
 					"peer", "ratio", "goal");
 			List<ThroughputChart.Bar> bars = cases.stream().map(this::measure).toList();
@@ -184,7 +178,7 @@ public final class ThroughputBenchmark {
 					(first) -> IntStream.iterate(first, (n) -> n < KEYS, (n) -> n + 10)
 						.forEach((n) -> sm.add("key-" + n)))
 			.join();
-		this.jdbc.execute("vacuum analyze counter, sm_keyed_state");
+		this.jdbc.execute("vacuum analyze counter");
 	}
 
 	/** The database is still near, so the JIT sees many operations in a short time. */
@@ -195,34 +189,6 @@ public final class ThroughputBenchmark {
 				each.peer().getAsDouble();
 			}
 		}
-	}
-
-	/** Makes the database distant, and says what was measured then. */
-	private String slowDown() {
-		// without fsync, the server ignores the delay
-		for (String setting : List.of("fsync = on", "commit_delay = 1500", "commit_siblings = 0")) {
-			this.jdbc.execute("alter system set " + setting);
-		}
-		this.jdbc.execute("select pg_reload_conf()");
-		// otherwise the first case would share the disk with what the warm-up has written
-		this.jdbc.execute("checkpoint");
-		this.proxy.setRoundTrip(ROUND_TRIP);
-		// the proxy and the server take some time of their own
-		this.proxy.setRoundTrip(ROUND_TRIP.multipliedBy(2).minusNanos(time("select 1")));
-		long roundTrip = time("select 1");
-		long commit = time("insert into entry values ('', 0)") - roundTrip;
-		return "PostgreSQL with a round trip of %.1f ms and a commit of %.1f ms, a pool of 10, %d callers"
-			.formatted(roundTrip / 1e6, commit / 1e6, CALLERS);
-	}
-
-	/** Returns the median nanoseconds of a statement from the owner. */
-	private long time(String statement) {
-		JdbcTemplate distant = this.owner.getBean(JdbcTemplate.class);
-		return (long) median(DoubleStream.generate(() -> {
-			long begun = System.nanoTime();
-			distant.execute(statement);
-			return System.nanoTime() - begun;
-		}).limit(300).boxed().toList());
 	}
 
 	/** The first turn does not count. */
@@ -271,7 +237,7 @@ public final class ThroughputBenchmark {
 			this.other.getBean(TransactionTemplate.class)
 				.executeWithoutResult(
 						(status) -> IntStream.range(0, count).forEach((n) -> send.accept("key-" + n / each, n)));
-			this.jdbc.execute("vacuum analyze sm_message, scheduled_tasks");
+			this.jdbc.execute("vacuum analyze scheduled_tasks");
 			Waits.until("the first message is there", PATIENCE, () -> this.entries.gate.getNumberOfDependents() > 0);
 			return rate(effect, () -> {
 				this.entries.gate.complete(true);

@@ -41,11 +41,20 @@ public final class Servers implements AutoCloseable {
 		return this.directory;
 	}
 
-	/** Starts a PostgreSQL, and tells its JDBC URL. */
-	public String postgreSql() {
+	/**
+	 * Starts a PostgreSQL, and tells its JDBC URL.
+	 * @param settings such as {@code max_connections = 200}
+	 */
+	public String postgreSql(String... settings) {
 		Database database = Database.of(Database.Product.POSTGRESQL, this.directory);
 		this.databases.add(database);
 		database.start();
+		if (settings.length > 0) {
+			List.of(settings).forEach((setting) -> database.administrator().execute("alter system set " + setting));
+			// some settings are read only at the start
+			database.crash();
+			database.start();
+		}
 		return database.url();
 	}
 
