@@ -73,7 +73,7 @@ public final class BacklogBenchmark implements AutoCloseable {
 
 	private static final int TURNS = 3;
 
-	private static final Duration PATIENCE = Duration.ofMinutes(3);
+	private static final Duration PATIENCE = Duration.ofMinutes(10);
 
 	private final String name;
 
