@@ -223,6 +223,7 @@ class CheckerTests {
 	void twoRunsOfTheJobForOneDueTime() {
 		this.history.addAll(List.of(new Run(0, "due at noon"), new Run(1, "due at noon")));
 		assertBroken(Guarantee.J5);
+		assertThat(checker().explain(checker().check().get(0))).containsSubsequence("The history", "Run[");
 	}
 
 	@Test

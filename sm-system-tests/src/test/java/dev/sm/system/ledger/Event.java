@@ -12,7 +12,10 @@ sealed interface Event {
 
 	long begin();
 
-	/** Whether it belongs to the history of an account. */
+	/**
+	 * Whether it belongs to the history of an account. The empty name stands for the
+	 * history of the job.
+	 */
 	boolean concerns(String account);
 
 	/** A client's request, and what it heard. */
@@ -71,7 +74,7 @@ sealed interface Event {
 
 		@Override
 		public boolean concerns(String account) {
-			return false;
+			return account.isEmpty();
 		}
 
 	}

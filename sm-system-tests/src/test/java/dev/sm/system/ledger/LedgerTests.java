@@ -93,6 +93,7 @@ class LedgerTests {
 			cluster.inject(fault, random, this.duration);
 			long end = Journal.now();
 			clients.awaitService();
+			clients.skipNestedCalls(false);
 			journal.add(new Outage(begin, end, Journal.now(), fault));
 			System.out.printf("%s took %d ms, and the recovery %d ms%n", fault, end - begin, Journal.now() - end);
 			// the next fault would clear the memory of the owners, and with it what this
