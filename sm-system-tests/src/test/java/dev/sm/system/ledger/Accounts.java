@@ -3,6 +3,7 @@ package dev.sm.system.ledger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -46,6 +47,8 @@ class Accounts {
 
 	private final Inbox<Deadline> timers;
 
+	private final Inbox<Deadline> batchedTimers;
+
 	private final TransactionTemplate transactions;
 
 	private final JdbcTemplate jdbc;
@@ -65,7 +68,8 @@ class Accounts {
 		this.inboxes.put(Channel.BATCHED,
 				inboxes.batched("batches", Message.class, (batch) -> batch.forEach(this::credit)));
 		this.inboxes.put(Channel.AT_LEAST_ONCE, inboxes.atLeastOnce("mails", Message.class, this::receive));
-		this.timers = inboxes.transactional("timers", Deadline.class, this::fire);
+		this.timers = inboxes.transactional("timers", Deadline.class, (timer) -> fire(List.of(timer)));
+		this.batchedTimers = inboxes.batched("batched-timers", Deadline.class, this::fire);
 		this.transactions = transactions;
 		this.jdbc = jdbc;
 		this.manager = manager;
@@ -78,7 +82,7 @@ class Accounts {
 		return switch (operation.action()) {
 			case PAY -> commit(operation, () -> Kind.PAID);
 			case SCHEDULE -> commit(operation, () -> schedule(operation));
-			case CANCEL -> commit(operation, () -> this.timers.cancel(key, Operation.timer(operation.id()))
+			case CANCEL -> commit(operation, () -> timersOf(operation).cancel(key, Operation.timer(operation.id()))
 					? Kind.CANCELLED : Kind.NOT_CANCELLED);
 			case READ -> Account.orEmpty(this.accounts.get(key)).version();
 			case VISIT ->
@@ -110,9 +114,9 @@ class Accounts {
 			Entry entry = new Entry(action.get(), operation.id());
 			Account next = old.with(entry);
 			value.setValue(next);
-			if (operation.channel() != Channel.NONE) {
+			for (String receiver : operation.receivers()) {
 				this.inboxes.get(operation.channel())
-					.send(operation.target(), new Message(Journal.now(), operation, next.version()));
+					.send(receiver, new Message(Journal.now(), operation, next.version()));
 			}
 			if (operation.commit() == Commit.THROW) {
 				throw new DeclinedException();
@@ -125,9 +129,13 @@ class Accounts {
 	}
 
 	private Kind schedule(Operation operation) {
-		Deadline deadline = new Deadline(operation.id(), Instant.now().plus(operation.timerDelay()));
-		this.timers.schedule(operation.account(), Operation.timer(operation.id()), deadline, deadline.due());
+		Deadline deadline = new Deadline(operation.id(), operation.timerDue(Instant.now()));
+		timersOf(operation).schedule(operation.account(), Operation.timer(operation.id()), deadline, deadline.due());
 		return Kind.SCHEDULED;
+	}
+
+	private Inbox<Deadline> timersOf(Operation operation) {
+		return Operation.hasBatchedTimer(operation.id()) ? this.batchedTimers : this.timers;
 	}
 
 	private void receive(Delivery<Message> delivery) {
@@ -137,7 +145,7 @@ class Accounts {
 			throw new DeclinedException();
 		}
 		this.journal
-			.add(new Receipt(Journal.now(), delivery.id(), delivery.message(), seen, ownership(delivery.key())));
+			.add(new Receipt(Journal.now(), delivery.id(), delivery.key(), delivery.message(), seen, ownership(delivery.key())));
 	}
 
 	private void credit(Delivery<Message> delivery) {
@@ -145,11 +153,15 @@ class Accounts {
 		post(delivery.key(), new Entry(Kind.RECEIVED, delivery.message().operation().id()));
 	}
 
-	private void fire(Delivery<Deadline> timer) {
-		Deadline deadline = timer.message();
-		this.journal.add(new Firing(Journal.now(), timer.key(), deadline.operation(),
-				Duration.between(deadline.due(), Instant.now())));
-		post(timer.key(), new Entry(Kind.FIRED, deadline.operation()));
+	private void fire(List<Delivery<Deadline>> batch) {
+		Instant now = Instant.now();
+		for (Delivery<Deadline> timer : batch) {
+			Deadline deadline = timer.message();
+			long together = batch.stream().filter((other) -> other.key().equals(timer.key())).count();
+			this.journal.add(new Firing(Journal.now(), timer.key(), deadline.operation(), timer.timer(),
+					Duration.between(deadline.due(), now), together));
+			post(timer.key(), new Entry(Kind.FIRED, deadline.operation()));
+		}
 	}
 
 	/** Listeners are not idempotent, so that a message that commits twice shows. */

@@ -191,7 +191,7 @@ final class Checker {
 			long again = receipts.get(i).begin();
 			boolean allowed = operation.channel() != Channel.AT_LEAST_ONCE && again - former >= BACKOFF_MILLIS;
 			if (!allowed && !commitsLost(former, again)) {
-				report(Guarantee.M9, operation.target(),
+				report(Guarantee.M9, receipts.get(i).account(),
 						"one owner got it " + receipts.size() + " times: " + receipts.get(i));
 				return;
 			}
@@ -205,22 +205,22 @@ final class Checker {
 	private void checkMessages() {
 		MultiValueMap<Link, Integer> sent = new LinkedMultiValueMap<>();
 		MultiValueMap<Link, Integer> arrived = new LinkedMultiValueMap<>();
-		for (Account account : this.tables.accounts().values()) {
+		this.tables.accounts().forEach((key, account) -> {
 			for (Entry entry : account.entries()) {
-				Link link = new Link(this.operations.get(entry.operation()));
+				Operation operation = this.operations.get(entry.operation());
 				if (entry.kind() == Kind.RECEIVED) {
-					arrived.add(link, entry.operation());
+					arrived.add(new Link(operation, key), operation.id());
 				}
-				else if (!entry.kind().ofListener() && link.channel() != Channel.NONE) {
-					sent.add(link, entry.operation());
+				else if (!entry.kind().ofListener()) {
+					operation.receivers().forEach((receiver) -> sent.add(new Link(operation, receiver), operation.id()));
 				}
 			}
-		}
+		});
 		all(Receipt.class).stream()
 			.filter((receipt) -> receipt.operation().channel() == Channel.AT_LEAST_ONCE && committed(receipt.message()))
-			.map(Receipt::operation)
+			.map((receipt) -> Map.entry(new Link(receipt.operation(), receipt.account()), receipt.operation().id()))
 			.distinct()
-			.forEach((mail) -> arrived.add(new Link(mail), mail.id()));
+			.forEach((mail) -> arrived.add(mail.getKey(), mail.getValue()));
 		Stream.concat(sent.keySet().stream(), arrived.keySet().stream())
 			.distinct()
 			.forEach((link) -> checkLink(link, sent.getOrDefault(link, List.of()),
@@ -287,6 +287,9 @@ final class Checker {
 	private void checkFiring(Firing firing) {
 		if (firing.lateness().isNegative()) {
 			report(Guarantee.M5, firing.account(), "early: " + firing);
+		}
+		if (!Operation.timer(firing.operation()).equals(firing.timer())) {
+			report(Guarantee.M5, firing.account(), "under another name: " + firing);
 		}
 	}
 
@@ -361,8 +364,8 @@ final class Checker {
 
 	private record Link(String from, String to, Channel channel) {
 
-		Link(Operation operation) {
-			this(operation.account(), operation.target(), operation.channel());
+		Link(Operation operation, String to) {
+			this(operation.account(), to, operation.channel());
 		}
 
 	}

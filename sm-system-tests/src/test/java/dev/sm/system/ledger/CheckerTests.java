@@ -60,7 +60,7 @@ class CheckerTests {
 
 	@Test
 	void aViolationIsExplainedWithItsGuaranteeAndTheHistoryOfItsAccount() {
-		this.history.add(new Firing(0, "bob", 0, Duration.ZERO));
+		this.history.add(new Firing(0, "bob", 0, "t0", Duration.ZERO, 1));
 		call(Action.PAY, Outcome.CONFIRMED, NOT_STORED);
 		assertThat(checker().explain(checker().check().get(0))).contains("S5 (an answer", "Execution[")
 			.doesNotContain("bob");
@@ -139,7 +139,7 @@ class CheckerTests {
 
 	@Test
 	void aStaleListener() {
-		this.history.add(new Receipt(0, "id", pay(Channel.AT_LEAST_ONCE), EMPTY, "first owner"));
+		this.history.add(new Receipt(0, "id", KEY, pay(Channel.AT_LEAST_ONCE), EMPTY, "first owner"));
 		assertBroken(Guarantee.S5);
 	}
 
@@ -208,8 +208,22 @@ class CheckerTests {
 	}
 
 	@Test
+	void aTimerThatCommitsTwice() {
+		Operation timer = change(Kind.SCHEDULED);
+		store(Kind.FIRED, timer);
+		store(Kind.FIRED, timer);
+		assertBroken(Guarantee.M4);
+	}
+
+	@Test
+	void aTimerUnderAnotherName() {
+		this.history.add(new Firing(0, KEY, 0, "t1", Duration.ZERO, 1));
+		assertBroken(Guarantee.M5);
+	}
+
+	@Test
 	void anEarlyTimer() {
-		this.history.add(new Firing(0, KEY, 0, Duration.ofMillis(-1)));
+		this.history.add(new Firing(0, KEY, 0, "t0", Duration.ofMillis(-1), 1));
 		assertBroken(Guarantee.M5);
 	}
 
@@ -269,7 +283,7 @@ class CheckerTests {
 	}
 
 	private void receive(Message message, String ownership) {
-		this.history.add(new Receipt(this.now, "id", message, this.stored.version(), ownership));
+		this.history.add(new Receipt(this.now, "id", KEY, message, this.stored.version(), ownership));
 	}
 
 	private void outage(Fault fault) {

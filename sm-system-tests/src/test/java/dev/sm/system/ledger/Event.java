@@ -46,11 +46,11 @@ sealed interface Event {
 	 * A listener has got a message, has read the account of its key, and does not fail on
 	 * purpose.
 	 */
-	record Receipt(long begin, String id, Message message, Version seen, String ownership) implements Event {
+	record Receipt(long begin, String id, String account, Message message, Version seen, String ownership) implements Event {
 
 		@Override
 		public boolean concerns(String account) {
-			return operation().account().equals(account) || operation().target().equals(account);
+			return operation().account().equals(account) || this.account.equals(account);
 		}
 
 		Operation operation() {
@@ -79,8 +79,13 @@ sealed interface Event {
 
 	}
 
-	/** The listener of a timer has begun. */
-	record Firing(long begin, String account, int operation, Duration lateness) implements Event {
+	/**
+	 * The listener of a timer has begun.
+	 *
+	 * @param timer the name that the listener was told
+	 * @param together how many timers of this account were in the batch
+	 */
+	record Firing(long begin, String account, int operation, @Nullable String timer, Duration lateness, long together) implements Event {
 
 		@Override
 		public boolean concerns(String account) {

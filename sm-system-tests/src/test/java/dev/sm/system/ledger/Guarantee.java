@@ -31,7 +31,7 @@ enum Guarantee {
 
 	M4("a timer that was cancelled or replaced does not commit"),
 
-	M5("a timer never fires early, and is never skipped"),
+	M5("a timer fires under its name, never early, and is never skipped"),
 
 	M6("a failure is repeated with backoff"),
 

@@ -17,6 +17,7 @@ import dev.sm.system.ledger.Account.Entry;
 import dev.sm.system.ledger.Checker.Violation;
 import dev.sm.system.ledger.Cluster.Store;
 import dev.sm.system.ledger.Event.Call;
+import dev.sm.system.ledger.Event.Firing;
 import dev.sm.system.ledger.Event.Outage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,7 @@ class LedgerTests {
 			verify(new Checker(history, tables, cluster.fleet().hasLogged("may have lost their last updates")));
 			assertThat(finished).as("M6 and J2: after the faults, no message waits, and the job runs for each shard")
 				.isTrue();
+			assertThat(timersTogether(history)).as("some batch had several timers of one account").anyMatch((count) -> count > 1);
 		}
 	}
 
@@ -125,12 +127,17 @@ class LedgerTests {
 			.isEmpty();
 	}
 
+	private static Stream<Long> timersTogether(List<Event> history) {
+		return history.stream().filter(Firing.class::isInstance).map((firing) -> ((Firing) firing).together());
+	}
+
 	private static void printCounts(List<Event> history, Tables tables) {
 		printCounts("Events", history.stream().map((event) -> event.getClass().getSimpleName()));
 		printCounts("Outcomes",
 				history.stream().filter(Call.class::isInstance).map((call) -> ((Call) call).answer().outcome()));
 		printCounts("Stored entries",
 				tables.accounts().values().stream().flatMap((account) -> account.entries().stream()).map(Entry::kind));
+		printCounts("Timers by their number in a batch", timersTogether(history));
 		System.out.println("Runs of the job: " + tables.audits().size());
 	}
 

@@ -1,7 +1,9 @@
 package dev.sm.system.ledger;
 
-import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /**
  * What a client asks of the ledger. Its parts are chosen independently, so that each
@@ -15,6 +17,13 @@ record Operation(int id, String account, Action action, Route route, Commit comm
 		boolean listenerFails) {
 
 	/**
+	 * A target that stands for so many accounts that an instance reads their messages ahead.
+	 */
+	private static final String CROWD = "crowd";
+
+	private static final int CROWD_SIZE = 200;
+
+	/**
 	 * Returns the operation of a request. Some repeat an earlier one, as a payment
 	 * provider does.
 	 */
@@ -23,12 +32,23 @@ record Operation(int id, String account, Action action, Route route, Commit comm
 		if (request > 0 && random.nextInt(5) == 0) {
 			return of(seed, random.nextInt(Math.max(0, request - 1000), request));
 		}
+		String hot = "hot" + request / 300;
 		if (request % 100 < 16) {
 			// Requests rush at one account. Otherwise its messages would rarely share a
 			// commit or a batch.
-			String hot = "hot" + request / 300;
 			Channel channel = (request / 100 % 2 == 0) ? Channel.BATCHED : Channel.AT_LEAST_ONCE;
 			return new Operation(request, hot, Action.PAY, Route.DIRECT, Commit.GROUP, channel, hot, false);
+		}
+		if (hasBatchedTimer(request)) {
+			// Requests rush at a few timers of one account, while those become due.
+			boolean cancel = random.nextInt(4) == 0;
+			return new Operation(request, hot, cancel ? Action.CANCEL : Action.SCHEDULE, Route.DIRECT,
+					cancel ? Commit.TRANSACTION : Commit.GROUP, Channel.NONE, hot, false);
+		}
+		if (request % 800 == 180 || request % 800 == 190) {
+			// The second burst arrives while the first is delivered, and must not overtake it.
+			Channel channel = (request / 800 % 2 == 0) ? Channel.AT_LEAST_ONCE : Channel.TRANSACTIONAL;
+			return new Operation(request, hot, Action.PAY, Route.DIRECT, Commit.GROUP, channel, CROWD, false);
 		}
 		String account = anyAccount(random, request);
 		Action action = random.nextBoolean() ? Action.PAY : any(random, Action.values());
@@ -57,11 +77,29 @@ record Operation(int id, String account, Action action, Route route, Commit comm
 
 	/** The name of the timer that an operation sets or cancels. */
 	static String timer(int id) {
-		return "t" + id % 2;
+		return hasBatchedTimer(id) ? "b" + id % 7 : "t" + id % 2;
 	}
 
-	Duration timerDelay() {
-		return Duration.ofMillis(this.id % 15 * 100);
+	/** Whether the timer of an operation belongs to the batched inbox. */
+	static boolean hasBatchedTimer(int id) {
+		return id % 200 >= 50 && id % 200 < 74;
+	}
+
+	/**
+	 * Batched timers become due together, at a moment when the clients send their next requests.
+	 */
+	Instant timerDue(Instant now) {
+		return hasBatchedTimer(this.id) ? Instant.ofEpochMilli((now.toEpochMilli() / 200 + 1) * 200)
+				: now.plusMillis(this.id % 15 * 100);
+	}
+
+	/** The accounts that get its message. */
+	List<String> receivers() {
+		if (this.channel == Channel.NONE) {
+			return List.of();
+		}
+		return this.target.equals(CROWD) ? IntStream.range(0, CROWD_SIZE).mapToObj((number) -> CROWD + number).toList()
+				: List.of(this.target);
 	}
 
 	enum Action {
