@@ -35,6 +35,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # the nightly part 'upgrade' builds an earlier commit
+          fetch-depth: 0
+      - name: Let git read the checkout, which belongs to a user outside the container
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

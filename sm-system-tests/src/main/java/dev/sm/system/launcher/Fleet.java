@@ -37,7 +37,7 @@ public final class Fleet implements AutoCloseable {
 	/** The instances that get requests. */
 	private final Set<Instance> ready = new CopyOnWriteArraySet<>();
 
-	private final Jvm jvm;
+	private Jvm jvm;
 
 	private List<String> arguments = List.of();
 
@@ -66,6 +66,12 @@ public final class Fleet implements AutoCloseable {
 			launch(instance);
 			awaitReady(instance);
 		}
+	}
+
+	/** Changes to another program in a rolling restart. */
+	public void deploy(Jvm next) {
+		this.jvm = next;
+		rollingRestart(this.arguments);
 	}
 
 	public void killAndRestart(int number) {

@@ -8,6 +8,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import org.springframework.util.Assert;
+
 /**
  * The command line of a Java process, with the JDK of this one.
  *
@@ -48,6 +50,14 @@ public record Jvm(List<String> options, List<String> program) {
 	/** Adds options, which override earlier ones. */
 	public Jvm with(String... more) {
 		return new Jvm(Stream.concat(this.options.stream(), Stream.of(more)).toList(), this.program);
+	}
+
+	/** Replaces an entry of the class path, such as a library by an earlier release. */
+	public Jvm replacing(Path entry, Path replacement) {
+		Assert.state(this.program.stream().anyMatch((part) -> part.contains(entry.toString())),
+				() -> entry + " is not on the class path");
+		return new Jvm(this.options,
+				this.program.stream().map((part) -> part.replace(entry.toString(), replacement.toString())).toList());
 	}
 
 	public List<String> command(List<String> arguments) {

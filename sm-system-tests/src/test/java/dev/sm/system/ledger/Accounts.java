@@ -144,8 +144,8 @@ class Accounts {
 			this.journal.add(new Failure(Journal.now(), delivery.id(), delivery.key(), ownership(delivery.key())));
 			throw new DeclinedException();
 		}
-		this.journal
-			.add(new Receipt(Journal.now(), delivery.id(), delivery.key(), delivery.message(), seen, ownership(delivery.key())));
+		this.journal.add(new Receipt(Journal.now(), delivery.id(), delivery.key(), delivery.message(), seen,
+				ownership(delivery.key())));
 	}
 
 	private void credit(Delivery<Message> delivery) {

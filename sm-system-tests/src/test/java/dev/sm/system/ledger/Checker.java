@@ -212,7 +212,8 @@ final class Checker {
 					arrived.add(new Link(operation, key), operation.id());
 				}
 				else if (!entry.kind().ofListener()) {
-					operation.receivers().forEach((receiver) -> sent.add(new Link(operation, receiver), operation.id()));
+					operation.receivers()
+						.forEach((receiver) -> sent.add(new Link(operation, receiver), operation.id()));
 				}
 			}
 		});

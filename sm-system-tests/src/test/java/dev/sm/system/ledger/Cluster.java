@@ -1,5 +1,6 @@
 package dev.sm.system.ledger;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -21,9 +22,11 @@ import dev.sm.system.launcher.Jvm;
 import dev.sm.system.launcher.Servers;
 import dev.sm.system.launcher.TcpProxy;
 import dev.sm.system.launcher.Waits;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.util.Assert;
 
 /**
  * The instances of the ledger and their database, and how each {@link Fault} is caused.
@@ -37,6 +40,12 @@ final class Cluster implements AutoCloseable {
 
 	private static final String REDIS_LIBRARIES = ".*(redis|lettuce|spring-data|boot-data|netty).*";
 
+	private static final Path PRESENT_SM = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+		.filter((entry) -> entry.contains("sm-spring-boot-autoconfigure"))
+		.map(Path::of)
+		.findFirst()
+		.orElseThrow();
+
 	private final Servers otherServers = new Servers();
 
 	private final TcpProxy proxy = new TcpProxy();
@@ -49,6 +58,13 @@ final class Cluster implements AutoCloseable {
 
 	private final Fleet fleet;
 
+	private final Jvm jvm;
+
+	/** The jar of sm with which the tables and the instances begin. */
+	private final Path firstSm;
+
+	private boolean upgraded;
+
 	private Product product;
 
 	/** Is {@code null} if someone else has started the database. */
@@ -60,11 +76,12 @@ final class Cluster implements AutoCloseable {
 
 	private int shards = 8;
 
-	Cluster(Path directory, Store store) {
+	Cluster(Path directory, Store store, @Nullable String earlierSm) {
 		this.directory = directory;
 		String unused = (store == Store.REDIS) ? UNUSED_LIBRARIES : UNUSED_LIBRARIES + "|" + REDIS_LIBRARIES;
-		this.fleet = new Fleet(Jvm.of(LedgerApplication.class, (library) -> !library.matches(unused)).small(),
-				directory);
+		this.jvm = Jvm.of(LedgerApplication.class, (library) -> !library.matches(unused)).small();
+		this.firstSm = (earlierSm != null) ? Path.of(earlierSm) : PRESENT_SM;
+		this.fleet = new Fleet(this.jvm.replacing(PRESENT_SM, this.firstSm), directory);
 		this.settings.addAll(List.of("--spring.application.name=ledger", "--ledger.directory=" + directory,
 				"--sm.coordination.type=" + store.name().toLowerCase(Locale.ROOT)));
 		if (store == Store.REDIS) {
@@ -76,8 +93,9 @@ final class Cluster implements AutoCloseable {
 	/**
 	 * Starts the instances on a database, which is a JDBC URL or the name of a product to
 	 * start.
+	 * @param setup SQL to run on the new tables
 	 */
-	void start(String database) throws IOException {
+	void start(String database, @Nullable String setup) throws IOException {
 		if (database.startsWith("jdbc:")) {
 			this.url = database;
 		}
@@ -87,7 +105,10 @@ final class Cluster implements AutoCloseable {
 			this.primary.start();
 			this.url = this.primary.url();
 		}
-		Tables.create(this.url, this.directory);
+		Assert.state(Tables.migrate(this.url, this.firstSm, this.directory) > 0, "The ledger needs an empty database");
+		if (setup != null) {
+			jdbc().execute(setup);
+		}
 		// with a distant database, the updates of a hot account meet and share commits
 		this.proxy.delayAnswers(Duration.ofMillis(1));
 		String proxy = this.proxy.wayTo(() -> new InetSocketAddress(address().getHost(), address().getPort()));
@@ -104,7 +125,11 @@ final class Cluster implements AutoCloseable {
 	}
 
 	Set<Fault> possibleFaults() {
-		return (this.primary != null) ? EnumSet.allOf(Fault.class) : Fault.OF_INSTANCES;
+		Set<Fault> faults = (this.primary != null) ? EnumSet.allOf(Fault.class) : EnumSet.copyOf(Fault.OF_INSTANCES);
+		if (this.firstSm.equals(PRESENT_SM)) {
+			faults.remove(Fault.RELEASE_CHANGE);
+		}
+		return faults;
 	}
 
 	/** Ends a former primary, and starts a replica if the next fault needs one. */
@@ -131,6 +156,7 @@ final class Cluster implements AutoCloseable {
 				this.shards = (this.shards == 8) ? 11 : 8;
 				this.fleet.rollingRestart(arguments());
 			}
+			case RELEASE_CHANGE -> changeRelease();
 			case BROKEN_CONNECTIONS -> this.proxy.breakConnections(Duration.ofSeconds(5), 0.01);
 			case DATABASE_RESTART -> {
 				this.primary.crash();
@@ -160,6 +186,19 @@ final class Cluster implements AutoCloseable {
 				failOver();
 			}
 		}
+	}
+
+	private void changeRelease() {
+		int scripts = Tables.migrate(this.url, PRESENT_SM, this.directory);
+		this.upgraded = !this.upgraded;
+		Path next = this.upgraded ? PRESENT_SM : this.firstSm;
+		System.out.printf("After %d new scripts, the instances change to %s%n", scripts, next);
+		this.fleet.deploy(this.jvm.replacing(PRESENT_SM, next));
+	}
+
+	/** Whether the instances have left the earlier sm, and have not gone back yet. */
+	boolean isUpgraded() {
+		return this.upgraded;
 	}
 
 	private void failOver() {

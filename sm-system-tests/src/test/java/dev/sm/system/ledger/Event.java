@@ -46,7 +46,8 @@ sealed interface Event {
 	 * A listener has got a message, has read the account of its key, and does not fail on
 	 * purpose.
 	 */
-	record Receipt(long begin, String id, String account, Message message, Version seen, String ownership) implements Event {
+	record Receipt(long begin, String id, String account, Message message, Version seen,
+			String ownership) implements Event {
 
 		@Override
 		public boolean concerns(String account) {
@@ -85,7 +86,8 @@ sealed interface Event {
 	 * @param timer the name that the listener was told
 	 * @param together how many timers of this account were in the batch
 	 */
-	record Firing(long begin, String account, int operation, @Nullable String timer, Duration lateness, long together) implements Event {
+	record Firing(long begin, String account, int operation, @Nullable String timer, Duration lateness,
+			long together) implements Event {
 
 		@Override
 		public boolean concerns(String account) {

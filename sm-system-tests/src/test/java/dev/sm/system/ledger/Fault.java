@@ -28,16 +28,23 @@ enum Fault {
 	FAILOVER,
 
 	/** The primary crashes, and a replica that lacks the last seconds takes over. */
-	LOSSY_FAILOVER;
+	LOSSY_FAILOVER,
+
+	/**
+	 * A rolling restart from an earlier sm to the present one, or back. The tables are
+	 * upgraded first, and stay so.
+	 */
+	RELEASE_CHANGE;
 
 	/** The faults that need no control of the database server. */
-	static final Set<Fault> OF_INSTANCES = EnumSet.of(KILL, PAUSE, ROLLING_RESTART, RESHARDING, BROKEN_CONNECTIONS);
+	static final Set<Fault> OF_INSTANCES = EnumSet.of(KILL, PAUSE, ROLLING_RESTART, RESHARDING, BROKEN_CONNECTIONS,
+			RELEASE_CHANGE);
 
 	/**
 	 * Whether instances stop in order, so that no call may fail and no update be lost.
 	 */
 	boolean isPlanned() {
-		return this == ROLLING_RESTART || this == RESHARDING;
+		return this == ROLLING_RESTART || this == RESHARDING || this == RELEASE_CHANGE;
 	}
 
 }

@@ -41,6 +41,10 @@ class LedgerTests {
 
 	private final String faults = System.getProperty("ledger.faults", ".*");
 
+	private final String earlierSm = System.getProperty("ledger.earlier");
+
+	private final String setup = System.getProperty("ledger.setup");
+
 	@TempDir(cleanup = CleanupMode.ON_SUCCESS)
 	private Path directory;
 
@@ -49,8 +53,9 @@ class LedgerTests {
 		Store store = (this.seed % 2 == 0) ? Store.JDBC : Store.REDIS;
 		System.out.printf("Seed %d, with the store %s. Logs and events are in %s, and stay after a failure.%n",
 				this.seed, store, this.directory);
-		try (Cluster cluster = new Cluster(this.directory, store); Journal journal = new Journal(this.directory)) {
-			cluster.start(this.database);
+		try (Cluster cluster = new Cluster(this.directory, store, this.earlierSm);
+				Journal journal = new Journal(this.directory)) {
+			cluster.start(this.database, this.setup);
 			try (Clients clients = new Clients(cluster.fleet(), this.seed, journal)) {
 				injectFaults(cluster, clients, journal);
 			}
@@ -62,11 +67,12 @@ class LedgerTests {
 			verify(new Checker(history, tables, cluster.fleet().hasLogged("may have lost their last updates")));
 			assertThat(finished).as("M6 and J2: after the faults, no message waits, and the job runs for each shard")
 				.isTrue();
-			assertThat(timersTogether(history)).as("some batch had several timers of one account").anyMatch((count) -> count > 1);
+			assertThat(timersTogether(history)).as("some batch had several timers of one account")
+				.anyMatch((count) -> count > 1);
 		}
 	}
 
-	/** Each fault comes once before any comes again. */
+	/** Each fault comes once before any comes again. An upgrade is always rolled back. */
 	private void injectFaults(Cluster cluster, Clients clients, Journal journal) {
 		SplittableRandom random = new SplittableRandom(this.seed);
 		List<Fault> remaining = new ArrayList<>();
@@ -102,7 +108,7 @@ class LedgerTests {
 			// one has left there
 			clients.awaitService();
 		}
-		while (Journal.now() < deadline);
+		while (Journal.now() < deadline || cluster.isUpgraded());
 	}
 
 	private boolean awaitMessagesAndJobs(Cluster cluster, long dueBy) {

@@ -17,7 +17,8 @@ record Operation(int id, String account, Action action, Route route, Commit comm
 		boolean listenerFails) {
 
 	/**
-	 * A target that stands for so many accounts that an instance reads their messages ahead.
+	 * A target that stands for so many accounts that an instance reads their messages
+	 * ahead.
 	 */
 	private static final String CROWD = "crowd";
 
@@ -28,11 +29,17 @@ record Operation(int id, String account, Action action, Route route, Commit comm
 	 * provider does.
 	 */
 	static Operation of(long seed, int request) {
+		String hot = "hot" + request / 300;
+		if (request % 800 == 180 || request % 800 == 190) {
+			// The second burst arrives while the first is delivered, and must not
+			// overtake it.
+			Channel channel = (request / 800 % 2 == 0) ? Channel.AT_LEAST_ONCE : Channel.TRANSACTIONAL;
+			return new Operation(request, hot, Action.PAY, Route.DIRECT, Commit.GROUP, channel, CROWD, false);
+		}
 		SplittableRandom random = new SplittableRandom(seed * 1_000_000_007 + request);
 		if (request > 0 && random.nextInt(5) == 0) {
 			return of(seed, random.nextInt(Math.max(0, request - 1000), request));
 		}
-		String hot = "hot" + request / 300;
 		if (request % 100 < 16) {
 			// Requests rush at one account. Otherwise its messages would rarely share a
 			// commit or a batch.
@@ -44,11 +51,6 @@ record Operation(int id, String account, Action action, Route route, Commit comm
 			boolean cancel = random.nextInt(4) == 0;
 			return new Operation(request, hot, cancel ? Action.CANCEL : Action.SCHEDULE, Route.DIRECT,
 					cancel ? Commit.TRANSACTION : Commit.GROUP, Channel.NONE, hot, false);
-		}
-		if (request % 800 == 180 || request % 800 == 190) {
-			// The second burst arrives while the first is delivered, and must not overtake it.
-			Channel channel = (request / 800 % 2 == 0) ? Channel.AT_LEAST_ONCE : Channel.TRANSACTIONAL;
-			return new Operation(request, hot, Action.PAY, Route.DIRECT, Commit.GROUP, channel, CROWD, false);
 		}
 		String account = anyAccount(random, request);
 		Action action = random.nextBoolean() ? Action.PAY : any(random, Action.values());
@@ -86,7 +88,8 @@ record Operation(int id, String account, Action action, Route route, Commit comm
 	}
 
 	/**
-	 * Batched timers become due together, at a moment when the clients send their next requests.
+	 * Batched timers become due together, at a moment when the clients send their next
+	 * requests.
 	 */
 	Instant timerDue(Instant now) {
 		return hasBatchedTimer(this.id) ? Instant.ofEpochMilli((now.toEpochMilli() / 200 + 1) * 200)

@@ -1,6 +1,9 @@
 package dev.sm.system.ledger;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,11 +13,11 @@ import java.util.TreeMap;
 
 import org.flywaydb.core.Flyway;
 
-import org.springframework.core.io.ClassPathResource;
+import org.springframework.core.io.Resource;
+import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.util.Assert;
 import org.springframework.util.LinkedMultiValueMap;
 import org.springframework.util.MultiValueMap;
 
@@ -43,18 +46,31 @@ record Tables(Map<String, Account> accounts, Map<String, Account> visits, Map<St
 
 	private static final String SHARDS_AUDITED_SINCE = "select count(distinct shard) from audit where written > ?";
 
-	/** Creates the tables as the guide says: with Flyway, from a copy of sm's script. */
-	static void create(String url, Path directory) throws IOException {
-		Path migrations = Files.createDirectory(directory.resolve("migrations"));
-		String script = "dev/sm/jdbc/%s/V1__sm.sql"
+	/**
+	 * Creates or upgrades the tables as the guide says: with Flyway, from copies of sm's
+	 * scripts. Flyway fails if a script differs from the one that it has run before.
+	 * @param sm the jar with the scripts
+	 * @return how many scripts have run
+	 */
+	static int migrate(String url, Path sm, Path directory) {
+		Path migrations = directory.resolve("migrations");
+		String scripts = "classpath*:dev/sm/jdbc/%s/V*.sql"
 			.formatted(url.startsWith("jdbc:postgresql") ? "postgresql" : "mysql");
-		Files.writeString(migrations.resolve("V1__ledger.sql"), CREATE);
-		Files.write(migrations.resolve("V2__sm.sql"), new ClassPathResource(script).getContentAsByteArray());
-		Flyway flyway = Flyway.configure()
+		try (URLClassLoader jar = new URLClassLoader(new URL[] { sm.toUri().toURL() }, null)) {
+			Files.createDirectories(migrations);
+			for (Resource script : new PathMatchingResourcePatternResolver(jar).getResources(scripts)) {
+				Files.write(migrations.resolve(script.getFilename()), script.getContentAsByteArray());
+			}
+			Files.writeString(migrations.resolve("V0_1__ledger.sql"), CREATE);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+		return Flyway.configure()
 			.dataSource(new DriverManagerDataSource(url))
 			.locations("filesystem:" + migrations)
-			.load();
-		Assert.state(flyway.migrate().migrationsExecuted > 0, "The ledger needs an empty database");
+			.load()
+			.migrate().migrationsExecuted;
 	}
 
 	static int waitingMessages(JdbcTemplate jdbc, long dueBy) {
