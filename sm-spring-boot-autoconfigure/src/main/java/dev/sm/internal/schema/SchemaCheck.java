@@ -28,6 +28,8 @@ final class SchemaCheck {
 
 	private static final String VERSIONS = "select version, oldest_compatible from sm_schema_version";
 
+	private static final String COLUMN_OF_VERSION_1 = "select timer_name from sm_message where 1 = 0";
+
 	private static final Pattern STATEMENT_END = Pattern.compile(";\\s*(\\n|$)");
 
 	/** The SQL states of a lost connection, a deadlock, and a server that stops. */
@@ -103,6 +105,10 @@ final class SchemaCheck {
 		}
 		SQLException noVersions = failureOf(VERSIONS);
 		Set<Integer> versions = (noVersions == null && this.script != Script.NODE) ? readVersions() : Set.of();
+		if (noVersions != null && this.script.needsVersion() && failureOf(COLUMN_OF_VERSION_1) == null) {
+			return problem("'sm_schema_version' is missing or may not be read", noVersions, "Make the tables match",
+					this.locations.subList(0, 1));
+		}
 		List<String> missing = IntStream.range(0, this.locations.size())
 			.filter((index) -> !versions.contains(index + 1))
 			.mapToObj(this.locations::get)
@@ -114,11 +120,14 @@ final class SchemaCheck {
 		}
 		if (!versions.contains(1) && this.script.needsVersion()
 				&& failureOf("select 1 from sm_keyed_state where 1 = 0") == null) {
-			return problem("'sm_schema_version' does not show version 1", noVersions,
-					"Tables from before version 1 cannot be upgraded. If these are such, drop or rename all of them, then run",
+			return problem("it finds no sign of version 1", noVersions,
+					"Tables from before version 1 cannot be upgraded. Unless only a right is missing, drop or rename all of them, then run",
 					missing);
 		}
-		return problem("this release needs version " + this.locations.size() + " of the tables", unusable, "Run",
+		return problem("this release needs version " + this.locations.size() + " of the tables", unusable, versions
+			.isEmpty()
+					? "If they are in another schema, put it into 'sm.jdbc.table-prefix', as in 'shop.sm_'. Otherwise run"
+					: "Run",
 				missing);
 	}
 
@@ -135,6 +144,10 @@ final class SchemaCheck {
 				}
 				versions.add(row.getInt(1));
 			}
+		}
+		// A copy of the schema alone, or a test that empties all tables, loses the row.
+		if (!versions.contains(0) && failureOf(COLUMN_OF_VERSION_1) == null) {
+			versions.add(1);
 		}
 		return versions;
 	}

@@ -97,11 +97,10 @@ create index if not exists sm_message_next on sm_message (service, inbox, timer,
 
 create index if not exists sm_message_timers on sm_message (key_hash, service, inbox, timer, next_at);
 
--- Tables from before version 1 must not get this row. Their keys are hashed in another way,
--- so sm would start on them and not find their data. They lack timer_name, so this fails there.
+-- Tables from before version 1 hash their keys in another way, so sm would not find their data.
+-- This statement fails on such a table of messages, and records version 0 for earlier states.
 
 insert into sm_schema_version (version, oldest_compatible)
-	select 1, 1
+	select case when exists (select key_hash from sm_keyed_state) then 0 else 1 end, 1
 	where not exists (select version from sm_schema_version)
-	and not exists (select key_hash from sm_keyed_state)
 	and not exists (select timer_name from sm_message);

@@ -89,11 +89,10 @@ create table if not exists sm_message (
 	key by_key_timers (key_hash, service, inbox, timer, next_at)
 ) engine = InnoDB row_format = dynamic default character set utf8mb4 collate utf8mb4_bin;
 
--- Tables from before version 1 must not get this row. Their keys are hashed in another way,
--- so sm would start on them and not find their data. They lack timer_name, so this fails there.
+-- Tables from before version 1 hash their keys in another way, so sm would not find their data.
+-- This statement fails on such a table of messages, and records version 0 for earlier states.
 
 insert into sm_schema_version (version, oldest_compatible)
-	select 1, 1 from dual
+	select case when exists (select key_hash from sm_keyed_state) then 0 else 1 end, 1 from dual
 	where not exists (select version from sm_schema_version)
-	and not exists (select key_hash from sm_keyed_state)
 	and not exists (select timer_name from sm_message);

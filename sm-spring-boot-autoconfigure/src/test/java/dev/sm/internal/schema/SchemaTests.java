@@ -126,13 +126,20 @@ class SchemaTests {
 			ALWAYS.prepare(this.connection, Script.STATE);
 			this.jdbc.update("insert into upgrade_keyed_state (service, state, key_hash, entry_key, version)"
 					+ " values ('shop', 'carts', 'a former hash', ?, 1)", new byte[] { 'k' });
-			this.jdbc.update("delete from upgrade_schema_version");
+			this.jdbc.execute("drop table upgrade_schema_version");
 			for (Schema schema : List.of(ALWAYS, NEVER)) {
 				assertThatExceptionOfType(SchemaException.class)
 					.isThrownBy(() -> schema.prepare(this.connection, Script.COORDINATION))
 					.withMessageContaining("before version 1");
 			}
-			assertThat(versions()).isEmpty();
+			assertThat(versions()).containsExactly(0);
+		}
+
+		@Test
+		void copyOfTheSchemaWithoutItsRowsIsAccepted() throws SQLException {
+			ALWAYS.prepare(this.connection, Script.STATE);
+			this.jdbc.update("delete from upgrade_schema_version");
+			assertThatNoException().isThrownBy(() -> NEVER.prepare(this.connection, Script.STATE));
 		}
 
 		@Test
