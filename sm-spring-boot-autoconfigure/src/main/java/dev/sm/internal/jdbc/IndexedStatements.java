@@ -23,17 +23,20 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 public final class IndexedStatements {
 
-	/** JIT is off, because an estimate that is too high would cost a slow compilation. */
-	private static final String ALONE = """
+	/**
+	 * JIT is off too. If a plan cannot avoid a scan or a sort, its estimate becomes huge,
+	 * and PostgreSQL would spend a fifth of a second on compiling each execution.
+	 */
+	private static final String SET = """
 			select set_config('enable_seqscan', 'off', true), set_config('enable_sort', 'off', true),
-			  set_config('jit', 'off', true);
-			%s""";
+			  set_config('sm.former_jit', current_setting('jit'), true), set_config('jit', 'off', true);
+			""";
 
-	/** Resets the settings, so that they do not change the plans of the application. */
-	private static final String IN_TRANSACTION = """
-			select set_config('enable_seqscan', 'off', true), set_config('enable_sort', 'off', true);
-			%s;
-			select set_config('enable_seqscan', null, true), set_config('enable_sort', null, true)""";
+	/** Follows in a transaction, so that the plans of the application do not change. */
+	private static final String RESET = """
+			;
+			select set_config('enable_seqscan', null, true), set_config('enable_sort', null, true),
+			  set_config('jit', nullif(current_setting('sm.former_jit', true), ''), true)""";
 
 	private IndexedStatements() {
 	}
@@ -58,9 +61,9 @@ public final class IndexedStatements {
 	private static <T> T run(Connection connection, int timeout, String sql, List<Object> parameters,
 			PreparedStatementCallback<T> result) throws SQLException {
 		Dialect dialect = Dialect.of(connection);
-		String withSettings = TransactionSynchronizationManager.isActualTransactionActive() ? IN_TRANSACTION : ALONE;
+		String reset = TransactionSynchronizationManager.isActualTransactionActive() ? RESET : "";
 		try (PreparedStatement statement = Statements.prepare(connection, (dialect == Dialect.H2) ? 0 : timeout,
-				(dialect == Dialect.POSTGRESQL) ? withSettings.formatted(sql) : sql, parameters)) {
+				(dialect == Dialect.POSTGRESQL) ? SET + sql + reset : sql, parameters)) {
 			statement.execute();
 			if (dialect == Dialect.POSTGRESQL) {
 				statement.getMoreResults();

@@ -1,7 +1,6 @@
 package dev.sm.internal.message;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Collections;
@@ -18,8 +17,6 @@ import dev.sm.message.Inbox;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.jdbc.core.RowMapperResultSetExtractor;
-
 /**
  * Inserts messages on PostgreSQL, and makes sure that their sequence numbers keep them in
  * order. A new message would overtake older ones if the sequence is behind the rows, as
@@ -27,8 +24,10 @@ import org.springframework.jdbc.core.RowMapperResultSetExtractor;
  * <p>
  * A periodic check would come too late for the first messages after a switchover. So each
  * insert itself has the condition that the sequence is still the one that was checked. If
- * it is not, the sender checks and repairs it first. MySQL and MariaDB need none of this,
- * because their counter follows the inserted rows. Thread-safe.
+ * it is not, the sender checks and repairs it first. Rows that are imported later change
+ * nothing that this condition sees, so an insert also fails if its key has a row with a
+ * higher number. MySQL and MariaDB need none of this, because their counter follows the
+ * inserted rows. Thread-safe.
  */
 final class MessageSequence {
 
@@ -60,7 +59,20 @@ final class MessageSequence {
 	private static final String ADVANCE = "select setval('%1$s', greatest(nextval('%1$s'), %2$s) + 1000000)"
 			+ " from pg_advisory_xact_lock('%1$s'::regclass::bigint)";
 
-	private static final String INSERT = "insert into %s (%s) select * from (values %s) v where %s returning seq";
+	private static final String INSERT = "insert into %s as n (%s) select * from (values %s) v where %s returning seq, %s";
+
+	/**
+	 * Fails the statement, by a division by zero, if the new row has overtaken an older
+	 * one. A serializable transaction does not look, because each sender's read would
+	 * conflict with the inserts of the others.
+	 */
+	private static final String REQUIRE_LAST = """
+			1 / case when current_setting('transaction_isolation') = 'serializable' then 1
+			  when exists (select 1 from %s o where o.key_hash = n.key_hash and o.service = n.service
+			    and o.inbox = n.inbox and o.seq > n.seq) then 0
+			  else 1 end""";
+
+	private static final String DIVISION_BY_ZERO = "22012";
 
 	/** What the last insert of each inbox has seen. */
 	private final Map<String, Position> positions = new ConcurrentHashMap<>();
@@ -76,13 +88,20 @@ final class MessageSequence {
 	/** A condition whose parameters are the components of a {@link Position}. */
 	private final String unchanged;
 
-	MessageSequence(Connection connection, String table, String service) throws SQLException {
+	private final String requireLast;
+
+	/**
+	 * @param citus whether the database has Citus, which allows no subquery in the result
+	 * of an insert
+	 */
+	MessageSequence(Connection connection, String table, String service, boolean citus) throws SQLException {
 		Map.Entry<String, Boolean> found = Statements.query(connection, 0, FIND_SEQUENCE, List.of(table),
 				(row, number) -> Map.entry(Objects.requireNonNull(row.getString(1),
 						"The column 'seq' of " + table + " must be an identity column"), row.getBoolean(2)))
 			.get(0);
 		this.table = table;
 		this.service = service;
+		this.requireLast = citus ? "1" : REQUIRE_LAST.formatted(table);
 		this.sequence = found.getKey();
 		this.identity = IDENTITY.formatted(Dialect.POSTGRESQL.serverId(), this.sequence);
 		// setval() keeps the identity, so also compare the value if the user may read it
@@ -99,14 +118,32 @@ final class MessageSequence {
 			throws SQLException {
 		Position last = this.positions.getOrDefault(inbox, new Position("", 0));
 		String identity = last.identity();
-		List<Long> seqs = numbers(connection, INSERT.formatted(this.table, columns, values, this.unchanged),
-				Stream.concat(parameters.stream(), Stream.of(identity, last.seq())).toList());
-		if (seqs.isEmpty()) {
-			identity = check(connection, inbox);
-			seqs = numbers(connection, INSERT.formatted(this.table, columns, values, "true"), parameters);
+		try {
+			List<Long> seqs = insertIf(connection, this.unchanged, columns, values,
+					Stream.concat(parameters.stream(), Stream.of(identity, last.seq())).toList());
+			if (seqs.isEmpty()) {
+				identity = check(connection, inbox);
+				seqs = insertIf(connection, "true", columns, values, parameters);
+			}
+			this.positions.put(inbox, new Position(identity, Collections.max(seqs)));
+			return seqs.size();
 		}
-		this.positions.put(inbox, new Position(identity, Collections.max(seqs)));
-		return seqs.size();
+		catch (SQLException ex) {
+			if (!DIVISION_BY_ZERO.equals(ex.getSQLState())) {
+				throw ex;
+			}
+			// The transaction has failed, so only the next one can repair the sequence.
+			this.positions.clear();
+			throw new IllegalStateException("The sequence " + this.sequence + " is behind the rows of inbox '" + inbox
+					+ "', so this message would have overtaken older ones. Send it again", ex);
+		}
+	}
+
+	private List<Long> insertIf(Connection connection, String condition, String columns, String values,
+			List<Object> parameters) throws SQLException {
+		return IndexedStatements.query(connection, 0,
+				INSERT.formatted(this.table, columns, values, condition, this.requireLast), parameters,
+				(row, number) -> row.getLong(1));
 	}
 
 	/** Repairs the sequence if an inbox needs that, and returns its identity before. */
@@ -123,7 +160,9 @@ final class MessageSequence {
 			.query(connection, 0, HIGHEST_STORED.formatted(this.table), List.of(this.service, inbox),
 					(row, number) -> row.getLong(1))
 			.get(0);
-		if (highest > 0 && numbers(connection, TAKE_NUMBER.formatted(this.table), List.of()).get(0) < highest) {
+		if (highest > 0 && IndexedStatements
+			.query(connection, 0, TAKE_NUMBER.formatted(this.table), List.of(), (row, number) -> row.getLong(1))
+			.get(0) < highest) {
 			repair(connection, "is behind the stored number " + highest, ADVANCE.formatted(this.sequence, highest));
 		}
 		return found.getKey();
@@ -138,15 +177,6 @@ final class MessageSequence {
 		}
 		catch (SQLException ex) {
 			throw new IllegalStateException(problem + "sm could not repair it. Run this as its owner: " + sql, ex);
-		}
-	}
-
-	/** Executes one or more statements, and returns the first column of the first. */
-	private static List<Long> numbers(Connection connection, String sql, List<Object> parameters) throws SQLException {
-		try (PreparedStatement statement = Statements.prepare(connection, 0, sql, parameters)) {
-			statement.execute();
-			return new RowMapperResultSetExtractor<>((row, number) -> row.getLong(1))
-				.extractData(statement.getResultSet());
 		}
 	}
 

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.jdbc.Statements;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +63,25 @@ public record Schema(String prefix, @Nullable Boolean create) {
 		}
 		String name = this.prefix.substring(this.prefix.indexOf('.') + 1);
 		return NAME.matcher(sql).replaceAll((match) -> (match.group(1) != null) ? match.group(1) + name : this.prefix);
+	}
+
+	/**
+	 * Returns the name of an existing table, with the schema in which a connection finds
+	 * it now. Without that, a tenant that selects its own schema could write rows into a
+	 * copy of the table that no owner reads.
+	 */
+	public String qualified(Connection connection, String table) throws SQLException {
+		if (this.prefix.contains(".")) {
+			return named(table);
+		}
+		String sql = switch (Dialect.of(connection)) {
+			case POSTGRESQL ->
+				"select relnamespace::regnamespace::text from pg_class where oid = to_regclass('" + named(table) + "')";
+			case MYSQL -> "select concat('`', database(), '`')";
+			case H2, OTHER -> "select quote_ident(current_schema)";
+		};
+		return Statements.query(connection, 0, sql, List.of(), (row, number) -> row.getString(1)).get(0) + "."
+				+ named(table);
 	}
 
 	/**

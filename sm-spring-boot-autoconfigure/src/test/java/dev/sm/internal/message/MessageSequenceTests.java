@@ -5,10 +5,12 @@ import java.util.List;
 import dev.sm.fixture.DatabaseServerFixture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 @Tag("full")
@@ -59,6 +61,16 @@ class MessageSequenceTests {
 		finally {
 			this.owner.jdbc.execute("drop owned by sender; drop role sender");
 		}
+	}
+
+	@Test
+	void sendThatWouldOvertakeAnImportedRowFailsAndTheNextRepairs() {
+		this.owner.send("ada", "imported");
+		this.owner.jdbc.update("update order_message set seq = seq + 500");
+		assertThatIllegalStateException().isThrownBy(() -> this.owner.send("ada", "refused"))
+			.withMessageContaining("Send it again");
+		this.owner.send("ada", "new");
+		assertThat(stored()).containsExactly("imported", "new");
 	}
 
 	private List<String> stored() {

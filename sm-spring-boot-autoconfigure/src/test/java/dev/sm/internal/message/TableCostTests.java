@@ -1,5 +1,6 @@
 package dev.sm.internal.message;
 
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -7,11 +8,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 import dev.sm.fixture.DatabaseServerFixture;
+import dev.sm.internal.jdbc.IndexedStatements;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -46,10 +50,15 @@ class TableCostTests {
 					from pg_class where relname like 'cost_message%'""", Long.class);
 		}
 
-		@Test
-		void transactionOfTheApplicationKeepsItsPlannerSettings() {
+		@ParameterizedTest
+		@ValueSource(strings = { "on", "off" })
+		void statementIsNeverCompiledAndTheTransactionKeepsItsSettings(String jit) {
+			this.jdbc.execute("set jit = " + jit);
 			this.table.inTransaction(() -> {
-				this.fixture.read("ada");
+				List<String> during = this.jdbc.execute((Connection connection) -> IndexedStatements.query(connection,
+						0, "show jit", List.of(), (row, number) -> row.getString(1)));
+				assertThat(during).containsExactly("off");
+				assertThat(this.jdbc.queryForObject("show jit", String.class)).isEqualTo(jit);
 				assertThat(this.jdbc.queryForList(
 						"select setting from pg_settings where name in ('enable_seqscan', 'enable_sort')",
 						String.class))
@@ -151,6 +160,7 @@ class TableCostTests {
 			Stream.of("a", "b", "c").forEach((text) -> this.fixture.send("ada", text));
 			this.jdbc.update(LOAD.formatted("n", false, "mod(n, 8)", "n"));
 			assertThat(readsOf(this::poll)).isBetween(500L, 1100L);
+			assertThat(readsOf(() -> this.fixture.send("ada", "d"))).isLessThan(50);
 			assertThat(readsOf(this::deliver)).isLessThan(150);
 		}
 
