@@ -37,7 +37,11 @@ public final class EpochTable {
 	private final String selectEpoch;
 
 	public EpochTable(Schema schema) {
-		this.table = schema.named("sm_shard_epoch");
+		this(schema.named("sm_shard_epoch"));
+	}
+
+	public EpochTable(String table) {
+		this.table = table;
 		this.selectEpoch = "select epoch from " + this.table + WHERE_SHARD;
 	}
 

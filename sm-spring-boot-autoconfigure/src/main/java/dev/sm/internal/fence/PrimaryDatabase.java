@@ -106,7 +106,7 @@ final class PrimaryDatabase {
 	 * Connects to the database, and prepares the table of epochs in it.
 	 * @return {@code null} if the data source routes among databases and has no default
 	 */
-	static @Nullable PrimaryDatabase of(DataSource dataSource, Schema schema, EpochTable epochs, int timeoutSeconds) {
+	static @Nullable PrimaryDatabase of(DataSource dataSource, Schema schema, int timeoutSeconds) {
 		try (Connection connection = connect(dataSource)) {
 			if (connection == null) {
 				return null;
@@ -117,6 +117,7 @@ final class PrimaryDatabase {
 								+ "remove a setting such as 'spring.datasource.hikari.read-only'");
 			}
 			schema.prepare(connection, Schema.Script.FENCE);
+			EpochTable epochs = new EpochTable(schema.qualified(connection, "sm_shard_epoch"));
 			return new PrimaryDatabase(dataSource, Dialect.of(connection), epochs, timeoutSeconds);
 		}
 		catch (SQLException ex) {
@@ -148,6 +149,10 @@ final class PrimaryDatabase {
 
 	DataSource dataSource() {
 		return Objects.requireNonNull(this.jdbc.getDataSource());
+	}
+
+	EpochTable epochs() {
+		return this.epochs;
 	}
 
 	Dialect dialect() {

@@ -71,7 +71,7 @@ public record Schema(String prefix, @Nullable Boolean create) {
 	 * copy of the table that no owner reads.
 	 */
 	public String qualified(Connection connection, String table) throws SQLException {
-		if (this.prefix.contains(".")) {
+		if (this.prefix.contains(".") || Dialect.of(connection) == Dialect.OTHER) {
 			return named(table);
 		}
 		String sql = switch (Dialect.of(connection)) {
