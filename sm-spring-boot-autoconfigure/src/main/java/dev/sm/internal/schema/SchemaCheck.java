@@ -121,7 +121,7 @@ final class SchemaCheck {
 		if (!versions.contains(1) && this.script.needsVersion()
 				&& failureOf("select 1 from sm_keyed_state where 1 = 0") == null) {
 			return problem("it finds no sign of version 1", noVersions,
-					"Tables from before version 1 cannot be upgraded. Unless only a right is missing, drop or rename all of them, then run",
+					"Tables from before version 1 cannot be upgraded. Unless only a right is missing, rename all of them, then run",
 					missing);
 		}
 		return problem("this release needs version " + this.locations.size() + " of the tables", unusable, versions
