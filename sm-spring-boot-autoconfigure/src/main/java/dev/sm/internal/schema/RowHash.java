@@ -20,8 +20,7 @@ public final class RowHash {
 		byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
 		if (!text.equals(new String(bytes, StandardCharsets.UTF_8))) {
 			// UTF-8 turns each half of a surrogate pair into '?', which would mix up
-			// keys.
-			// Hash the characters instead, after a byte that UTF-8 never has.
+			// keys. Hash the characters instead, after a byte that UTF-8 never has.
 			ByteBuffer characters = ByteBuffer.allocate(1 + 2 * text.length()).put((byte) 0xff);
 			characters.asCharBuffer().put(text);
 			bytes = characters.array();
