@@ -212,7 +212,8 @@ final class MessageSearch {
 		return FROM_INBOX.formatted(this.table, timers);
 	}
 
-	private <T> List<T> query(String sql, List<Object> parameters, RowMapper<T> mapper) {
+	/** Runs a query with a timeout. */
+	<T> List<T> query(String sql, List<Object> parameters, RowMapper<T> mapper) {
 		return this.jdbc.execute((Connection connection) -> IndexedStatements.query(connection, TIMEOUT_SECONDS, sql,
 				parameters, mapper));
 	}
