@@ -13,6 +13,7 @@ import dev.sm.internal.message.InboxListenerFactory;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.message.MessageTable;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.json.ValueMapper;
 import dev.sm.message.Inbox;
@@ -50,15 +51,16 @@ class InboxesConfiguration {
 	@Lazy
 	@ConditionalOnMissingBean
 	Inboxes smInboxes(MessageRuntime runtime, ValueMapper mapper, ObjectProvider<MessageTable> tables,
-			ObjectProvider<Clock> clock, ObjectProvider<ObservationRegistry> observations, ListableBeanFactory beans) {
+			ObjectProvider<Clock> clock, ObjectProvider<ObservationRegistry> observations, ListableBeanFactory beans,
+			KeyTraffic traffic) {
 		return runtime.inboxes(() -> new MessageRuntime.Resources(tables.getIfAvailable(() -> {
 			throw new StartFailureException(
 					"An inbox keeps its messages in the application's database, and there is no DataSource with a "
 							+ "transaction manager.",
 					"Add spring-boot-starter-jdbc and the driver of your database. H2 is enough for one instance.",
 					null);
-		}), mapper, clock.getIfUnique(Clock::systemUTC), observations.getIfUnique(() -> ObservationRegistry.NOOP),
-				beans));
+		}), traffic, mapper, clock.getIfUnique(Clock::systemUTC),
+				observations.getIfUnique(() -> ObservationRegistry.NOOP), beans));
 	}
 
 	@Bean

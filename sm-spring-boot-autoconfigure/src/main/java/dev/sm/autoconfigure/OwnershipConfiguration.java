@@ -13,6 +13,7 @@ import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.coordination.polling.PollingCoordinationStore;
 import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.message.MessageRuntime;
+import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -65,6 +66,11 @@ class OwnershipConfiguration {
 				Identity.participantId(participant.id(), environment), null, participant.zone(), participant.weight(),
 				participant.maxShards(), participant.tags(), participant.enabled(),
 				this.properties.coordination().sessionTtl(), REQUEST_TIMEOUT);
+	}
+
+	@Bean
+	KeyTraffic smKeyTraffic() {
+		return new KeyTraffic(System::nanoTime);
 	}
 
 	@Bean

@@ -33,6 +33,7 @@ import dev.sm.internal.message.InboxListenerFactory;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.message.MessageTable;
 import dev.sm.internal.ownership.InterceptedCallback;
+import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ShardCallback;
@@ -312,8 +313,8 @@ final class ParticipantBeans implements AutoCloseable {
 		return bean(MessageRuntime.class).inboxes(SingletonSupplier.of(() -> {
 			MessageTable table = new MessageTable(fence(), monitor(), SCHEMA, services().own());
 			emptyOnce("sm_message");
-			return new MessageRuntime.Resources(table, bean(ValueMapper.class), this.cluster.clock(),
-					bean(ObservationRegistry.class), this.context.getBeanFactory());
+			return new MessageRuntime.Resources(table, new KeyTraffic(System::nanoTime), bean(ValueMapper.class),
+					this.cluster.clock(), bean(ObservationRegistry.class), this.context.getBeanFactory());
 		}));
 	}
 
@@ -379,7 +380,7 @@ final class ParticipantBeans implements AutoCloseable {
 				new Calls.Settings(SimulatedCalls.TIMEOUT, CONCURRENT_CALLS, false, this.context.getClassLoader(),
 						new Startup(() -> Offer.Stage.READY, () -> {
 						})),
-				bean(ObservationRegistry.class), bean(MessageRuntime.class)::noticed,
+				bean(ObservationRegistry.class), new KeyTraffic(System::nanoTime), bean(MessageRuntime.class)::noticed,
 				(self, threads) -> this.cluster.calls()
 					.join(self, shards, () -> this.participant != null && this.participant.answersCalls()));
 	}

@@ -6,6 +6,7 @@ import dev.sm.autoconfigure.properties.MessagesProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.message.MessageRuntime;
+import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.json.ValueMapper;
 import dev.sm.message.Inboxes;
@@ -54,9 +55,9 @@ class TestInboxesConfiguration {
 	Inboxes smTestInboxes(TestDeliveries deliveries, TestSenders senders, ValueMapper mapper,
 			ObjectProvider<Clock> clock, ObjectProvider<ObservationRegistry> observations, ListableBeanFactory beans) {
 		return senders.watch(deliveries.runtime()
-			.inboxes(() -> new MessageRuntime.Resources(deliveries.rows().table(), mapper,
-					clock.getIfUnique(Clock::systemUTC), observations.getIfUnique(() -> ObservationRegistry.NOOP),
-					beans)));
+			.inboxes(() -> new MessageRuntime.Resources(deliveries.rows().table(), new KeyTraffic(System::nanoTime),
+					mapper, clock.getIfUnique(Clock::systemUTC),
+					observations.getIfUnique(() -> ObservationRegistry.NOOP), beans)));
 	}
 
 }

@@ -29,6 +29,7 @@ import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.operations.event.Timeline;
+import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.lifecycle.ParticipantAddress;
 import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -134,7 +135,8 @@ final class CallsLifecycle implements SmartLifecycle, Notifier {
 						Threading.VIRTUAL.isActive(this.context.getEnvironment()), this.context.getClassLoader(),
 						new Startup(runtime::startupStage, runtime::markCalling)),
 				this.context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP),
-				messages::noticed, (self, threads) -> PeerDirectory.join(runtime, settings, self, threads));
+				this.context.getBean(KeyTraffic.class), messages::noticed,
+				(self, threads) -> PeerDirectory.join(runtime, settings, self, threads));
 		this.calls = calls;
 		this.closer = calls::close;
 	}

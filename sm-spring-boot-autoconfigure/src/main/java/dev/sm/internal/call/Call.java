@@ -10,6 +10,7 @@ import dev.sm.call.OutcomeUnknownException;
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.KeyTraffic;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,16 @@ final class Call {
 
 	private final CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
 
+	private final KeyTraffic traffic;
+
+	private final long startedAt = System.nanoTime();
+
+	/** When the last attempt was sent. */
+	private long sentAt;
+
+	/** When the method returned a future that waits, or else {@code null}. */
+	private @Nullable Long returnedAt;
+
 	private Stage stage = Stage.WAITING;
 
 	/**
@@ -57,13 +68,15 @@ final class Call {
 	 * @param depth how many other calls this one is nested in; 0 for one from outside
 	 * @param deadline when the call times out, in nanoseconds of the monotonic clock
 	 */
-	Call(KeyedMethod method, String key, Request request, int depth, long deadline, Observation observation) {
+	Call(KeyedMethod method, String key, Request request, int depth, long deadline, Observation observation,
+			KeyTraffic traffic) {
 		this.method = method;
 		this.key = key;
 		this.request = request;
 		this.depth = depth;
 		this.deadline = deadline;
 		this.observation = observation;
+		this.traffic = traffic;
 	}
 
 	KeyedMethod method() {
@@ -130,8 +143,17 @@ final class Call {
 	synchronized boolean beginAttempt() {
 		if (isPending()) {
 			this.stage = Stage.SENT;
+			this.sentAt = (this.returnedAt != null) ? this.sentAt : System.nanoTime();
 		}
 		return isPending();
+	}
+
+	/**
+	 * Records that the method has returned a future that waits. The time from here on
+	 * does not make the call slow, even if it is repeated at another owner.
+	 */
+	synchronized void futureWaits() {
+		this.returnedAt = Objects.requireNonNullElseGet(this.returnedAt, System::nanoTime);
 	}
 
 	/**
@@ -161,8 +183,9 @@ final class Call {
 
 	/** Ends the call with what its method has returned, or with an exception. */
 	void complete(@Nullable Object value, @Nullable Throwable failure) {
-		if (end() != Stage.ENDED) {
-			completeResult(value, failure);
+		Stage last = end();
+		if (last != Stage.ENDED) {
+			completeResult(last, value, failure);
 		}
 	}
 
@@ -185,7 +208,7 @@ final class Call {
 		// HTTP status without logging them, so an operator would see nothing.
 		logger.atLevel(this.result.isCancelled() ? Level.DEBUG : Level.WARN, this.method.id() + failure.getClass())
 			.log(failure.getMessage());
-		completeResult(null, failure);
+		completeResult(last, null, failure);
 	}
 
 	/**
@@ -202,8 +225,9 @@ final class Call {
 	 * Stops the observation and completes the future. That runs the caller's callbacks,
 	 * which may block, so this must be called without the lock of this object.
 	 */
-	private void completeResult(@Nullable Object value, @Nullable Throwable failure) {
+	private void completeResult(Stage last, @Nullable Object value, @Nullable Throwable failure) {
 		try {
+			count(last == Stage.SENT || this.mayHaveRun, failure);
 			CallObservations.stop(this.observation, failure);
 		}
 		finally {
@@ -213,6 +237,14 @@ final class Call {
 			// has no effect after a failure
 			this.result.complete(value);
 		}
+	}
+
+	private synchronized void count(boolean begun, @Nullable Throwable failure) {
+		long end = Objects.requireNonNullElseGet(this.returnedAt, System::nanoTime);
+		long sent = begun ? this.sentAt : end;
+		boolean refused = failure instanceof OwnerUnavailableException || failure instanceof OutcomeUnknownException;
+		this.traffic.called(key(), this.method.name(), (sent - this.startedAt) / 1e6, (end - sent) / 1e6, begun,
+				refused && !this.result.isCancelled());
 	}
 
 	private enum Stage {

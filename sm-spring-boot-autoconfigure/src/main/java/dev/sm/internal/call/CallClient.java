@@ -231,6 +231,7 @@ final class CallClient {
 	 * Lets a call wait for the reply of its future, with neither a permit nor a thread.
 	 */
 	private void awaitFuture(Peer owner, Call call, CompletableFuture<Reply> later) {
+		call.futureWaits();
 		later.thenAcceptAsync((reply) -> {
 			Runnable end = endOf(owner, call, reply);
 			if (end != null) {

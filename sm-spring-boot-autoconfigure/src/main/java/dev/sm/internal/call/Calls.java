@@ -15,6 +15,7 @@ import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.concurrent.EventLoop;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.internal.ownership.OpenResults.OpenResult;
@@ -52,6 +53,8 @@ public final class Calls implements AutoCloseable {
 
 	private final CallObservations observations;
 
+	private final KeyTraffic traffic;
+
 	private final ExceptionCodec exceptions;
 
 	private final ExecutorService threads;
@@ -78,10 +81,11 @@ public final class Calls implements AutoCloseable {
 	 * the handler reachable for other instances, and returns the directory of owners
 	 */
 	public Calls(KeyedMethods methods, ServedShards shards, RunningCalls running, Settings settings,
-			ObservationRegistry observations, Consumer<String> noticeListener,
+			ObservationRegistry observations, KeyTraffic traffic, Consumer<String> noticeListener,
 			BiFunction<Peer, ExecutorService, Owners> joinPeers) {
 		this.methods = methods;
 		this.settings = settings;
+		this.traffic = traffic;
 		this.observations = new CallObservations(observations);
 		ExceptionCodec exceptions = new ExceptionCodec(methods.mapper.mapper(), settings.classLoader());
 		this.exceptions = exceptions;
@@ -210,7 +214,7 @@ public final class Calls implements AutoCloseable {
 		}
 		Observation observation = this.observations.startCall(method, method.shardOf(key), request.headers(), parent);
 		Call call = new Call(method, key, request, depth, System.nanoTime() + this.settings.timeout().toNanos(),
-				observation);
+				observation, this.traffic);
 		return this.client.send(call);
 	}
 
