@@ -17,7 +17,7 @@ class Room {
 	private final List<Link> links = new ArrayList<>();
 
 	/** The answer that each command waits for. An asker who gives up cancels it. */
-	private final Map<Frame, CompletableFuture<String>> commands = new LinkedHashMap<>();
+	private final Map<CompletableFuture<String>, Frame> commands = new LinkedHashMap<>();
 
 	/** When the players of a former owner should have subscribed again. */
 	private final Instant settledAt;
@@ -32,9 +32,9 @@ class Room {
 	/** Sends a socket the moves and commands that it has missed, and all from now on. */
 	boolean join(String player, long seen, FluxSink<Frame> sink) {
 		this.links.removeIf((link) -> link.sink().isCancelled());
-		this.commands.values().removeIf(CompletableFuture::isDone);
+		this.commands.keySet().removeIf(CompletableFuture::isDone);
 		this.history.after(seen).forEach(sink::next);
-		this.commands.keySet().stream().filter((command) -> player.equals(command.player())).forEach(sink::next);
+		this.commands.values().stream().distinct().filter((command) -> player.equals(command.player())).forEach(sink::next);
 		return this.links.add(new Link(player, sink));
 	}
 
@@ -47,20 +47,19 @@ class Room {
 	}
 
 	CompletableFuture<String> ask(Frame command) {
-		this.commands.values().removeIf(CompletableFuture::isDone);
+		this.commands.keySet().removeIf(CompletableFuture::isDone);
 		CompletableFuture<String> answer = new CompletableFuture<>();
-		this.commands.put(command, answer);
+		this.commands.put(answer, command);
 		this.links.stream()
 			.filter((link) -> link.player().equals(command.player()))
 			.forEach((link) -> link.sink().next(command));
 		return answer;
 	}
 
-	/** Returns whether a command to this player was waiting for the answer. */
+	/** Answers all who wait for this player's command, and returns whether any did. */
 	boolean answer(String player, Frame answer) {
-		return this.commands.keySet().stream()
-			.filter((command) -> player.equals(command.player()) && command.number() == answer.number())
-			.anyMatch((command) -> this.commands.get(command).complete(answer.text()));
+		return this.commands.entrySet().removeIf((asked) -> player.equals(asked.getValue().player())
+				&& asked.getValue().number() == answer.number() && asked.getKey().complete(answer.text()));
 	}
 
 	/** Returns who is connected, or nothing while some may still be on their way back. */
