@@ -170,7 +170,7 @@ public final class Calls implements AutoCloseable {
 		return new IllegalStateException("The keyed method " + method.name()
 				+ " was called inside a transaction, which it cannot join. Call it outside, and put @Transactional on "
 				+ "the keyed method itself. In a transactional listener, send a message instead. "
-				+ "A @TransactionalEventListener that calls it needs @Async");
+				+ "To call it after the commit, use an @InboxListener with transactional = false");
 	}
 
 	/**

@@ -5,12 +5,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.ownership.OpenResults.OpenResult;
-import dev.sm.shard.ShardNotHeldException;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -18,7 +16,6 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Operators;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 
@@ -39,16 +36,6 @@ final class Reactive {
 
 	/** How many elements of a stream may be on their way to a subscriber. */
 	private static final int PREFETCH = 64;
-
-	/**
-	 * Keeps Reactor from logging an error for each stream whose {@code doFinally} finds
-	 * its shard gone, which is normal in a handoff.
-	 */
-	static final Context IGNORE_LOST_SHARD = Context.of("reactor.onErrorDropped.local", (Consumer<Throwable>) (ex) -> {
-		if (!(ex instanceof ShardNotHeldException)) {
-			Operators.onErrorDropped(ex, Context.empty());
-		}
-	});
 
 	private Reactive() {
 	}
@@ -125,9 +112,7 @@ final class Reactive {
 
 	/** Subscribes to the {@code Mono} that a method has returned at the owner. */
 	static CompletableFuture<?> subscribe(Object mono, Observation observation, CallContext carried) {
-		return ((Mono<?>) mono).contextWrite(contextOf(observation, carried))
-			.contextWrite(IGNORE_LOST_SHARD)
-			.toFuture();
+		return ((Mono<?>) mono).contextWrite(contextOf(observation, carried)).toFuture();
 	}
 
 	/** Returns the elements of the {@code Flux} that a method has returned, as JSON. */

@@ -19,7 +19,6 @@ import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
-import reactor.util.context.Context;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -197,11 +196,6 @@ final class StreamServer {
 
 		private boolean isOpen() {
 			return StreamServer.this.streams.containsKey(this.id);
-		}
-
-		@Override
-		public Context currentContext() {
-			return Reactive.IGNORE_LOST_SHARD;
 		}
 
 		/**

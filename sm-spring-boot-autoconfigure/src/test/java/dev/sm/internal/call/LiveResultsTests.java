@@ -16,6 +16,7 @@ import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
+import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedObjects;
 import dev.sm.state.KeyedStates;
 import org.junit.jupiter.api.AfterAll;
@@ -295,7 +296,12 @@ class LiveResultsTests {
 			return Flux.<String>create((sink) -> this.live.invoke(key, (room) -> {
 				room.sinks().add(sink.onDispose(() -> this.live.invoke(key, (same) -> same.note("left"))));
 				return room.note("joined");
-			})).doFinally((signal) -> this.live.invoke(key, (room) -> room.note("finally")));
+			})).doFinally((signal) -> {
+try { this.live.invoke(key, (room) -> room.note("finally")); }
+catch (ShardNotHeldException ex) {
+// as the reference advises, because Reactor would log it
+}
+});
 		}
 
 	}
