@@ -11,7 +11,9 @@ import java.util.TreeMap;
  * @param who the name of the user, an address, or {@code anonymous}
  * @param where the interface that received the request
  * @param action the operation, such as {@code drain}
- * @param details its parameters: service, shard, participant, pool and others
+ * @param details its parameters: service, shard, participant, pool and others. A repair
+ * names its state or inbox, and has the SHA-256 hash of its key as {@code keyHash}, but
+ * never the key or the value
  * @param outcome the outcome
  * @param reason why it was not executed, or {@code ""}
  */
@@ -51,6 +53,9 @@ public record OperatorAction(String who, Source where, String action, Map<String
 
 		/** The actuator endpoint {@code inboxes}. */
 		INBOXES,
+
+		/** The actuator endpoint {@code keys}. */
+		KEYS,
 
 		/** The console. */
 		CONSOLE,

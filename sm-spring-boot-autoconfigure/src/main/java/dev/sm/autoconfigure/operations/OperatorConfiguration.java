@@ -6,8 +6,10 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.event.OperatorLog;
+import dev.sm.internal.call.Peers;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.operations.event.Timeline;
+import dev.sm.internal.operations.operator.KeyService;
 import dev.sm.internal.operations.operator.OperatorService;
 import dev.sm.internal.ownership.lifecycle.CreatedBeans;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -20,6 +22,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /** Configuration of what the endpoints and the console share. */
@@ -42,6 +45,12 @@ class OperatorConfiguration {
 				() -> !CreatedBeans.of(beans, ShardedTemplates.class).isEmpty(), migrations::getIfAvailable,
 				jobs::getObject, messages, log.getIfAvailable(() -> OperatorLog.NONE),
 				SECURED ? properties.console().operatorRole() : null);
+	}
+
+	@Bean
+	KeyService smKeyService(OperatorService operator, MessageRuntime messages, Peers peers, SmProperties properties,
+			Environment environment) {
+		return new KeyService(operator, messages, peers, properties.determineService(environment));
 	}
 
 }

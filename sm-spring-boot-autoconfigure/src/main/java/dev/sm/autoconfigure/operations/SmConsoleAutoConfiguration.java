@@ -24,6 +24,7 @@ import dev.sm.internal.operations.console.NodeTraffic;
 import dev.sm.internal.operations.console.SessionState;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.operations.event.Timeline;
+import dev.sm.internal.operations.operator.KeyService;
 import dev.sm.internal.operations.operator.OperatorService;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.OwnershipMode;
@@ -141,9 +142,9 @@ public final class SmConsoleAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	ConsoleController smConsoleController(ConsoleBroadcaster broadcaster, OperatorService operator, Timeline timeline,
-			SmProperties properties) {
-		return new ConsoleController(broadcaster, operator, timeline, properties.console().readOnly());
+	ConsoleController smConsoleController(ConsoleBroadcaster broadcaster, OperatorService operator, KeyService keys,
+			Timeline timeline, SmProperties properties) {
+		return new ConsoleController(broadcaster, operator, keys, timeline, properties.console().readOnly());
 	}
 
 }

@@ -8,10 +8,12 @@ import dev.sm.internal.operations.diagnostics.Orphans;
 import dev.sm.internal.operations.endpoint.ContinuumEndpoint;
 import dev.sm.internal.operations.endpoint.InboxesEndpoint;
 import dev.sm.internal.operations.endpoint.JobsEndpoint;
+import dev.sm.internal.operations.endpoint.KeysEndpoint;
 import dev.sm.internal.operations.endpoint.MigrationEndpoint;
 import dev.sm.internal.operations.endpoint.PushgatewayEndpoint;
 import dev.sm.internal.operations.endpoint.SecretSanitizer;
 import dev.sm.internal.operations.endpoint.ShardsEndpoint;
+import dev.sm.internal.operations.operator.KeyService;
 import dev.sm.internal.operations.operator.OperatorService;
 import dev.sm.internal.ownership.lifecycle.CreatedBeans;
 import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
@@ -33,7 +35,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 
 /**
- * Auto-configuration of the actuator endpoints for pools, shards, jobs, inboxes and
+ * Auto-configuration of the actuator endpoints for pools, shards, jobs, keys, inboxes and
  * migrations.
  */
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
@@ -69,9 +71,17 @@ public final class SmEndpointAutoConfiguration {
 
 	@Bean
 	@ConditionalOnAvailableEndpoint
-	@Conditional(OnFreeJobsEndpointCondition.class)
+	@Conditional(OnFreeEndpointCondition.class)
 	JobsEndpoint smJobsEndpoint(OperatorService operator) {
 		return new JobsEndpoint(operator);
+	}
+
+	@Bean
+	@ConditionalOnAvailableEndpoint
+	@ConditionalOnClass(name = "tools.jackson.databind.json.JsonMapper")
+	@Conditional(OnFreeEndpointCondition.class)
+	KeysEndpoint smKeysEndpoint(KeyService keys) {
+		return new KeysEndpoint(keys);
 	}
 
 	@Bean

@@ -11,10 +11,11 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled Whether to serve the console.
  * @param path Path of the console.
- * @param readOnly Whether the console only shows state. If not, operators can drain and
- * resume participants, retry quarantined shards, and end or abort migrations.
- * @param operatorRole Role that users need to operate the console and to write to
- * endpoints. Requires Spring Security.
+ * @param readOnly Whether the console only shows state. If not, operators can change
+ * shards, jobs and migrations, retry or discard messages, and repair keys. Without Spring
+ * Security, a read-only console shows no keys, values or payloads.
+ * @param operatorRole Role that users need to see keys and their data, to operate the
+ * console, and to write to endpoints. Requires Spring Security.
  */
 public record ConsoleProperties(@DefaultValue("false") boolean enabled, @DefaultValue("/sm/console") String path,
 		@DefaultValue("true") boolean readOnly, @DefaultValue("SM_OPERATOR") String operatorRole) {

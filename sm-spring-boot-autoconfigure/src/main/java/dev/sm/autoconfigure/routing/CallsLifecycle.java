@@ -2,6 +2,7 @@ package dev.sm.autoconfigure.routing;
 
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +19,7 @@ import dev.sm.internal.call.Calls;
 import dev.sm.internal.call.KeyedMethods;
 import dev.sm.internal.call.Notifier;
 import dev.sm.internal.call.Peer;
+import dev.sm.internal.call.Peers;
 import dev.sm.internal.call.Reply;
 import dev.sm.internal.call.RunningCalls;
 import dev.sm.internal.call.ServedShards;
@@ -29,10 +31,12 @@ import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.operations.event.Timeline;
+import dev.sm.internal.operations.operator.KeyCommandHandler;
 import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.lifecycle.ParticipantAddress;
 import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.state.StateRuntime;
 import dev.sm.json.ValueMapper;
 import dev.sm.routing.ShardRouter;
 import io.micrometer.observation.ObservationRegistry;
@@ -50,11 +54,17 @@ import org.springframework.core.env.Environment;
  * last one. An application with only handlers and jobs opens the port too, so that the
  * other instances notice its crash at once.
  */
-final class CallsLifecycle implements SmartLifecycle, Notifier {
+final class CallsLifecycle implements SmartLifecycle, Notifier, Peers {
+
+	private static final Peer NO_KEYED_METHODS = () -> (request) -> Reply.of(Reply.Outcome.NOT_HERE,
+			"the owner's release has no keyed methods");
 
 	private final ApplicationContext context;
 
 	private volatile @Nullable Calls calls;
+
+	/** Null if this instance has opened no port. */
+	private volatile @Nullable PeerDirectory directory;
 
 	/** Undoes the start; {@code null} while this is not running. */
 	private volatile @Nullable Runnable closer;
@@ -85,6 +95,20 @@ final class CallsLifecycle implements SmartLifecycle, Notifier {
 	}
 
 	@Override
+	public Map<String, Peer> byParticipant() {
+		PeerDirectory directory = this.directory;
+		Map<String, Peer> peers = new HashMap<>((directory != null) ? directory.others() : Map.of());
+		peers.put(this.context.getBean(ShardingRuntime.class).participantId(), withKeyCommands(NO_KEYED_METHODS));
+		return peers;
+	}
+
+	@Override
+	public boolean hasKeyedWork() {
+		return !this.context.getBean(Declarations.class).all().isEmpty()
+				|| !this.context.getBean(MessageRuntime.class).names().isEmpty();
+	}
+
+	@Override
 	public void start() {
 		MessageRuntime messages = this.context.getBean(MessageRuntime.class);
 		Declarations declarations = this.context.getBean(Declarations.class);
@@ -97,7 +121,7 @@ final class CallsLifecycle implements SmartLifecycle, Notifier {
 						"Remove 'sm.calls.port'.");
 			}
 		}
-		else if (!declarations.all().isEmpty() || !messages.names().isEmpty()) {
+		else if (hasKeyedWork()) {
 			startCalls(declarations, messages, properties, runtime);
 		}
 		else if (runtime.mayOwn() && properties.participant().enabled()
@@ -107,13 +131,13 @@ final class CallsLifecycle implements SmartLifecycle, Notifier {
 	}
 
 	/**
-	 * Opens the port only so that other instances can detect a crash of this one. It
-	 * refuses all calls, and so works without a JSON library.
+	 * Opens the port only so that other instances can detect a crash of this one, and
+	 * pass on the requests of operators. It refuses all calls, and so works without a
+	 * JSON library.
 	 */
 	private void openPortForCrashDetection(SmProperties properties, ShardingRuntime runtime) {
 		ExecutorService threads = Threads.cachedPool("sm-call");
-		Peer self = () -> (request) -> Reply.of(Reply.Outcome.NOT_HERE, "the owner's release has no keyed methods");
-		PeerDirectory peers = PeerDirectory.join(runtime, peerSettings(properties, Set.of()), self, threads);
+		PeerDirectory peers = join(runtime, peerSettings(properties, Set.of()), NO_KEYED_METHODS, threads);
 		this.closer = () -> {
 			peers.close();
 			threads.shutdown();
@@ -136,9 +160,22 @@ final class CallsLifecycle implements SmartLifecycle, Notifier {
 						new Startup(runtime::startupStage, runtime::markCalling)),
 				this.context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP),
 				this.context.getBean(KeyTraffic.class), messages::noticed,
-				(self, threads) -> PeerDirectory.join(runtime, settings, self, threads));
+				(self, threads) -> join(runtime, settings, self, threads));
 		this.calls = calls;
 		this.closer = calls::close;
+	}
+
+	private PeerDirectory join(ShardingRuntime runtime, PeerDirectory.Settings settings, Peer self,
+			ExecutorService threads) {
+		PeerDirectory directory = PeerDirectory.join(runtime, settings, withKeyCommands(self), threads);
+		this.directory = directory;
+		return directory;
+	}
+
+	/** Each instance takes these commands, even if only another one has the console. */
+	private Peer withKeyCommands(Peer calls) {
+		return new KeyCommandHandler(calls, this.context.getBean(ShardingRuntime.class),
+				this.context.getBean(StateRuntime.class), this.context.getBean(KeyTraffic.class));
 	}
 
 	private PeerDirectory.Settings peerSettings(SmProperties properties, Set<String> keyedServices) {

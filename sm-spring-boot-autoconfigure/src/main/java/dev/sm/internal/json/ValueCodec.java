@@ -2,6 +2,7 @@ package dev.sm.internal.json;
 
 import java.lang.reflect.Type;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -12,6 +13,7 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
@@ -39,6 +41,8 @@ public final class ValueCodec {
 
 	private final ObjectReader reader;
 
+	private final ObjectReader strictReader;
+
 	private final String subject;
 
 	/** The paths of the fields that the log has named. */
@@ -60,6 +64,7 @@ public final class ValueCodec {
 				: mapper.mapper().writer();
 		ObjectReader reader = mapper.mapper().readerFor(declared);
 		this.reader = stored ? reader.withHandler(new UnknownFields()) : reader;
+		this.strictReader = reader.with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 		this.subject = description + ": a " + type.getTypeName();
 		if (KotlinDetector.isKotlinType(declared.getRawClass())
 				&& !ClassUtils.isPresent("tools.jackson.module.kotlin.KotlinModule", null)) {
@@ -130,18 +135,36 @@ public final class ValueCodec {
 		return value;
 	}
 
+	/**
+	 * Reads a value that a person has typed. A field that the class lacks is refused,
+	 * because a misspelled name would otherwise reset the real field without a word.
+	 * @throws IllegalArgumentException if the JSON is no value of this type. The second
+	 * line of its message may quote a name from the JSON
+	 */
+	public Object readStrictly(String json) {
+		try {
+			return Objects.requireNonNull(this.strictReader.readValue(json));
+		}
+		catch (RuntimeException ex) {
+			throw new IllegalArgumentException(this.subject
+					+ " cannot be read from this JSON.\nCorrect the syntax, name or content at value" + path(ex));
+		}
+	}
+
 	/** Has no cause, because only Jackson's messages about classes quote no value. */
 	private IllegalArgumentException failure(String problem, RuntimeException ex) {
 		String reason = (ex instanceof InvalidDefinitionException definition) ? definition.getOriginalMessage()
 				: NestedExceptionUtils.getMostSpecificCause(ex).getClass().getSimpleName()
 						+ ". Use records of plain values, and keep the type of a field between releases";
-		String path = (ex instanceof JacksonException jackson) ? path(jackson) : "";
-		return new IllegalArgumentException(this.subject + " " + problem + ", at value" + path + ": " + reason);
+		return new IllegalArgumentException(this.subject + " " + problem + ", at value" + path(ex) + ": " + reason);
 	}
 
 	/** Returns the fields that lead to a failure, without the keys of maps. */
-	private static String path(JacksonException ex) {
-		return ex.getPath()
+	private static String path(RuntimeException ex) {
+		if (!(ex instanceof JacksonException jackson)) {
+			return "";
+		}
+		return jackson.getPath()
 			.stream()
 			.limit(MAX_PATH_STEPS)
 			.map((step) -> (step.getPropertyName() == null || step.from() instanceof Map) ? "[]"

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.ThrottledLogger;
@@ -120,10 +121,34 @@ final class LiveObjects {
 	}
 
 	/**
-	 * Retires all objects, because the state that they may have copied is out of date.
+	 * Retires all objects of some services, because the state that they may have copied
+	 * is out of date.
 	 */
-	void discardAll() {
-		this.ownerships.values().forEach((ownership) -> ownership.slots.values().forEach(Slot::discard));
+	void discardAll(Predicate<String> services) {
+		for (Ownership ownership : this.ownerships.values()) {
+			if (services.test(ownership.shard.service())) {
+				ownership.slots.values().forEach(Slot::discard);
+			}
+		}
+	}
+
+	/**
+	 * Runs a repair of a key's state, and retires the key's objects unless it throws. No
+	 * factory, action or close of the key runs meanwhile. Otherwise an object could write
+	 * its old copy over the repair, just before it is retired.
+	 */
+	void discardAfter(Shard shard, String key, Runnable repair) {
+		List<KeyLocks.Lock> held = new ArrayList<>();
+		try {
+			for (String name : this.declarations.values().stream().map((one) -> one.name).distinct().toList()) {
+				held.add(this.locks.lock(new StateKey(shard.service(), name, key), WriteStrategy.LOCK_TIMEOUT));
+			}
+			repair.run();
+			discard(shard, key);
+		}
+		finally {
+			held.forEach(KeyLocks.Lock::close);
+		}
 	}
 
 	/** Retires a key's objects of all names, because they share the key's streams. */

@@ -93,10 +93,13 @@ final class StateCache {
 
 	/**
 	 * Removes all rows, and keeps the reads and writes in progress from caching theirs.
+	 * @param discardCopies runs before anyone can read a row again. Otherwise a live
+	 * object could get the new row in an update, and write its old copy over it
 	 */
-	synchronized void clear() {
+	synchronized void clear(Runnable discardCopies) {
 		this.inProgress.values().forEach((activity) -> activity.generation++);
 		List.copyOf(this.rows.keySet()).forEach(this::invalidate);
+		discardCopies.run();
 	}
 
 	/** Whether a write of a key has ended without telling if it has committed. */

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.core.Ordered;
 import org.springframework.core.ParameterizedTypeReference;
+import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
@@ -109,6 +110,43 @@ public final class StateRuntime implements ShardLifecycleInterceptor, Ordered {
 			.toList();
 	}
 
+	/**
+	 * Returns a key's value in a declared state. The thread must run for the key's shard.
+	 */
+	public ValueView view(String service, String state, String key) {
+		return state(service, state).view(key);
+	}
+
+	/**
+	 * Replaces a key's value in a declared state, and closes the key's live objects. The
+	 * thread must run for the key's shard.
+	 * @param json the new value, or {@code null} to remove it
+	 * @param version that of the {@link #view} which the operator has seen
+	 * @throws IllegalArgumentException if the state's class cannot read the JSON
+	 * @throws OptimisticLockingFailureException if the value has changed since
+	 */
+	public void repair(String service, String state, String key, @Nullable String json, long version) {
+		state(service, state).repair(key, json, version);
+	}
+
+	/**
+	 * Makes this instance read all values from the table again. It closes all live
+	 * objects of the service, because nobody knows which of them have copied a corrected
+	 * value.
+	 * @return false, having done nothing, if this instance does not declare the state
+	 */
+	public synchronized boolean reload(String service, String state) {
+		boolean declared = this.states.containsKey(List.of(service, state));
+		if (declared) {
+			Objects.requireNonNull(this.cache).clear(() -> this.liveObjects.discardAll(service::equals));
+		}
+		return declared;
+	}
+
+	private synchronized DeclaredState<?> state(String service, String name) {
+		return Objects.requireNonNull(this.states.get(List.of(service, name)), name);
+	}
+
 	public long liveObjectCount() {
 		return this.liveObjects.count();
 	}
@@ -169,8 +207,8 @@ public final class StateRuntime implements ShardLifecycleInterceptor, Ordered {
 		return this.states.computeIfAbsent(List.of(service, declaration.name()), (absent) -> {
 			DeclaredState<?> state = new DeclaredState<>(declaration, accessCheck("State", service),
 					(declaration.kind() == Kind.DURABLE) ? writeThrough(table) : writeBehind(service, table), table,
-					ValueCodec.forStoredValues(mapper, declaration.type(), "State '" + declaration.name() + "'"),
-					clock);
+					ValueCodec.forStoredValues(mapper, declaration.type(), "State '" + declaration.name() + "'"), clock,
+					this.liveObjects);
 			Duration timeToLive = declaration.timeToLive();
 			if (timeToLive != null) {
 				// The cleanup of expired rows runs twice per time to live, within limits.
@@ -207,8 +245,7 @@ public final class StateRuntime implements ShardLifecycleInterceptor, Ordered {
 	 * callers were told that they succeeded.
 	 */
 	private synchronized void forgetFormerDatabase() {
-		Objects.requireNonNull(this.cache).clear();
-		this.liveObjects.discardAll();
+		Objects.requireNonNull(this.cache).clear(() -> this.liveObjects.discardAll((service) -> true));
 		this.writeBehind.values().forEach(WriteBehind::restoreDirtyMarkers);
 	}
 

@@ -297,11 +297,13 @@ class LiveResultsTests {
 				room.sinks().add(sink.onDispose(() -> this.live.invoke(key, (same) -> same.note("left"))));
 				return room.note("joined");
 			})).doFinally((signal) -> {
-try { this.live.invoke(key, (room) -> room.note("finally")); }
-catch (ShardNotHeldException ex) {
-// as the reference advises, because Reactor would log it
-}
-});
+				try {
+					this.live.invoke(key, (room) -> room.note("finally"));
+				}
+				catch (ShardNotHeldException ex) {
+					// as the reference advises, because Reactor would log it
+				}
+			});
 		}
 
 	}

@@ -313,6 +313,17 @@ public final class PeerDirectory implements Owners {
 			.computeIfAbsent(registration, (same) -> new RemotePeer(same, this.identity, replyTimeout, this.threads));
 	}
 
+	/** Returns the other instances by their participant ids. */
+	public Map<String, Peer> others() {
+		Map<String, Peer> others = new HashMap<>();
+		for (Peer peer : this.bySession.values()) {
+			if (peer instanceof RemotePeer remote) {
+				others.put(remote.registration.participant(), remote);
+			}
+		}
+		return others;
+	}
+
 	@Override
 	public @Nullable Peer ownerOf(String service, String shardId) {
 		if (this.runtime.owns(service, shardId)) {

@@ -9,10 +9,12 @@ import java.util.Map;
 import dev.sm.event.OperatorAction.Source;
 import dev.sm.internal.operations.event.Timeline;
 import dev.sm.internal.operations.event.TimelineEntry;
+import dev.sm.internal.operations.operator.KeyService;
 import dev.sm.internal.operations.operator.OperatorRequest;
 import dev.sm.internal.operations.operator.OperatorService;
 import dev.sm.internal.operations.operator.RequestFailedException;
 import dev.sm.internal.services.http.Responses;
+import dev.sm.manager.ShardManagerException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
@@ -58,16 +60,19 @@ public final class ConsoleController {
 
 	private final OperatorService operator;
 
+	private final KeyService keys;
+
 	private final Timeline timeline;
 
 	private final RecentInboxes inboxes;
 
 	private final boolean readOnly;
 
-	public ConsoleController(ConsoleBroadcaster broadcaster, OperatorService operator, Timeline timeline,
-			boolean readOnly) {
+	public ConsoleController(ConsoleBroadcaster broadcaster, OperatorService operator, KeyService keys,
+			Timeline timeline, boolean readOnly) {
 		this.broadcaster = broadcaster;
 		this.operator = operator;
+		this.keys = keys;
 		this.timeline = timeline;
 		this.inboxes = new RecentInboxes(operator::readInboxes);
 		this.readOnly = readOnly;
@@ -113,6 +118,32 @@ public final class ConsoleController {
 		Responses.json(response, this.operator.locate(key));
 	}
 
+	/** Returns all that a key has, or without a key the work of the last minute. */
+	@GetMapping("/api/keys")
+	void keys(@RequestParam Map<String, String> query, HttpServletRequest request, HttpServletResponse response)
+			throws IOException {
+		String key = query.get("key");
+		if (key == null) {
+			KeyService.Traffic traffic = this.keys.traffic();
+			Responses.json(response, seesData(request) ? traffic : traffic.withoutKeys());
+			return;
+		}
+		this.operator.requireOperator(request::isUserInRole);
+		if (!seesData(request)) {
+			throw RequestFailedException.forbidden("only operators see the data of a key. Add Spring Security");
+		}
+		Responses.json(response,
+				this.keys.describe(query.get("service"), key, query.get("offset"), query.get("limit")));
+	}
+
+	/**
+	 * Whether a user may see keys, values and payloads. Without Spring Security,
+	 * everybody is an operator if the console allows changes, and otherwise nobody is.
+	 */
+	private boolean seesData(HttpServletRequest request) {
+		return this.operator.checksRoles() ? this.operator.mayOperate(request::isUserInRole) : !this.readOnly;
+	}
+
 	@GetMapping("/api/shard")
 	void shard(@RequestParam String service, @RequestParam String shard, HttpServletResponse response)
 			throws IOException {
@@ -126,20 +157,13 @@ public final class ConsoleController {
 			@RequestParam(required = false) @Nullable String shard,
 			@RequestParam(required = false) @Nullable String offset,
 			@RequestParam(required = false) @Nullable String limit, HttpServletResponse response) throws IOException {
-		try {
-			Responses.json(response, this.operator.jobs(job, shard, offset, limit));
-		}
-		catch (RuntimeException ex) {
-			throw RequestFailedException.of(ex);
-		}
+		Responses.json(response, this.operator.jobs(job, shard, offset, limit));
 	}
 
 	/** The page asks for inboxes itself, because reading them waits for the database. */
 	@GetMapping("/api/inboxes")
-	void inboxes(@RequestParam(required = false) @Nullable String key, HttpServletRequest request,
-			HttpServletResponse response) throws IOException, InterruptedException {
-		Responses.json(response, (key != null) ? this.operator.inboxes(key, request::isUserInRole)
-				: this.operator.inboxes(this.inboxes.get(), request::isUserInRole));
+	void inboxes(HttpServletRequest request, HttpServletResponse response) throws IOException, InterruptedException {
+		Responses.json(response, this.operator.inboxes(this.inboxes.get(), request::isUserInRole));
 	}
 
 	@GetMapping("/api/timeline")
@@ -157,6 +181,7 @@ public final class ConsoleController {
 	void permissions(HttpServletRequest request, HttpServletResponse response) throws IOException {
 		Map<String, Object> permissions = new LinkedHashMap<>();
 		permissions.put("operator", !this.readOnly && this.operator.mayOperate(request::isUserInRole));
+		permissions.put("seesData", seesData(request));
 		Object token = request.getAttribute(CSRF);
 		if (token != null) {
 			// By reflection, because sm is not compiled against Spring Security.
@@ -182,11 +207,14 @@ public final class ConsoleController {
 		if (http.getHeader(CONSOLE_HEADER) == null) {
 			throw this.operator.forbid(request, "this requires the header '" + CONSOLE_HEADER + "'");
 		}
-		Responses.json(response, this.operator.execute(request, ACTIONS, http::isUserInRole));
+		boolean repair = KeyService.ACTIONS.contains(String.valueOf(request.action()));
+		Responses.json(response, repair ? this.keys.execute(request, http::isUserInRole)
+				: this.operator.execute(request, ACTIONS, http::isUserInRole));
 	}
 
-	@ExceptionHandler
-	void failed(RequestFailedException failure, HttpServletResponse response) throws IOException {
+	@ExceptionHandler({ RequestFailedException.class, ShardManagerException.class, IllegalArgumentException.class })
+	void failed(RuntimeException ex, HttpServletResponse response) throws IOException {
+		RequestFailedException failure = RequestFailedException.of(ex);
 		Responses.error(response, failure.status(), failure.getMessage());
 	}
 

@@ -15,7 +15,7 @@ import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints;
 final class OwnEndpoints {
 
 	private static final Set<Class<?>> WITH_BODIES = Set.of(ShardsEndpoint.class, MigrationEndpoint.class,
-			JobsEndpoint.class, InboxesEndpoint.class);
+			JobsEndpoint.class, InboxesEndpoint.class, KeysEndpoint.class);
 
 	private OwnEndpoints() {
 	}

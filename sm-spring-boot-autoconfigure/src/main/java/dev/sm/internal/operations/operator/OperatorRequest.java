@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import dev.sm.event.OperatorAction;
 import dev.sm.event.OperatorAction.Outcome;
 import dev.sm.event.OperatorAction.Source;
+import dev.sm.internal.schema.RowHash;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +20,12 @@ import org.jspecify.annotations.Nullable;
 public record OperatorRequest(String who, Source source, @Nullable String action,
 		Map<String, @Nullable String> parameters) {
 
-	/** Not the task of a shard, which may be secret. */
+	/**
+	 * Not the task of a shard, which may be secret, and nothing that may be personal: a
+	 * key, a value or the name of a timer.
+	 */
 	private static final List<String> LOGGED = List.of("service", "job", "shard", "participant", "pool", "nodes",
-			"mode", "continuum", "hash", "ownsAllKeys", "inbox", "id");
+			"mode", "continuum", "hash", "ownsAllKeys", "state", "inbox", "id");
 
 	public OperatorRequest {
 		parameters = Collections.unmodifiableMap(new HashMap<>(parameters));
@@ -35,6 +39,12 @@ public record OperatorRequest(String who, Source source, @Nullable String action
 		return RequestValidator.required(name, get(name), String.valueOf(this.action));
 	}
 
+	/** Returns a field that must be there, but may be empty. */
+	String present(String name) {
+		String value = get(name);
+		return (value != null) ? value : required(name);
+	}
+
 	OperatorAction toAction(Outcome outcome, String reason) {
 		Map<String, String> details = new TreeMap<>();
 		for (String name : LOGGED) {
@@ -42,6 +52,10 @@ public record OperatorRequest(String who, Source source, @Nullable String action
 			if (value != null) {
 				details.put(name, value);
 			}
+		}
+		String key = get("key");
+		if (key != null) {
+			details.put("keyHash", RowHash.of(key));
 		}
 		return new OperatorAction(this.who, this.source, String.valueOf(this.action), details, outcome, reason);
 	}

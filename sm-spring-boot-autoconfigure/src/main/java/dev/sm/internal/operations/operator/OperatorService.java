@@ -1,11 +1,11 @@
 package dev.sm.internal.operations.operator;
 
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -30,13 +30,13 @@ import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.operations.event.Timeline;
 import dev.sm.internal.operations.operator.ServiceView.ParticipantView;
 import dev.sm.internal.operations.operator.ServiceView.ShardView;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.job.Jobs;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardState;
-import dev.sm.message.KeyStatus;
 import dev.sm.routing.ShardRouter;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
@@ -123,6 +123,15 @@ public final class OperatorService {
 		catch (IllegalStateException ex) {
 			throw new IllegalArgumentException(ex.getMessage(), ex);
 		}
+	}
+
+	/**
+	 * Returns the owner of a key. In a service with named shards, a key is a shard's id.
+	 */
+	KeyView place(String service, String key) {
+		ShardManager manager = manager(service);
+		int count = manager.fixedShards().orElse(0);
+		return owner(manager, key, (count > 0) ? ManagedShard.idFor(key, count) : key);
 	}
 
 	/** Returns the place of a key in each pool, and in each service with fixed shards. */
@@ -227,21 +236,12 @@ public final class OperatorService {
 		return Map.of("inboxes", all.stream().map((one) -> InboxView.of(one, shownError(hasRole))).toList());
 	}
 
-	/** Asks the database what a key has in each inbox. */
-	public Map<String, KeyStatus> inboxes(String key, Predicate<String> hasRole) {
-		return askDatabase(() -> byName(this.messages.names(), (inbox) -> {
-			KeyStatus status = this.messages.status(inbox, key);
-			return new KeyStatus(status.waiting(), status.nextAttempt(),
-					Optional.ofNullable(status.lastError()).map(shownError(hasRole)).orElse(null));
-		}));
-	}
-
 	/** Others see only the class, because the text may quote a message or a row. */
 	private UnaryOperator<String> shownError(Predicate<String> hasRole) {
 		return (error) -> mayOperate(hasRole) ? error : error.split("[:\n]", 2)[0];
 	}
 
-	private static <T> T askDatabase(Supplier<T> question) {
+	static <T> T askDatabase(Supplier<T> question) {
 		try {
 			return question.get();
 		}
@@ -252,7 +252,7 @@ public final class OperatorService {
 		}
 	}
 
-	private static int offset(@Nullable String offset) {
+	static int offset(@Nullable String offset) {
 		return RequestValidator.integer("offset", offset, 0, 0, Integer.MAX_VALUE);
 	}
 
@@ -262,6 +262,18 @@ public final class OperatorService {
 
 	public boolean mayOperate(Predicate<String> hasRole) {
 		return this.role == null || hasRole.test(this.role);
+	}
+
+	/** Refuses to show keys, values and payloads to a user who is no operator. */
+	public void requireOperator(Predicate<String> hasRole) {
+		if (!mayOperate(hasRole)) {
+			throw RequestFailedException.forbidden("keys and their data require the role '" + this.role + "'");
+		}
+	}
+
+	/** Whether operators can be told from other users, which needs Spring Security. */
+	public boolean checksRoles() {
+		return this.role != null;
 	}
 
 	/** Logs a request that its sender may not make, and returns the exception for it. */
@@ -277,28 +289,33 @@ public final class OperatorService {
 	 * @return the body of the response
 	 */
 	public Object execute(OperatorRequest request, List<String> actions, Predicate<String> hasRole) {
+		return execute(request, actions, hasRole, (action) -> switch (action) {
+			case "plan", "begin", "end", "abort" -> migrate(action, request);
+			case "run", "pause" -> changeJob(action, request);
+			case "retry", "discard" -> changeMessage(action, request);
+			case "resume" ->
+				request.parameters().containsKey("job") ? changeJob(action, request) : changeShards(action, request);
+			default -> changeShards(action, request);
+		});
+	}
+
+	Object execute(OperatorRequest request, List<String> actions, Predicate<String> hasRole,
+			Function<String, Object> change) {
 		if (!mayOperate(hasRole)) {
 			throw forbid(request, "this requires the role '" + this.role + "'");
 		}
 		Outcome outcome = Outcome.FAILED;
 		String reason = "";
 		try {
-			String action = RequestValidator.action(request.action(), actions);
-			Object result = switch (action) {
-				case "plan", "begin", "end", "abort" -> migrate(action, request);
-				case "run", "pause" -> changeJob(action, request);
-				case "retry", "discard" -> changeMessage(action, request);
-				case "resume" -> request.parameters().containsKey("job") ? changeJob(action, request)
-						: changeShards(action, request);
-				default -> changeShards(action, request);
-			};
+			Object result = change.apply(RequestValidator.action(request.action(), actions));
 			outcome = Outcome.DONE;
 			return result;
 		}
 		catch (RuntimeException ex) {
 			RequestFailedException failure = RequestFailedException.of(ex);
 			outcome = failure.isRefusal() ? Outcome.REFUSED : Outcome.FAILED;
-			reason = String.valueOf(failure.getMessage());
+			// Only the first line: further ones may quote a value.
+			reason = String.valueOf(failure.getMessage()).split("\n", 2)[0];
 			throw failure;
 		}
 		finally {
@@ -411,7 +428,11 @@ public final class OperatorService {
 		};
 	}
 
-	private ShardManager manager(String service) {
+	boolean hasService(String service) {
+		return this.managers.containsKey(service);
+	}
+
+	ShardManager manager(String service) {
 		ShardManager manager = this.managers.get(service);
 		if (manager == null) {
 			throw RequestFailedException.unknown("service", service, this.managers.keySet());
@@ -425,7 +446,7 @@ public final class OperatorService {
 		return migrations;
 	}
 
-	private static <T> Map<String, T> byName(Set<String> names, Function<String, T> view) {
+	static <T> Map<String, T> byName(Collection<String> names, Function<String, T> view) {
 		Map<String, T> views = new TreeMap<>();
 		names.forEach((name) -> views.put(name, view.apply(name)));
 		return views;

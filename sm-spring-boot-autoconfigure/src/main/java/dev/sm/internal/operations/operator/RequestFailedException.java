@@ -24,7 +24,7 @@ public final class RequestFailedException extends RuntimeException {
 
 	private final int status;
 
-	private RequestFailedException(int status, String message) {
+	RequestFailedException(int status, String message) {
 		super(message);
 		this.status = status;
 	}
@@ -39,6 +39,10 @@ public final class RequestFailedException extends RuntimeException {
 
 	static RequestFailedException notFound(String message) {
 		return new RequestFailedException(NOT_FOUND, message);
+	}
+
+	static RequestFailedException conflict(String message) {
+		return new RequestFailedException(CONFLICT, message);
 	}
 
 	public static RequestFailedException unavailable(String message) {

@@ -11,29 +11,38 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.core.type.MethodMetadata;
+import org.springframework.util.ClassUtils;
 
 /**
- * Matches unless the application has an endpoint {@code jobs}. The name is common, and
- * two endpoints with one name fail the start.
+ * Matches unless the application has an endpoint with the id of the one that a bean
+ * method returns. {@code jobs} and {@code keys} are common names, and two endpoints with
+ * one name fail the start.
  */
-final class OnFreeJobsEndpointCondition implements Condition {
+final class OnFreeEndpointCondition implements Condition {
 
-	private static final Logger logger = LoggerFactory.getLogger(OnFreeJobsEndpointCondition.class);
+	private static final Logger logger = LoggerFactory.getLogger(OnFreeEndpointCondition.class);
 
 	@Override
 	public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
 		ListableBeanFactory beans = Objects.requireNonNull(context.getBeanFactory());
+		String id = idOf(
+				ClassUtils.resolveClassName(((MethodMetadata) metadata).getReturnTypeName(), context.getClassLoader()));
 		// a search by annotation would create factory beans, far too early
 		for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
 			Class<?> type = beans.getType(name, false);
-			Endpoint endpoint = (type != null) ? AnnotatedElementUtils.findMergedAnnotation(type, Endpoint.class)
-					: null;
-			if (endpoint != null && endpoint.id().equals("jobs")) {
-				logger.info("The bean '{}' is the endpoint 'jobs', so sm adds none. Its console shows its jobs", name);
+			if (type != null && id.equals(idOf(type))) {
+				logger.info("The bean '{}' is the endpoint '{}', so sm adds none. Its console shows the same", name,
+						id);
 				return false;
 			}
 		}
 		return true;
+	}
+
+	private static String idOf(Class<?> type) {
+		Endpoint endpoint = AnnotatedElementUtils.findMergedAnnotation(type, Endpoint.class);
+		return (endpoint != null) ? endpoint.id() : "";
 	}
 
 }

@@ -1,0 +1,97 @@
+package dev.sm.internal.operations.operator;
+
+import java.sql.Connection;
+import java.util.List;
+import java.util.function.Function;
+
+import dev.sm.internal.call.Peer;
+import dev.sm.internal.call.Reply;
+import dev.sm.internal.call.Reply.Outcome;
+import dev.sm.internal.call.Request;
+import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.KeyTraffic;
+import dev.sm.internal.ownership.ManagedShard;
+import dev.sm.internal.ownership.Permits.Permit;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.state.StateRuntime;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.dao.OptimisticLockingFailureException;
+
+/**
+ * The owner's side of {@linkplain KeyCommand commands}. They wait in no queue of calls,
+ * so that an operator can see a key that is overloaded. Their sender has checked the
+ * operator's role. Thread-safe.
+ *
+ * @param calls takes all other requests
+ */
+public record KeyCommandHandler(Peer calls, ShardingRuntime runtime, StateRuntime states,
+		KeyTraffic traffic) implements Peer {
+
+	@Override
+	public Connection connect() {
+		return (request) -> request.target().equals(KeyCommand.TARGET) ? handle(request) : this.calls.exchange(request);
+	}
+
+	private Reply handle(Request request) {
+		JsonMapper json = JsonMapper.shared();
+		try {
+			KeyCommand command = json.readValue(request.body(), KeyCommand.class);
+			Object answer = switch (command.type()) {
+				case TRAFFIC -> this.traffic.report();
+				case READ -> asOwner(command, this::read);
+				case RELOAD -> this.states.reload(command.service(), command.state());
+				case REPAIR -> asOwner(command, this::repair);
+			};
+			return new Reply(Outcome.RETURNED, json.writeValueAsBytes(answer));
+		}
+		catch (RuntimeException ex) {
+			RequestFailedException failure = translate(ex);
+			return new Reply(Outcome.THREW, json
+				.writeValueAsBytes(new KeyCommand.Failure(failure.status(), String.valueOf(failure.getMessage()))));
+		}
+	}
+
+	private static RequestFailedException translate(RuntimeException ex) {
+		if (ex instanceof OptimisticLockingFailureException) {
+			return RequestFailedException.conflict("the value has changed since it was shown. Read it again");
+		}
+		if (ex instanceof RequestFailedException || ex instanceof IllegalArgumentException) {
+			return RequestFailedException.of(ex);
+		}
+		// Only the class, because this text is logged, and a driver may quote the value.
+		return RequestFailedException.unavailable("the owner has failed with " + ex.getClass().getSimpleName());
+	}
+
+	/** Runs a command with a permit for calls, so that a handoff waits for it. */
+	private @Nullable Object asOwner(KeyCommand command, Function<KeyCommand, Object> action) {
+		Permit permit = this.runtime.manager(command.service())
+			.held(command.shard())
+			.map((shard) -> ManagedShard.of(shard).calls().tryAcquire(false))
+			.orElseThrow(() -> RequestFailedException.conflict("the key's shard is moving. Try again"));
+		try (permit) {
+			return CurrentShard.runFor(permit.shard(), () -> action.apply(command));
+		}
+	}
+
+	private KeyCommand.Values read(KeyCommand command) {
+		return new KeyCommand.Values(OperatorService.byName(this.states.names(command.service()),
+				(state) -> this.states.view(command.service(), state, command.key())));
+	}
+
+	private boolean repair(KeyCommand command) {
+		List<String> declared = this.states.names(command.service());
+		if (!declared.contains(command.state())) {
+			throw RequestFailedException.unknown("state", command.state(), declared);
+		}
+		this.states.repair(command.service(), command.state(), command.key(), command.value(), command.version());
+		return true;
+	}
+
+	@Override
+	public String toString() {
+		return this.calls.toString();
+	}
+
+}
