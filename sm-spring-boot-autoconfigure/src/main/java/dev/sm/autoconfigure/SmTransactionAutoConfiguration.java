@@ -129,9 +129,10 @@ public final class SmTransactionAutoConfiguration {
 	@Lazy
 	@ConditionalOnBean(Fence.class)
 	Orphans smOrphans(Fence fence, Schema schema, ShardingRuntime runtime, StateRuntime states, MessageRuntime messages,
-			Ticker ticker, SmProperties properties, Environment environment) {
+			ObjectProvider<MessageTable> messageTable, Ticker ticker, SmProperties properties,
+			Environment environment) {
 		Orphans orphans = new Orphans(runtime, states, messages, new StoredNames(fence.transactions(), schema),
-				properties.determineService(environment));
+				messageTable::getObject, properties.determineService(environment));
 		ticker.repeat(Orphans.TICK_INTERVAL, orphans::tick);
 		return orphans;
 	}

@@ -8,6 +8,7 @@ import dev.sm.cache.ShardedTemplates;
 import dev.sm.event.OperatorLog;
 import dev.sm.internal.call.Peers;
 import dev.sm.internal.message.MessageRuntime;
+import dev.sm.internal.operations.diagnostics.Orphans;
 import dev.sm.internal.operations.event.Timeline;
 import dev.sm.internal.operations.operator.KeyService;
 import dev.sm.internal.operations.operator.OperatorService;
@@ -43,8 +44,8 @@ class OperatorConfiguration {
 		return new OperatorService(runtime.managers(), runtime::status, router::getObject,
 				timeline.getIfAvailable(() -> new Timeline(System::currentTimeMillis, Duration.ZERO)), templates,
 				() -> !CreatedBeans.of(beans, ShardedTemplates.class).isEmpty(), migrations::getIfAvailable,
-				jobs::getObject, messages, log.getIfAvailable(() -> OperatorLog.NONE),
-				SECURED ? properties.console().operatorRole() : null);
+				jobs::getObject, messages, () -> CreatedBeans.of(beans, Orphans.class),
+				log.getIfAvailable(() -> OperatorLog.NONE), SECURED ? properties.console().operatorRole() : null);
 	}
 
 	@Bean

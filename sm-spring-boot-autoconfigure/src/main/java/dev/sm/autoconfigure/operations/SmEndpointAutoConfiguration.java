@@ -4,7 +4,6 @@ import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.services.SmPushgatewayAutoConfiguration;
 import dev.sm.cache.PoolMigrations;
-import dev.sm.internal.operations.diagnostics.Orphans;
 import dev.sm.internal.operations.endpoint.ContinuumEndpoint;
 import dev.sm.internal.operations.endpoint.InboxesEndpoint;
 import dev.sm.internal.operations.endpoint.JobsEndpoint;
@@ -15,11 +14,9 @@ import dev.sm.internal.operations.endpoint.SecretSanitizer;
 import dev.sm.internal.operations.endpoint.ShardsEndpoint;
 import dev.sm.internal.operations.operator.KeyService;
 import dev.sm.internal.operations.operator.OperatorService;
-import dev.sm.internal.ownership.lifecycle.CreatedBeans;
 import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
 import dev.sm.internal.services.pushgateway.PushgatewayRouter;
 
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -87,12 +84,8 @@ public final class SmEndpointAutoConfiguration {
 	@Bean
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnMissingBean
-	InboxesEndpoint smInboxesEndpoint(OperatorService operator, ConfigurableListableBeanFactory beans) {
-		return new InboxesEndpoint(operator,
-				() -> CreatedBeans.of(beans, Orphans.class)
-					.stream()
-					.flatMap((orphans) -> orphans.list().stream())
-					.toList());
+	InboxesEndpoint smInboxesEndpoint(OperatorService operator) {
+		return new InboxesEndpoint(operator);
 	}
 
 	@Bean

@@ -4,6 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The messages and timers that wait in an inbox, on all instances together, for
  * operators.
@@ -11,9 +14,10 @@ import java.util.List;
  * @param transactional whether the inbox's listener runs in a transaction
  * @param laterTimers how many timers are not due yet
  * @param failures the oldest messages and timers whose delivery has failed, 20 at most
+ * @param errors the largest groups of failures, 20 at most
  */
-public record InboxStatus(String name, boolean transactional, Backlog backlog, long laterTimers,
-		List<Failure> failures) {
+public record InboxStatus(String name, boolean transactional, Backlog backlog, long laterTimers, List<Failure> failures,
+		List<ErrorGroup> errors) {
 
 	/**
 	 * Counts the messages and timers that are due, and have not been handled yet. One
@@ -30,18 +34,41 @@ public record InboxStatus(String name, boolean transactional, Backlog backlog, l
 	/**
 	 * A message or timer whose delivery has failed, and will be tried again.
 	 *
+	 * @param key at most its first 1,024 characters
 	 * @param timer true for a timer, false for a message
 	 * @param due when it first became due
 	 * @param attempts how many attempts have failed
 	 * @param error the text of the last failure
 	 */
-	public record Failure(String id, String key, boolean timer, Instant due, int attempts, Instant nextAttempt,
-			String error) {
+	@JsonInclude(JsonInclude.Include.ALWAYS)
+	public record Failure(String id, @Nullable String key, boolean timer, Instant due, int attempts,
+			Instant nextAttempt, String error) {
 
-		public Failure withError(String error) {
-			return new Failure(this.id, this.key, this.timer, this.due, this.attempts, this.nextAttempt, error);
+		public Failure withoutData() {
+			return new Failure(this.id, null, this.timer, this.due, this.attempts, this.nextAttempt,
+					classOf(this.error));
 		}
 
+	}
+
+	/**
+	 * The failing messages and timers that have the same error.
+	 *
+	 * @param group the id by which to retry or discard them
+	 * @param error their text, with an asterisk for each word in which they differ
+	 */
+	public record ErrorGroup(String group, String error, long count) {
+
+		/** Leaves out the id too, because that hash would confirm a guess of the text. */
+		public ErrorGroup withoutData() {
+			return new ErrorGroup("", classOf(this.error), this.count);
+		}
+
+	}
+
+	/** Drops an error's message, which may quote a key, a payload or a row. */
+	private static String classOf(String error) {
+		return error.split("[:\n]", 2)[0];
 	}
 
 }

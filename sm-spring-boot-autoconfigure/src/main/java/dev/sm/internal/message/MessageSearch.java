@@ -1,6 +1,8 @@
 package dev.sm.internal.message;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -8,8 +10,8 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -65,9 +67,22 @@ final class MessageSearch {
 			  from %s group by key_hash, least(seq, 0)
 			  having count(case when postponed = true and next_at > ? then 1 end) = 0) g""";
 
-	private static final String FAILURES = "select * from %s and attempts > 0 and postponed = false order by due_at limit 20";
+	/** Matches the rows whose last attempt has failed. */
+	static final String FAILING = "and attempts > 0 and postponed = false";
 
-	private static final String FAILING_ROW = "select * from %s and attempts > 0 and id = ?";
+	private static final String FAILURES = "select * from %s " + FAILING + " order by due_at limit 20";
+
+	private static final int MAX_KEY_LENGTH = 1024;
+
+	/** Has enough bytes of the key for {@link #MAX_KEY_LENGTH} characters. */
+	private static final String FAILURE_COLUMNS = "id, substring(entry_key from 1 for 4096) k, timer, due_at, attempts, next_at, error, postponed";
+
+	private static final String FAILING_COLUMNS = "key_hash, seq, id, substring(entry_key from 1 for 4096) k, coalesce(error, '') e";
+
+	/** The failing rows of a section are read with at most this many queries. */
+	private static final int PARTS = 32;
+
+	private static final int MAX_ROWS_OF_PART = 50_000;
 
 	private static final String LATER_TIMERS = "select count(*) from (select 1 one %s and due_at > ? limit %s) r";
 
@@ -158,18 +173,31 @@ final class MessageSearch {
 	}
 
 	List<InboxStatus.Failure> failures(String inbox, long now) {
-		return queryDue(FAILURES, "id, entry_key, timer, due_at, attempts, next_at, error, postponed", inbox, now,
-				(row, number) -> new InboxStatus.Failure(row.getString(1), MessageTable.text(row.getBytes(2)),
-						row.getBoolean(3), Instant.ofEpochMilli(row.getLong(4)), row.getInt(5),
-						Instant.ofEpochMilli(row.getLong(6)), row.getString(7)));
+		return queryDue(FAILURES, FAILURE_COLUMNS, inbox, now,
+				(row, number) -> new InboxStatus.Failure(row.getString(1), cutKey(row), row.getBoolean(3),
+						Instant.ofEpochMilli(row.getLong(4)), row.getInt(5), Instant.ofEpochMilli(row.getLong(6)),
+						row.getString(7)));
 	}
 
-	/** Returns the hash of the key that has a failing row with some id. */
-	Optional<String> findFailingKey(String inbox, String id, long now) {
-		return queryDue(FAILING_ROW, "key_hash, id, due_at, attempts", inbox, now, (row, number) -> row.getString(1),
-				id)
-			.stream()
-			.findFirst();
+	/**
+	 * Reads an inbox's failing rows. Drivers keep a whole result in memory, so each query
+	 * is for a part of the shards. The consumer runs while no connection is held.
+	 */
+	void forEachFailing(String inbox, long now, Consumer<List<FailingRow>> consumer) {
+		RowMapper<FailingRow> mapper = (row, number) -> new FailingRow(RowId.of(row, number), cutKey(row),
+				row.getString("e"));
+		for (Section section : sections(List.of(inbox))) {
+			// no backoff is longer than this bound, which skips the later timers
+			long until = section.timers() ? now + MessageTable.PARKED_MILLIS : Long.MAX_VALUE;
+			MessageTable.inChunks(section.allShards(), (section.shardCount() + PARTS - 1) / PARTS, (shards) -> {
+				String sql = rowsOfShards(FAILING_COLUMNS, section, shards, FAILING, MAX_ROWS_OF_PART);
+				consumer.accept(query(sql, List.of(this.service, inbox, section.shardCount(), until), mapper));
+			});
+		}
+	}
+
+	private static String cutKey(ResultSet row) throws SQLException {
+		return MessageTable.cut(MessageTable.text(row.getBytes("k")), MAX_KEY_LENGTH);
 	}
 
 	long countLaterTimers(String inbox, long now) {
@@ -228,6 +256,12 @@ final class MessageSearch {
 			return IntStream.range(0, this.shardCount).boxed().toList();
 		}
 
+	}
+
+	/**
+	 * @param key at most its first 1,024 characters
+	 */
+	record FailingRow(RowId row, String key, String error) {
 	}
 
 	/**

@@ -1,12 +1,11 @@
 package dev.sm.internal.operations.console;
 
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-import dev.sm.internal.message.InboxStatus;
+import dev.sm.internal.operations.operator.OperatorService.AllInboxes;
 import dev.sm.internal.operations.operator.RequestFailedException;
 import org.jspecify.annotations.Nullable;
 
@@ -23,17 +22,17 @@ final class RecentInboxes {
 
 	private final Lock lock = new ReentrantLock();
 
-	private final Supplier<List<InboxStatus>> reader;
+	private final Supplier<AllInboxes> reader;
 
-	private @Nullable List<InboxStatus> state;
+	private @Nullable AllInboxes state;
 
 	private long readAt;
 
-	RecentInboxes(Supplier<List<InboxStatus>> reader) {
+	RecentInboxes(Supplier<AllInboxes> reader) {
 		this.reader = reader;
 	}
 
-	List<InboxStatus> get() throws InterruptedException {
+	AllInboxes get() throws InterruptedException {
 		if (!this.lock.tryLock(WAIT_SECONDS, TimeUnit.SECONDS)) {
 			throw RequestFailedException.unavailable("the database has not answered for " + WAIT_SECONDS + " s");
 		}

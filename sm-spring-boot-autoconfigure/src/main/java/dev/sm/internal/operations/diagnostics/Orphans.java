@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import dev.sm.coordination.Keys;
@@ -16,6 +17,7 @@ import dev.sm.internal.fence.StoredNames;
 import dev.sm.internal.fence.StoredNames.Kind;
 import dev.sm.internal.fence.StoredNames.Name;
 import dev.sm.internal.message.MessageRuntime;
+import dev.sm.internal.message.MessageTable;
 import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.schema.RowHash;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * instance declares, as after a rename. Each instance publishes its names in the
  * coordination store for as long as its session lasts. So in a rolling update, the names
  * of the other release are no orphans. Starts no thread; any thread may call
- * {@link #list()}.
+ * {@link #list()} and {@link #discardInbox}.
  */
 public final class Orphans {
 
@@ -54,6 +56,8 @@ public final class Orphans {
 
 	private final StoredNames stored;
 
+	private final Supplier<MessageTable> messageTable;
+
 	private final String service;
 
 	/** The store's key below which the instances publish their names. */
@@ -71,14 +75,16 @@ public final class Orphans {
 
 	/**
 	 * Creates a finder that knows no orphan yet.
+	 * @param messageTable asked only for a discard, because that may create the table
 	 * @param service the application's own service, to which its inboxes belong
 	 */
 	public Orphans(ShardingRuntime runtime, StateRuntime states, MessageRuntime messages, StoredNames stored,
-			String service) {
+			Supplier<MessageTable> messageTable, String service) {
 		this.runtime = runtime;
 		this.states = states;
 		this.messages = messages;
 		this.stored = stored;
+		this.messageTable = messageTable;
 		this.service = service;
 		this.prefix = Keys.child(Keys.child(runtime.prefix(), service), "declared");
 	}
@@ -170,7 +176,26 @@ public final class Orphans {
 			.stream()
 			.filter(this::isOrphan)
 			.map((name) -> new Orphan(name.kind().toString(), name.service(), name.name(), this.stored.count(name)))
+			.filter((orphan) -> orphan.rows() > 0)
 			.toList();
+	}
+
+	/**
+	 * Deletes the rows of an inbox if it is an orphan, and counts them. The last search
+	 * may be a minute old, so before each transaction it asks whether an instance
+	 * declares the inbox now.
+	 */
+	public long discardInbox(String inbox) {
+		Name name = new Name(Kind.INBOX, this.service, inbox);
+		long total = 0;
+		while (isOrphan(name) && !readPublishedNames().contains(line(name))) {
+			int removed = this.messageTable.get().removeSome(inbox);
+			if (removed == 0) {
+				break;
+			}
+			total += removed;
+		}
+		return total;
 	}
 
 	/**

@@ -3,12 +3,9 @@ package dev.sm.internal.operations.endpoint;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Supplier;
 
 import dev.sm.event.OperatorAction.Source;
 import dev.sm.event.OperatorLog;
-import dev.sm.internal.operations.diagnostics.Orphans.Orphan;
 import dev.sm.internal.operations.operator.OperatorRequest;
 import dev.sm.internal.operations.operator.OperatorService;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +19,7 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Actuator endpoint that shows inboxes, and retries or discards a message that fails. It
+ * Actuator endpoint that shows inboxes, and retries or discards messages that fail. It
  * also lists the inboxes and states that have rows, and that no instance declares.
  */
 @Endpoint(id = "inboxes", defaultAccess = Access.READ_ONLY)
@@ -32,29 +29,24 @@ public class InboxesEndpoint {
 
 	private final OperatorService operator;
 
-	private final Supplier<List<Orphan>> orphans;
-
-	public InboxesEndpoint(OperatorService operator, Supplier<List<Orphan>> orphans) {
+	public InboxesEndpoint(OperatorService operator) {
 		this.operator = operator;
-		this.orphans = orphans;
 	}
 
 	@ReadOperation
 	public WebEndpointResponse<OperationResponseBody> inboxes(SecurityContext security) {
-		return EndpointResponses.of(() -> {
-			Map<String, Object> body = new TreeMap<>(
-					this.operator.inboxes(this.operator.readInboxes(), EndpointResponses.roles(security)));
-			body.put("orphans", this.orphans.get());
-			return body;
-		});
+		boolean seesData = this.operator.mayOperate(EndpointResponses.roles(security));
+		return EndpointResponses.of(() -> this.operator.inboxes(this.operator.readInboxes(), seesData));
 	}
 
 	@WriteOperation
 	public WebEndpointResponse<OperationResponseBody> execute(SecurityContext security, @Nullable String action,
-			@Nullable String inbox, @Nullable String id) {
+			@Nullable String inbox, @Nullable String id, @Nullable String all, @Nullable String group) {
 		Map<String, @Nullable String> parameters = new HashMap<>();
 		parameters.put("inbox", inbox);
 		parameters.put("id", id);
+		parameters.put("all", all);
+		parameters.put("group", group);
 		OperatorRequest request = new OperatorRequest(OperatorLog.name(security.getPrincipal()), Source.INBOXES, action,
 				parameters);
 		return EndpointResponses.of(() -> this.operator.execute(request, ACTIONS, EndpointResponses.roles(security)));

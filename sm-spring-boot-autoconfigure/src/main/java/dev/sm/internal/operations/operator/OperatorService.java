@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -27,6 +28,7 @@ import dev.sm.event.OperatorLog;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.message.InboxStatus;
 import dev.sm.internal.message.MessageRuntime;
+import dev.sm.internal.operations.diagnostics.Orphans;
 import dev.sm.internal.operations.event.Timeline;
 import dev.sm.internal.operations.operator.ServiceView.ParticipantView;
 import dev.sm.internal.operations.operator.ServiceView.ShardView;
@@ -70,6 +72,8 @@ public final class OperatorService {
 
 	private final MessageRuntime messages;
 
+	private final Supplier<List<Orphans>> orphans;
+
 	private final OperatorLog log;
 
 	private final @Nullable String role;
@@ -80,12 +84,13 @@ public final class OperatorService {
 	 * @param cacheStarted whether the pools exist. Any use of the templates creates them
 	 * @param migrations supplies {@code null} if the pools cannot migrate; asked late,
 	 * because that may create the pools
+	 * @param orphans supplies none if the application has neither a state nor an inbox
 	 * @param role the role that changes require, or {@code null} for none
 	 */
 	public OperatorService(Map<String, ShardManager> managers, Supplier<MembershipStatus> session,
 			Supplier<ShardRouter> router, Timeline timeline, ShardedTemplates templates, BooleanSupplier cacheStarted,
 			Supplier<@Nullable PoolMigrations> migrations, Supplier<Jobs> jobs, MessageRuntime messages,
-			OperatorLog log, @Nullable String role) {
+			Supplier<List<Orphans>> orphans, OperatorLog log, @Nullable String role) {
 		// no copy: the service of single jobs is added when all beans exist
 		this.managers = managers;
 		this.session = session;
@@ -96,6 +101,7 @@ public final class OperatorService {
 		this.migrations = migrations;
 		this.jobs = jobs;
 		this.messages = messages;
+		this.orphans = orphans;
 		this.log = log;
 		this.role = role;
 	}
@@ -228,12 +234,17 @@ public final class OperatorService {
 	}
 
 	/** Asks the database about all inboxes. */
-	public List<InboxStatus> readInboxes() {
-		return askDatabase(() -> this.messages.names().stream().map(this.messages::status).toList());
+	public AllInboxes readInboxes() {
+		return askDatabase(() -> new AllInboxes(this.messages.names().stream().map(this.messages::status).toList(),
+				this.orphans.get().stream().flatMap((finder) -> finder.list().stream()).toList()));
 	}
 
-	public Map<String, Object> inboxes(List<InboxStatus> all, Predicate<String> hasRole) {
-		return Map.of("inboxes", all.stream().map((one) -> InboxView.of(one, shownError(hasRole))).toList());
+	/**
+	 * @param seesData whether the user may see keys, and more of an error than its class
+	 */
+	public Map<String, Object> inboxes(AllInboxes all, boolean seesData) {
+		List<InboxView> views = all.declared().stream().map((one) -> InboxView.of(one, seesData)).toList();
+		return new TreeMap<>(Map.of("inboxes", views, "orphans", all.orphans()));
 	}
 
 	/** Others see only the class, because the text may quote a message or a row. */
@@ -246,7 +257,7 @@ public final class OperatorService {
 			return question.get();
 		}
 		// not DataAccessException, which an application without a database may lack
-		catch (NestedRuntimeException ex) {
+		catch (NestedRuntimeException | CompletionException ex) {
 			// the message of a driver may contain the database's URL
 			throw RequestFailedException.unavailable("the database has failed with " + ex.getClass().getSimpleName());
 		}
@@ -351,16 +362,28 @@ public final class OperatorService {
 
 	private Object changeMessage(String action, OperatorRequest request) {
 		String inbox = request.required("inbox");
-		String id = request.required("id");
-		if (!this.messages.names().contains(inbox)) {
+		String id = request.get("id");
+		String group = request.get("group");
+		boolean discard = action.equals("discard");
+		// Actuator drops unknown fields, so a misspelled 'id' must not mean all.
+		Assert.isTrue((id == null) == (group != null || Boolean.parseBoolean(request.get("all"))),
+				() -> "the action '" + action + "' needs either 'id', or 'group', or 'all' set to true");
+		boolean declared = this.messages.names().contains(inbox);
+		long count = 0;
+		if (declared) {
+			count = askDatabase(() -> this.messages.retryOrDiscard(inbox, id, group, discard));
+		}
+		else if (discard && id == null && group == null) {
+			count = askDatabase(() -> this.orphans.get().stream().mapToLong((one) -> one.discardInbox(inbox)).sum());
+		}
+		if (count == 0 && !declared) {
 			throw RequestFailedException.unknown("inbox", inbox, this.messages.names());
 		}
-		if (!askDatabase(
-				() -> action.equals("retry") ? this.messages.retry(inbox, id) : this.messages.discard(inbox, id))) {
+		if (count == 0 && id != null) {
 			throw RequestFailedException
 				.notFound("inbox '" + inbox + "' has no failing message with the id '" + id + "'");
 		}
-		return Map.of("inbox", inbox, "action", action, "id", id);
+		return Map.of("inbox", inbox, "action", action, "count", count);
 	}
 
 	private Accepted changeShards(String action, OperatorRequest request) {
@@ -450,6 +473,9 @@ public final class OperatorService {
 		Map<String, T> views = new TreeMap<>();
 		names.forEach((name) -> views.put(name, view.apply(name)));
 		return views;
+	}
+
+	public record AllInboxes(List<InboxStatus> declared, List<Orphans.Orphan> orphans) {
 	}
 
 	public record KeyLocations(String key, Map<String, Placement> pools, Map<String, KeyView> services) {

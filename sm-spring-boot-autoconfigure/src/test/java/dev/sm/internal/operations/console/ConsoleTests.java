@@ -273,7 +273,7 @@ class ConsoleTests {
 		@Bean
 		OperatorService operatorService(ShardManager manager, ShardedTemplates templates, Timeline timeline) {
 			return new OperatorService(Map.of("orders", manager), null, null, timeline, templates, () -> true, null,
-					null, null, OperatorLog.NONE, "SM_OPERATOR");
+					null, null, null, OperatorLog.NONE, "SM_OPERATOR");
 		}
 
 	}

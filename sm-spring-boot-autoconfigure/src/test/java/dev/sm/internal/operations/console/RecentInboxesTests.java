@@ -7,7 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
-import dev.sm.internal.message.InboxStatus;
+import dev.sm.internal.operations.operator.OperatorService.AllInboxes;
 import dev.sm.internal.operations.operator.RequestFailedException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class RecentInboxesTests {
 	@Test
 	void databaseThatHangsHoldsOnlyOneRequest() throws Exception {
 		CountDownLatch asked = new CountDownLatch(1);
-		CompletableFuture<List<InboxStatus>> answer = new CompletableFuture<>();
+		CompletableFuture<AllInboxes> answer = new CompletableFuture<>();
 		RecentInboxes inboxes = new RecentInboxes(() -> {
 			asked.countDown();
 			return answer.copy().orTimeout(30, TimeUnit.SECONDS).join();
@@ -33,8 +33,8 @@ class RecentInboxesTests {
 		asked.await();
 		assertThatExceptionOfType(RequestFailedException.class).isThrownBy(inboxes::get)
 			.satisfies((failure) -> assertThat(failure.status()).isEqualTo(503));
-		answer.complete(List.of());
-		assertThat(first).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(List.of());
+		answer.complete(new AllInboxes(List.of(), List.of()));
+		assertThat(first).succeedsWithin(Duration.ofSeconds(20)).isSameAs(answer.join());
 	}
 
 }

@@ -12,6 +12,7 @@ import dev.sm.internal.call.Instances;
 import dev.sm.internal.fence.JdbcFencedTransactions;
 import dev.sm.internal.fence.StoredNames;
 import dev.sm.internal.message.MessageRuntime;
+import dev.sm.internal.message.MessageTable;
 import dev.sm.internal.operations.diagnostics.Orphans.Orphan;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.schema.Schema;
@@ -73,6 +74,28 @@ class OrphansTests {
 		assertThat(ofNext.list()).extracting(Orphan::name).containsExactly("old-carts");
 	}
 
+	@Test
+	void orphanInboxIsDiscardedUnlessAnInstanceHasDeclaredItSinceTheSearch() {
+		ConfigurableApplicationContext old = start("old");
+		IntStream.range(0, 150).forEach((user) -> old.getBean(Release.class).store("user" + user));
+		ConfigurableApplicationContext next = start("next");
+		old.close();
+		next.getBean(Release.class).store("ada");
+		Orphans orphans = finderOf(next);
+		IntStream.range(0, 3).forEach((tick) -> orphans.tick());
+
+		ConfigurableApplicationContext rolledBack = start("old");
+		finderOf(rolledBack).tick();
+		assertThat(orphans.list()).extracting(Orphan::name).contains("old-reminders");
+		assertThat(orphans.discardInbox("old-reminders")).isZero();
+
+		rolledBack.close();
+		assertThat(orphans.discardInbox("old-reminders")).isEqualTo(150);
+		assertThat(orphans.discardInbox("next-reminders")).isZero();
+		assertThat(orphans.list()).extracting(Orphan::name).containsExactly("old-carts");
+		assertThat(next.getBean(MessageRuntime.class).status("next-reminders").laterTimers()).isOne();
+	}
+
 	private ConfigurableApplicationContext start(String release) {
 		return this.instances.start(release, List.of(DatabaseBeans.class, Release.class), "database=" + this.database,
 				"sm.coordination.type=local");
@@ -85,7 +108,7 @@ class OrphansTests {
 		ShardingRuntime runtime = instance.getBean(ShardingRuntime.class);
 		await().until(() -> runtime.status().valid());
 		return new Orphans(runtime, instance.getBean(StateRuntime.class), instance.getBean(MessageRuntime.class),
-				stored, "shop");
+				stored, () -> instance.getBean(MessageTable.class), "shop");
 	}
 
 	static class Release {

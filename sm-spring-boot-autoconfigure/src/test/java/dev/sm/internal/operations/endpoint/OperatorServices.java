@@ -28,12 +28,13 @@ final class OperatorServices {
 	static OperatorService ofShards(Map<String, ShardManager> managers, OperatorLog log) {
 		return new OperatorService(managers, () -> new MembershipStatus(true, null, null),
 				() -> new DefaultShardRouter(managers.get("orders"), Map.of("orders", 1, "large", 0)),
-				new Timeline(System::currentTimeMillis, Duration.ZERO), null, () -> false, null, null, null, log, null);
+				new Timeline(System::currentTimeMillis, Duration.ZERO), null, () -> false, null, null, null, null, log,
+				null);
 	}
 
 	static OperatorService ofPools(ShardedTemplates templates, PoolMigrations migrations) {
 		return new OperatorService(Map.of(), null, null, null, templates, () -> true, () -> migrations, null, null,
-				OperatorLog.NONE, null);
+				null, OperatorLog.NONE, null);
 	}
 
 }

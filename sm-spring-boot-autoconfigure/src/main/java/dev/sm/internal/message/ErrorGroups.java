@@ -1,0 +1,133 @@
+package dev.sm.internal.message;
+
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+import dev.sm.internal.message.InboxStatus.ErrorGroup;
+import dev.sm.internal.message.MessageSearch.FailingRow;
+import dev.sm.internal.schema.RowHash;
+
+import org.springframework.util.Assert;
+
+/**
+ * Counts failures by their error, in bounded memory. Errors often quote an id, so equal
+ * texts alone would give a group for each message. But to ignore all numbers would merge
+ * "status 503" with "status 404", and a discard would then lose good messages.
+ * <p>
+ * So an error is split into its <em>values</em>, the words that may be data, and its
+ * <em>shape</em>, the text around them. Within a shape, only a place that has many
+ * different values is masked. A group's id names the masked places, so that it selects
+ * the same errors later, and on any instance. Not thread-safe.
+ */
+final class ErrorGroups {
+
+	/** A UUID, a mail address or a time is one word. */
+	private static final Pattern WORD = Pattern.compile("[\\p{L}\\d_]++(?:[-+.@][\\p{L}\\d_]++|:\\d\\dZ?(?!\\d))*+");
+
+	/** Finds a digit or an at sign in a word, or a quote or an equals sign before it. */
+	private static final Pattern SIGN_OF_DATA = Pattern.compile("[\\d@'\"=]");
+
+	/** Stands for a value in a shape. No stored error has this character. */
+	private static final String PLACE = "\0";
+
+	/** A place with more different values than this is masked. */
+	private static final int FEW_VALUES = 20;
+
+	/** Beyond this, a shape's most varied place is masked even if it has few values. */
+	private static final int MAX_GROUPS_OF_SHAPE = 100;
+
+	/** Errors of further shapes are in no group. */
+	private static final int MAX_SHAPES = 1000;
+
+	private static final int MAX_LISTED = 20;
+
+	/** For each shape, the counts of its groups, which all have the same mask. */
+	private final Map<String, Map<Group, Long>> shapes = new HashMap<>();
+
+	void add(String error, String key) {
+		Group exact = Group.of(error, key);
+		if (this.shapes.size() == MAX_SHAPES && !this.shapes.containsKey(exact.shape())) {
+			return;
+		}
+		Map<Group, Long> counts = this.shapes.computeIfAbsent(exact.shape(), (shape) -> new HashMap<>());
+		BigInteger mask = counts.keySet().stream().findAny().orElse(exact).mask();
+		if (counts.merge(exact.masked(mask), 1L, Long::sum) == 1) {
+			this.shapes.put(exact.shape(), merged(counts, exact.values().size()));
+		}
+	}
+
+	/** Masks the most varied place, until the groups of a shape are few enough. */
+	private static Map<Group, Long> merged(Map<Group, Long> counts, int places) {
+		List<Long> variety = IntStream.range(0, places)
+			.mapToObj((place) -> counts.keySet().stream().map((group) -> group.values().get(place)).distinct().count())
+			.toList();
+		if (counts.size() <= MAX_GROUPS_OF_SHAPE && variety.stream().allMatch((values) -> values <= FEW_VALUES)) {
+			return counts;
+		}
+		int place = variety.indexOf(Collections.max(variety));
+		Map<Group, Long> fewer = new HashMap<>();
+		counts.forEach((group, count) -> fewer.merge(group.masked(group.mask().setBit(place)), count, Long::sum));
+		return merged(fewer, places);
+	}
+
+	List<ErrorGroup> largest() {
+		return this.shapes.values()
+			.stream()
+			.flatMap((counts) -> counts.entrySet().stream())
+			.sorted(Map.Entry.<Group, Long>comparingByValue().reversed())
+			.limit(MAX_LISTED)
+			.map((entry) -> new ErrorGroup(entry.getKey().id(), entry.getKey().text(), entry.getValue()))
+			.toList();
+	}
+
+	/** Returns a test of whether a row belongs to the group with some id. */
+	static Predicate<FailingRow> membersOf(String id) {
+		Assert.isTrue(id.matches("[0-9a-f]{1,125}-[0-9a-f]{12}"), "'group' must be an id from the inbox's 'errors'");
+		BigInteger mask = new BigInteger(id.substring(0, id.indexOf('-')), 16);
+		return (row) -> Group.of(row.error(), row.key()).masked(mask).id().equals(id);
+	}
+
+	/**
+	 * @param mask has a bit for each value that was replaced by an asterisk
+	 */
+	private record Group(String shape, List<String> values, BigInteger mask) {
+
+		static Group of(String error, String key) {
+			List<String> wordsOfKey = WORD.matcher(key).results().map(MatchResult::group).toList();
+			List<String> values = new ArrayList<>();
+			String shape = WORD.matcher(error).replaceAll((word) -> {
+				String withPrevious = error.substring(Math.max(word.start() - 1, 0), word.end());
+				if (SIGN_OF_DATA.matcher(withPrevious).find() || wordsOfKey.contains(word.group())) {
+					values.add(word.group());
+					return PLACE;
+				}
+				return "$0";
+			});
+			return new Group(shape, values, BigInteger.ZERO);
+		}
+
+		Group masked(BigInteger mask) {
+			IntFunction<String> shown = (place) -> mask.testBit(place) ? "*" : this.values.get(place);
+			return new Group(this.shape, IntStream.range(0, this.values.size()).mapToObj(shown).toList(), mask);
+		}
+
+		String text() {
+			return this.shape.replace("%", "%%").replace(PLACE, "%s").formatted(this.values.toArray());
+		}
+
+		String id() {
+			return this.mask.toString(16) + "-" + RowHash.of(this.shape + this.values).substring(0, 12);
+		}
+
+	}
+
+}

@@ -1,0 +1,21 @@
+package dev.sm.internal.message;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+
+import dev.sm.internal.schema.RowHash;
+
+/** Identifies a row within its inbox. See {@link StoredMessage} for the components. */
+record RowId(String hash, long seq, String id) {
+
+	/** Maps the first three columns of a query. */
+	static RowId of(ResultSet row, int number) throws SQLException {
+		return new RowId(row.getString(1), row.getLong(2), row.getString(3));
+	}
+
+	/** Returns 64 bits that stand for the id, so that a million fit into 8 MB. */
+	long fingerprint() {
+		return Long.parseUnsignedLong(RowHash.of(this.id), 0, 16, 16);
+	}
+
+}
