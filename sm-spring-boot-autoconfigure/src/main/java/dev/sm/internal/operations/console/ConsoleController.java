@@ -64,7 +64,9 @@ public final class ConsoleController {
 
 	private final Timeline timeline;
 
-	private final RecentInboxes inboxes;
+	private final Recent<OperatorService.AllInboxes> inboxes;
+
+	private final Recent<KeyService.Traffic> traffic;
 
 	private final boolean readOnly;
 
@@ -74,7 +76,8 @@ public final class ConsoleController {
 		this.operator = operator;
 		this.keys = keys;
 		this.timeline = timeline;
-		this.inboxes = new RecentInboxes(operator::readInboxes);
+		this.inboxes = new Recent<>("the database", operator::readInboxes);
+		this.traffic = new Recent<>("an instance", keys::traffic);
 		this.readOnly = readOnly;
 	}
 
@@ -121,10 +124,10 @@ public final class ConsoleController {
 	/** Returns all that a key has, or without a key the work of the last minute. */
 	@GetMapping("/api/keys")
 	void keys(@RequestParam Map<String, String> query, HttpServletRequest request, HttpServletResponse response)
-			throws IOException {
+			throws IOException, InterruptedException {
 		String key = query.get("key");
 		if (key == null) {
-			KeyService.Traffic traffic = this.keys.traffic();
+			KeyService.Traffic traffic = this.traffic.get();
 			Responses.json(response, seesData(request) ? traffic : traffic.withoutKeys());
 			return;
 		}
@@ -163,7 +166,7 @@ public final class ConsoleController {
 	/** The page asks for inboxes itself, because reading them waits for the database. */
 	@GetMapping("/api/inboxes")
 	void inboxes(HttpServletRequest request, HttpServletResponse response) throws IOException, InterruptedException {
-		Responses.json(response, this.operator.inboxes(this.inboxes.get(), request::isUserInRole));
+		Responses.json(response, this.operator.inboxes(this.inboxes.get(), seesData(request)));
 	}
 
 	@GetMapping("/api/timeline")
@@ -208,8 +211,11 @@ public final class ConsoleController {
 			throw this.operator.forbid(request, "this requires the header '" + CONSOLE_HEADER + "'");
 		}
 		boolean repair = KeyService.ACTIONS.contains(String.valueOf(request.action()));
-		Responses.json(response, repair ? this.keys.execute(request, http::isUserInRole)
-				: this.operator.execute(request, ACTIONS, http::isUserInRole));
+		Object answer = repair ? this.keys.execute(request, http::isUserInRole)
+				: this.operator.execute(request, ACTIONS, http::isUserInRole);
+		// the page asks again at once, and must not see what it has just discarded
+		this.inboxes.forget();
+		Responses.json(response, answer);
 	}
 
 	@ExceptionHandler({ RequestFailedException.class, ShardManagerException.class, IllegalArgumentException.class })

@@ -25,7 +25,7 @@ public record OperatorRequest(String who, Source source, @Nullable String action
 	 * key, a value or the name of a timer.
 	 */
 	private static final List<String> LOGGED = List.of("service", "job", "shard", "participant", "pool", "nodes",
-			"mode", "continuum", "hash", "ownsAllKeys", "state", "inbox", "id");
+			"mode", "continuum", "hash", "ownsAllKeys", "state", "inbox", "id", "all", "group");
 
 	public OperatorRequest {
 		parameters = Collections.unmodifiableMap(new HashMap<>(parameters));

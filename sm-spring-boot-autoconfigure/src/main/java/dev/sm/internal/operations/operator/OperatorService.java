@@ -13,7 +13,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -245,11 +244,6 @@ public final class OperatorService {
 	public Map<String, Object> inboxes(AllInboxes all, boolean seesData) {
 		List<InboxView> views = all.declared().stream().map((one) -> InboxView.of(one, seesData)).toList();
 		return new TreeMap<>(Map.of("inboxes", views, "orphans", all.orphans()));
-	}
-
-	/** Others see only the class, because the text may quote a message or a row. */
-	private UnaryOperator<String> shownError(Predicate<String> hasRole) {
-		return (error) -> mayOperate(hasRole) ? error : error.split("[:\n]", 2)[0];
 	}
 
 	static <T> T askDatabase(Supplier<T> question) {

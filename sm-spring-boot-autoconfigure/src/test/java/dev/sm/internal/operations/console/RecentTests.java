@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.internal.operations.operator.OperatorService.AllInboxes;
 import dev.sm.internal.operations.operator.RequestFailedException;
@@ -18,13 +19,21 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 @Tag("full")
 @Timeout(60)
-class RecentInboxesTests {
+class RecentTests {
+
+	@Test
+	void answerIsReadAgainOnceItIsForgotten() throws Exception {
+		Recent<Integer> reads = new Recent<>("the database", new AtomicInteger()::incrementAndGet);
+		assertThat(reads.get()).isOne();
+		reads.forget();
+		assertThat(reads.get()).isEqualTo(2);
+	}
 
 	@Test
 	void databaseThatHangsHoldsOnlyOneRequest() throws Exception {
 		CountDownLatch asked = new CountDownLatch(1);
 		CompletableFuture<AllInboxes> answer = new CompletableFuture<>();
-		RecentInboxes inboxes = new RecentInboxes(() -> {
+		Recent<AllInboxes> inboxes = new Recent<>("the database", () -> {
 			asked.countDown();
 			return answer.copy().orTimeout(30, TimeUnit.SECONDS).join();
 		});
