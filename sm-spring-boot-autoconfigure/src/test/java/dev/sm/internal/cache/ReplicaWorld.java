@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumSpec;
@@ -22,8 +23,10 @@ import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.node.PoolTimer;
 import dev.sm.internal.cache.pool.CommandDispatcher;
 import dev.sm.internal.cache.replication.Hints;
+import dev.sm.internal.cache.replication.Redundancy;
 import dev.sm.internal.cache.replication.Replica;
-import dev.sm.internal.cache.replication.ReplicaFactory;
+import dev.sm.internal.cache.replication.ReplicaContext;
+import dev.sm.internal.cache.replication.Replicas;
 import dev.sm.internal.cache.topology.KeyEncoder;
 import dev.sm.internal.cache.topology.MigratingRequest;
 import dev.sm.internal.cache.topology.MigrationHooks;
@@ -313,11 +316,11 @@ final class ReplicaWorld {
 			Topology topology = new Topology(Continuum.of(spec), poolNodes, weights);
 			TopologyHistory topologies = new TopologyHistory(topology, false);
 			PoolTimer deadlines = new PoolTimer(in.time::now, this::later);
-			ReplicaFactory plan = new ReplicaFactory(in.settings, poolNodes, null,
+			Function<ReplicaContext, Redundancy> plan = (context) -> new Replicas(context, poolNodes, null,
 					(node) -> in.disks.computeIfAbsent(this.number + node.id(), (name) -> new Disk(in.plant)));
 			this.requests = new RequestFactory("p", new KeyEncoder("", NestedPools.NONE),
 					new ValueSerializer(new PlainCodec(), PoolSettingsBuilder.VALUES), () -> topology, null);
-			this.dispatcher = new CommandDispatcher("p", in.settings.timeout(), deadlines, CacheListener.NONE,
+			this.dispatcher = new CommandDispatcher(in.settings, deadlines, CacheListener.NONE,
 					new MigratingRequest.Context("p", topologies, MigrationHooks.NONE, this::later, in.time::now),
 					plan);
 			this.dispatcher.start();

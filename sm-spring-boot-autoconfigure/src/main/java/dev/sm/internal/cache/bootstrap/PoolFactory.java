@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumAlgorithms;
@@ -25,7 +26,8 @@ import dev.sm.internal.cache.pool.CommandDispatcher;
 import dev.sm.internal.cache.pool.FailoverPool;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.replication.Redundancy;
-import dev.sm.internal.cache.replication.ReplicaFactory;
+import dev.sm.internal.cache.replication.ReplicaContext;
+import dev.sm.internal.cache.replication.Replicas;
 import dev.sm.internal.cache.topology.KeyEncoder;
 import dev.sm.internal.cache.topology.MigratingRequest;
 import dev.sm.internal.cache.topology.MigrationHooks;
@@ -102,7 +104,7 @@ final class PoolFactory {
 			.forEach((node) -> node.send(new MigrationCommand.RaiseRecord(PoolNames.onNodes(settings), record), null));
 		return pool(new ConfiguredNodes(settings, topology.nodes()), new TopologyHistory(topology, false),
 				MigrationHooks.NONE, NestedPools.NONE,
-				new ReplicaFactory(settings, topology.nodes(), this.components.zone()));
+				(context) -> new Replicas(context, topology.nodes(), this.components.zone(), context::hints));
 	}
 
 	/** Its weights and migrations are in the coordination store. */
@@ -114,8 +116,8 @@ final class PoolFactory {
 		List<PoolNode> nodes = this.factory.nodes(settings, guard);
 		try {
 			FailoverSettings failover = settings.failover();
-			return sharded(settings, names, guard, nodes, (failover != null) ? FailoverPool.factory(settings, nodes,
-					Objects.requireNonNull(existing.get(failover.pool())), failover.ttl()) : null);
+			return sharded(settings, names, guard, nodes, (failover != null) ? (context) -> new FailoverPool(context,
+					nodes, Objects.requireNonNull(existing.get(failover.pool())), failover.ttl()) : null);
 		}
 		catch (RuntimeException ex) {
 			nodes.forEach(PoolNode::close);
@@ -124,7 +126,7 @@ final class PoolFactory {
 	}
 
 	private Pool sharded(PoolSettings settings, PoolNames names, MigrationRuntime.Guard guard, List<PoolNode> nodes,
-			Redundancy.@Nullable Factory failover) {
+			@Nullable Function<ReplicaContext, Redundancy> failover) {
 		InitialPhaseLoader.Start start = this.phases.phase(settings, nodes, guard);
 		// memory nodes have no connections to close, so a migration must wait for every
 		// instance
@@ -160,12 +162,12 @@ final class PoolFactory {
 	}
 
 	private Pool pool(ConfiguredNodes configured, TopologyHistory topologies, MigrationHooks hooks, NestedPools nested,
-			Redundancy.@Nullable Factory redundancy) {
+			@Nullable Function<ReplicaContext, Redundancy> redundancy) {
 		PoolSettings settings = configured.settings();
 		MigratingRequest.Context moving = new MigratingRequest.Context(PoolNames.onNodes(settings), topologies, hooks,
-				this.deadlines::later, this.deadlines.clock());
-		CommandDispatcher dispatcher = new CommandDispatcher(settings.name(), settings.timeout(), this.deadlines,
-				this.components.listener(), moving, redundancy);
+				this.deadlines.later(), this.deadlines.clock());
+		CommandDispatcher dispatcher = new CommandDispatcher(settings, this.deadlines, this.components.listener(),
+				moving, redundancy);
 		return Pool.of(configured, topologies, new KeyEncoder(settings.keyPrefix(), nested), this.components.codec(),
 				dispatcher, this.components.loadExecutor(), this.near.of(settings.name()));
 	}

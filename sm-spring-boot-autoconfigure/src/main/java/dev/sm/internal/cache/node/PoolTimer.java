@@ -48,11 +48,6 @@ public final class PoolTimer implements AutoCloseable {
 		this.deadlines.add(expiring);
 	}
 
-	/** Runs a short task after a delay, on a thread that only runs such tasks. */
-	public void later(long nanos, Runnable task) {
-		this.later.run(nanos, task);
-	}
-
 	/** Returns the scheduler of short tasks, which run on a thread of their own. */
 	public Scheduler later() {
 		return this.later;

@@ -1,6 +1,5 @@
 package dev.sm.internal.cache.pool;
 
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -8,12 +7,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 import dev.sm.cache.CacheCodecException;
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.CacheListener.Event;
 import dev.sm.internal.cache.CacheListener.Outcome;
 import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.command.Request;
 import dev.sm.internal.cache.node.Failures;
 import dev.sm.internal.cache.node.NodeCircuitOpenException;
@@ -22,6 +23,7 @@ import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.node.PoolTimer;
 import dev.sm.internal.cache.replication.ReadReplicaRouter;
 import dev.sm.internal.cache.replication.Redundancy;
+import dev.sm.internal.cache.replication.ReplicaContext;
 import dev.sm.internal.cache.replication.Replicas;
 import dev.sm.internal.cache.replication.Route;
 import dev.sm.internal.cache.topology.MigratingRequest;
@@ -31,6 +33,7 @@ import dev.sm.internal.cache.topology.TopologyHistory;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.TimeoutQueue;
 import dev.sm.internal.concurrent.TimeoutScheduler;
+import dev.sm.internal.storage.Utf8;
 import dev.sm.storage.Fence;
 import dev.sm.storage.NodeCommand;
 import org.jspecify.annotations.Nullable;
@@ -71,19 +74,21 @@ public final class CommandDispatcher {
 
 	private final MultiKeyDispatcher multi = new MultiKeyDispatcher(this);
 
-	public CommandDispatcher(String pool, Duration timeout, PoolTimer deadlines, CacheListener listener,
-			MigratingRequest.Context migration, Redundancy.@Nullable Factory redundancy) {
+	public CommandDispatcher(PoolSettings settings, PoolTimer deadlines, CacheListener listener,
+			MigratingRequest.Context migration, @Nullable Function<ReplicaContext, Redundancy> redundancy) {
 		this.migration = migration;
-		this.pool = pool;
-		this.timeout = timeout.toNanos();
-		this.failures = new Failures(pool, timeout);
+		this.pool = settings.name();
+		this.timeout = settings.timeout().toNanos();
+		this.failures = new Failures(this.pool, settings.timeout());
 		this.deadlines = deadlines;
 		this.listener = listener;
 		this.readReplicas = new ReadReplicaRouter(this.timeout, deadlines.clock(), this::recordNode);
-		this.probes = new NodeProbes(pool, deadlines.later(), deadlines.clock(), this.timeout, () -> this.closed,
+		this.probes = new NodeProbes(this.pool, deadlines.later(), deadlines.clock(), this.timeout, () -> this.closed,
 				this::returned);
-		this.redundancy = (redundancy != null)
-				? redundancy.make(deadlines, () -> this.closed, this::recordNode, listener) : null;
+		ReplicaContext context = new ReplicaContext(this.pool, Utf8.bytes(settings.keyPrefix()),
+				settings.scansOnlyOwnKeys(), settings.replicas(), this.timeout, deadlines.later(), deadlines.clock(),
+				() -> this.closed, this::recordNode, listener);
+		this.redundancy = (redundancy != null) ? redundancy.apply(context) : null;
 	}
 
 	/** Starts to repair the nodes that missed writes before the last restart. */
@@ -178,7 +183,7 @@ public final class CommandDispatcher {
 
 	/** Runs a task after a delay, on a thread that must not be blocked. */
 	public void later(long nanos, Runnable task) {
-		this.deadlines.later(nanos, task);
+		this.deadlines.later().run(nanos, task);
 	}
 
 	/** Records the result of a command, unless its route does. */

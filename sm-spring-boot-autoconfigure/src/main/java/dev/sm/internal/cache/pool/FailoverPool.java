@@ -1,18 +1,14 @@
 package dev.sm.internal.cache.pool;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 import dev.sm.internal.cache.CacheListener.Event;
 import dev.sm.internal.cache.Operation;
-import dev.sm.internal.cache.PoolSettings;
-import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.node.NodeCircuitOpenException;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.replication.MissedWriteRepair;
@@ -20,7 +16,7 @@ import dev.sm.internal.cache.replication.PendingWrites;
 import dev.sm.internal.cache.replication.Redundancy;
 import dev.sm.internal.cache.replication.Replica;
 import dev.sm.internal.cache.replication.ReplicaContext;
-import dev.sm.internal.cache.replication.ReplicaFactory;
+import dev.sm.internal.storage.Utf8;
 import dev.sm.storage.Fence;
 import dev.sm.storage.NodeCommand;
 import org.jspecify.annotations.Nullable;
@@ -40,35 +36,18 @@ public final class FailoverPool implements Redundancy {
 
 	private final MissedWriteRepair repair;
 
-	private final Function<PoolNode, PendingWrites> writes;
-
 	private final Map<PoolNode, StandIn> nodes = new ConcurrentHashMap<>();
 
-	private FailoverPool(FailoverCommands commands, ReplicaContext context, Function<PoolNode, PendingWrites> writes,
-			List<PoolNode> first) {
-		this.commands = commands;
-		this.context = context;
-		this.writes = writes;
-		this.repair = new MissedWriteRepair(context);
-		first.forEach(this::of);
-	}
-
 	/**
-	 * Returns the factory of a pool's route to its failover pool.
 	 * @param nodes the nodes that the pool starts with
 	 * @param ttl the maximum TTL of values in the failover pool
 	 */
-	public static Redundancy.Factory factory(PoolSettings settings, List<PoolNode> nodes, Pool target, Duration ttl) {
-		String prefix = target.settings().keyPrefix() + settings.name() + "/";
-		ReplicaSettings given = settings.replicas();
-		ReplicaSettings repair = new ReplicaSettings(given.write(), 0, false, given.repairTtl(), Duration.ZERO,
-				given.maxMissed(), given.directory());
-		return (deadlines, closed, recorder, listener) -> new FailoverPool(
-				new FailoverCommands(target, prefix.getBytes(StandardCharsets.UTF_8), ttl),
-				new ReplicaContext(settings.name(), settings.keyPrefix().getBytes(StandardCharsets.UTF_8),
-						settings.scansOnlyOwnKeys(), repair, settings.timeout().toNanos(), deadlines.later(),
-						deadlines.clock(), closed, recorder, listener),
-				ReplicaFactory.pendingWrites(settings), nodes);
+	public FailoverPool(ReplicaContext context, List<PoolNode> nodes, Pool target, Duration ttl) {
+		byte[] prefix = Utf8.bytes(target.settings().keyPrefix() + context.pool() + "/");
+		this.commands = new FailoverCommands(target, prefix, ttl);
+		this.context = context;
+		this.repair = new MissedWriteRepair(context);
+		nodes.forEach(this::of);
 	}
 
 	@Override
@@ -84,14 +63,13 @@ public final class FailoverPool implements Redundancy {
 		return standsInFor(node);
 	}
 
-	/** Whether the failover pool serves a node's keys. */
+	/**
+	 * Whether the failover pool serves a node's keys. A node that has caught up serves at
+	 * once, because there is nothing to warm it from.
+	 */
 	public boolean standsInFor(PoolNode node) {
-		return node.bulkhead().open() || stage(node) == Replica.Stage.CATCHING_UP
-				|| !of(node).replica.writes().settled();
-	}
-
-	Replica.Stage stage(PoolNode node) {
-		return of(node).replica.stage(this.context.clock().getAsLong());
+		Replica replica = of(node).replica;
+		return node.bulkhead().open() || replica.stage() == Replica.Stage.CATCHING_UP || !replica.writes().settled();
 	}
 
 	/** Whether the failover pool can serve all keys. */
@@ -177,8 +155,12 @@ public final class FailoverPool implements Redundancy {
 
 	private StandIn of(PoolNode node) {
 		StandIn known = this.nodes.get(node);
-		return (known != null) ? known : this.nodes.computeIfAbsent(node,
-				(added) -> new StandIn(new Replica(added, this.writes.apply(added), false)));
+		return (known != null) ? known : this.nodes.computeIfAbsent(node, this::newStandIn);
+	}
+
+	private StandIn newStandIn(PoolNode node) {
+		PendingWrites writes = new PendingWrites(this.context.settings().maxMissed(), this.context.hints(node));
+		return new StandIn(new Replica(node, writes, false));
 	}
 
 	/** State of a node that the failover pool may replace. */

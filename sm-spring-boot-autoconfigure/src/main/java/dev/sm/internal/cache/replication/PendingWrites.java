@@ -59,7 +59,7 @@ public final class PendingWrites {
 
 	private volatile boolean empty = true;
 
-	PendingWrites(int maxMissed, Hints missedKeys) {
+	public PendingWrites(int maxMissed, Hints missedKeys) {
 		this.maxMissed = maxMissed;
 		this.missedKeys = missedKeys;
 		Hints.Content content = missedKeys.read();

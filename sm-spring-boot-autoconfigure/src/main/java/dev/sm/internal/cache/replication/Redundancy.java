@@ -1,10 +1,6 @@
 package dev.sm.internal.cache.replication;
 
-import java.util.function.BooleanSupplier;
-
-import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.node.PoolNode;
-import dev.sm.internal.cache.node.PoolTimer;
 
 /**
  * Route that serves the keys of a node that is down, and repairs the node when it is
@@ -20,13 +16,5 @@ public interface Redundancy extends Route {
 
 	/** Called when a node's circuit breaker has closed again. */
 	void returned(PoolNode node);
-
-	/** Factory that a dispatcher calls once, with the parts that it shares. */
-	interface Factory {
-
-		Redundancy make(PoolTimer deadlines, BooleanSupplier closed, ReplicaContext.Recorder recorder,
-				CacheListener listener);
-
-	}
 
 }

@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.replication;
 
+import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -12,7 +13,8 @@ import dev.sm.internal.cache.node.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Context that all components for the nodes of a replicated pool share.
+ * What the replicas of a pool, or its route to a failover pool, share with its
+ * dispatcher.
  *
  * @param scansOnlyOwnKeys whether all keys with the prefix are the pool's
  * @param settings the settings for writes and reads
@@ -26,6 +28,12 @@ public record ReplicaContext(String pool, byte[] prefix, boolean scansOnlyOwnKey
 
 	public void event(Replica replica, Event event) {
 		this.listener.onEvent(this.pool, replica.node().id(), event);
+	}
+
+	/** Returns the hints of a node: a file if the pool has a directory for them. */
+	public Hints hints(PoolNode node) {
+		Path directory = this.settings.directory();
+		return (directory != null) ? new MissedKeysFile(directory, this.pool, node.id()) : Hints.FORGETFUL;
 	}
 
 	/** Listener for the result of a command. */

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 import dev.sm.internal.cache.CacheListener.Event;
 import dev.sm.internal.cache.Operation;
@@ -41,9 +42,16 @@ public final class Replicas implements Redundancy {
 
 	private final ReplicaCopy readRepair = new ReplicaCopy(this);
 
-	Replicas(ReplicaContext context, List<Replica> all) {
+	/**
+	 * @param zone the availability zone of this instance, or {@code null}
+	 */
+	public Replicas(ReplicaContext context, List<PoolNode> nodes, @Nullable String zone,
+			Function<PoolNode, Hints> hints) {
 		this.context = context;
-		this.all = List.copyOf(all);
+		this.all = nodes.stream().filter((node) -> node.settings().weight() > 0).map((node) -> {
+			boolean near = zone != null && zone.equals(node.settings().zone());
+			return new Replica(node, new PendingWrites(context.settings().maxMissed(), hints.apply(node)), near);
+		}).toList();
 		this.budget = new HedgeBudget(context.settings().hedgeBudget());
 		this.latencies = new RecentLatencies(context.timeout() / 4);
 		this.repair = new MissedWriteRepair(context);

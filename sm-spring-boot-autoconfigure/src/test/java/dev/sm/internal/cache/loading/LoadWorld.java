@@ -194,7 +194,7 @@ final class LoadWorld {
 					Continuum.of(ContinuumSpec.of("weighted").with("n1", 1)),
 					List.of(new PoolNode(settings.nodes().get(0), 0, this, TestPools.permissiveBulkhead(), List.of())),
 					Map.of("n1", 1)), false);
-			CommandDispatcher dispatcher = new CommandDispatcher("p", settings.timeout(), timer, CacheListener.NONE,
+			CommandDispatcher dispatcher = new CommandDispatcher(settings, timer, CacheListener.NONE,
 					new MigratingRequest.Context("p", topologies, MigrationHooks.NONE, this.time::after,
 							this.time::now),
 					null);

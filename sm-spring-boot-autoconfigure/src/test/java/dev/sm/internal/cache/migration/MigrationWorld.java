@@ -518,8 +518,7 @@ final class MigrationWorld {
 					this.world.time::now);
 			this.member = new MigrationParticipant(parts, support, phase, entry.revision(), CacheListener.NONE);
 			PoolTimer deadlines = new PoolTimer(this.world.time::now);
-			CommandDispatcher dispatcher = new CommandDispatcher("p", Duration.ofSeconds(2), deadlines,
-					CacheListener.NONE,
+			CommandDispatcher dispatcher = new CommandDispatcher(this.world.settings, deadlines, CacheListener.NONE,
 					new MigratingRequest.Context("p", topologies, this.member, this::later, this.world.time::now),
 					null);
 			this.pool = Pool.of(parts.nodes(), topologies, new KeyEncoder("", NestedPools.NONE), new PlainCodec(),
