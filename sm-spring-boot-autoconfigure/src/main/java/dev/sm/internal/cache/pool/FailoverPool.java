@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import dev.sm.internal.cache.CacheListener.Event;
 import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.node.NodeCircuitOpenException;
 import dev.sm.internal.cache.node.PoolNode;
@@ -95,18 +95,10 @@ public final class FailoverPool implements Redundancy {
 	}
 
 	private <R> CompletableFuture<R> write(StandIn failover, List<byte[]> keys, Supplier<CompletableFuture<R>> send) {
-		PendingWrites open = failover.replica.writes();
-		long[] numbers = new long[keys.size()];
-		for (int i = 0; i < numbers.length; i++) {
-			numbers[i] = open.begun(keys.get(i));
-		}
+		Consumer<PendingWrites.End> onEnd = this.repair.register(failover.replica, keys);
 		return send.get().whenComplete((done, failure) -> {
-			failover.lingers(this.context.clock().getAsLong() + this.commands.ttl().toNanos());
-			for (int i = 0; i < numbers.length; i++) {
-				open.ended(keys.get(i), numbers[i], false);
-			}
-			this.context.event(failover.replica, Event.MISSED);
-			this.repair.begin(failover.replica);
+			failover.lingersUntil = this.context.clock().getAsLong() + this.commands.ttl().toNanos();
+			onEnd.accept(PendingWrites.End.MISSED);
 		});
 	}
 
@@ -174,10 +166,6 @@ public final class FailoverPool implements Redundancy {
 
 		StandIn(Replica replica) {
 			this.replica = replica;
-		}
-
-		void lingers(long until) {
-			this.lingersUntil = until;
 		}
 
 		/** Whether the failover pool may still contain values. */

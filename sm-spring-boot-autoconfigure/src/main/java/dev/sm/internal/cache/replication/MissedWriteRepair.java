@@ -3,6 +3,7 @@ package dev.sm.internal.cache.replication;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 import dev.sm.internal.cache.CacheListener.Event;
 import dev.sm.internal.cache.Operation;
@@ -30,6 +31,28 @@ public record MissedWriteRepair(ReplicaContext context) {
 	private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
 	private static final Duration REMINDER_INTERVAL = Duration.ofSeconds(10);
+
+	/**
+	 * Registers a write that is about to be sent.
+	 * @return takes the write's result on the node, and starts the repair if the node has
+	 * missed it
+	 */
+	public Consumer<PendingWrites.End> register(Replica replica, List<byte[]> keys) {
+		long[] numbers = new long[keys.size()];
+		for (int i = 0; i < numbers.length; i++) {
+			numbers[i] = replica.writes().begun(keys.get(i));
+		}
+		return (end) -> {
+			boolean missed = false;
+			for (int i = 0; i < numbers.length; i++) {
+				missed |= replica.writes().ended(keys.get(i), numbers[i], end);
+			}
+			if (missed) {
+				this.context.event(replica, Event.MISSED);
+				begin(replica);
+			}
+		};
+	}
 
 	/** Starts the repair, unless it is running. */
 	public void begin(Replica replica) {

@@ -34,7 +34,7 @@ public final class PendingWrites {
 	}
 
 	/** Result of a write on the node. */
-	enum End {
+	public enum End {
 
 		/** The node has executed it. */
 		DONE,
@@ -79,7 +79,7 @@ public final class PendingWrites {
 	 * Registers a write that is being sent.
 	 * @return its number, for {@link #ended(byte[], long, boolean)}
 	 */
-	public synchronized long begun(byte[] key) {
+	synchronized long begun(byte[] key) {
 		this.empty = false;
 		Entry entry = this.entries.computeIfAbsent(name(key), (any) -> new Entry());
 		entry.pending++;
@@ -90,7 +90,7 @@ public final class PendingWrites {
 	 * Records the result of a write.
 	 * @return whether the node has missed it, so that the key must be removed there
 	 */
-	public boolean ended(byte[] key, long number, boolean done) {
+	boolean ended(byte[] key, long number, boolean done) {
 		return ended(key, number, done ? End.DONE : End.MISSED);
 	}
 

@@ -50,9 +50,7 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 	ReplicaGet begin() {
 		this.replicas.budget().called();
 		if (this.fence != null) {
-			new ReplicaPut<>(this.replicas, this.operation, new NodeCommand.RaiseFence(this.fence), List.of(),
-					this.fence)
-				.begin()
+			this.replicas.write(this.operation, new NodeCommand.RaiseFence(this.fence), List.of(), this.fence)
 				.whenComplete((announced, failed) -> {
 					if (failed != null) {
 						completeExceptionally(Futures.unwrap(failed));

@@ -5,9 +5,9 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
-import dev.sm.internal.cache.CacheListener.Event;
 import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.node.Failures;
@@ -32,6 +32,7 @@ public final class Replicas implements Redundancy {
 
 	private final List<Replica> all;
 
+	/** Held while a write is sent, so that all nodes receive writes in the same order. */
 	private final Object writeLock = new Object();
 
 	private final HedgeBudget budget;
@@ -102,7 +103,7 @@ public final class Replicas implements Redundancy {
 		if (command instanceof NodeCommand.Get get) {
 			return (CompletableFuture<R>) read(operation, get, nearest(keys, first), fence);
 		}
-		return new ReplicaPut<>(this, operation, command, keys, fence).begin();
+		return write(operation, command, keys, fence);
 	}
 
 	/**
@@ -187,34 +188,23 @@ public final class Replicas implements Redundancy {
 		});
 	}
 
-	/** Sends a write to a node, and repairs the node if it misses the write. */
-	<R> CompletableFuture<R> write(Replica replica, Operation operation, NodeCommand<R> command, List<byte[]> keys,
-			@Nullable Fence fence, WriteOutcome effect) {
-		long[] numbers = new long[keys.size()];
-		for (int i = 0; i < numbers.length; i++) {
-			numbers[i] = replica.writes().begun(keys.get(i));
+	/** Sends a write to every node, and repairs those that miss it. */
+	<R> CompletableFuture<R> write(Operation operation, NodeCommand<R> command, List<byte[]> keys,
+			@Nullable Fence fence) {
+		int nodes = this.all.size();
+		WriteOutcome outcome = new WriteOutcome(nodes, keys.size() == 1);
+		List<CompletableFuture<R>> sent = new ArrayList<>();
+		synchronized (this.writeLock) {
+			for (Replica replica : this.all) {
+				Consumer<PendingWrites.End> onEnd = this.repair.register(replica, keys);
+				sent.add(send(replica, operation, command, fence)
+					.whenComplete((response, failure) -> outcome.ended(failure, onEnd)));
+			}
 		}
-		return send(replica, operation, command, fence)
-			.whenComplete((response, failure) -> effect.ended(failure, (end) -> ended(replica, keys, numbers, end)));
-	}
-
-	private void ended(Replica replica, List<byte[]> keys, long[] numbers, PendingWrites.End end) {
-		boolean missed = false;
-		for (int i = 0; i < numbers.length; i++) {
-			missed |= replica.writes().ended(keys.get(i), numbers[i], end);
-		}
-		if (missed) {
-			this.context.event(replica, Event.MISSED);
-			this.repair.begin(replica);
-		}
-	}
-
-	/**
-	 * Returns the lock that writes hold while they are sent, so that all nodes receive
-	 * them in the same order.
-	 */
-	Object writeLock() {
-		return this.writeLock;
+		// waiting callers continue only now, when others can write again
+		WriteQuorum<R> quorum = new WriteQuorum<>(nodes, this.context.settings().write().needed(nodes));
+		sent.forEach((each) -> each.whenComplete(quorum::ended));
+		return quorum;
 	}
 
 	ReplicaCopy readRepair() {

@@ -1,83 +1,47 @@
 package dev.sm.internal.cache.replication;
 
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.storage.FencedOffException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * State machine that decides when a write to all nodes is acknowledged or has failed.
- * Passive and not thread-safe: it receives the result of each node, and counts successes
- * and failures.
+ * Future result of a write to all nodes. It completes once enough nodes have executed the
+ * write. It fails once too many have failed, or one has seen a newer owner. Thread-safe.
  *
  * @param <R> the type of a node's response
  */
-final class WriteQuorum<R> {
+final class WriteQuorum<R> extends CompletableFuture<R> {
 
-	/** State of the write. */
-	enum State {
+	private final AtomicInteger missingResponses;
 
-		/** The write is in progress. */
-		OPEN,
+	private final AtomicInteger toleratedFailures;
 
-		/** Enough nodes have executed it. */
-		DONE,
-
-		/** Too many nodes have failed, or one has seen a newer owner. */
-		FAILED
-
-	}
-
-	private final int nodes;
-
-	private final int needed;
-
-	private int done;
-
-	private int failed;
-
-	private State state = State.OPEN;
-
-	private @Nullable R response;
-
-	private @Nullable Throwable failure;
+	/** The largest response so far: true rather than false, more rather than fewer. */
+	private final AtomicReference<@Nullable R> largest = new AtomicReference<>();
 
 	WriteQuorum(int nodes, int needed) {
-		this.nodes = nodes;
-		this.needed = needed;
+		this.missingResponses = new AtomicInteger(needed);
+		this.toleratedFailures = new AtomicInteger(nodes - needed);
 	}
 
-	/** Records the success of a node. */
-	void onResponse(R given) {
-		this.response = larger(this.response, given);
-		if (++this.done >= this.needed && this.state == State.OPEN) {
-			this.state = State.DONE;
+	/** Records the result of a node. */
+	void ended(@Nullable R response, @Nullable Throwable failure) {
+		if (failure != null) {
+			Throwable cause = Futures.unwrap(failure);
+			if (cause instanceof FencedOffException || this.toleratedFailures.decrementAndGet() < 0) {
+				completeExceptionally(cause);
+			}
+			return;
 		}
-	}
-
-	/**
-	 * Records the failure of a node.
-	 * @param fatal whether the write fails even if all other nodes succeed
-	 */
-	void failed(Throwable cause, boolean fatal) {
-		this.failed++;
-		if (this.state == State.OPEN && (fatal || this.nodes - this.failed < this.needed)) {
-			this.state = State.FAILED;
-			this.failure = cause;
+		this.largest.updateAndGet((before) -> larger(before, Objects.requireNonNull(response)));
+		if (this.missingResponses.decrementAndGet() == 0) {
+			complete(this.largest.get());
 		}
-	}
-
-	State state() {
-		return this.state;
-	}
-
-	/**
-	 * Returns the largest response of all nodes: true rather than false, more rather than
-	 * fewer.
-	 */
-	@Nullable R response() {
-		return this.response;
-	}
-
-	@Nullable Throwable failure() {
-		return this.failure;
 	}
 
 	private static <R> R larger(@Nullable R one, R other) {

@@ -1,5 +1,7 @@
 package dev.sm.internal.cache.replication;
 
+import dev.sm.storage.Fence;
+import dev.sm.storage.FencedOffException;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,35 +10,36 @@ class WriteQuorumTests {
 
 	private static final Throwable FAILURE = new IllegalStateException("refused");
 
+	private static final Throwable FENCED = new FencedOffException("n1", new Fence("orders/1", 1));
+
 	private final WriteQuorum<Long> write = new WriteQuorum<>(3, 2);
 
 	@Test
 	void isDoneOnceAsManyNodesAsNeededHaveResponded() {
-		this.write.onResponse(1L);
-		assertThat(this.write.state()).isEqualTo(WriteQuorum.State.OPEN);
-		this.write.onResponse(2L);
-		assertThat(this.write.state()).isEqualTo(WriteQuorum.State.DONE);
-		assertThat(this.write.response()).isEqualTo(2L);
-		this.write.failed(FAILURE, true);
-		assertThat(this.write.state()).isEqualTo(WriteQuorum.State.DONE);
+		this.write.ended(1L, null);
+		assertThat(this.write).isNotDone();
+		this.write.ended(2L, null);
+		assertThat(this.write).isCompletedWithValue(2L);
+		this.write.ended(null, FENCED);
+		assertThat(this.write).isCompletedWithValue(2L);
 	}
 
 	@Test
 	void failsOnceTooFewNodesAreLeft() {
-		this.write.failed(FAILURE, false);
-		assertThat(this.write.state()).isEqualTo(WriteQuorum.State.OPEN);
-		this.write.failed(FAILURE, false);
-		assertThat(this.write.state()).isEqualTo(WriteQuorum.State.FAILED);
-		assertThat(this.write.failure()).isSameAs(FAILURE);
-		this.write.onResponse(1L);
-		assertThat(this.write.state()).isEqualTo(WriteQuorum.State.FAILED);
+		this.write.ended(null, FAILURE);
+		assertThat(this.write).isNotDone();
+		this.write.ended(null, FAILURE);
+		assertThat(this.write).isCompletedExceptionally();
+		assertThat(this.write.handle((response, failure) -> failure).join()).isSameAs(FAILURE);
+		this.write.ended(1L, null);
+		assertThat(this.write).isCompletedExceptionally();
 	}
 
 	@Test
 	void failsWithTheFirstFailureThatNoOtherNodeCanMakeUpFor() {
-		this.write.onResponse(1L);
-		this.write.failed(FAILURE, true);
-		assertThat(this.write.state()).isEqualTo(WriteQuorum.State.FAILED);
+		this.write.ended(1L, null);
+		this.write.ended(null, FENCED);
+		assertThat(this.write).isCompletedExceptionally();
 	}
 
 }
