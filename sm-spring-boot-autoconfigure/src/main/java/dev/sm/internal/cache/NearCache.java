@@ -1,9 +1,11 @@
 package dev.sm.internal.cache;
 
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 import dev.sm.cache.NearCacheStatistics;
+import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeStorage;
 import dev.sm.storage.TrackingStorage;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +18,11 @@ public interface NearCache {
 	/**
 	 * Wraps a node so that some of its reads are served from memory.
 	 * @param node the node, which must not have been used yet
+	 * @param replica whether the node is one of a replicated pool. Its responses may be
+	 * copied to other nodes, so it serves cached values only in {@link NearStorage#kept}
 	 * @return the node to use instead; closing it closes the given one
 	 */
-	NearStorage of(TrackingStorage node);
+	NearStorage of(TrackingStorage node, boolean replica);
 
 	NearCacheStatistics counts();
 
@@ -38,16 +42,10 @@ public interface NearCache {
 	interface NearStorage extends NodeStorage {
 
 		/**
-		 * Returns a view of this node that reads only from the node itself. Its writes
-		 * still invalidate the near cache.
+		 * Executes a command on the node itself. A write still invalidates the near
+		 * cache.
 		 */
-		NodeStorage direct();
-
-		/**
-		 * Returns a view of this node that reads from the node itself and caches the
-		 * response, so that {@link #kept} finds it.
-		 */
-		NodeStorage through();
+		<R> CompletionStage<R> executeDirectly(NodeCommand<R> command);
 
 		/**
 		 * Returns cached values without a request to the node.

@@ -52,7 +52,8 @@ final class NearPools {
 							: "'near-cache.enabled' needs nodes that send invalidations, but node '" + node.id() + "' ("
 									+ node.scheme() + ") does not");
 		}
-		return this.pools.computeIfAbsent(settings.name(), (name) -> factory.create(near, this.clock)).of(tracking);
+		return this.pools.computeIfAbsent(settings.name(), (name) -> factory.create(near, this.clock))
+			.of(tracking, settings.type() == PoolSettings.Type.REPLICATED);
 	}
 
 }

@@ -168,8 +168,7 @@ public final class TopologyFactory {
 						this.near.wrap(settings, node, storage(settings, node, config)), bulkhead(settings),
 						readReplicas);
 				opened.add(created);
-				nodes
-					.add((settings.type() == PoolSettings.Type.REPLICATED) ? created.withExplicitNearReads() : created);
+				nodes.add(created);
 			}
 			return nodes;
 		}

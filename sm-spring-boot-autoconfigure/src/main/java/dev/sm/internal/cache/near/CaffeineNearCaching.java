@@ -32,8 +32,8 @@ public final class CaffeineNearCaching implements NearCache {
 	}
 
 	@Override
-	public NearStorage of(TrackingStorage node) {
-		NearNode near = new NearNode(node, this.entries.asMap(), new Tracking(this.maxStaleness), this.clock,
+	public NearStorage of(TrackingStorage node, boolean replica) {
+		NearNode near = new NearNode(node, replica, this.entries.asMap(), new Tracking(this.maxStaleness), this.clock,
 				this.counters);
 		node.track(near);
 		return near;

@@ -10,11 +10,11 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.LongSupplier;
 
 import dev.sm.internal.cache.NearCache.NearStorage;
+import dev.sm.internal.cache.NearRead;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyTracking;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
-import dev.sm.storage.NodeStorage;
 import dev.sm.storage.ReservedKeys;
 import dev.sm.storage.TrackingStorage;
 import dev.sm.storage.ValueWithTtl;
@@ -30,6 +30,8 @@ final class NearNode implements NearStorage, KeyTracking {
 
 	private final TrackingStorage node;
 
+	private final boolean replica;
+
 	private final ConcurrentMap<NearKey, NearEntry> entries;
 
 	private final Tracking tracking;
@@ -40,13 +42,10 @@ final class NearNode implements NearStorage, KeyTracking {
 
 	private final NearCounters counters;
 
-	private final NodeStorage direct = new Direct();
-
-	private final NodeStorage through = new Through();
-
-	NearNode(TrackingStorage node, ConcurrentMap<NearKey, NearEntry> entries, Tracking tracking, LongSupplier clock,
-			NearCounters counters) {
+	NearNode(TrackingStorage node, boolean replica, ConcurrentMap<NearKey, NearEntry> entries, Tracking tracking,
+			LongSupplier clock, NearCounters counters) {
 		this.node = node;
+		this.replica = replica;
 		this.entries = entries;
 		this.tracking = tracking;
 		this.clock = clock;
@@ -58,9 +57,9 @@ final class NearNode implements NearStorage, KeyTracking {
 	public <R> CompletionStage<R> execute(NodeCommand<R> command) {
 		Tracking.Watch watch = this.tracking.watch();
 		if (watch == null || !(command instanceof NodeCommand.Get get) || isOwn(get.keys())) {
-			return this.direct.execute(command);
+			return executeDirectly(command);
 		}
-		return (CompletionStage<R>) get(get.keys(), watch);
+		return (CompletionStage<R>) (this.replica ? readFromNode(get.keys(), watch) : get(get.keys(), watch));
 	}
 
 	/** Internal keys are always read from the node. */
@@ -69,15 +68,9 @@ final class NearNode implements NearStorage, KeyTracking {
 	}
 
 	private CompletionStage<List<byte @Nullable []>> get(List<byte[]> keys, Tracking.Watch watch) {
-		List<byte @Nullable []> values = kept(keys);
-		List<byte[]> missing = new ArrayList<>();
-		for (int i = 0; i < keys.size(); i++) {
-			if (values.get(i) == null) {
-				missing.add(keys.get(i));
-			}
-		}
-		return missing.isEmpty() ? CompletableFuture.completedFuture(values)
-				: readFromNode(missing, watch).thenApply((found) -> merged(values, found));
+		NearRead near = NearRead.of(keys, kept(keys));
+		return near.isComplete() ? CompletableFuture.completedFuture(near.values())
+				: near.with(readFromNode(near.missing(), watch).toCompletableFuture());
 	}
 
 	@Override
@@ -100,7 +93,7 @@ final class NearNode implements NearStorage, KeyTracking {
 	}
 
 	/** Reads from the node, and caches the response. */
-	private CompletionStage<List<ValueWithTtl>> readFromNode(List<byte[]> keys, Tracking.Watch watch) {
+	private CompletionStage<List<byte @Nullable []>> readFromNode(List<byte[]> keys, Tracking.Watch watch) {
 		long now = this.clock.getAsLong();
 		int[] tokens = keys.stream().mapToInt(this.stripes::token).toArray();
 		return this.node.execute(new NodeCommand.MultiGetWithTtl(keys)).thenApply((found) -> {
@@ -108,7 +101,7 @@ final class NearNode implements NearStorage, KeyTracking {
 			for (int i = 0; i < tokens.length; i++) {
 				keep(keys.get(i), tokens[i], found.get(i), watch, now);
 			}
-			return found;
+			return found.stream().<byte @Nullable []>map(ValueWithTtl::value).toList();
 		});
 	}
 
@@ -129,18 +122,6 @@ final class NearNode implements NearStorage, KeyTracking {
 				present) -> (this.stripes.token(key) == token && this.tracking.isCurrent(watch)) ? entry : present);
 	}
 
-	private static List<byte @Nullable []> merged(List<byte @Nullable []> values, List<ValueWithTtl> found) {
-
-		List<byte @Nullable []> all = new ArrayList<>(values);
-		int next = 0;
-		for (int i = 0; i < all.size(); i++) {
-			if (all.get(i) == null) {
-				all.set(i, found.get(next++).value());
-			}
-		}
-		return all;
-	}
-
 	private void pingIfDue(Tracking.Watch watch, long now) {
 		if (this.tracking.shouldPing(watch, now)) {
 			this.node.execute(new NodeCommand.Ping()).whenComplete((response, failure) -> {
@@ -152,13 +133,11 @@ final class NearNode implements NearStorage, KeyTracking {
 	}
 
 	@Override
-	public NodeStorage direct() {
-		return this.direct;
-	}
-
-	@Override
-	public NodeStorage through() {
-		return this.through;
+	public <R> CompletionStage<R> executeDirectly(NodeCommand<R> command) {
+		List<byte[]> written = command.writes() ? command.keys() : List.of();
+		written.forEach(this::forget);
+		CompletionStage<R> response = this.node.execute(command);
+		return written.isEmpty() ? response : response.whenComplete((done, failure) -> written.forEach(this::forget));
 	}
 
 	/** Invalidates a key, also if it is being read. */
@@ -206,49 +185,6 @@ final class NearNode implements NearStorage, KeyTracking {
 	@Override
 	public String toString() {
 		return "NearNode[" + this.node + "]";
-	}
-
-	/**
-	 * View of the node that always reads from the node, and invalidates the keys of its
-	 * writes.
-	 */
-	private class Direct implements NodeStorage {
-
-		@Override
-		public <R> CompletionStage<R> execute(NodeCommand<R> command) {
-			List<byte[]> written = command.writes() ? command.keys() : List.of();
-			written.forEach(NearNode.this::forget);
-			CompletionStage<R> response = NearNode.this.node.execute(command);
-			return written.isEmpty() ? response
-					: response.whenComplete((done, failure) -> written.forEach(NearNode.this::forget));
-		}
-
-		@Override
-		public boolean changeCredentials(NodeConfig config) {
-			return NearNode.this.changeCredentials(config);
-		}
-
-		@Override
-		public void close() {
-			NearNode.this.close();
-		}
-
-	}
-
-	/** View of the node that always reads from the node, and caches the response. */
-	private final class Through extends Direct {
-
-		@Override
-		@SuppressWarnings("unchecked")
-		public <R> CompletionStage<R> execute(NodeCommand<R> command) {
-			Tracking.Watch watch = NearNode.this.tracking.watch();
-			if (watch == null || !(command instanceof NodeCommand.Get get) || isOwn(get.keys())) {
-				return super.execute(command);
-			}
-			return (CompletionStage<R>) readFromNode(get.keys(), watch)
-				.thenApply((found) -> found.stream().<byte @Nullable []>map(ValueWithTtl::value).toList());
-		}
-
 	}
 
 	/**

@@ -24,8 +24,6 @@ public final class PoolNode {
 
 	private final NodeStorage storage;
 
-	private final NodeStorage direct;
-
 	private final @Nullable NearStorage near;
 
 	private final KnownFences fences = new KnownFences();
@@ -46,25 +44,6 @@ public final class PoolNode {
 		this.position = position;
 		this.near = (storage instanceof NearStorage kept) ? kept : null;
 		this.storage = storage;
-		this.direct = (this.near != null) ? this.near.direct() : storage;
-	}
-
-	private PoolNode(PoolNode other, NearStorage near) {
-		this.readReplicas = other.readReplicas;
-		this.bulkhead = other.bulkhead;
-		this.settings = other.settings;
-		this.position = other.position;
-		this.near = near;
-		this.storage = near.through();
-		this.direct = near.direct();
-	}
-
-	/**
-	 * Returns the same node, which serves reads from memory only in
-	 * {@link #getIfPresent}. Replaces this node from the start.
-	 */
-	public PoolNode withExplicitNearReads() {
-		return (this.near != null) ? new PoolNode(this, this.near) : this;
 	}
 
 	/**
@@ -142,7 +121,7 @@ public final class PoolNode {
 	 */
 	public CompletableFuture<Void> warmUp() {
 		this.readReplicas.forEach(PoolNode::warmUp);
-		return send(this.storage, new NodeCommand.Ping()).handle((response, failure) -> Failures.responded(failure))
+		return send(new NodeCommand.Ping(), null).handle((response, failure) -> Failures.responded(failure))
 			.thenAccept(this::up);
 	}
 
@@ -152,11 +131,11 @@ public final class PoolNode {
 	 */
 	public <R> CompletableFuture<R> send(NodeCommand<R> command, @Nullable Fence fence) {
 		if (fence == null) {
-			return send(this.storage, command);
+			return Futures.send(() -> this.storage.execute(command)).toCompletableFuture();
 		}
 		CompletableFuture<Boolean> announced = announceEpoch(fence);
-		return (announced != null) ? announced.thenCompose((response) -> send(this.direct, command))
-				: send(this.direct, command);
+		return (announced != null) ? announced.thenCompose((response) -> sendPastNearCache(command))
+				: sendPastNearCache(command);
 	}
 
 	/**
@@ -164,11 +143,13 @@ public final class PoolNode {
 	 * @return the response, or {@code null} if the node knows it already
 	 */
 	public @Nullable CompletableFuture<Boolean> announceEpoch(Fence fence) {
-		return this.fences.ensure(fence, (epoch) -> send(this.storage, new NodeCommand.RaiseFence(epoch)));
+		return this.fences.ensure(fence, (epoch) -> send(new NodeCommand.RaiseFence(epoch), null));
 	}
 
-	private static <R> CompletableFuture<R> send(NodeStorage storage, NodeCommand<R> command) {
-		return Futures.send(() -> storage.execute(command)).toCompletableFuture();
+	private <R> CompletableFuture<R> sendPastNearCache(NodeCommand<R> command) {
+		NearStorage near = this.near;
+		return (near != null) ? Futures.send(() -> near.executeDirectly(command)).toCompletableFuture()
+				: send(command, null);
 	}
 
 	@Override

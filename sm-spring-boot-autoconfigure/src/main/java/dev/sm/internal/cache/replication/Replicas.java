@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
+import dev.sm.internal.cache.NearRead;
 import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.node.Failures;
@@ -242,50 +243,6 @@ public final class Replicas implements Redundancy {
 	 * @param first how many of them are as good as the first
 	 */
 	record Order(List<Replica> nodes, int first) {
-
-	}
-
-	/**
-	 * Read of several keys of which some are in the near cache.
-	 *
-	 * @param values the cached values, or {@code null} for those that are not cached;
-	 * empty without a near cache
-	 * @param missing the keys that are not cached
-	 */
-	private record NearRead(List<byte @Nullable []> values, List<byte[]> missing) {
-
-		static NearRead of(List<byte[]> keys, List<byte @Nullable []> kept) {
-			if (kept.isEmpty()) {
-				return new NearRead(kept, keys);
-			}
-			List<byte[]> missing = new ArrayList<>();
-			for (int i = 0; i < keys.size(); i++) {
-				if (kept.get(i) == null) {
-					missing.add(keys.get(i));
-				}
-			}
-			return new NearRead(kept, missing);
-		}
-
-		boolean isComplete() {
-			return this.missing.isEmpty();
-		}
-
-		/** Returns all values, once the missing ones are read. */
-		CompletableFuture<List<byte @Nullable []>> with(CompletableFuture<List<byte @Nullable []>> read) {
-			return (this.values.size() <= this.missing.size()) ? read : read.thenApply(this::merged);
-		}
-
-		private List<byte @Nullable []> merged(List<byte @Nullable []> read) {
-			List<byte @Nullable []> all = new ArrayList<>(this.values);
-			int next = 0;
-			for (int i = 0; i < all.size(); i++) {
-				if (all.get(i) == null) {
-					all.set(i, read.get(next++));
-				}
-			}
-			return all;
-		}
 
 	}
 

@@ -96,7 +96,7 @@ class NearNodeRaceTests {
 		private final NearNode near;
 
 		World(ConcurrentMap<NearKey, NearEntry> entries) {
-			this.near = new NearNode(this.node, entries, new Tracking(STALENESS), () -> 0, new NearCounters());
+			this.near = new NearNode(this.node, false, entries, new Tracking(STALENESS), () -> 0, new NearCounters());
 			this.near.onConnected();
 		}
 

@@ -39,7 +39,7 @@ class NearNodeTests {
 	@BeforeEach
 	void wrap() {
 		this.caching = new CaffeineNearCaching(new NearSettings(100, Duration.ofSeconds(1)), () -> this.now);
-		this.near = this.caching.of(this.node);
+		this.near = this.caching.of(this.node, false);
 		this.node.tracking.onConnected();
 		this.node.values.put("k", "1");
 	}
@@ -171,8 +171,8 @@ class NearNodeTests {
 	void ownersAskTheNode() {
 		read("k");
 		this.node.values.put("k", "2");
-		assertThat(text(this.near.direct().execute(NodeCommand.Get.of(bytes("k")))).join()).isEqualTo("2");
-		this.near.direct().execute(NodeCommand.Put.of(bytes("k"), bytes("3")));
+		assertThat(text(this.near.executeDirectly(NodeCommand.Get.of(bytes("k")))).join()).isEqualTo("2");
+		this.near.executeDirectly(NodeCommand.Put.of(bytes("k"), bytes("3")));
 		assertThat(read("k")).isEqualTo("3");
 	}
 
