@@ -36,7 +36,7 @@ class StartTests {
 	private static final String BOOTS_REDIS = "org.springframework.boot.data.redis.autoconfigure."
 			+ "DataRedisAutoConfiguration";
 
-	private static final List<String> POOLS = List.of("dev.sm.internal.cache.bootstrap.NearPools",
+	private static final List<String> POOLS = List.of("dev.sm.internal.cache.bootstrap.PoolNodeFactory",
 			"dev.sm.continuum.WeightedContinuum");
 
 	@Test

@@ -40,11 +40,11 @@ final class MigrationPlanner {
 
 	private final Map<String, Pool> pools;
 
-	private final TopologyFactory factory;
+	private final ContinuumFactory factory;
 
 	private final Map<String, Share> shares = new ConcurrentHashMap<>();
 
-	MigrationPlanner(Map<String, Pool> pools, TopologyFactory factory) {
+	MigrationPlanner(Map<String, Pool> pools, ContinuumFactory factory) {
 		this.pools = pools;
 		this.factory = factory;
 	}

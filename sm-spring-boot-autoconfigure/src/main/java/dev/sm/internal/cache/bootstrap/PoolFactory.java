@@ -57,9 +57,9 @@ final class PoolFactory {
 
 	private final MigrationRuntime runtime;
 
-	private final NearPools near;
+	private final PoolNodeFactory nodes;
 
-	private final TopologyFactory factory;
+	private final ContinuumFactory continua;
 
 	private final InitialPhaseLoader phases;
 
@@ -69,15 +69,14 @@ final class PoolFactory {
 		this.components = components;
 		this.deadlines = deadlines;
 		this.runtime = runtime;
-		this.near = new NearPools(components.nearCaches(), components.clock());
-		this.factory = new TopologyFactory(new ContinuumAlgorithms(components.algorithms()), components.nodeFactories(),
-				components.clock(), this.near, components.decorator());
+		this.nodes = new PoolNodeFactory(components);
+		this.continua = new ContinuumFactory(new ContinuumAlgorithms(components.algorithms()));
 		this.phases = new InitialPhaseLoader(coordination.store(), coordination.prefix(), coordination.startTimeout(),
 				coordination.shared() ? coordination.application() : null);
 	}
 
-	TopologyFactory topologies() {
-		return this.factory;
+	ContinuumFactory continua() {
+		return this.continua;
 	}
 
 	/**
@@ -95,8 +94,8 @@ final class PoolFactory {
 	/** Every node has every key, so nothing migrates. */
 	private Pool replicated(PoolSettings settings) {
 		Map<String, Integer> weights = InitialWeights.configured(settings);
-		Continuum continuum = this.factory.continuum(settings, weights);
-		Topology topology = new Topology(continuum, this.factory.nodes(settings, null), weights);
+		Continuum continuum = this.continua.continuum(settings, weights);
+		Topology topology = new Topology(continuum, this.nodes.create(settings, settings.nodes(), 0, null), weights);
 		// it tells other pools on these nodes which keys are not theirs
 		NodeRecord record = new NodeRecord(0, NodeRecord.Stage.PREP,
 				new RecordContent("", settings.keyPrefix(), "").format());
@@ -110,10 +109,10 @@ final class PoolFactory {
 	/** Its weights and migrations are in the coordination store. */
 	private Pool sharded(PoolSettings settings, Map<String, Pool> existing) {
 		// the configured weights must be valid even if the store has other ones
-		this.factory.continuum(settings, InitialWeights.configured(settings));
+		this.continua.continuum(settings, InitialWeights.configured(settings));
 		PoolNames names = PoolNames.of(this.coordination.prefix(), settings);
 		MigrationRuntime.Guard guard = this.runtime.guard(names);
-		List<PoolNode> nodes = this.factory.nodes(settings, guard);
+		List<PoolNode> nodes = this.nodes.create(settings, settings.nodes(), 0, guard);
 		try {
 			FailoverSettings failover = settings.failover();
 			return sharded(settings, names, guard, nodes, (failover != null) ? (context) -> new FailoverPool(context,
@@ -149,15 +148,15 @@ final class PoolFactory {
 
 	/** Creates the added nodes. If the pool cannot use them, all of them are closed. */
 	List<PoolNode> addedNodes(PoolChange change, ConfiguredNodes configured, @Nullable ConnectionGuard guard) {
-		this.factory.continuum(change.settings(), InitialWeights.configured(change.settings()));
-		return this.factory.nodes(change.settings(), change.added(), configured.nodes().size(), guard);
+		this.continua.continuum(change.settings(), InitialWeights.configured(change.settings()));
+		return this.nodes.create(change.settings(), change.added(), configured.nodes().size(), guard);
 	}
 
 	private Topology topology(ConfiguredNodes.State configured, Phase.View view) {
 		PoolSettings settings = configured.settings();
 		List<PoolNode> nodes = configured.nodes();
-		Continuum from = this.factory.continuum(settings, view.from());
-		Continuum to = view.isMigrating() ? this.factory.continuum(settings, view.to()) : null;
+		Continuum from = this.continua.continuum(settings, view.from());
+		Continuum to = view.isMigrating() ? this.continua.continuum(settings, view.to()) : null;
 		return new Topology(view.migrationId(), from, to, nodes, view.from().weights(), view.to().weights());
 	}
 
@@ -169,7 +168,7 @@ final class PoolFactory {
 		CommandDispatcher dispatcher = new CommandDispatcher(settings, this.deadlines, this.components.listener(),
 				moving, redundancy);
 		return Pool.of(configured, topologies, new KeyEncoder(settings.keyPrefix(), nested), this.components.codec(),
-				dispatcher, this.components.loadExecutor(), this.near.of(settings.name()));
+				dispatcher, this.components.loadExecutor(), this.nodes.nearCache(settings.name()));
 	}
 
 }

@@ -70,7 +70,7 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 			close();
 			throw ex;
 		}
-		this.migrations = new LivePoolMigrations(new MigrationPlanner(this.pools, factory.topologies()), coordination,
+		this.migrations = new LivePoolMigrations(new MigrationPlanner(this.pools, factory.continua()), coordination,
 				this.runtime);
 		this.refresher = new PoolRefresher(this.migrations, this.runtime, factory);
 		// an application without pools needs no session for them

@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  */
 class CompatiblePoolTests {
 
-	private final TopologyFactory factory = new TopologyFactory(new ContinuumAlgorithms(List.of()), List.of(), () -> 0);
+	private final ContinuumFactory factory = new ContinuumFactory(new ContinuumAlgorithms(List.of()));
 
 	private static PoolSettingsBuilder pool(String algorithm) {
 		return PoolSettingsBuilder.named("p").algorithm(algorithm);

@@ -33,7 +33,7 @@ import dev.sm.internal.cache.SimulatedCoordination;
 import dev.sm.internal.cache.SimulatedNode;
 import dev.sm.internal.cache.SimulatedTime;
 import dev.sm.internal.cache.TestPools;
-import dev.sm.internal.cache.bootstrap.TopologyFactory;
+import dev.sm.internal.cache.bootstrap.ContinuumFactory;
 import dev.sm.internal.cache.command.PlainCodec;
 import dev.sm.internal.cache.command.Request;
 import dev.sm.internal.cache.command.RequestFactory;
@@ -107,7 +107,7 @@ final class MigrationWorld {
 	/** Whether migrations change the algorithm too. */
 	private final boolean changing;
 
-	private final TopologyFactory factory;
+	private final ContinuumFactory factory;
 
 	private long lastValue = 1000;
 
@@ -134,7 +134,7 @@ final class MigrationWorld {
 					this.faults));
 		}
 		this.settings = builder.build();
-		this.factory = new TopologyFactory(new ContinuumAlgorithms(List.of()), List.of(), () -> 0);
+		this.factory = new ContinuumFactory(new ContinuumAlgorithms(List.of()));
 		Layout first = new Layout(weights());
 		this.store.commit(Transaction.builder()
 			.put(NAMES.phase(), PhaseDocument.format(Phase.stable(Phase.FIRST, first)))

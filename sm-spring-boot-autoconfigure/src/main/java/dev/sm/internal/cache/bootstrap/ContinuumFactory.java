@@ -1,0 +1,102 @@
+package dev.sm.internal.cache.bootstrap;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import dev.sm.continuum.Continuum;
+import dev.sm.continuum.ContinuumAlgorithms;
+import dev.sm.continuum.ContinuumSpec;
+import dev.sm.internal.cache.InvalidPoolException;
+import dev.sm.internal.cache.NodeSettings;
+import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.migration.Layout;
+import dev.sm.internal.cache.topology.TaggedContinuum;
+
+/**
+ * Factory of continua from a pool's settings.
+ */
+public record ContinuumFactory(ContinuumAlgorithms algorithms) {
+
+	/**
+	 * Relevant where points of a hash ring coincide: {@code index} restores the original
+	 * order.
+	 */
+	private static final Comparator<NodeSettings> UNNUMBERED = Comparator
+		.comparing((NodeSettings node) -> (node.index() != null) ? node.index() : Integer.MAX_VALUE)
+		.thenComparing(NodeSettings::continuumName);
+
+	/**
+	 * Creates the continuum of a pool.
+	 * @param weights the weight of each node by id
+	 * @throws InvalidPoolException if the algorithm does not accept the settings
+	 */
+	public Continuum continuum(PoolSettings settings, Map<String, Integer> weights) {
+		Set<String> known = this.algorithms.names();
+		if (!known.contains(settings.algorithm())) {
+			throw new InvalidPoolException(settings.name(),
+					"'continuum' is '" + settings.algorithm() + "'; it must be one of " + String.join(", ", known),
+					"Set 'sm.cache.pools." + settings.name() + ".continuum' to '"
+							+ NearestName.of(settings.algorithm(), known)
+							+ "', the nearest name, or add a bean of type ContinuumAlgorithm named '"
+							+ settings.algorithm() + "'.");
+		}
+		Map<String, Integer> named = new LinkedHashMap<>();
+		ordered(settings).forEach((node) -> named.put(node.continuumName(), weights.getOrDefault(node.id(), 0)));
+		try {
+			return create(settings, new ContinuumSpec(settings.algorithm(), named, settings.hash(), null));
+		}
+		catch (IllegalArgumentException ex) {
+			throw new InvalidPoolException(settings.name(), String.valueOf(ex.getMessage()), ex);
+		}
+	}
+
+	private Continuum create(PoolSettings settings, ContinuumSpec spec) {
+		String tag = settings.hashTag();
+		if (tag == null || tag.isEmpty()) {
+			return this.algorithms.create(spec);
+		}
+		// checked here, because a migration to another continuum can bring another tag
+		if (settings.keyPrefix().chars().anyMatch((ch) -> tag.indexOf(ch) >= 0)) {
+			throw new IllegalArgumentException("'key-prefix' must have none of the characters '" + tag
+					+ "' of the hash tag, which would hide the keys' own tags (was '" + settings.keyPrefix() + "')");
+		}
+		boolean knowsTags = ContinuumAlgorithms.builtIn().names().contains(spec.algorithm());
+		return knowsTags ? this.algorithms.create(spec.hashTag(tag))
+				: new TaggedContinuum(this.algorithms.create(spec), tag);
+	}
+
+	/** Creates the continuum of a pool before or after a migration. */
+	public Continuum continuum(PoolSettings settings, Layout layout) {
+		return continuum(layout.apply(settings), layout.weights());
+	}
+
+	private List<NodeSettings> ordered(PoolSettings settings) {
+		List<NodeSettings> nodes = new ArrayList<>(settings.nodes());
+		if (!this.algorithms.ordered(settings.algorithm())) {
+			nodes.sort(UNNUMBERED);
+			return nodes;
+		}
+		Map<Integer, String> seen = new LinkedHashMap<>();
+		for (NodeSettings node : nodes) {
+			if (node.index() == null) {
+				throw new InvalidPoolException(settings.name(),
+						"algorithm '" + settings.algorithm() + "' numbers its nodes, and node '" + node.id()
+								+ "' has no 'index'",
+						"Set 'sm.cache.pools." + settings.name() + ".nodes." + node.id()
+								+ ".index' to the node's position: 0 for the first, and every other node's to a different one.");
+			}
+			String other = seen.putIfAbsent(node.index(), node.id());
+			if (other != null) {
+				throw new InvalidPoolException(settings.name(),
+						"nodes '" + other + "' and '" + node.id() + "' have the same 'index' " + node.index());
+			}
+		}
+		nodes.sort(Comparator.comparing(NodeSettings::index));
+		return nodes;
+	}
+
+}
