@@ -319,7 +319,7 @@ final class ReplicaWorld {
 			Function<ReplicaContext, Redundancy> plan = (context) -> new Replicas(context, poolNodes, null,
 					(node) -> in.disks.computeIfAbsent(this.number + node.id(), (name) -> new Disk(in.plant)));
 			this.requests = new RequestFactory("p", new KeyEncoder("", NestedPools.NONE),
-					new ValueSerializer(new PlainCodec(), PoolSettingsBuilder.VALUES), () -> topology, null);
+					new ValueSerializer(new PlainCodec(), PoolSettingsBuilder.VALUES), null, null);
 			this.dispatcher = new CommandDispatcher(in.settings, deadlines, CacheListener.NONE,
 					new MigratingRequest.Context("p", topologies, MigrationHooks.NONE, this::later, in.time::now),
 					plan);

@@ -8,62 +8,29 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 import dev.sm.internal.cache.Operation;
-import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.topology.KeyEncoder;
-import dev.sm.internal.cache.topology.Topology;
 import dev.sm.internal.storage.Utf8;
 import dev.sm.storage.Fence;
 import dev.sm.storage.KeyValue;
 import dev.sm.storage.NodeCommand;
+import dev.sm.storage.TimeToLive;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.util.Assert;
 
 /**
- * Factory of requests: validates arguments, encodes values, and places keys.
+ * Factory of requests: validates arguments, and encodes keys and values.
+ *
+ * @param fence the ownership under which the requests are sent, or {@code null}
  */
-public final class RequestFactory {
-
-	private static final Duration MAX_TTL = Duration.ofDays(36_500);
-
-	private final KeyEncoder keys;
-
-	private final ValueSerializer values;
-
-	private final Supplier<Topology> topology;
-
-	private final @Nullable Duration defaultTtl;
-
-	private final String pool;
-
-	private final @Nullable Fence fence;
-
-	public RequestFactory(String pool, KeyEncoder keys, ValueSerializer values, Supplier<Topology> topology,
-			@Nullable Duration defaultTtl) {
-		this(pool, keys, values, topology, defaultTtl, null);
-	}
-
-	private RequestFactory(String pool, KeyEncoder keys, ValueSerializer values, Supplier<Topology> topology,
-			@Nullable Duration defaultTtl, @Nullable Fence fence) {
-
-		this.pool = pool;
-		this.keys = keys;
-		this.values = values;
-		this.topology = topology;
-		this.defaultTtl = defaultTtl;
-		this.fence = fence;
-	}
+public record RequestFactory(String pool, KeyEncoder keys, ValueSerializer values, @Nullable Duration defaultTtl,
+		@Nullable Fence fence) {
 
 	public RequestFactory fencedBy(Fence fence) {
-		return new RequestFactory(this.pool, this.keys, this.values, this.topology, this.defaultTtl, fence);
-	}
-
-	public @Nullable Fence fence() {
-		return this.fence;
+		return new RequestFactory(this.pool, this.keys, this.values, this.defaultTtl, fence);
 	}
 
 	public <T> Request<List<byte @Nullable []>, @Nullable T> get(String key, Type type) {
@@ -162,19 +129,6 @@ public final class RequestFactory {
 		return this.keys.encode(key);
 	}
 
-	public PoolNode owner(byte[] stored) {
-		return this.topology.get().owner(stored);
-	}
-
-	public byte[] encode(String key, Object value, Type type) {
-		return this.values.encode(key, value, type);
-	}
-
-	@SuppressWarnings("TypeParameterUnusedInFormals") // the Type argument stands for T
-	public <T> T decode(String key, byte[] bytes, Type type) {
-		return this.values.decode(key, bytes, type);
-	}
-
 	public static void checkType(@Nullable Type type) {
 		Assert.notNull(type, "'type' must not be null");
 	}
@@ -186,9 +140,9 @@ public final class RequestFactory {
 
 	public static Duration checkedTtl(@Nullable Duration ttl) {
 		Assert.notNull(ttl, "'ttl' must not be null");
-		if (ttl.compareTo(MAX_TTL) > 0 || ttl.toMillis() < 1) {
+		if (ttl.compareTo(TimeToLive.MAX) > 0 || ttl.toMillis() < 1) {
 			throw new IllegalArgumentException(
-					"'ttl' must be between 1ms and " + MAX_TTL.toDays() + " days (was " + ttl + ")");
+					"'ttl' must be between 1ms and " + TimeToLive.MAX.toDays() + " days (was " + ttl + ")");
 		}
 		return ttl;
 	}

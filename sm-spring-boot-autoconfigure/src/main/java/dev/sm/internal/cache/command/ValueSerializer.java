@@ -32,7 +32,7 @@ public record ValueSerializer(CacheCodec codec, ValueSettings settings) {
 	 * Returns the bytes to store for a value that will be decoded as a given type.
 	 * @throws CacheCodecException if it cannot be decoded as that type
 	 */
-	byte[] encode(String key, @Nullable Object value, Type type) {
+	public byte[] encode(String key, @Nullable Object value, Type type) {
 		byte[] plain = plain(key, value, type);
 		if (value != null && value.getClass() != type && isPlain(value) && !comesBack(key, value, plain, type)) {
 			throw new CacheCodecException(
@@ -87,20 +87,19 @@ public record ValueSerializer(CacheCodec codec, ValueSettings settings) {
 		}
 	}
 
-	@SuppressWarnings("TypeParameterUnusedInFormals") // the Type argument stands for T
-	<T> T decode(String key, byte[] stored, Type type) {
+	private static byte[] uncompressed(String key, byte[] stored) {
 		try {
-			return decodePlain(key, CompressedValue.value(stored), type);
+			return CompressedValue.value(stored);
 		}
 		catch (CacheCodecException ex) {
-			String message = String.valueOf(ex.getMessage());
-			throw message.startsWith("the value of key") ? ex
-					: failed("the value of key '" + KeyText.abbreviate(key) + "' cannot be read", ex);
+			throw failed("the value of key '" + KeyText.abbreviate(key) + "' cannot be read", ex);
 		}
 	}
 
+	// the Type argument stands for T
 	@SuppressWarnings({ "unchecked", "TypeParameterUnusedInFormals" })
-	private <T> T decodePlain(String key, byte[] bytes, Type type) {
+	public <T> T decode(String key, byte[] stored, Type type) {
+		byte[] bytes = uncompressed(key, stored);
 		if (type == String.class) {
 			return (T) new String(bytes, StandardCharsets.UTF_8);
 		}

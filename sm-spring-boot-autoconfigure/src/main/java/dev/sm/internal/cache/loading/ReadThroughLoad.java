@@ -24,35 +24,15 @@ import org.springframework.util.Assert;
  * One call of {@code getOrLoad}, which adds types to {@link Loads}. A value that this
  * version of the application cannot decode is replaced by one that it can.
  */
-public final class ReadThroughLoad<T> {
+public record ReadThroughLoad<T>(Pool pool, Loads loads, RequestFactory requests, String key, Type type, Duration ttl,
+		Callable<? extends @Nullable T> loader) {
 
 	private static final int ATTEMPTS = 3;
 
-	private final Pool pool;
-
-	private final Loads loads;
-
-	private final RequestFactory requests;
-
-	private final String key;
-
-	private final Type type;
-
-	private final Duration ttl;
-
-	private final Callable<? extends @Nullable T> loader;
-
-	public ReadThroughLoad(Pool pool, Loads loads, RequestFactory requests, String key, Type type, Duration ttl,
-			Callable<? extends @Nullable T> loader) {
+	public ReadThroughLoad {
 		RequestFactory.checkType(type);
 		Assert.notNull(loader, "'loader' must not be null");
-		this.pool = pool;
-		this.loads = loads;
-		this.requests = requests;
-		this.key = key;
-		this.type = type;
-		this.ttl = RequestFactory.checkedTtl(ttl);
-		this.loader = loader;
+		RequestFactory.checkedTtl(ttl);
 	}
 
 	public @Nullable T await() {
@@ -107,7 +87,7 @@ public final class ReadThroughLoad<T> {
 
 	private byte @Nullable [] load() {
 		T value = call();
-		return (value != null) ? this.requests.encode(this.key, value, this.type) : null;
+		return (value != null) ? this.requests.values().encode(this.key, value, this.type) : null;
 	}
 
 	private @Nullable T call() {
@@ -128,7 +108,7 @@ public final class ReadThroughLoad<T> {
 
 	/** Also for the caller that has loaded, so that a miss returns what a hit does. */
 	private T decode(byte[] value) {
-		return this.requests.decode(this.key, value, this.type);
+		return this.requests.values().decode(this.key, value, this.type);
 	}
 
 	/** Removes a value that cannot be decoded, if it is still there. */
@@ -137,7 +117,7 @@ public final class ReadThroughLoad<T> {
 			throw reason;
 		}
 		byte[] stored = this.requests.stored(this.key);
-		this.pool.dispatcher().unreadable(this.requests.owner(stored).id(), reason);
+		this.pool.dispatcher().unreadable(this.pool.topology().owner(stored).id(), reason);
 		return this.requests.request(Operation.GET_OR_LOAD, this.key, stored,
 				new NodeCommand.Replace(stored, value, null, null, this.requests.fence()), Function.identity());
 	}

@@ -35,7 +35,7 @@ public record Pool(ConfiguredNodes configured, TopologyHistory topologies, KeyEn
 			CommandDispatcher dispatcher, Executor loadExecutor, @Nullable NearCache near) {
 		PoolSettings settings = configured.settings();
 		RequestFactory requests = new RequestFactory(settings.name(), keys,
-				new ValueSerializer(codec, settings.values()), topologies::current, settings.defaultTtl());
+				new ValueSerializer(codec, settings.values()), settings.defaultTtl(), null);
 		return new Pool(configured, topologies, keys, requests, dispatcher, loadExecutor, near);
 	}
 

@@ -50,8 +50,11 @@ public final class PoolCacheWriter implements RedisCacheWriter {
 	 * @param pools returns the pool for the name of a cache, at each use
 	 */
 	public PoolCacheWriter(Function<String, Pool> pools) {
-		Map<Pool, PoolEntries> byPool = new ConcurrentHashMap<>();
-		this.entries = (name) -> byPool.computeIfAbsent(pools.apply(name), PoolEntries::new);
+		Map<String, PoolEntries> byPool = new ConcurrentHashMap<>();
+		this.entries = (name) -> {
+			Pool pool = pools.apply(name);
+			return byPool.computeIfAbsent(pool.name(), (poolName) -> new PoolEntries(pool));
+		};
 		this.statistics = CacheStatisticsCollector.none();
 		// Idle threads end at once, so there is nothing to close. A new thread inherits
 		// the thread-locals of its creator, as those of handlers do.

@@ -156,7 +156,7 @@ public class BlockingOperations implements ShardedOperations {
 
 	@Override
 	public String nodeFor(String key) {
-		return this.requests.owner(this.requests.stored(key)).id();
+		return this.pool.topology().owner(this.requests.stored(key)).id();
 	}
 
 }
