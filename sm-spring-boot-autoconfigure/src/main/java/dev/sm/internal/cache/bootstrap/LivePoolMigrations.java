@@ -117,7 +117,7 @@ final class LivePoolMigrations implements PoolMigrations {
 										+ " PoolMigrations.begin(pool, weights, continuum, mode, true)"));
 			}
 			checkNodes(this.planner.known(pool), phase, target.weights());
-			return phase.begin(source, target, mode, automatic, this.runtime.timeOfDay());
+			return phase.begin(source, target, mode, automatic, System.currentTimeMillis());
 		});
 	}
 

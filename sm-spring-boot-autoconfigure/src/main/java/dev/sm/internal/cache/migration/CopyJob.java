@@ -1,17 +1,19 @@
 package dev.sm.internal.cache.migration;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.topology.KeyMover;
 import dev.sm.internal.cache.topology.Topology;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.KeyMove;
@@ -142,15 +144,14 @@ final class CopyJob {
 		if (this.stopped) {
 			return CompletableFuture.failedFuture(new IllegalStateException("stopped"));
 		}
-		Map<PoolNode, List<byte[]>> byTarget = new LinkedHashMap<>();
+		Map<PoolNode, Queue<byte[]>> byTarget = new LinkedHashMap<>();
 		keys.forEach((key) -> byTarget
-			.computeIfAbsent(Objects.requireNonNull(target(source, key)), (node) -> new ArrayList<>())
+			.computeIfAbsent(Objects.requireNonNull(target(source, key)), (node) -> new ArrayDeque<>())
 			.add(key));
 		List<CompletableFuture<?>> all = new ArrayList<>();
 		byTarget.forEach((target, itsKeys) -> {
-			Batches batches = new Batches(source, target, itsKeys, changed);
 			for (int lane = 0; lane < LANES; lane++) {
-				all.add(batches.next());
+				all.add(moveInBatches(source, target, itsKeys, changed));
 			}
 		});
 		return Futures.all(all);
@@ -166,58 +167,37 @@ final class CopyJob {
 				clean ? 0L : Math.max(this.counted - this.moved, 0), clean, this.problem));
 	}
 
-	/** Keys of one page that move from one node to another, in batches. */
-	private final class Batches {
-
-		private final PoolNode source;
-
-		private final PoolNode target;
-
-		private final List<byte[]> keys;
-
-		private final List<byte[]> changed;
-
-		private int from;
-
-		Batches(PoolNode source, PoolNode target, List<byte[]> keys, List<byte[]> changed) {
-			this.source = source;
-			this.target = target;
-			this.keys = keys;
-			this.changed = changed;
+	/** Moves one batch after the other, from a queue that all lanes share. */
+	private CompletableFuture<?> moveInBatches(PoolNode source, PoolNode target, Queue<byte[]> keys,
+			List<byte[]> changed) {
+		if (keys.isEmpty() || this.stopped) {
+			return CompletableFuture.completedFuture(null);
 		}
-
-		CompletableFuture<Void> next() {
-			CopyJob job = CopyJob.this;
-			if (this.from == this.keys.size() || job.stopped) {
-				return CompletableFuture.completedFuture(null);
-			}
-			int to = Math.min(this.keys.size(), this.from + job.rateLimiter.batch());
-			List<byte[]> batch = this.keys.subList(this.from, to);
-			this.from = to;
-			long delay = job.rateLimiter.delay(batch.size(), job.support.clock().getAsLong());
-			Supplier<CompletableFuture<Void>> send = () -> send(batch);
-			return ((delay > 0) ? job.support.later().pause(delay).thenCompose((paused) -> send.get()) : send.get());
+		List<byte[]> batch = new ArrayList<>();
+		while (!keys.isEmpty() && batch.size() < this.rateLimiter.batch()) {
+			batch.add(keys.remove());
 		}
+		long delay = this.rateLimiter.delay(batch.size(), this.support.clock().getAsLong());
+		return this.support.later().pauseIfPositive(delay).thenCompose((paused) -> {
+			long started = this.support.clock().getAsLong();
+			return this.support.mover()
+				.move(this.migrationId, source, target, batch)
+				.thenCompose((result) -> this.support.onLoop(() -> {
+					onBatchDone(result, started);
+					changed.addAll(result.changed());
+					return moveInBatches(source, target, keys, changed);
+				}));
+		});
+	}
 
-		private CompletableFuture<Void> send(List<byte[]> batch) {
-			CopyJob job = CopyJob.this;
-			long started = job.support.clock().getAsLong();
-			return job.support.mover()
-				.move(job.migrationId, this.source, this.target, batch)
-				.thenCompose((result) -> job.support.onLoop(() -> {
-					long now = job.support.clock().getAsLong();
-					job.rateLimiter.onBatchDone(now - started, now);
-					job.moved += result.moved();
-					this.changed.addAll(result.changed());
-					if (result.reason() != null) {
-						job.problem = result.reason();
-					}
-					job.report(false);
-					return next();
-				}))
-				.thenApply((done) -> null);
+	private void onBatchDone(KeyMover.Result result, long started) {
+		long now = this.support.clock().getAsLong();
+		this.rateLimiter.onBatchDone(now - started, now);
+		this.moved += result.moved();
+		if (result.reason() != null) {
+			this.problem = result.reason();
 		}
-
+		report(false);
 	}
 
 }

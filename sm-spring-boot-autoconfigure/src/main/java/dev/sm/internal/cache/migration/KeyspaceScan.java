@@ -52,7 +52,8 @@ record KeyspaceScan(String pool, byte[] prefix, int page, long gap, Scheduler la
 		return node.send(new MigrationCommand.ScanKeys(this.pool, cursor, this.prefix, this.page), null)
 			.thenCompose((page) -> own(node, page))
 			.thenCompose((page) -> each.apply(page)
-				.thenCompose((done) -> page.more() ? pause().thenCompose((paused) -> from(node, page.cursor(), each))
+				.thenCompose((done) -> page.more()
+						? this.later.pauseIfPositive(this.gap).thenCompose((paused) -> from(node, page.cursor(), each))
 						: CompletableFuture.completedFuture(null)));
 	}
 
@@ -61,10 +62,6 @@ record KeyspaceScan(String pool, byte[] prefix, int page, long gap, Scheduler la
 				: node.send(new MigrationCommand.ListRecords(), null)
 					.thenApply((records) -> new KeyspacePage(page.cursor(),
 							new NestedPools(records, this.prefix).without(page.keys()), page.moved(), page.staged()));
-	}
-
-	private CompletableFuture<Boolean> pause() {
-		return (this.gap == 0) ? CompletableFuture.completedFuture(true) : this.later.pause(this.gap);
 	}
 
 }

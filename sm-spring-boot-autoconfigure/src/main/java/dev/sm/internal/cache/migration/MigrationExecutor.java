@@ -15,6 +15,7 @@ import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.topology.RecordContent;
 import dev.sm.internal.cache.topology.Topology;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,11 +58,11 @@ final class MigrationExecutor {
 
 	private String lastFailure = "";
 
-	MigrationExecutor(MigrationContext context, MigrationSupport support, MigrationJobs jobs, NodeRecords records) {
+	MigrationExecutor(MigrationContext context, MigrationSupport support, NodeRecords records) {
 		this.records = records;
 		this.context = context;
 		this.support = support;
-		this.jobs = jobs;
+		this.jobs = new MigrationJobs(support);
 		this.machine = new MigrationStateMachine(context.names(), context.connections(), context.confirmationTimeout(),
 				context.rejoinTime());
 	}
@@ -189,9 +190,11 @@ final class MigrationExecutor {
 		};
 	}
 
+	/** Closes the connections of instances that have not confirmed. */
 	private CompletableFuture<?> closeConnections(List<PoolNode> nodes, ControllerAction.Job job) {
+		var close = new MigrationCommand.CloseConnections(this.context.names().connections(), job.keep());
 		return this.context.topologies().scripted() ? CompletableFuture.completedFuture(null)
-				: this.jobs.closeConnections(nodes, this.context.names().connections(), job.keep());
+				: Futures.each(nodes, (node) -> node.send(close, null));
 	}
 
 	private CompletableFuture<?> copy(Topology topology) {

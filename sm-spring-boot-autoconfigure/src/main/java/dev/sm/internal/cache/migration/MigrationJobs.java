@@ -1,15 +1,15 @@
 package dev.sm.internal.cache.migration;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 
 import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.topology.KeyMover;
 import dev.sm.internal.cache.topology.Topology;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.Fence;
@@ -67,37 +67,32 @@ record MigrationJobs(MigrationSupport support) {
 
 	/** Sends each node of a migration the epochs that the others have seen. */
 	CompletableFuture<Void> fences(Topology topology) {
-		Map<String, Long> highest = new LinkedHashMap<>();
+		Map<String, Long> highest = new ConcurrentHashMap<>();
 		List<PoolNode> nodes = holding(topology);
 		return Futures.each(nodes, (node) -> fences(node, ScanPage.START, highest)).thenCompose((read) -> {
 			List<Fence> all = new ArrayList<>();
-			synchronized (highest) {
-				highest.forEach((scope, epoch) -> all.add(new Fence(scope, epoch)));
-			}
+			highest.forEach((scope, epoch) -> all.add(new Fence(scope, epoch)));
 			return Futures.each(nodes, (node) -> node.send(new MigrationCommand.RaiseFences(all), null));
 		});
 	}
 
 	private static CompletableFuture<Void> fences(PoolNode node, String cursor, Map<String, Long> highest) {
 		return node.send(new MigrationCommand.ListFences(cursor), null).thenCompose((page) -> {
-			synchronized (highest) {
-				page.fences().forEach((fence) -> highest.merge(fence.scope(), fence.epoch(), Math::max));
-			}
+			page.fences().forEach((fence) -> highest.merge(fence.scope(), fence.epoch(), Math::max));
 			return page.more() ? fences(node, page.cursor(), highest) : CompletableFuture.completedFuture(null);
 		});
 	}
 
 	/** Activates all marked keys, while other writers are blocked. */
 	CompletableFuture<Void> settle(Topology topology) {
+		Guard guard = new Guard(this.support.pool(), topology.migrationId());
 		return Futures.each(holding(topology), (node) -> this.support.scan().of(node, (page) -> {
 			Map<PoolNode, List<KeyMove>> byPlace = new LinkedHashMap<>();
 			for (KeyMove mark : page.moved()) {
 				byPlace.computeIfAbsent(other(topology, node, mark.key()), (place) -> new ArrayList<>()).add(mark);
 			}
-			List<CompletableFuture<?>> all = new ArrayList<>();
-			byPlace.forEach((place, marks) -> all
-				.add(this.support.mover().settle(topology.migrationId(), true, node, place, marks)));
-			return Futures.all(all);
+			return Futures.each(byPlace.entrySet(),
+					(marks) -> KeyMover.settle(guard, true, node, marks.getKey(), marks.getValue()));
 		}));
 	}
 
@@ -106,16 +101,6 @@ record MigrationJobs(MigrationSupport support) {
 		PoolNode source = topology.owner(placed);
 		PoolNode target = topology.destination(placed, source);
 		return (node != source || target == null) ? source : target;
-	}
-
-	/** Closes the connections of instances that have not confirmed. */
-	CompletableFuture<Void> closeConnections(Collection<PoolNode> nodes, String prefix, Set<String> keep) {
-		return Futures.each(nodes, (node) -> node.send(new MigrationCommand.CloseConnections(prefix, keep), null));
-	}
-
-	/** Waits until no command that was sent to any node can be executed any more. */
-	CompletableFuture<Void> drain(Collection<PoolNode> nodes) {
-		return Futures.each(nodes, (node) -> node.send(new MigrationCommand.Drain(), null));
 	}
 
 	static List<PoolNode> holding(Topology topology) {

@@ -25,6 +25,7 @@ import dev.sm.internal.cache.topology.PoolNames;
 import dev.sm.internal.cache.topology.TopologyHistory;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.coordination.session.StoreCache;
+import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,8 +53,6 @@ public final class MigrationParticipant implements MigrationHooks {
 	private final MigrationContext context;
 
 	private final MigrationSupport support;
-
-	private final MigrationJobs jobs;
 
 	private final NodeRecords records;
 
@@ -96,13 +95,12 @@ public final class MigrationParticipant implements MigrationHooks {
 		this.context = context;
 		this.phases = new PhaseReader(context);
 		this.support = support;
-		this.jobs = new MigrationJobs(support);
 		this.follower = new FollowerStateMachine(first.view(), revision);
 		this.storeCache = new StoreCache(context.store(), context.names().root(), support.loop(),
 				(task) -> support.later().run(STORE_RETRY_DELAY.toNanos(), task), this::changed);
 		this.records = new NodeRecords(context.nodes(), (recorded) -> support.loop().execute(() -> read(recorded)));
 		this.latest = first;
-		this.controller = new MigrationExecutor(context, support, this.jobs, this.records);
+		this.controller = new MigrationExecutor(context, support, this.records);
 		this.moves = new MoveQueue(support);
 		this.key = context.names().participants() + "/"
 				+ PoolNames.encode(context.connections().substring(context.names().connections().length()));
@@ -248,7 +246,8 @@ public final class MigrationParticipant implements MigrationHooks {
 			this.support.later().run(pause, () -> drain(view, Math.min(MAX_DRAIN_POLL_INTERVAL.toNanos(), pause * 2)));
 			return;
 		}
-		this.jobs.drain(MigrationJobs.holding(this.context.topologies().current()))
+		List<PoolNode> nodes = MigrationJobs.holding(this.context.topologies().current());
+		Futures.each(nodes, (node) -> node.send(new MigrationCommand.Drain(), null))
 			.whenComplete((drained, failure) -> this.support.loop()
 				.execute(() -> dispatch(
 						(failure == null) ? new FollowerEvent.Drained(view) : new FollowerEvent.Failed())));

@@ -101,11 +101,6 @@ public final class MigrationRuntime implements AutoCloseable {
 		return this.guards.get(pool);
 	}
 
-	/** Returns the time of day, for operators. */
-	public long timeOfDay() {
-		return System.currentTimeMillis();
-	}
-
 	@Override
 	public void close() {
 		this.loop.execute(() -> this.participants.values().forEach(MigrationParticipant::stop));

@@ -23,6 +23,11 @@ public interface Scheduler {
 		return paused;
 	}
 
+	/** Like {@link #pause}, but without a delay the caller's thread goes on at once. */
+	default CompletableFuture<Boolean> pauseIfPositive(long nanos) {
+		return (nanos > 0) ? pause(nanos) : CompletableFuture.completedFuture(true);
+	}
+
 	/**
 	 * Runs a task after a delay, unless a future has completed by then.
 	 * @param nanos the delay in nanoseconds

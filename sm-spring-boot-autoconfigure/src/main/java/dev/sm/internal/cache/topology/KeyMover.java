@@ -120,12 +120,7 @@ public final class KeyMover {
 	 * Promotes the copies of marked keys and then removes the marks.
 	 * @param settling whether the migration is being reversed
 	 */
-	public CompletableFuture<Boolean> settle(long migrationId, boolean settling, PoolNode source, PoolNode target,
-			List<KeyMove> marked) {
-		return settle(new Guard(this.pool, migrationId), settling, source, target, marked);
-	}
-
-	private static CompletableFuture<Boolean> settle(Guard guard, boolean settling, PoolNode source, PoolNode target,
+	public static CompletableFuture<Boolean> settle(Guard guard, boolean settling, PoolNode source, PoolNode target,
 			List<KeyMove> marked) {
 		if (marked.isEmpty()) {
 			return CompletableFuture.completedFuture(true);
