@@ -14,8 +14,6 @@ import dev.sm.storage.ReservedKeys;
 import io.lettuce.core.KillArgs;
 import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Names of a node's connections, with which the server can close those of participants
@@ -23,64 +21,26 @@ import org.slf4j.LoggerFactory;
  */
 final class ConnectionNames {
 
-	private static final Logger logger = LoggerFactory.getLogger(ConnectionNames.class);
-
 	private static final byte[] NODE = ReservedKeys.NODE.getBytes(StandardCharsets.UTF_8);
 
 	/** The id of no connection, used to test whether the server permits closing one. */
 	private static final long UNUSED_CLIENT_ID = Long.MAX_VALUE;
 
-	private final String node;
-
-	private final @Nullable ConnectionGuard guard;
-
-	private volatile boolean warned;
-
-	ConnectionNames(String node, @Nullable ConnectionGuard guard) {
-		this.node = node;
-		this.guard = guard;
+	private ConnectionNames() {
 	}
 
 	/**
-	 * Names a new connection, reads the record and asks the guard whether the connection
-	 * may be used.
-	 * @param connection the connection, which is closed if the guard rejects it
+	 * Names a new connection, reads the record and asks the guard, if there is one,
+	 * whether the connection may be used.
 	 */
-	CompletionStage<NodeConnection> admit(NodeConnection connection) {
-		if (this.guard == null || connection.cluster() != null) {
-			return CompletableFuture.completedFuture(connection);
+	static CompletionStage<?> admit(NodeConnection connection, @Nullable ConnectionGuard guard) {
+		if (guard == null) {
+			return CompletableFuture.completedFuture(null);
 		}
-		return admit(this.guard, connection.commands()).thenApply((admitted) -> connection)
-			.exceptionallyCompose((error) -> {
-				connection.close();
-				return CompletableFuture.failedFuture(Futures.unwrap(error));
-			});
-	}
-
-	private CompletionStage<Void> admit(ConnectionGuard guard, RedisClusterAsyncCommands<byte[], byte[]> commands) {
-		return commands.clientSetname(Utf8.bytes(guard.connectionName()))
-			.thenCompose((named) -> commands.hget(NODE, Utf8.bytes(guard.pool())))
-			.handle((record, error) -> (error == null) ? guard.admit(RedisMigration.record(record))
-					: continueUnguarded(error))
-			.thenCompose((admitted) -> admitted);
-	}
-
-	/**
-	 * Continues without a guard if the server does not grant the necessary permissions.
-	 * It then rejects migrations too, which check the same permissions before they start.
-	 */
-	private CompletionStage<Void> continueUnguarded(Throwable error) {
-		if (!StaleConnectionKiller.refused(error)) {
-			return CompletableFuture.failedFuture(Futures.unwrap(error));
-		}
-		if (!this.warned) {
-			this.warned = true;
-			logger.warn(
-					"Node '{}' returned '{}': its pool cannot migrate. Give the Redis user permission for CLIENT"
-							+ " SETNAME, CLIENT LIST, CLIENT KILL and the key 'sm:node'",
-					this.node, Futures.unwrap(error).getMessage());
-		}
-		return CompletableFuture.completedFuture(null);
+		return connection.commands()
+			.clientSetname(Utf8.bytes(guard.connectionName()))
+			.thenCompose((named) -> connection.commands().hget(NODE, Utf8.bytes(guard.pool())))
+			.thenCompose((record) -> guard.admit(RedisMigration.record(record)));
 	}
 
 	/** Closes the connections of a pool, except those with the given names. */

@@ -67,7 +67,7 @@ final class Heartbeat extends ChannelDuplexHandler {
 	/** Completes if the server serves, even if the user lacks a permission. */
 	static CompletionStage<Boolean> responded(CompletionStage<?> response) {
 		return response.thenApply((value) -> true)
-			.exceptionallyCompose((error) -> StaleConnectionKiller.refused(error)
+			.exceptionallyCompose((error) -> RedisErrors.isPermanentRefusal(error)
 					? CompletableFuture.completedFuture(true) : CompletableFuture.failedFuture(error));
 	}
 

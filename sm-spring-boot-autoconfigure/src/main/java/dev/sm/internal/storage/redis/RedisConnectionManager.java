@@ -2,13 +2,21 @@ package dev.sm.internal.storage.redis;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.storage.Closing;
 import dev.sm.internal.storage.Reconnector;
+import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeUnavailableException;
 import io.lettuce.core.RedisCommandExecutionException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Manager of a node's shared connection, which a {@link Reconnector} opens and reopens.
@@ -21,15 +29,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class RedisConnectionManager implements Reconnector.Connector<NodeConnection> {
 
+	private static final Logger logger = LoggerFactory.getLogger(RedisConnectionManager.class);
+
+	private static final String WITHOUT_KILL = "after a lost connection, Redis may execute an old command"
+			+ " after newer ones. Give the Redis user permission for CLIENT ID, CLIENT KILL and INFO";
+
+	/** No guard is needed then: a migration checks these permissions before it starts. */
+	private static final String WITHOUT_NAME = "its pool cannot migrate. Give the Redis user permission for CLIENT"
+			+ " SETNAME, CLIENT LIST, CLIENT KILL and the key 'sm:node'";
+
+	private static final String WITHOUT_TRACKING = "near cache disabled for this node. It requires Redis 6 or later,"
+			+ " RESP3 and permission for CLIENT TRACKING";
+
 	private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(100);
 
 	private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(1);
 
 	private final NodeClient client;
 
-	private final ConnectionNames names;
+	private final NodeConfig config;
 
-	private final StaleConnectionKiller staleConnections;
+	private final StaleConnectionKiller staleConnections = new StaleConnectionKiller();
 
 	private final RedisTracking tracking;
 
@@ -37,16 +57,17 @@ final class RedisConnectionManager implements Reconnector.Connector<NodeConnecti
 
 	private final Reconnector<NodeConnection> reconnector;
 
+	private final Set<String> warned = ConcurrentHashMap.newKeySet();
+
 	private long nextSearch = System.nanoTime();
 
-	RedisConnectionManager(String node, NodeClient client, ConnectionNames names, RedisTracking tracking,
-			ConnectionFailures failures, Duration reconnectWait) {
-		this.client = client;
-		this.names = names;
+	RedisConnectionManager(NodeConfig config, RedisServerSettings settings, RedisTracking tracking) {
+		this.client = new NodeClient(config.id(), settings, config.timeout());
+		this.config = config;
 		this.tracking = tracking;
-		this.failures = failures;
-		this.staleConnections = new StaleConnectionKiller(node);
-		this.reconnector = new Reconnector<>(node, this, SharedClientResources.connecting(), reconnectWait);
+		this.failures = new ConnectionFailures(config.id(), settings.names(), settings.tls());
+		this.reconnector = new Reconnector<>(config.id(), this, SharedClientResources.connecting(),
+				config.reconnectWait());
 	}
 
 	@Nullable NodeConnection current() {
@@ -93,8 +114,8 @@ final class RedisConnectionManager implements Reconnector.Connector<NodeConnecti
 	}
 
 	/**
-	 * Abandons the connection, which its client closes. Waits briefly for an attempt in
-	 * progress, so that the client is not closed in the middle of it.
+	 * Closes the client with its connection. Waits briefly for an attempt in progress, so
+	 * that the client is not closed in the middle of it.
 	 */
 	void close() {
 		CompletionStage<NodeConnection> attempt = this.reconnector.close();
@@ -103,14 +124,45 @@ final class RedisConnectionManager implements Reconnector.Connector<NodeConnecti
 			.toCompletableFuture()
 			.completeOnTimeout(false, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
 			.join();
+		Closing.run(this.config.id(), this.client::close);
 	}
 
 	@Override
 	public CompletionStage<NodeConnection> connect() {
-		return this.client.connect()
-			.thenCompose(this.staleConnections::begin)
-			.thenCompose(this.names::admit)
-			.thenCompose(this.tracking::begin);
+		return this.client.connect().thenCompose(this::prepare);
+	}
+
+	/**
+	 * Makes a new connection ready for use, or closes it. The connections to a Redis
+	 * Cluster cannot be prepared, because Lettuce opens them automatically.
+	 */
+	private CompletionStage<NodeConnection> prepare(NodeConnection connection) {
+		if (connection.cluster() != null) {
+			return CompletableFuture.completedFuture(connection);
+		}
+		return Futures.send(() -> optional(this.staleConnections.endPrevious(connection), WITHOUT_KILL))
+			.thenCompose((ended) -> optional(ConnectionNames.admit(connection, this.config.guard()), WITHOUT_NAME))
+			.thenCompose((admitted) -> optional(this.tracking.begin(connection), WITHOUT_TRACKING))
+			.thenApply((tracked) -> connection)
+			.whenComplete((prepared, error) -> {
+				if (error != null) {
+					connection.close();
+				}
+			});
+	}
+
+	/** Goes on without a step that the server does not permit, and warns of it once. */
+	private CompletionStage<Boolean> optional(CompletionStage<?> step, String consequence) {
+		return step.thenApply((done) -> true).exceptionallyCompose((error) -> {
+			if (!RedisErrors.isPermanentRefusal(error)) {
+				return CompletableFuture.failedFuture(error);
+			}
+			if (this.warned.add(consequence)) {
+				logger.warn("Node '{}' returned '{}': {}", this.config.id(), Futures.unwrap(error).getMessage(),
+						consequence);
+			}
+			return CompletableFuture.completedFuture(false);
+		});
 	}
 
 	@Override

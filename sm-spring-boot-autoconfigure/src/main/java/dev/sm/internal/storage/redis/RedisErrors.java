@@ -65,6 +65,11 @@ final class RedisErrors {
 		return message != null && TEMPORARY.matcher(message).find();
 	}
 
+	/** Whether the server lacks a command, or the user lacks the permission for it. */
+	static boolean isPermanentRefusal(Throwable error) {
+		return Futures.unwrap(error) instanceof RedisCommandExecutionException refusal && !isTemporary(refusal);
+	}
+
 	private static NodeException refused(String node, RedisCommandExecutionException error) {
 		String response = "node '" + node + "' returned: " + error.getMessage();
 		String message = String.valueOf(error.getMessage());

@@ -8,7 +8,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 
 import dev.sm.internal.concurrent.Futures;
-import dev.sm.internal.storage.Closing;
 import dev.sm.internal.storage.Resending;
 import dev.sm.storage.KeyCommand;
 import dev.sm.storage.KeyTracking;
@@ -34,21 +33,15 @@ final class RedisNode implements TrackingStorage {
 
 	private final RedisServerSettings settings;
 
-	private final NodeClient client;
-
 	private final RedisConnectionManager connections;
 
-	private final RedisTracking tracking;
+	private final RedisTracking tracking = new RedisTracking();
 
 	RedisNode(NodeConfig config, RedisServerSettings settings) {
 		this.id = config.id();
 		this.timeout = config.timeout();
 		this.settings = settings;
-		ConnectionNames names = new ConnectionNames(this.id, config.guard());
-		this.tracking = new RedisTracking(this.id);
-		this.client = new NodeClient(this.id, settings, this.timeout);
-		this.connections = new RedisConnectionManager(this.id, this.client, names, this.tracking,
-				new ConnectionFailures(this.id, settings.names(), settings.tls()), config.reconnectWait());
+		this.connections = new RedisConnectionManager(config, settings, this.tracking);
 	}
 
 	@Override
@@ -78,7 +71,6 @@ final class RedisNode implements TrackingStorage {
 	public void close() {
 
 		this.connections.close();
-		Closing.run(this.id, this.client::close);
 	}
 
 	@Override

@@ -8,13 +8,10 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import dev.sm.internal.concurrent.Futures;
 import io.lettuce.core.KillArgs;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Protection against late commands: a node's new connection is only used after the server
@@ -33,8 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 final class StaleConnectionKiller {
 
-	private static final Logger logger = LoggerFactory.getLogger(StaleConnectionKiller.class);
-
 	private static final Pattern RUN = Pattern.compile("(?m)^run_id:(\\w+)");
 
 	/**
@@ -42,8 +37,6 @@ final class StaleConnectionKiller {
 	 * sentinels may choose.
 	 */
 	private static final int MAX_RUNS = 16;
-
-	private final String node;
 
 	/**
 	 * The last connection to each run of a server, by the id of the run. One is enough,
@@ -58,31 +51,12 @@ final class StaleConnectionKiller {
 
 	};
 
-	private boolean warned;
-
-	StaleConnectionKiller(String node) {
-		this.node = node;
-	}
-
 	/**
 	 * Closes the previous connection. This takes one round trip for a first connection,
-	 * and two for a later one. If the server does not permit it, only a warning is
-	 * logged. It is not supported for a Redis Cluster, whose connections Lettuce opens
-	 * automatically.
-	 * @param next the new connection, not used yet; closed on failure
-	 * @return the same connection, ready for use
+	 * and two for a later one.
+	 * @param next the new connection, not used yet
 	 */
-	CompletionStage<NodeConnection> begin(NodeConnection next) {
-		if (next.cluster() != null) {
-			return CompletableFuture.completedFuture(next);
-		}
-		return CompletableFuture.completedFuture(next)
-			.thenCompose(this::endPrevious)
-			.handle((ended, error) -> settle(next, error))
-			.thenCompose(Function.identity());
-	}
-
-	private CompletionStage<Long> endPrevious(NodeConnection next) {
+	CompletionStage<Long> endPrevious(NodeConnection next) {
 		RedisClusterAsyncCommands<byte[], byte[]> commands = next.commands();
 		CompletionStage<String> server = commands.info("server");
 		return next.id()
@@ -97,22 +71,10 @@ final class StaleConnectionKiller {
 			return CompletableFuture.completedFuture(0L);
 		}
 		return commands.clientKill(KillArgs.Builder.id(previous)).whenComplete((killed, error) -> {
-			if (error == null || refused(error)) {
+			if (error == null || RedisErrors.isPermanentRefusal(error)) {
 				remember(run, id);
 			}
 		});
-	}
-
-	private CompletionStage<NodeConnection> settle(NodeConnection next, @Nullable Throwable error) {
-		if (error == null) {
-			return CompletableFuture.completedFuture(next);
-		}
-		if (refused(error)) {
-			warn(Futures.unwrap(error));
-			return CompletableFuture.completedFuture(next);
-		}
-		next.close();
-		return CompletableFuture.failedFuture(Futures.unwrap(error));
 	}
 
 	private synchronized @Nullable Long previous(String run) {
@@ -121,21 +83,6 @@ final class StaleConnectionKiller {
 
 	private synchronized void remember(String run, long id) {
 		this.last.put(run, id);
-	}
-
-	private synchronized void warn(Throwable refusal) {
-		if (!this.warned) {
-			this.warned = true;
-			logger.warn(
-					"Node '{}' returned '{}': after a lost connection, Redis may execute an old command"
-							+ " after newer ones. Give the Redis user permission for CLIENT ID, CLIENT KILL and INFO",
-					this.node, refusal.getMessage());
-		}
-	}
-
-	static boolean refused(Throwable error) {
-		return Futures.unwrap(error) instanceof RedisCommandExecutionException refusal
-				&& !RedisErrors.isTemporary(refusal);
 	}
 
 	private static String run(String info) {
