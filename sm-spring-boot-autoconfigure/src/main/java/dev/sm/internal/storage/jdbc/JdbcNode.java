@@ -1,20 +1,88 @@
 package dev.sm.internal.storage.jdbc;
 
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.concurrent.Threads;
+import dev.sm.internal.storage.Closing;
+import dev.sm.internal.storage.NodeErrors;
+import dev.sm.internal.storage.Reconnector;
+import dev.sm.internal.storage.ResponseThread;
+import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommand;
+import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Client of a database node.
+ * Client of a database node. It runs commands on as many threads as there are
+ * connections, because JDBC blocks. A command that times out in the queue is not started.
  */
-record JdbcNode(String id, JdbcCommandExecutor executor, JdbcErrors errors) implements NodeStorage {
+final class JdbcNode implements NodeStorage {
+
+	private static final int MAX_ATTEMPTS = 50;
+
+	private static final Duration IDLE_THREAD_TIMEOUT = Duration.ofSeconds(30);
+
+	private final String node;
+
+	private final JdbcConnections connections;
+
+	private final JdbcCommands commands;
+
+	private final JdbcErrors errors;
+
+	private final Duration timeout;
+
+	private final ExecutorService workers;
+
+	private final ScheduledExecutorService timer;
+
+	private final Set<JdbcCall<?>> pending = ConcurrentHashMap.newKeySet();
+
+	private final KeyOrder order = new KeyOrder();
+
+	private final Reconnector<byte[]> leases;
+
+	private volatile boolean closed;
+
+	JdbcNode(NodeConfig config, JdbcConnections connections, boolean createTables, int threads) {
+		this.node = config.id();
+		this.connections = connections;
+		this.commands = new JdbcCommands(this.node);
+		this.errors = new JdbcErrors(config);
+		this.timeout = config.timeout();
+		this.workers = Threads.boundedPool((task) -> new Worker(task, "sm-jdbc-" + config.id()), threads,
+				IDLE_THREAD_TIMEOUT);
+		this.timer = Threads.scheduler("sm-jdbc-timer-" + this.node);
+		WriterLeaseIssuer issuer = new WriterLeaseIssuer(connections, this.errors, config.guard(), createTables);
+		this.leases = new Reconnector<>(this.node, issuer, this.timer, config.reconnectWait());
+	}
+
+	/** Schedules sweeps at a fixed interval, with a random initial delay. */
+	void sweep(ExpiredRowSweeper sweeper, Duration interval) {
+		long millis = Math.max(1, interval.toMillis());
+		this.timer.scheduleWithFixedDelay(() -> sweeper.run(this.leases.current()),
+				ThreadLocalRandom.current().nextLong(millis), millis, TimeUnit.MILLISECONDS);
+	}
 
 	@Override
 	public <R> CompletionStage<R> execute(NodeCommand<R> command) {
 		CompletableFuture<R> result = new CompletableFuture<>();
-		this.executor.execute(command).whenComplete((value, error) -> {
+		start(command).whenComplete((value, error) -> {
 			if (error != null) {
 				result.completeExceptionally(this.errors.translate(error));
 			}
@@ -25,14 +93,141 @@ record JdbcNode(String id, JdbcCommandExecutor executor, JdbcErrors errors) impl
 		return result;
 	}
 
+	/**
+	 * Starts a command; the future completes at the latest when the command times out.
+	 */
+	private <R> JdbcCall<R> start(NodeCommand<R> command) {
+		JdbcCall<R> call = new JdbcCall<>(command);
+		if (this.closed) {
+			call.completeExceptionally(NodeErrors.closed(this.node));
+			return call;
+		}
+		Collection<CompletableFuture<?>> earlier = (command instanceof MigrationCommand.Drain)
+				? List.copyOf(this.pending) : this.order.append(call);
+		this.pending.add(call);
+		call.orTimeout(this.timeout.toMillis(), TimeUnit.MILLISECONDS)
+			.whenComplete((result, error) -> this.pending.remove(call));
+		// close() may have run since the first check, and missed this call.
+		if (this.closed) {
+			call.completeExceptionally(NodeErrors.closed(this.node));
+		}
+		CompletableFuture<?> turn = Futures.all(earlier);
+		// Async, or a long row of calls that fail at once would overflow the stack.
+		turn.whenCompleteAsync((done, error) -> begin(call), turn.isDone() ? Runnable::run : this.workers);
+		return call;
+	}
+
+	private void begin(JdbcCall<?> call) {
+		byte[] lease = this.leases.current();
+		if (lease != null) {
+			submit(call, lease);
+			return;
+		}
+		this.leases.connected().whenComplete((issued, error) -> {
+			if (error != null) {
+				call.completeExceptionally(error);
+			}
+			else {
+				submit(call, issued);
+			}
+		});
+	}
+
+	private void submit(JdbcCall<?> call, byte[] lease) {
+		try {
+			this.workers.execute(() -> run(call, lease));
+		}
+		catch (RejectedExecutionException ex) {
+			call.completeExceptionally(NodeErrors.closed(this.node));
+		}
+	}
+
+	private void run(JdbcCall<?> call, byte[] lease) {
+		if (call.isDone()) {
+			return;
+		}
+		try {
+			Object result = attempt(call, lease);
+			if (result != null) {
+				call.succeed(result);
+				return;
+			}
+			this.leases.lost(lease);
+		}
+		catch (SQLException ex) {
+			this.connections.failed(ex);
+			boolean lost = JdbcErrors.isConnectionFailure(ex);
+			if (lost) {
+				this.leases.lost(lease);
+			}
+			boolean again = (lost || JdbcErrors.isReadOnly(ex)) ? call.resend()
+					: JdbcErrors.isConflict(ex) && call.attempt() < MAX_ATTEMPTS;
+			if (!again) {
+				call.completeExceptionally(ex);
+				return;
+			}
+		}
+		catch (Throwable ex) {
+			call.completeExceptionally(ex);
+			return;
+		}
+		begin(call);
+	}
+
+	private @Nullable Object attempt(JdbcCall<?> call, byte[] lease) throws SQLException {
+		try (Connection connection = this.connections.command()) {
+			JdbcSession session = this.connections.session(connection);
+			boolean ended = false;
+			try {
+				Object result = this.commands.execute(session, lease, call);
+				ended = true;
+				return result;
+			}
+			finally {
+				if (!ended) {
+					if (session.committing()) {
+						call.mayBeCommitted();
+					}
+					rollBack(session);
+				}
+			}
+		}
+	}
+
+	/** Rolls back without hiding the original failure. */
+	private static void rollBack(JdbcSession session) {
+		try {
+			session.rollback();
+		}
+		catch (SQLException ex) {
+			// the connection is lost, and with it the transaction
+		}
+	}
+
 	@Override
 	public void close() {
-		this.executor.close();
+		this.closed = true;
+		this.leases.close();
+		this.timer.shutdownNow();
+		this.workers.shutdown();
+		this.pending.forEach((call) -> call.completeExceptionally(NodeErrors.closed(this.node)));
+		Closing.run(this.node, this.connections::close);
+		this.workers.shutdownNow();
 	}
 
 	@Override
 	public String toString() {
-		return "JdbcNode[" + this.id + "]";
+		return "JdbcNode[" + this.node + "]";
+	}
+
+	/** Thread that executes commands. */
+	private static final class Worker extends Thread implements ResponseThread {
+
+		private Worker(Runnable task, String name) {
+			super(task, name);
+			setDaemon(true);
+		}
+
 	}
 
 }

@@ -60,15 +60,11 @@ public final class JdbcNodeFactory implements NodeFactory {
 		boolean create = Objects.requireNonNullElse(this.settings.createTables(), url.embedded());
 		DataSource dataSource = Objects.requireNonNullElseGet(this.sources.apply(config),
 				() -> new DriverDataSource(config.id(), url));
-		JdbcErrors errors = new JdbcErrors(config);
-		JdbcCommands commands = new JdbcCommands(config.id());
 		JdbcConnections connections = new JdbcConnections(config.id(), dataSource, url.driver(), config.timeout(),
 				this.settings.connections() + 1, new Schema(this.tablePrefix.get(), create));
-		WriterLeaseIssuer issuer = new WriterLeaseIssuer(connections, errors, config.guard(), create);
-		JdbcCommandExecutor executor = new JdbcCommandExecutor(config.id(), connections, commands, issuer,
-				config.timeout(), config.reconnectWait(), this.settings.connections());
-		executor.sweep(new ExpiredRowSweeper(config.id(), connections), this.settings.sweepInterval());
-		return new JdbcNode(config.id(), executor, errors);
+		JdbcNode node = new JdbcNode(config, connections, create, this.settings.connections());
+		node.sweep(new ExpiredRowSweeper(config.id(), connections), this.settings.sweepInterval());
+		return node;
 	}
 
 	/**

@@ -1,13 +1,12 @@
 package dev.sm.internal.storage.jdbc;
 
 import java.sql.SQLException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
 import dev.sm.internal.storage.ByteArrays;
-import dev.sm.internal.storage.NodeErrors;
+import dev.sm.internal.storage.KeyCursors;
 import dev.sm.internal.storage.Utf8;
 import dev.sm.storage.Fence;
 import dev.sm.storage.FencePage;
@@ -42,7 +41,7 @@ record Scans(JdbcSession session, String node) {
 
 	ScanPage scan(NodeCommand.Scan scan) throws SQLException {
 		boolean first = ScanPage.START.equals(scan.cursor());
-		byte[] from = first ? scan.prefix() : lastKey(scan.cursor(), KEYS);
+		byte[] from = first ? scan.prefix() : KeyCursors.lastKey(this.node, scan.cursor(), KEYS);
 		List<byte[]> keys = new Entries(this.session, this.node).page(from, first, scan.prefix(), scan.count());
 		return new ScanPage(next(KEYS, keys, scan.count(), ScanPage.END), visible(keys, scan.prefix()));
 	}
@@ -58,16 +57,16 @@ record Scans(JdbcSession session, String node) {
 	KeyspacePage scanKeys(MigrationCommand.ScanKeys scan) throws SQLException {
 		String cursor = scan.cursor();
 		return switch (cursor.isEmpty() ? KEYS : cursor.charAt(0)) {
-			case LEASES -> keys(scan, LEASES, ReservedKeys.LEASE, cursor(MARKS, START));
-			case MARKS -> marks(scan, lastKey(cursor, MARKS));
-			case COPIES -> copies(scan, lastKey(cursor, COPIES));
-			default -> keys(scan, KEYS, "", cursor(LEASES, START));
+			case LEASES -> keys(scan, LEASES, ReservedKeys.LEASE, KeyCursors.after(MARKS, START));
+			case MARKS -> marks(scan, KeyCursors.lastKey(this.node, cursor, MARKS));
+			case COPIES -> copies(scan, KeyCursors.lastKey(this.node, cursor, COPIES));
+			default -> keys(scan, KEYS, "", KeyCursors.after(LEASES, START));
 		};
 	}
 
 	private KeyspacePage keys(MigrationCommand.ScanKeys scan, char table, String kind, String end) throws SQLException {
 		byte[] prefix = ByteArrays.concat(Utf8.bytes(kind), scan.prefix());
-		byte[] after = scan.cursor().isEmpty() ? START : lastKey(scan.cursor(), table);
+		byte[] after = scan.cursor().isEmpty() ? START : KeyCursors.lastKey(this.node, scan.cursor(), table);
 		boolean first = after.length == 0;
 		List<byte[]> keys = new Entries(this.session, this.node).page(first ? prefix : after, first, prefix,
 				scan.count());
@@ -78,7 +77,8 @@ record Scans(JdbcSession session, String node) {
 		List<KeyMove> marks = this.session.query(
 				"select entry_key, token from sm_moved where entry_key > ? order by entry_key limit " + scan.count(),
 				(row) -> new KeyMove(row.getBytes(1), Utf8.text(row.getBytes(2))), after);
-		String next = next(MARKS, marks.stream().map(KeyMove::key).toList(), scan.count(), cursor(COPIES, START));
+		String next = next(MARKS, marks.stream().map(KeyMove::key).toList(), scan.count(),
+				KeyCursors.after(COPIES, START));
 		return new KeyspacePage(next, List.of(),
 				marks.stream()
 					.filter((mark) -> mark.token().startsWith(scan.pool() + ":"))
@@ -104,7 +104,7 @@ record Scans(JdbcSession session, String node) {
 	}
 
 	FencePage fences(String cursor) throws SQLException {
-		byte[] after = ScanPage.START.equals(cursor) ? START : lastKey(cursor, FENCES);
+		byte[] after = ScanPage.START.equals(cursor) ? START : KeyCursors.lastKey(this.node, cursor, FENCES);
 		List<Fence> fences = this.session.query(
 				"select scope, epoch from sm_fence where scope > ? order by scope limit " + FENCE_PAGE,
 				(row) -> new Fence(Utf8.text(row.getBytes(1)), row.getLong(2)), after);
@@ -113,23 +113,7 @@ record Scans(JdbcSession session, String node) {
 	}
 
 	private static String next(char table, List<byte[]> keys, int count, String end) {
-		return (keys.size() < count) ? end : cursor(table, keys.get(keys.size() - 1));
-	}
-
-	private static String cursor(char table, byte[] key) {
-		return table + HexFormat.of().formatHex(key);
-	}
-
-	private byte[] lastKey(String cursor, char table) {
-		try {
-			if (cursor.charAt(0) == table) {
-				return HexFormat.of().parseHex(cursor, 1, cursor.length());
-			}
-		}
-		catch (IllegalArgumentException ex) {
-			throw NodeErrors.unknownCursor(this.node, cursor, ex);
-		}
-		throw NodeErrors.unknownCursor(this.node, cursor, null);
+		return (keys.size() < count) ? end : KeyCursors.after(table, keys.get(keys.size() - 1));
 	}
 
 }

@@ -1,14 +1,13 @@
 package dev.sm.internal.storage.memory;
 
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.stream.Stream;
 
 import dev.sm.internal.storage.ByteArrays;
-import dev.sm.internal.storage.NodeErrors;
+import dev.sm.internal.storage.KeyCursors;
 import dev.sm.internal.storage.Utf8;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeSize;
@@ -22,14 +21,14 @@ import dev.sm.storage.ScanPage;
  */
 final class MemoryScan {
 
-	private static final String CURSOR_PREFIX = "k";
+	private static final char KEYS = 'k';
 
 	private MemoryScan() {
 	}
 
 	static ScanPage page(String node, MemoryStore store, NodeCommand.Scan scan) {
 		boolean first = ScanPage.START.equals(scan.cursor());
-		byte[] from = first ? scan.prefix() : lastKey(node, scan.cursor());
+		byte[] from = first ? scan.prefix() : KeyCursors.lastKey(node, scan.cursor(), KEYS);
 		List<byte[]> keys = new ArrayList<>();
 		long now = store.now();
 		int scanned = 0;
@@ -42,7 +41,7 @@ final class MemoryScan {
 				keys.add(key);
 			}
 			if (++scanned == scan.count()) {
-				return new ScanPage(cursor(key), keys);
+				return new ScanPage(KeyCursors.after(KEYS, key), keys);
 			}
 		}
 		return new ScanPage(ScanPage.END, keys);
@@ -68,22 +67,6 @@ final class MemoryScan {
 			.stream()
 			.takeWhile((entry) -> ByteArrays.startsWith(entry.getKey(), prefix))
 			.filter((entry) -> !entry.getValue().expired(now));
-	}
-
-	private static String cursor(byte[] key) {
-		return CURSOR_PREFIX + HexFormat.of().formatHex(key);
-	}
-
-	private static byte[] lastKey(String node, String cursor) {
-		try {
-			if (cursor.startsWith(CURSOR_PREFIX)) {
-				return HexFormat.of().parseHex(cursor, CURSOR_PREFIX.length(), cursor.length());
-			}
-		}
-		catch (IllegalArgumentException ex) {
-			throw NodeErrors.unknownCursor(node, cursor, ex);
-		}
-		throw NodeErrors.unknownCursor(node, cursor, null);
 	}
 
 }

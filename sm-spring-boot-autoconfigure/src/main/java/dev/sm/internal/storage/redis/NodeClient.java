@@ -9,6 +9,7 @@ import io.lettuce.core.ClientOptions;
 import io.lettuce.core.resource.ClientResources;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 
 /**
@@ -60,9 +61,14 @@ final class NodeClient {
 			this.resources = SharedClientResources.acquire();
 		}
 		ClientOptions base = this.settings.options();
-		ClientOptions options = this.settings.cluster() ? RedisClientSettings.cluster(base, this.timeout)
+		ClientOptions options = RedisConfiguration.isClusterConfiguration(this.settings.server())
+				? RedisClientSettings.cluster(base, this.timeout)
 				: RedisClientSettings.withoutReconnect(base, this.timeout);
-		return this.settings.client(options, Objects.requireNonNull(this.resources), this.timeout);
+		var builder = LettuceClientConfiguration.builder()
+			.clientOptions(options)
+			.commandTimeout(this.timeout)
+			.shutdownQuietPeriod(Duration.ZERO);
+		return this.settings.client(builder, Objects.requireNonNull(this.resources));
 	}
 
 	synchronized void close() {

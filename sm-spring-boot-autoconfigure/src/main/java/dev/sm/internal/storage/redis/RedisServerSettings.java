@@ -1,6 +1,5 @@
 package dev.sm.internal.storage.redis;
 
-import java.time.Duration;
 import java.util.function.Supplier;
 
 import javax.net.ssl.SSLContext;
@@ -27,8 +26,6 @@ interface RedisServerSettings {
 
 	RedisConfiguration server();
 
-	boolean cluster();
-
 	/** Whether connections are encrypted. */
 	boolean tls();
 
@@ -37,7 +34,8 @@ interface RedisServerSettings {
 
 	ClientOptions options();
 
-	LettuceClientConfiguration client(ClientOptions options, ClientResources resources, Duration timeout);
+	/** Adds the credentials, TLS and resources to the settings that all nodes have. */
+	LettuceClientConfiguration client(LettuceClientConfigurationBuilder builder, ClientResources resources);
 
 	/** Uses other credentials from now on, if they are the node's own. */
 	default boolean changeCredentials(NodeConfig config) {
@@ -86,11 +84,6 @@ interface RedisServerSettings {
 		}
 
 		@Override
-		public boolean cluster() {
-			return false;
-		}
-
-		@Override
 		public boolean tls() {
 			return this.url.tls();
 		}
@@ -110,13 +103,8 @@ interface RedisServerSettings {
 		}
 
 		@Override
-		public LettuceClientConfiguration client(ClientOptions options, ClientResources resources, Duration timeout) {
-			LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
-				.clientOptions(options)
-				.clientResources(resources)
-				.commandTimeout(timeout)
-				.redisCredentialsProviderFactory(this.credentials)
-				.shutdownQuietPeriod(Duration.ZERO);
+		public LettuceClientConfiguration client(LettuceClientConfigurationBuilder builder, ClientResources resources) {
+			builder.clientResources(resources).redisCredentialsProviderFactory(this.credentials);
 			return this.url.tls() ? builder.useSsl().build() : builder.build();
 		}
 
@@ -145,11 +133,6 @@ interface RedisServerSettings {
 		}
 
 		@Override
-		public boolean cluster() {
-			return this.factory.isClusterAware();
-		}
-
-		@Override
 		public boolean tls() {
 			return this.factory.getClientConfiguration().isUseSsl();
 		}
@@ -169,17 +152,14 @@ interface RedisServerSettings {
 		}
 
 		@Override
-		public LettuceClientConfiguration client(ClientOptions options, ClientResources resources, Duration timeout) {
+		public LettuceClientConfiguration client(LettuceClientConfigurationBuilder builder, ClientResources resources) {
 			LettuceClientConfiguration application = this.factory.getClientConfiguration();
-			LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
-				.clientOptions(options)
+			builder
 				.clientResources(application.getClientResources()
 					.map((all) -> SharedClientResources.combine(all, resources))
 					.orElse(resources))
-				.commandTimeout(timeout)
 				.redisCredentialsProviderFactory(
-						application.getRedisCredentialsProviderFactory().orElse(ReadyCredentials.INSTANCE))
-				.shutdownQuietPeriod(Duration.ZERO);
+						application.getRedisCredentialsProviderFactory().orElse(ReadyCredentials.INSTANCE));
 			application.getClientName().ifPresent(builder::clientName);
 			if (application.isUseSsl()) {
 				var tls = builder.useSsl().verifyPeer(application.getVerifyMode());
