@@ -70,7 +70,7 @@ abstract class HashedContinuum implements Continuum {
 			throw new IllegalArgumentException("'count' must be 1 or more (was " + count + ")");
 		}
 		if (this.spec.zones().isEmpty()) {
-			return names(nodes(hash(key), count));
+			return names(nodes(hash(key), Math.min(count, this.names.length)));
 		}
 		return spread(names(nodes(hash(key), this.names.length)), this.spec.zones(), count);
 	}

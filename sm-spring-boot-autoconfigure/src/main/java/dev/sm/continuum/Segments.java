@@ -107,17 +107,7 @@ final class Segments {
 
 	/** Returns distinct owners, starting at a range and wrapping around. */
 	int[] owners(int segment, int count) {
-		int[] found = new int[Math.min(count, this.owners.length)];
-		int size = 0;
-		boolean[] seen = new boolean[Arrays.stream(this.owners).max().orElse(0) + 1];
-		for (int i = 0; i < this.owners.length && size < found.length; i++) {
-			int owner = this.owners[(segment + i) % this.owners.length];
-			if (!seen[owner]) {
-				seen[owner] = true;
-				found[size++] = owner;
-			}
-		}
-		return Arrays.copyOf(found, size);
+		return HashedContinuum.distinctOwners(this.owners, segment, count);
 	}
 
 }

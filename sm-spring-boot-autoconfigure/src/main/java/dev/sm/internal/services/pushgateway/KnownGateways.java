@@ -27,7 +27,7 @@ public final class KnownGateways implements Supplier<Map<String, Integer>> {
 
 	private static final int DEFAULT_WEIGHT = 100;
 
-	private static final Duration PATIENCE = Duration.ofMillis(500);
+	private static final Duration DISCOVERY_TIMEOUT = Duration.ofMillis(500);
 
 	/** How often one lookup is waited for before another one starts. */
 	private static final int MAX_WAITS = 30;
@@ -81,7 +81,7 @@ public final class KnownGateways implements Supplier<Map<String, Integer>> {
 		}
 		this.lookup = null;
 		try {
-			this.discovered = lookup.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+			this.discovered = lookup.get(DISCOVERY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
 		}
 		catch (InterruptedException | ExecutionException | TimeoutException ex) {
 			if (ex instanceof InterruptedException) {

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -177,23 +176,21 @@ public final class PushgatewayRingManager implements AutoCloseable {
 	 * become active.
 	 */
 	private Set<String> cleanArriving(GatewayRing ring, Map<String, Integer> known) {
-		Set<String> clean = new HashSet<>();
 		Set<String> arriving = new TreeSet<>(known.keySet());
 		arriving.removeAll(ring.members().keySet());
 		arriving.removeIf((node) -> !this.membership.responds(node));
 		if (arriving.isEmpty()) {
-			return clean;
+			return Set.of();
 		}
 		Set<String> involved = new TreeSet<>(arriving);
 		ring.members().keySet().stream().filter(this.membership::responds).forEach(involved::add);
 		CleanUp cleanUp = CleanUp.of(copies(involved), (group) -> this.router.nodeFor(group).orElse(null));
 		for (CleanUp.Removal removal : cleanUp.removals()) {
 			if (arriving.contains(removal.node()) && !remove(removal)) {
-				return clean;
+				return Set.of();
 			}
 		}
-		clean.addAll(arriving);
-		return clean;
+		return arriving;
 	}
 
 	private void sweep(GatewayRing ring) {

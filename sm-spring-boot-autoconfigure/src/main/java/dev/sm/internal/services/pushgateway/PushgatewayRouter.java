@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 import dev.sm.continuum.Continuum;
 import org.jspecify.annotations.Nullable;
@@ -13,15 +14,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PushgatewayRouter {
 
-	private final Algorithm algorithm;
+	private final Function<Map<String, Integer>, Continuum> algorithm;
 
 	private volatile Topology topology = new Topology(GatewayRing.EMPTY, null, 0);
 
 	/**
 	 * Creates a router without gateways.
-	 * @param algorithm creates a continuum from gateways and weights
+	 * @param algorithm creates a continuum from gateways and their weights, of which at
+	 * least one is above 0
 	 */
-	public PushgatewayRouter(Algorithm algorithm) {
+	public PushgatewayRouter(Function<Map<String, Integer>, Continuum> algorithm) {
 		this.algorithm = algorithm;
 	}
 
@@ -36,7 +38,7 @@ public final class PushgatewayRouter {
 		if (weights.values().stream().allMatch((weight) -> weight == 0)) {
 			weights.replaceAll((node, weight) -> 1);
 		}
-		return weights.isEmpty() ? null : this.algorithm.create(weights);
+		return weights.isEmpty() ? null : this.algorithm.apply(weights);
 	}
 
 	/**
@@ -65,18 +67,6 @@ public final class PushgatewayRouter {
 
 	long revision() {
 		return this.topology.revision;
-	}
-
-	/** Factory for a continuum over the gateways. */
-	@FunctionalInterface
-	public interface Algorithm {
-
-		/**
-		 * Creates a continuum.
-		 * @param weights the gateways with their weights, at least one above 0
-		 */
-		Continuum create(Map<String, Integer> weights);
-
 	}
 
 	/** Set of gateways with its continuum. */
