@@ -75,7 +75,6 @@ public final class SmEndpointAutoConfiguration {
 
 	@Bean
 	@ConditionalOnAvailableEndpoint
-	@ConditionalOnClass(name = "tools.jackson.databind.json.JsonMapper")
 	@Conditional(OnFreeEndpointCondition.class)
 	KeysEndpoint smKeysEndpoint(KeyService keys) {
 		return new KeysEndpoint(keys);
