@@ -29,6 +29,10 @@ record StoredMessage(String inbox, String hash, long seq, String id, String key,
 		long nextAt, int attempts, boolean postponed, int wakeUps, byte @Nullable [] payload, String trace,
 		String context, String error, long readAtNanos) {
 
+	RowId rowId() {
+		return new RowId(this.hash, this.seq, this.id);
+	}
+
 	boolean isTimer() {
 		return this.seq < 0;
 	}

@@ -77,7 +77,7 @@ class OrphansTests {
 	@Test
 	void orphanInboxIsDiscardedUnlessAnInstanceHasDeclaredItSinceTheSearch() {
 		ConfigurableApplicationContext old = start("old");
-		IntStream.range(0, 150).forEach((user) -> old.getBean(Release.class).store("user" + user));
+		IntStream.range(0, 510).forEach((user) -> old.getBean(Release.class).store("user" + user));
 		ConfigurableApplicationContext next = start("next");
 		old.close();
 		next.getBean(Release.class).store("ada");
@@ -90,7 +90,7 @@ class OrphansTests {
 		assertThat(orphans.discardInbox("old-reminders")).isZero();
 
 		rolledBack.close();
-		assertThat(orphans.discardInbox("old-reminders")).isEqualTo(150);
+		assertThat(orphans.discardInbox("old-reminders")).isEqualTo(510);
 		assertThat(orphans.discardInbox("next-reminders")).isZero();
 		assertThat(orphans.list()).extracting(Orphan::name).containsExactly("old-carts");
 		assertThat(next.getBean(MessageRuntime.class).status("next-reminders").laterTimers()).isOne();
