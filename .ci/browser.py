@@ -50,7 +50,31 @@ class Window:
             Object.entries(arguments[1]).forEach(([name, value]) => form.elements[name].value = value);
             form.querySelector('button').click()""", form_id, fields)
 
-    def photograph(self, file):
-        self.send("/goog/cdp/execute", {"cmd": "Emulation.setDeviceMetricsOverride",
-                                        "params": {"width": 680, "height": 520, "deviceScaleFactor": 1, "mobile": False}})
+    def sees(self, selector):
+        """The visible text of all that matches, with single spaces."""
+        return " ".join(self.script("""return [...document.querySelectorAll(arguments[0])]
+            .filter((each) => each.checkVisibility()).map((each) => each.innerText).join(' ')""", selector).split())
+
+    def element(self, selector):
+        (reference,) = self.send("/element", {"using": "css selector", "value": selector}).values()
+        return f"/element/{reference}"
+
+    def press(self, selector):
+        """Clicks with the pointer, which fails if the element is hidden or covered."""
+        self.script("document.querySelector(arguments[0]).scrollIntoView({block: 'center'})", selector)
+        self.send(self.element(selector) + "/click", {})
+
+    def type(self, selector, keys):
+        """Replaces the text of a field by keyboard."""
+        self.send(self.element(selector) + "/clear", {})
+        self.send(self.element(selector) + "/value", {"text": keys})
+
+    def emulate(self, command, **parameters):
+        self.send("/goog/cdp/execute", {"cmd": f"Emulation.{command}", "params": parameters})
+
+    def resize(self, width, height):
+        self.emulate("setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=False)
+
+    def photograph(self, file, width=680, height=520):
+        self.resize(width, height)
         Path(file).write_bytes(base64.b64decode(self.send("/screenshot")))

@@ -58,6 +58,6 @@ byId('verdict').before(h('section', { id: 'demo', class: 'card wide', 'aria-labe
     'A request that was running fails, and may or may not have counted. ',
     'No confirmed count is lost, because the cache nodes have it.')));
 // the shards must be in sight of the buttons
-byId('cache').after(byId('jobs'));
-document.querySelector('nav').append(byId('to-jobs'));
+byId('cache').after(byId('busiest'), byId('jobs'));
+document.querySelector('nav').append(byId('to-busiest'), byId('to-jobs'));
 follow();

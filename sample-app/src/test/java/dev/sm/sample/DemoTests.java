@@ -77,7 +77,7 @@ class DemoTests {
 			await(() -> assertThat(texts("#cache td b")).containsExactly("n1", "n2", "n3"));
 			client.add("newcomer", 9_000_000_000L);
 
-			assertThat(texts(".says")).containsExactly("All 64 shards are served.");
+			assertThat(texts("#verdict")).singleElement().asString().contains("All 64 shards are served.");
 			assertThat(texts("#services button")).containsExactly("sample 64", "single jobs 1");
 			this.browser.findElement(By.id("find")).sendKeys("react");
 			await(() -> assertThat(texts("#answer p")).contains("A request for this key goes to"));

@@ -1,11 +1,20 @@
 // Requests to the application. One that fails throws an error, whose message the caller must show.
+import { model } from './model.js';
+
 const TIMEOUT = 15000;
+
+const polls = [];
+
+// A value's version has 64 bits, which a JavaScript number would round, so it is read as a string. The pattern cannot
+// match inside a string, where quotes are escaped.
+const parse = (json) => JSON.parse(json.replace(/("version"\s*:\s*)(-?\d+)/g, '$1"$2"'));
 
 // A response without JSON is a failure too: after a logout, it is the login page with status 200.
 export async function bodyOf(response) {
-  const body = await response?.json().catch(() => null);
+  const body = await response?.text().then(parse).catch(() => null);
   if (!response?.ok || !body) {
-    throw new Error(body?.error ?? (!response ? 'no response' : response.ok ? 'an unexpected response. Reload the page' : `status ${response.status}`));
+    const message = body?.error ?? (!response ? 'no response' : response.ok ? 'an unexpected response. Reload the page' : `status ${response.status}`);
+    throw Object.assign(new Error(message), { status: response?.status });
   }
   return body;
 }
@@ -14,3 +23,28 @@ export async function get(path, parameters) {
   const query = parameters ? `?${new URLSearchParams(parameters)}` : '';
   return bodyOf(await fetch(`api/${path}${query}`, { signal: AbortSignal.timeout(TIMEOUT) }).catch(() => null));
 }
+
+// Reads now and after each interval, and calls done(result, null) or done(null, problem). A read may query the database,
+// so a hidden page repeats none. Returns a function that reads again at once.
+export function poll(interval, read, done) {
+  let round = 0;
+  let timer = 0;
+  const wait = () => {
+    timer = setTimeout(() => (document.hidden || model.cutSince ? wait() : refresh()), interval);
+  };
+  async function refresh() {
+    const mine = ++round;
+    clearTimeout(timer);
+    const outcome = await read().then((result) => [result, null], (error) => [null, error.message]);
+    // a late answer is dropped, because the user has asked for something else meanwhile
+    if (mine === round) {
+      wait();
+      done(...outcome);
+    }
+  }
+  polls.push(refresh);
+  refresh();
+  return refresh;
+}
+
+export const refreshAll = () => polls.forEach((refresh) => refresh());

@@ -9,6 +9,7 @@ const MAX_NODES = 200;
 const STABLE = 'STABLE';
 
 export function showCache() {
+  byId('to-cache').hidden = model.pools.length === 0;
   put(byId('cache'), model.pools.map(pool));
   byId('cache').querySelectorAll('[data-finish]').forEach((button) => { button.onclick = () => finish(button.dataset.finish); });
   byId('cache').querySelectorAll('[data-back]').forEach((button) => { button.onclick = () => takeBack(button.dataset.back); });

@@ -1,6 +1,6 @@
 // Lanes of a large service: thin, without numbers, on a canvas of which only what is in sight is drawn.
 import { h, amount, count } from './dom.js';
-import { isServed, missing } from './model.js';
+import { isLoaded, isServed, missing } from './model.js';
 import { fill } from './owners.js';
 
 // much quicker than to compare texts one by one
@@ -47,6 +47,10 @@ export class Crowd {
     }
   }
 
+  burden({ participant, shards }) {
+    return isLoaded(this.service) ? participant.load : shards.length;
+  }
+
   // Those with trouble come first, then those with the most load.
   layOut() {
     const wanted = this.filter.value.trim().toLowerCase();
@@ -55,11 +59,11 @@ export class Crowd {
     this.lanes = this.service.participants.filter((one) => !wanted || one.id.toLowerCase().includes(wanted) || one.zone.toLowerCase() === wanted)
       .map((participant) => ({ participant, shards: this.service.held.get(participant.id) ?? [], bad: bad.get(participant.id) ?? 0 }))
       .sort((one, other) => other.bad - one.bad || (other.participant.state === 'DRAINING') - (one.participant.state === 'DRAINING')
-        || other.participant.load - one.participant.load || ORDER.compare(one.participant.id, other.participant.id));
+        || this.burden(other) - this.burden(one) || ORDER.compare(one.participant.id, other.participant.id));
     if (this.service.homeless.length > 0 && !wanted) {
       this.lanes.unshift({ participant: null, shards: this.service.homeless, bad: this.service.homeless.length });
     }
-    this.most = Math.max(1, ...this.lanes.map((lane) => lane.participant?.load || lane.shards.length));
+    this.most = Math.max(0, ...this.lanes.filter((lane) => lane.participant).map((lane) => this.burden(lane))) || 1;
     this.spacer.style.height = `${this.lanes.length * LANE + 8}px`;
     this.draw();
   }
@@ -156,7 +160,7 @@ export class Crowd {
     context.fillStyle = this.color('var(--soft)');
     context.fillText(count(shards.length), x, middle, 50);
     if (participant) {
-      const part = (participant.load || shards.length) / this.most;
+      const part = this.burden({ participant, shards }) / this.most;
       context.fillStyle = this.color('var(--sunk)');
       context.fillRect(x + 52, middle - 3, 84, 6);
       context.fillStyle = this.color('var(--accent)');

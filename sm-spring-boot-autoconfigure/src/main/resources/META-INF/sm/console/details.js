@@ -1,7 +1,8 @@
 // One shard or one participant: what a pointer shows, and what a click opens.
 import { h, byId, facts, amount, clock, duration, dialog, closeButton, say, shards as some, count } from './dom.js';
 import { get } from './api.js';
-import { model, now, chosen, color, isServed } from './model.js';
+import { model, now, chosen, color, heat, isServed } from './model.js';
+import { keyLink } from './links.js';
 import { permissions, drain, resume, move, tryNow } from './operations.js';
 
 const STATES = { H: 'served', A: 'arriving', D: 'about to leave', U: 'has no owner', Q: 'cannot be opened', S: 'not known' };
@@ -18,12 +19,11 @@ async function loadSince(service, shard) {
 }
 
 function about(service, shard, at) {
-  const mean = service.load / service.shards.size;
   const epoch = String(shard.epoch);
   return {
     since: at ? `${clock(at)}, for ${duration(now() - at)}` : null,
     state: shard.state === 'H' ? null : STATES[shard.state],
-    load: shard.load > 0 ? `${amount(shard.load)}, ${amount(shard.load / mean)} times the mean` : null,
+    load: heat(service, shard) > 0 ? `${amount(shard.load)}, ${amount(heat(service, shard))} times the mean` : null,
     [isServed(shard) ? 'why here' : 'why']: shard.reason,
     epoch: shard.epoch ? `\u2026${epoch.slice(-4)}` : null,
   };
@@ -65,8 +65,10 @@ export async function openShard(service, shard) {
   const target = h('select', { 'aria-label': 'Move to' }, others.map((one) => h('option', {}, one.id)));
   const copy = h('button', { class: 'plain', title: 'Copy', onclick: () => navigator.clipboard?.writeText(String(shard.epoch)).then(() => say('Epoch copied')) }, String(shard.epoch));
   const at = await loadSince(service, shard);
+  const keys = model.work.busiest.filter((key) => key.service === service.name && key.shard === shard.id);
+  const links = h('span', { onclick: () => byId('dialog').close() }, keys.map((key, place) => [place > 0 && ', ', keyLink(key)]));
   dialog(`Shard ${shard.id} of ${service.name}`,
-    facts({ owner: shard.owner ?? 'none', ...about(service, shard, at), epoch: shard.epoch ? copy : null }),
+    facts({ owner: shard.owner ?? 'none', ...about(service, shard, at), epoch: shard.epoch ? copy : null, 'busiest keys': keys.length > 0 ? links : null }),
     h('div', { class: 'acts end' },
       permissions.operator && shard.state === 'Q' ? h('button', { class: 'main', onclick: () => { byId('dialog').close(); tryNow(service.name, [shard.id]); } }, 'Try now') : null,
       permissions.operator && shard.owner && others.length > 0 ? [h('span', {}, 'Move to'), target, h('button', { class: 'main', onclick: () => move(service, shard, target.value) }, 'Move')] : null,

@@ -8,13 +8,13 @@ function fill(element, attributes, children) {
       Object.entries(value).forEach(([property, set]) => element.style.setProperty(property, set));
     }
     else if (name.startsWith('on')) {
-      element.addEventListener(name.slice(2), value);
+      element[name] = value;
     }
     else if (value !== null && value !== undefined && value !== false) {
       element.setAttribute(name, value === true ? '' : value);
     }
   }
-  element.append(...children.flat(3).filter((child) => child !== null && child !== undefined && child !== false && child !== ''));
+  element.append(...children.flat(Infinity).filter((child) => child !== null && child !== undefined && child !== false && child !== ''));
   return element;
 }
 
@@ -40,6 +40,7 @@ function morph(old, next) {
   if (old.style.cssText !== next.style.cssText) {
     old.style.cssText = next.style.cssText;
   }
+  old.onclick = next.onclick;
   children(old, [...next.childNodes]);
 }
 
@@ -66,7 +67,7 @@ function children(parent, next) {
   }
 }
 
-// Shows something in an element; what does something when it is clicked is set afterwards.
+// Shows something in an element. Of the handlers, only onclick reaches an element that is kept.
 export const put = (element, ...next) => children(element, [...fill(document.createDocumentFragment(), {}, next).childNodes]);
 
 export const facts = (pairs) => h('dl', { class: 'facts' },
@@ -75,9 +76,13 @@ export const facts = (pairs) => h('dl', { class: 'facts' },
 
 export const count = (number) => number.toLocaleString('en');
 
-export const shards = (number) => `${count(number)} ${number === 1 ? 'shard' : 'shards'}`;
+export const plural = (number, one, many = `${one}s`) => `${count(number)} ${number === 1 ? one : many}`;
 
-export const amount = (number) => Number(number.toPrecision(3)).toLocaleString('en');
+export const shards = (number) => plural(number, 'shard');
+
+export const amount = (number) => (number > 0 && number < 0.001 ? '< 0.001' : Number(number.toPrecision(3)).toLocaleString('en'));
+
+export const shortened = (text, most = 60) => (text.length > most ? `${text.slice(0, most)}\u2026` : text);
 
 export const percent = (share) => `${(100 * share).toFixed(share > 0 && share < 0.1 ? 2 : 1)} %`.replace('.0 %', ' %').replace('.00 %', ' %');
 
@@ -89,8 +94,13 @@ export function duration(millis) {
   if (seconds < 120) {
     return `${Math.round(seconds)} s`;
   }
-  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
+  if (seconds < 7200) {
+    return `${Math.round(seconds / 60)} min`;
+  }
+  return seconds < 3 * 86400 ? `${Math.round(seconds / 3600)} h` : `${count(Math.round(seconds / 86400))} days`;
 }
+
+export const latency = (millis) => (millis < 1 ? '< 1 ms' : millis < 1000 ? `${Math.floor(millis)} ms` : duration(millis));
 
 export function clock(at, seconds) {
   const time = new Date(at);
@@ -113,12 +123,12 @@ export function choose(group, chosen) {
 
 let silence = 0;
 
-export function say(text, bad) {
+export function say(text, bad, millis = bad ? 15000 : 6000) {
   const place = byId('said');
-  place.textContent = text;
+  place.textContent = shortened(text, 500);
   place.className = bad ? 'shown bad' : 'shown';
   clearTimeout(silence);
-  silence = setTimeout(() => { place.className = ''; }, 6000);
+  silence = setTimeout(() => { place.className = ''; }, millis);
 }
 
 export function dialog(title, ...body) {
@@ -131,3 +141,33 @@ export function dialog(title, ...body) {
 }
 
 export const closeButton = (text = 'Close') => h('button', { onclick: () => byId('dialog').close() }, text);
+
+export const button = (action, label, onclick) => h('button', { 'data-action': action, onclick }, label);
+
+export const none = (text = 'none') => h('span', { class: 'soft' }, text);
+
+export const outdated = (problem) => (problem ? h('em', { class: 'bad' }, `Not up to date: ${problem}`) : null);
+
+// Text of any length, in a box that the keyboard can scroll.
+export const block = (label, text) => h('pre', { tabindex: 0, role: 'group', 'aria-label': label }, text);
+
+// The first lines of a text. A click shows all of it.
+export function excerpt(title, text, format = String) {
+  const open = () => dialog(title, block(title, format(text)), h('div', { class: 'acts end' }, closeButton()));
+  return text && h('button', { class: 'plain excerpt', title: 'Show all', onclick: open }, h('code', {}, shortened(text, 300)));
+}
+
+// Each row is a list of cells. A column without a head is left out. On a narrow screen, each cell shows its data-head.
+export function table(heads, rows) {
+  const style = (head) => head === 'Actions' && 'n';
+  return rows.length > 0 && h('table', {},
+    h('thead', {}, h('tr', {}, heads.map((head) => head && h('th', { scope: 'col', class: style(head) }, head)))),
+    h('tbody', {}, rows.map((cells) => h('tr', {}, heads.map((head, column) => head && h('td', { class: style(head), 'data-head': head }, cells[column]))))));
+}
+
+export function pager(offset, size, total, turnTo) {
+  const to = (target, label, possible) => h('button', { 'data-offset': String(target), disabled: !possible, onclick: () => turnTo(target) }, label);
+  return (total > size || offset > 0) && h('p', {},
+    h('span', { class: 'soft' }, `${count(Math.min(offset + 1, total))} to ${count(Math.min(offset + size, total))} of ${count(total)}`),
+    to(offset - size, 'Previous', offset > 0), to(offset + size, 'Next', offset + size < total));
+}

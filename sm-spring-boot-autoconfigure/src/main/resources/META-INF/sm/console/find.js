@@ -1,7 +1,8 @@
 // Where a key, a shard or a participant is. The answer stays true while everything moves.
-import { h, byId, put, facts, count, clock, shards as some } from './dom.js';
+import { h, byId, put, facts, shards as some } from './dom.js';
 import { get } from './api.js';
-import { model, services, color, isServed } from './model.js';
+import { model, services, color, isServed, isSingleJobs } from './model.js';
+import { addressOf } from './links.js';
 import { ring } from './owners.js';
 
 const PAUSE = 150;
@@ -19,15 +20,22 @@ export function prepareFind() {
     showFound();
   });
   byId('find').addEventListener('focus', () => showFound());
+  byId('find').addEventListener('keydown', async (event) => {
+    if (event.key === 'Enter' && !event.isComposing) {
+      clearTimeout(timer);
+      await lookUp();
+      if (found?.key === byId('find').value) {
+        byId('answer').querySelector('a')?.click();
+      }
+    }
+  });
   document.addEventListener('keydown', (event) => {
     if (event.key === '/' && !event.target.closest('input, select, dialog[open]')) {
       event.preventDefault();
       byId('find').focus();
     }
     else if (event.key === 'Escape' && !byId('dialog').open) {
-      byId('find').value = '';
-      found = null;
-      showFound();
+      clear();
     }
   });
   document.addEventListener('pointerdown', (event) => {
@@ -35,6 +43,12 @@ export function prepareFind() {
       byId('answer').hidden = true;
     }
   });
+}
+
+function clear() {
+  byId('find').value = '';
+  found = null;
+  showFound();
 }
 
 async function lookUp() {
@@ -49,11 +63,6 @@ async function lookUp() {
   }
   found = Object.assign(answer, { migrations_at: model.migrations.map((one) => one.phase).join() });
   showFound();
-  if (!answer.problem) {
-    // by a request of its own, because it waits for the database
-    Object.assign(answer, await get('inboxes', { key }).then((inboxes) => ({ inboxes }), (error) => ({ problem: `Could not load its messages: ${error.message}` })));
-    showFound();
-  }
 }
 
 // Which shard a key has never changes; who owns that shard is looked up each time.
@@ -74,8 +83,8 @@ export function showFound() {
   const open = byId('answer').querySelector('details')?.open;
   put(byId('answer'),
     participants.map(([service, one]) => [h('p', { class: 'soft' }, `Participant of ${service.name}`), h('div', { class: 'path' }, owner(service, one.id), h('span', {}, some(service.held.get(one.id)?.length ?? 0)))]),
-    shards.map(([service, shard]) => [h('p', { class: 'soft' }, `Shard of ${service.name}`), path(service, shard, [])]),
-    key ? inServices(key, text) : null, key ? inInboxes(key) : null, key ? inPools(key) : null,
+    shards.map(([service, shard]) => [h('p', { class: 'soft' }, `Shard of ${service.name}`), path(service, shard, []), hasNamedShards(service, key) && toKey(text, service)]),
+    key ? inServices(key, text) : null, key ? inPools(key) : null,
     key?.problem ? h('p', { role: 'alert' }, h('em', { class: 'bad' }, key.problem)) : key ? why(key, open) : h('p', { class: 'soft' }, 'Looking'));
   ring([...shards.map(([service]) => `${service.name}/${text}`), ...(key && shards.length === 0 ? Object.entries(key.services).map(([service, one]) => `${service}/${one.shard}`) : [])]);
 }
@@ -92,14 +101,14 @@ function path(service, shard, before) {
 function inServices(key, text) {
   return services().map((service) => {
     const one = Object.hasOwn(key.services, service.name) ? key.services[service.name] : null;
-    return one ? [h('p', { class: 'soft' }, `A request for this key${Object.keys(key.services).length > 1 ? ` of ${service.name}` : ''} goes to`), path(service, service.shards.get(one.shard), [text])] : null;
+    return one ? [h('p', { class: 'soft' }, `A request for this key${Object.keys(key.services).length > 1 ? ` of ${service.name}` : ''} goes to`), path(service, service.shards.get(one.shard), [text]), toKey(text, service)] : null;
   });
 }
 
-function inInboxes(key) {
-  return Object.entries(key.inboxes ?? {}).filter(([, one]) => one.waiting > 0 || one.nextAttempt).map(([inbox, one]) => [h('p', { class: 'soft' }, `In inbox ${inbox}`),
-    facts({ waiting: count(one.waiting), 'next attempt': one.nextAttempt && clock(one.nextAttempt, true), 'last error': one.lastError })]);
-}
+// The server finds no shard for a key in a service with named shards. There, the id of a shard is its key.
+const hasNamedShards = (service, key) => key && !key.problem && !Object.hasOwn(key.services, service.name) && !isSingleJobs(service.name);
+
+const toKey = (text, service) => h('a', { href: addressOf(text, service.name), onclick: clear }, 'Open the page of this key');
 
 function inPools(key) {
   const pools = Object.entries(key.pools);

@@ -1,69 +1,119 @@
-// Inboxes, and their messages that fail. Each request may query the database, so a hidden page makes none.
-import { h, byId, put, count, clock, duration } from './dom.js';
-import { get } from './api.js';
+// Inboxes, their messages that fail, and the rows of inboxes and states that no instance declares.
+import { h, byId, put, table, button, none, outdated, excerpt, count, plural, clock, duration } from './dom.js';
+import { get, poll } from './api.js';
 import { model } from './model.js';
-import { permissions, changeMessage } from './operations.js';
+import { longestWaitIn } from './busiest.js';
+import { keyLink } from './links.js';
+import { permissions, actions, whoSeesData, changeMessage, changeFailures, discardOrphan } from './operations.js';
 
 const INTERVAL = 4000;
 
-let inboxes = null;
+// A message that has been due for this long is overdue. A shorter wait may be a burst or a takeover.
+const OVERDUE = 15000;
+
+// The server cuts the key of a failure at this length.
+const MAX_KEY_LENGTH = 1024;
+
+const FIRST_ROWS = 5;
+
+let inboxes = [];
+
+let orphans = [];
 
 let problem = null;
 
-async function load(changed) {
-  if (!document.hidden && !model.cutSince) {
-    const body = await get('inboxes').catch((error) => ({ problem: error.message }));
-    problem = body.problem;
-    inboxes = body.inboxes ?? inboxes;
-    changed();
-  }
-  // an application without inboxes is asked only once
-  if (inboxes?.length !== 0) {
-    setTimeout(load, INTERVAL, changed);
-  }
-}
+let expanded = false;
+
+const totalFailing = () => inboxes.reduce((sum, one) => sum + one.failing, 0);
+
+const isOverdue = ({ due, oldestAgeMillis }) => due > 0 && oldestAgeMillis >= OVERDUE;
 
 export function prepareInboxes(changed) {
-  byId('inboxes').addEventListener('click', (event) => {
-    const { action, inbox, id, key } = event.target.closest('button')?.dataset ?? {};
-    if (action) {
-      changeMessage(action, inbox, id, key);
-    }
+  byId('failures-more').addEventListener('click', () => {
+    expanded = !expanded;
+    showInboxes();
   });
-  load(changed);
+  poll(INTERVAL, () => get('inboxes'), (body, failure) => {
+    inboxes = body?.inboxes ?? inboxes;
+    orphans = body?.orphans ?? orphans;
+    problem = failure;
+    changed();
+  });
 }
 
 export function showInboxes() {
-  const all = inboxes ?? [];
-  byId('inboxes').hidden = byId('to-inboxes').hidden = all.length === 0 && !problem;
-  put(byId('inboxes-note'), problem ? h('em', { class: 'bad' }, `Not up to date: ${problem}`) : null);
-  put(byId('inbox-list'), all.length === 0 ? null : table(['Inbox', 'Failing', 'Due', 'Oldest due', 'Later timers'], all.map(summary)));
-  const failures = all.flatMap(({ inbox, failures: some }) => some.map((one) => failure(inbox, one)));
-  const failing = all.reduce((sum, one) => sum + one.failing, 0);
-  byId('inboxes').lastElementChild.hidden = failures.length === 0;
-  put(byId('failures-note'), failing > failures.length ? `the oldest ${count(failures.length)} of ${count(failing)}` : null);
-  put(byId('inbox-failures'), table(['Key', 'Inbox', 'Attempts', 'Last error', 'Next attempt', ...(permissions.operator ? ['Actions'] : [])], failures));
+  byId('inboxes').hidden = byId('to-inboxes').hidden = inboxes.length === 0 && orphans.length === 0 && !problem;
+  put(byId('inboxes-note'), outdated(problem));
+  put(byId('inbox-list'), table(['Inbox', 'Failing', 'Due', 'Oldest due', 'Later timers', totalFailing() > 0 && actions('Actions')], inboxes.map(summary)));
+  showFailures();
+  byId('orphans').hidden = orphans.length === 0;
+  put(byId('orphan-list'), table(['Name', 'Kind', 'Service', 'Rows', actions('Actions')], orphans.map(orphan)));
 }
 
-const table = (heads, rows) => h('table', {}, h('thead', {}, h('tr', {}, heads.map((head) => h('th', { scope: 'col', class: head === 'Actions' && 'n' }, head)))), h('tbody', {}, rows));
-
-const cells = (...contents) => contents.map((content) => h('td', {}, content));
-
-const none = () => h('span', { class: 'soft' }, 'none');
-
-const summary = ({ inbox, failing, due, oldestAgeMillis, laterTimers }) => h('tr', {},
-  cells(inbox, failing > 0 ? h('span', { class: 'pill bad' }, count(failing)) : none(), count(due), due > 0 ? duration(oldestAgeMillis) : none(), count(laterTimers)));
-
-function failure(inbox, { id, key, timer, attempts, error, nextAttempt }) {
-  const button = (action, label) => h('button', { 'data-action': action, 'data-inbox': inbox, 'data-id': id, 'data-key': key }, label);
-  return h('tr', {}, cells(key, timer ? `${inbox} (timer)` : inbox, count(attempts), h('code', {}, error), clock(nextAttempt, true)),
-    permissions.operator ? h('td', { class: 'n' }, button('retry', 'Retry'), button('discard', 'Discard')) : null);
+function showFailures() {
+  const groups = inboxes.flatMap(({ inbox, errors }) => errors.map((group) => errorGroup(inbox, group)));
+  const failures = inboxes.flatMap(({ inbox, failures: some }) => some.map((one) => ({ ...one, inbox })))
+    .sort((one, other) => new Date(one.due) - new Date(other.due));
+  const shown = failures.slice(0, expanded ? Infinity : FIRST_ROWS);
+  byId('failures').hidden = failures.length === 0;
+  put(byId('errors-note'), !permissions.seesData && whoSeesData());
+  put(byId('inbox-errors'), table(['Inbox', 'Messages', 'Error', actions('Actions')], groups));
+  put(byId('failures-note'), totalFailing() > shown.length && `the oldest ${count(shown.length)} of ${count(totalFailing())}`);
+  byId('failures-more').hidden = failures.length <= FIRST_ROWS;
+  put(byId('failures-more'), expanded ? 'Show fewer' : 'Show more');
+  put(byId('inbox-failures'), table(['Key', 'Inbox', 'Attempts', 'Last error', 'Next attempt', actions('Actions')], shown.map(failure)));
 }
 
-export function inboxIssues() {
-  return (inboxes ?? []).filter(({ failing }) => failing > 0).map(({ inbox, failing }) => ({
-    level: '', what: [h('b', {}, `Inbox ${inbox}`), ` fails for ${count(failing)} ${failing === 1 ? 'message' : 'messages'}.`],
-    soft: 'Later messages of the same key wait. All other keys go on.',
-    details: () => byId('inboxes').scrollIntoView(),
-  }));
+const bulkButtons = (which, inbox, number, group) => [
+  button('retry', `Retry ${which}`, () => changeFailures('retry', inbox, number, group)),
+  button('discard', `Discard ${which}`, () => changeFailures('discard', inbox, number, group)),
+];
+
+export const messageButtons = (inbox, id, key) => [
+  button('retry', 'Retry', () => changeMessage('retry', inbox, id, key)),
+  button('discard', 'Discard', () => changeMessage('discard', inbox, id, key)),
+];
+
+const summary = (one) => [
+  one.inbox,
+  one.failing > 0 ? h('span', { class: 'pill bad' }, count(one.failing)) : none(),
+  count(one.due),
+  one.due > 0 ? h('span', { class: isOverdue(one) && 'pill warn' }, duration(one.oldestAgeMillis)) : none(),
+  count(one.laterTimers),
+  one.failing > 0 && bulkButtons('all', one.inbox, one.failing),
+];
+
+const errorGroup = (inbox, group) => [
+  inbox, h('span', { class: 'pill bad' }, count(group.count)), excerpt('Error', group.error), bulkButtons('these', inbox, group.count, group),
+];
+
+const failure = ({ inbox, id, key, timer, attempts, error, nextAttempt }) => [
+  typeof key === 'string' ? keyLink({ key, truncated: key.length >= MAX_KEY_LENGTH }) : none('hidden'),
+  timer ? `${inbox} (timer)` : inbox,
+  count(attempts),
+  excerpt('Error', error),
+  clock(nextAttempt, true),
+  messageButtons(inbox, id, key),
+];
+
+const orphan = ({ kind, service, name, rows }) => [
+  name, kind, service, count(rows), kind === 'inbox' && service === model.hello?.service ? button('discard', 'Discard all', () => discardOrphan(name, rows)) : none('only by SQL'),
+];
+
+// An inbox with failures has one issue, because its oldest message is usually one of them.
+export const inboxIssues = () => inboxes.filter((one) => one.failing > 0 || isOverdue(one)).map((one) => (one.failing > 0 ? failingIssue(one) : overdueIssue(one)));
+
+const failingIssue = ({ inbox, failing, due }) => ({
+  level: '', headline: `${plural(totalFailing(), 'message is', 'messages are')} failing.`, part: 'failures',
+  what: [h('b', {}, `Inbox ${inbox}`), ` fails for ${plural(failing, 'message')}.`, due > failing && ` ${plural(due - failing, 'more is', 'more are')} due.`],
+  soft: 'Later messages of the same key wait. All other keys go on.',
+});
+
+function overdueIssue({ inbox, due, oldestAgeMillis }) {
+  const key = longestWaitIn(inbox);
+  return {
+    level: '', headline: 'Messages are overdue.', part: 'inboxes',
+    what: [h('b', {}, `Inbox ${inbox}`), ` has ${plural(due, 'message or timer', 'messages or timers')} due, the oldest for ${duration(oldestAgeMillis)}.`],
+    soft: key ? ['Those of key ', keyLink(key), ' wait longest.'] : 'Its listener does not keep up, or a shard has no owner.',
+  };
 }

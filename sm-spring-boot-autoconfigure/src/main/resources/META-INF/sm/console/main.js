@@ -7,6 +7,8 @@ import { showEvents, prepareEvents } from './events.js';
 import { showCache } from './cache.js';
 import { prepareJobs, showJobs } from './jobs.js';
 import { prepareInboxes, showInboxes } from './inboxes.js';
+import { prepareBusiest, showBusiest } from './busiest.js';
+import { prepareKey, showKey } from './key.js';
 import { prepareFind, showFound } from './find.js';
 import { loadPermissions } from './operations.js';
 
@@ -41,6 +43,10 @@ function show() {
   }
   if (what.includes('inboxes')) {
     showInboxes();
+  }
+  if (what.includes('work') || what.includes('service')) {
+    showBusiest();
+    showKey();
   }
   showVerdict();
   showEvents();
@@ -155,7 +161,13 @@ function prepareTheme() {
 
 function prepareParts() {
   const links = [...document.querySelectorAll('nav a')];
-  links.forEach((link) => link.addEventListener('click', () => links.forEach((other) => other.setAttribute('aria-current', other === link))));
+  const mark = () => links.forEach((link) => link.setAttribute('aria-current', link.hash === (location.hash || '#top')));
+  addEventListener('hashchange', () => {
+    mark();
+    // a canvas that was drawn behind the page of a key has no size
+    later('shards');
+  });
+  mark();
 }
 
 prepareOwners();
@@ -166,4 +178,6 @@ prepareTheme();
 await loadPermissions();
 prepareJobs(() => later('jobs'));
 prepareInboxes(() => later('inboxes'));
+prepareBusiest(() => later('work'));
+prepareKey();
 connect();

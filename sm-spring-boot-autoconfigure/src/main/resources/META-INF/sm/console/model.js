@@ -3,8 +3,12 @@ export const HANDOFF = 3000;
 
 const PALETTE = 6;
 
+// Below this load, a service is idle. Its few milliseconds of work would otherwise make some shard look hot.
+const IDLE_LOAD = 0.02;
+
 export const model = {
   hello: null, session: null, services: new Map(), pools: [], migrations: [], nodes: new Map(), timeline: new Map(), samples: [], jobs: [],
+  work: { busiest: [], calls: { total: 0, slow: 0, refused: 0, maxMillis: 0 }, missing: [] },
   skew: 0, cutSince: 0, chosen: null,
 };
 
@@ -31,6 +35,11 @@ export const isSingleJobs = (name) => name === model.hello?.singleJobs;
 export const services = () => [...model.services.values()].sort((one, other) => isSingleJobs(one.name) - isSingleJobs(other.name) || (other.name === model.hello?.service) - (one.name === model.hello?.service) || one.name.localeCompare(other.name));
 
 export const chosen = () => model.services.get(model.chosen) ?? services()[0];
+
+export const isLoaded = (target) => target.load >= IDLE_LOAD;
+
+// A shard's load as a multiple of the mean.
+export const heat = (target, shard) => (isLoaded(target) ? shard.load * target.shards.size / target.load : 0);
 
 export const isServed = (shard) => shard.owner !== null && (shard.state === 'H' || shard.state === 'D');
 

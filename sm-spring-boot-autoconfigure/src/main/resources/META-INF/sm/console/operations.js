@@ -1,9 +1,22 @@
 // What the user may do, and the questions before it is done.
-import { h, say, dialog, closeButton, shards as some, duration, byId } from './dom.js';
-import { get, bodyOf } from './api.js';
+import { h, say, dialog, closeButton, block, count, plural, shortened, shards as some, duration, byId } from './dom.js';
+import { get, bodyOf, refreshAll } from './api.js';
 import { model } from './model.js';
 
-export const permissions = { operator: false };
+// These actions delete something for good.
+const DESTRUCTIVE = new Set(['discard', 'cancel']);
+
+// Retrying or discarding a large backlog can take minutes.
+const LONGEST_OPERATION = 600000;
+
+// seesData is null until the server has answered.
+export const permissions = { operator: false, seesData: null };
+
+// Leaves out what only an operator can use.
+export const actions = (content) => permissions.operator && content;
+
+export const whoSeesData = () => ['Only operators see keys, values and payloads. You need the operator\u2019s role, by default ', h('code', {}, 'SM_OPERATOR'),
+  '. An application without Spring Security needs ', h('code', {}, 'sm.console.read-only=false'), '.'];
 
 export async function loadPermissions() {
   await get('permissions').then((body) => Object.assign(permissions, body), (error) => say(`Could not load your permissions: ${error.message}`, true));
@@ -17,7 +30,7 @@ function post(request, token) {
   return fetch('api/operations', { method: 'POST', headers, body: JSON.stringify(request) }).catch(() => null);
 }
 
-async function send(request) {
+export async function send(request) {
   // each login changes the token
   await loadPermissions();
   let response = await post(request, permissions.csrfToken);
@@ -26,22 +39,29 @@ async function send(request) {
   if (response?.status === 403 && cookie) {
     response = await post(request, cookie[1]);
   }
-  await bodyOf(response);
+  return bodyOf(response).finally(refreshAll);
 }
 
+// Only a refusal proves that nothing has changed. After a timeout, for example, the change may have been made.
+export const explain = (error) => `${error.status < 500 ? 'Not done' : 'Not confirmed, so check the result'}: ${error.message}`;
+
+// done is a text, or a function that makes one from the answer.
 async function operate(request, done) {
   byId('dialog').close();
+  say('Working on it', false, LONGEST_OPERATION);
   try {
-    await send(request);
-    say(done);
+    const answer = await send(request);
+    say(typeof done === 'function' ? done(answer) : done);
   }
   catch (error) {
-    say(`Not done: ${error.message}`, true);
+    say(explain(error), true);
   }
 }
 
-function confirmFirst(title, text, label, request, done) {
-  dialog(title, h('p', {}, text), h('div', { class: 'acts end' }, closeButton('Cancel'), h('button', { class: 'main', onclick: () => operate(request, done) }, label)));
+export function confirmFirst(title, text, label, request, done) {
+  const destructive = DESTRUCTIVE.has(request.action);
+  dialog(title, h('p', {}, text), h('div', { class: 'acts end' }, closeButton(destructive ? 'Keep' : 'Cancel'),
+    h('button', { class: destructive ? 'main danger' : 'main', onclick: () => operate(request, done) }, label)));
 }
 
 // How long a shard took in the last moves that were seen.
@@ -75,7 +95,7 @@ export async function tryNow(service, ids) {
     }
   }
   catch (error) {
-    say(`Not done: ${error.message}`, true);
+    say(explain(error), true);
   }
 }
 
@@ -94,7 +114,22 @@ export function changeMessage(action, inbox, id, key) {
     retry: ['Retry', 'Its listener gets it again now, without the rest of its pause.', 'The message is delivered again'],
     discard: ['Discard', 'It is deleted for good, and the later messages of its key go on.', 'The message is discarded'],
   }[action];
-  confirmFirst(`${label} the message for ${key} in ${inbox}?`, text, label, { action, inbox, id }, done);
+  confirmFirst(`${label} the message for ${shortened(key)} in ${inbox}?`, text, label, { action, inbox, id }, done);
+}
+
+// Changes the failures of one group, or without a group all of the inbox.
+export function changeFailures(action, inbox, number, group) {
+  const [label, text, done] = {
+    retry: ['Retry', 'The listener gets them again now, without the rest of their pause.', 'delivered again'],
+    discard: ['Discard', 'They are deleted for good, with any that have failed since they were counted. The later messages of their keys go on.', 'discarded'],
+  }[action];
+  confirmFirst(`${label} ${plural(number, 'failing message')} in ${inbox}?`, [text, group && [' This is only for the error:', block('Error', group.error)]], `${label} ${count(number)}`,
+    { action, inbox, ...(group ? { group: group.group } : { all: true }) }, (answer) => `${plural(answer.count, 'message is', 'messages are')} ${done}`);
+}
+
+export function discardOrphan(inbox, rows) {
+  confirmFirst(`Discard ${plural(rows, 'row')} of ${inbox}?`, 'All its messages and timers are deleted for good. If you keep them, a release that declares this inbox can still deliver them.',
+    `Discard ${count(rows)}`, { action: 'discard', inbox, all: true }, (answer) => `${plural(answer.count, 'row is', 'rows are')} discarded`);
 }
 
 export function finish(pool) {

@@ -1,6 +1,6 @@
 // Who owns what: a ribbon of all shards and a lane for each participant. A shard that moves travels.
 import { h, byId, put, count, amount, choose, shards as some } from './dom.js';
-import { model, services, chosen, color, isServed, isSingleJobs, missing, HANDOFF } from './model.js';
+import { model, services, chosen, color, heat, isLoaded, isServed, isSingleJobs, missing, HANDOFF } from './model.js';
 import { Crowd } from './crowd.js';
 import { prepareTip, openShard, openParticipant } from './details.js';
 
@@ -56,8 +56,7 @@ const isOld = () => model.cutSince !== 0 || (model.session !== null && !model.se
 
 export function fill(service, shard) {
   if (view.by === 'load' && isServed(shard)) {
-    const mean = service.load / service.shards.size || 1;
-    return `color-mix(in srgb, var(--o0) ${Math.round(Math.min(100, 15 + 42 * shard.load / mean))}%, var(--sunk))`;
+    return `color-mix(in srgb, var(--o0) ${Math.round(Math.min(100, 15 + 42 * heat(service, shard)))}%, var(--sunk))`;
   }
   return isOld() || !isServed(shard) ? 'var(--line)' : color(service, shard.owner);
 }
@@ -72,6 +71,7 @@ export function showOwners() {
   const large = isLarge(service);
   byId('services').hidden = model.services.size < 2 && service.shards.size === 0;
   byId('legend').querySelector('.even').parentNode.hidden = service.participants.length < 2;
+  byId('load-unit').hidden = view.by !== 'load' && !isLoaded(service);
   if (large) {
     if (!crowd.box.isConnected) {
       byId('lanes').replaceChildren(crowd.filter, crowd.box);
@@ -206,7 +206,7 @@ function about(service, participant, drains) {
 const id = (service) => service.controller;
 
 function burden(service, participant, known, shards, even, drains) {
-  const loaded = service.load > 0;
+  const loaded = isLoaded(service);
   const sum = (some) => some.reduce((total, shard) => total + (loaded ? shard.load : 1), 0);
   const served = shards.filter((shard) => isServed(shard));
   const share = (loaded ? even : service.shards.size / Math.max(1, service.participants.filter((one) => one.state !== 'DRAINING').reduce((total, one) => total + one.weight, 0))) * (known?.weight ?? 0);
@@ -220,8 +220,7 @@ function burden(service, participant, known, shards, even, drains) {
 function tile(service, shard, drains, tiles) {
   const known = tiles.get(shard.id) ?? h('button', { class: 'tile', 'data-shard': shard.id }, shard.id);
   const state = isOld() ? 'unserved' : shard.state === 'Q' ? 'failed' : shard.state === 'A' ? 'adding' : !isServed(shard) ? 'unserved' : shard.state === 'D' || drains ? 'leaving' : '';
-  const mean = service.load / service.shards.size || 1;
-  const name = `tile ${state}${view.by === 'load' && shard.load < 1.2 * mean ? ' light' : ''}${view.found.has(`${service.name}/${shard.id}`) ? ' found' : ''}`;
+  const name = `tile ${state}${view.by === 'load' && heat(service, shard) < 1.2 ? ' light' : ''}${view.found.has(`${service.name}/${shard.id}`) ? ' found' : ''}`;
   const paint = fill(service, shard);
   if (known.className !== name) {
     known.className = name;

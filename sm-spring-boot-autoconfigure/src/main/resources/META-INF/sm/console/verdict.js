@@ -1,11 +1,12 @@
-// Is everything served? One sentence, the causes if not, and the last 15 minutes in three figures.
-import { h, svg, byId, put, count, clock, duration, list, percent, shards as some, dialog, facts, closeButton } from './dom.js';
+// Is the work being done? A headline, the causes if not, and the last minutes in a few figures.
+import { h, svg, byId, put, count, clock, duration, latency, list, percent, shards as some, dialog, facts, closeButton } from './dom.js';
 import { model, services, now, isSingleJobs, missing, HANDOFF } from './model.js';
-import { jobIssues, jobVerdict } from './jobs.js';
+import { callIssues, callsAreSlow } from './busiest.js';
+import { jobIssues, jobsAre } from './jobs.js';
 import { inboxIssues } from './inboxes.js';
 import { permissions, tryNow } from './operations.js';
 
-const MAX_ISSUES = 3;
+const MAX_ISSUES = 4;
 
 export function showVerdict() {
   if (!model.session) {
@@ -18,26 +19,15 @@ export function showVerdict() {
   const place = document.querySelector('.says');
   place.className = `says ${says.level}`;
   put(place, says.text);
-  const shown = says.issues.slice(0, MAX_ISSUES);
-  put(byId('issues'), shown.map(issue),
-    says.issues.length > MAX_ISSUES ? h('p', { class: 'soft' }, `${count(says.issues.length - MAX_ISSUES)} more of them below`) : null,
-    says.calm ? h('p', { class: 'soft' }, says.calm) : null);
-  // what a button does cannot be compared, so it is set where the buttons are
-  byId('issues').querySelectorAll('.issue').forEach((box, number) => {
-    const [details, main] = box.querySelectorAll('button');
-    if (details) {
-      details.onclick = shown[number].details;
-    }
-    if (main) {
-      main.onclick = shown[number].act;
-    }
-  });
+  put(byId('issues'), says.calm && h('p', { class: 'soft' }, says.calm), says.issues.slice(0, MAX_ISSUES).map(issue),
+    says.issues.length > MAX_ISSUES && h('p', { class: 'soft' }, `${count(says.issues.length - MAX_ISSUES)} more of them below`));
   figures();
 }
 
-function issue({ level, what, code, soft, links, details, act, actText }) {
+// An issue of the work also has a headline, and the id of the part of the page that shows its cause.
+function issue({ level, what, code, soft, links, part: id, details = id && (() => byId(id).scrollIntoView()), act, actText }) {
   return h('div', { class: `issue ${level}` }, h('div', {}, what, code ? [' ', h('code', {}, code)] : null, soft ? [h('br', {}), h('span', { class: 'soft' }, soft)] : null, links ?? null),
-    details || act ? h('div', { class: 'acts' }, details ? h('button', {}, 'Details') : null, act ? h('button', { class: 'main' }, actText) : null) : null);
+    details || act ? h('div', { class: 'acts' }, details ? h('button', { onclick: details }, 'Details') : null, act ? h('button', { class: 'main', onclick: act }, actText) : null) : null);
 }
 
 function verdict() {
@@ -52,24 +42,38 @@ function verdict() {
   }
   const unserved = sharded.reduce((sum, service) => sum + missing(service).length, 0);
   const causes = services().flatMap((service) => byReason(service, missing(service)));
-  const all = [...causes, ...issues, ...jobIssues(), ...inboxIssues()];
+  const work = [...callIssues(), ...inboxIssues(), ...jobIssues()];
+  const all = [...causes, ...issues, ...work];
   const keys = unreadable();
   const singleJobs = services().find((service) => isSingleJobs(service.name));
-  const jobs = jobVerdict(singleJobs ? missing(singleJobs).length : 0);
+  const troubles = headlines(work, singleJobs ? missing(singleJobs).length : 0);
   if (total === 0) {
     const fine = singleJobs?.shards.size > 0 ? 'Every job has an owner.' : 'There are no shards yet.';
-    return { level: jobs ? 'warn' : '', text: jobs ? h('em', {}, jobs) : fine, issues: all, calm: all.length === 0 ? people() : null };
+    return { level: troubles ? 'warn' : '', text: troubles ?? fine, issues: all, calm: all.length === 0 ? people() : null };
   }
   if (unserved === total) {
     return { level: 'bad', text: [h('em', {}, 'No shard is served.'), ` ${model.services.size === 1 && services()[0].participants.length === 0 ? 'There is no participant.' : ''}`], issues: all };
   }
   if (unserved > 0) {
-    return { level: 'warn', text: [`${count(total - unserved)} of ${some(total)} are served. `, h('em', {}, unserved === 1 ? '1 is not.' : `${count(unserved)} are not.`), jobs && ` ${jobs}`], issues: all };
+    return { level: 'warn', text: [`${count(total - unserved)} of ${some(total)} are served. `, h('em', {}, unserved === 1 ? '1 is not.' : `${count(unserved)} are not.`), troubles && [' ', troubles]], issues: all };
   }
   if (keys.share > 0) {
-    return { level: 'warn', text: ['All shards are served. ', h('em', {}, `${part(keys.share)} of the cached keys cannot be read`), `: ${list(keys.nodes)} ${keys.nodes.length === 1 ? 'does' : 'do'} not respond.`], issues: all };
+    return { level: 'warn', text: ['All shards are served. ', h('em', {}, `${part(keys.share)} of the cached keys cannot be read`), `: ${list(keys.nodes)} ${keys.nodes.length === 1 ? 'does' : 'do'} not respond.`, troubles && [' ', troubles]], issues: all };
   }
-  return { level: jobs ? 'warn' : '', text: [`All ${some(total)} are served.`.replace('All 1 shard are', 'The only shard is'), jobs ? [' ', h('em', {}, jobs)] : null], issues: all, calm: all.length === 0 ? people() : null };
+  const served = total === 1 ? 'The only shard is served.' : `All ${some(total)} are served.`;
+  if (troubles) {
+    return { level: 'warn', text: troubles, issues: all, calm: `${served} ${people()}` };
+  }
+  return { level: '', text: served, issues: all, calm: all.length === 0 ? people() : null };
+}
+
+// One link for each kind of trouble with the work, or null if there is none.
+function headlines(work, jobsWithoutOwner) {
+  const parts = new Map(work.map((one) => [one.headline, one.part]));
+  if (jobsWithoutOwner > 0) {
+    parts.set(jobsAre(jobsWithoutOwner, 'without an owner'), 'owners');
+  }
+  return parts.size === 0 ? null : h('em', {}, [...parts].map(([headline, id], place) => [place > 0 && ' ', h('a', { href: `#${id}` }, headline)]));
 }
 
 function cutOff() {
@@ -177,8 +181,10 @@ function figures() {
   const known = model.cutSince === 0;
   const served = known ? 1 - unreadable().share : 0;
   const minutes = samples.length < 170 ? Math.max(1, Math.round(samples.length / 12)) : 15;
+  const { calls } = model.work;
   put(byId('figures'),
+    calls.total > 0 && h('div', { class: callsAreSlow() && 'warn' }, h('dt', {}, 'Slowest call'), h('dd', {}, latency(calls.maxMillis), h('small', {}, `of ${count(calls.total)} in 1 min`))),
     h('div', {}, h('dt', {}, `Handoffs, ${minutes} min`), h('dd', {}, count(handoffs.reduce((sum, one) => sum + one, 0)), spark(thin(handoffs), 1))),
     h('div', {}, h('dt', {}, 'Longest gap'), h('dd', {}, gaps.some((gap) => gap > 0) ? duration(1000 * Math.max(...gaps)) : 'none', spark(thin(gaps), 0.1))),
-    h('div', { class: served < 1 ? 'warn' : 'good' }, h('dt', {}, 'Keys served'), h('dd', {}, known ? percent(served) : 'not known', spark(samples.map((sample) => sample.served), 1))));
+    model.pools.length > 0 && h('div', { class: served < 1 ? 'warn' : 'good' }, h('dt', {}, 'Keys served'), h('dd', {}, known ? percent(served) : 'not known', spark(samples.map((sample) => sample.served), 1))));
 }

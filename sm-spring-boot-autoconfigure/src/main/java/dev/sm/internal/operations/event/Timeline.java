@@ -119,10 +119,14 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 		String participant = details.containsKey("participant")
 				? (shard.isEmpty() ? " " : " to ") + details.get("participant") : "";
 		String pool = details.containsKey("pool") ? " migration of pool " + details.get("pool") : "";
-		String inbox = details.containsKey("inbox") ? " a message of inbox " + details.get("inbox") : "";
+		boolean ofOneKey = details.containsKey("keyHash");
+		String rows = ofOneKey ? " a timer" : (details.containsKey("id") ? " a message" : " messages");
+		String inbox = details.containsKey("inbox") ? rows + " of inbox " + details.get("inbox") : "";
+		String state = details.containsKey("state")
+				? (ofOneKey ? " a value of state " : " state ") + details.get("state") : "";
 		Activity request = open(Kind.OPERATOR, details.getOrDefault("service", ""), "");
 		request.who = action.who();
-		request.describe(StringUtils.capitalize(action.action()) + job + shard + participant + pool + inbox, "")
+		request.describe(StringUtils.capitalize(action.action()) + job + shard + participant + pool + inbox + state, "")
 			.end(request.at);
 	}
 

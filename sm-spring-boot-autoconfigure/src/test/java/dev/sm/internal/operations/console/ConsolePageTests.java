@@ -1,5 +1,6 @@
 package dev.sm.internal.operations.console;
 
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,10 @@ import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.awaitility.Awaitility;
@@ -160,7 +165,7 @@ class ConsolePageTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "key, #find, #answer", "inboxes, #find, #answer", "shard, .tile, #said",
+	@CsvSource({ "key, #find, #answer", "inboxes, , #inboxes-note", "keys, , #busiest-note", "shard, .tile, #said",
 			"timeline, [data-entry], #dialog", "permissions, , #said", "jobs, , #jobs-note", "events, , .says" })
 	void showsAFailedRequestAsAnError(String request, String control, String place) {
 		try (ConsoleApplication application = ConsoleApplication.start(FailingRequest.class, "failing=" + request)) {
@@ -173,6 +178,45 @@ class ConsolePageTests {
 				.contains(request.equals("events") ? "cannot connect" : "status 500")
 				.doesNotContain("Looking"));
 		}
+	}
+
+	@Test
+	void aValueKeepsEveryDigitAndItsVersionInTheEditor() {
+		try (ConsoleApplication application = ConsoleApplication.start(Answers.class, "sm.console.read-only=false")) {
+			Answers answers = application.bean(Answers.class);
+			answers.value("[9007199254740993,19.90]", Long.MAX_VALUE - 1);
+			browser.open(application.url() + "/sm/console/#key=a%2F%23%25%2B");
+			await().until(() -> browser.text("#values pre").equals("[ 9007199254740993, 19.90 ]"));
+			assertThat(browser.text("#key-title")).isEqualTo("a/#%+");
+
+			browser.find("[data-action=set]").sendKeys(Keys.ENTER);
+			answers.value("[]", Long.MAX_VALUE);
+			await().until(() -> browser.text("#values pre").equals("[]"));
+			browser.find("#dialog button.main").sendKeys(Keys.ENTER);
+			await().until(() -> browser.text("#said").equals("The value is saved"));
+			assertThat(answers.operation).contains("9007199254740993,", "19.90", "9223372036854775806");
+
+			answers.key = "the login page";
+			await().until(() -> browser.text("#key-note").startsWith("Not up to date: an unexpected response"));
+		}
+	}
+
+	@Test
+	void theHeadlineReportsSlowCallsOnlyIfTheyAreMany() {
+		try (ConsoleApplication application = ConsoleApplication.start(Answers.class)) {
+			assertThat(headline(application, 2, 1, 0)).as("one call after a start").doesNotContain("slow");
+			assertThat(headline(application, 900, 8, 0)).as("a handoff under load").doesNotContain("slow");
+			assertThat(headline(application, 100, 8, 0)).endsWith("Calls are slow.");
+			assertThat(headline(application, 100, 0, 3)).endsWith("3 calls were refused.");
+		}
+	}
+
+	private static String headline(ConsoleApplication application, int total, int slow, int refused) {
+		application.bean(Answers.class).calls(total, slow, refused);
+		browser.open(application.url() + "/sm/console/");
+		await().until(() -> browser.text("#figures").contains("of " + total + " in 1 min")
+				&& browser.text(".says").contains("are served"));
+		return browser.text(".says");
 	}
 
 	@Test
@@ -254,7 +298,8 @@ class ConsolePageTests {
 				.isEqualTo(200);
 
 			browser.open(application.url() + "/sm/console/");
-			await().until(() -> browser.text(".says").equals("All 10,000 shards are served. 1 job is failing."));
+			await().until(() -> browser.text(".says").equals("1 job is failing."));
+			assertThat(browser.text("#issues")).startsWith("All 10,000 shards are served.");
 			assertThat(browser.text("#services")).isEqualTo("devices 10,000 single jobs 1");
 			assertThat(browser.text("#issues")).contains("Job " + DeviceJobs.JOB + " fails for 1 of 10,000 shards",
 					"java.net.SocketTimeoutException");
@@ -331,11 +376,14 @@ class ConsolePageTests {
 			assertThat(browser.text("#inbox-failures tbody")).startsWith(key).contains("no mailbox " + key);
 			assertThat(browser.run("return document.querySelectorAll('[onerror], [src=x]').length")).isEqualTo(0L);
 			browser.picture("inboxes");
-			browser.find("#find").sendKeys(key);
-			await().until(() -> browser.text("#answer").contains("In inbox mails"));
-			assertThat(browser.text("#answer")).contains("waiting 2", "next attempt", "no mailbox " + key);
-			browser.find("#find").sendKeys(Keys.ESCAPE);
-			operate("#inboxes [data-action=discard]");
+			browser.find("#find").sendKeys(key, Keys.ENTER);
+			await().until(() -> browser.text("#key-parts").contains("Messages in mails 2"));
+			assertThat(browser.text("#key-title")).isEqualTo(key);
+			assertThat(browser.text("#key .messages")).containsSubsequence("bad", "no mailbox " + key, "good");
+			browser.driver().navigate().back();
+			await().until(() -> browser.find("#inboxes").isDisplayed());
+
+			operate("#inbox-failures [data-action=discard]");
 			await().until(() -> browser.text("#inbox-list tbody").startsWith("mails none 0"));
 			assertThat(mails.sent).containsExactly("good");
 			await().until(() -> browser.text("#timeline").contains("Discard a message of inbox mails"));
@@ -413,6 +461,45 @@ class ConsolePageTests {
 					chain.doFilter(request, response);
 				}
 			};
+		}
+
+	}
+
+	/** Answers the page's requests about keys, and keeps its last operation. */
+	static class Answers implements Filter {
+
+		volatile String key = "";
+
+		volatile String busiest = "";
+
+		volatile String operation = "";
+
+		void value(String json, long version) {
+			this.key = """
+					{"key":"a/#%%+","service":"orders","shard":"1","owner":"me","inboxes":{},
+					 "states":{"prices":{"value":"%s","version":%d}}}""".formatted(json, version);
+		}
+
+		void calls(int total, int slow, int refused) {
+			this.busiest = """
+					{"busiest":[],"missing":[],"calls":{"total":%d,"slow":%d,"refused":%d,"maxMillis":2000}}"""
+				.formatted(total, slow, refused);
+		}
+
+		@Override
+		public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+				throws IOException, ServletException {
+			String path = ((HttpServletRequest) request).getRequestURI();
+			if (path.endsWith("/api/keys")) {
+				response.getWriter().write((request.getParameter("key") != null) ? this.key : this.busiest);
+			}
+			else if (path.endsWith("/api/operations")) {
+				this.operation = request.getReader().readLine();
+				response.getWriter().write("{}");
+			}
+			else {
+				chain.doFilter(request, response);
+			}
 		}
 
 	}
