@@ -151,21 +151,39 @@ public final class Fleet implements AutoCloseable {
 	 * @throws IOException if no answer with the status 200 comes in time
 	 */
 	public String send(HttpMethod method, String path, Duration timeout) throws IOException {
+		return send(anyReady(), method, path, timeout);
+	}
+
+	/**
+	 * Posts JSON to any instance that is ready, and returns the answer, whatever its
+	 * status.
+	 */
+	public HttpResponse<String> post(String path, String json, Duration timeout) throws IOException {
+		return exchange(request(anyReady(), path, timeout).header("Content-Type", "application/json")
+			.POST(HttpRequest.BodyPublishers.ofString(json)));
+	}
+
+	private Instance anyReady() {
 		List<Instance> candidates = List.copyOf(this.ready);
-		return send(candidates.get(ThreadLocalRandom.current().nextInt(candidates.size())), method, path, timeout);
+		return candidates.get(ThreadLocalRandom.current().nextInt(candidates.size()));
 	}
 
 	private String send(Instance instance, HttpMethod method, String path, Duration timeout) throws IOException {
-		HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + instance.port() + path))
-			.method(method.name(), HttpRequest.BodyPublishers.noBody())
-			.timeout(timeout)
-			.build();
+		HttpResponse<String> answer = exchange(
+				request(instance, path, timeout).method(method.name(), HttpRequest.BodyPublishers.noBody()));
+		if (answer.statusCode() != 200) {
+			throw new IOException("status " + answer.statusCode());
+		}
+		return answer.body();
+	}
+
+	private static HttpRequest.Builder request(Instance instance, String path, Duration timeout) {
+		return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + instance.port() + path)).timeout(timeout);
+	}
+
+	private HttpResponse<String> exchange(HttpRequest.Builder request) throws IOException {
 		try {
-			HttpResponse<String> answer = this.http.send(request, HttpResponse.BodyHandlers.ofString());
-			if (answer.statusCode() != 200) {
-				throw new IOException("status " + answer.statusCode());
-			}
-			return answer.body();
+			return this.http.send(request.build(), HttpResponse.BodyHandlers.ofString());
 		}
 		catch (InterruptedException ex) {
 			throw new IllegalStateException(ex);

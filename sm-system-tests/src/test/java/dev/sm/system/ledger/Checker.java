@@ -40,9 +40,9 @@ final class Checker {
 
 	private static final long RECOVERY_MILLIS = 30_000;
 
-	private static final long MEMORY_MILLIS = 2_000;
+	static final long MEMORY_MILLIS = 2_000;
 
-	private static final long WRITE_BEHIND_MILLIS = 2_000;
+	static final long WRITE_BEHIND_MILLIS = 2_000;
 
 	private static final long BACKOFF_MILLIS = 500;
 

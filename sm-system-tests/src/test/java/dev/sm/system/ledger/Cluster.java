@@ -74,6 +74,8 @@ final class Cluster implements AutoCloseable {
 
 	private volatile String url;
 
+	private String proxyUrl;
+
 	private int shards = 8;
 
 	Cluster(Path directory, Store store, @Nullable String earlierSm) {
@@ -84,6 +86,8 @@ final class Cluster implements AutoCloseable {
 		this.fleet = new Fleet(this.jvm.replacing(PRESENT_SM, this.firstSm), directory);
 		this.settings.addAll(List.of("--spring.application.name=ledger", "--ledger.directory=" + directory,
 				"--sm.coordination.type=" + store.name().toLowerCase(Locale.ROOT)));
+		this.settings.addAll(List.of("--management.endpoints.web.exposure.include=health,keys,inboxes",
+				"--management.endpoint.keys.access=unrestricted", "--management.endpoint.inboxes.access=unrestricted"));
 		if (earlierSm != null) {
 			// a bean that uses what the earlier sm lacks has @Profile("!upgrade")
 			this.settings.add("--spring.profiles.active=upgrade");
@@ -116,7 +120,8 @@ final class Cluster implements AutoCloseable {
 		// with a distant database, the updates of a hot account meet and share commits
 		this.proxy.delayAnswers(Duration.ofMillis(1));
 		String proxy = this.proxy.wayTo(() -> new InetSocketAddress(address().getHost(), address().getPort()));
-		this.settings.add("--spring.datasource.url=" + this.url.replace(address().getAuthority(), proxy));
+		this.proxyUrl = this.url.replace(address().getAuthority(), proxy);
+		this.settings.add("--spring.datasource.url=" + this.proxyUrl);
 		this.fleet.start(arguments());
 	}
 
@@ -234,6 +239,11 @@ final class Cluster implements AutoCloseable {
 	/** Leads to the present primary, without the proxy. */
 	JdbcTemplate jdbc() {
 		return new JdbcTemplate(new DriverManagerDataSource(this.url));
+	}
+
+	/** Meets the same faults as the instances. */
+	JdbcTemplate jdbcThroughProxy() {
+		return new JdbcTemplate(new DriverManagerDataSource(this.proxyUrl));
 	}
 
 	@Override

@@ -1,6 +1,7 @@
 package dev.sm.system.ledger;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -70,6 +71,21 @@ sealed interface Event {
 	 */
 	record Use(long begin, String key, UUID object, @Nullable String ownership, int entered,
 			int left) implements Event {
+
+		@Override
+		public boolean concerns(String account) {
+			return this.key.equals(account);
+		}
+
+	}
+
+	/**
+	 * A step in the {@link Workshop}. It is declined if the status was from 400 to 499.
+	 *
+	 * @param seen the ids that the operator has read in the notebook
+	 */
+	record Repair(long begin, long end, Step step, String key, int id, Outcome outcome,
+			List<Integer> seen) implements Event {
 
 		@Override
 		public boolean concerns(String account) {

@@ -39,7 +39,9 @@ enum Guarantee {
 
 	M9("a message comes again only after a rollback or a change of ownership, and with backoff"),
 
-	M10("the transaction of a listener begins with the tenant of the publisher");
+	M10("the transaction of a listener begins with the tenant of the publisher"),
+
+	REPAIR("a confirmed repair takes effect once and loses nothing else, and a refused one changes nothing");
 
 	private final String promise;
 

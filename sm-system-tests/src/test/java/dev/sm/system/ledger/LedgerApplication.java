@@ -35,7 +35,7 @@ import org.springframework.web.bind.annotation.RestController;
  */
 @RestController
 @EnableAutoConfiguration
-@Import({ Accounts.class, Sessions.class, Invoices.class, LedgerApplication.Relay.class,
+@Import({ Accounts.class, Sessions.class, Invoices.class, Workshop.class, LedgerApplication.Relay.class,
 		LedgerApplication.Audits.class })
 class LedgerApplication {
 

@@ -58,28 +58,45 @@ class LedgerTests {
 		try (Cluster cluster = new Cluster(this.directory, store, this.earlierSm);
 				Journal journal = new Journal(this.directory)) {
 			cluster.start(this.database, this.setup);
-			try (Clients clients = new Clients(cluster.fleet(), this.seed, journal)) {
-				injectFaults(cluster, clients, journal);
-			}
-			boolean finished = awaitMessagesAndJobs(cluster, Long.MAX_VALUE);
+			boolean finished = run(cluster, journal);
 			cluster.fleet().stop();
 			List<Event> history = Journal.readAll(this.directory);
 			Tables tables = Tables.read(cluster.jdbc());
 			printCounts(history, tables);
+			RepairChecker repairs = RepairChecker.of(history, cluster.jdbc());
+			printCounts("Repairs", repairs.repairs().stream().map((repair) -> repair.step() + " " + repair.outcome()));
 			verify(new Checker(history, tables, cluster.fleet().hasLogged("may have lost their last updates")),
-					checkInvoices(cluster, tables));
+					checkInvoices(cluster, tables), repairs.check());
 			assertThat(finished).as("M6 and J2: after the faults, no message waits, and the job runs for each shard")
 				.isTrue();
 			if (this.earlierSm == null) {
 				assertThat(history.stream().anyMatch(Use.class::isInstance)).as("live objects were used").isTrue();
+				assertThat(repairs.repairs()).filteredOn("outcome", Event.Outcome.CONFIRMED)
+					.extracting(Event.Repair::step)
+					.as("the repairs that were confirmed")
+					.contains(Step.APPEND, Step.SET, Step.REMOVE, Step.CORRECT, Step.CANCEL, Step.RETRY, Step.DISCARD);
 			}
 			assertThat(timersTogether(history)).as("some batch had several timers of one account")
 				.anyMatch((count) -> count > 1);
 		}
 	}
 
+	/** Returns whether all messages and jobs were done in the end. */
+	private boolean run(Cluster cluster, Journal journal) {
+		try (Operators operators = new Operators(cluster, journal)) {
+			if (this.earlierSm == null) {
+				operators.start();
+			}
+			try (Clients clients = new Clients(cluster.fleet(), this.seed, journal)) {
+				injectFaults(cluster, clients, operators, journal);
+				operators.finish();
+			}
+			return awaitMessagesAndJobs(cluster, Long.MAX_VALUE);
+		}
+	}
+
 	/** Each fault comes once before any comes again. An upgrade is always rolled back. */
-	private void injectFaults(Cluster cluster, Clients clients, Journal journal) {
+	private void injectFaults(Cluster cluster, Clients clients, Operators operators, Journal journal) {
 		SplittableRandom random = new SplittableRandom(this.seed);
 		List<Fault> remaining = new ArrayList<>();
 		long deadline = Journal.now() + this.duration.toMillis();
@@ -97,6 +114,7 @@ class LedgerTests {
 				assertThat(awaitMessagesAndJobs(cluster, System.currentTimeMillis()))
 					.as("M6 and J2: messages and the job go on without a restart")
 					.isTrue();
+				operators.correct(3);
 			}
 			cluster.prepare(fault);
 			// A known limit, see "Change the number of shards" in production.md: a nested
@@ -106,6 +124,7 @@ class LedgerTests {
 			long begin = Journal.now();
 			cluster.inject(fault, random, this.duration);
 			long end = Journal.now();
+			operators.correct(0);
 			clients.awaitService();
 			clients.skipNestedCalls(false);
 			journal.add(new Outage(begin, end, Journal.now(), fault));
@@ -135,8 +154,8 @@ class LedgerTests {
 		return new InvoiceChecker(tables.accounts(), invoices).check();
 	}
 
-	private void verify(Checker checker, List<Violation> ofInvoices) throws IOException {
-		List<Violation> violations = Stream.concat(checker.check().stream(), ofInvoices.stream()).toList();
+	private void verify(Checker checker, List<Violation> ofInvoices, List<Violation> ofRepairs) throws IOException {
+		List<Violation> violations = Stream.of(checker.check(), ofInvoices, ofRepairs).flatMap(List::stream).toList();
 		Files.write(this.directory.resolve("violations.txt"), violations.stream().map(Violation::toString).toList());
 		Map<Guarantee, Integer> broken = new TreeMap<>();
 		for (Violation violation : violations) {

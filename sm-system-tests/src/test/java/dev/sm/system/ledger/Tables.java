@@ -35,6 +35,7 @@ record Tables(Map<String, Account> accounts, Map<String, Account> visits, Map<St
 			create table posting (account varchar(20) not null, entry varchar(40) not null);
 			create table invoice (account varchar(20) not null, number int not null, operation int not null, tenant varchar(20) not null);
 			create index invoice_account on invoice (account);
+			create table chore (id int not null);
 			create table audit (shard varchar(20) not null, run int not null, epoch bigint not null, written bigint not null);
 			""";
 
