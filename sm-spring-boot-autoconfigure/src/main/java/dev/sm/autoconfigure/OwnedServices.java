@@ -127,7 +127,8 @@ record OwnedServices(List<ServiceSettings> settings, Map<String, Duration> refre
 				Objects.requireNonNullElse(service.handlerTimeout(), shards.handlerTimeout()),
 				Objects.requireNonNullElse(service.onDropTimeout(), shards.onDropTimeout()), balance.maxMovesInFlight(),
 				balance.tolerance(), balance.recoveryGrace(), balance.zoneSpread(),
-				new LoadTrackingSettings(balance.loadHalfLife(), balance.loadMaxAge(), balance.coolDown()),
+				new LoadTrackingSettings(balance.loadHalfLife(), balance.loadMaxAge(), balance.coolDown(),
+						balance.measuredLoad()),
 				Keys.MAX_VALUE_BYTES, Objects.requireNonNullElse(service.maxRemoval(), shards.maxRemoval()));
 	}
 

@@ -29,6 +29,8 @@ public final class ClusterBuilder {
 
 	long seed = 1;
 
+	boolean measuredLoad;
+
 	ApplicationContext parent;
 
 	List<Class<?>> classes = List.of();
@@ -135,8 +137,9 @@ public final class ClusterBuilder {
 	}
 
 	ServiceSettings settings(String name, int count) {
-		return TestSettings.service(name, count, OwnershipMode.EXCLUSIVE, this.handlerTimeout, DropTimeoutPolicy.FENCE,
-				null, 0.1, this.recoveryGrace, true);
+		ServiceSettings settings = TestSettings.service(name, count, OwnershipMode.EXCLUSIVE, this.handlerTimeout,
+				DropTimeoutPolicy.FENCE, null, 0.1, this.recoveryGrace, true);
+		return TestSettings.withMeasuredLoad(settings, this.measuredLoad);
 	}
 
 }

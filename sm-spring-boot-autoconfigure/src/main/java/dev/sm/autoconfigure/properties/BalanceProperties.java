@@ -23,11 +23,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * more.
  * @param coolDown Time after a move during which load balancing leaves the shard in
  * place, 0s or more.
+ * @param measuredLoad Whether to balance by the time in keyed methods and inbox
+ * listeners, in services whose handler gives no load.
  */
 public record BalanceProperties(@Nullable Integer maxMovesInFlight, @DefaultValue("0.1") double tolerance,
 		@DefaultValue("0s") Duration recoveryGrace, @DefaultValue("true") boolean zoneSpread,
 		@DefaultValue("2m") Duration loadHalfLife, @DefaultValue("5m") Duration loadMaxAge,
-		@DefaultValue("5m") Duration coolDown) {
+		@DefaultValue("5m") Duration coolDown, @DefaultValue("false") boolean measuredLoad) {
 
 	public BalanceProperties {
 		PropertyChecks.positive("sm.balance.max-moves-in-flight", maxMovesInFlight);

@@ -177,7 +177,7 @@ final class CallHandler implements Peer {
 		try {
 			call = (method.kind() != KeyedMethod.Kind.VALUE) ? OpenCall.open(method, key, permit, this.methods.context)
 					: null;
-			Object result = CurrentShard.runCall(permit.shard(), key, () -> resultOf(method, arguments, observation));
+			Object result = CurrentShard.runTimed(permit.shard(), key, () -> resultOf(method, arguments, observation));
 			if (call == null) {
 				return returned(method, result, observation);
 			}

@@ -39,6 +39,18 @@ public final class CurrentShard {
 		return run(new Scope(shard, new Key(shard.service(), key), isInJob()), action);
 	}
 
+	/** Like {@link #runCall}, and counts the time as the shard's load. */
+	public static <T, E extends Throwable> @Nullable T runTimed(Shard shard, String key, Action<T, E> action) throws E {
+		BusyTime busy = ManagedShard.of(shard).busyTime();
+		long beganAt = busy.begin();
+		try {
+			return runCall(shard, key, action);
+		}
+		finally {
+			busy.end(beganAt);
+		}
+	}
+
 	/** Runs a job, and returns its result. */
 	public static <T, E extends Throwable> @Nullable T runJob(Shard shard, Action<T, E> action) throws E {
 		return run(new Scope(shard, null, true), action);

@@ -9,8 +9,9 @@ import java.time.Duration;
  * one counts
  * @param maxAge how long a load stays valid without a new measurement
  * @param coolDown how long load balancing leaves a shard in place after a move
+ * @param measuredLoad whether to balance by {@link BusyTime} if no handler gives a load
  */
-public record LoadTrackingSettings(Duration halfLife, Duration maxAge, Duration coolDown) {
+public record LoadTrackingSettings(Duration halfLife, Duration maxAge, Duration coolDown, boolean measuredLoad) {
 
 	/**
 	 * The weight of a new measurement against the old average.

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumSpec;
@@ -42,9 +43,16 @@ public abstract class ManagedShard implements Shard {
 
 	private final CompletableFuture<Boolean> lost = new CompletableFuture<>();
 
+	private final BusyTime busyTime;
+
 	private volatile boolean lossSeen;
 
 	protected ManagedShard(String service, String id, long epoch) {
+		this(service, id, epoch, () -> 0);
+	}
+
+	protected ManagedShard(String service, String id, long epoch, LongSupplier clock) {
+		this.busyTime = new BusyTime(clock);
 		this.service = service;
 		this.id = id;
 		this.epoch = epoch;
@@ -161,6 +169,10 @@ public abstract class ManagedShard implements Shard {
 	/** Returns the permits of inbox listeners, which end as soon as a drop is planned. */
 	public final Permits listeners() {
 		return this.listeners;
+	}
+
+	public final BusyTime busyTime() {
+		return this.busyTime;
 	}
 
 	public final OpenResults openResults() {

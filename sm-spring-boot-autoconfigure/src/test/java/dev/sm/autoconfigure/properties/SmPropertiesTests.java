@@ -79,10 +79,10 @@ class SmPropertiesTests {
 	void bindsBalance() {
 		assertThat(bind("sm.balance.max-moves-in-flight", "3", "sm.balance.tolerance", "0.5",
 				"sm.balance.recovery-grace", "7s", "sm.balance.zone-spread", "false", "sm.balance.load-half-life", "1m",
-				"sm.balance.load-max-age", "3m", "sm.balance.cool-down", "4m")
+				"sm.balance.load-max-age", "3m", "sm.balance.cool-down", "4m", "sm.balance.measured-load", "true")
 			.balance())
 			.isEqualTo(new BalanceProperties(3, 0.5, Duration.ofSeconds(7), false, Duration.ofMinutes(1),
-					Duration.ofMinutes(3), Duration.ofMinutes(4)));
+					Duration.ofMinutes(3), Duration.ofMinutes(4), true));
 	}
 
 	@Test

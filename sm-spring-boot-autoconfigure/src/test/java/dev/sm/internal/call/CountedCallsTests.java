@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 import dev.sm.call.ShardKey;
 import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.KeyTraffic.BusyKey;
+import dev.sm.manager.ShardManager;
+import dev.sm.routing.ShardRouter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,6 +54,10 @@ class CountedCallsTests {
 		await().atMost(Duration.ofSeconds(30))
 			.until(() -> waiting.isDone() && hanging.stream().allMatch(CompletableFuture::isDone));
 
+		ShardRouter router = owner.getBean(ShardRouter.class);
+		assertThat(router.shardFor("grace")).isNotEqualTo(router.shardFor("edsger"));
+		await().atMost(Duration.ofSeconds(30)).until(() -> load(web, router.shardFor("edsger")) > 0.15);
+		assertThat(load(web, router.shardFor("grace"))).isLessThan(load(web, router.shardFor("edsger")) / 2);
 		KeyTraffic.Summary summary = KeyTraffic
 			.summarize(Stream.of(owner, web).map((each) -> each.getBean(KeyTraffic.class).report()).toList());
 		assertThat(summary.calls().total()).isEqualTo(13);
@@ -61,6 +67,10 @@ class CountedCallsTests {
 					tuple("grace", "work.waiting", 1L));
 		assertThat(summary.busiest().get(2).runMillis()).isLessThan(3000);
 		assertThat(log).contains("work.hang").doesNotContain("edsger");
+	}
+
+	private static double load(ConfigurableApplicationContext instance, String shardId) {
+		return instance.getBean(ShardManager.class).describe().shards().stream().filter((shard) -> shard.id().equals(shardId)).findFirst().orElseThrow().load();
 	}
 
 	@Service("work")

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class TestSettings {
 
 	public static final LoadTrackingSettings LOADS = new LoadTrackingSettings(Duration.ofMinutes(2),
-			Duration.ofMinutes(5), Duration.ofMinutes(5));
+			Duration.ofMinutes(5), Duration.ofMinutes(5), false);
 
 	private TestSettings() {
 	}
@@ -57,6 +57,14 @@ public final class TestSettings {
 		return new ServiceSettings(from.service(), from.count(), from.ownership(), from.handlerTimeout(),
 				from.onDropTimeout(), from.maxMovesInFlight(), from.tolerance(), from.recoveryGrace(),
 				from.zoneSpread(), from.loads(), documentBytes, maxRemoval);
+	}
+
+	public static ServiceSettings withMeasuredLoad(ServiceSettings settings, boolean measuredLoad) {
+		return new ServiceSettings(settings.service(), settings.count(), settings.ownership(),
+				settings.handlerTimeout(), settings.onDropTimeout(), settings.maxMovesInFlight(), settings.tolerance(),
+				settings.recoveryGrace(), settings.zoneSpread(),
+				new LoadTrackingSettings(LOADS.halfLife(), LOADS.maxAge(), LOADS.coolDown(), measuredLoad),
+				settings.documentBytes(), settings.maxRemoval());
 	}
 
 }

@@ -64,6 +64,8 @@ public final class ControllerStateMachine {
 
 	private final FirstAssignmentDelay firstAssignment;
 
+	private final MeasuredImbalance imbalance;
+
 	private final ReplanThrottle replanThrottle;
 
 	private final Map<String, String> moved = new HashMap<>();
@@ -112,6 +114,7 @@ public final class ControllerStateMachine {
 		this.election = new Election(state.keys().controller());
 		this.storeLoss = new StoreLossGuard(state);
 		this.firstAssignment = new FirstAssignmentDelay(state);
+		this.imbalance = new MeasuredImbalance(state, service.loads());
 		this.replanThrottle = new ReplanThrottle(state);
 		this.executor = new RebalanceExecutor(state, service.handlerTimeout().toNanos(), service.maxMovesInFlight());
 	}
@@ -233,6 +236,7 @@ public final class ControllerStateMachine {
 	private OptionalLong dueAt(long now) {
 		NextDeadline due = new NextDeadline(now);
 		this.firstAssignment.wake(due);
+		this.imbalance.wake(due);
 		this.replanThrottle.wake(due);
 		this.executor.wake(due);
 		this.recoveryGrace.wake(due);
@@ -243,7 +247,8 @@ public final class ControllerStateMachine {
 
 	private void replan(long now) {
 		Set<String> missing = this.recoveryGrace.at(now);
-		boolean stale = this.replanThrottle.needPlan(now) || !missing.equals(this.planAwaited)
+		Map<String, Double> measured = this.imbalance.loadsToBalance(now);
+		boolean stale = !measured.isEmpty() || this.replanThrottle.needPlan(now) || !missing.equals(this.planAwaited)
 				|| now - this.plannedAt - REPLAN_INTERVAL.toNanos() >= 0;
 		if (this.plan != null && !stale) {
 			if (this.followedVersion != this.state.assignmentVersion()) {
@@ -252,7 +257,7 @@ public final class ControllerStateMachine {
 			}
 			return;
 		}
-		Plan fresh = this.planning.plan(missing, now);
+		Plan fresh = this.planning.plan(missing, measured, now);
 		this.planVersion = this.state.planVersion();
 		this.replanThrottle.planned(now);
 		this.planAwaited = missing;

@@ -75,15 +75,23 @@ final class PlanRequestFactory {
 	 * Computes a plan in which an awaited participant keeps its shards and gets no
 	 * others.
 	 * @param awaited participants that have left, but may come back
+	 * @param measured the loads from {@link MeasuredImbalance}, which has its own
+	 * cool-down
 	 */
-	Plan plan(Set<String> awaited, long now) {
+	Plan plan(Set<String> awaited, Map<String, Double> measured, long now) {
 		Map<String, String> kept = kept(awaited);
 		Map<String, Participant> participants = participants(awaited, kept.values());
 		List<ShardSpec> shards = specs();
 		this.owners.refresh(participants, now);
 		Map<String, Double> loads = this.loads.at(now);
+		Set<String> resting = resting(participants.values(), now);
+		// If shards have different weights, the next plan would undo these moves.
+		if (!measured.isEmpty() && loads.isEmpty() && shards.stream().map(ShardSpec::weight).distinct().count() == 1) {
+			loads = measured;
+			resting = Set.of();
+		}
 		Plan plan = this.planner.plan(new PlanRequest(shards, List.copyOf(participants.values()), this.owners.owners(),
-				preferred(kept), loads, resting(participants.values(), now), excluded(), this.settings.planOptions()));
+				preferred(kept), loads, resting, excluded(), this.settings.planOptions()));
 		this.owners.planned(plan);
 		return plan;
 	}

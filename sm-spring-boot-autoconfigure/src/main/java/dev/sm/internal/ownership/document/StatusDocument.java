@@ -1,5 +1,7 @@
 package dev.sm.internal.ownership.document;
 
+import dev.sm.internal.ownership.BusyTime.Sample;
+
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -65,11 +67,20 @@ public record StatusDocument(String sessionId, long docRevision, ShardMap<Held> 
 	}
 
 	private static int bytes(String shard, Held held) {
-		return TabSeparatedFormat.bytes(shard) + BYTES_OF_EPOCH + Double.toString(held.load()).length();
+		return TabSeparatedFormat.bytes(shard) + BYTES_OF_EPOCH + Double.toString(held.load()).length()
+				+ busyFields(held.busy()).length();
 	}
 
 	private static String line(String shard, Held held) {
-		return TabSeparatedFormat.line(held.stage().letter, shard, held.epoch(), held.load());
+		return TabSeparatedFormat.line(held.stage().letter, shard, held.epoch(), held.load()) + busyFields(held.busy());
+	}
+
+	private static String busyFields(Sample busy) {
+		return busy.equals(Sample.IDLE) ? "" : "\t" + busy.load() + "\t" + busy.noise();
+	}
+
+	private static Sample readBusy(List<String> line) {
+		return (line.size() < 6) ? Sample.IDLE : new Sample(Long.parseLong(line.get(4)), Long.parseLong(line.get(5)));
 	}
 
 	private static String twoLines(String first, String second) {
@@ -108,8 +119,9 @@ public record StatusDocument(String sessionId, long docRevision, ShardMap<Held> 
 			switch (line.get(0)) {
 				case "P" -> prepared.put(shard, true);
 				case "Q" -> quarantined.put(shard, line.get(2));
-				default -> held.put(shard, new Held(Stage.of(line.get(0)),
-						DocumentCodec.checkEpoch(Long.parseLong(line.get(2))), Double.parseDouble(line.get(3))));
+				default -> held.put(shard,
+						new Held(Stage.of(line.get(0)), DocumentCodec.checkEpoch(Long.parseLong(line.get(2))),
+								Double.parseDouble(line.get(3)), readBusy(line)));
 			}
 		}
 		return new StatusDocument(lines.get(0).get(1), Long.parseLong(lines.get(0).get(2)), NONE_HELD.withAll(held),
@@ -157,12 +169,19 @@ public record StatusDocument(String sessionId, long docRevision, ShardMap<Held> 
 	/**
 	 * State of a held shard.
 	 *
-	 * @param load its load as measured and smoothed, or {@code NaN} if it is not measured
+	 * @param load the load that its handler gives, smoothed, or else {@code NaN}
+	 * @param busy the load that sm has measured. It has fields of its own, because the
+	 * controller of an earlier release balances by whatever is in {@code load}
 	 */
-	public record Held(Stage stage, long epoch, double load) {
+	public record Held(Stage stage, long epoch, double load, Sample busy) {
 
 		public Held {
 			load = isLoad(load) ? load : Double.NaN;
+		}
+
+		/** Returns the handler's load, or else the busy seconds a second. */
+		public double shownLoad() {
+			return hasLoad() ? this.load : Math.max(0, this.busy.load()) / 1e6;
 		}
 
 		public boolean hasLoad() {

@@ -3,6 +3,7 @@ package dev.sm.internal.ownership.participant;
 import java.util.Locale;
 import java.util.Objects;
 
+import dev.sm.internal.ownership.BusyTime.Sample;
 import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
 import dev.sm.internal.ownership.document.StatusDocument;
@@ -54,6 +55,8 @@ final class LocalShard {
 	private @Nullable Long waitingSince;
 
 	private SmoothedLoad load;
+
+	private Sample busy = Sample.IDLE;
 
 	LocalShard(String id, LocalShards localShards) {
 		this.id = id;
@@ -161,6 +164,7 @@ final class LocalShard {
 		this.prepared = false;
 		this.waitingSince = null;
 		this.load = new SmoothedLoad(this.localShards.loads());
+		this.busy = Sample.IDLE;
 	}
 
 	private void invoke(Call call, OwnedShard shard, long now) {
@@ -327,10 +331,10 @@ final class LocalShard {
 		if (current == null || (this.drop == DropState.TIMED_OUT
 				&& this.localShards.settings().onDropTimeout() == DropTimeoutPolicy.FENCE)) {
 			return (this.desired != null && orders(Mark.OWN))
-					? new StatusDocument.Held(Stage.ADDING, this.desired.epoch(), Double.NaN) : null;
+					? new StatusDocument.Held(Stage.ADDING, this.desired.epoch(), Double.NaN, Sample.IDLE) : null;
 		}
 		// Also while it is being dropped: a shard that is absent goes to its next owner.
-		return new StatusDocument.Held(stage(leaving), current.epoch(), this.load.load());
+		return new StatusDocument.Held(stage(leaving), current.epoch(), this.load.load(), this.busy);
 	}
 
 	private Stage stage(boolean leaving) {
@@ -390,6 +394,14 @@ final class LocalShard {
 	/** Processes a measurement, and returns whether the load may have changed. */
 	boolean load(double measured, long now) {
 		return this.load.measured(measured, now);
+	}
+
+	/** Takes a sample of the busy time, and returns whether the status has changed. */
+	boolean sampleBusyTime() {
+		Sample before = this.busy;
+		this.busy = (this.shard != null && Double.isNaN(this.load.load())) ? this.shard.busyTime().sample()
+				: Sample.IDLE;
+		return !this.busy.equals(before);
 	}
 
 	void wake(NextDeadline wakeUp) {

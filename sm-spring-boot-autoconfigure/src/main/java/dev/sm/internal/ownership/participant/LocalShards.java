@@ -13,6 +13,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 
 import dev.sm.internal.ownership.LoadTrackingSettings;
 import dev.sm.internal.ownership.ManagedShard;
@@ -356,8 +357,13 @@ public final class LocalShards {
 	}
 
 	public void loads(Map<String, Double> loads, long now) {
+		updateEach((id, local) -> local.load(loads.getOrDefault(id, Double.NaN), now));
+	}
+
+	/** Applies an update, which returns whether the shard's status may have changed. */
+	void updateEach(BiPredicate<String, LocalShard> update) {
 		this.localShards.forEach((id, local) -> {
-			if (local.load(loads.getOrDefault(id, Double.NaN), now)) {
+			if (update.test(id, local)) {
 				this.changes++;
 				this.reported.changed(id);
 			}

@@ -42,7 +42,7 @@ final class OwnedShard extends ManagedShard {
 	 */
 	OwnedShard(String service, String fencedService, String id, @Nullable String task, long epoch, ShardCount count,
 			LongSupplier clock, @Nullable SessionValidity session) {
-		super(service, id, epoch);
+		super(service, id, epoch, clock);
 		this.fencedService = fencedService;
 		this.fixed = ShardCount.isFixed(id, count.count()) ? count : NOT_FIXED;
 		this.task = task;

@@ -81,6 +81,8 @@ public final class ParticipantStateMachine {
 
 	private @Nullable Long measuredAt;
 
+	private long measurements;
+
 	public ParticipantStateMachine(OwnershipSettings settings, ServiceSettings service, boolean prepares, Offer offer,
 			ServiceState state, ServiceCache cache, ActionQueue out, LongSupplier clock) {
 		this.id = settings.participantId();
@@ -143,8 +145,8 @@ public final class ParticipantStateMachine {
 		applyDocument();
 		this.state.resumes().forEach((shard, revision) -> resume(shard, revision, now));
 		this.localShards.advance(now);
-		writeStatus(now);
 		measure(now);
+		writeStatus(now);
 	}
 
 	private void applyDocument() {
@@ -285,6 +287,11 @@ public final class ParticipantStateMachine {
 		if (now - this.measuredAt - LOAD_INTERVAL.toNanos() >= 0) {
 			this.measuredAt = now;
 			List<Shard> added = this.localShards.added();
+			// Each sample rewrites the status of all busy shards. If the load is only
+			// shown, many shards are sampled less often, which bounds those writes.
+			if (this.service.loads().measuredLoad() || this.measurements++ % (1 + added.size() / 500) == 0) {
+				this.localShards.updateEach((shard, local) -> local.sampleBusyTime());
+			}
 			if (!added.isEmpty()) {
 				this.out.add(new ServiceAction.MeasureLoads(added));
 			}

@@ -2,7 +2,9 @@ package dev.sm.internal.ownership.planner;
 
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -73,9 +75,11 @@ final class EligibleParticipants {
 	private double[] even() {
 		double amount = 0;
 		double[] base = this.load.clone();
+		// A participant must bear one hot shard, but could exchange a second one.
+		Set<Integer> withHotShard = new HashSet<>();
 		for (int shard : this.cohort.shards()) {
 			int i = givenTo(shard);
-			if (i >= 0 && this.model.hot.get(shard)) {
+			if (i >= 0 && this.model.hot.get(shard) && (withHotShard.add(i) || !this.cohort.counted())) {
 				continue;
 			}
 			amount += this.model.sizes[shard];

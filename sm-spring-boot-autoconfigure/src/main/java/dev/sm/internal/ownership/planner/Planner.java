@@ -42,7 +42,7 @@ public final class Planner {
 			cohort.group().place(model, cohort);
 		}
 		keepUnmovable(model);
-		return cohorts.size() <= 1;
+		return cohorts.size() <= 1 && model.hot.cardinality() <= 1;
 	}
 
 	/**

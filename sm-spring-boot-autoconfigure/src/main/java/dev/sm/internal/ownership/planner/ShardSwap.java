@@ -57,8 +57,18 @@ record ShardSwap(Model model, EligibleParticipants eligible, AssignedShards assi
 	private boolean exchange(int donor, int other) {
 		double fits = Math.min(this.eligible.load[donor] - this.eligible.even[donor],
 				this.eligible.goal(other) - this.eligible.load[other]);
+		// A large shard may fit nowhere, and would then stay beside other large ones. It
+		// may overload the other side, if that ends well below where the donor was.
+		double gap = this.eligible.load[donor] * this.eligible.weight[other] / this.eligible.weight[donor]
+				- this.eligible.load[other];
+		return exchange(donor, other, Rounding.EPSILON, fits)
+				|| exchange(donor, other, this.eligible.even[other] / 2, gap * 2 / 3);
+	}
+
+	/** Exchanges the pair with the largest difference between two bounds. */
+	private boolean exchange(int donor, int other, double least, double fits) {
 		List<Integer> light = this.assigned.of(other);
-		double best = Rounding.EPSILON;
+		double best = least;
 		int heavyAt = -1;
 		int lightAt = -1;
 		for (int at = 0; at < this.assigned.of(donor).size(); at++) {

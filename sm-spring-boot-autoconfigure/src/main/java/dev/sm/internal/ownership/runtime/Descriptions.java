@@ -122,12 +122,7 @@ record Descriptions(ServiceSettings settings, ServiceKeys keys, DocumentSnapshot
 		Versioned<StatusDocument> status = this.state.statuses().get(id);
 		double load = 0;
 		if (status != null) {
-			load = status.value()
-				.held()
-				.values()
-				.stream()
-				.mapToDouble((held) -> held.hasLoad() ? held.load() : 0)
-				.sum();
+			load = status.value().held().values().stream().mapToDouble(StatusDocument.Held::shownLoad).sum();
 		}
 		boolean draining = registration.draining() || this.state.drains().contains(id);
 		String address = this.witness.isConfirmed(registration.sessionId()) ? registration.address() : null;
@@ -142,7 +137,7 @@ record Descriptions(ServiceSettings settings, ServiceKeys keys, DocumentSnapshot
 		StatusDocument.Held held = this.state.held(owner, shard);
 		String quarantined = (status != null) ? status.value().quarantined().get(shard) : null;
 		ShardState shardState = shardState(item, (held != null && held.epoch() == item.epoch()) ? held.stage() : null);
-		double load = (held != null && held.hasLoad()) ? held.load() : 0;
+		double load = (held != null) ? held.shownLoad() : 0;
 		String reason = (quarantined != null) ? quarantined : reason(shard);
 		if (held != null && held.stage() == StatusDocument.Stage.BUSY) {
 			reason = "waits for the end of a run on '" + owner + "'" + (reason.isEmpty() ? "" : "; " + reason);

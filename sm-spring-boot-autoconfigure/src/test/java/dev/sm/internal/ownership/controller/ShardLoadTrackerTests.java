@@ -5,6 +5,7 @@ import java.util.Map;
 
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
+import dev.sm.internal.ownership.BusyTime;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.document.StatusDocument;
 import dev.sm.internal.ownership.view.ServiceState;
@@ -80,7 +81,7 @@ class ShardLoadTrackerTests {
 
 	private void report(String participant, String shard, long epoch, double load) {
 		StatusDocument status = new StatusDocument("session", 1,
-				StatusDocument.NONE_HELD.with(shard, new StatusDocument.Held(StatusDocument.Stage.HELD, epoch, load)),
+				StatusDocument.NONE_HELD.with(shard, new StatusDocument.Held(StatusDocument.Stage.HELD, epoch, load, BusyTime.Sample.IDLE)),
 				StatusDocument.NONE_PREPARED, StatusDocument.NONE_QUARANTINED);
 		String key = this.state.keys().status(participant);
 		this.state.apply(key, new Entry(key, status.encode(), ++this.revision, null));

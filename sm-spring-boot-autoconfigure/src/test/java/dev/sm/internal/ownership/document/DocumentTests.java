@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
+import dev.sm.internal.ownership.BusyTime;
 import dev.sm.internal.ownership.Offer;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.Test;
@@ -45,10 +46,15 @@ class DocumentTests {
 	@Test
 	void statusIsReadAsItWasWritten() {
 		StatusDocument status = new StatusDocument("s7", 12,
-				StatusDocument.NONE_HELD.with("a", new StatusDocument.Held(StatusDocument.Stage.HELD, 5, 1.5))
-					.with("b", new StatusDocument.Held(StatusDocument.Stage.DROPPING, 6, Double.NaN)),
+				StatusDocument.NONE_HELD
+					.with("a", new StatusDocument.Held(StatusDocument.Stage.HELD, 5, 1.5, BusyTime.Sample.IDLE))
+					.with("b",
+							new StatusDocument.Held(StatusDocument.Stage.DROPPING, 6, Double.NaN,
+									new BusyTime.Sample(250, 30))),
 				StatusDocument.NONE_PREPARED.with("c", true), StatusDocument.NONE_QUARANTINED.with("d", "broke\n"));
 		assertThat(StatusDocument.decode(status.encode())).isEqualTo(status);
+		assertThat(status.encode()).as("an earlier release finds no load for b in the fourth field")
+			.contains("H\ta\t5\t1.5\n", "D\tb\t6\tNaN\t250\t30\n");
 	}
 
 	@Test

@@ -58,7 +58,7 @@ class SmoothedLoadTests {
 	@Test
 	void withoutAHalfLifeTheLastMeasurementCounts() {
 		SmoothedLoad raw = new SmoothedLoad(
-				new LoadTrackingSettings(Duration.ZERO, Duration.ofMinutes(5), Duration.ZERO));
+				new LoadTrackingSettings(Duration.ZERO, Duration.ofMinutes(5), Duration.ZERO, false));
 		raw.measured(1, 0);
 		raw.measured(9, 1);
 		assertThat(raw.load()).isEqualTo(9);
