@@ -111,3 +111,28 @@ tests:
             exp_annotations:
               summary: "A message in inbox mails of orders has been due for over five minutes"
               description: "Its listener fails or is too slow, or its shard has no owner. GET /actuator/inboxes shows the keys that fail."
+  - interval: 1m
+    input_series:
+      - { series: 'sm_call_seconds_count{job="shop", method="carts.add", outcome="success"}', values: '0+480x10' }
+      - { series: 'sm_call_seconds_count{job="shop", method="carts.add", outcome="not-executed"}', values: '0+60x10' }
+      - { series: 'sm_call_seconds_count{job="shop", method="carts.add", outcome="unknown"}', values: '0+60x10' }
+      - { series: 'sm_calls_slow{job="shop"}', values: '300x10' }
+      # neither the application's own exceptions nor one bad minute fire an alert
+      - { series: 'sm_call_seconds_count{job="calm", method="bids.add", outcome="exception"}', values: '0+600x10' }
+      - { series: 'sm_call_seconds_count{job="calm", method="bids.add", outcome="unknown"}', values: '0x4 300x5' }
+      - { series: 'sm_calls_slow{job="calm"}', values: '0x4 300 0x4' }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: SmCallsSlow
+        exp_alerts:
+          - exp_labels: { severity: warning, job: shop }
+            exp_annotations:
+              summary: "50% of the calls of shop take a second or more"
+              description: "The console shows the busiest keys with their waits. Look for a hot key, a slow method or a slow database."
+      - eval_time: 10m
+        alertname: SmCallsRefused
+        exp_alerts:
+          - exp_labels: { severity: critical, job: shop, method: carts.add }
+            exp_annotations:
+              summary: "20% of the calls of carts.add in shop are refused or get no answer"
+              description: "The console shows their keys, and the callers' logs give the reason. Look for a hot key, or an owner that is overloaded or cannot be reached."

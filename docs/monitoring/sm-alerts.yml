@@ -29,6 +29,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot reach {{ $value }} of the other instances for calls"
           description: "Its log and its health indicator 'sm' name their addresses. Check the firewall, and 'sm.calls.address' of those instances."
+      - alert: SmCallsSlow
+        expr: sum by (job) (avg_over_time(sm_calls_slow[3m])) / 60 / (sum by (job) (rate(sm_call_seconds_count[3m])) > 0) > 0.05
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the calls of {{ $labels.job }} take a second or more"
+          description: "The console shows the busiest keys with their waits. Look for a hot key, a slow method or a slow database."
+      - alert: SmCallsRefused
+        expr: sum by (job, method) (rate(sm_call_seconds_count{outcome=~"not-executed|unknown"}[3m])) / sum by (job, method) (rate(sm_call_seconds_count[3m])) > 0.01
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the calls of {{ $labels.method }} in {{ $labels.job }} are refused or get no answer"
+          description: "The console shows their keys, and the callers' logs give the reason. Look for a hot key, or an owner that is overloaded or cannot be reached."
       - alert: SmStateLost
         # an instance can report a loss before its first scrape
         expr: sum by (job) (increase(sm_state_losses_total[10m]) > 0 or (sm_state_losses_total unless sm_state_losses_total offset 10m)) > 0

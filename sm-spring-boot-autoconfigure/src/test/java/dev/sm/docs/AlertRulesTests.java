@@ -151,8 +151,8 @@ class AlertRulesTests {
 
 		this.processes.stopDatabase();
 		awaitAlerts("SmSessionLost", "SmNoController", "SmStoreErrors");
-		// these need a service with fixed shards, so only promtool fires them
-		this.fired.addAll(List.of("SmStateLost", "SmInboxDelayed"));
+		// these need a service with fixed shards, or calls, so only promtool fires them
+		this.fired.addAll(List.of("SmStateLost", "SmInboxDelayed", "SmCallsSlow", "SmCallsRefused"));
 		assertThat(Files.readString(RULES).split("- alert: ")).as("rules").hasSize(1 + this.fired.size());
 	}
 

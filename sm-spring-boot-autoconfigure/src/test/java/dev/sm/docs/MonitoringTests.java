@@ -7,18 +7,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.call.ShardKey;
+import dev.sm.fixture.DatabaseBeans;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
-import dev.sm.internal.concurrent.Ticker;
-import dev.sm.internal.message.InboxStatus;
-import dev.sm.internal.operations.metrics.InboxMetrics;
 import dev.sm.job.ShardScheduled;
+import dev.sm.message.Inbox;
+import dev.sm.message.Inboxes;
 import dev.sm.shard.Shard;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -52,7 +53,9 @@ class MonitoringTests {
 	/** Names of meters, not the labels that name a service or a job. */
 	private static final Pattern METER = Pattern.compile("\\bsm_(?!(?:service|job)\\b)[a-z_]+");
 
-	private static final Pattern SAMPLE = Pattern.compile("(?m)^([a-z_]+)[ {]");
+	private static final Pattern GROUPING = Pattern.compile("by \\(([^)]+)\\)");
+
+	private static final Set<String> LABELS_OF_PROMETHEUS = Set.of("job", "instance");
 
 	@ParameterizedTest
 	@ValueSource(strings = { "check rules sm-alerts.yml", "test rules sm-alerts-tests.yml" })
@@ -72,32 +75,42 @@ class MonitoringTests {
 
 	@Test
 	void namesMetersOfARunningApplication() throws IOException {
-		Set<String> known = new TreeSet<>();
+		List<String> queries = (Files.readString(DIRECTORY.resolve("sm-alerts.yml"))
+				+ Files.readString(DIRECTORY.resolve("sm-dashboard.json")))
+			.lines()
+			.filter((line) -> line.matches(" *\"?expr\"?: .*"))
+			.toList();
 		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
 			.web(WebApplicationType.NONE)
 			.run("--spring.application.name=orders", "--spring.cloud.consul.enabled=false", "--sm.shards.count=2",
-					"--sm.cache.pools.default.nodes.n1.url=memory:")) {
+					"--sm.cache.pools.default.nodes.n1.url=memory:", "--database=jdbc:h2:mem:monitoring",
+					"--sm.calls.port=0", "--server.address=127.0.0.1")) {
 			context.getBean(ShardedTemplate.class).set("a", "b");
 			PrometheusMeterRegistry registry = context.getBean(PrometheusMeterRegistry.class);
-			Awaitility.await().until(() -> registry.find("sm.handler").timer() != null);
-			new InboxMetrics(() -> true, (inbox) -> new InboxStatus.Backlog(0, 0, Duration.ZERO),
-					context.getBean(Ticker.class))
-				.bindTo(registry, Set.of("mails"));
-			SAMPLE.matcher(registry.scrape()).results().forEach((sample) -> known.add(sample.group(1)));
+			context.getBean(Handler.class).order("ada");
+			Awaitility.await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+				String scrape = registry.scrape();
+				assertThat(queries).hasSizeGreaterThan(40).allSatisfy((query) -> assertMatches(query, scrape));
+			});
 		}
-		for (String file : List.of("sm-alerts.yml", "sm-dashboard.json")) {
-			Matcher meter = METER.matcher(Files.readString(DIRECTORY.resolve(file)));
-			Set<String> named = new TreeSet<>();
-			while (meter.find()) {
-				named.add(meter.group());
-			}
-			assertThat(named).as(file).hasSizeGreaterThan(5).allMatch(known::contains);
-		}
+	}
+
+	/** Each meter of a query must be in the scrape, with the labels that it groups by. */
+	private static void assertMatches(String query, String scrape) {
+		List<String> labels = GROUPING.matcher(query)
+			.results()
+			.flatMap((by) -> Stream.of(by.group(1).split(", ")))
+			.filter((label) -> !LABELS_OF_PROMETHEUS.contains(label))
+			.toList();
+		assertThat(METER.matcher(query).results().map(MatchResult::group)).isNotEmpty()
+			.allMatch((meter) -> scrape.lines()
+				.anyMatch((line) -> line.matches(meter + "[ {].*")
+						&& labels.stream().allMatch((label) -> line.contains(label + "="))));
 	}
 
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
-	@Import(Handler.class)
+	@Import({ Handler.class, DatabaseBeans.class })
 	static class Application {
 
 		@Bean
@@ -110,12 +123,23 @@ class MonitoringTests {
 	@ShardHandler
 	static class Handler {
 
+		private final Inbox<String> mails;
+
+		Handler(Inboxes inboxes) {
+			this.mails = inboxes.atLeastOnce("mails", String.class, (delivery) -> {
+			});
+		}
+
+		void order(@ShardKey String customer) {
+			this.mails.send(customer, "Thank you");
+		}
+
 		@OnShardAdd
 		void add(Shard shard) {
 			assertThat(shard.held()).isTrue();
 		}
 
-		@ShardScheduled(cron = "-")
+		@ShardScheduled(fixedDelay = 200)
 		void export(Shard shard) {
 		}
 

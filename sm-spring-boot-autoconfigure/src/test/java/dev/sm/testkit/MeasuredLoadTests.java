@@ -185,7 +185,12 @@ class MeasuredLoadTests {
 	}
 
 	private double shownLoad() {
-		return this.cluster.participant("p0").describe("test").participants().stream().mapToDouble(ParticipantInfo::load).sum();
+		return this.cluster.participant("p0")
+			.describe("test")
+			.participants()
+			.stream()
+			.mapToDouble(ParticipantInfo::load)
+			.sum();
 	}
 
 	private double exponential() {

@@ -21,6 +21,7 @@ import dev.sm.internal.operations.metrics.PoolMetrics;
 import dev.sm.internal.operations.metrics.PushgatewayMetrics;
 import dev.sm.internal.operations.metrics.StoreMetrics;
 import dev.sm.internal.operations.observation.CommandMeterBypass;
+import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
 import dev.sm.internal.state.StateLosses;
@@ -77,6 +78,13 @@ public final class SmMetricsAutoConfiguration {
 			ownership.bindServices(registry);
 			new HandoffMetrics(runtime.services()).bindTo(registry);
 		});
+	}
+
+	/** The timer of calls cannot tell a slow call from a future that waits by design. */
+	@Bean
+	MeterBinder smCallMetrics(KeyTraffic traffic) {
+		return Gauge.builder("sm.calls.slow", traffic, (each) -> (double) each.report().calls().slow())
+			.description("Calls from this instance in the last minute that took a second or more")::register;
 	}
 
 	@Bean

@@ -46,12 +46,12 @@ public final class KeyTraffic {
 	 */
 	public void called(CurrentShard.Key key, String method, double wait, double run, boolean begun, boolean refused) {
 		CallTotals call = new CallTotals(1, (wait + run >= SLOW_MILLIS) ? 1 : 0, refused ? 1 : 0, (long) (wait + run));
-		add(new Usage(Id.of(key), method, 1, now(), begun ? 1 : 0, begun ? wait : 0, run, call));
+		add(new Usage(Id.of(key), method, 1, 1, now(), begun ? 1 : 0, begun ? wait : 0, run, call));
 	}
 
 	/** Counts a message or timer whose listener has returned or thrown. */
 	public void delivered(CurrentShard.Key key, String inbox, double wait, double run) {
-		add(new Usage(Id.of(key), inbox, 1, now(), 1, wait, run, CallTotals.NONE));
+		add(new Usage(Id.of(key), inbox, 1, 1, now(), 1, wait, run, CallTotals.NONE));
 	}
 
 	private long now() {
@@ -121,10 +121,10 @@ public final class KeyTraffic {
 	 * @param rate calls and deliveries a second
 	 * @param waitMillis the mean time until the method or listener began
 	 * @param runMillis the mean time in it, for a call with the way to its owner and back
-	 * @param target the method or inbox that the key has used last on some instance
+	 * @param target the method or inbox that the key has mostly used
 	 */
 	public record BusyKey(String service, String key, boolean truncated, double rate, double waitMillis,
-			double runMillis, long refused, String target) {
+			double runMillis, long slow, long refused, String target) {
 	}
 
 	/** Counts of calls. One that times out is both slow and refused. */
@@ -158,22 +158,24 @@ public final class KeyTraffic {
 	/**
 	 * Sums over some calls and deliveries of one key.
 	 *
+	 * @param votes the lead of the target in the majority vote of Boyer and Moore
 	 * @param timeSum the sum of the times at which they ended. In a report, time 0 is
 	 * when it was made, so that instances need no common clock
 	 * @param begun how many have reached their method or listener. The next two sums are
 	 * over those, or a flood of quick refusals would make a slow key look fast
 	 */
-	public record Usage(Id id, String target, long count, long timeSum, long begun, double waitSum, double runSum,
-			CallTotals calls) {
+	public record Usage(Id id, String target, long votes, long count, long timeSum, long begun, double waitSum,
+			double runSum, CallTotals calls) {
 
 		Usage plus(Usage next) {
-			return new Usage(this.id, next.target, this.count + next.count, this.timeSum + next.timeSum,
-					this.begun + next.begun, this.waitSum + next.waitSum, this.runSum + next.runSum,
-					this.calls.plus(next.calls));
+			long lead = this.target.equals(next.target) ? this.votes + next.votes : this.votes - next.votes;
+			return new Usage(this.id, (lead > 0) ? this.target : next.target, Math.abs(lead), this.count + next.count,
+					this.timeSum + next.timeSum, this.begun + next.begun, this.waitSum + next.waitSum,
+					this.runSum + next.runSum, this.calls.plus(next.calls));
 		}
 
 		Usage relativeTo(long now) {
-			return plus(new Usage(this.id, this.target, 0, -now * this.count, 0, 0, 0, CallTotals.NONE));
+			return plus(new Usage(this.id, this.target, 0, 0, -now * this.count, 0, 0, 0, CallTotals.NONE));
 		}
 
 		long troubles() {
@@ -194,7 +196,7 @@ public final class KeyTraffic {
 		BusyKey toBusyKey() {
 			long runs = Math.max(1, this.begun);
 			return new BusyKey(this.id.service(), this.id.key(), this.id.truncated(), rate(), this.waitSum / runs,
-					this.runSum / runs, this.calls.refused(), this.target);
+					this.runSum / runs, this.calls.slow(), this.calls.refused(), this.target);
 		}
 
 	}

@@ -70,7 +70,14 @@ class CountedCallsTests {
 	}
 
 	private static double load(ConfigurableApplicationContext instance, String shardId) {
-		return instance.getBean(ShardManager.class).describe().shards().stream().filter((shard) -> shard.id().equals(shardId)).findFirst().orElseThrow().load();
+		return instance.getBean(ShardManager.class)
+			.describe()
+			.shards()
+			.stream()
+			.filter((shard) -> shard.id().equals(shardId))
+			.findFirst()
+			.orElseThrow()
+			.load();
 	}
 
 	@Service("work")

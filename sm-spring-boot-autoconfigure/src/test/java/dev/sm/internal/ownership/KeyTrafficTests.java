@@ -88,7 +88,7 @@ class KeyTrafficTests {
 		other.delivered(key("a"), "inbox", 30, 3000);
 		this.millis += 15_000;
 		assertThat(summary(this.traffic, other)).isEqualTo(new Summary(
-				List.of(new BusyKey("s", "a", false, 0.1, 20, 1550, 1, "inbox")), new CallTotals(2, 0, 1, 110)));
+				List.of(new BusyKey("s", "a", false, 0.1, 20, 1550, 0, 1, "m")), new CallTotals(2, 0, 1, 110)));
 	}
 
 	private void call(String key) {
