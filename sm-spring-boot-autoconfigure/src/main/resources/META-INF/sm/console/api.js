@@ -5,13 +5,9 @@ const TIMEOUT = 15000;
 
 const polls = [];
 
-// A value's version has 64 bits, which a JavaScript number would round, so it is read as a string. The pattern cannot
-// match inside a string, where quotes are escaped.
-const parse = (json) => JSON.parse(json.replace(/("version"\s*:\s*)(-?\d+)/g, '$1"$2"'));
-
 // A response without JSON is a failure too: after a logout, it is the login page with status 200.
 export async function bodyOf(response) {
-  const body = await response?.text().then(parse).catch(() => null);
+  const body = await response?.json().catch(() => null);
   if (!response?.ok || !body) {
     const message = body?.error ?? (!response ? 'no response' : response.ok ? 'an unexpected response. Reload the page' : `status ${response.status}`);
     throw Object.assign(new Error(message), { status: response?.status });

@@ -16,7 +16,7 @@ export const permissions = { operator: false, seesData: null };
 export const actions = (content) => permissions.operator && content;
 
 export const whoSeesData = () => ['Only operators see keys, values and payloads. You need the operator\u2019s role, by default ', h('code', {}, 'SM_OPERATOR'),
-  '. An application without Spring Security needs ', h('code', {}, 'sm.console.read-only=false'), '.'];
+  ', or without Spring Security ', h('code', {}, 'sm.console.read-only=false'), '.'];
 
 export async function loadPermissions() {
   await get('permissions').then((body) => Object.assign(permissions, body), (error) => say(`Could not load your permissions: ${error.message}`, true));
