@@ -59,22 +59,18 @@ final class Cohorts {
 
 	/** Puts shards that failed on a participant into a cohort of their own. */
 	private void split(ShardLayout.Kind kind) {
-		Map<String, Set<String>> failed = new TreeMap<>();
 		Map<String, IntStream.Builder> members = new TreeMap<>();
 		for (int shard : kind.shards()) {
 			if (this.model.target[shard] < 0) {
 				Set<String> excluded = this.model.excluded(shard);
 				String key = excluded.isEmpty() ? "" : new TreeSet<>(excluded).toString();
-				failed.put(key, excluded);
 				members.computeIfAbsent(key, (any) -> IntStream.builder()).add(shard);
 			}
 		}
-		failed.forEach((key, excluded) -> {
-			IntStream.Builder found = members.get(key);
-			if (found != null) {
-				add(kind, excluded, found.build().toArray());
-			}
-		});
+		for (IntStream.Builder found : members.values()) {
+			int[] shards = found.build().toArray();
+			add(kind, this.model.excluded(shards[0]), shards);
+		}
 	}
 
 	private void add(ShardLayout.Kind kind, Set<String> excluded, int[] shards) {

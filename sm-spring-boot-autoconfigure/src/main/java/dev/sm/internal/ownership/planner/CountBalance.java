@@ -1,6 +1,8 @@
 package dev.sm.internal.ownership.planner;
 
 import java.util.Arrays;
+import java.util.PriorityQueue;
+import java.util.Queue;
 
 /**
  * Balancing by count, for a cohort of shards with the same weight. Every participant gets
@@ -79,23 +81,20 @@ final class CountBalance {
 	}
 
 	private void fillByLoad(int[] missing, int[] loose) {
-		LeastLoaded least = new LeastLoaded(this.eligible.load, this.eligible.weight);
+		Queue<Integer> least = new PriorityQueue<>(this.eligible.leastLoadedFirst());
 		for (int i = 0; i < missing.length; i++) {
 			if (missing[i] > 0) {
-				least.push(i);
+				least.add(i);
 			}
 		}
 		for (int shard : loose) {
 			if (least.isEmpty()) {
 				return;
 			}
-			int i = least.top();
+			int i = least.remove();
 			this.eligible.give(shard, i);
-			if (--missing[i] == 0) {
-				least.pop();
-			}
-			else {
-				least.topGrew();
+			if (--missing[i] > 0) {
+				least.add(i);
 			}
 		}
 	}

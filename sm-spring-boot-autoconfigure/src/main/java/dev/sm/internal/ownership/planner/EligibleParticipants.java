@@ -1,6 +1,7 @@
 package dev.sm.internal.ownership.planner;
 
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -191,6 +192,25 @@ final class EligibleParticipants {
 		if (holder(moved) == from) {
 			this.model.moveReasons.put(moved, Reasons.exchange(this.model.shards[inExchangeFor].id()));
 		}
+	}
+
+	/**
+	 * Orders participants by their load for their weight, and equal ones by position. A
+	 * participant must leave a queue with this order before it gets a shard.
+	 */
+	Comparator<Integer> leastLoadedFirst() {
+		return (a, b) -> {
+			int byLevel = Double.compare(level(a), level(b));
+			return (byLevel != 0) ? byLevel : Integer.compare(a, b);
+		};
+	}
+
+	Comparator<Integer> mostLoadedFirst() {
+		return Comparator.comparingDouble(this::level).reversed();
+	}
+
+	private double level(int i) {
+		return this.load[i] / this.weight[i];
 	}
 
 	boolean overloaded(int i) {

@@ -1,7 +1,7 @@
 package dev.sm.internal.ownership.planner;
 
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -36,7 +36,7 @@ final class EvenShares {
 				edges.add(new Edge((base[i] + room[i]) / weight[i], -weight[i]));
 			}
 		}
-		Collections.sort(edges);
+		edges.sort(Comparator.comparingDouble(Edge::level).thenComparingDouble((edge) -> -edge.slope()));
 		double level = 0;
 		double slope = 0;
 		double left = amount;
@@ -55,14 +55,7 @@ final class EvenShares {
 	}
 
 	/** Level at which a participant starts or stops to fill. */
-	private record Edge(double level, double slope) implements Comparable<Edge> {
-
-		@Override
-		public int compareTo(Edge other) {
-			int byLevel = Double.compare(this.level, other.level);
-			return (byLevel != 0) ? byLevel : Double.compare(other.slope, this.slope);
-		}
-
+	private record Edge(double level, double slope) {
 	}
 
 }

@@ -1,6 +1,8 @@
 package dev.sm.internal.ownership.planner;
 
 import java.util.Arrays;
+import java.util.PriorityQueue;
+import java.util.Queue;
 
 /**
  * Balancing by load, for a cohort of shards with different weights. Shards without an
@@ -40,19 +42,20 @@ final class LoadBalance {
 	}
 
 	private void fill(int[] loose) {
-		LeastLoaded least = new LeastLoaded(this.eligible.load, this.eligible.weight);
+		Queue<Integer> least = new PriorityQueue<>(this.eligible.leastLoadedFirst());
 		for (int i = 0; i < this.eligible.size(); i++) {
-			least.push(i);
+			least.add(i);
 		}
 		for (int shard : loose) {
-			while (!least.isEmpty() && this.eligible.room(least.top()) == 0) {
-				least.pop();
+			while (!least.isEmpty() && this.eligible.room(least.element()) == 0) {
+				least.remove();
 			}
 			if (least.isEmpty()) {
 				return;
 			}
-			this.eligible.give(shard, least.top());
-			least.topGrew();
+			int i = least.remove();
+			this.eligible.give(shard, i);
+			least.add(i);
 		}
 	}
 

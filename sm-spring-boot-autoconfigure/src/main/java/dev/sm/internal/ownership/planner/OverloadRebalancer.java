@@ -1,8 +1,9 @@
 package dev.sm.internal.ownership.planner;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.stream.IntStream;
 
 /**
@@ -54,7 +55,7 @@ record OverloadRebalancer(EligibleParticipants eligible, AssignedShards assigned
 		IntStream.range(0, this.eligible.size())
 			.filter((i) -> this.eligible.load[i] > this.eligible.even[i])
 			.boxed()
-			.sorted(Comparator.comparingDouble((i) -> -this.eligible.load[i] / this.eligible.weight[i]))
+			.sorted(this.eligible.mostLoadedFirst())
 			.forEach((donor) -> {
 				int at = fitting(donor, newcomer, this.eligible.even[newcomer]);
 				while (at < this.assigned.of(donor).size() && this.eligible.room(newcomer) > 0) {
@@ -65,17 +66,17 @@ record OverloadRebalancer(EligibleParticipants eligible, AssignedShards assigned
 	}
 
 	private boolean pass() {
-		LeastLoaded least = new LeastLoaded(this.eligible.load, this.eligible.weight);
+		Queue<Integer> least = new PriorityQueue<>(this.eligible.leastLoadedFirst());
 		List<Integer> donors = new ArrayList<>();
 		for (int i = 0; i < this.eligible.size(); i++) {
 			if (this.eligible.overloaded(i)) {
 				donors.add(i);
 			}
 			else if (this.eligible.room(i) > 0) {
-				least.push(i);
+				least.add(i);
 			}
 		}
-		donors.sort(Comparator.comparingDouble((i) -> -this.eligible.load[i] / this.eligible.weight[i]));
+		donors.sort(this.eligible.mostLoadedFirst());
 		boolean moved = false;
 		for (int donor : donors) {
 			moved |= relieve(donor, least);
@@ -83,20 +84,18 @@ record OverloadRebalancer(EligibleParticipants eligible, AssignedShards assigned
 		return moved;
 	}
 
-	private boolean relieve(int donor, LeastLoaded least) {
+	private boolean relieve(int donor, Queue<Integer> least) {
 		boolean moved = false;
 		while (this.eligible.load[donor] > this.eligible.goal(donor) && !least.isEmpty()) {
-			int to = least.top();
+			int to = least.element();
 			int at = choose(donor, to);
 			if (at < 0) {
 				break;
 			}
+			least.remove();
 			this.assigned.move(at, donor, to);
-			if (this.eligible.room(to) == 0) {
-				least.pop();
-			}
-			else {
-				least.topGrew();
+			if (this.eligible.room(to) > 0) {
+				least.add(to);
 			}
 			moved = true;
 		}

@@ -23,6 +23,9 @@ final class ShardLayout {
 	/** The shards, ordered by id, each once. */
 	final ShardSpec[] shards;
 
+	/** The id of each shard. */
+	final String[] ids;
+
 	/** The weight of each shard. */
 	final double[] weights;
 
@@ -43,6 +46,7 @@ final class ShardLayout {
 	private ShardLayout(List<ShardSpec> source) {
 		this.source = source;
 		this.shards = distinct(source);
+		this.ids = Arrays.stream(this.shards).map(ShardSpec::id).toArray(String[]::new);
 		this.weights = Arrays.stream(this.shards).mapToDouble(ShardSpec::weight).toArray();
 		this.group = new int[this.shards.length];
 		this.counted = groups(this.shards, this.group);

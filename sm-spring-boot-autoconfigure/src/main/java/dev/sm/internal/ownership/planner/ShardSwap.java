@@ -1,6 +1,5 @@
 package dev.sm.internal.ownership.planner;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -36,7 +35,7 @@ record ShardSwap(Model model, EligibleParticipants eligible, AssignedShards assi
 	private IntStream byLoad() {
 		return IntStream.range(0, this.eligible.size())
 			.boxed()
-			.sorted(Comparator.comparingDouble((i) -> -this.eligible.load[i] / this.eligible.weight[i]))
+			.sorted(this.eligible.mostLoadedFirst())
 			.mapToInt(Integer::intValue);
 	}
 

@@ -61,7 +61,7 @@ public final class Targets extends AbstractMap<String, String> {
 			numbers.put(this.names[p], p);
 		}
 		for (String id : shards) {
-			int shard = find(id);
+			int shard = Arrays.binarySearch(this.layout.ids, id);
 			String other = others.get(id);
 			if (shard >= 0) {
 				changed[shard] = (other != null) ? numbers.computeIfAbsent(other, (name) -> {
@@ -85,23 +85,8 @@ public final class Targets extends AbstractMap<String, String> {
 
 	@Override
 	public @Nullable String get(Object key) {
-		int shard = (key instanceof String id) ? find(id) : -1;
+		int shard = (key instanceof String id) ? Arrays.binarySearch(this.layout.ids, id) : -1;
 		return (shard >= 0 && this.target[shard] >= 0) ? owner(shard) : null;
-	}
-
-	private int find(String id) {
-		int low = 0;
-		int high = this.layout.shards.length - 1;
-		while (low <= high) {
-			int middle = (low + high) >>> 1;
-			int compared = this.layout.shards[middle].id().compareTo(id);
-			if (compared == 0) {
-				return middle;
-			}
-			low = (compared < 0) ? middle + 1 : low;
-			high = (compared > 0) ? middle - 1 : high;
-		}
-		return -1;
 	}
 
 	private String owner(int shard) {
@@ -128,7 +113,7 @@ public final class Targets extends AbstractMap<String, String> {
 	private List<Map.Entry<String, String>> entries() {
 		return IntStream.range(0, this.target.length)
 			.filter((shard) -> this.target[shard] >= 0)
-			.mapToObj((shard) -> Map.entry(this.layout.shards[shard].id(), owner(shard)))
+			.mapToObj((shard) -> Map.entry(this.layout.ids[shard], owner(shard)))
 			.toList();
 	}
 
