@@ -23,6 +23,7 @@ import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchListener;
+import dev.sm.internal.coordination.StoreSession;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.options.GetOption;
@@ -59,7 +60,7 @@ public final class EtcdCoordinationStore implements CoordinationStore {
 		CompletableFuture<Void> result = new CompletableFuture<>();
 		this.connection
 			.send(new EtcdRequest<>("close", true, id,
-					(client) -> client.getLeaseClient().revoke(EtcdSession.leaseId(id))))
+					(client) -> client.getLeaseClient().revoke(EtcdMessages.leaseId(id))))
 			.whenComplete((revoked, failure) -> {
 				if (failure == null || failure instanceof SessionLostException) {
 					result.complete(null);
@@ -90,7 +91,19 @@ public final class EtcdCoordinationStore implements CoordinationStore {
 			throw new CoordinationException("etcd granted a lease that cannot be used: id " + id + " for " + granted
 					+ " s (asked for " + asked + " s)");
 		}
-		return new EtcdSession(this.connection, id, Duration.ofSeconds(granted));
+		return new StoreSession(EtcdMessages.sessionId(id), Duration.ofSeconds(granted), () -> renew(id));
+	}
+
+	/**
+	 * Each renewal is a separate call with its own response, so the holder knows when the
+	 * new TTL started.
+	 */
+	@SuppressWarnings("NullAway") // the only value of Void
+	private CompletionStage<Void> renew(long leaseId) {
+		return this.connection
+			.send(new EtcdRequest<>("renew", true, EtcdMessages.sessionId(leaseId),
+					(client) -> client.getLeaseClient().keepAliveOnce(leaseId)))
+			.thenApply((alive) -> null);
 	}
 
 	@Override

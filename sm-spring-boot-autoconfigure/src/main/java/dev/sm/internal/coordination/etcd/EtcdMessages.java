@@ -7,6 +7,7 @@ import dev.sm.coordination.Compare;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.Operation;
+import dev.sm.coordination.SessionLostException;
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.WatchEvent;
 import io.etcd.jetcd.ByteSequence;
@@ -40,7 +41,7 @@ final class EtcdMessages {
 	private static Op operation(Operation operation) {
 		ByteSequence key = bytes(operation.key());
 		if (operation instanceof Operation.Put put) {
-			long lease = (put.sessionId() != null) ? EtcdSession.leaseId(put.sessionId()) : 0;
+			long lease = (put.sessionId() != null) ? leaseId(put.sessionId()) : 0;
 			return Op.put(key, bytes(put.value()), PutOption.builder().withLeaseId(lease).build());
 		}
 		return Op.delete(key, DeleteOption.DEFAULT);
@@ -48,7 +49,24 @@ final class EtcdMessages {
 
 	static Entry entry(KeyValue kv) {
 		return new Entry(text(kv.getKey()), text(kv.getValue()), kv.getModRevision(),
-				(kv.getLease() != 0) ? EtcdSession.id(kv.getLease()) : null);
+				(kv.getLease() != 0) ? sessionId(kv.getLease()) : null);
+	}
+
+	static String sessionId(long leaseId) {
+		return Long.toHexString(leaseId);
+	}
+
+	static long leaseId(String sessionId) {
+		try {
+			long id = Long.parseUnsignedLong(sessionId, 16);
+			if (id != 0) {
+				return id;
+			}
+		}
+		catch (NumberFormatException ex) {
+			// no lease can have it
+		}
+		throw new SessionLostException(sessionId);
 	}
 
 	static List<WatchEvent> events(String prefix, List<io.etcd.jetcd.watch.WatchEvent> changes) {

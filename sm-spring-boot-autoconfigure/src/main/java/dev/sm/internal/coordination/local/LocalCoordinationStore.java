@@ -16,6 +16,7 @@ import dev.sm.coordination.Transaction;
 import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchListener;
 import dev.sm.internal.coordination.HistoryWatch;
+import dev.sm.internal.coordination.StoreSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +57,14 @@ public final class LocalCoordinationStore implements CoordinationStore {
 		return call((state, now) -> {
 			String id = UUID.randomUUID().toString();
 			state.openSession(id, ttl.toNanos(), now);
-			return new View(this, id, ttl);
+			return new StoreSession(id, ttl, () -> renew(id));
+		});
+	}
+
+	private CompletionStage<Void> renew(String id) {
+		return call((state, now) -> {
+			state.renewSession(id, now);
+			return null;
 		});
 	}
 
@@ -110,19 +118,6 @@ public final class LocalCoordinationStore implements CoordinationStore {
 	@Override
 	public String toString() {
 		return "local store '" + this.name + "'";
-	}
-
-	/** View of a session for the caller that opened it. */
-	private record View(LocalCoordinationStore store, String id, Duration ttl) implements Session {
-
-		@Override
-		public CompletionStage<Void> renew() {
-			return this.store.call((state, now) -> {
-				state.renewSession(this.id, now);
-				return null;
-			});
-		}
-
 	}
 
 }

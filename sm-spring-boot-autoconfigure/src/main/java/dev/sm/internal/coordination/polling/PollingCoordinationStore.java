@@ -15,6 +15,7 @@ import dev.sm.coordination.Transaction;
 import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchListener;
 import dev.sm.internal.coordination.SessionWitness;
+import dev.sm.internal.coordination.StoreSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +67,17 @@ public abstract class PollingCoordinationStore implements CoordinationStore {
 			String id = UUID.randomUUID().toString();
 			this.backend.openSession(id, ttl, deadline);
 			this.poller.wake();
-			return new PolledSession(this, id, ttl);
+			return new StoreSession(id, ttl, () -> renew(id));
+		});
+	}
+
+	@SuppressWarnings("NullAway") // the only value of Void
+	private CompletionStage<Void> renew(String id) {
+		return this.poller.renewal((deadline) -> {
+			if (!this.backend.renewSession(id, deadline)) {
+				throw new SessionLostException(id);
+			}
+			return null;
 		});
 	}
 
@@ -105,22 +116,6 @@ public abstract class PollingCoordinationStore implements CoordinationStore {
 	@Override
 	public String toString() {
 		return this.poller.toString();
-	}
-
-	/** View of a session for the instance that opened it. */
-	private record PolledSession(PollingCoordinationStore store, String id, Duration ttl) implements Session {
-
-		@Override
-		@SuppressWarnings("NullAway") // the only value of Void
-		public CompletionStage<Void> renew() {
-			return this.store.poller.renewal((deadline) -> {
-				if (!this.store.backend.renewSession(this.id, deadline)) {
-					throw new SessionLostException(this.id);
-				}
-				return null;
-			});
-		}
-
 	}
 
 }

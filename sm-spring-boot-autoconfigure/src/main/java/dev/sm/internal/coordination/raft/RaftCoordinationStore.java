@@ -25,6 +25,7 @@ import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchListener;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.coordination.GroupAccess;
+import dev.sm.internal.coordination.StoreSession;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.Assert;
@@ -73,7 +74,12 @@ public final class RaftCoordinationStore implements CoordinationStore, GroupAcce
 	 */
 	@Override
 	public Session session(String id, Duration ttl) {
-		return new RaftSessionHandle(this, id, ttl);
+		return new StoreSession(id, ttl, () -> renew(id));
+	}
+
+	@SuppressWarnings("NullAway") // the only value of Void
+	private CompletionStage<Void> renew(String id) {
+		return Futures.map(write("renew", new Command.Renew(id)), (outcome) -> null);
 	}
 
 	/**
@@ -255,24 +261,6 @@ public final class RaftCoordinationStore implements CoordinationStore, GroupAcce
 
 		List<MemberAddress> members() {
 			return MemberAddress.all("peers", this.peers);
-		}
-
-	}
-
-	/**
-	 * Handle of a session for its holder.
-	 */
-	private record RaftSessionHandle(RaftCoordinationStore store, String id, Duration ttl) implements Session {
-
-		@Override
-		@SuppressWarnings("NullAway") // the only value of Void
-		public CompletionStage<Void> renew() {
-			return Futures.map(this.store.write("renew", new Command.Renew(this.id)), (outcome) -> null);
-		}
-
-		@Override
-		public String toString() {
-			return "session '" + this.id + "'";
 		}
 
 	}

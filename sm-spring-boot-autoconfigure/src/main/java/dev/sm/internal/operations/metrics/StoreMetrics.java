@@ -15,6 +15,7 @@ import dev.sm.coordination.Transaction;
 import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchListener;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.coordination.StoreSession;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -88,7 +89,8 @@ public class StoreMetrics implements MeterBinder {
 
 		@Override
 		public CompletionStage<Session> openSession(Duration ttl) {
-			return timed("open", () -> this.delegate.openSession(ttl)).thenApply(TimedSession::new);
+			return timed("open", () -> this.delegate.openSession(ttl)).thenApply(
+					(session) -> new StoreSession(session.id(), session.ttl(), () -> timed("renew", session::renew)));
 		}
 
 		@Override
@@ -114,31 +116,6 @@ public class StoreMetrics implements MeterBinder {
 		@Override
 		public void close() {
 			this.delegate.close();
-		}
-
-	}
-
-	private final class TimedSession implements Session {
-
-		private final Session delegate;
-
-		private TimedSession(Session delegate) {
-			this.delegate = delegate;
-		}
-
-		@Override
-		public String id() {
-			return this.delegate.id();
-		}
-
-		@Override
-		public Duration ttl() {
-			return this.delegate.ttl();
-		}
-
-		@Override
-		public CompletionStage<Void> renew() {
-			return timed("renew", this.delegate::renew);
 		}
 
 	}
