@@ -1,6 +1,8 @@
 package dev.sm.internal.coordination;
 
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.coordination.Keys;
@@ -22,6 +24,8 @@ public final class HistoryWatch implements Watch {
 
 	private final Source source;
 
+	private final Executor deliveries;
+
 	private final String prefix;
 
 	private final WatchListener listener;
@@ -37,12 +41,15 @@ public final class HistoryWatch implements Watch {
 
 	/**
 	 * Creates a watch, which does nothing until it is woken.
+	 * @param deliveries has threads that may block on a listener, until the store is
+	 * closed
 	 * @param prefix the prefix of the keys, without trailing slash
 	 * @param afterRevision the revision after which the watch starts
 	 * @param listener receives the changes, from one thread at a time
 	 */
-	public HistoryWatch(Source source, String prefix, long afterRevision, WatchListener listener) {
+	public HistoryWatch(Source source, Executor deliveries, String prefix, long afterRevision, WatchListener listener) {
 		this.source = source;
+		this.deliveries = deliveries;
 		this.prefix = Keys.check(prefix);
 		this.position = afterRevision;
 		this.listener = listener;
@@ -54,7 +61,12 @@ public final class HistoryWatch implements Watch {
 	 */
 	public void signal() {
 		if (!this.closed && this.signals.getAndIncrement() == 0) {
-			this.source.deliver(this::deliverAll);
+			try {
+				this.deliveries.execute(this::deliverAll);
+			}
+			catch (RejectedExecutionException ex) {
+				logger.debug("A watch ends with {}", this.source, ex);
+			}
 		}
 	}
 
@@ -126,12 +138,6 @@ public final class HistoryWatch implements Watch {
 		 * the store never had the revision
 		 */
 		@Nullable List<Change> changesAfter(long revision);
-
-		/**
-		 * Runs a delivery soon, on a thread that may block on a listener; discards it if
-		 * the store was closed.
-		 */
-		void deliver(Runnable delivery);
 
 		/** Stops signalling a watch. */
 		void forget(HistoryWatch watch);

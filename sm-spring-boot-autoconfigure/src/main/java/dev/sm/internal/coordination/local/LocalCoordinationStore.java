@@ -87,7 +87,7 @@ public final class LocalCoordinationStore implements CoordinationStore {
 
 	@Override
 	public synchronized Watch watch(String prefix, long afterRevision, WatchListener listener) {
-		HistoryWatch watch = new HistoryWatch(this.shared, prefix, afterRevision, listener);
+		HistoryWatch watch = new HistoryWatch(this.shared, this.shared.deliveries(), prefix, afterRevision, listener);
 		if (!this.closed) {
 			this.shared.watch(this, watch);
 		}

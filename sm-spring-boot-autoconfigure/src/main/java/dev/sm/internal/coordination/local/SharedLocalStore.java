@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -17,8 +17,6 @@ import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.Change;
 import dev.sm.internal.coordination.HistoryWatch;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One {@link LocalState} with its lock, clock and threads, shared by name. It exists
@@ -26,8 +24,6 @@ import org.slf4j.LoggerFactory;
  * ever runs under the lock.
  */
 final class SharedLocalStore implements HistoryWatch.Source {
-
-	private static final Logger logger = LoggerFactory.getLogger(SharedLocalStore.class);
 
 	/**
 	 * The revisions of all stores, so that a store that is created again does not reuse
@@ -129,14 +125,8 @@ final class SharedLocalStore implements HistoryWatch.Source {
 		return locked((state, now) -> state.changesAfter(revision));
 	}
 
-	@Override
-	public void deliver(Runnable delivery) {
-		try {
-			this.deliveries.execute(delivery);
-		}
-		catch (RejectedExecutionException ex) {
-			logger.debug("A watch ends with {}", this, ex);
-		}
+	Executor deliveries() {
+		return this.deliveries;
 	}
 
 	private void scheduleWakeUp() {

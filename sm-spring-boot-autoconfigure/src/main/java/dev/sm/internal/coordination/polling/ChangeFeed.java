@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongFunction;
 
@@ -25,8 +24,6 @@ final class ChangeFeed implements HistoryWatch.Source {
 
 	private final String store;
 
-	private final Executor deliveries;
-
 	private final ConcurrentLinkedQueue<HistoryWatch> joining = new ConcurrentLinkedQueue<>();
 
 	private final Set<HistoryWatch> watches = ConcurrentHashMap.newKeySet();
@@ -37,9 +34,8 @@ final class ChangeFeed implements HistoryWatch.Source {
 
 	private final AtomicBoolean ending = new AtomicBoolean();
 
-	ChangeFeed(String store, Executor deliveries) {
+	ChangeFeed(String store) {
 		this.store = store;
-		this.deliveries = deliveries;
 	}
 
 	/**
@@ -127,11 +123,6 @@ final class ChangeFeed implements HistoryWatch.Source {
 	@Override
 	public synchronized @Nullable List<Change> changesAfter(long after) {
 		return (this.history != null && after <= this.revision) ? this.history.after(after) : null;
-	}
-
-	@Override
-	public void deliver(Runnable delivery) {
-		this.deliveries.execute(delivery);
 	}
 
 	@Override

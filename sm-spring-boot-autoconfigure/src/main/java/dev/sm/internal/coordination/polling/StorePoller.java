@@ -99,7 +99,7 @@ final class StorePoller implements GuardedBackend.Poller {
 				Duration.ofMinutes(1));
 		this.renewals = Threads.boundedPool(Threads.named("sm-store-renewal"), 1, Duration.ofMinutes(1));
 		this.threads = Threads.cachedPool("sm-store-watch");
-		this.feed = new ChangeFeed(name, this::deliver);
+		this.feed = new ChangeFeed(name);
 		this.threads.execute(this::poll);
 		backend.listen(() -> {
 			this.notified.set(true);
@@ -170,21 +170,12 @@ final class StorePoller implements GuardedBackend.Poller {
 	}
 
 	Watch watch(String prefix, long afterRevision, WatchListener listener) {
-		HistoryWatch watch = new HistoryWatch(this.feed, prefix, afterRevision, listener);
+		HistoryWatch watch = new HistoryWatch(this.feed, this.threads, prefix, afterRevision, listener);
 		if (!this.closed) {
 			this.feed.join(watch);
 			wake();
 		}
 		return watch;
-	}
-
-	private void deliver(Runnable delivery) {
-		try {
-			this.threads.execute(delivery);
-		}
-		catch (RejectedExecutionException ex) {
-			logger.debug("A watch ends with {}", this.name, ex);
-		}
 	}
 
 	/** Polls at once, because there are new changes. */

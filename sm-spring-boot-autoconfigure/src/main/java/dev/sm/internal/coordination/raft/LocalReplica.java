@@ -8,16 +8,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 import dev.sm.internal.coordination.Change;
 import dev.sm.internal.coordination.HistoryWatch;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Replica of the state on this instance, up to the last log entry that was applied here.
@@ -25,10 +21,6 @@ import org.slf4j.LoggerFactory;
  * Thread-safe; no listener is called under the lock.
  */
 final class LocalReplica implements HistoryWatch.Source {
-
-	private static final Logger logger = LoggerFactory.getLogger(LocalReplica.class);
-
-	private final Executor deliveries;
 
 	private final Set<HistoryWatch> watches = ConcurrentHashMap.newKeySet();
 
@@ -40,14 +32,6 @@ final class LocalReplica implements HistoryWatch.Source {
 
 	/** The size of all commands since the last snapshot, in bytes. */
 	private long bytesSinceSnapshot;
-
-	/**
-	 * Creates an empty replica.
-	 * @param deliveries notifies watches, and may block on them
-	 */
-	LocalReplica(Executor deliveries) {
-		this.deliveries = deliveries;
-	}
 
 	CommandResult apply(long term, long index, @Nullable Long stamp, Command command, int bytes) {
 		List<CompletableFuture<Void>> reached;
@@ -159,16 +143,6 @@ final class LocalReplica implements HistoryWatch.Source {
 	@Override
 	public @Nullable List<Change> changesAfter(long revision) {
 		return read((state) -> state.changesAfter(revision));
-	}
-
-	@Override
-	public void deliver(Runnable delivery) {
-		try {
-			this.deliveries.execute(delivery);
-		}
-		catch (RejectedExecutionException ex) {
-			logger.debug("A watch ends with its store", ex);
-		}
 	}
 
 	/**

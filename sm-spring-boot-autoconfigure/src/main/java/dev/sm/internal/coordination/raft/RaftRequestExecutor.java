@@ -49,7 +49,7 @@ final class RaftRequestExecutor {
 
 	private final MemberAddress self;
 
-	private final LocalReplica replica;
+	private final LocalReplica replica = new LocalReplica();
 
 	private final ScheduledExecutorService timer;
 
@@ -79,7 +79,6 @@ final class RaftRequestExecutor {
 		this.timer = Threads.scheduler(threadName("timer"));
 		this.senders = pool("sender");
 		this.deliveries = pool("watch");
-		this.replica = new LocalReplica(this.deliveries);
 		this.group = new RaftGroupManager(settings, this.replica, threadName("group"));
 	}
 
@@ -231,7 +230,7 @@ final class RaftRequestExecutor {
 	}
 
 	HistoryWatch watch(String prefix, long afterRevision, WatchListener listener) {
-		HistoryWatch watch = new HistoryWatch(this.replica, prefix, afterRevision, listener);
+		HistoryWatch watch = new HistoryWatch(this.replica, this.deliveries, prefix, afterRevision, listener);
 		// Add the watch before the check, so that a concurrent close cannot miss it.
 		this.replica.add(watch);
 		if (this.closed.get()) {

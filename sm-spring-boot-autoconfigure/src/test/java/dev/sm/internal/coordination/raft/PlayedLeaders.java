@@ -30,7 +30,7 @@ final class PlayedLeaders implements AutoCloseable {
 
 	private final ClientId client = ClientId.randomId();
 
-	private final LocalReplica replica = new LocalReplica(Runnable::run);
+	private final LocalReplica replica = new LocalReplica();
 
 	private final RaftCoordinationStore.Settings settings;
 
