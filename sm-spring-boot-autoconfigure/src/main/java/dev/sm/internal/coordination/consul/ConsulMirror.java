@@ -18,7 +18,6 @@ import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.WatchEvent;
-import dev.sm.internal.coordination.Change;
 import dev.sm.internal.coordination.consul.ConsulAgent.Kind;
 import dev.sm.internal.coordination.consul.ConsulAgent.Result;
 import dev.sm.internal.coordination.polling.PollingBackend.Changes;
@@ -129,10 +128,7 @@ final class ConsulMirror {
 					events.add(new WatchEvent(key, at, null));
 				}
 			});
-			Map<Long, List<WatchEvent>> changes = new TreeMap<>();
-			events.forEach((event) -> changes.computeIfAbsent(event.revision(), (at) -> new ArrayList<>()).add(event));
-			return new Changes(this.revision, this.oldest,
-					changes.entrySet().stream().map((each) -> new Change(each.getKey(), each.getValue())).toList());
+			return Changes.of(this.revision, this.oldest, events);
 		});
 	}
 

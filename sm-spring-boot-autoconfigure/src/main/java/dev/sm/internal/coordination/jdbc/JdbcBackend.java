@@ -7,14 +7,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.TreeMap;
 
 import dev.sm.coordination.CommitResult;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.WatchEvent;
-import dev.sm.internal.coordination.Change;
 import dev.sm.internal.coordination.polling.PollingBackend;
 import org.jspecify.annotations.Nullable;
 
@@ -124,21 +122,16 @@ final class JdbcBackend implements PollingBackend {
 	public Changes changesAfter(long after, Deadline deadline) {
 		return this.requests.statement(deadline, (tables) -> {
 			long[] store = new long[2];
-			TreeMap<Long, List<WatchEvent>> events = new TreeMap<>();
+			List<WatchEvent> events = new ArrayList<>();
 			tables.query("select t.revision as present, t.oldest, " + ENTRY
 					+ " from sm_store t left join sm_key k on k.revision > ? where t.id = 1", (row) -> {
 						store[0] = row.getLong("present");
 						store[1] = row.getLong("oldest");
 						if (row.getBytes("entry_key") != null) {
-							WatchEvent event = event(row);
-							events.computeIfAbsent(event.revision(), (revision) -> new ArrayList<>()).add(event);
+							events.add(event(row));
 						}
 					}, after);
-			return new Changes(store[0], store[1],
-					events.entrySet()
-						.stream()
-						.map((change) -> new Change(change.getKey(), change.getValue()))
-						.toList());
+			return Changes.of(store[0], store[1], events);
 		});
 	}
 

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -57,7 +56,7 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 
 	private final PollingBackend backend;
 
-	private final Poller poller;
+	private final StorePoller poller;
 
 	private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
@@ -86,7 +85,7 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 
 	private long openedAt;
 
-	GuardedBackend(String name, PollingBackend backend, Poller poller) {
+	GuardedBackend(String name, PollingBackend backend, StorePoller poller) {
 		this.name = name;
 		this.backend = backend;
 		this.poller = poller;
@@ -348,27 +347,8 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 	}
 
 	@Override
-	public void listen(Runnable changed) {
-		this.backend.listen(changed);
-	}
-
-	@Override
 	public void close() {
 		this.backend.close();
-	}
-
-	/** What this backend asks of the poller. Each method returns at once. */
-	interface Poller {
-
-		/** Sends a request whose failure does not matter. */
-		void send(Consumer<Deadline> request);
-
-		/** Reads the sessions soon. */
-		void readSessions();
-
-		/** Reports a gap to all watches. */
-		void endWatches();
-
 	}
 
 	/** Session of this instance. */

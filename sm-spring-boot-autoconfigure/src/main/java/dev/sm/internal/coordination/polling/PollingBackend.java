@@ -2,12 +2,16 @@ package dev.sm.internal.coordination.polling;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 import dev.sm.coordination.CommitResult;
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
+import dev.sm.coordination.WatchEvent;
 import dev.sm.internal.coordination.Change;
 import org.jspecify.annotations.Nullable;
 
@@ -107,8 +111,12 @@ public interface PollingBackend extends AutoCloseable {
 	 */
 	record Changes(long revision, long oldest, List<Change> changes) {
 
-		public Changes {
-			changes = List.copyOf(changes);
+		/** Groups events of any order by their revisions. */
+		public static Changes of(long revision, long oldest, List<WatchEvent> events) {
+			Map<Long, List<WatchEvent>> byRevision = events.stream()
+				.collect(Collectors.groupingBy(WatchEvent::revision, TreeMap::new, Collectors.toList()));
+			return new Changes(revision, oldest,
+					byRevision.entrySet().stream().map((each) -> new Change(each.getKey(), each.getValue())).toList());
 		}
 
 	}

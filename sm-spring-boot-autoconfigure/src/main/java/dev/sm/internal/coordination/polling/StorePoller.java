@@ -10,6 +10,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.Watch;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Runs the requests and the polling loop of a store. Renewals have a thread of their own,
  * so that no other request can delay them. Thread-safe.
  */
-final class StorePoller implements GuardedBackend.Poller {
+final class StorePoller {
 
 	/** The maximum number of concurrent requests, besides a renewal and a poll. */
 	private static final int MAX_CONCURRENT_REQUESTS = 2;
@@ -111,36 +112,36 @@ final class StorePoller implements GuardedBackend.Poller {
 		return this.backend;
 	}
 
-	@Override
-	public void send(Consumer<Deadline> request) {
+	/** Sends a request whose failure does not matter. Returns at once. */
+	void send(Consumer<Deadline> request) {
 		request("check", (deadline) -> {
 			request.accept(deadline);
 			return deadline;
 		});
 	}
 
-	@Override
-	public void readSessions() {
+	/** Reads the sessions soon. Returns at once. */
+	void readSessions() {
 		this.sessionsWanted.set(true);
 		wake();
 	}
 
-	@Override
-	public void endWatches() {
+	/** Reports a gap to all watches. Returns at once. */
+	void endWatches() {
 		this.feed.endWatches();
 		wake();
 	}
 
-	<T> CompletableFuture<T> request(String what, Request<T> request) {
+	<T> CompletableFuture<T> request(String what, Function<Deadline, T> request) {
 		return submit(this.requests, what, request);
 	}
 
-	<T> CompletableFuture<T> renewal(Request<T> request) {
+	<T> CompletableFuture<T> renewal(Function<Deadline, T> request) {
 		return submit(this.renewals, "renew", request);
 	}
 
 	@SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
-	private <T> CompletableFuture<T> submit(ExecutorService executor, String what, Request<T> request) {
+	private <T> CompletableFuture<T> submit(ExecutorService executor, String what, Function<Deadline, T> request) {
 		CompletableFuture<T> result = new CompletableFuture<>();
 		this.pending.add(result);
 		result.whenComplete((value, error) -> this.pending.remove(result));
@@ -157,12 +158,12 @@ final class StorePoller implements GuardedBackend.Poller {
 		return result;
 	}
 
-	private <T> void run(Request<T> request, RequestDeadline deadline, CompletableFuture<T> result) {
+	private <T> void run(Function<Deadline, T> request, RequestDeadline deadline, CompletableFuture<T> result) {
 		if (result.isDone()) {
 			return;
 		}
 		try {
-			result.complete(request.run(deadline));
+			result.complete(request.apply(deadline));
 		}
 		catch (RuntimeException ex) {
 			result.completeExceptionally(this.closed ? closedException() : ex);
@@ -292,13 +293,6 @@ final class StorePoller implements GuardedBackend.Poller {
 	@Override
 	public String toString() {
 		return this.name;
-	}
-
-	/** Request to the server. */
-	interface Request<T> {
-
-		T run(Deadline deadline);
-
 	}
 
 	/** Deadline that starts with the request. */

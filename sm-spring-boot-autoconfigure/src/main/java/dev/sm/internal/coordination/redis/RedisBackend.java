@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -20,7 +19,6 @@ import dev.sm.coordination.SessionLostException;
 import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.WatchEvent;
-import dev.sm.internal.coordination.Change;
 import dev.sm.internal.coordination.polling.PollingBackend;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -173,7 +171,7 @@ final class RedisBackend implements PollingBackend {
 	@Override
 	public Changes changesAfter(long revision, Deadline deadline) {
 		List<String> response = repeat(deadline, "changes", Long.toString(revision));
-		TreeMap<Long, List<WatchEvent>> events = new TreeMap<>();
+		List<WatchEvent> events = new ArrayList<>();
 		boolean removed = false;
 		for (int i = 2; i < response.size(); i += 4) {
 			if (response.get(i).isEmpty()) {
@@ -182,12 +180,10 @@ final class RedisBackend implements PollingBackend {
 			}
 			if (i < response.size()) {
 				Entry entry = entry(response.subList(i, i + 4));
-				events.computeIfAbsent(entry.revision(), (at) -> new ArrayList<>())
-					.add(new WatchEvent(entry.key(), entry.revision(), removed ? null : entry));
+				events.add(new WatchEvent(entry.key(), entry.revision(), removed ? null : entry));
 			}
 		}
-		return new Changes(Long.parseLong(response.get(0)), Long.parseLong(response.get(1)),
-				events.entrySet().stream().map((change) -> new Change(change.getKey(), change.getValue())).toList());
+		return Changes.of(Long.parseLong(response.get(0)), Long.parseLong(response.get(1)), events);
 	}
 
 	private static Entry entry(List<String> parts) {
