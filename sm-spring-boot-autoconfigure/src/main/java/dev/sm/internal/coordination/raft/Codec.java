@@ -3,7 +3,6 @@ package dev.sm.internal.coordination.raft;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,6 +10,8 @@ import dev.sm.coordination.Compare;
 import dev.sm.coordination.Operation;
 import dev.sm.coordination.Transaction;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.function.ThrowingConsumer;
 
 /**
  * Binary codec for commands and their results. The first number is the version of the
@@ -157,22 +158,10 @@ final class Codec {
 		return new CommandResult(kind, in.number(), in.text());
 	}
 
-	private static byte[] bytes(Content content) {
+	private static byte[] bytes(ThrowingConsumer<Encoder> content) {
 		ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-		try {
-			content.writeTo(new Encoder(bytes));
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
+		content.accept(new Encoder(bytes));
 		return bytes.toByteArray();
-	}
-
-	/** Callback that writes the content of a message. */
-	private interface Content {
-
-		void writeTo(Encoder out) throws IOException;
-
 	}
 
 }

@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,9 +35,16 @@ final class DataDirectory implements AutoCloseable {
 
 	private @Nullable Membership membership;
 
-	private DataDirectory(Path folder, FileChannel lockFile) {
+	private DataDirectory(Path folder) {
 		this.folder = folder;
-		this.lockFile = lockFile;
+		try {
+			Files.createDirectories(folder);
+			this.lockFile = FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE,
+					StandardOpenOption.WRITE);
+		}
+		catch (IOException ex) {
+			throw refusal("cannot be written: " + ex, ex);
+		}
 	}
 
 	/**
@@ -46,9 +52,9 @@ final class DataDirectory implements AutoCloseable {
 	 * @param self the member that it must belong to
 	 */
 	static DataDirectory open(Path folder, MemberAddress self, List<MemberAddress> configured) {
-		FileChannel lockFile = lock(folder);
-		DataDirectory directory = new DataDirectory(folder, lockFile);
+		DataDirectory directory = new DataDirectory(folder);
 		try {
+			directory.lock();
 			directory.read(self, configured);
 			return directory;
 		}
@@ -58,34 +64,18 @@ final class DataDirectory implements AutoCloseable {
 		}
 	}
 
-	private static FileChannel lock(Path folder) {
-		FileChannel file;
+	private void lock() {
 		try {
-			Files.createDirectories(folder);
-			file = FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-		}
-		catch (IOException ex) {
-			throw refusal(folder, "cannot be written: " + ex, ex);
-		}
-		FileLock lock = null;
-		try {
-			lock = file.tryLock();
-		}
-		catch (OverlappingFileLockException ex) {
-			throw refusal(folder, "is already in use by this process", ex);
-		}
-		catch (IOException ex) {
-			throw refusal(folder, "cannot be locked: " + ex, ex);
-		}
-		finally {
-			if (lock == null) {
-				close(file);
+			if (this.lockFile.tryLock() == null) {
+				throw refusal("is in use by another process", null);
 			}
 		}
-		if (lock == null) {
-			throw refusal(folder, "is in use by another process", null);
+		catch (OverlappingFileLockException ex) {
+			throw refusal("is already in use by this process", ex);
 		}
-		return file;
+		catch (IOException ex) {
+			throw refusal("cannot be locked: " + ex, ex);
+		}
 	}
 
 	private void read(MemberAddress self, List<MemberAddress> configured) {
@@ -108,14 +98,13 @@ final class DataDirectory implements AutoCloseable {
 			this.membership = new Membership(group, Boolean.parseBoolean(properties.getProperty("founder")), peers);
 		}
 		catch (IOException | IllegalArgumentException ex) {
-			throw refusal(this.folder, "has a file '" + MARKER + "' that cannot be read: " + ex.getMessage(), ex);
+			throw refusal("has a file '" + MARKER + "' that cannot be read: " + ex.getMessage(), ex);
 		}
 	}
 
 	private void check(String name, @Nullable String found, String expected) {
 		if (!expected.equals(found)) {
-			throw refusal(this.folder, "belongs to another " + name + ": '" + found + "', not '" + expected + "'",
-					null);
+			throw refusal("belongs to another " + name + ": '" + found + "', not '" + expected + "'", null);
 		}
 	}
 
@@ -124,7 +113,7 @@ final class DataDirectory implements AutoCloseable {
 		List<String> others = configured.stream().map(MemberAddress::id).filter((id) -> !id.equals(self.id())).toList();
 		List<String> known = peers.stream().map(MemberAddress::id).filter((id) -> !id.equals(self.id())).toList();
 		if (!others.isEmpty() && !known.isEmpty() && others.stream().noneMatch(known::contains)) {
-			throw refusal(this.folder, "belongs to another group: " + group + " with " + known
+			throw refusal("belongs to another group: " + group + " with " + known
 					+ ", none of which is among the configured " + others, null);
 		}
 	}
@@ -136,11 +125,11 @@ final class DataDirectory implements AutoCloseable {
 				.sorted()
 				.toList();
 			if (!strangers.isEmpty()) {
-				throw refusal(this.folder, "is neither empty nor of this format: it holds " + strangers, null);
+				throw refusal("is neither empty nor of this format: it holds " + strangers, null);
 			}
 		}
 		catch (IOException ex) {
-			throw refusal(this.folder, "cannot be read: " + ex, ex);
+			throw refusal("cannot be read: " + ex, ex);
 		}
 	}
 
@@ -216,22 +205,17 @@ final class DataDirectory implements AutoCloseable {
 
 	@Override
 	public void close() {
-		close(this.lockFile);
-	}
-
-	private static void close(FileChannel file) {
 		try {
-			file.close();
+			this.lockFile.close();
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
 	}
 
-	private static RaftCoordinationStore.RefusedException refusal(Path folder, String reason,
-			@Nullable Throwable cause) {
-		return new RaftCoordinationStore.RefusedException("data folder '" + folder.toAbsolutePath() + "' " + reason,
-				cause);
+	private RaftCoordinationStore.RefusedException refusal(String reason, @Nullable Throwable cause) {
+		return new RaftCoordinationStore.RefusedException(
+				"data folder '" + this.folder.toAbsolutePath() + "' " + reason, cause);
 	}
 
 	/**

@@ -2,7 +2,6 @@ package dev.sm.internal.coordination.raft;
 
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -24,7 +23,7 @@ final class MemberMessages implements GrpcServices.Customizer, ServerInterceptor
 	private static final Set<String> ORDERED = Set.of("appendEntries", "installSnapshot", "requestVote",
 			"startLeaderElection");
 
-	private final ReentrantLock lock = new ReentrantLock();
+	private final Object lock = new Object();
 
 	@Override
 	public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
@@ -51,21 +50,15 @@ final class MemberMessages implements GrpcServices.Customizer, ServerInterceptor
 
 		@Override
 		public void onMessage(A message) {
-			exclusively(() -> super.onMessage(message));
+			synchronized (MemberMessages.this.lock) {
+				super.onMessage(message);
+			}
 		}
 
 		@Override
 		public void onHalfClose() {
-			exclusively(super::onHalfClose);
-		}
-
-		private void exclusively(Runnable call) {
-			MemberMessages.this.lock.lock();
-			try {
-				call.run();
-			}
-			finally {
-				MemberMessages.this.lock.unlock();
+			synchronized (MemberMessages.this.lock) {
+				super.onHalfClose();
 			}
 		}
 

@@ -8,6 +8,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -127,7 +128,7 @@ final class MemberServer {
 	void close() {
 		RaftServer present = this.server;
 		this.server = null;
-		Closing.close(present);
+		IOUtils.cleanup(logger, present);
 	}
 
 }

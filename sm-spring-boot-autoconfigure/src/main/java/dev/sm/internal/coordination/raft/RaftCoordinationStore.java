@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
@@ -89,7 +88,7 @@ public final class RaftCoordinationStore implements CoordinationStore, GroupAcce
 	@Override
 	public CompletionStage<@Nullable Duration> timeToLive(String id) {
 		// a read lets time pass first
-		return read((state) -> {
+		return this.executor.read((state) -> {
 			Long nanos = state.remaining(id);
 			return (nanos != null) ? Duration.ofNanos(nanos) : null;
 		});
@@ -98,13 +97,13 @@ public final class RaftCoordinationStore implements CoordinationStore, GroupAcce
 	@Override
 	public CompletionStage<@Nullable Entry> get(String key) {
 		Keys.check(key);
-		return read((state) -> state.get(key));
+		return this.executor.read((state) -> state.get(key));
 	}
 
 	@Override
 	public CompletionStage<Snapshot> list(String prefix) {
 		Keys.check(prefix);
-		return read((state) -> state.list(prefix));
+		return this.executor.read((state) -> state.list(prefix));
 	}
 
 	/**
@@ -191,11 +190,6 @@ public final class RaftCoordinationStore implements CoordinationStore, GroupAcce
 			throw new CoordinationException(this.executor + " refused a request: " + outcome.text());
 		}
 		return outcome;
-	}
-
-	private <T extends @Nullable Object> CompletionStage<T> read(Function<RaftState, T> reader) {
-		// unwraps the exception of a failure
-		return Futures.map(this.executor.read(reader), (value) -> value);
 	}
 
 	@Override

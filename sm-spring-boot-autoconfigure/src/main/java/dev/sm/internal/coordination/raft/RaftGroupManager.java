@@ -21,7 +21,6 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -29,11 +28,11 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.ExitUtils;
+import org.apache.ratis.util.IOUtils;
+import org.apache.ratis.util.function.CheckedConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import org.springframework.util.Assert;
 
 /**
  * Manager of the Ratis server: it founds or joins the group, restarts a failed server,
@@ -68,13 +67,13 @@ final class RaftGroupManager {
 
 	private final AtomicLong callIds = new AtomicLong();
 
-	private @Nullable DataDirectory directory;
+	private final DataDirectory directory;
 
 	private final MemberServer server;
 
-	private volatile @Nullable RaftRequests requests;
+	private final RaftRequests requests;
 
-	private volatile @Nullable GroupCalls groupCalls;
+	private final GroupCalls groupCalls;
 
 	private volatile String formation = "it has not contacted the other members yet";
 
@@ -86,23 +85,25 @@ final class RaftGroupManager {
 
 	private volatile boolean closed;
 
+	/** Locks the data directory, but starts no thread and opens no connection. */
 	RaftGroupManager(RaftCoordinationStore.Settings settings, LocalReplica replica, String threadName) {
+		disableRatisExit();
 		this.settings = settings;
 		this.self = settings.member();
 		this.replica = replica;
 		this.server = new MemberServer(settings, replica);
 		this.worker = Threads.scheduler(threadName);
+		this.requests = newRequests(settings.requestTimeout());
+		this.groupCalls = new GroupCalls(newRequests(GROUP_CALL_TIMEOUT));
+		// last, because nobody would release the lock if a later step failed
+		this.directory = DataDirectory.open(settings.dataDir(), this.self, settings.members());
 	}
 
-	/** Locks the data directory, binds the address, and starts. */
+	/** Binds the address, and starts. */
 	void start() {
-		disableRatisExit();
-		this.directory = DataDirectory.open(this.settings.dataDir(), this.self, this.settings.members());
 		checkAddress();
-		this.requests = newRequests(this.settings.requestTimeout());
-		this.groupCalls = new GroupCalls(newRequests(GROUP_CALL_TIMEOUT));
-		groupCalls().addPeers(this.settings.members());
-		groupCalls().addPeers(List.of(this.self));
+		this.groupCalls.addPeers(this.settings.members());
+		this.groupCalls.addPeers(List.of(this.self));
 		try {
 			openServer();
 		}
@@ -190,20 +191,20 @@ final class RaftGroupManager {
 	 * that has lost its disk.
 	 */
 	private void openServer() throws IOException {
-		if (this.settings.members().size() > 1 && directory().hasLostItsVote()) {
+		if (this.settings.members().size() > 1 && this.directory.hasLostItsVote()) {
 			logger.warn("Raft member {} lost its vote record. It is rejoining the group", this.self);
-			directory().forget();
+			this.directory.forget();
 			this.member = false;
 			this.askAt = 0;
 		}
-		this.server.open(directory());
+		this.server.open(this.directory);
 	}
 
 	private void form() throws IOException {
 		Map<String, Formation.MemberStatus> statuses = new HashMap<>();
 		for (MemberAddress other : this.settings.members()) {
 			if (!other.id().equals(this.self.id())) {
-				Formation.MemberStatus status = groupCalls().ask(other.peer());
+				Formation.MemberStatus status = this.groupCalls.ask(other.peer());
 				if (status != null) {
 					statuses.put(other.id(), status);
 				}
@@ -215,8 +216,8 @@ final class RaftGroupManager {
 			case FOUND -> begin(new DataDirectory.Membership(decision.requiredGroup(), true, this.settings.members()));
 			case JOIN -> {
 				RaftGroupId id = RaftGroupId.valueOf(decision.requiredGroup());
-				List<MemberAddress> members = groupCalls().remove(id, known(), this.self.id());
-				groupCalls().addPeers(members);
+				List<MemberAddress> members = this.groupCalls.remove(id, known(), this.self.id());
+				this.groupCalls.addPeers(members);
 				begin(new DataDirectory.Membership(decision.requiredGroup(), false, members));
 			}
 
@@ -224,7 +225,7 @@ final class RaftGroupManager {
 	}
 
 	private void begin(DataDirectory.Membership membership) throws IOException {
-		directory().join(membership, this.self);
+		this.directory.join(membership, this.self);
 		RaftGroup group = MemberServer.group(membership);
 		RaftClientReply reply = this.server.required()
 			.groupManagement(GroupManagementRequest.newAdd(this.clientId, this.self.peer().getId(),
@@ -263,8 +264,8 @@ final class RaftGroupManager {
 		}
 		if (now - this.askAt >= 0) {
 			this.askAt = now + RETRY_DELAY.toNanos();
-			groupCalls().addPeers(directory().peers());
-			groupCalls().add(id, known(), this.self);
+			this.groupCalls.addPeers(this.directory.peers());
+			this.groupCalls.add(id, known(), this.self);
 		}
 	}
 
@@ -276,22 +277,22 @@ final class RaftGroupManager {
 
 	CompletableFuture<Void> add(MemberAddress added) {
 		return change((id) -> {
-			groupCalls().addPeers(List.of(added));
-			groupCalls().add(id, known(), added);
+			this.groupCalls.addPeers(List.of(added));
+			this.groupCalls.add(id, known(), added);
 		});
 	}
 
 	CompletableFuture<Void> remove(String removed) {
-		return change((id) -> groupCalls().remove(id, known(), removed));
+		return change((id) -> this.groupCalls.remove(id, known(), removed));
 	}
 
 	@SuppressWarnings("NullAway") // the only value of Void
-	private CompletableFuture<Void> change(Change change) {
+	private CompletableFuture<Void> change(CheckedConsumer<RaftGroupId, IOException> change) {
 		CompletableFuture<Void> result = new CompletableFuture<>();
 		try {
 			this.worker.execute(() -> {
 				try {
-					change.make(groupId());
+					change.accept(groupId());
 					result.complete(null);
 				}
 				catch (IOException | RuntimeException ex) {
@@ -306,18 +307,17 @@ final class RaftGroupManager {
 		return result;
 	}
 
-	CompletableFuture<RaftClientReply> submit(RaftPeerId target, RaftClientRequest.Type type, Message content)
-			throws IOException {
-		return this.server.required().submitClientRequestAsync(requests().of(groupId(), target, type, content));
+	CompletableFuture<RaftClientReply> submit(RaftPeerId target, Message content) throws IOException {
+		return this.server.required().submitClientRequestAsync(this.requests.of(groupId(), target, content));
 	}
 
-	RaftClientReply send(RaftPeerId target, RaftClientRequest.Type type, Message content) throws IOException {
+	RaftClientReply send(RaftPeerId target, Message content) throws IOException {
 		RaftServer.Division division = division();
 		RaftPeer peer = (division != null) ? division.getRaftConf().getPeer(target) : null;
 		if (peer == null) {
 			throw new IOException("there is no member '" + target + "'");
 		}
-		return requests().send(groupId(), peer, type, content);
+		return this.requests.send(groupId(), peer, content);
 	}
 
 	private RaftGroupId groupId() throws IOException {
@@ -326,14 +326,6 @@ final class RaftGroupManager {
 			throw new IOException("it belongs to no group yet: " + this.formation);
 		}
 		return id;
-	}
-
-	private RaftRequests requests() throws IOException {
-		RaftRequests present = this.requests;
-		if (present == null) {
-			throw new IOException("the member is not started");
-		}
-		return present;
 	}
 
 	RaftServer.@Nullable Division division() {
@@ -357,43 +349,20 @@ final class RaftGroupManager {
 	private List<RaftPeer> known() {
 		List<MemberAddress> all = new ArrayList<>(members());
 		all.addAll(this.settings.members());
-		all.addAll(directory().peers());
+		all.addAll(this.directory.peers());
 		return all.stream().map(MemberAddress::peer).distinct().toList();
-	}
-
-	private DataDirectory directory() {
-		DataDirectory present = this.directory;
-		Assert.state(present != null, () -> "raft member " + this.self + " is not started");
-		return present;
-	}
-
-	private GroupCalls groupCalls() {
-		GroupCalls present = this.groupCalls;
-		Assert.state(present != null, () -> "raft member " + this.self + " is not started");
-		return present;
 	}
 
 	void close() {
 		this.closed = true;
 		this.worker.shutdownNow();
-		Closing.close(this.requests);
-		Closing.close(this.groupCalls);
+		IOUtils.cleanup(logger, this.requests, this.groupCalls);
 		// its pending operations end with the connections
 		if (!Threads.awaitTermination(this.worker, Duration.ofSeconds(5))) {
 			logger.warn("Raft member {} did not stop in time", this.self);
 		}
 		this.server.close();
-		DataDirectory taken = this.directory;
-		if (taken != null) {
-			taken.close();
-		}
-	}
-
-	/** Change of the group. */
-	private interface Change {
-
-		void make(RaftGroupId id) throws IOException;
-
+		this.directory.close();
 	}
 
 }

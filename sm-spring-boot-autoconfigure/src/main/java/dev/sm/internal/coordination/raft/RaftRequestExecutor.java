@@ -23,7 +23,6 @@ import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.HistoryWatch;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
@@ -125,28 +124,24 @@ final class RaftRequestExecutor {
 		}
 	}
 
-	CompletableFuture<CommandResult> write(String name, Command command) {
-		return call(name, Codec.encode(command));
-	}
-
 	CompletableFuture<CommandResult> commit(Transaction transaction) {
 		long number;
-		byte[] command;
+		Command command;
 		synchronized (this.outstanding) {
 			number = this.numbers.incrementAndGet();
 			this.outstanding.add(number);
-			command = Codec.encode(new Command.Commit(this.client, number, this.outstanding.first(), transaction));
+			command = new Command.Commit(this.client, number, this.outstanding.first(), transaction);
 		}
-		CompletableFuture<CommandResult> outcome = call("commit", command);
+		CompletableFuture<CommandResult> outcome = write("commit", command);
 		outcome.whenComplete((result, failure) -> this.outstanding.remove(number));
 		return outcome;
 	}
 
-	private CompletableFuture<CommandResult> call(String name, byte[] message) {
+	CompletableFuture<CommandResult> write(String name, Command command) {
 		if (this.closed.get()) {
 			return CompletableFuture.failedFuture(closedException());
 		}
-		RaftCall call = new RaftCall(this, name, message);
+		RaftCall call = new RaftCall(this, name, Codec.encode(command));
 		this.calls.add(call);
 		CompletableFuture<CommandResult> outcome = call.start();
 		outcome.whenComplete((result, failure) -> this.calls.remove(call));
@@ -201,16 +196,15 @@ final class RaftRequestExecutor {
 	 */
 	CompletableFuture<RaftClientReply> submit(RaftPeerId target, byte[] message, long deadline) {
 		Message content = Message.valueOf(ByteString.copyFrom(message));
-		RaftClientRequest.Type type = RaftClientRequest.writeRequestType();
 		try {
 			if (target.toString().equals(this.self.id())) {
-				return this.group.submit(target, type, content);
+				return this.group.submit(target, content);
 			}
 			CompletableFuture<RaftClientReply> reply = new CompletableFuture<>();
 			this.senders.execute(() -> {
 				try {
 					if (deadline - System.nanoTime() > 0) {
-						reply.complete(this.group.send(target, type, content));
+						reply.complete(this.group.send(target, content));
 					}
 				}
 				catch (IOException | RuntimeException ex) {

@@ -19,13 +19,13 @@ import org.apache.ratis.protocol.RaftPeerId;
  */
 record RaftRequests(RaftClientRpc rpc, ClientId clientId, AtomicLong callIds) implements Closeable {
 
-	RaftClientRequest of(RaftGroupId group, RaftPeerId target, RaftClientRequest.Type type, Message content) {
+	RaftClientRequest of(RaftGroupId group, RaftPeerId target, Message content) {
 		return RaftClientRequest.newBuilder()
 			.setClientId(this.clientId)
 			.setServerId(target)
 			.setGroupId(group)
 			.setCallId(nextCallId())
-			.setType(type)
+			.setType(RaftClientRequest.writeRequestType())
 			.setMessage(content)
 			.build();
 	}
@@ -34,10 +34,9 @@ record RaftRequests(RaftClientRpc rpc, ClientId clientId, AtomicLong callIds) im
 	 * Sends a request and waits for its response, for the request timeout at most.
 	 * @throws IOException if there is none
 	 */
-	RaftClientReply send(RaftGroupId group, RaftPeer target, RaftClientRequest.Type type, Message content)
-			throws IOException {
+	RaftClientReply send(RaftGroupId group, RaftPeer target, Message content) throws IOException {
 		this.rpc.addRaftPeers(List.of(target));
-		return send(of(group, target.getId(), type, content));
+		return send(of(group, target.getId(), content));
 	}
 
 	RaftClientReply send(RaftClientRequest request) throws IOException {
