@@ -1,6 +1,5 @@
 package dev.sm.autoconfigure;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,14 +46,6 @@ record ApplicationJobs(ConfigurableApplicationContext context, JobRuntime jobs, 
 				this.runtime.manager(service).describe();
 			}
 		}
-	}
-
-	void start() {
-		this.jobs.start();
-	}
-
-	void handOff(Duration budget) {
-		this.jobs.stop(budget, () -> this.runtime.handOff(budget));
 	}
 
 }

@@ -101,20 +101,15 @@ class OwnershipConfiguration {
 	}
 
 	@Bean(ApplicationJobs.RUNTIME)
-	JobRuntime smJobRuntime(CoordinationStore store, ObjectProvider<StoreDecorator> decorator,
-			OwnershipSettings settings, @Qualifier("smJobTicker") Ticker ticker, ShardingRuntime runtime) {
-		return new JobRuntime(decorator.getIfAvailable(() -> (same) -> same).decorate(store), settings, ticker,
-				(service) -> runtime.manager(service).known(), this.properties.jobs().enabled());
+	JobRuntime smJobRuntime(OwnershipSettings settings, @Qualifier("smJobTicker") Ticker ticker,
+			ShardingRuntime runtime) {
+		return new JobRuntime(runtime.store(), settings, ticker, (service) -> runtime.manager(service).known(),
+				this.properties.jobs().enabled());
 	}
 
 	@Bean
 	Jobs smJobs(JobRuntime runtime) {
 		return runtime.jobs();
-	}
-
-	@Bean
-	ApplicationJobs smApplicationJobs(JobRuntime jobs, OwnedServices services, ShardingRuntime runtime) {
-		return new ApplicationJobs(this.context, jobs, services, this.service, runtime);
 	}
 
 	@Bean
@@ -124,10 +119,10 @@ class OwnershipConfiguration {
 	}
 
 	@Bean
-	OwnershipLifecycle smOwnershipLifecycle(ShardingRuntime runtime, OwnedServices services, ApplicationJobs jobs,
+	OwnershipLifecycle smOwnershipLifecycle(ShardingRuntime runtime, OwnedServices services, JobRuntime jobs,
 			ObjectProvider<ShardLifecycleInterceptor> interceptors) {
-		ShardCallbacks callbacks = new ShardCallbacks(this.context.getBeanFactory(), this.service, interceptors, jobs,
-				services.programs());
+		ShardCallbacks callbacks = new ShardCallbacks(this.context.getBeanFactory(), this.service, interceptors,
+				new ApplicationJobs(this.context, jobs, services, this.service, runtime), services.programs());
 		return new OwnershipLifecycle(this.properties, this.context, runtime, callbacks, jobs,
 				services.refreshTimers(runtime));
 	}

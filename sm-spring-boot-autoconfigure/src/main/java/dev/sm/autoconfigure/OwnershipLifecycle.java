@@ -11,6 +11,7 @@ import dev.sm.coordination.StoreAccessException;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.handler.ShardRefreshTimer;
+import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.ForeignServiceException;
 import dev.sm.internal.ownership.lifecycle.ParticipantAddress;
@@ -46,7 +47,7 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 
 	private final ShardCallbacks callbacks;
 
-	private final ApplicationJobs jobs;
+	private final JobRuntime jobs;
 
 	private final List<ShardRefreshTimer> refreshTimers;
 
@@ -58,7 +59,7 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 	private volatile CountDownLatch stopped = new CountDownLatch(0);
 
 	OwnershipLifecycle(SmProperties properties, ConfigurableApplicationContext context, ShardingRuntime runtime,
-			ShardCallbacks callbacks, ApplicationJobs jobs, List<ShardRefreshTimer> refreshTimers) {
+			ShardCallbacks callbacks, JobRuntime jobs, List<ShardRefreshTimer> refreshTimers) {
 		this.refreshTimers = refreshTimers;
 		this.properties = properties;
 		this.context = context;
@@ -162,7 +163,8 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 	@Override
 	public void stop() {
 		try {
-			this.jobs.handOff(ShutdownPhases.budget(this.context.getEnvironment()));
+			Duration budget = ShutdownPhases.budget(this.context.getEnvironment());
+			this.jobs.stop(budget, () -> this.runtime.handOff(budget));
 			this.refreshTimers.forEach(ShardRefreshTimer::close);
 		}
 		finally {

@@ -29,6 +29,7 @@ import dev.sm.internal.job.machine.JobStateMachine;
 import dev.sm.internal.job.machine.Run;
 import dev.sm.internal.job.machine.Time;
 import dev.sm.internal.ownership.ManagedShard;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.shard.Shard;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,7 @@ import org.slf4j.event.Level;
  * runs it, under a lock. So a thread that has finished a run can go on with the next one
  * without waking another. Thread-safe.
  */
-final class JobDriver {
+final class JobDriver implements ShardLifecycleInterceptor {
 
 	private static final Logger logger = LoggerFactory.getLogger(JobDriver.class);
 
@@ -124,18 +125,35 @@ final class JobDriver {
 		return Futures.await(this.loaded, timeout);
 	}
 
-	long now() {
-		return this.ticker.nanoTime();
+	/**
+	 * Starts a shard's jobs after the handler has added the shard, and stops them before
+	 * the handler drops it.
+	 */
+	@Override
+	public void intercept(Event event, Shard shard, Call call) throws Exception {
+		switch (event) {
+			case ADD -> {
+				long ownedAt = this.ticker.nanoTime();
+				call.proceed();
+				add(shard, ownedAt);
+			}
+			case DROP -> {
+				drop(shard);
+				call.proceed();
+			}
+			case PREPARE, DISCARD -> call.proceed();
+		}
 	}
 
-	void add(Shard shard, long ownedAt) {
+	private void add(Shard shard, long ownedAt) {
 		this.schedules.add(shard, (same, schedules) -> dispatch((machine) -> machine.add(shard, ownedAt, schedules)));
 		// The runs are interrupted at once, because their drop may have to wait for a
 		// thread.
 		ManagedShard.of(shard).lost().thenRun(() -> this.ticker.later(0, () -> dispatch(JobStateMachine::checkRuns)));
 	}
 
-	CompletableFuture<Boolean> quiesce(Shard shard) {
+	@Override
+	public CompletableFuture<Boolean> quiesce(Shard shard) {
 		CompletableFuture<Boolean> quiet = new CompletableFuture<>();
 		dispatch((machine) -> machine.quiesce(shard, () -> this.deferredActions.add(() -> quiet.complete(true))));
 		return quiet;
@@ -147,7 +165,7 @@ final class JobDriver {
 	 * instance can run its jobs until then. Once the shard is lost, it waits at most
 	 * {@link #DROP_WAIT}.
 	 */
-	void drop(Shard shard) {
+	private void drop(Shard shard) {
 		this.schedules.remove(shard);
 		CompletableFuture<Boolean> quiet = quiesce(shard);
 		AtomicBoolean waiting = new AtomicBoolean();

@@ -29,6 +29,7 @@ import dev.sm.internal.coordination.session.BlockingStore;
 import dev.sm.internal.job.machine.Command;
 import dev.sm.internal.job.machine.JobKey;
 import dev.sm.internal.job.machine.JobStateMachine;
+import dev.sm.internal.ownership.InterceptedCallback;
 import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ShardCallback;
@@ -55,6 +56,16 @@ import org.springframework.util.ClassUtils;
 public final class JobRuntime implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardScheduled.class);
+
+	/** Stands in for the handler of a service that has only jobs, also in messages. */
+	private static final ShardCallback NO_HANDLER = new ShardCallback() {
+
+		@Override
+		public String toString() {
+			return "of @ShardScheduled methods";
+		}
+
+	};
 
 	private final CoordinationStore store;
 
@@ -159,7 +170,8 @@ public final class JobRuntime implements AutoCloseable {
 	 */
 	public ShardCallback callback(String service, @Nullable ShardCallback handler) {
 		Service jobs = Objects.requireNonNull(this.services.get(service));
-		return new JobCallback(Objects.requireNonNullElse(handler, ShardCallback.NONE), jobs.driver, jobs.offer);
+		return new InterceptedCallback(Objects.requireNonNullElse(handler, NO_HANDLER), List.of(jobs.driver),
+				jobs.offer);
 	}
 
 	/**

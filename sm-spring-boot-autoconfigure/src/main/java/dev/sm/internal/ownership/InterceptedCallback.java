@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
  * through the interceptors.
  *
  * @param interceptors the innermost first
+ * @param offered the shards that this instance offers to own
  */
-public record InterceptedCallback(ShardCallback delegate,
-		List<ShardLifecycleInterceptor> interceptors) implements ShardCallback {
+public record InterceptedCallback(ShardCallback delegate, List<ShardLifecycleInterceptor> interceptors,
+		Offer offered) implements ShardCallback {
+
+	public InterceptedCallback(ShardCallback delegate, List<ShardLifecycleInterceptor> interceptors) {
+		this(delegate, interceptors, delegate.offered());
+	}
 
 	@Override
 	public @Nullable Collection<ShardSpec> shards() throws Exception {
 		return this.delegate.shards();
-	}
-
-	@Override
-	public Offer offered() {
-		return this.delegate.offered();
 	}
 
 	@Override

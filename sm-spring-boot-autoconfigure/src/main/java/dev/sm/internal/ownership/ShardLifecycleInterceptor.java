@@ -5,6 +5,8 @@ import java.util.concurrent.CompletionStage;
 
 import dev.sm.shard.Shard;
 
+import org.springframework.util.function.ThrowingConsumer;
+
 /**
  * Interceptor of the calls to shard callbacks, except for those that only ask something.
  * <p>
@@ -39,10 +41,10 @@ public interface ShardLifecycleInterceptor {
 	 * Creates an interceptor that acts before each shard is added.
 	 * @param action the action; if it throws, the shard is not added
 	 */
-	static ShardLifecycleInterceptor beforeAdd(Action action) {
+	static ShardLifecycleInterceptor beforeAdd(ThrowingConsumer<Shard> action) {
 		return (event, shard, call) -> {
 			if (event == Event.ADD) {
-				action.accept(shard);
+				action.acceptWithException(shard);
 			}
 			call.proceed();
 		};
@@ -62,14 +64,6 @@ public interface ShardLifecycleInterceptor {
 
 		/** The prepared shard is no longer needed. */
 		DISCARD
-
-	}
-
-	/** What happens before an add. */
-	@FunctionalInterface
-	interface Action {
-
-		void accept(Shard shard) throws Exception;
 
 	}
 
