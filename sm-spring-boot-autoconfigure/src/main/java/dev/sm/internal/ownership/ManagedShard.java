@@ -45,6 +45,8 @@ public abstract class ManagedShard implements Shard {
 
 	private final BusyTime busyTime;
 
+	private final CompletableFuture<Boolean> fencedOff = new CompletableFuture<>();
+
 	private volatile boolean lossSeen;
 
 	protected ManagedShard(String service, String id, long epoch) {
@@ -217,11 +219,13 @@ public abstract class ManagedShard implements Shard {
 	 * Notes that a fence has a higher epoch. If the shard is still valid, it is given up
 	 * and assigned again, because the fence would otherwise refuse its writes for ever.
 	 */
-	public void fencedOff() {
+	public final void fencedOff() {
+		this.fencedOff.complete(true);
 	}
 
 	/** Runs an action, which must not block, at the first {@link #fencedOff()}. */
-	public void whenFencedOff(Runnable action) {
+	public final void whenFencedOff(Runnable action) {
+		this.fencedOff.thenRun(action);
 	}
 
 	/** Equals itself and its views, so that each finds what a map has for another. */

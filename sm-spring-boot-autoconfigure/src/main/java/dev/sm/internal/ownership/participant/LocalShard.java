@@ -1,14 +1,18 @@
 package dev.sm.internal.ownership.participant;
 
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
 
+import dev.sm.internal.concurrent.ExponentialBackoff;
 import dev.sm.internal.ownership.BusyTime.Sample;
 import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
 import dev.sm.internal.ownership.document.StatusDocument;
 import dev.sm.internal.ownership.document.StatusDocument.Stage;
+import dev.sm.internal.ownership.view.ActionQueue;
 import dev.sm.internal.ownership.view.NextDeadline;
+import dev.sm.internal.ownership.view.ServiceAction;
 import dev.sm.internal.ownership.view.ServiceAction.Call;
 import dev.sm.internal.ownership.view.ServiceEvent;
 import dev.sm.manager.DropTimeoutPolicy;
@@ -27,9 +31,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalShard {
 
+	/** How often an add is tried before the shard is quarantined. */
+	private static final int ATTEMPTS = 4;
+
+	private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(250);
+
+	private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(10);
+
 	private final String id;
 
 	private final LocalShards localShards;
+
+	private final ActionQueue out;
+
+	/** How long a call may take before it is interrupted, in nanoseconds. */
+	private final long timeout;
 
 	private @Nullable Item desired;
 
@@ -58,9 +74,11 @@ final class LocalShard {
 
 	private Sample busy = Sample.IDLE;
 
-	LocalShard(String id, LocalShards localShards) {
+	LocalShard(String id, LocalShards localShards, ActionQueue out) {
 		this.id = id;
 		this.localShards = localShards;
+		this.out = out;
+		this.timeout = localShards.settings().handlerTimeout().toNanos();
 		this.load = new SmoothedLoad(localShards.loads());
 	}
 
@@ -170,7 +188,7 @@ final class LocalShard {
 	private void invoke(Call call, OwnedShard shard, long now) {
 		boolean deferrable = call == Call.DROP && this.drop == DropState.NOT_ASKED && mayWait();
 		this.running = new RunningCall(this.localShards.invoke(this, call, shard, deferrable), call,
-				now + this.localShards.settings().timeout());
+				now + this.timeout);
 	}
 
 	/** Processes the end of a handler call. */
@@ -192,8 +210,8 @@ final class LocalShard {
 			case DROP -> endOwnership();
 		}
 		if (error != null && done.call != Call.ADD) {
-			this.localShards.warn("the handler failed to " + done.call.name().toLowerCase(Locale.ROOT) + " shard '"
-					+ this.id + "': " + error);
+			this.out.warn("the handler failed to " + done.call.name().toLowerCase(Locale.ROOT) + " shard '" + this.id
+					+ "': " + error);
 		}
 	}
 
@@ -214,20 +232,24 @@ final class LocalShard {
 		if (blocked) {
 			// not the handler's fault, and a quarantine would outlast the outage
 			if (this.blockedAdds++ == 0) {
-				this.localShards.warn("shard '" + this.id + "' cannot be added yet. Retrying: " + error);
+				this.out.warn("shard '" + this.id + "' cannot be added yet. Retrying: " + error);
 			}
-			this.retryAt = now + this.localShards.settings().retryDelay(this.blockedAdds);
+			this.retryAt = now + retryDelay(this.blockedAdds);
 			return;
 		}
 		this.failures++;
-		if (this.failures >= this.localShards.settings().attempts()) {
+		if (this.failures >= ATTEMPTS) {
 			// the reason is shown to many; the text of an exception stays in the log
-			this.localShards.warn("the handler failed to add shard '" + this.id + "': " + error);
+			this.out.warn("the handler failed to add shard '" + this.id + "': " + error);
 			quarantine("adding failed " + this.failures + " times: " + error.split(":", 2)[0], now);
 			return;
 		}
-		this.retryAt = now + this.localShards.settings().retryDelay(this.failures);
-		this.localShards.warn("the handler failed to add shard '" + this.id + "'. Retrying: " + error);
+		this.retryAt = now + retryDelay(this.failures);
+		this.out.warn("the handler failed to add shard '" + this.id + "'. Retrying: " + error);
+	}
+
+	private static long retryDelay(int failures) {
+		return ExponentialBackoff.delay(FIRST_RETRY_DELAY.toNanos(), MAX_RETRY_DELAY.toNanos(), failures - 1);
 	}
 
 	/** Releases the shard, unless that ownership is ending anyway. */
@@ -260,19 +282,19 @@ final class LocalShard {
 	private void checkTimeouts(RunningCall invocation, long now) {
 		if (!invocation.interrupted && now - invocation.deadline >= 0) {
 			invocation.interrupted = true;
-			this.localShards.interrupt(invocation.id);
-			this.localShards.warn("the handler timed out in call " + invocation.call + " of shard '" + this.id
+			this.out.add(new ServiceAction.Interrupt(invocation.id));
+			this.out.warn("the handler timed out in call " + invocation.call + " of shard '" + this.id
 					+ "' and was interrupted");
 			if (invocation.call == Call.DROP) {
 				dropTimedOut();
 			}
 		}
-		if (invocation.call != Call.DROP && now - invocation.deadline - this.localShards.settings().timeout() >= 0) {
+		if (invocation.call != Call.DROP && now - invocation.deadline - this.timeout >= 0) {
 			abandonCall(invocation, now);
 		}
 		if (orders(Mark.OWN) && blocksAdd(invocation)) {
 			this.waitingSince = (this.waitingSince != null) ? this.waitingSince : (Long) now;
-			if (now - this.waitingSince - this.localShards.settings().timeout() >= 0) {
+			if (now - this.waitingSince - this.timeout >= 0) {
 				this.localShards.quarantine(this.id, "an earlier call of its handler has not returned", now);
 			}
 		}
@@ -308,11 +330,12 @@ final class LocalShard {
 				// The handler still runs, but must not see the shard as held beside its
 				// next owner.
 				release();
-				this.localShards.warn("shard '" + this.id + "' is handed over, although its handler has not returned");
+				this.out.warn("shard '" + this.id + "' is handed over, although its handler has not returned");
 			}
 			case EXIT -> {
 				this.drop = DropState.TIMED_OUT;
-				this.localShards.exit("the handler of shard '" + this.id + "' has not returned from drop");
+				this.out
+					.add(new ServiceAction.Exit("the handler of shard '" + this.id + "' has not returned from drop"));
 			}
 			case WAIT -> {
 				// held until it returns
@@ -407,9 +430,9 @@ final class LocalShard {
 	void wake(NextDeadline wakeUp) {
 		if (this.running != null) {
 			long deadline = this.running.deadline;
-			wakeUp.at(this.running.interrupted ? deadline + this.localShards.settings().timeout() : deadline);
+			wakeUp.at(this.running.interrupted ? deadline + this.timeout : deadline);
 			if (this.waitingSince != null) {
-				wakeUp.at(this.waitingSince + this.localShards.settings().timeout());
+				wakeUp.at(this.waitingSince + this.timeout);
 			}
 		}
 		else if (this.add == AddState.TRYING) {

@@ -17,6 +17,7 @@ import java.util.function.BiPredicate;
 
 import dev.sm.internal.ownership.LoadTrackingSettings;
 import dev.sm.internal.ownership.ManagedShard;
+import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.ShardMap;
@@ -49,7 +50,7 @@ public final class LocalShards {
 	/** Limits how fast two copies of an application take a fence from each other. */
 	private static final Duration FENCED_OFF_QUARANTINE = Duration.ofSeconds(1);
 
-	private final HandlerRetrySettings settings;
+	private final ServiceSettings settings;
 
 	private final ActionQueue out;
 
@@ -81,9 +82,6 @@ public final class LocalShards {
 
 	private final Quarantines quarantines;
 
-	/** How many shards the service has at least, here and elsewhere. */
-	private final int count;
-
 	/** The epochs of shards that were dropped without an order to drop. */
 	private final Map<String, Long> droppedEpochs = new HashMap<>();
 
@@ -94,13 +92,11 @@ public final class LocalShards {
 
 	private long urgentChanges;
 
-	LocalShards(HandlerRetrySettings settings, int count, ActionQueue out,
-			BiFunction<String, Long, OwnedShard> shards) {
+	LocalShards(ServiceSettings settings, ActionQueue out, BiFunction<String, Long, OwnedShard> shards) {
 		this.settings = settings;
-		this.count = count;
 		this.out = out;
 		this.shards = shards;
-		this.quarantines = new Quarantines(settings, out);
+		this.quarantines = new Quarantines(out);
 	}
 
 	/**
@@ -125,7 +121,7 @@ public final class LocalShards {
 			reportUrgently();
 		}
 		this.leaving = this.leaving.set(id, (item != null && item.nextOwner() != null) ? item : null);
-		LocalShard local = this.localShards.computeIfAbsent(id, (name) -> new LocalShard(name, this));
+		LocalShard local = this.localShards.computeIfAbsent(id, (name) -> new LocalShard(name, this, this.out));
 		if (local.desired(item)) {
 			activate(local);
 		}
@@ -197,7 +193,7 @@ public final class LocalShards {
 			this.outOfTime = true;
 			busy.forEach(this::activate);
 			if (!busy.isEmpty()) {
-				warn("the time for the shutdown is used up, so " + busy.size()
+				this.out.warn("the time for the shutdown is used up, so " + busy.size()
 						+ " shards are dropped while they are busy, such as '" + busy.get(0).id()
 						+ "'. To wait longer, raise 'spring.lifecycle.timeout-per-shutdown-phase'");
 			}
@@ -324,7 +320,7 @@ public final class LocalShards {
 	 * @param written the urgent changes that were written already
 	 */
 	long statusDelay(long written) {
-		int shards = Math.max(this.count, this.localShards.size());
+		int shards = Math.max(this.settings.count(), this.localShards.size());
 		if (this.urgentChanges == written) {
 			return Math.max((isBusyWithMany() ? 20 : 1) * STATUS_DELAY.toNanos(),
 					STATUS_DELAY_PER_SHARD.toNanos() * shards);
@@ -422,10 +418,6 @@ public final class LocalShards {
 		return last != null && last >= epoch;
 	}
 
-	void interrupt(long invocationId) {
-		this.out.add(new ServiceAction.Interrupt(invocationId));
-	}
-
 	void quarantine(String id, String reason, long now) {
 		if (this.quarantines.begin(id, reason, now)) {
 			reportUrgently();
@@ -446,15 +438,7 @@ public final class LocalShards {
 		return local != null && local.isGivenUp();
 	}
 
-	void exit(String reason) {
-		this.out.add(new ServiceAction.Exit(reason));
-	}
-
-	void warn(String message) {
-		this.out.warn(message);
-	}
-
-	HandlerRetrySettings settings() {
+	ServiceSettings settings() {
 		return this.settings;
 	}
 

@@ -32,8 +32,6 @@ final class OwnedShard extends ManagedShard {
 
 	private final CompletableFuture<Boolean> added = new CompletableFuture<>();
 
-	private final CompletableFuture<Boolean> fencedOff = new CompletableFuture<>();
-
 	/**
 	 * Creates a shard.
 	 * @param session the session that limits the ownership, or {@code null} if the shard
@@ -68,16 +66,6 @@ final class OwnedShard extends ManagedShard {
 
 	void markAdded() {
 		this.added.complete(true);
-	}
-
-	@Override
-	public void fencedOff() {
-		this.fencedOff.complete(true);
-	}
-
-	@Override
-	public void whenFencedOff(Runnable action) {
-		this.fencedOff.thenRun(action);
 	}
 
 	@Override

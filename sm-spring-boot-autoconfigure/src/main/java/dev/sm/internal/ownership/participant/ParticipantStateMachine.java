@@ -93,7 +93,7 @@ public final class ParticipantStateMachine {
 		this.out = out;
 		this.clock = clock;
 		this.registrar = new Registrar(settings, service.count(), prepares, offer, state, cache, out);
-		this.localShards = new LocalShards(HandlerRetrySettings.of(service), service.count(), out, this::shard);
+		this.localShards = new LocalShards(service, out, this::shard);
 		this.handoffRetries = new HandoffRetries(state);
 	}
 

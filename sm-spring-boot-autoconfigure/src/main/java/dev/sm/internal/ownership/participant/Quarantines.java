@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
+import dev.sm.internal.concurrent.ExponentialBackoff;
 import dev.sm.internal.ownership.document.DocumentCodec;
 import dev.sm.internal.ownership.view.ActionQueue;
 import dev.sm.internal.ownership.view.NextDeadline;
@@ -17,7 +18,10 @@ import dev.sm.internal.ownership.view.NextDeadline;
  */
 final class Quarantines {
 
-	private final HandlerRetrySettings settings;
+	/** How long another participant should own a shard that has failed here once. */
+	private static final Duration FIRST_QUARANTINE = Duration.ofMinutes(1);
+
+	private static final Duration MAX_QUARANTINE = Duration.ofHours(1);
 
 	private final ActionQueue out;
 
@@ -25,8 +29,7 @@ final class Quarantines {
 
 	private final Map<String, Integer> failures = new HashMap<>();
 
-	Quarantines(HandlerRetrySettings settings, ActionQueue out) {
-		this.settings = settings;
+	Quarantines(ActionQueue out) {
 		this.out = out;
 	}
 
@@ -38,7 +41,8 @@ final class Quarantines {
 		if (this.quarantines.containsKey(id)) {
 			return false;
 		}
-		begin(id, reason, this.settings.quarantine(this.failures.merge(id, 1, Integer::sum)), now);
+		int earlier = this.failures.merge(id, 1, Integer::sum) - 1;
+		begin(id, reason, ExponentialBackoff.delay(FIRST_QUARANTINE.toNanos(), MAX_QUARANTINE.toNanos(), earlier), now);
 		return true;
 	}
 

@@ -31,7 +31,7 @@ public enum Mutation {
 
 	/** A shard whose drop hangs is handed over, and stays held. */
 	HUNG_DROP_HELD(replace("ownership.participant.LocalShard",
-			"release(); this.localShards.warn(\"shard '\" + this.id + \"' is handed over, although its handler has not returned\");",
+			"release(); this.out.warn(\"shard '\" + this.id + \"' is handed over, although its handler has not returned\");",
 			"")),
 
 	/** A shard counts as dropped while its handler drops it. */
