@@ -32,7 +32,7 @@ class StoreAwayTests {
 		try (ShardingRuntime runtime = new ShardingRuntime(store, settings, List.of(TestSettings.service("orders", 4)),
 				Runnable::run)) {
 			runtime.register("orders", ShardCallback.NONE);
-			runtime.start();
+			runtime.start(null);
 			ShardRouter router = new DefaultShardRouter(runtime.manager("orders"), Map.of("orders", 4));
 			Awaitility.await().until(() -> runtime.manager("orders").held().size() == 4);
 			Awaitility.await().until(() -> router.ownerOf("3").isPresent());

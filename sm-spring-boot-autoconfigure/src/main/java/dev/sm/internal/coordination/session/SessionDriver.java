@@ -77,7 +77,7 @@ public final class SessionDriver {
 
 	private boolean stuck;
 
-	private volatile MembershipStatus status = new MembershipStatus(false, null, "not started");
+	private volatile @Nullable String lastError = "not started";
 
 	private volatile @Nullable SessionValidity validity;
 
@@ -144,11 +144,10 @@ public final class SessionDriver {
 
 	/** Never calls the store. */
 	public MembershipStatus status() {
-		MembershipStatus known = this.status;
 		SessionValidity validity = this.validity;
 		boolean valid = validity != null && validity.validAt(this.loop.now());
 		Long respondedAt = this.respondedAt;
-		return new MembershipStatus(valid, known.sessionId(), known.lastError(),
+		return new MembershipStatus(valid, (validity != null) ? validity.id() : null, this.lastError,
 				(respondedAt != null) ? Duration.ofNanos(this.loop.now() - respondedAt) : null);
 	}
 
@@ -167,7 +166,7 @@ public final class SessionDriver {
 			minDelay = TICK_DELAY_AFTER_FAILURE;
 		}
 		this.validity = this.machine.session().orElse(null);
-		this.status = this.machine.status(this.loop.now());
+		this.lastError = this.machine.lastError();
 		actions.forEach(this::performSafely);
 		this.wakeUp.set(this.machine.wakeUpAt(), minDelay.toNanos());
 		if (this.validity != null) {

@@ -215,10 +215,9 @@ public final class SessionStateMachine {
 		return Optional.ofNullable(this.session);
 	}
 
-	public MembershipStatus status(long now) {
-		SessionValidity current = this.session;
-		boolean valid = current != null && current.validAt(now);
-		return new MembershipStatus(valid, (current != null) ? current.id() : null, this.lastError);
+	/** Returns why the last request failed, or {@code null} if it succeeded. */
+	@Nullable String lastError() {
+		return this.lastError;
 	}
 
 }

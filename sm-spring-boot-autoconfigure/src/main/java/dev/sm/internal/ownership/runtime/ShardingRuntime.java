@@ -110,7 +110,7 @@ public final class ShardingRuntime implements AutoCloseable {
 	private boolean closed;
 
 	/**
-	 * Creates a runtime that does nothing before it is {@linkplain #start() started}.
+	 * Creates a runtime that does nothing before it is {@linkplain #start started}.
 	 * @param store the coordination store; it is not closed by the runtime
 	 * @param services the services in which it participates, by distinct names
 	 * @param handlerExecutor runs handlers; should not reject work, and should have as
@@ -250,21 +250,12 @@ public final class ShardingRuntime implements AutoCloseable {
 	}
 
 	/**
-	 * Starts to register and to acquire shards, at the address of the settings. Returns
-	 * at once.
-	 */
-	public CompletionStage<Void> start() {
-		return start(this.settings.address());
-	}
-
-	/**
-	 * Starts as {@link #start()} does, at an address that was not known when the runtime
-	 * was created, such as one with the port of a web server.
-	 * @param address the address for requests to this instance's shards, in place of that
-	 * of the settings, or {@code null} if it serves none
+	 * Starts to register and to acquire shards. Returns at once.
+	 * @param address the address for requests to this instance's shards, which is known
+	 * only once the web server has its port, or {@code null} if it serves none
 	 * @throws IllegalStateException if the runtime is running, or has ended for good
 	 */
-	public synchronized CompletionStage<Void> start(@Nullable URI address) {
+	public synchronized void start(@Nullable URI address) {
 		if ((this.stage != Stage.NEW && this.stage != Stage.STOPPED) || this.closed || this.exited.isDone()) {
 			throw new IllegalStateException("sm is running, or has ended for good; create a new application context");
 		}
@@ -298,7 +289,6 @@ public final class ShardingRuntime implements AutoCloseable {
 			this.readyAt = this.loop.now();
 			ready.complete(null);
 		});
-		return ready();
 	}
 
 	/** Replaces what a stop has ended. The store sees an instance that has restarted. */
@@ -338,17 +328,7 @@ public final class ShardingRuntime implements AutoCloseable {
 	}
 
 	/**
-	 * Completes when this instance has a session and is registered in all its services.
-	 * Completes exceptionally if that is impossible, for example with
-	 * {@link dev.sm.internal.coordination.session.DuplicateParticipantException}. Stays
-	 * incomplete while the store is unavailable.
-	 */
-	public CompletionStage<Void> ready() {
-		return this.ready.minimalCompletionStage();
-	}
-
-	/**
-	 * Waits until this instance is {@linkplain #ready() ready}.
+	 * Waits until this instance has a session and is registered in all its services.
 	 * @throws dev.sm.internal.coordination.session.DuplicateParticipantException if
 	 * another live instance has its id
 	 * @throws ForeignServiceException if it would own shards of another application

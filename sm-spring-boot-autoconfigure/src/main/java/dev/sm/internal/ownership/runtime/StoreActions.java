@@ -88,7 +88,8 @@ final class StoreActions {
 
 	private void watch(ServiceAction.Watch action) {
 		try {
-			Watch watch = this.store.watch(action.prefix(), action.afterRevision(), new Listener(action.watchId()));
+			Watch watch = this.store.watch(action.prefix(), action.afterRevision(),
+					new Listener(action.watchId(), this.post));
 			this.watches.put(action.watchId(), watch);
 		}
 		catch (RuntimeException ex) {
@@ -104,22 +105,16 @@ final class StoreActions {
 	}
 
 	/** Watch listener that posts changes as events. */
-	private final class Listener implements WatchListener {
-
-		private final long watchId;
-
-		private Listener(long watchId) {
-			this.watchId = watchId;
-		}
+	private record Listener(long watchId, Consumer<ServiceEvent> post) implements WatchListener {
 
 		@Override
 		public void onEvents(List<WatchEvent> events, long revision) {
-			StoreActions.this.post.accept(new ServiceEvent.Watched(this.watchId, events, revision));
+			this.post.accept(new ServiceEvent.Watched(this.watchId, events, revision));
 		}
 
 		@Override
 		public void onGap(String reason) {
-			StoreActions.this.post.accept(new ServiceEvent.Gap(this.watchId, reason));
+			this.post.accept(new ServiceEvent.Gap(this.watchId, reason));
 		}
 
 	}

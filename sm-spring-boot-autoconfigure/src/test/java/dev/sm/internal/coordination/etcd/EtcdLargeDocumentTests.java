@@ -115,7 +115,7 @@ class EtcdLargeDocumentTests {
 				this.executor);
 		this.runtimes.add(runtime);
 		runtime.register("orders", ShardCallback.NONE);
-		runtime.start();
+		runtime.start(null);
 		runtime.awaitReady(Duration.ofSeconds(60));
 	}
 

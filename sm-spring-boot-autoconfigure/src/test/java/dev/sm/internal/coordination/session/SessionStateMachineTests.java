@@ -63,7 +63,7 @@ class SessionStateMachineTests {
 		tick(START + 3 * SECOND);
 		long now = START + 3 * SECOND + 1;
 		assertThat(this.machine.on(new SessionEvent.RenewFailed("s1", "away"), now)).isEmpty();
-		assertThat(this.machine.status(now).lastError()).isEqualTo("away");
+		assertThat(this.machine.lastError()).isEqualTo("away");
 		assertThat(this.machine.wakeUpAt().getAsLong() - now).isBetween(1L, SECOND);
 	}
 

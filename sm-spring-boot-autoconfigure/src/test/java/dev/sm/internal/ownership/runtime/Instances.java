@@ -74,7 +74,7 @@ final class Instances implements AutoCloseable {
 
 	Instance start(String id, @Nullable ShardCallback callback) {
 		Instance instance = create(settings(id), callback);
-		instance.runtime.start();
+		instance.runtime.start(null);
 		instance.runtime.awaitReady(Duration.ofSeconds(20));
 		return instance;
 	}

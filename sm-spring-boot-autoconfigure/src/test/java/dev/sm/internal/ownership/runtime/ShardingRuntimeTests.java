@@ -173,7 +173,7 @@ class ShardingRuntimeTests {
 		Instance one = this.instances.start("p1");
 		eventually(() -> this.instances.settled(8));
 		Instance twin = this.instances.create(this.instances.settings("p1"), ShardCallback.NONE);
-		twin.runtime.start();
+		twin.runtime.start(null);
 		assertThatExceptionOfType(DuplicateParticipantException.class)
 			.isThrownBy(() -> twin.runtime.awaitReady(Duration.ofSeconds(20)))
 			.withMessageContaining("'p1'");
@@ -203,7 +203,7 @@ class ShardingRuntimeTests {
 	void instanceWithoutCallbackObserves() {
 		this.instances.start("p1");
 		Instance observer = this.instances.create(this.instances.settings("observer"), null);
-		observer.runtime.start();
+		observer.runtime.start(null);
 		observer.runtime.awaitReady(Duration.ofSeconds(20));
 		eventually(() -> observer.manager().assignment().shardsOf("p1").size() == 8);
 		assertThat(observer.heldIds()).isEmpty();
@@ -226,7 +226,7 @@ class ShardingRuntimeTests {
 	void absentStoreIsNotReadyUntilItIsThere() {
 		Instance one = this.instances.create(this.instances.settings("p1"), ShardCallback.NONE);
 		one.store.cut();
-		one.runtime.start();
+		one.runtime.start(null);
 		eventually(() -> missesTheStore(one));
 		assertThatExceptionOfType(ShardManagerException.class)
 			.isThrownBy(() -> one.runtime.awaitReady(Duration.ofMillis(300)))
@@ -253,7 +253,7 @@ class ShardingRuntimeTests {
 
 		});
 		manager.set(one.manager());
-		one.runtime.start();
+		one.runtime.start(null);
 		eventually(() -> this.instances.settled(3000));
 		assertThat(missing).isEmpty();
 	}
@@ -389,12 +389,12 @@ class ShardingRuntimeTests {
 	@Test
 	void startsNeitherWhileItRunsNorAfterItsClose() {
 		Instance one = this.instances.start("p1");
-		assertThatIllegalStateException().isThrownBy(one.runtime::start);
+		assertThatIllegalStateException().isThrownBy(() -> one.runtime.start(null));
 		// otherwise a shard may be lost while its handler adds it
 		eventually(() -> this.instances.settled(8));
 		one.runtime.close();
 		one.runtime.close();
-		assertThatIllegalStateException().isThrownBy(one.runtime::start);
+		assertThatIllegalStateException().isThrownBy(() -> one.runtime.start(null));
 	}
 
 	private Instance startWithSlowDrops(Semaphore dropsMayEnd) {

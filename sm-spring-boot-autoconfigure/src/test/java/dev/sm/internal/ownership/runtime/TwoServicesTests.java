@@ -89,7 +89,7 @@ class TwoServicesTests {
 		ShardingRuntime runtime = new ShardingRuntime(this.store, settings, SERVICES, this.executor);
 		runtime.register("orders", ShardCallback.NONE);
 		runtime.register("bills", ShardCallback.NONE);
-		runtime.start();
+		runtime.start(null);
 		runtime.awaitReady(Duration.ofSeconds(20));
 		return runtime;
 	}

@@ -36,7 +36,7 @@ class UserRequestTests {
 	void start() {
 		this.one = this.instances.start("p1");
 		this.two = this.instances.create(this.instances.settings("p2", Set.of("ssd")), ShardCallback.NONE);
-		this.two.runtime.start();
+		this.two.runtime.start(null);
 		this.two.runtime.awaitReady(Duration.ofSeconds(20));
 		eventually(() -> this.instances.settled(4) && this.instances.counts().equals(List.of(2, 2)));
 	}
