@@ -58,7 +58,6 @@ class OwnershipConfiguration {
 	}
 
 	@Bean
-	@ConditionalOnMissingBean
 	OwnershipSettings smOwnershipSettings(Environment environment) {
 		ParticipantProperties participant = this.properties.participant();
 		return new OwnershipSettings(this.properties.coordination().prefix(),
@@ -79,7 +78,6 @@ class OwnershipConfiguration {
 	}
 
 	@Bean
-	@ConditionalOnMissingBean
 	ShardingRuntime smShardingRuntime(CoordinationStore store, OwnershipSettings settings, OwnedServices services,
 			ObjectProvider<StoreDecorator> decorator, Environment environment) {
 		ShardingRuntime runtime = new ShardingRuntime(decorator.getIfAvailable(() -> (same) -> same).decorate(store),

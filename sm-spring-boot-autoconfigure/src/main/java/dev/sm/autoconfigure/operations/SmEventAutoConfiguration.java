@@ -23,6 +23,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
@@ -36,13 +37,13 @@ import org.springframework.util.ClassUtils;
  */
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(after = { SmAutoConfiguration.class, SmObservationAutoConfiguration.class })
-@ConditionalOnBean(SmProperties.class)
+// a child context would publish its parent's events a second time
+@ConditionalOnBean(value = SmProperties.class, search = SearchStrategy.CURRENT)
 public final class SmEventAutoConfiguration {
 
 	private static final String AUDIT = "org.springframework.boot.actuate.audit.AuditEvent";
 
 	@Bean(destroyMethod = "close")
-	@ConditionalOnMissingBean
 	AsyncEventPublisher smEvents(ApplicationEventPublisher publisher, ObjectProvider<ObservedHandoffs> handoffs) {
 		List<Consumer<? super SmEvent>> listeners = new ArrayList<>();
 		listeners.add(publisher::publishEvent);
@@ -51,7 +52,6 @@ public final class SmEventAutoConfiguration {
 	}
 
 	@Bean
-	@ConditionalOnMissingBean
 	Timeline smTimeline(SmProperties properties) {
 		return new Timeline(System::currentTimeMillis, properties.coordination().sessionTtl());
 	}
@@ -59,7 +59,6 @@ public final class SmEventAutoConfiguration {
 	/** Never lazy, because nothing injects it. */
 	@Bean
 	@Lazy(false)
-	@ConditionalOnMissingBean
 	OwnershipEvents smOwnershipEvents(ShardingRuntime runtime, AsyncEventPublisher publisher, Timeline timeline,
 			ObjectProvider<HandoffListener> listeners) {
 		OwnershipEvents events = new OwnershipEvents(runtime, publisher, timeline, System::currentTimeMillis,
@@ -69,7 +68,6 @@ public final class SmEventAutoConfiguration {
 	}
 
 	@Bean
-	@ConditionalOnMissingBean
 	PoolEvents smPoolEvents(AsyncEventPublisher publisher) {
 		return new PoolEvents(publisher::publish);
 	}
