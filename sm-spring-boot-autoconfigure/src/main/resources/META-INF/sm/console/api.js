@@ -3,13 +3,16 @@ import { model } from './model.js';
 
 const TIMEOUT = 15000;
 
+// Without this, Spring Security would remember a poll as the page to show after the next login.
+const HEADERS = { Accept: 'application/json' };
+
 const polls = [];
 
 // A response without JSON is a failure too: after a logout, it is the login page with status 200.
 export async function bodyOf(response) {
   const body = await response?.json().catch(() => null);
   if (!response?.ok || !body) {
-    const message = body?.error ?? (!response ? 'no response' : response.ok ? 'an unexpected response. Reload the page' : `status ${response.status}`);
+    const message = body?.error ?? (!response ? 'no response' : response.redirected ? 'you are logged out. Reload the page' : response.ok ? 'an unexpected response. Reload the page' : `status ${response.status}`);
     throw Object.assign(new Error(message), { status: response?.status });
   }
   return body;
@@ -17,7 +20,7 @@ export async function bodyOf(response) {
 
 export async function get(path, parameters) {
   const query = parameters ? `?${new URLSearchParams(parameters)}` : '';
-  return bodyOf(await fetch(`api/${path}${query}`, { signal: AbortSignal.timeout(TIMEOUT) }).catch(() => null));
+  return bodyOf(await fetch(`api/${path}${query}`, { headers: HEADERS, signal: AbortSignal.timeout(TIMEOUT) }).catch(() => null));
 }
 
 // Reads now and after each interval, and calls done(result, null) or done(null, problem). A read may query the database,

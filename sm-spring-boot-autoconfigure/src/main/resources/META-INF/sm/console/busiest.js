@@ -66,8 +66,6 @@ const row = (key, highest) => [
   key.refused > 0 ? h('span', { class: 'pill bad' }, count(key.refused)) : none(),
 ];
 
-export const longestWaitIn = (inbox) => worst((key) => (key.target === inbox && key.waitMillis >= SLOW ? key.waitMillis : 0));
-
 const slowestKey = () => worst((key) => key.slow);
 
 // A slow key counts even if the calls of all other keys far outnumber its own.

@@ -2,14 +2,10 @@
 import { h, byId, put, table, button, none, outdated, excerpt, count, plural, clock, duration } from './dom.js';
 import { get, poll } from './api.js';
 import { model } from './model.js';
-import { longestWaitIn } from './busiest.js';
 import { keyLink } from './links.js';
 import { permissions, actions, whoSeesData, changeMessage, changeFailures, discardOrphan } from './operations.js';
 
 const INTERVAL = 4000;
-
-// A message that has been due for this long is overdue. A shorter wait may be a burst or a takeover.
-const OVERDUE = 15000;
 
 // The server cuts the key of a failure at this length.
 const MAX_KEY_LENGTH = 1024;
@@ -26,7 +22,7 @@ let expanded = false;
 
 const totalFailing = () => inboxes.reduce((sum, one) => sum + one.failing, 0);
 
-const isOverdue = ({ due, oldestAgeMillis }) => due > 0 && oldestAgeMillis >= OVERDUE;
+const linkTo = (key) => keyLink({ key, truncated: key.length >= MAX_KEY_LENGTH });
 
 export function prepareInboxes(changed) {
   byId('failures-more').addEventListener('click', () => {
@@ -78,7 +74,7 @@ const summary = (one) => [
   one.inbox,
   one.failing > 0 ? h('span', { class: 'pill bad' }, count(one.failing)) : none(),
   count(one.due),
-  one.due > 0 ? h('span', { class: isOverdue(one) && 'pill warn' }, duration(one.oldestAgeMillis)) : none(),
+  one.due > 0 ? h('span', { class: one.overdue && 'pill warn' }, duration(one.oldestAgeMillis)) : none(),
   count(one.laterTimers),
   one.failing > 0 && bulkButtons('all', one.inbox, one.failing),
 ];
@@ -88,7 +84,7 @@ const errorGroup = (inbox, group) => [
 ];
 
 const failure = ({ inbox, id, key, timer, attempts, error, nextAttempt }) => [
-  typeof key === 'string' ? keyLink({ key, truncated: key.length >= MAX_KEY_LENGTH }) : none('hidden'),
+  typeof key === 'string' ? linkTo(key) : none('hidden'),
   timer ? `${inbox} (timer)` : inbox,
   count(attempts),
   excerpt('Error', error),
@@ -100,8 +96,7 @@ const orphan = ({ kind, service, name, rows }) => [
   name, kind, service, count(rows), kind === 'inbox' && service === model.hello?.service ? button('discard', 'Discard all', () => discardOrphan(name, rows)) : none('only by SQL'),
 ];
 
-// An inbox with failures has one issue, because its oldest message is usually one of them.
-export const inboxIssues = () => inboxes.filter((one) => one.failing > 0 || isOverdue(one)).map((one) => (one.failing > 0 ? failingIssue(one) : overdueIssue(one)));
+export const inboxIssues = () => [...inboxes.filter((one) => one.overdue).map(overdueIssue), ...inboxes.filter((one) => one.failing > 0).map(failingIssue)];
 
 const failingIssue = ({ inbox, failing, due }) => ({
   level: '', headline: `${plural(totalFailing(), 'message is', 'messages are')} failing.`, part: 'failures',
@@ -109,11 +104,10 @@ const failingIssue = ({ inbox, failing, due }) => ({
   soft: 'Later messages of the same key wait. All other keys go on.',
 });
 
-function overdueIssue({ inbox, due, oldestAgeMillis }) {
-  const key = longestWaitIn(inbox);
+function overdueIssue({ inbox, due, oldestAgeMillis, overdue: { key, ageMillis } }) {
   return {
     level: '', headline: 'Messages are overdue.', part: 'inboxes',
     what: [h('b', {}, `Inbox ${inbox}`), ` has ${plural(due, 'message or timer', 'messages or timers')} due, the oldest for ${duration(oldestAgeMillis)}.`],
-    soft: key ? ['Those of key ', keyLink(key), ' wait longest.'] : 'Its listener does not keep up, or a shard has no owner.',
+    soft: [key && ['Key ', linkTo(key), ` has waited for ${duration(ageMillis)} without a failure. `], 'The listener hangs or does not keep up, or a shard has no owner.'],
   };
 }

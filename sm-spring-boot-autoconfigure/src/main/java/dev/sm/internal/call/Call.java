@@ -45,8 +45,8 @@ final class Call {
 
 	private final long startedAt = System.nanoTime();
 
-	/** When the last attempt was sent. */
-	private long sentAt;
+	/** When the last attempt was sent, plus the time for which it queued at the owner. */
+	private long begunAt;
 
 	/** When the method returned a future that waits, or else {@code null}. */
 	private @Nullable Long returnedAt;
@@ -143,9 +143,14 @@ final class Call {
 	synchronized boolean beginAttempt() {
 		if (isPending()) {
 			this.stage = Stage.SENT;
-			this.sentAt = (this.returnedAt != null) ? this.sentAt : System.nanoTime();
+			this.begunAt = (this.returnedAt != null) ? this.begunAt : System.nanoTime();
 		}
 		return isPending();
+	}
+
+	/** Counts a part of the last attempt as waiting, and not as running. */
+	synchronized void waitedAtOwner(long nanos) {
+		this.begunAt += nanos;
 	}
 
 	/**
@@ -241,9 +246,9 @@ final class Call {
 
 	private synchronized void count(boolean begun, @Nullable Throwable failure) {
 		long end = Objects.requireNonNullElseGet(this.returnedAt, System::nanoTime);
-		long sent = begun ? this.sentAt : end;
+		long ran = begun ? Math.max(0, end - this.begunAt) : 0;
 		boolean refused = failure instanceof OwnerUnavailableException || failure instanceof OutcomeUnknownException;
-		this.traffic.called(key(), this.method.name(), (sent - this.startedAt) / 1e6, (end - sent) / 1e6, begun,
+		this.traffic.called(key(), this.method.name(), (end - this.startedAt - ran) / 1e6, ran / 1e6, begun,
 				refused && !this.result.isCancelled());
 	}
 

@@ -280,8 +280,10 @@ final class CallClient {
 		Outcome outcomeOnFailure = Outcome.NOT_HERE;
 		try (Peer.Connection connection = owner.connect()) {
 			outcomeOnFailure = Outcome.UNKNOWN;
-			return call.beginAttempt() ? connection.exchange(call.request())
+			Reply reply = call.beginAttempt() ? connection.exchange(call.request())
 					: Reply.of(Outcome.REFUSED, "it was given up");
+			call.waitedAtOwner(reply.lockWaitNanos());
+			return reply;
 		}
 		catch (IOException ex) {
 			return Reply.of(outcomeOnFailure, owner + " cannot be reached (" + ex + ")");

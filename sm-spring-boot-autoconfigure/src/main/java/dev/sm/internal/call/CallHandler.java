@@ -13,6 +13,7 @@ import dev.sm.internal.call.Reply.Outcome;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.LockWait;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Permits.Permit;
 import io.micrometer.observation.Observation;
@@ -149,11 +150,13 @@ final class CallHandler implements Peer {
 			}
 			NEXT_DEPTH.set(depth + 1);
 			Observation observation = this.observations.startRun(method, permit.shard().id(), request.headers());
+			long earlierLockWait = LockWait.totalNanos();
 			Reply reply = this.running.run(method.name(),
 					() -> observation.scoped(() -> runMethod(request, method, arguments, permit, observation)));
 			// If the shard was lost during the call, do not report the result: the next
 			// owner may not see what the method has changed in memory.
-			return (permit.isValid() || reply.outcome() == Outcome.WAITING) ? reply
+			return (permit.isValid() || reply.outcome() == Outcome.WAITING)
+					? new Reply(reply.outcome(), reply.body(), LockWait.totalNanos() - earlierLockWait)
 					: Reply.of(Outcome.UNKNOWN, "the shard left its owner during the call");
 		}
 		finally {

@@ -6,8 +6,13 @@ import java.nio.charset.StandardCharsets;
  * The answer to a {@link Request}.
  *
  * @param body the result, the exception, or the reason why there is neither
+ * @param lockWaitNanos how long the method has queued for states and live objects
  */
-public record Reply(Outcome outcome, byte[] body) {
+public record Reply(Outcome outcome, byte[] body, long lockWaitNanos) {
+
+	public Reply(Outcome outcome, byte[] body) {
+		this(outcome, body, 0);
+	}
 
 	public static Reply of(Outcome outcome, String reason) {
 		return new Reply(outcome, reason.getBytes(StandardCharsets.UTF_8));

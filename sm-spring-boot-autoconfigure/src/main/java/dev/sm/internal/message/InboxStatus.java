@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param laterTimers how many timers are not due yet
  * @param failures the oldest messages and timers whose delivery has failed, 20 at most
  * @param errors the largest groups of failures, 20 at most
+ * @param overdue {@code null} if no key is overdue
  */
 public record InboxStatus(String name, boolean transactional, Backlog backlog, long laterTimers, List<Failure> failures,
-		List<ErrorGroup> errors) {
+		List<ErrorGroup> errors, @Nullable Overdue overdue) {
 
 	/**
 	 * Counts the messages and timers that are due, and have not been handled yet. One
@@ -63,6 +64,18 @@ public record InboxStatus(String name, boolean transactional, Backlog backlog, l
 		public ErrorGroup withoutData() {
 			return new ErrorGroup("", classOf(this.error), this.count);
 		}
+
+	}
+
+	/**
+	 * The key that has waited longest without a failure, as when its listener hangs.
+	 *
+	 * @param key at most its first 1,024 characters
+	 */
+	public record Overdue(@Nullable String key, long ageMillis) {
+
+		/** A shorter wait may be a burst or a takeover. */
+		static final long MIN_AGE_MILLIS = 15_000;
 
 	}
 

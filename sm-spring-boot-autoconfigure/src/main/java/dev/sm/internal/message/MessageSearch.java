@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -66,6 +67,12 @@ final class MessageSearch {
 			  select count(*) due, count(case when attempts > 0 then 1 end) failing, min(due_at) oldest
 			  from %s group by key_hash, least(seq, 0)
 			  having count(case when postponed = true and next_at > ? then 1 end) = 0) g""";
+
+	/** The groups are those of {@link #BACKLOG}. */
+	private static final String MOST_OVERDUE = """
+			select key_hash, min(due_at) oldest from %s group by key_hash, least(seq, 0)
+			having min(due_at) <= ? and count(case when attempts > 0 or postponed = true then 1 end) = 0
+			order by oldest limit 1""";
 
 	/** Matches the rows whose last attempt has failed. */
 	static final String FAILING = "and attempts > 0 and postponed = false";
@@ -172,6 +179,13 @@ final class MessageSearch {
 			.get(0);
 	}
 
+	/** Returns the hash and the age of the most overdue key, or nothing. */
+	List<Map.Entry<String, Long>> mostOverdue(String inbox, long now) {
+		return queryDue(MOST_OVERDUE, "key_hash, seq, due_at, attempts, postponed", inbox, now,
+				(row, number) -> Map.entry(row.getString(1), now - row.getLong(2)),
+				now - InboxStatus.Overdue.MIN_AGE_MILLIS);
+	}
+
 	List<InboxStatus.Failure> failures(String inbox, long now) {
 		return queryDue(FAILURES, FAILURE_COLUMNS, inbox, now,
 				(row, number) -> new InboxStatus.Failure(row.getString(1), cutKey(row), row.getBoolean(3),
@@ -196,7 +210,7 @@ final class MessageSearch {
 		}
 	}
 
-	private static String cutKey(ResultSet row) throws SQLException {
+	static String cutKey(ResultSet row) throws SQLException {
 		return MessageTable.cut(MessageTable.text(row.getBytes("k")), MAX_KEY_LENGTH);
 	}
 

@@ -119,8 +119,10 @@ public final class KeyTraffic {
 	 *
 	 * @param truncated whether {@code key} is only the beginning of the key
 	 * @param rate calls and deliveries a second
-	 * @param waitMillis the mean time until the method or listener began
-	 * @param runMillis the mean time in it, for a call with the way to its owner and back
+	 * @param waitMillis the mean time until the method or listener began, with its
+	 * {@link LockWait}
+	 * @param runMillis the mean of the remaining time, for a call with the way to its
+	 * owner and back
 	 * @param target the method or inbox that the key has mostly used
 	 */
 	public record BusyKey(String service, String key, boolean truncated, double rate, double waitMillis,

@@ -58,6 +58,9 @@ final class Wire {
 
 	private static final String OUTCOME_HEADER = "Sm-Outcome";
 
+	/** Missing in the replies of earlier releases. */
+	private static final String LOCK_WAIT_HEADER = "Sm-Lock-Wait";
+
 	private Wire() {
 	}
 
@@ -71,7 +74,9 @@ final class Wire {
 			connection.flush();
 			ClassicHttpResponse response = connection.receiveResponseHeader();
 			connection.receiveResponseEntity(response);
-			Reply reply = new Reply(Outcome.valueOf(response.getHeader(OUTCOME_HEADER).getValue()), bodyOf(response));
+			Header lockWait = response.getHeader(LOCK_WAIT_HEADER);
+			Reply reply = new Reply(Outcome.valueOf(response.getHeader(OUTCOME_HEADER).getValue()), bodyOf(response),
+					(lockWait != null) ? Long.parseLong(lockWait.getValue()) : 0);
 			// the server sends this header only as "Connection: close"
 			if (response.containsHeader(HttpHeaders.CONNECTION)) {
 				connection.close(CloseMode.IMMEDIATE);
@@ -108,6 +113,7 @@ final class Wire {
 			response.addHeader(HttpHeaders.CONNECTION, "close");
 		}
 		response.addHeader(OUTCOME_HEADER, reply.outcome().name());
+		response.addHeader(LOCK_WAIT_HEADER, reply.lockWaitNanos());
 		connection.sendResponseHeader(withBody(response, reply.body()));
 		connection.sendResponseEntity(response);
 		connection.flush();

@@ -41,12 +41,14 @@ public class InboxesEndpoint {
 
 	@WriteOperation
 	public WebEndpointResponse<OperationResponseBody> execute(SecurityContext security, @Nullable String action,
-			@Nullable String inbox, @Nullable String id, @Nullable String all, @Nullable String group) {
+			@Nullable String inbox, @Nullable String id, @Nullable String all, @Nullable String group,
+			@Nullable String atMost) {
 		Map<String, @Nullable String> parameters = new HashMap<>();
 		parameters.put("inbox", inbox);
 		parameters.put("id", id);
 		parameters.put("all", all);
 		parameters.put("group", group);
+		parameters.put("atMost", atMost);
 		OperatorRequest request = new OperatorRequest(OperatorLog.name(security.getPrincipal()), Source.INBOXES, action,
 				parameters);
 		return EndpointResponses.of(() -> this.operator.execute(request, ACTIONS, EndpointResponses.roles(security)));

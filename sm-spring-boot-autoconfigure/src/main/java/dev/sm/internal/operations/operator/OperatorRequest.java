@@ -45,8 +45,8 @@ public record OperatorRequest(String who, Source source, @Nullable String action
 		return (value != null) ? value : required(name);
 	}
 
-	OperatorAction toAction(Outcome outcome, String reason) {
-		Map<String, String> details = new TreeMap<>();
+	OperatorAction toAction(Outcome outcome, String reason, Map<String, String> effects) {
+		Map<String, String> details = new TreeMap<>(effects);
 		for (String name : LOGGED) {
 			String value = get(name);
 			if (value != null) {

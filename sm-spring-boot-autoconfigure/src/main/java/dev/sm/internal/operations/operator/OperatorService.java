@@ -2,6 +2,7 @@ package dev.sm.internal.operations.operator;
 
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -283,7 +284,7 @@ public final class OperatorService {
 
 	/** Logs a request that its sender may not make, and returns the exception for it. */
 	public RequestFailedException forbid(OperatorRequest request, String reason) {
-		this.log.record(request.toAction(Outcome.REFUSED, reason));
+		this.log.record(request.toAction(Outcome.REFUSED, reason, Map.of()));
 		return RequestFailedException.forbidden(reason);
 	}
 
@@ -311,8 +312,12 @@ public final class OperatorService {
 		}
 		Outcome outcome = Outcome.FAILED;
 		String reason = "";
+		Map<String, String> effects = new HashMap<>();
 		try {
 			Object result = change.apply(RequestValidator.action(request.action(), actions));
+			if (result instanceof ChangedMessages changed) {
+				effects.put("count", Long.toString(changed.count()));
+			}
 			outcome = Outcome.DONE;
 			return result;
 		}
@@ -324,7 +329,7 @@ public final class OperatorService {
 			throw failure;
 		}
 		finally {
-			this.log.record(request.toAction(outcome, reason));
+			this.log.record(request.toAction(outcome, reason, effects));
 		}
 	}
 
@@ -365,7 +370,9 @@ public final class OperatorService {
 		boolean declared = this.messages.names().contains(inbox);
 		long count = 0;
 		if (declared) {
-			count = askDatabase(() -> this.messages.retryOrDiscard(inbox, id, group, discard));
+			int atMost = RequestValidator.integer("atMost", request.get("atMost"), Integer.MAX_VALUE, 0,
+					Integer.MAX_VALUE);
+			count = askDatabase(() -> this.messages.retryOrDiscard(inbox, id, group, discard, atMost));
 		}
 		else if (discard && id == null && group == null) {
 			count = askDatabase(() -> this.orphans.get().stream().mapToLong((one) -> one.discardInbox(inbox)).sum());
@@ -377,7 +384,7 @@ public final class OperatorService {
 			throw RequestFailedException
 				.notFound("inbox '" + inbox + "' has no failing message with the id '" + id + "'");
 		}
-		return Map.of("inbox", inbox, "action", action, "count", count);
+		return new ChangedMessages(inbox, action, count);
 	}
 
 	private Accepted changeShards(String action, OperatorRequest request) {
@@ -467,6 +474,9 @@ public final class OperatorService {
 		Map<String, T> views = new TreeMap<>();
 		names.forEach((name) -> views.put(name, view.apply(name)));
 		return views;
+	}
+
+	record ChangedMessages(String inbox, String action, long count) {
 	}
 
 	public record AllInboxes(List<InboxStatus> declared, List<Orphans.Orphan> orphans) {

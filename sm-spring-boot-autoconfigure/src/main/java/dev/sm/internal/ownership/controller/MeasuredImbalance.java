@@ -80,7 +80,11 @@ final class MeasuredImbalance {
 		static Total of(StatusDocument status) {
 			return new Total(
 					status.held().values().stream().mapToLong((held) -> held.busy().load()).summaryStatistics(),
-					status.held().values().stream().mapToDouble((held) -> Math.pow(held.busy().noise(), 2)).sum());
+					status.held()
+						.values()
+						.stream()
+						.mapToDouble((held) -> Math.pow((double) held.busy().noise(), 2))
+						.sum());
 		}
 
 		/** Participants are compared by this, because their weights may differ. */

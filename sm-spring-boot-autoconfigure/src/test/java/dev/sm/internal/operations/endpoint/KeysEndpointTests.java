@@ -25,6 +25,8 @@ import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.operations.operator.KeyService;
 import dev.sm.internal.operations.operator.OperatorRequest;
 import dev.sm.internal.operations.operator.OperatorService;
+import dev.sm.internal.ownership.KeyTraffic;
+import dev.sm.internal.ownership.LockWait;
 import dev.sm.internal.schema.RowHash;
 import dev.sm.manager.ShardManager;
 import dev.sm.message.Delivery;
@@ -231,6 +233,14 @@ class KeysEndpointTests {
 	}
 
 	@Test
+	void theTimeInAQueueAtTheOwnerCountsAsWaiting() {
+		bank.queueForAnHour(this.key);
+		assertThat(a.getBean(KeyTraffic.class).report().keys()).filteredOn((usage) -> usage.id().key().equals(this.key))
+			.singleElement()
+			.satisfies((usage) -> assertThat(usage.runSum()).isZero());
+	}
+
+	@Test
 	void anOwnerThatCannotBeReachedIsNamed() {
 		Peers peers = mock();
 		given(peers.hasKeyedWork()).willReturn(true);
@@ -326,6 +336,10 @@ class KeysEndpointTests {
 					.invoke(key, (entry) -> (balanceOf(entry.getValue()) != copy)
 							? entry.setValue(new Account(copy, null)) : null);
 			});
+		}
+
+		void queueForAnHour(@ShardKey String key) {
+			LockWait.add(Duration.ofHours(1).toNanos());
 		}
 
 		void remind(@ShardKey String key) {

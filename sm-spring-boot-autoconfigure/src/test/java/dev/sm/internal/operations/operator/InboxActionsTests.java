@@ -31,9 +31,9 @@ class InboxActionsTests {
 	@BeforeEach
 	void declare() {
 		given(this.messages.names()).willReturn(Set.of("mails"));
-		given(this.messages.retryOrDiscard("mails", "7", null, true)).willReturn(1L);
-		given(this.messages.retryOrDiscard("mails", null, "g", true)).willReturn(2L);
-		given(this.messages.retryOrDiscard("mails", null, null, true)).willReturn(3L);
+		given(this.messages.retryOrDiscard("mails", "7", null, true, Integer.MAX_VALUE)).willReturn(1L);
+		given(this.messages.retryOrDiscard("mails", null, "g", true, Integer.MAX_VALUE)).willReturn(2L);
+		given(this.messages.retryOrDiscard("mails", null, null, true, Integer.MAX_VALUE)).willReturn(3L);
 		given(this.orphans.discardInbox("former")).willReturn(4L);
 	}
 
@@ -48,7 +48,7 @@ class InboxActionsTests {
 			""")
 	void discardIsCountedAndLogged(String fields, long count) {
 		assertThat(execute("discard", fields)).hasFieldOrPropertyWithValue("count", count);
-		assertThat(this.log.toString()).contains(fields.split(" "));
+		assertThat(this.log.toString()).contains(fields.split(" ")).contains("count=" + count);
 	}
 
 	@ParameterizedTest
