@@ -240,6 +240,7 @@ public final class OperatorService {
 	}
 
 	/**
+	 * Returns what a user may see of the inboxes.
 	 * @param seesData whether the user may see keys, and more of an error than its class
 	 */
 	public Map<String, Object> inboxes(AllInboxes all, boolean seesData) {
