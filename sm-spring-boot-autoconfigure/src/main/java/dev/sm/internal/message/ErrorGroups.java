@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -31,7 +32,7 @@ import org.springframework.util.Assert;
 final class ErrorGroups {
 
 	/** A UUID, a mail address or a time is one word. */
-	private static final Pattern WORD = Pattern.compile("[\\p{L}\\d_]++(?:[-+.@][\\p{L}\\d_]++|:\\d\\dZ?(?!\\d))*+");
+	private static final Pattern WORD = Pattern.compile("[\\w\\p{L}]+(?:[-+.@][\\w\\p{L}]+|:\\d\\dZ?(?!\\d))*+");
 
 	/** Finds a digit or an at sign in a word, or a quote or an equals sign before it. */
 	private static final Pattern SIGN_OF_DATA = Pattern.compile("[\\d@'\"=]");
@@ -104,15 +105,19 @@ final class ErrorGroups {
 		static Group of(String error, String key) {
 			List<String> wordsOfKey = WORD.matcher(key).results().map(MatchResult::group).toList();
 			List<String> values = new ArrayList<>();
-			String shape = WORD.matcher(error).replaceAll((word) -> {
-				String withPrevious = error.substring(Math.max(word.start() - 1, 0), word.end());
-				if (SIGN_OF_DATA.matcher(withPrevious).find() || wordsOfKey.contains(word.group())) {
+			StringBuilder shape = new StringBuilder();
+			Matcher word = WORD.matcher(error);
+			Matcher sign = SIGN_OF_DATA.matcher(error);
+			int copied = 0;
+			while (word.find()) {
+				if (sign.region(Math.max(word.start() - 1, 0), word.end()).find()
+						|| wordsOfKey.contains(word.group())) {
 					values.add(word.group());
-					return PLACE;
+					shape.append(error, copied, word.start()).append(PLACE);
+					copied = word.end();
 				}
-				return "$0";
-			});
-			return new Group(shape, values, BigInteger.ZERO);
+			}
+			return new Group(shape + error.substring(copied), values, BigInteger.ZERO);
 		}
 
 		Group masked(BigInteger mask) {
