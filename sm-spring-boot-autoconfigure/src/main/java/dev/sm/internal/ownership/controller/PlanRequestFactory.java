@@ -25,6 +25,7 @@ import dev.sm.internal.ownership.planner.Participant;
 import dev.sm.internal.ownership.planner.Plan;
 import dev.sm.internal.ownership.planner.PlanRequest;
 import dev.sm.internal.ownership.planner.Planner;
+import dev.sm.internal.ownership.view.RequestedShards;
 import dev.sm.internal.ownership.view.ServiceState;
 import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,8 @@ final class PlanRequestFactory {
 
 	private final ServiceState state;
 
+	private final RequestedShards requested;
+
 	private final Planner planner = new Planner();
 
 	private final Map<String, Participant> lastSeen = new HashMap<>();
@@ -67,6 +70,7 @@ final class PlanRequestFactory {
 	PlanRequestFactory(ServiceSettings settings, ServiceState state) {
 		this.settings = settings;
 		this.state = state;
+		this.requested = state.requested();
 		this.owners = new KnownOwners(state);
 		this.loads = new ShardLoadTracker(state, settings.loads());
 	}
@@ -129,9 +133,9 @@ final class PlanRequestFactory {
 	 */
 	List<ShardSpec> specs() {
 		Set<String> offered = this.state.offered();
-		if (this.specVersion != this.state.specVersion() || !offered.equals(this.offered)) {
+		if (this.specVersion != this.requested.version() || !offered.equals(this.offered)) {
 			this.offered = offered;
-			this.specVersion = this.state.specVersion();
+			this.specVersion = this.requested.version();
 			this.specs = readSpecs();
 			this.owners.planned(null);
 		}
@@ -141,20 +145,20 @@ final class PlanRequestFactory {
 	private List<ShardSpec> readSpecs() {
 		ShardCount known = this.state.count();
 		int count = (known != null) ? known.assignable() : this.settings.count();
-		List<ShardSpec> specs = new ArrayList<>(count + this.state.specs().size());
+		List<ShardSpec> specs = new ArrayList<>(count + this.requested.specs().size());
 		for (int i = 0; i < count; i++) {
 			String id = Integer.toString(i);
-			if (!this.state.specs().containsKey(id) && !this.state.unreadableSpecs().contains(id)) {
+			if (!this.requested.specs().containsKey(id) && !this.requested.unreadableSpecs().contains(id)) {
 				specs.add(ShardSpec.of(id));
 			}
 		}
-		this.state.specs().forEach((id, spec) -> {
+		this.requested.specs().forEach((id, spec) -> {
 			if (known == null || !known.drops(id)) {
 				specs.add(spec);
 			}
 		});
 		for (String id : this.offered) {
-			if (!this.state.specified().contains(id) && !ShardCount.isFixed(id, count)) {
+			if (!this.requested.specified().contains(id) && !ShardCount.isFixed(id, count)) {
 				specs.add(ShardSpec.of(id));
 			}
 		}
@@ -216,7 +220,7 @@ final class PlanRequestFactory {
 	private Participant full(String gone, @Nullable Participant known, Collection<String> keepers) {
 		Set<String> tags = new HashSet<>();
 		if (known == null) {
-			this.state.specs().values().forEach((spec) -> tags.addAll(spec.tags()));
+			this.requested.specs().values().forEach((spec) -> tags.addAll(spec.tags()));
 		}
 		return new Participant(gone, (known != null) ? known.zone() : "", (known != null) ? known.weight() : 1,
 				Collections.frequency(keepers, gone), (known != null) ? known.tags() : tags, false);

@@ -147,7 +147,7 @@ final class RebalanceExecutor {
 	private void consider(String shard, Set<String> awaited) {
 		String target = this.targets.get(shard);
 		boolean waits = target != null && awaited.contains(target) && this.state.sessionId(target) == null;
-		boolean open = !this.state.unreadableSpecs().contains(shard) && !waits && !settled(shard);
+		boolean open = !this.state.requested().unreadableSpecs().contains(shard) && !waits && !settled(shard);
 		boolean move = open && target != null && isOwnedByAnother(shard, target);
 		put(this.planned, shard, move);
 		put(this.pending, shard, open && !move);

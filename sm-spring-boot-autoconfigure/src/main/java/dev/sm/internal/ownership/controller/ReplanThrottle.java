@@ -33,7 +33,7 @@ final class ReplanThrottle {
 		long further = Math.max(0, changedSpecs() - 1);
 		this.collectUntil = now + Math.min(PAUSE_PER_SPEC.toNanos() * further, MAX_PAUSE.toNanos());
 		this.planVersion = this.state.planVersion();
-		this.specVersion = this.state.specVersion();
+		this.specVersion = this.state.requested().version();
 	}
 
 	/** Whether the changes since the last plan need a new one now. */
@@ -43,7 +43,7 @@ final class ReplanThrottle {
 	}
 
 	private long changedSpecs() {
-		return this.state.specVersion() - this.specVersion;
+		return this.state.requested().version() - this.specVersion;
 	}
 
 	void wake(NextDeadline wakeUp) {

@@ -26,7 +26,7 @@ record ShardCountAgreement(ServiceState state, int own) {
 	Transaction.@Nullable Builder next() {
 		ShardCount known = this.state.count();
 		ShardCount next = (known != null) ? after(known) : new ShardCount(this.own, null);
-		return (next.equals(known) && this.state.isCountStored()) ? null
+		return (next.equals(known) && this.state.requested().isCountStored()) ? null
 				: Transaction.builder().put(this.state.keys().count(), next.encode());
 	}
 
@@ -55,7 +55,7 @@ record ShardCountAgreement(ServiceState state, int own) {
 		return this.state.index()
 			.shards()
 			.stream()
-			.noneMatch((shard) -> changing.drops(shard) && !this.state.unreadableSpecs().contains(shard));
+			.noneMatch((shard) -> changing.drops(shard) && !this.state.requested().unreadableSpecs().contains(shard));
 	}
 
 }

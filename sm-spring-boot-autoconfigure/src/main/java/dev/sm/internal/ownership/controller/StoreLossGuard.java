@@ -65,7 +65,7 @@ final class StoreLossGuard {
 
 	private boolean isLost() {
 		Long counter = this.state.epoch();
-		boolean emptied = !this.state.isCountStored() && (this.state.count() != null || this.sessions > 1);
+		boolean emptied = !this.state.requested().isCountStored() && (this.state.count() != null || this.sessions > 1);
 		return (counter != null) ? this.state.highestEpoch() > counter
 				: this.afterLoss || emptied || this.state.highestEpoch() > 0;
 	}

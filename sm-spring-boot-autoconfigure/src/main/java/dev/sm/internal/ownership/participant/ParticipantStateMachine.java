@@ -98,7 +98,7 @@ public final class ParticipantStateMachine {
 	}
 
 	private OwnedShard shard(String shard, long epoch) {
-		ShardSpec spec = this.state.specs().get(shard);
+		ShardSpec spec = this.state.requested().specs().get(shard);
 		// Once the session has expired, the controller gives the shard to another owner.
 		boolean endsWithSession = this.service.ownership() == OwnershipMode.EXCLUSIVE;
 		ShardCount count = Objects.requireNonNullElseGet(this.state.count(),
@@ -299,7 +299,7 @@ public final class ParticipantStateMachine {
 	}
 
 	public void specChanged(String shard) {
-		this.localShards.specChanged(shard, this.state.specs().get(shard));
+		this.localShards.specChanged(shard, this.state.requested().specs().get(shard));
 	}
 
 	public void offer(Offer offer) {

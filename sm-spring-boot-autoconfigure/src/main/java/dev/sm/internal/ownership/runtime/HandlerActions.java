@@ -53,7 +53,8 @@ final class HandlerActions {
 		this.threads = new HandlerThreads(executor, service.handlerTimeout().dividedBy(4));
 		this.shards = new AddedShards(callback, this.threads, clock);
 		this.post = post;
-		this.loads = new LoadMeasurements(callback, executor, clock, service.handlerTimeout().toNanos(), this::failed,
+		this.loads = new LoadMeasurements(callback, executor, clock, service.handlerTimeout().toNanos(),
+				(shard, error) -> failed("measure", shard, error),
 				(measured) -> post.accept(new ServiceEvent.LoadsMeasured(measured)));
 	}
 

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -25,13 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class LoadMeasurements {
 
-	/** Listener for failed measurements. */
-	interface FailureListener {
-
-		void failed(String call, Shard shard, Throwable error);
-
-	}
-
 	private final ShardCallback callback;
 
 	private final Executor executor;
@@ -40,7 +34,7 @@ final class LoadMeasurements {
 
 	private final long timeout;
 
-	private final FailureListener failed;
+	private final BiConsumer<Shard, Throwable> failed;
 
 	private final Consumer<Map<String, Double>> measured;
 
@@ -51,7 +45,7 @@ final class LoadMeasurements {
 	private @Nullable Run run;
 
 	LoadMeasurements(ShardCallback callback, Executor executor, LongSupplier clock, long timeout,
-			FailureListener failed, Consumer<Map<String, Double>> measured) {
+			BiConsumer<Shard, Throwable> failed, Consumer<Map<String, Double>> measured) {
 		this.callback = callback;
 		this.executor = executor;
 		this.clock = clock;
@@ -154,7 +148,7 @@ final class LoadMeasurements {
 			}
 			catch (Throwable ex) {
 				if (LoadMeasurements.this.failing.add(shard.id())) {
-					LoadMeasurements.this.failed.failed("measure", shard, ex);
+					LoadMeasurements.this.failed.accept(shard, ex);
 				}
 			}
 		}

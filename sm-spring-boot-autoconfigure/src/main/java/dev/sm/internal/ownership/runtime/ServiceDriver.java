@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -124,14 +123,6 @@ final class ServiceDriver implements MembershipListener {
 		this.published = ServiceSnapshot.empty(service);
 	}
 
-	void start() {
-		post(new ServiceEvent.Start());
-	}
-
-	void offer(Offer offer) {
-		post(new ServiceEvent.Offered(offer));
-	}
-
 	CompletableFuture<Void> ready() {
 		return this.ready;
 	}
@@ -205,10 +196,6 @@ final class ServiceDriver implements MembershipListener {
 		}
 	}
 
-	void cannotReach(Set<String> sessions) {
-		post(new ServiceEvent.PeersUnreachable(sessions));
-	}
-
 	long lateDrops() {
 		return this.handlerActions.late();
 	}
@@ -221,7 +208,7 @@ final class ServiceDriver implements MembershipListener {
 	 * Processes an event soon. While handler calls are waiting for a thread, their
 	 * results are processed together.
 	 */
-	private void post(ServiceEvent event) {
+	void post(ServiceEvent event) {
 		this.inbox.add(event);
 		if (event instanceof ServiceEvent.InvocationDone && this.handlerActions.isWaiting() && this.growing) {
 			// the next call of grow() takes it

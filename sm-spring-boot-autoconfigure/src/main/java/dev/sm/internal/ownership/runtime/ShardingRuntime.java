@@ -39,6 +39,7 @@ import dev.sm.internal.ownership.document.Registration;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.document.ShardCount;
 import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
+import dev.sm.internal.ownership.view.ServiceEvent;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.ParticipantState;
 import dev.sm.manager.ShardManager;
@@ -209,7 +210,7 @@ public final class ShardingRuntime implements AutoCloseable {
 	 */
 	public synchronized void startup(Offer.Stage stage) {
 		this.startup = stage;
-		this.running.forEach((service, driver) -> driver.offer(offer(service)));
+		this.running.forEach((service, driver) -> driver.post(new ServiceEvent.Offered(offer(service))));
 	}
 
 	/**
@@ -281,7 +282,7 @@ public final class ShardingRuntime implements AutoCloseable {
 			this.loop.execute(() -> session.complete(null));
 		});
 		drivers.values().forEach(this.sessionDriver::addListener);
-		drivers.values().forEach(ServiceDriver::start);
+		drivers.values().forEach((driver) -> driver.post(new ServiceEvent.Start()));
 		this.sessionDriver.start();
 		CompletableFuture<Void> ready = this.ready;
 		drivers.values().forEach((driver) -> driver.ready().exceptionally((error) -> fail(ready, error)));
@@ -320,7 +321,7 @@ public final class ShardingRuntime implements AutoCloseable {
 			observer.stop(Duration.ZERO).thenRun(observer::close);
 		}
 		this.sessionDriver.addListener(driver);
-		driver.start();
+		driver.post(new ServiceEvent.Start());
 	}
 
 	private boolean registerDemanded(String service) {
@@ -493,7 +494,8 @@ public final class ShardingRuntime implements AutoCloseable {
 	public void reportUnreachable(Set<String> services, Map<String, String> peers) {
 		if (!peers.equals(this.unreachablePeers)) {
 			this.unreachablePeers = peers;
-			services.forEach((name) -> Objects.requireNonNull(this.running.get(name)).cannotReach(peers.keySet()));
+			ServiceEvent event = new ServiceEvent.PeersUnreachable(peers.keySet());
+			services.forEach((name) -> Objects.requireNonNull(this.running.get(name)).post(event));
 		}
 	}
 

@@ -57,7 +57,7 @@ public record DocumentSnapshot(long generation, Map<String, Versioned<Registrati
 
 	public static DocumentSnapshot of(ServiceState state, String fault) {
 		return new DocumentSnapshot(state.generation(), new TreeMap<>(state.registrations()),
-				new TreeMap<>(state.statuses()), new TreeMap<>(state.assignments()), state.specified(),
+				new TreeMap<>(state.statuses()), new TreeMap<>(state.assignments()), state.requested().specified(),
 				Set.copyOf(state.drains()), Map.copyOf(state.corrupt()), state.report(), state.count(),
 				state.controller(), fault);
 	}

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Shards that a service should have: the fixed ones, and those with a spec.
  */
-final class RequestedShards {
+public final class RequestedShards {
 
 	private final Map<String, ShardSpec> specs = new TreeMap<>();
 
@@ -59,15 +59,17 @@ final class RequestedShards {
 		return changed;
 	}
 
-	Map<String, ShardSpec> specs() {
+	public Map<String, ShardSpec> specs() {
 		return this.specs;
 	}
 
-	Set<String> unreadableSpecs() {
+	/** The shards whose spec cannot be read: they stay as they are. */
+	public Set<String> unreadableSpecs() {
 		return this.unreadableSpecs;
 	}
 
-	Set<String> specified() {
+	/** The shards that have a spec, readable or not. Immutable. */
+	public Set<String> specified() {
 		if (this.specifiedVersion != this.version) {
 			this.specifiedVersion = this.version;
 			Set<String> all = new HashSet<>(this.specs.keySet());
@@ -81,11 +83,13 @@ final class RequestedShards {
 		return this.count;
 	}
 
-	boolean isCountStored() {
+	/** Whether the store has the number of fixed shards in readable form. */
+	public boolean isCountStored() {
 		return this.countStored;
 	}
 
-	long version() {
+	/** A counter that grows with every change of a spec. */
+	public long version() {
 		return this.version;
 	}
 

@@ -3,6 +3,7 @@ package dev.sm.internal.ownership.view;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -88,26 +89,15 @@ public final class ServiceCache {
 	}
 
 	public void watched(long watchId, List<WatchEvent> events, long revision) {
-		PrefixCache part = part(watchId);
-		if (part != null) {
-			part.watched(events, revision);
-		}
+		watchedBy(watchId).ifPresent((part) -> part.watched(events, revision));
 	}
 
 	public void gap(ActionQueue out, long watchId, String reason, long now) {
-		PrefixCache part = part(watchId);
-		if (part != null) {
-			part.gap(out, reason, now);
-		}
+		watchedBy(watchId).ifPresent((part) -> part.gap(out, reason, now));
 	}
 
-	private @Nullable PrefixCache part(long watchId) {
-		for (PrefixCache part : this.prefixes.values()) {
-			if (part.watchId() == watchId) {
-				return part;
-			}
-		}
-		return null;
+	private Optional<PrefixCache> watchedBy(long watchId) {
+		return this.prefixes.values().stream().filter((part) -> part.watchId() == watchId).findFirst();
 	}
 
 	/** Applies a transaction of this instance. */

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceState implements ServiceDocuments {
 
+	private static final ReportDocument NO_REPORT = new ReportDocument(Map.of());
+
 	private final ServiceKeys keys;
 
 	private final Map<String, Versioned<Registration>> registrations = new TreeMap<>();
@@ -60,11 +62,11 @@ public final class ServiceState implements ServiceDocuments {
 
 	private final int maxBytes;
 
-	private ReportDocument report = new ReportDocument(Map.of());
+	private ReportDocument report = NO_REPORT;
 
 	private @Nullable Entry controller;
 
-	private @Nullable Versioned<Application> application;
+	private @Nullable Application application;
 
 	private @Nullable Long lastEpoch;
 
@@ -108,14 +110,11 @@ public final class ServiceState implements ServiceDocuments {
 			}
 			case "specs", "moves", "resumes" -> shardKey(path, entry);
 			case "drains" -> drain(name, entry != null);
-			case "application" -> this.application = versioned(entry, DocumentCodec::readApplication, null);
+			case "application" -> this.application = read(entry, DocumentCodec::readApplication);
 			case "count" -> count(entry);
 			case "controller" -> this.controller = entry;
 			case "epoch" -> epoch(entry);
-			case "report" -> {
-				Versioned<ReportDocument> read = versioned(entry, ReportDocument::decode, null);
-				this.report = (read != null) ? read.value() : new ReportDocument(Map.of());
-			}
+			case "report" -> this.report = Objects.requireNonNullElse(read(entry, ReportDocument::decode), NO_REPORT);
 			default -> {
 				// runs, by which nothing is decided, or a key of a later version
 			}
@@ -222,15 +221,14 @@ public final class ServiceState implements ServiceDocuments {
 	}
 
 	private void spec(String shard, @Nullable Entry entry) {
-		Versioned<ShardSpec> read = versioned(entry, (text) -> UserRequests.readSpec(shard, text), null);
-		if (this.requested.spec(shard, (read != null) ? read.value() : null, entry != null)) {
+		ShardSpec spec = read(entry, (text) -> UserRequests.readSpec(shard, text));
+		if (this.requested.spec(shard, spec, entry != null)) {
 			this.planVersion++;
 		}
 	}
 
 	private void count(@Nullable Entry entry) {
-		Versioned<ShardCount> read = versioned(entry, ShardCount::decode, null);
-		if (this.requested.count((read != null) ? read.value() : null)) {
+		if (this.requested.count(read(entry, ShardCount::decode))) {
 			this.planVersion++;
 		}
 	}
@@ -242,11 +240,10 @@ public final class ServiceState implements ServiceDocuments {
 	}
 
 	private void epoch(@Nullable Entry entry) {
-		Versioned<Long> read = versioned(entry, DocumentCodec::readEpoch, null);
-		this.lastEpoch = (read != null) ? read.value() : null;
+		this.lastEpoch = read(entry, DocumentCodec::readEpoch);
 		this.epochRevision = (entry != null) ? entry.revision() : 0;
-		if (read != null) {
-			sawEpoch(read.value());
+		if (this.lastEpoch != null) {
+			sawEpoch(this.lastEpoch);
 		}
 	}
 
@@ -263,6 +260,12 @@ public final class ServiceState implements ServiceDocuments {
 
 	private static <T> @Nullable T put(Map<String, T> map, String name, @Nullable T after) {
 		return (after != null) ? map.put(name, after) : map.remove(name);
+	}
+
+	/** Returns the value of a key, or {@code null} if it is absent or unreadable. */
+	private <T> @Nullable T read(@Nullable Entry entry, Function<String, T> decode) {
+		Versioned<T> read = versioned(entry, decode, null);
+		return (read != null) ? read.value() : null;
 	}
 
 	private <T> @Nullable Versioned<T> versioned(@Nullable Entry entry, Function<String, T> decode,
@@ -325,18 +328,8 @@ public final class ServiceState implements ServiceDocuments {
 		return this.assignments;
 	}
 
-	public Map<String, ShardSpec> specs() {
-		return this.requested.specs();
-	}
-
-	/** The shards that have a spec, readable or not. Immutable. */
-	public Set<String> specified() {
-		return this.requested.specified();
-	}
-
-	/** The shards whose spec cannot be read: they stay as they are. */
-	public Set<String> unreadableSpecs() {
-		return this.requested.unreadableSpecs();
+	public RequestedShards requested() {
+		return this.requested;
 	}
 
 	public Map<String, Versioned<String>> moves() {
@@ -375,17 +368,12 @@ public final class ServiceState implements ServiceDocuments {
 		return this.requested.count();
 	}
 
-	/** Whether the store has the number in readable form. */
-	public boolean isCountStored() {
-		return this.requested.isCountStored();
-	}
-
 	/**
 	 * Whom the service belongs to, or {@code null} if that is not stored in readable
 	 * form.
 	 */
 	public @Nullable Application application() {
-		return (this.application != null) ? this.application.value() : null;
+		return this.application;
 	}
 
 	public @Nullable Entry controller() {
@@ -416,11 +404,6 @@ public final class ServiceState implements ServiceDocuments {
 	 */
 	public long planVersion() {
 		return this.planVersion;
-	}
-
-	/** A counter that grows with every change of a spec. */
-	public long specVersion() {
-		return this.requested.version();
 	}
 
 	/** A counter that grows with every change of an owner. */

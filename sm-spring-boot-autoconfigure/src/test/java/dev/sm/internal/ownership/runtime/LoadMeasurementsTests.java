@@ -55,7 +55,7 @@ class LoadMeasurementsTests {
 		measurements.measure(shards);
 		measurements.measure(shards);
 		assertThat(this.measured).containsExactly(Map.of("2", 2.0), Map.of("2", 2.0));
-		assertThat(this.failures).containsExactly("measure 1 broken");
+		assertThat(this.failures).containsExactly("1 broken");
 	}
 
 	@Test
@@ -117,8 +117,7 @@ class LoadMeasurementsTests {
 
 		};
 		return new LoadMeasurements(callback, executor, this.clock::get, TIMEOUT,
-				(call, shard, error) -> this.failures.add(call + " " + shard.id() + " " + error.getMessage()),
-				this.measured::add);
+				(shard, error) -> this.failures.add(shard.id() + " " + error.getMessage()), this.measured::add);
 	}
 
 	/** Measures one shard. */
