@@ -27,6 +27,7 @@ import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 import org.springframework.http.converter.HttpMessageNotReadableException;
 import org.springframework.stereotype.Controller;
+import org.springframework.util.Assert;
 import org.springframework.web.bind.MissingServletRequestParameterException;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -114,10 +115,8 @@ public final class ConsoleController {
 
 	@GetMapping("/api/key")
 	void key(@RequestParam String key, HttpServletResponse response) throws IOException {
-		if (key.isEmpty() || key.length() > MAX_KEY_LENGTH) {
-			throw RequestFailedException
-				.invalid("'key' must have 1 to " + MAX_KEY_LENGTH + " characters (had " + key.length() + ")");
-		}
+		Assert.isTrue(!key.isEmpty() && key.length() <= MAX_KEY_LENGTH,
+				() -> "'key' must have 1 to " + MAX_KEY_LENGTH + " characters (had " + key.length() + ")");
 		Responses.json(response, this.operator.locate(key));
 	}
 

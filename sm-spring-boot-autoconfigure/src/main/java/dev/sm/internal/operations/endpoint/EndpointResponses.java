@@ -5,7 +5,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.sm.event.OperatorAction.Source;
+import dev.sm.event.OperatorLog;
+import dev.sm.internal.operations.operator.OperatorRequest;
 import dev.sm.internal.operations.operator.RequestFailedException;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
@@ -29,6 +33,11 @@ final class EndpointResponses {
 			return new WebEndpointResponse<>(new Body(Map.of("error", String.valueOf(failure.getMessage()))),
 					failure.status());
 		}
+	}
+
+	/** Returns a request of the current user, still without fields. */
+	static OperatorRequest request(SecurityContext user, Source source, @Nullable String action) {
+		return new OperatorRequest(OperatorLog.name(user.getPrincipal()), source, action, Map.of());
 	}
 
 	/** JMX has no roles, but access rules of its own. */

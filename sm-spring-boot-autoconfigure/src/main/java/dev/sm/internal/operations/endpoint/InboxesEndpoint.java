@@ -1,11 +1,8 @@
 package dev.sm.internal.operations.endpoint;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 import dev.sm.event.OperatorAction.Source;
-import dev.sm.event.OperatorLog;
 import dev.sm.internal.operations.operator.OperatorRequest;
 import dev.sm.internal.operations.operator.OperatorService;
 import org.jspecify.annotations.Nullable;
@@ -43,14 +40,12 @@ public class InboxesEndpoint {
 	public WebEndpointResponse<OperationResponseBody> execute(SecurityContext security, @Nullable String action,
 			@Nullable String inbox, @Nullable String id, @Nullable String all, @Nullable String group,
 			@Nullable String atMost) {
-		Map<String, @Nullable String> parameters = new HashMap<>();
-		parameters.put("inbox", inbox);
-		parameters.put("id", id);
-		parameters.put("all", all);
-		parameters.put("group", group);
-		parameters.put("atMost", atMost);
-		OperatorRequest request = new OperatorRequest(OperatorLog.name(security.getPrincipal()), Source.INBOXES, action,
-				parameters);
+		OperatorRequest request = EndpointResponses.request(security, Source.INBOXES, action)
+			.with("inbox", inbox)
+			.with("id", id)
+			.with("all", all)
+			.with("group", group)
+			.with("atMost", atMost);
 		return EndpointResponses.of(() -> this.operator.execute(request, ACTIONS, EndpointResponses.roles(security)));
 	}
 

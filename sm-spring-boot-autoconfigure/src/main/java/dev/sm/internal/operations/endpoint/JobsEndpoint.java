@@ -1,11 +1,8 @@
 package dev.sm.internal.operations.endpoint;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 import dev.sm.event.OperatorAction.Source;
-import dev.sm.event.OperatorLog;
 import dev.sm.internal.operations.operator.OperatorRequest;
 import dev.sm.internal.operations.operator.OperatorService;
 import org.jspecify.annotations.Nullable;
@@ -42,12 +39,10 @@ public class JobsEndpoint {
 	@WriteOperation
 	public WebEndpointResponse<OperationResponseBody> execute(SecurityContext security, @Nullable String action,
 			@Nullable String job, @Nullable String shard, @Nullable String all) {
-		Map<String, @Nullable String> parameters = new HashMap<>();
-		parameters.put("job", job);
-		parameters.put("shard", shard);
-		parameters.put("all", all);
-		OperatorRequest request = new OperatorRequest(OperatorLog.name(security.getPrincipal()), Source.JOBS, action,
-				parameters);
+		OperatorRequest request = EndpointResponses.request(security, Source.JOBS, action)
+			.with("job", job)
+			.with("shard", shard)
+			.with("all", all);
 		return EndpointResponses.of(() -> this.operator.execute(request, ACTIONS, EndpointResponses.roles(security)));
 	}
 

@@ -1,10 +1,6 @@
 package dev.sm.internal.operations.endpoint;
 
-import java.util.HashMap;
-import java.util.Map;
-
 import dev.sm.event.OperatorAction.Source;
-import dev.sm.event.OperatorLog;
 import dev.sm.internal.operations.operator.KeyService;
 import dev.sm.internal.operations.operator.OperatorRequest;
 import org.jspecify.annotations.Nullable;
@@ -43,16 +39,14 @@ public class KeysEndpoint {
 	public WebEndpointResponse<OperationResponseBody> execute(SecurityContext security, @Nullable String action,
 			@Nullable String service, @Nullable String key, @Nullable String state, @Nullable String value,
 			@Nullable String version, @Nullable String inbox, @Nullable String timer) {
-		Map<String, @Nullable String> parameters = new HashMap<>();
-		parameters.put("service", service);
-		parameters.put("key", key);
-		parameters.put("state", state);
-		parameters.put("value", value);
-		parameters.put("version", version);
-		parameters.put("inbox", inbox);
-		parameters.put("timer", timer);
-		OperatorRequest request = new OperatorRequest(OperatorLog.name(security.getPrincipal()), Source.KEYS, action,
-				parameters);
+		OperatorRequest request = EndpointResponses.request(security, Source.KEYS, action)
+			.with("service", service)
+			.with("key", key)
+			.with("state", state)
+			.with("value", value)
+			.with("version", version)
+			.with("inbox", inbox)
+			.with("timer", timer);
 		return EndpointResponses.of(() -> this.keys.execute(request, security::isUserInRole));
 	}
 

@@ -1,11 +1,9 @@
 package dev.sm.internal.operations.endpoint;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 import dev.sm.event.OperatorAction.Source;
-import dev.sm.event.OperatorLog;
 import dev.sm.internal.operations.operator.OperatorRequest;
 import dev.sm.internal.operations.operator.OperatorService;
 import org.jspecify.annotations.Nullable;
@@ -42,15 +40,13 @@ public class MigrationEndpoint {
 	public WebEndpointResponse<OperationResponseBody> execute(SecurityContext security, @Selector String pool,
 			@Nullable String action, @Nullable String nodes, @Nullable String mode, @Nullable String continuum,
 			@Nullable String hash, @Nullable String ownsAllKeys) {
-		Map<String, @Nullable String> parameters = new HashMap<>();
-		parameters.put("pool", pool);
-		parameters.put("nodes", nodes);
-		parameters.put("mode", mode);
-		parameters.put("continuum", continuum);
-		parameters.put("hash", hash);
-		parameters.put("ownsAllKeys", ownsAllKeys);
-		OperatorRequest request = new OperatorRequest(OperatorLog.name(security.getPrincipal()), Source.MIGRATION,
-				action, parameters);
+		OperatorRequest request = EndpointResponses.request(security, Source.MIGRATION, action)
+			.with("pool", pool)
+			.with("nodes", nodes)
+			.with("mode", mode)
+			.with("continuum", continuum)
+			.with("hash", hash)
+			.with("ownsAllKeys", ownsAllKeys);
 		return EndpointResponses.of(() -> this.operator.execute(request, ACTIONS, EndpointResponses.roles(security)));
 	}
 

@@ -40,20 +40,10 @@ public class PushgatewayEndpoint {
 	 */
 	@ReadOperation
 	public WebEndpointResponse<OperationResponseBody> gateways(@Nullable String path) {
-		return EndpointResponses.of(() -> view(path));
+		return EndpointResponses.of(() -> (path != null) ? group(path) : this.status.get());
 	}
 
-	private Map<String, Object> view(@Nullable String path) {
-		if (path == null) {
-			PushgatewayStatus present = this.status.get();
-			Map<String, Object> body = new LinkedHashMap<>();
-			body.put("cleaning", present.cleaning());
-			body.put("gateways", present.gateways());
-			body.put("duplicates", present.duplicates());
-			body.put("misplaced", present.misplaced());
-			body.put("removed", present.removed());
-			return body;
-		}
+	private Map<String, Object> group(String path) {
 		try {
 			GroupKey key = GroupKey.parse(path);
 			List<String> nodes = this.router.nodesFor(key, 3);

@@ -1,11 +1,9 @@
 package dev.sm.internal.operations.endpoint;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 import dev.sm.event.OperatorAction.Source;
-import dev.sm.event.OperatorLog;
 import dev.sm.internal.operations.operator.OperatorRequest;
 import dev.sm.internal.operations.operator.OperatorService;
 import org.jspecify.annotations.Nullable;
@@ -50,17 +48,15 @@ public class ShardsEndpoint {
 	public WebEndpointResponse<OperationResponseBody> execute(SecurityContext security, @Selector String service,
 			@Nullable String action, @Nullable String shard, @Nullable String participant, @Nullable String task,
 			@Nullable String weight, @Nullable String tags, @Nullable String pin, @Nullable String group) {
-		Map<String, @Nullable String> parameters = new HashMap<>();
-		parameters.put("service", service);
-		parameters.put("shard", shard);
-		parameters.put("participant", participant);
-		parameters.put("task", task);
-		parameters.put("weight", weight);
-		parameters.put("tags", tags);
-		parameters.put("pin", pin);
-		parameters.put("group", group);
-		OperatorRequest request = new OperatorRequest(OperatorLog.name(security.getPrincipal()), Source.SHARDS, action,
-				parameters);
+		OperatorRequest request = EndpointResponses.request(security, Source.SHARDS, action)
+			.with("service", service)
+			.with("shard", shard)
+			.with("participant", participant)
+			.with("task", task)
+			.with("weight", weight)
+			.with("tags", tags)
+			.with("pin", pin)
+			.with("group", group);
 		return EndpointResponses.of(() -> this.operator.execute(request, ACTIONS, EndpointResponses.roles(security)));
 	}
 

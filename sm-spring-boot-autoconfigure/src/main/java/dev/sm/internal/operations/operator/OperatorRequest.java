@@ -12,6 +12,8 @@ import dev.sm.event.OperatorAction.Source;
 import dev.sm.internal.schema.RowHash;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.util.Assert;
+
 /**
  * Request of an operator, as the client has sent it. Nothing in it is checked yet.
  *
@@ -31,12 +33,22 @@ public record OperatorRequest(String who, Source source, @Nullable String action
 		parameters = Collections.unmodifiableMap(new HashMap<>(parameters));
 	}
 
+	/** Returns this request with one more field. */
+	public OperatorRequest with(String name, @Nullable String value) {
+		Map<String, @Nullable String> parameters = new HashMap<>(this.parameters);
+		parameters.put(name, value);
+		return new OperatorRequest(this.who, this.source, this.action, parameters);
+	}
+
 	@Nullable String get(String name) {
 		return this.parameters.get(name);
 	}
 
 	String required(String name) {
-		return RequestValidator.required(name, get(name), String.valueOf(this.action));
+		String value = get(name);
+		Assert.hasText(value, () -> "'" + name + "' is required for the action '" + this.action + "'");
+		// Not stripped: 'a' and 'a ' are different shards.
+		return value;
 	}
 
 	/** Returns a field that must be there, but may be empty. */

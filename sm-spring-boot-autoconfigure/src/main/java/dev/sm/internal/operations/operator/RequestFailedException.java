@@ -29,10 +29,6 @@ public final class RequestFailedException extends RuntimeException {
 		this.status = status;
 	}
 
-	public static RequestFailedException invalid(String message) {
-		return new RequestFailedException(BAD_REQUEST, message);
-	}
-
 	public static RequestFailedException forbidden(String message) {
 		return new RequestFailedException(FORBIDDEN, message);
 	}

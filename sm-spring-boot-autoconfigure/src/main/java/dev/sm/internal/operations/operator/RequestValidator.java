@@ -20,12 +20,6 @@ final class RequestValidator {
 	private RequestValidator() {
 	}
 
-	static String required(String name, @Nullable String value, String action) {
-		Assert.hasText(value, () -> "'" + name + "' is required for the action '" + action + "'");
-		// Not stripped: 'a' and 'a ' are different shards.
-		return value;
-	}
-
 	static double number(String name, @Nullable String value, double otherwise) {
 		try {
 			return (value != null) ? Double.parseDouble(value.strip()) : otherwise;
