@@ -76,9 +76,8 @@ public final class SmConsoleAutoConfiguration {
 		boolean affinity = properties.shards().ownership() == OwnershipMode.AFFINITY;
 		Supplier<SessionState> session = () -> session(runtime.status(), runtime.participantId(), store.type(),
 				affinity);
-		return new LiveConsoleSource(session, runtime::managers, runtime::isUnused,
-				() -> operator.pools().stream().map(operator::pool).toList(), migrations::getIfAvailable, timeline,
-				traffic, addresses(properties), System::currentTimeMillis);
+		return new LiveConsoleSource(session, runtime, operator, migrations::getIfAvailable, timeline, traffic,
+				addresses(properties));
 	}
 
 	/**

@@ -61,8 +61,7 @@ public final class SmEventAutoConfiguration {
 	@Lazy(false)
 	OwnershipEvents smOwnershipEvents(ShardingRuntime runtime, AsyncEventPublisher publisher, Timeline timeline,
 			ObjectProvider<HandoffListener> listeners) {
-		OwnershipEvents events = new OwnershipEvents(runtime, publisher, timeline, System::currentTimeMillis,
-				listeners.orderedStream().toList());
+		OwnershipEvents events = new OwnershipEvents(runtime, publisher, timeline, listeners.orderedStream().toList());
 		runtime.addListener(events::changed);
 		return events;
 	}

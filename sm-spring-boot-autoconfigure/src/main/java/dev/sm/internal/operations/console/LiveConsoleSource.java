@@ -8,17 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.PoolDescription;
 import dev.sm.cache.PoolMigrations;
-import dev.sm.cache.ShardedTemplate;
 import dev.sm.internal.operations.event.Timeline;
+import dev.sm.internal.operations.operator.OperatorService;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.ServiceDescription;
-import dev.sm.manager.ShardManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,14 +27,12 @@ public final class LiveConsoleSource implements ConsoleSource {
 
 	private final Supplier<SessionState> session;
 
-	private final Supplier<Map<String, ShardManager>> services;
-
-	private final Predicate<String> unused;
+	private final ShardingRuntime runtime;
 
 	/** They stay on the page, which must show it if all their participants are lost. */
 	private final Set<String> everUsed = new HashSet<>();
 
-	private final Supplier<List<ShardedTemplate>> templates;
+	private final OperatorService operator;
 
 	private final Supplier<@Nullable PoolMigrations> migrations;
 
@@ -45,8 +41,6 @@ public final class LiveConsoleSource implements ConsoleSource {
 	private final NodeTraffic traffic;
 
 	private final Map<String, String> addresses;
-
-	private final LongSupplier clock;
 
 	private final Map<String, CompletableFuture<PoolDescription>> probes = new HashMap<>();
 
@@ -57,27 +51,22 @@ public final class LiveConsoleSource implements ConsoleSource {
 	private long countedAt;
 
 	/**
-	 * @param unused whether nobody uses a service, which the console then leaves out
-	 * @param templates supplies the pools that are in use. An unused default pool may
-	 * lack its table, and starting it would turn health down
+	 * @param operator knows the pools that are in use. An unused default pool may lack
+	 * its table, and starting it would turn health down
 	 * @param migrations supplies {@code null} if the pools cannot migrate; asked late,
 	 * because that may create the pools
 	 * @param addresses the address of each node, by {@code pool/node}, without secrets
-	 * @param clock supplies the time in milliseconds since 1970
 	 */
-	public LiveConsoleSource(Supplier<SessionState> session, Supplier<Map<String, ShardManager>> services,
-			Predicate<String> unused, Supplier<List<ShardedTemplate>> templates,
+	public LiveConsoleSource(Supplier<SessionState> session, ShardingRuntime runtime, OperatorService operator,
 			Supplier<@Nullable PoolMigrations> migrations, Timeline timeline, NodeTraffic traffic,
-			Map<String, String> addresses, LongSupplier clock) {
+			Map<String, String> addresses) {
 		this.session = session;
-		this.services = services;
-		this.unused = unused;
-		this.templates = templates;
+		this.runtime = runtime;
+		this.operator = operator;
 		this.migrations = migrations;
 		this.timeline = timeline;
 		this.traffic = traffic;
 		this.addresses = Map.copyOf(addresses);
-		this.clock = clock;
 	}
 
 	@Override
@@ -85,15 +74,14 @@ public final class LiveConsoleSource implements ConsoleSource {
 		SessionState session = this.session.get();
 		this.timeline.session(session.valid(), (session.error() != null) ? session.error() : "");
 		Map<String, ServiceDescription> described = new LinkedHashMap<>();
-		this.services.get().forEach((name, manager) -> described.put(name, manager.describe()));
-		described.keySet().stream().filter(this.unused.negate()).forEach(this.everUsed::add);
+		this.runtime.managers().forEach((name, manager) -> described.put(name, manager.describe()));
+		described.keySet().stream().filter((name) -> !this.runtime.isUnused(name)).forEach(this.everUsed::add);
 		described.keySet().retainAll(this.everUsed);
 		Map<String, PoolDescription> pools = new LinkedHashMap<>();
 		Map<String, MigrationStatus> states = new LinkedHashMap<>();
-		for (ShardedTemplate template : this.templates.get()) {
-			String name = template.describe().name();
+		for (String name : this.operator.pools()) {
 			PoolMigrations migrations = this.migrations.get();
-			PoolDescription pool = pool(template);
+			PoolDescription pool = pool(name);
 			if (pool != null) {
 				pools.put(name, pool);
 			}
@@ -109,20 +97,19 @@ public final class LiveConsoleSource implements ConsoleSource {
 	/**
 	 * Returns the last state of a pool's nodes, or {@code null} before the first result.
 	 */
-	private @Nullable PoolDescription pool(ShardedTemplate template) {
-		PoolDescription described = template.describe();
-		CompletableFuture<PoolDescription> probe = this.probes.get(described.name());
+	private @Nullable PoolDescription pool(String name) {
+		CompletableFuture<PoolDescription> probe = this.probes.get(name);
 		if (probe == null || probe.isDone()) {
 			if (probe != null && !probe.isCompletedExceptionally()) {
-				this.lastProbed.put(described.name(), probe.join());
+				this.lastProbed.put(name, probe.join());
 			}
-			this.probes.put(described.name(), template.probe());
+			this.probes.put(name, this.operator.pool(name).probe());
 		}
-		return this.lastProbed.get(described.name());
+		return this.lastProbed.get(name);
 	}
 
 	private void count(Map<String, PoolDescription> pools) {
-		long now = this.clock.getAsLong();
+		long now = System.currentTimeMillis();
 		double seconds = (now - this.countedAt) / 1000.0;
 		if (seconds < Samples.INTERVAL.toSeconds()) {
 			return;

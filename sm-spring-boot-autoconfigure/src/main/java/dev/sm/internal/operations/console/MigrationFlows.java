@@ -1,7 +1,6 @@
 package dev.sm.internal.operations.console;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -14,37 +13,30 @@ import dev.sm.continuum.ContinuumSpec;
 import dev.sm.internal.operations.operator.MigrationView;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.util.ConcurrentLruCache;
+
 /**
  * Factory for the flows of migrations. It computes the flows between nodes once for each
- * pair of weights, and caches them while they are in use. Not thread-safe.
+ * pair of weights, and caches them.
  */
 final class MigrationFlows {
 
-	private Map<Change, List<Move>> cached = new HashMap<>();
+	private final ConcurrentLruCache<Change, List<Move>> moves = new ConcurrentLruCache<>(64,
+			(change) -> ContinuumDiff.between(continuum(change.from()), continuum(change.to())).moves());
 
 	List<MigrationFlow> of(ConsoleView view) {
-		Map<Change, List<Move>> inUse = new HashMap<>();
 		List<MigrationFlow> flows = new ArrayList<>();
-		view.migrations().forEach((pool, status) -> flows.add(of(pool, status, view.pools().get(pool), inUse)));
-		this.cached = inUse;
+		view.migrations().forEach((pool, status) -> flows.add(of(pool, status, view.pools().get(pool))));
 		return flows;
 	}
 
-	private MigrationFlow of(String pool, MigrationStatus status, @Nullable PoolDescription description,
-			Map<Change, List<Move>> inUse) {
+	private MigrationFlow of(String pool, MigrationStatus status, @Nullable PoolDescription description) {
 		Change change = new Change(status.from(), status.to());
 		// only for the default algorithm do the weights determine the pairs; for others,
 		// the page shows the total flow of each node
 		boolean pairsKnown = status.mode() != null && !status.from().equals(status.to()) && description != null
 				&& description.algorithm().equals("weighted");
-		return new MigrationFlow(pool, MigrationView.of(status),
-				pairsKnown ? inUse.computeIfAbsent(change, this::flows) : List.of());
-	}
-
-	private List<Move> flows(Change change) {
-		List<Move> cached = this.cached.get(change);
-		return (cached != null) ? cached
-				: ContinuumDiff.between(continuum(change.from()), continuum(change.to())).moves();
+		return new MigrationFlow(pool, MigrationView.of(status), pairsKnown ? this.moves.get(change) : List.of());
 	}
 
 	private static Continuum continuum(Map<String, Integer> weights) {

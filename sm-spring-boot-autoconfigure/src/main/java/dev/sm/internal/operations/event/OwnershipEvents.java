@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
 
 import dev.sm.event.ShardEvent;
 import dev.sm.event.SmEvent;
@@ -37,8 +36,6 @@ public final class OwnershipEvents implements ShardLifecycleInterceptor {
 
 	private final Timeline timeline;
 
-	private final LongSupplier clock;
-
 	private final HeldCounts held = new HeldCounts();
 
 	private final Map<String, ServiceChanges> changes = new TreeMap<>();
@@ -49,17 +46,15 @@ public final class OwnershipEvents implements ShardLifecycleInterceptor {
 
 	/**
 	 * @param events publishes the events, and runs slow tasks
-	 * @param clock supplies the time in milliseconds since 1970
 	 * @param listeners receive the observations of this instance while it is the
 	 * controller
 	 */
-	public OwnershipEvents(ShardingRuntime runtime, AsyncEventPublisher events, Timeline timeline, LongSupplier clock,
+	public OwnershipEvents(ShardingRuntime runtime, AsyncEventPublisher events, Timeline timeline,
 			List<HandoffListener> listeners) {
 		this.participantId = runtime.participantId();
 		this.services = runtime.managers();
 		this.events = events;
 		this.timeline = timeline;
-		this.clock = clock;
 		this.listeners = List.copyOf(listeners);
 	}
 
@@ -94,7 +89,7 @@ public final class OwnershipEvents implements ShardLifecycleInterceptor {
 				this.listeners.forEach((listener) -> listener.lost(entry.service()));
 			}
 		});
-		this.held.takeMessages(this.clock.getAsLong()).forEach(logger::info);
+		this.held.takeMessages(System.currentTimeMillis()).forEach(logger::info);
 		if (this.timeline.isBusy() || this.held.isBusy()) {
 			settleLater();
 		}
@@ -148,7 +143,7 @@ public final class OwnershipEvents implements ShardLifecycleInterceptor {
 
 	private void publish(Shard shard, ShardEvent.Kind kind, String reason) {
 		ShardEvent event = new ShardEvent(shard.service(), shard.id(), shard.epoch(), kind, reason);
-		this.held.count(event, this.clock.getAsLong());
+		this.held.count(event, System.currentTimeMillis());
 		this.events.publish(event);
 		settleLater();
 	}
