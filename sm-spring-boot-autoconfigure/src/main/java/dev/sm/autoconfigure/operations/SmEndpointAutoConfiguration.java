@@ -24,7 +24,6 @@ import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
@@ -46,14 +45,12 @@ public final class SmEndpointAutoConfiguration {
 
 	@Bean
 	@ConditionalOnAvailableEndpoint
-	@ConditionalOnMissingBean
 	ContinuumEndpoint smContinuumEndpoint(OperatorService operator) {
 		return new ContinuumEndpoint(operator);
 	}
 
 	@Bean
 	@ConditionalOnAvailableEndpoint
-	@ConditionalOnMissingBean
 	ShardsEndpoint smShardsEndpoint(OperatorService operator) {
 		return new ShardsEndpoint(operator);
 	}
@@ -61,7 +58,6 @@ public final class SmEndpointAutoConfiguration {
 	@Bean
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnBean(PoolMigrations.class)
-	@ConditionalOnMissingBean
 	MigrationEndpoint smMigrationEndpoint(OperatorService operator) {
 		return new MigrationEndpoint(operator);
 	}
@@ -82,7 +78,6 @@ public final class SmEndpointAutoConfiguration {
 
 	@Bean
 	@ConditionalOnAvailableEndpoint
-	@ConditionalOnMissingBean
 	InboxesEndpoint smInboxesEndpoint(OperatorService operator) {
 		return new InboxesEndpoint(operator);
 	}
@@ -96,7 +91,6 @@ public final class SmEndpointAutoConfiguration {
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
 	@ConditionalOnBean(PushgatewayRingManager.class)
-	@ConditionalOnMissingBean
 	PushgatewayEndpoint smPushgatewayEndpoint(PushgatewayRouter router, PushgatewayRingManager ring) {
 		return new PushgatewayEndpoint(router, ring::status);
 	}

@@ -8,7 +8,6 @@ import dev.sm.autoconfigure.services.SmPushgatewayAutoConfiguration;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.concurrent.Ticker;
-import dev.sm.internal.coordination.StoreDecorator;
 import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.operations.metrics.CacheMetrics;
@@ -58,7 +57,6 @@ import org.springframework.core.Ordered;
 public final class SmMetricsAutoConfiguration {
 
 	@Bean
-	@ConditionalOnMissingBean
 	OwnershipMetrics smOwnershipMetrics(ShardingRuntime runtime) {
 		return new OwnershipMetrics(runtime);
 	}
@@ -100,13 +98,11 @@ public final class SmMetricsAutoConfiguration {
 	}
 
 	@Bean
-	@ConditionalOnMissingBean
 	HandlerMetrics smHandlerMetrics() {
 		return new HandlerMetrics();
 	}
 
 	@Bean
-	@ConditionalOnMissingBean
 	CacheMetrics smCacheMetrics() {
 		return new CacheMetrics();
 	}
@@ -132,20 +128,13 @@ public final class SmMetricsAutoConfiguration {
 	}
 
 	@Bean
-	@ConditionalOnMissingBean
 	HandoffMetrics smHandoffMetrics(ShardingRuntime runtime) {
 		return new HandoffMetrics(List.copyOf(runtime.services()));
 	}
 
 	@Bean
-	@ConditionalOnMissingBean
 	StoreMetrics smStoreMetrics() {
 		return new StoreMetrics();
-	}
-
-	@Bean
-	StoreDecorator smTimedStore(StoreMetrics metrics) {
-		return metrics::timed;
 	}
 
 	/**
@@ -160,7 +149,6 @@ public final class SmMetricsAutoConfiguration {
 	}
 
 	@Bean
-	@ConditionalOnMissingBean
 	CommandMeterBypass smCommandMeterBypass() {
 		return new CommandMeterBypass();
 	}
@@ -168,7 +156,6 @@ public final class SmMetricsAutoConfiguration {
 	@Bean
 	@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
 	@ConditionalOnBean(PushgatewayRingManager.class)
-	@ConditionalOnMissingBean
 	PushgatewayMetrics smPushgatewayMetrics(PushgatewayRingManager ring) {
 		return new PushgatewayMetrics(ring::status);
 	}

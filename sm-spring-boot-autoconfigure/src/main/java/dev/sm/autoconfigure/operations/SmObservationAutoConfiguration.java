@@ -11,7 +11,6 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
 
@@ -27,19 +26,16 @@ import org.springframework.core.Ordered;
 public final class SmObservationAutoConfiguration {
 
 	@Bean
-	@ConditionalOnMissingBean
 	ObservedNodes smObservedNodes(ObservationRegistry registry) {
 		return new ObservedNodes(registry);
 	}
 
 	@Bean
-	@ConditionalOnMissingBean
 	ObservedHandlers smObservedHandlers(ObservationRegistry registry) {
 		return new ObservedHandlers(registry);
 	}
 
 	@Bean
-	@ConditionalOnMissingBean
 	ObservedHandoffs smObservedHandoffs(ObservationRegistry registry) {
 		return new ObservedHandoffs(registry);
 	}

@@ -15,8 +15,6 @@ import io.micrometer.core.instrument.binder.MeterBinder;
  */
 public class HandoffMetrics implements HandoffListener, MeterBinder {
 
-	private final Timers<String> gaps = new Timers<>(HandoffMetrics::timer);
-
 	private final List<MeterRegistry> registries = new CopyOnWriteArrayList<>();
 
 	private final Iterable<String> services;
@@ -35,7 +33,6 @@ public class HandoffMetrics implements HandoffListener, MeterBinder {
 	 */
 	@Override
 	public void bindTo(MeterRegistry registry) {
-		this.gaps.add(registry);
 		this.registries.add(registry);
 		this.services.forEach((service) -> {
 			timer(service, registry);
@@ -45,7 +42,7 @@ public class HandoffMetrics implements HandoffListener, MeterBinder {
 
 	@Override
 	public void handedOver(String service, long gap) {
-		this.gaps.record(service, TimeUnit.MILLISECONDS.toNanos(gap));
+		this.registries.forEach((registry) -> timer(service, registry).record(gap, TimeUnit.MILLISECONDS));
 	}
 
 	@Override

@@ -15,6 +15,7 @@ import dev.sm.coordination.Transaction;
 import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchListener;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.coordination.StoreDecorator;
 import dev.sm.internal.coordination.StoreSession;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Metrics of the requests to the coordination store for ownership. It records nothing
  * before it is bound. Thread-safe.
  */
-public class StoreMetrics implements MeterBinder {
+public class StoreMetrics implements MeterBinder, StoreDecorator {
 
 	private final Timers<Request> timers = new Timers<>(StoreMetrics::timer);
 
@@ -35,7 +36,8 @@ public class StoreMetrics implements MeterBinder {
 	}
 
 	/** Decorates a store so that its requests are timed. */
-	public CoordinationStore timed(CoordinationStore store) {
+	@Override
+	public CoordinationStore decorate(CoordinationStore store) {
 		return new TimedStore(store);
 	}
 
