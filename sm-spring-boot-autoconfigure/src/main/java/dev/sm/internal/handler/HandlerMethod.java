@@ -30,7 +30,8 @@ record HandlerMethod(Object bean, Method method) {
 			return this.method.invoke(this.bean, arguments(shard));
 		}
 		catch (InvocationTargetException ex) {
-			throw unwrap(ex);
+			ReflectionUtils.rethrowException(ex.getTargetException());
+			throw ex; // not reached
 		}
 	}
 
@@ -60,14 +61,6 @@ record HandlerMethod(Object bean, Method method) {
 			throw new IllegalArgumentException(name() + " takes the id as a " + type.getSimpleName() + ", but it is '"
 					+ shard.id() + "'. Take a String", ex);
 		}
-	}
-
-	private static Exception unwrap(InvocationTargetException ex) {
-		Throwable target = ex.getTargetException();
-		if (target instanceof Error error) {
-			throw error;
-		}
-		return (target instanceof Exception exception) ? exception : ex;
 	}
 
 }

@@ -1,6 +1,5 @@
 package dev.sm.internal.job;
 
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -24,6 +23,7 @@ import dev.sm.shard.Shard;
 import io.micrometer.observation.Observation;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.annotation.MergedAnnotation;
@@ -175,12 +175,8 @@ public final class JobMethod {
 	void call(JobRun run, Observation observation, CompletionStage<?> interrupted) throws Throwable {
 		Object[] arguments = new Object[this.arguments.size()];
 		Arrays.setAll(arguments, (index) -> this.arguments.get(index).apply(run));
-		try {
-			Results.await(this.method.invoke(this.bean, arguments), observation, interrupted);
-		}
-		catch (InvocationTargetException ex) {
-			throw ex.getTargetException();
-		}
+		Object result = AopUtils.invokeJoinpointUsingReflection(this.bean, this.method, arguments);
+		Results.await(result, observation, interrupted);
 	}
 
 	@Override

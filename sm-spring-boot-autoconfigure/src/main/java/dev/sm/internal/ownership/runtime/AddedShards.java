@@ -1,6 +1,7 @@
 package dev.sm.internal.ownership.runtime;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -15,6 +16,8 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import org.springframework.util.ReflectionUtils;
 
 /**
  * The shards that a handler has added, tracked to drop them at once when the session
@@ -183,10 +186,7 @@ final class AddedShards {
 					}
 				}
 				catch (ExecutionException ex) {
-					if (ex.getCause() instanceof Error error) {
-						throw error;
-					}
-					throw (ex.getCause() instanceof Exception cause) ? cause : ex;
+					ReflectionUtils.rethrowException(Objects.requireNonNull(ex.getCause()));
 				}
 			}
 		}
