@@ -114,11 +114,48 @@ final class Instances {
 			.toList();
 	}
 
+	/**
+	 * Returns the next instance for a failed request.
+	 * @return the next one in another zone, otherwise the next one, otherwise the first
+	 */
+	ServiceInstance after(String key, ServiceInstance failed) {
+		List<ServiceInstance> candidates = candidates(key, size());
+		List<String> nodes = candidates.stream().map(Instances::node).toList();
+		int at = nodes.indexOf(node(failed));
+		List<ServiceInstance> later = candidates.subList(at + 1, candidates.size());
+		String zone = zone(failed);
+		if (at == 0 && !zone.isEmpty()) {
+			for (ServiceInstance candidate : later) {
+				if (!zone(candidate).equals(zone)) {
+					return candidate;
+				}
+			}
+		}
+		return later.isEmpty() ? candidates.get(0) : later.get(0);
+	}
+
+	/**
+	 * Returns the first instance whose requests in flight are below a bound, as in
+	 * "Consistent Hashing with Bounded Loads" (Mirrokni, Thorup, Zadimoghaddam, 2017).
+	 * @param maxLoad the maximum load of an instance relative to the average, more than 1
+	 */
+	ServiceInstance below(String key, double maxLoad, InFlightRequests inFlight) {
+		List<ServiceInstance> candidates = candidates(key, size());
+		int total = inFlight.total() + 1;
+		for (ServiceInstance candidate : candidates) {
+			String node = node(candidate);
+			if (inFlight.of(node) + 1 <= Math.ceil(maxLoad * total * share(node))) {
+				return candidate;
+			}
+		}
+		return candidates.get(0);
+	}
+
 	List<ServiceInstance> all() {
 		return List.copyOf(this.byNode.values());
 	}
 
-	int size() {
+	private int size() {
 		return this.byNode.size();
 	}
 
@@ -126,7 +163,7 @@ final class Instances {
 	 * Returns the share of all keys that an instance should have.
 	 * @return its share of the total weight, from 0 to 1
 	 */
-	double share(String node) {
+	private double share(String node) {
 		long total = this.weights.values().stream().mapToLong(Integer::longValue).sum();
 		return this.weights.getOrDefault(node, 0) / (double) total;
 	}

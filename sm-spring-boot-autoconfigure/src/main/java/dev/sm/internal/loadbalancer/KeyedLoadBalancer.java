@@ -124,13 +124,13 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 
 	private ServiceInstance choose(Instances instances, String key, @Nullable ServiceInstance previous) {
 		if (previous != null) {
-			return CandidateInstances.after(instances.candidates(key, instances.size()), previous);
+			return instances.after(key, previous);
 		}
 		Double maxLoad = this.service.maxLoad();
 		if (maxLoad == null) {
 			return instances.candidates(key, 1).get(0);
 		}
-		return CandidateInstances.below(instances, key, maxLoad, this.inFlight);
+		return instances.below(key, maxLoad, this.inFlight);
 	}
 
 }

@@ -37,17 +37,13 @@ final class LastInstances {
 			return before.instances;
 		}
 		// equal instances may differ in their health
-		return update(list, list.stream().filter(this.health::isHealthy).toList(), before, now);
-	}
-
-	private Instances update(List<ServiceInstance> discovered, List<ServiceInstance> list, @Nullable Known before,
-			long now) {
-		if (list.isEmpty()) {
+		List<ServiceInstance> healthy = list.stream().filter(this.health::isHealthy).toList();
+		if (healthy.isEmpty()) {
 			return kept(now);
 		}
-		Instances instances = (before != null && before.list.equals(list)) ? before.instances
-				: Instances.of(list, this.service, (before != null) ? before.instances : null);
-		this.known = new Known(discovered, list, instances, now);
+		Instances instances = (before != null && before.list.equals(healthy)) ? before.instances
+				: Instances.of(healthy, this.service, (before != null) ? before.instances : null);
+		this.known = new Known(list, healthy, instances, now);
 		return instances;
 	}
 
