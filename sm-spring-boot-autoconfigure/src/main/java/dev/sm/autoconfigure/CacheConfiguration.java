@@ -8,12 +8,10 @@ import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.cache.NearCache;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.near.CaffeineNearCaching;
-import dev.sm.internal.coordination.local.LocalCoordinationStore;
 
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -56,8 +54,9 @@ class CacheConfiguration {
 	@Lazy
 	@ConditionalOnSingleCandidate(Pools.class)
 	@ConditionalOnMissingBean
-	PoolRefresh smPoolRefresh(Pools pools, ApplicationContext context, CoordinationStore store) {
-		return new ConfiguredPoolRefresh(pools, context, !(store instanceof LocalCoordinationStore));
+	PoolRefresh smPoolRefresh(Pools pools, SmProperties properties, CoordinationStore store,
+			ConfigurableApplicationContext context) {
+		return new ConfiguredPoolRefresh(pools, new PoolsFactory(properties, store, context), context.getEnvironment());
 	}
 
 	/** Configuration of near caches. */

@@ -10,18 +10,13 @@ import dev.sm.internal.operations.diagnostics.StartFailureException;
 
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.ssl.SslBundles;
-import org.springframework.context.ApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.env.Environment;
 
 /**
  * Refresh that reloads the settings of pools from the application's environment.
- *
- * @param pools the pools
- * @param context has the environment, the SSL bundles and the connection details
- * @param shared whether instances in other JVMs use the same coordination store
  */
-record ConfiguredPoolRefresh(Pools pools, ApplicationContext context, boolean shared) implements PoolRefresh {
+record ConfiguredPoolRefresh(Pools pools, PoolsFactory factory, Environment environment) implements PoolRefresh {
 
 	@Override
 	public Map<String, Outcome> refresh() {
@@ -29,9 +24,7 @@ record ConfiguredPoolRefresh(Pools pools, ApplicationContext context, boolean sh
 		if (cache.pools().isEmpty()) {
 			return unconfigured(this.pools);
 		}
-		return this.pools.refresh(new PoolSettingsMapper(this.context.getBeanProvider(SslBundles.class),
-				NodeConnectionDetailsResolver.of(this.context, cache), this.shared)
-			.map());
+		return this.pools.refresh(this.factory.configured(cache));
 	}
 
 	/**
@@ -45,7 +38,7 @@ record ConfiguredPoolRefresh(Pools pools, ApplicationContext context, boolean sh
 
 	private CacheProperties bind() {
 		try {
-			return Binder.get(this.context.getEnvironment()).bindOrCreate("sm.cache", CacheProperties.class);
+			return Binder.get(this.environment).bindOrCreate("sm.cache", CacheProperties.class);
 		}
 		catch (BindException ex) {
 			// only the cause names the property and its valid values

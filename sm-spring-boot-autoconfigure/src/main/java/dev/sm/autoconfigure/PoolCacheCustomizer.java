@@ -71,7 +71,7 @@ final class PoolCacheCustomizer implements RedisCacheManagerBuilderCustomizer,
 
 	private static Pool pool(ShardedTemplates templates, String key, @Nullable String name) {
 		if (templates.names().isEmpty()) {
-			throw PrivateNodesException.unconfigured(DefaultPool.NAME);
+			throw PoolSettingsMapper.unconfigured(DefaultPool.NAME);
 		}
 		if (name != null && templates.names().contains(name)
 				&& templates.get(name) instanceof DefaultShardedTemplate template) {

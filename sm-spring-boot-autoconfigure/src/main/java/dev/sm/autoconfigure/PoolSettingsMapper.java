@@ -18,7 +18,7 @@ import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.ValueSettings;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
-import dev.sm.internal.operations.diagnostics.SslBundleCheck;
+import dev.sm.internal.operations.diagnostics.StartFailureException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -121,7 +121,7 @@ record PoolSettingsMapper(ObjectProvider<SslBundles> sslBundles, NodeConnectionD
 			@Nullable NodeConnectionDetails details) {
 		NodeSettings mapped = (details != null) ? connected(id, node, details) : configured(pool, id, node);
 		if (this.sharedCoordination && !settings.allowPrivateNodes() && mapped.isPrivate()) {
-			throw PrivateNodesException.configured(pool, id);
+			throw privateNode(pool, id);
 		}
 		return mapped;
 	}
@@ -144,8 +144,30 @@ record PoolSettingsMapper(ObjectProvider<SslBundles> sslBundles, NodeConnectionD
 		if (!StringUtils.hasText(bundle)) {
 			return null;
 		}
-		SslBundles bundles = SslBundleCheck.requireBundle(key, bundle, this.sslBundles.getIfAvailable());
+		SslBundles bundles = PropertyChecks.requireBundle(key, bundle, this.sslBundles.getIfAvailable());
 		return () -> bundles.getBundle(bundle).createSslContext();
+	}
+
+	private static StartFailureException privateNode(String pool, String node) {
+		String key = PREFIX + pool;
+		return new StartFailureException(
+				"The node '" + node + "' of the pool '" + pool
+						+ "' is local to each JVM, but the instances share a coordination store. "
+						+ "Each instance would see different values.",
+				"Set '" + key + ".nodes." + node
+						+ ".url' to a server that all instances share, such as redis://HOST:6379, or set '" + key
+						+ ".allow-private-nodes' to true.");
+	}
+
+	static StartFailureException unconfigured(String pool) {
+		String key = PREFIX + pool;
+		return new StartFailureException("The pool '" + pool
+				+ "' is not configured, and in memory each instance would see different values. "
+				+ "By itself, sm uses only a Redis whose sole or primary connection factory is Lettuce's, without static replicas (beside a ShardedRedisConnectionFactory, Boot creates none), "
+				+ "or the database of coordination 'jdbc', if the DataSource is a pool of HikariCP.",
+				"Set '" + key
+						+ ".nodes.n1.url' to a server that all instances share, such as redis://HOST:6379, or set it to "
+						+ "memory: and '" + key + ".allow-private-nodes' to true.");
 	}
 
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.autoconfigure.properties.CoordinationProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.cache.CacheCodec;
@@ -34,21 +35,11 @@ import org.springframework.util.ClassUtils;
 /**
  * Factory of the pools, from the properties and the beans of the application.
  */
-final class PoolsFactory {
+record PoolsFactory(SmProperties properties, CoordinationStore store, ConfigurableApplicationContext context) {
 
-	private final SmProperties properties;
-
-	private final CoordinationStore store;
-
-	private final ConfigurableApplicationContext context;
-
-	private final boolean shared;
-
-	PoolsFactory(SmProperties properties, CoordinationStore store, ConfigurableApplicationContext context) {
-		this.properties = properties;
-		this.store = store;
-		this.context = context;
-		this.shared = !(store instanceof LocalCoordinationStore);
+	/** Whether instances in other JVMs use the same coordination store. */
+	private boolean isShared() {
+		return !(this.store instanceof LocalCoordinationStore);
 	}
 
 	Pools create() {
@@ -56,17 +47,21 @@ final class PoolsFactory {
 		String participantId = Identity.participantId(this.properties.participant().id(),
 				this.context.getEnvironment());
 		return new Pools(settings(),
-				new PoolCoordination(this.store, coordination.prefix(), this.shared, coordination.startTimeout(),
+				new PoolCoordination(this.store, coordination.prefix(), isShared(), coordination.startTimeout(),
 						this.context.getEnvironment().getProperty("spring.application.name", "application"),
 						this.properties.determineService(this.context.getEnvironment()), participantId,
 						coordination.sessionTtl()),
 				components());
 	}
 
+	/** Returns the pools that properties and connection details define. */
+	List<PoolSettings> configured(CacheProperties cache) {
+		NodeConnectionDetailsResolver connected = NodeConnectionDetailsResolver.of(this.context, cache);
+		return new PoolSettingsMapper(this.context.getBeanProvider(SslBundles.class), connected, isShared()).map();
+	}
+
 	private List<PoolSettings> settings() {
-		List<PoolSettings> configured = new PoolSettingsMapper(this.context.getBeanProvider(SslBundles.class),
-				NodeConnectionDetailsResolver.of(this.context, this.properties.cache()), this.shared)
-			.map();
+		List<PoolSettings> configured = configured(this.properties.cache());
 		if (!configured.isEmpty()) {
 			return configured;
 		}
@@ -82,7 +77,7 @@ final class PoolsFactory {
 		}
 		// instances that share a store or a Redis would each have their own pool in
 		// memory
-		return (this.shared || hasRedis()) ? List.of() : List.of(PoolSettingsMapper.inMemory(DefaultPool.NAME));
+		return (isShared() || hasRedis()) ? List.of() : List.of(PoolSettingsMapper.inMemory(DefaultPool.NAME));
 	}
 
 	private boolean hasRedis() {

@@ -5,7 +5,7 @@ import java.net.URISyntaxException;
 import java.util.List;
 
 import dev.sm.autoconfigure.properties.CoordinationProperties;
-import dev.sm.internal.operations.diagnostics.SslBundleCheck;
+import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +62,7 @@ final class PropertiesEtcdConnectionDetails implements EtcdConnectionDetails {
 			return null;
 		}
 		String key = "sm.coordination.etcd.ssl.bundle";
-		SslBundles bundles = SslBundleCheck.requireBundle(key, bundle, this.sslBundles);
+		SslBundles bundles = PropertyChecks.requireBundle(key, bundle, this.sslBundles);
 		if (getEndpoints().stream().noneMatch((endpoint) -> "https".equals(endpoint.getScheme()))) {
 			throw new StartFailureException("'" + key + "' is set, but the endpoints do not use TLS.",
 					"Begin them with 'https', or remove '" + key + "'.");

@@ -16,7 +16,6 @@ import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Keys;
 import dev.sm.internal.coordination.raft.RaftCoordinationStore;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
-import dev.sm.internal.operations.diagnostics.SslBundleCheck;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.services.keyvalue.KeySpace;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +111,7 @@ class RaftCoordinationConfiguration {
 			return null;
 		}
 		String key = PREFIX + ".ssl.bundle";
-		SslManagerBundle managers = SslBundleCheck.requireBundle(key, bundle, sslBundles)
+		SslManagerBundle managers = PropertyChecks.requireBundle(key, bundle, sslBundles)
 			.getBundle(bundle)
 			.getManagers();
 		KeyManager[] keys = managers.getKeyManagers();

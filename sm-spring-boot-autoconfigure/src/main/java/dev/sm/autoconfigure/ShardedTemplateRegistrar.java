@@ -92,7 +92,7 @@ final class ShardedTemplateRegistrar implements ImportBeanDefinitionRegistrar {
 
 		static ShardedTemplate create(String pool, ShardedTemplates templates, BeanFactory beans) {
 			if (!templates.names().contains(pool)) {
-				throw PrivateNodesException.unconfigured(pool);
+				throw PoolSettingsMapper.unconfigured(pool);
 			}
 			beans.getBeanProvider(DefaultPool.class).forEach(DefaultPool::check);
 			return templates.get(pool);

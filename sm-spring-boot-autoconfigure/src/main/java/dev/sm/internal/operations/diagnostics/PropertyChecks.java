@@ -1,13 +1,17 @@
 package dev.sm.internal.operations.diagnostics;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 import dev.sm.coordination.Keys;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.boot.ssl.SslBundles;
+
 /**
- * Range checks for properties, which throw {@link StartFailureException}. A missing value
+ * Checks for properties, which throw {@link StartFailureException}. A missing value
  * passes.
  */
 public final class PropertyChecks {
@@ -82,6 +86,21 @@ public final class PropertyChecks {
 		String actual = (shown != null) ? "was '" + shown + "'" : "is missing";
 		return new StartFailureException("'" + key + "' must be " + expected + " (" + actual + ").",
 				"Change '" + key + "' so that it is " + expected + ".");
+	}
+
+	/**
+	 * Returns the bundles, or fails the start if the one that {@code key} names is not
+	 * among them.
+	 */
+	public static SslBundles requireBundle(String key, String bundle, @Nullable SslBundles bundles) {
+		List<String> names = (bundles != null) ? bundles.getBundleNames() : List.of();
+		if (bundles == null || !names.contains(bundle)) {
+			String known = names.isEmpty() ? "none is configured" : "there is " + new TreeSet<>(names);
+			throw new StartFailureException(
+					"'" + key + "' must be the name of an SSL bundle; " + known + " (was '" + bundle + "').",
+					"Configure the bundle '" + bundle + "' below 'spring.ssl.bundle', or correct '" + key + "'.");
+		}
+		return bundles;
 	}
 
 }
