@@ -98,7 +98,7 @@ class OwnershipConfiguration {
 		return new ThreadTicker("sm-job", Threading.VIRTUAL.isActive(environment), this.context.getClassLoader());
 	}
 
-	@Bean(ApplicationJobs.RUNTIME)
+	@Bean(ShardCallbacks.JOB_RUNTIME)
 	JobRuntime smJobRuntime(OwnershipSettings settings, @Qualifier("smJobTicker") Ticker ticker,
 			ShardingRuntime runtime) {
 		return new JobRuntime(runtime.store(), settings, ticker, (service) -> runtime.manager(service).known(),
@@ -119,8 +119,7 @@ class OwnershipConfiguration {
 	@Bean
 	OwnershipLifecycle smOwnershipLifecycle(ShardingRuntime runtime, OwnedServices services, JobRuntime jobs,
 			ObjectProvider<ShardLifecycleInterceptor> interceptors) {
-		ShardCallbacks callbacks = new ShardCallbacks(this.context.getBeanFactory(), this.service, interceptors,
-				new ApplicationJobs(this.context, jobs, services, this.service, runtime), services.programs());
+		ShardCallbacks callbacks = new ShardCallbacks(this.context, this.service, services, jobs, interceptors);
 		return new OwnershipLifecycle(this.properties, this.context, runtime, callbacks, jobs,
 				services.refreshTimers(runtime));
 	}

@@ -1,6 +1,7 @@
 package dev.sm.autoconfigure;
 
-import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -9,6 +10,9 @@ import java.util.TreeSet;
 import dev.sm.internal.handler.DuplicateShardHandlerException;
 import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.handler.program.ProgramCallback;
+import dev.sm.internal.job.JobMethod;
+import dev.sm.internal.job.JobMethods;
+import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.InterceptedCallback;
 import dev.sm.internal.ownership.OwnedWithoutHandler;
@@ -21,33 +25,36 @@ import org.slf4j.event.Level;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Factory that finds the shard handlers and jobs of an application, and creates their
  * callbacks with all interceptors.
  *
  * @param defaultService the service of handlers that name none
- * @param programs the URLs of external processes that replace handlers, by service
  */
-record ShardCallbacks(ConfigurableListableBeanFactory beanFactory, String defaultService,
-		ObjectProvider<ShardLifecycleInterceptor> interceptors, ApplicationJobs jobs, Map<String, URI> programs) {
+record ShardCallbacks(ConfigurableApplicationContext context, String defaultService, OwnedServices services,
+		JobRuntime jobs, ObjectProvider<ShardLifecycleInterceptor> interceptors) {
+
+	static final String JOB_RUNTIME = "smJobRuntime";
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardCallbacks.class);
 
 	/** Returns whether there is any, so that this instance may own shards. */
 	boolean registerWith(ShardingRuntime runtime) {
-		ShardHandlers handlers = ShardHandlers.of(this.beanFactory, this.defaultService);
+		ShardHandlers handlers = ShardHandlers.of(this.context.getBeanFactory(), this.defaultService);
 		Map<String, ShardCallback> callbacks = new TreeMap<>(handlers.callbacks());
-		this.programs.forEach((service, url) -> {
+		this.services.programs().forEach((service, url) -> {
 			ShardCallback program = new ProgramCallback(url);
 			ShardCallback handler = callbacks.put(service, program);
 			if (handler != null) {
 				throw new DuplicateShardHandlerException(service, handler, program);
 			}
 		});
-		this.jobs.addTo(callbacks);
+		addJobs(callbacks, runtime);
 		Set<String> configured = new TreeSet<>(runtime.services());
-		for (OwnedWithoutHandler owned : this.beanFactory.getBeansOfType(OwnedWithoutHandler.class).values()) {
+		for (OwnedWithoutHandler owned : this.context.getBeansOfType(OwnedWithoutHandler.class).values()) {
 			owned.services().forEach((service) -> callbacks.putIfAbsent(service, ShardCallback.NONE));
 		}
 		runtime.services()
@@ -72,11 +79,37 @@ record ShardCallbacks(ConfigurableListableBeanFactory beanFactory, String defaul
 		return runtime.mayOwn();
 	}
 
+	/**
+	 * Finds the jobs of the context and its parents, and adds them to the callbacks of
+	 * their services.
+	 */
+	private void addJobs(Map<String, ShardCallback> callbacks, ShardingRuntime runtime) {
+		List<ConfigurableListableBeanFactory> factories = new ArrayList<>(List.of(this.context.getBeanFactory()));
+		ApplicationContext parent = this.context.getParent();
+		while (parent instanceof ConfigurableApplicationContext configurable && !parent.containsBean(JOB_RUNTIME)) {
+			factories.add(configurable.getBeanFactory());
+			parent = parent.getParent();
+		}
+		List<JobMethod> methods = this.jobs.find(factories, this.defaultService);
+		methods.stream()
+			.filter((method) -> runtime.configuredCounts().getOrDefault(method.service(), 0) > 0)
+			.forEach(JobMethod::checkFixedShards);
+		for (String service : methods.stream().map(JobMethod::service).distinct().toList()) {
+			if (service.equals(JobMethods.singleJobsOf(this.defaultService))) {
+				runtime.addService(this.services.forSingleJobs(this.defaultService, service), this.defaultService);
+			}
+			callbacks.compute(service, this.jobs::callback);
+			if (runtime.services().contains(service)) {
+				// makes this instance follow all shards, for the status and the cleanup
+				runtime.manager(service).describe();
+			}
+		}
+	}
+
 	private void check(ShardHandlers handlers) {
-		OwnedServices services = this.beanFactory.getBean(OwnedServices.class);
-		services.settings()
+		this.services.settings()
 			.forEach((service) -> handlers.checkShards(service.service(), service.count() > 0,
-					services.refreshIntervals().containsKey(service.service())));
+					this.services.refreshIntervals().containsKey(service.service())));
 	}
 
 	private ShardCallback intercepted(ShardCallback callback) {

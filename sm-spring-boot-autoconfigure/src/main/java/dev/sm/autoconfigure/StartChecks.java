@@ -43,7 +43,7 @@ final class StartChecks {
 			throw PropertyChecks.invalid("sm.enabled", environment.getProperty("sm.enabled"), "true or false");
 		}
 		ApplicationContext parent = context.getParent();
-		if (parent != null && parent.containsBean(ApplicationJobs.RUNTIME)) {
+		if (parent != null && parent.containsBean(ShardCallbacks.JOB_RUNTIME)) {
 			throw new StartFailureException("Both an application context and its parent would run sm.",
 					"Enable auto-configuration only in the context that has the handlers and jobs.");
 		}
