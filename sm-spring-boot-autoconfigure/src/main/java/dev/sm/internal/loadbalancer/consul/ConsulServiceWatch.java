@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import dev.sm.internal.concurrent.Threads;
+import dev.sm.internal.ownership.lifecycle.UnpausedLifecycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +27,6 @@ import org.springframework.cloud.consul.ConsulClient.QueryParams;
 import org.springframework.cloud.consul.discovery.ConsulServiceInstance;
 import org.springframework.cloud.consul.model.http.health.HealthService;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.client.UnknownContentTypeException;
 
@@ -35,7 +35,7 @@ import org.springframework.web.client.UnknownContentTypeException;
  * clears the cache of Spring Cloud LoadBalancer and publishes Spring Cloud's discovery
  * event. It uses one thread for each service.
  */
-public final class ConsulServiceWatch implements SmartLifecycle {
+public final class ConsulServiceWatch extends UnpausedLifecycle {
 
 	private static final Logger logger = LoggerFactory.getLogger(ConsulServiceWatch.class);
 
@@ -85,6 +85,7 @@ public final class ConsulServiceWatch implements SmartLifecycle {
 
 	@Override
 	public void start() {
+		super.start();
 		ExecutorService started = Threads.cachedPool("sm-consul-services");
 		this.threads = started;
 		this.services.forEach((service) -> started.execute(() -> watch(service)));
@@ -191,21 +192,11 @@ public final class ConsulServiceWatch implements SmartLifecycle {
 
 	@Override
 	public void stop() {
+		super.stop();
 		ExecutorService running = this.threads;
-		this.threads = null;
 		if (running != null) {
 			running.shutdownNow();
 		}
-	}
-
-	@Override
-	public boolean isRunning() {
-		return this.threads != null;
-	}
-
-	@Override
-	public boolean isPauseable() {
-		return false;
 	}
 
 }

@@ -140,19 +140,17 @@ final class ChunkedDocument {
 	}
 
 	/**
-	 * Whether a defect is confirmed, and not caused by a watch event that is still
-	 * outstanding.
+	 * Confirms a fault that was suspected before, once the keys have been listed again.
+	 * Until then, its cause may be a watch event that is still outstanding.
+	 * @param synced whether no change is known to be missing
+	 * @return whether the fault is confirmed, now or earlier
 	 */
-	boolean isConfirmed(String fault) {
-		return atRevision(fault).equals(this.confirmedFault);
-	}
-
-	boolean isSuspected(String fault) {
-		return atRevision(fault).equals(this.suspectedFault);
-	}
-
-	void confirm(String fault) {
-		this.confirmedFault = atRevision(fault);
+	boolean confirm(String fault, boolean synced) {
+		String current = atRevision(fault);
+		if (synced && current.equals(this.suspectedFault)) {
+			this.confirmedFault = current;
+		}
+		return current.equals(this.confirmedFault);
 	}
 
 	private String atRevision(String fault) {

@@ -90,8 +90,7 @@ public final class ChunkedDocuments {
 			catch (CorruptDocumentException ex) {
 				String fault = String.valueOf(ex.getMessage());
 				Entry head = document.head();
-				if (head != null && (document.isConfirmed(fault) || (synced && document.isSuspected(fault)))) {
-					document.confirm(fault);
+				if (head != null && document.confirm(fault, synced)) {
 					this.unsettled.remove(key);
 					unreadable.accept(head, fault);
 				}
