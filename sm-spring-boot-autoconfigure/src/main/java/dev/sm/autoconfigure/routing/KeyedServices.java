@@ -1,5 +1,6 @@
 package dev.sm.autoconfigure.routing;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -56,7 +57,7 @@ final class KeyedServices {
 	}
 
 	Map<String, KeyedService> byName() {
-		return this.services;
+		return Collections.unmodifiableMap(this.services);
 	}
 
 }

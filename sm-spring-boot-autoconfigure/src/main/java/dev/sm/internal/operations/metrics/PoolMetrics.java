@@ -21,21 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Metrics of the pools' nodes, as last known: reading them sends no request to a node.
  * Thread-safe.
+ *
+ * @param migrations their migrations, or {@code null} if there are none
  */
-public class PoolMetrics implements MeterBinder {
-
-	private final ShardedTemplates templates;
-
-	private final @Nullable PoolMigrations migrations;
-
-	/**
-	 * Creates the metrics; nothing is measured before they are bound.
-	 * @param migrations their migrations, or {@code null} if there are none
-	 */
-	public PoolMetrics(ShardedTemplates templates, @Nullable PoolMigrations migrations) {
-		this.templates = templates;
-		this.migrations = migrations;
-	}
+public record PoolMetrics(ShardedTemplates templates, @Nullable PoolMigrations migrations) implements MeterBinder {
 
 	@Override
 	public void bindTo(MeterRegistry registry) {

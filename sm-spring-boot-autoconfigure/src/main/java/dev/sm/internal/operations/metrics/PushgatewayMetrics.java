@@ -15,15 +15,9 @@ import io.micrometer.core.instrument.binder.MeterBinder;
  * {@code sm.pushgateway.duplicates} and {@code sm.pushgateway.misplaced} count groups in
  * the last cleanup, on the instance that runs it.
  */
-public final class PushgatewayMetrics implements MeterBinder {
+public record PushgatewayMetrics(Supplier<PushgatewayStatus> status) implements MeterBinder {
 
 	private static final String PREFIX = "sm.pushgateway.";
-
-	private final Supplier<PushgatewayStatus> status;
-
-	public PushgatewayMetrics(Supplier<PushgatewayStatus> status) {
-		this.status = status;
-	}
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
