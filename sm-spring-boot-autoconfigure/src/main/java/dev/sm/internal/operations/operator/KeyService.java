@@ -16,7 +16,6 @@ import dev.sm.internal.call.Peers;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.message.PendingMessages;
-import dev.sm.internal.operations.operator.KeyCommand.Type;
 import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.state.ValueView;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +49,7 @@ public record KeyService(OperatorService operator, MessageRuntime messages, Peer
 		Map<String, PendingMessages> inboxes = OperatorService.byName(inboxesOf(service),
 				(inbox) -> OperatorService.askDatabase(() -> this.messages.pending(inbox, key, first, count)));
 		try {
-			KeyCommand read = new KeyCommand(Type.READ, service, place.shard(), key, "", null, 0);
+			KeyCommand read = new KeyCommand(KeyCommand.Type.READ, service, place.shard(), key, "", null, 0);
 			Map<String, ValueView> states = askOwner(place, read, KeyCommand.Values.class).states();
 			return new KeyPage(key, service, place.shard(), place.owner(), states, null, inboxes);
 		}
@@ -64,7 +63,7 @@ public record KeyService(OperatorService operator, MessageRuntime messages, Peer
 		List<KeyTraffic.Report> reports = new ArrayList<>();
 		List<String> missing = new ArrayList<>();
 		if (this.peers.hasKeyedWork()) {
-			askAll(Type.TRAFFIC, this.ownService, "", KeyTraffic.Report.class).forEach((instance, report) -> {
+			askAll(KeyCommand.Type.TRAFFIC, this.ownService, "", KeyTraffic.Report.class).forEach((instance, report) -> {
 				try {
 					reports.add(Futures.join(report));
 				}
@@ -104,7 +103,7 @@ public record KeyService(OperatorService operator, MessageRuntime messages, Peer
 		String version = request.required("version");
 		Assert.isTrue(version.matches("-?\\d{1,18}"), "'version' must be the number that was shown with the value");
 		KeyView place = this.operator.place(service, request.present("key"));
-		askOwner(place, new KeyCommand(Type.REPAIR, service, place.shard(), place.key(), request.required("state"),
+		askOwner(place, new KeyCommand(KeyCommand.Type.REPAIR, service, place.shard(), place.key(), request.required("state"),
 				value, Long.parseLong(version)), Boolean.class);
 	}
 
@@ -124,7 +123,7 @@ public record KeyService(OperatorService operator, MessageRuntime messages, Peer
 	 * Fails unless all instances answer, because a silent one would keep its old values.
 	 */
 	private void reload(String service, String state) {
-		List<Boolean> declared = askAll(Type.RELOAD, service, state, Boolean.class).values()
+		List<Boolean> declared = askAll(KeyCommand.Type.RELOAD, service, state, Boolean.class).values()
 			.stream()
 			.map(Futures::join)
 			.toList();
@@ -147,7 +146,7 @@ public record KeyService(OperatorService operator, MessageRuntime messages, Peer
 	}
 
 	/** Asks the participants of a service, and the instances that only make calls. */
-	private <T> Map<String, CompletableFuture<T>> askAll(Type type, String service, String state, Class<T> answerType) {
+	private <T> Map<String, CompletableFuture<T>> askAll(KeyCommand.Type type, String service, String state, Class<T> answerType) {
 		KeyCommand command = new KeyCommand(type, service, "", "", state, null, 0);
 		Map<String, Peer> peers = this.peers.byParticipant();
 		Set<String> instances = new HashSet<>(peers.keySet());
