@@ -13,6 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.ThrottledLogger;
@@ -156,12 +157,33 @@ final class LiveObjects {
 		slotsOf(shard, key).forEach(Slot::discard);
 	}
 
+	/** Notes a row that the key's objects may copy, unless they know one already. */
+	void rowRead(Shard shard, StateKey key, StateRow row) {
+		slotsOf(shard, key.key()).forEach((slot) -> slot.knownRows.putIfAbsent(key.state(), row));
+	}
+
 	/**
-	 * Throws if this thread is still in an action of a discarded object, which must not
-	 * store its copy.
+	 * Runs a change of a state, unless an object would store an old copy with it. The
+	 * database notices a correction by SQL only if the change starts from a cached row.
+	 * So the objects remember the row too.
 	 */
-	void refuseDiscardedWriter(Shard shard, String key) {
-		for (Slot slot : slotsOf(shard, key)) {
+	StateRow runChange(Shard shard, StateKey key, StateRow current, Expiry expiry, UnaryOperator<StateRow> change) {
+		List<Slot> slots = slotsOf(shard, key.key());
+		for (Slot slot : slots) {
+			StateRow known = slot.knownRows.getOrDefault(key.state(), StateRow.ABSENT);
+			if (current.isCorrectionOf(known) && !expiry.hasExpired(known)) {
+				slots.forEach(Slot::discard);
+			}
+		}
+		refuseDiscardedWriter(slots);
+		StateRow next = change.apply(current);
+		slots.forEach((slot) -> slot.knownRows.put(key.state(), next));
+		return next;
+	}
+
+	/** Throws if this thread is still in an action of a discarded object. */
+	private static void refuseDiscardedWriter(List<Slot> slots) {
+		for (Slot slot : slots) {
 			if (slot.outOfDate && Thread.currentThread().equals(slot.user)) {
 				throw new OptimisticLockingFailureException("A live object of '" + slot.id.state()
 						+ "' is out of date, so its update changed nothing. Try again with a new invoke");
@@ -363,6 +385,9 @@ final class LiveObjects {
 		private final Ownership ownership;
 
 		private final StateKey id;
+
+		/** The key's last row in each state that was used while the object lived. */
+		private final Map<String, StateRow> knownRows = new ConcurrentHashMap<>(2);
 
 		private final Duration idleTimeout;
 

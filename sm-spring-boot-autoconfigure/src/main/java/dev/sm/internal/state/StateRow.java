@@ -1,5 +1,6 @@
 package dev.sm.internal.state;
 
+import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -45,6 +46,14 @@ final class StateRow {
 
 	static long nextVersion() {
 		return VERSIONS.incrementAndGet();
+	}
+
+	/**
+	 * Whether a value has gone, or has changed while its time has not, as SQL leaves it.
+	 */
+	boolean isCorrectionOf(StateRow known) {
+		return known.json != null
+				&& (this.json == null || (this.writtenAt == known.writtenAt && !Arrays.equals(this.json, known.json)));
 	}
 
 	int jsonBytes() {

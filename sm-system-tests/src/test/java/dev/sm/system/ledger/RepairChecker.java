@@ -68,9 +68,7 @@ record RepairChecker(List<Repair> repairs, List<Outage> outages, List<Integer> s
 		}
 		if (repair.step() == Step.CORRECT && repair.outcome() == Outcome.CONFIRMED
 				&& !repair.seen().contains(repair.id())) {
-			// A known limit, see "The database" in live-objects.md: before the reload, a
-			// live object may overwrite a correction.
-			return Notebook.valueOf(repair.key()).isCopied() ? null : "not seen after the reload";
+			return "not seen after the reload";
 		}
 		return (!found && isRequired(repair)) ? "lost" : null;
 	}

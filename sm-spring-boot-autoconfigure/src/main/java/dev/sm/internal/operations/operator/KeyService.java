@@ -63,14 +63,15 @@ public record KeyService(OperatorService operator, MessageRuntime messages, Peer
 		List<KeyTraffic.Report> reports = new ArrayList<>();
 		List<String> missing = new ArrayList<>();
 		if (this.peers.hasKeyedWork()) {
-			askAll(KeyCommand.Type.TRAFFIC, this.ownService, "", KeyTraffic.Report.class).forEach((instance, report) -> {
-				try {
-					reports.add(Futures.join(report));
-				}
-				catch (RequestFailedException ex) {
-					missing.add(instance);
-				}
-			});
+			askAll(KeyCommand.Type.TRAFFIC, this.ownService, "", KeyTraffic.Report.class)
+				.forEach((instance, report) -> {
+					try {
+						reports.add(Futures.join(report));
+					}
+					catch (RequestFailedException ex) {
+						missing.add(instance);
+					}
+				});
 		}
 		KeyTraffic.Summary summary = KeyTraffic.summarize(reports);
 		return new Traffic(summary.busiest().stream().map(this::withOwner).toList(), summary.calls(), missing);
@@ -103,8 +104,8 @@ public record KeyService(OperatorService operator, MessageRuntime messages, Peer
 		String version = request.required("version");
 		Assert.isTrue(version.matches("-?\\d{1,18}"), "'version' must be the number that was shown with the value");
 		KeyView place = this.operator.place(service, request.present("key"));
-		askOwner(place, new KeyCommand(KeyCommand.Type.REPAIR, service, place.shard(), place.key(), request.required("state"),
-				value, Long.parseLong(version)), Boolean.class);
+		askOwner(place, new KeyCommand(KeyCommand.Type.REPAIR, service, place.shard(), place.key(),
+				request.required("state"), value, Long.parseLong(version)), Boolean.class);
 	}
 
 	private void cancel(String service, OperatorRequest request) {
@@ -146,7 +147,8 @@ public record KeyService(OperatorService operator, MessageRuntime messages, Peer
 	}
 
 	/** Asks the participants of a service, and the instances that only make calls. */
-	private <T> Map<String, CompletableFuture<T>> askAll(KeyCommand.Type type, String service, String state, Class<T> answerType) {
+	private <T> Map<String, CompletableFuture<T>> askAll(KeyCommand.Type type, String service, String state,
+			Class<T> answerType) {
 		KeyCommand command = new KeyCommand(type, service, "", "", state, null, 0);
 		Map<String, Peer> peers = this.peers.byParticipant();
 		Set<String> instances = new HashSet<>(peers.keySet());

@@ -51,6 +51,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.transaction.annotation.Transactional;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
@@ -168,6 +169,17 @@ class KeysEndpointTests {
 		correctBySql("{\"balance\":50}");
 		assertThat(bank.balance(this.key, "durable")).isEqualTo(1);
 		assertThat(post("reload", Map.of("state", "durable")).status()).isEqualTo(200);
+		bank.saveCopy(this.key, "durable");
+		assertThat(bank.balance(this.key, "durable")).isEqualTo(50);
+	}
+
+	@Test
+	void beforeTheReloadNoCopyOverwritesACorrectionThatTheOwnerHasRead() {
+		// after a transaction, the next read goes to the table
+		bank.copyInTransaction(this.key);
+		correctBySql("{\"balance\":50}");
+		assertThat(bank.balance(this.key, "durable")).isEqualTo(50);
+		assertThatException().isThrownBy(() -> bank.saveCopy(this.key, "durable")).withMessageContaining("out of date");
 		bank.saveCopy(this.key, "durable");
 		assertThat(bank.balance(this.key, "durable")).isEqualTo(50);
 	}
@@ -340,6 +352,12 @@ class KeysEndpointTests {
 
 		void queueForAnHour(@ShardKey String key) {
 			LockWait.add(Duration.ofHours(1).toNanos());
+		}
+
+		@Transactional
+		void copyInTransaction(@ShardKey String key) {
+			deposit(key, "durable");
+			saveCopy(key, "durable");
 		}
 
 		void remind(@ShardKey String key) {
