@@ -24,9 +24,8 @@ public record MessagesProperties(@DefaultValue("1s") Duration pollInterval, @Def
 		PropertyChecks.require(pollInterval.toMillis() >= 10, "sm.messages.poll-interval", pollInterval,
 				"10ms or more");
 		PropertyChecks.require(concurrency > 0, "sm.messages.concurrency", concurrency, "1 or more");
-		if (transactions != null) {
-			PropertyChecks.require(transactions > 0, "sm.messages.transactions", transactions, "1 or more");
-		}
+		PropertyChecks.require(transactions == null || transactions > 0, "sm.messages.transactions", transactions,
+				"1 or more");
 	}
 
 }

@@ -21,9 +21,8 @@ public record StateProperties(@Nullable DataSize cacheSize, @DefaultValue("1s") 
 	public StateProperties {
 		PropertyChecks.require(writeInterval.toMillis() >= 10, "sm.state.write-interval", writeInterval,
 				"10ms or more");
-		if (cacheSize != null) {
-			PropertyChecks.require(!cacheSize.isNegative(), "sm.state.cache-size", cacheSize, "0 or more");
-		}
+		PropertyChecks.require(cacheSize == null || !cacheSize.isNegative(), "sm.state.cache-size", cacheSize,
+				"0 or more");
 	}
 
 	/**

@@ -46,11 +46,7 @@ record MigrationJobs(MigrationSupport support) {
 		Guard guard = new Guard(this.support.pool(), migrationId);
 		return Futures.each(holding(topology), (node) -> this.support.scan().of(node, (page) -> {
 			List<byte[]> keys = new ArrayList<>();
-			for (byte[] key : page.keys()) {
-				if (misplaced.test(node, ReservedKeys.subject(key))) {
-					keys.add(key);
-				}
-			}
+			page.keys().stream().filter((key) -> misplaced.test(node, ReservedKeys.subject(key))).forEach(keys::add);
 			page.moved()
 				.stream()
 				.map(KeyMove::key)

@@ -1,12 +1,10 @@
 package dev.sm.internal.operations.endpoint;
 
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 import dev.sm.cache.PoolDescription;
 import dev.sm.cache.ShardedTemplate;
@@ -28,8 +26,6 @@ import org.springframework.util.Assert;
 @Endpoint(id = "continuum", defaultAccess = Access.READ_ONLY)
 public class ContinuumEndpoint {
 
-	private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
-
 	private final OperatorService operator;
 
 	public ContinuumEndpoint(OperatorService operator) {
@@ -48,7 +44,7 @@ public class ContinuumEndpoint {
 	private Map<String, Pool> pools() {
 		Map<String, CompletableFuture<PoolDescription>> probes = new LinkedHashMap<>();
 		for (String name : new TreeSet<>(this.operator.pools())) {
-			probes.put(name, probe(this.operator.pool(name)));
+			probes.put(name, OperatorService.probe(this.operator.pool(name)));
 		}
 		Map<String, Pool> pools = new LinkedHashMap<>();
 		probes.forEach((name, probe) -> pools.put(name, Pool.of(probe.join())));
@@ -60,14 +56,8 @@ public class ContinuumEndpoint {
 	public WebEndpointResponse<OperationResponseBody> placement(@Selector String pool, @Nullable String key) {
 		return EndpointResponses.of(() -> {
 			ShardedTemplate template = this.operator.pool(pool);
-			return (key != null) ? template.explain(key) : Pool.of(probe(template).join());
+			return (key != null) ? template.explain(key) : Pool.of(OperatorService.probe(template).join());
 		});
-	}
-
-	private static CompletableFuture<PoolDescription> probe(ShardedTemplate template) {
-		return template.probe()
-			.completeOnTimeout(template.describe(), PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-			.exceptionally((any) -> template.describe());
 	}
 
 	record Pool(String algorithm, List<Node> nodes) {

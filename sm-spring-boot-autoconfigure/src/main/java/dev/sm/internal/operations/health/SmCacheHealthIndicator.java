@@ -1,20 +1,18 @@
 package dev.sm.internal.operations.health;
 
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import dev.sm.cache.PoolDescription;
 import dev.sm.cache.PoolDescription.NodeInfo;
-import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.internal.cache.bootstrap.Pools;
+import dev.sm.internal.operations.operator.OperatorService;
 
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -25,8 +23,6 @@ import org.springframework.boot.health.contributor.Health;
  * these cannot be served. Thread-safe.
  */
 public class SmCacheHealthIndicator extends AbstractHealthIndicator {
-
-	private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
 	private final Supplier<Optional<ShardedTemplates>> created;
 
@@ -48,7 +44,7 @@ public class SmCacheHealthIndicator extends AbstractHealthIndicator {
 	private static void check(ShardedTemplates templates, Health.Builder builder) {
 		Map<String, CompletableFuture<PoolDescription>> probes = new LinkedHashMap<>();
 		for (String name : new TreeSet<>(templates.names())) {
-			probes.put(name, probe(templates.get(name)));
+			probes.put(name, OperatorService.probe(templates.get(name)));
 		}
 		probes.forEach((name, probe) -> {
 			PoolDescription pool = probe.join();
@@ -57,12 +53,6 @@ public class SmCacheHealthIndicator extends AbstractHealthIndicator {
 			}
 			builder.withDetail(name, details(pool, problems(templates, name)));
 		});
-	}
-
-	private static CompletableFuture<PoolDescription> probe(ShardedTemplate template) {
-		return template.probe()
-			.completeOnTimeout(template.describe(), PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-			.exceptionally((any) -> template.describe());
 	}
 
 	private static List<String> problems(ShardedTemplates templates, String pool) {

@@ -1,5 +1,6 @@
 package dev.sm.internal.operations.operator;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -9,7 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -19,6 +22,7 @@ import java.util.stream.Collectors;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.sm.cache.MigrationMode;
 import dev.sm.cache.Placement;
+import dev.sm.cache.PoolDescription;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
@@ -53,6 +57,8 @@ import org.springframework.util.Assert;
  * {@link RequestFailedException#of}. Thread-safe.
  */
 public final class OperatorService {
+
+	private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
 	private final Map<String, ShardManager> managers;
 
@@ -204,6 +210,16 @@ public final class OperatorService {
 
 	public ShardedTemplate pool(String pool) {
 		return this.templates.get(requirePool(pool));
+	}
+
+	/**
+	 * Probes the nodes of a pool. If that fails or takes too long, the result is what the
+	 * pool already knows about them.
+	 */
+	public static CompletableFuture<PoolDescription> probe(ShardedTemplate template) {
+		return template.probe()
+			.completeOnTimeout(template.describe(), PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+			.exceptionally((any) -> template.describe());
 	}
 
 	private String requirePool(String pool) {
