@@ -2,7 +2,7 @@ package dev.sm.autoconfigure;
 
 import java.util.List;
 
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.SpringBootVersion;

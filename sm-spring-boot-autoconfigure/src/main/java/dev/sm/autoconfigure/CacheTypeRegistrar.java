@@ -2,7 +2,7 @@ package dev.sm.autoconfigure;
 
 import java.util.Map;
 
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;

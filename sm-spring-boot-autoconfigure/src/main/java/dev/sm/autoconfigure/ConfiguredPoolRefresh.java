@@ -6,7 +6,7 @@ import java.util.Map;
 import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.cache.PoolRefresh;
 import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;

@@ -13,7 +13,7 @@ import javax.net.ssl.SSLContext;
 
 import dev.sm.internal.coordination.consul.ConsulCoordinationStore.Settings;
 import dev.sm.internal.coordination.consul.ConsulToken;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.Binder;

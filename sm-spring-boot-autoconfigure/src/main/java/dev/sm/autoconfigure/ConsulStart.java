@@ -38,8 +38,7 @@ final class ConsulStart extends UnpausedLifecycle {
 		Duration timeout = this.coordination.startTimeout();
 		BlockingStore
 			.retrying(this.store, timeout,
-					(reason, cause) -> new StoreNotReachedException(CoordinationChoice.of(this.context).reason(),
-							timeout, cause))
+					(reason, cause) -> CoordinationChoice.of(this.context).notReached(timeout, cause))
 			.get(this.coordination.prefix());
 	}
 

@@ -1,5 +1,6 @@
 package dev.sm.autoconfigure;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -13,7 +14,8 @@ import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.operations.diagnostics.ClientLibrary;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.operations.diagnostics.PropertyChecks;
+import dev.sm.internal.start.StartFailureException;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -122,6 +124,19 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 		};
 		return this.explicit ? library.missing(TYPE, text(this.type)) : library.missingFor(
 				"Coordination is " + text(this.type) + " (" + this.reason + ")", "set '" + TYPE + "' to another store");
+	}
+
+	/**
+	 * Returns the failure for a store that did not respond during startup.
+	 * @param cause the failure of the last request
+	 */
+	StartFailureException notReached(Duration startTimeout, Throwable cause) {
+		return new StartFailureException(
+				"The coordination store (" + reason() + ") was not available within "
+						+ PropertyChecks.text(startTimeout) + ". The last request: " + cause.getMessage(),
+				"Check that the store is running and that the properties below 'sm.coordination' are correct, or set "
+						+ "'sm.coordination.start-timeout' to a longer time.",
+				cause);
 	}
 
 	static String text(CoordinationType type) {

@@ -7,7 +7,7 @@ import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.etcd.EtcdCoordinationStore;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

@@ -9,8 +9,8 @@ import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.jdbc.JdbcCoordinationStore;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.schema.Schema;
+import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 

@@ -17,9 +17,9 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.coordination.jdbc.PhysicalConnections;
 import dev.sm.internal.jdbc.ApplicationPool;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.schema.Schema;
 import dev.sm.internal.schema.SchemaException;
+import dev.sm.internal.start.StartFailureException;
 import dev.sm.internal.storage.jdbc.JdbcNodeFactory;
 import org.jspecify.annotations.Nullable;
 

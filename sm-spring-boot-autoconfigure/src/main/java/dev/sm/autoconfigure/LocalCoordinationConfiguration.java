@@ -11,8 +11,8 @@ import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.jdbc.Dialect;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.schema.Schema;
+import dev.sm.internal.start.StartFailureException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -12,11 +12,11 @@ import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.handler.ShardRefreshTimer;
 import dev.sm.internal.job.JobRuntime;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.ForeignServiceException;
 import dev.sm.internal.ownership.lifecycle.ParticipantAddress;
 import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.start.StartFailureException;
 import dev.sm.manager.ShardManagerException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,11 +132,11 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 		}
 		catch (ForeignServiceException ex) {
 			abortStart();
-			throw new StartFailureException(String.valueOf(ex.getMessage()), ex.getAction(), ex);
+			throw ex;
 		}
 		catch (ShardManagerException ex) {
 			abortStart();
-			throw new StoreNotReachedException(CoordinationChoice.of(this.context).reason(), timeout, ex);
+			throw CoordinationChoice.of(this.context).notReached(timeout, ex);
 		}
 	}
 

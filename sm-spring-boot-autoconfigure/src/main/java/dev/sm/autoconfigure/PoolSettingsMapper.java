@@ -18,7 +18,7 @@ import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.ValueSettings;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;

@@ -6,7 +6,7 @@ import java.util.List;
 
 import dev.sm.autoconfigure.properties.CoordinationProperties;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.ssl.SslBundle;

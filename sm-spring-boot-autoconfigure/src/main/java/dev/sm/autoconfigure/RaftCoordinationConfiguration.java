@@ -16,8 +16,8 @@ import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Keys;
 import dev.sm.internal.coordination.raft.RaftCoordinationStore;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.services.keyvalue.KeySpace;
+import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;

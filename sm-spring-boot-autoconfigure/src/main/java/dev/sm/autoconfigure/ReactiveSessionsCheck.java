@@ -1,7 +1,7 @@
 package dev.sm.autoconfigure;
 
 import dev.sm.cache.ShardedRedisConnectionFactory;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

@@ -2,8 +2,8 @@ package dev.sm.autoconfigure;
 
 import dev.sm.autoconfigure.properties.JdbcProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.schema.Schema;
+import dev.sm.internal.start.StartFailureException;
 
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.annotation.Bean;

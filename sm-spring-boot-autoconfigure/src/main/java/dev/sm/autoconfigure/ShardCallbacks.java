@@ -7,18 +7,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import dev.sm.internal.handler.DuplicateShardHandlerException;
 import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.handler.program.ProgramCallback;
 import dev.sm.internal.job.JobMethod;
 import dev.sm.internal.job.JobMethods;
 import dev.sm.internal.job.JobRuntime;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.InterceptedCallback;
 import dev.sm.internal.ownership.OwnedWithoutHandler;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.start.StartFailureException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -49,7 +48,7 @@ record ShardCallbacks(ConfigurableApplicationContext context, String defaultServ
 			ShardCallback program = new ProgramCallback(url);
 			ShardCallback handler = callbacks.put(service, program);
 			if (handler != null) {
-				throw new DuplicateShardHandlerException(service, handler, program);
+				throw ShardHandlers.duplicate(service, handler, program);
 			}
 		});
 		addJobs(callbacks, runtime);

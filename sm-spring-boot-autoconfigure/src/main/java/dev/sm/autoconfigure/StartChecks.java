@@ -5,7 +5,7 @@ import java.util.Set;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.operations.diagnostics.ClientLibrary;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -12,7 +12,7 @@ import dev.sm.coordination.CoordinationStore;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.InvalidPoolException;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -6,7 +6,7 @@ import java.util.Map;
 import dev.sm.fixture.ConsulServerFixture;
 import dev.sm.internal.coordination.consul.ConsulCoordinationStore;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import dev.sm.manager.ShardManager;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;

@@ -11,7 +11,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.fixture.DatabaseServerFixture;
 import dev.sm.internal.coordination.jdbc.JdbcCoordinationStore;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import dev.sm.manager.ShardManager;
 import dev.sm.transaction.FencedTransactions;
 import org.awaitility.Awaitility;

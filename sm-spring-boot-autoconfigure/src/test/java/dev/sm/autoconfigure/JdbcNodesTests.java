@@ -5,7 +5,7 @@ import java.util.UUID;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import dev.sm.internal.storage.jdbc.JdbcNodeFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -14,7 +14,7 @@ import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.OnShardPrepare;
 import dev.sm.handler.ShardHandler;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
 import org.awaitility.Awaitility;

@@ -6,7 +6,7 @@ import java.util.Set;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.PoolRefresh;
 import dev.sm.cache.PoolRefresh.Result;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import dev.sm.fixture.Ports;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
-import dev.sm.internal.handler.DuplicateShardHandlerException;
+import dev.sm.internal.start.StartFailureException;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardState;
 import dev.sm.proxy.PlantedProxy;
@@ -122,7 +122,7 @@ class ProgramShardsTests {
 	void aHandlerBesideAProgramFailsTheStart() {
 		this.runner.withBean(Handler.class)
 			.run((context) -> assertThat(context).getFailure()
-				.isInstanceOf(DuplicateShardHandlerException.class)
+				.isInstanceOf(StartFailureException.class)
 				.hasMessageContaining("program at http://127.0.0.1:" + this.port));
 	}
 

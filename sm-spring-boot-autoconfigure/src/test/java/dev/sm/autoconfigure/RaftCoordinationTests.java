@@ -5,7 +5,7 @@ import java.nio.file.Path;
 
 import dev.sm.fixture.Ports;
 import dev.sm.internal.coordination.raft.RaftCoordinationStore;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import dev.sm.manager.ShardManager;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;

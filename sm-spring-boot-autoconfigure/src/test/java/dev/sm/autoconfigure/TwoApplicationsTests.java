@@ -5,7 +5,7 @@ import java.util.UUID;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.SpringBootConfiguration;

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.StringUtils;

@@ -5,7 +5,7 @@ import java.util.Map;
 
 import dev.sm.internal.loadbalancer.RequestKey;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;

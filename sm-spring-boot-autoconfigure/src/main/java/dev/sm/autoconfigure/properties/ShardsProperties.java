@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.start.StartFailureException;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import org.jspecify.annotations.Nullable;

@@ -14,9 +14,9 @@ import dev.sm.internal.call.KeyedMethodAdvisor;
 import dev.sm.internal.call.RunningCalls;
 import dev.sm.internal.call.ServedShards;
 import dev.sm.internal.operations.diagnostics.ClientLibrary;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
 import dev.sm.internal.ownership.OwnedWithoutHandler;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.start.StartFailureException;
 
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.beans.factory.ObjectProvider;

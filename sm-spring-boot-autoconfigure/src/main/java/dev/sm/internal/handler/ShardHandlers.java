@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.start.StartFailureException;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
@@ -36,7 +37,7 @@ public final class ShardHandlers {
 	 * method, that method or its return type must have the annotation.
 	 * @param defaultService the service of handlers that name none
 	 * @throws InvalidShardHandlerException if a handler has an invalid method
-	 * @throws DuplicateShardHandlerException if a service has two handlers
+	 * @throws StartFailureException if a service has two handlers
 	 */
 	public static ShardHandlers of(ConfigurableListableBeanFactory beanFactory, String defaultService) {
 		ShardHandlerBeans beans = new ShardHandlerBeans(beanFactory);
@@ -54,11 +55,18 @@ public final class ShardHandlers {
 					new ShardResources(beanFactory));
 			ShardCallback other = callbacks.put(service, callback);
 			if (other != null) {
-				throw new DuplicateShardHandlerException(service, other, callback);
+				throw duplicate(service, other, callback);
 			}
 			byService.put(service, methods);
 		}
 		return new ShardHandlers(callbacks, byService);
+	}
+
+	/** Returns the failure for a service that has more than one shard handler. */
+	public static StartFailureException duplicate(String service, ShardCallback first, ShardCallback second) {
+		return new StartFailureException(
+				"The service '" + service + "' has more than one shard handler: " + first + ", " + second + ".",
+				"Keep one of these beans, or name another service in the @ShardHandler of the others.");
 	}
 
 	/**

@@ -1,26 +1,22 @@
 package dev.sm.internal.ownership;
 
+import dev.sm.internal.start.StartFailureException;
+
 /** Thrown when an application wants to own shards of another application's service. */
 @SuppressWarnings("serial")
-public class ForeignServiceException extends IllegalStateException {
-
-	private final String action;
+public class ForeignServiceException extends StartFailureException {
 
 	/**
 	 * @param key where the store says whose service it is
 	 */
 	public ForeignServiceException(String service, Application owner, Application own, String key) {
 		super("The service '" + service + "' belongs to the application " + owner + ". This application is " + own
-				+ ", and would get a part of the other's shards.");
-		this.action = (!own.mainClass().isEmpty() ? "Set 'spring.application.name', and use a service name of its own."
-				: "Give the service another name, as in @ShardHandler(\"" + own.name() + "-" + service + "\").")
-				+ " If this is the same application under a new name, set 'sm.service=" + owner.name()
-				+ "'. If the other one has given up the service, delete the key '" + key
-				+ "' in the coordination store.";
-	}
-
-	public String getAction() {
-		return this.action;
+				+ ", and would get a part of the other's shards.",
+				(!own.mainClass().isEmpty() ? "Set 'spring.application.name', and use a service name of its own."
+						: "Give the service another name, as in @ShardHandler(\"" + own.name() + "-" + service + "\").")
+						+ " If this is the same application under a new name, set 'sm.service=" + owner.name()
+						+ "'. If the other one has given up the service, delete the key '" + key
+						+ "' in the coordination store.");
 	}
 
 }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 import dev.sm.fuzz.FuzzTarget;
 import dev.sm.fuzz.Fuzzing;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 

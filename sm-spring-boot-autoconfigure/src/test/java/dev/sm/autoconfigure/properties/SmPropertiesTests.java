@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 import dev.sm.autoconfigure.properties.CacheProperties.OnChange;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.sm.autoconfigure.SmAutoConfiguration;
-import dev.sm.internal.operations.diagnostics.StartFailureException;
+import dev.sm.internal.start.StartFailureException;
 import dev.sm.routing.KeyCanonicalizer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -11,6 +11,7 @@ import dev.sm.handler.OnShardLoad;
 import dev.sm.handler.OnShardPrepare;
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.start.StartFailureException;
 import dev.sm.shard.Shard;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
@@ -163,7 +164,7 @@ class ShardHandlersTests {
 	@Test
 	void twoHandlersForOneServiceAreRefused() {
 		try (GenericApplicationContext context = contextWith(AllMethods.class, Throwing.class)) {
-			assertThatExceptionOfType(DuplicateShardHandlerException.class)
+			assertThatExceptionOfType(StartFailureException.class)
 				.isThrownBy(() -> ShardHandlers.of(context.getBeanFactory(), "orders"))
 				.withMessageContaining("'orders'")
 				.withMessageContaining(AllMethods.class.getName())

@@ -2,6 +2,7 @@ package dev.sm.internal.operations.diagnostics;
 
 import java.util.List;
 
+import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.ClassUtils;

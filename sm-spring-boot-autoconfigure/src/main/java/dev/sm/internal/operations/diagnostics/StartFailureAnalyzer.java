@@ -1,65 +1,56 @@
 package dev.sm.internal.operations.diagnostics;
 
+import dev.sm.coordination.CoordinationException;
+import dev.sm.coordination.StoreAccessException;
 import dev.sm.internal.cache.InvalidPoolException;
-import dev.sm.internal.call.InvalidKeyedMethodException;
-import dev.sm.internal.coordination.session.DuplicateParticipantException;
-import dev.sm.internal.handler.DuplicateShardHandlerException;
-import dev.sm.internal.handler.InvalidShardHandlerException;
-import dev.sm.internal.job.InvalidJobException;
+import dev.sm.internal.start.StartFailureException;
 import dev.sm.storage.InvalidNodeException;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
-import org.springframework.boot.diagnostics.FailureAnalyzer;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Failure analyzer for the configuration errors that sm itself detects. */
+/**
+ * Failure analyzer for the configuration errors that sm itself detects. If none is among
+ * the causes, it explains a request that the coordination store rejected or that timed
+ * out.
+ */
 @Order(Ordered.HIGHEST_PRECEDENCE)
-final class StartFailureAnalyzer implements FailureAnalyzer {
+final class StartFailureAnalyzer extends AbstractFailureAnalyzer<CoordinationException> {
 
 	@Override
 	public @Nullable FailureAnalysis analyze(Throwable failure) {
-		FailureAnalysis analysis = explain(failure);
-		return (analysis != null || failure.getCause() == null) ? analysis : analyze(failure.getCause());
+		for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+			if (cause instanceof StartFailureException start) {
+				return new FailureAnalysis(start.getMessage(), start.getAction(), start);
+			}
+			// these two have types of their own, because a running pool throws them too
+			if (cause instanceof InvalidPoolException pool) {
+				return new FailureAnalysis(StartFailureException.sentence(pool), pool.getAction(), pool);
+			}
+			if (cause instanceof InvalidNodeException node) {
+				String action = "Correct 'sm.cache.pools.*.nodes." + node.getNode()
+						+ ".url', or its user, password and SSL bundle. "
+						+ "A URL looks like 'redis://host:6379', 'rediss://host:6379', "
+						+ "'jdbc:mariadb://host/database', 'memory:NAME' or 'memory:'.";
+				return new FailureAnalysis(StartFailureException.sentence(node), action, node);
+			}
+		}
+		return super.analyze(failure);
 	}
 
-	private static @Nullable FailureAnalysis explain(Throwable failure) {
-		if (failure instanceof StartFailureException start) {
-			return new FailureAnalysis(start.getMessage(), start.getAction(), start);
+	@Override
+	protected FailureAnalysis analyze(Throwable rootFailure, CoordinationException cause) {
+		if (cause instanceof StoreAccessException) {
+			return new FailureAnalysis("The coordination store rejects this instance: " + cause.getMessage(),
+					"Correct the cause. Waiting does not help.", cause);
 		}
-		String action = action(failure);
-		return (action != null) ? new FailureAnalysis(StartFailureException.sentence(failure), action, failure) : null;
-	}
-
-	/** Returns what the user must change, or {@code null} if the failure is not sm's. */
-	private static @Nullable String action(Throwable failure) {
-		if (failure instanceof InvalidPoolException pool) {
-			return pool.getAction();
-		}
-		if (failure instanceof InvalidKeyedMethodException method) {
-			return method.getAction();
-		}
-		if (failure instanceof InvalidJobException) {
-			return "Change the method or its @ShardScheduled.";
-		}
-		if (failure instanceof InvalidShardHandlerException handler) {
-			return handler.getAction();
-		}
-		if (failure instanceof DuplicateShardHandlerException) {
-			return "Keep one of these beans, or name another service in the @ShardHandler of the others.";
-		}
-		if (failure instanceof InvalidNodeException node) {
-			return "Correct 'sm.cache.pools.*.nodes." + node.getNode() + ".url', or its user, password and SSL bundle. "
-					+ "A URL looks like 'redis://host:6379', 'rediss://host:6379', "
-					+ "'jdbc:mariadb://host/database', 'memory:NAME' or 'memory:'.";
-		}
-		if (failure instanceof DuplicateParticipantException) {
-			return "Set a different 'sm.participant.id' for each instance, or remove it to generate one. "
-					+ "If the other instance crashed, wait until its session expires "
-					+ "('sm.coordination.session-ttl') and start again.";
-		}
-		return null;
+		return new FailureAnalysis("The coordination store is not available: " + cause.getMessage(),
+				"Check that the store is running and that the properties below 'sm.coordination' are correct, or set "
+						+ "'sm.coordination.start-timeout' to a longer time.",
+				cause);
 	}
 
 }

@@ -1,5 +1,6 @@
 package dev.sm.internal.operations.diagnostics;
 
+import dev.sm.internal.start.StartFailureException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

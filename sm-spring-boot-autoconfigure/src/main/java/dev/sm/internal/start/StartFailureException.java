@@ -1,4 +1,4 @@
-package dev.sm.internal.operations.diagnostics;
+package dev.sm.internal.start;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +9,7 @@ import org.springframework.util.StringUtils;
  * describes the problem and contains no secrets.
  */
 @SuppressWarnings("serial")
-public class StartFailureException extends RuntimeException {
+public class StartFailureException extends IllegalStateException {
 
 	private final String action;
 
@@ -29,7 +29,11 @@ public class StartFailureException extends RuntimeException {
 
 	/** Returns the message of another exception as a sentence, to describe a problem. */
 	public static String sentence(Throwable failure) {
-		String message = StringUtils.capitalize(String.valueOf(failure.getMessage()));
+		return sentence(String.valueOf(failure.getMessage()));
+	}
+
+	protected static String sentence(String text) {
+		String message = StringUtils.capitalize(text);
 		return message.endsWith(".") ? message : message + ".";
 	}
 
