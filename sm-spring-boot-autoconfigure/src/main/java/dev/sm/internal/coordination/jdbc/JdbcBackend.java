@@ -86,7 +86,7 @@ final class JdbcBackend implements PollingBackend {
 		List<Entry> found = this.requests.statement(deadline,
 				(tables) -> tables.query(
 						"select " + ENTRY + " from sm_key k where k.entry_key = ? and k.entry_value is not null",
-						(row, number) -> entry(row, bytes(row, "entry_value")), bytes(key)));
+						(row, number) -> entry(row, row.getBytes("entry_value")), bytes(key)));
 		return found.isEmpty() ? null : found.get(0);
 	}
 
@@ -142,18 +142,13 @@ final class JdbcBackend implements PollingBackend {
 
 	private static WatchEvent event(ResultSet row) throws SQLException {
 		byte[] value = row.getBytes("entry_value");
-		return new WatchEvent(text(bytes(row, "entry_key")), row.getLong("revision"),
+		return new WatchEvent(text(row.getBytes("entry_key")), row.getLong("revision"),
 				(value != null) ? entry(row, value) : null);
 	}
 
 	private static Entry entry(ResultSet row, byte[] value) throws SQLException {
-		return new Entry(text(bytes(row, "entry_key")), text(value), row.getLong("revision"),
+		return new Entry(text(row.getBytes("entry_key")), text(value), row.getLong("revision"),
 				row.getString("session_id"));
-	}
-
-	private static byte[] bytes(ResultSet row, String column) throws SQLException {
-		byte[] bytes = row.getBytes(column);
-		return (bytes != null) ? bytes : new byte[0];
 	}
 
 	static byte[] bytes(String text) {

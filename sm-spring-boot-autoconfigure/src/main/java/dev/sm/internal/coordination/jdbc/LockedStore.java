@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import dev.sm.coordination.Compare;
 import dev.sm.coordination.Operation;
 import dev.sm.coordination.SessionLostException;
 import dev.sm.coordination.Transaction;
@@ -38,7 +37,8 @@ final class LockedStore {
 
 	private final Head head;
 
-	private final Map<String, Row> rows = new HashMap<>();
+	/** The revision of each key that has a row, which is 0 if the key was removed. */
+	private final Map<String, Long> revisions = new HashMap<>();
 
 	/** The sessions that the transaction binds keys to, and that do not exist. */
 	private final Set<String> lostSessions = new LinkedHashSet<>();
@@ -113,8 +113,8 @@ final class LockedStore {
 			this.tables.queueQuery(
 					"select entry_key, revision, case when entry_value is null then 0 else 1 end as present"
 							+ " from sm_key where entry_key in (" + Statements.repeat("?", keys.size(), ", ") + ")",
-					(row) -> this.rows.put(JdbcBackend.text(row.getBytes("entry_key")),
-							new Row(row.getLong("revision"), row.getInt("present") == 1)),
+					(row) -> this.revisions.put(JdbcBackend.text(row.getBytes("entry_key")),
+							(row.getInt("present") == 1) ? row.getLong("revision") : 0L),
 					keys.stream().map(JdbcBackend::bytes).toArray());
 		}
 	}
@@ -134,21 +134,15 @@ final class LockedStore {
 		}
 	}
 
-	private boolean holds(Compare compare) {
-		Row row = this.rows.get(compare.key());
-		return ((row != null && row.present()) ? row.revision() : 0) == compare.revision();
-	}
-
-	private boolean isPresent(String key) {
-		Row row = this.rows.get(key);
-		return row != null && row.present();
+	private long revisionOf(String key) {
+		return this.revisions.getOrDefault(key, 0L);
 	}
 
 	/**
 	 * Writes the keys of the transaction if all its compares hold, and returns whether.
 	 */
 	boolean apply() {
-		if (!this.transaction.compares().stream().allMatch(this::holds)) {
+		if (!this.transaction.compares().stream().allMatch((each) -> revisionOf(each.key()) == each.revision())) {
 			return false;
 		}
 		if (!this.lostSessions.isEmpty()) {
@@ -160,10 +154,10 @@ final class LockedStore {
 		for (Operation operation : this.transaction.operations()) {
 			byte[] key = JdbcBackend.bytes(operation.key());
 			if (operation instanceof Operation.Put put) {
-				List<Object[]> rows = this.rows.containsKey(put.key()) ? replaced : created;
+				List<Object[]> rows = this.revisions.containsKey(put.key()) ? replaced : created;
 				rows.add(new @Nullable Object[] { JdbcBackend.bytes(put.value()), put.sessionId(), this.next, key });
 			}
-			else if (isPresent(operation.key())) {
+			else if (revisionOf(operation.key()) != 0) {
 				removed.add(new Object[] { this.next, key });
 			}
 		}
@@ -210,11 +204,6 @@ final class LockedStore {
 		boolean isMoved() {
 			return !this.server.equals(this.present);
 		}
-
-	}
-
-	/** Row of a key. */
-	private record Row(long revision, boolean present) {
 
 	}
 

@@ -97,7 +97,7 @@ final class StoreConnection implements AutoCloseable {
 		boolean direct = POSTGRESQL && this.connection.isWrapperFor(PGConnection.class)
 				&& PostgreSql.isDirect(this.connection);
 		if (direct) {
-			execute("set statement_timeout = " + this.statementMillis);
+			this.tables.execute("set statement_timeout = " + this.statementMillis);
 		}
 		return direct;
 	}
@@ -118,8 +118,8 @@ final class StoreConnection implements AutoCloseable {
 		this.resets.push(() -> this.connection.setTransactionIsolation(isolation));
 		if (dialect == Dialect.MYSQL) {
 			Map<String, Object> variables = mySqlVariables();
-			execute(set(variables));
-			this.resets.push(() -> execute(reset(variables)));
+			this.tables.execute(set(variables));
+			this.resets.push(() -> this.tables.execute(reset(variables)));
 		}
 	}
 
@@ -148,10 +148,6 @@ final class StoreConnection implements AutoCloseable {
 			.collect(Collectors.joining(", ", "set ", ""));
 	}
 
-	private void execute(String sql) {
-		this.tables.jdbc().execute(sql);
-	}
-
 	Tables tables() {
 		return this.tables;
 	}
@@ -163,7 +159,7 @@ final class StoreConnection implements AutoCloseable {
 		this.connection.setAutoCommit(false);
 		try {
 			if (mySql) {
-				execute(set(idleLimit));
+				this.tables.execute(set(idleLimit));
 			}
 			else if (this.tables.dialect() == Dialect.POSTGRESQL) {
 				this.tables.queue("set transaction isolation level read committed");
@@ -184,7 +180,7 @@ final class StoreConnection implements AutoCloseable {
 			orAbort(() -> {
 				this.connection.setAutoCommit(true);
 				if (mySql) {
-					execute(reset(idleLimit));
+					this.tables.execute(reset(idleLimit));
 				}
 			});
 		}

@@ -45,10 +45,6 @@ final class Tables {
 		this.prefix = prefix;
 	}
 
-	JdbcOperations jdbc() {
-		return this.jdbc;
-	}
-
 	Dialect dialect() {
 		return this.dialect;
 	}
@@ -60,6 +56,11 @@ final class Tables {
 	private String named(String sql) {
 		// the space spares 'sm_store', the channel on which all instances listen
 		return sql.replace(" sm_", " " + this.prefix);
+	}
+
+	/** Sends a statement at once and as it is, such as a setting of the session. */
+	void execute(String sql) {
+		this.jdbc.execute(sql);
 	}
 
 	int update(String sql, Object... arguments) {
