@@ -32,10 +32,6 @@ public final class JdbcNodeFactory implements NodeFactory {
 
 	private final Function<NodeConfig, @Nullable DataSource> sources;
 
-	public JdbcNodeFactory(Settings settings) {
-		this(settings, () -> "sm_", (config) -> null);
-	}
-
 	/**
 	 * Creates a factory.
 	 * @param tablePrefix asked when a node is created, before it touches its database

@@ -3,6 +3,7 @@ package dev.sm.internal.storage.jdbc;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,10 +36,7 @@ record MovedKeys(JdbcSession session) {
 	void mark(List<KeyMove> moves) throws SQLException {
 		for (List<KeyMove> chunk : ParameterBatches.exact(moves, (move) -> move.key().length)) {
 			List<Object> parameters = new ArrayList<>(chunk.size() * 2);
-			for (KeyMove move : chunk) {
-				parameters.add(move.key());
-				parameters.add(move.token());
-			}
+			chunk.forEach((move) -> Collections.addAll(parameters, move.key(), move.token()));
 			String into = "sm_moved (entry_key, token) values " + Statements.repeat("(?, ?)", chunk.size(), ", ");
 			this.session.update(this.session.dialect().upsert(into, "entry_key", "token"), parameters);
 		}

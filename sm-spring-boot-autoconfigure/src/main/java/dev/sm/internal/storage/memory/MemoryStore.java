@@ -103,7 +103,7 @@ final class MemoryStore {
 		if (this.size.addAndGet(applied.growth) > this.maxEntries || this.expiring) {
 			removeExpiredAndEvict();
 		}
-		return applied.result();
+		return Objects.requireNonNull(applied.last).result();
 	}
 
 	/**
@@ -199,10 +199,6 @@ final class MemoryStore {
 		private @Nullable Change<R> last;
 
 		private int growth;
-
-		R result() {
-			return Objects.requireNonNull(this.last).result();
-		}
 
 	}
 

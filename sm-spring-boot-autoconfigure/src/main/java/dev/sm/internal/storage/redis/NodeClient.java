@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
+import org.springframework.util.Assert;
 
 /**
  * Lettuce client of a node, which is created on first use. Thread-safe.
@@ -54,9 +55,7 @@ final class NodeClient {
 	}
 
 	private LettuceClientConfiguration client() {
-		if (this.closed) {
-			throw new IllegalStateException("the node is closed");
-		}
+		Assert.state(!this.closed, "the node is closed");
 		if (this.resources == null) {
 			this.resources = SharedClientResources.acquire();
 		}

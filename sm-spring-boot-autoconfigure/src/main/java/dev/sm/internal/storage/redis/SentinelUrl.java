@@ -40,21 +40,19 @@ record SentinelUrl(Set<String> sentinels, String primary, RedisUrl server) {
 							+ " or rediss-sentinel:// for TLS",
 					null);
 		}
+		String credentials = Objects.toString(url.group(2), "");
+		String database = Objects.toString(url.group(4), "");
 		@Nullable RedisUrl server = null;
 		Set<String> sentinels = new LinkedHashSet<>();
 		for (String host : url.group(3).split(",", -1)) {
 			server = RedisUrl.of(new NodeConfig(
-					config.id(), url.group(1) + "://" + text(url.group(2)) + host
-							+ (host.matches(".+:\\d+") ? "" : DEFAULT_PORT) + text(url.group(4)),
+					config.id(), url.group(1) + "://" + credentials + host
+							+ (host.matches(".+:\\d+") ? "" : DEFAULT_PORT) + database,
 					config.username(), config.password(), config.timeout(), null));
 			sentinels.add(server.host() + ":" + server.port());
 		}
 		String primary = (url.group(5) != null) ? url.group(5) : url.group(6);
 		return new SentinelUrl(sentinels, primary, Objects.requireNonNull(server));
-	}
-
-	private static String text(@Nullable String part) {
-		return (part != null) ? part : "";
 	}
 
 	RedisSentinelConfiguration configuration() {

@@ -44,7 +44,7 @@ import static org.awaitility.Awaitility.await;
 class KindMigrationTests {
 
 	private static final JdbcNodeFactory DATABASES = new JdbcNodeFactory(
-			new JdbcNodeFactory.Settings(true, 8, Duration.ofMinutes(1)));
+			new JdbcNodeFactory.Settings(true, 8, Duration.ofMinutes(1)), () -> "sm_", (anyNode) -> null);
 
 	private static final int KEYS = 300;
 

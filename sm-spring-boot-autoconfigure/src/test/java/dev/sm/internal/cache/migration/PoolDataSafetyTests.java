@@ -218,7 +218,8 @@ class PoolDataSafetyTests {
 		PoolSettings settings = change.apply(settings()).build();
 		return servers.keep(TestPools
 			.builder(new RedisNodeFactory(),
-					new JdbcNodeFactory(new JdbcNodeFactory.Settings(true, 8, Duration.ofMinutes(1))))
+					new JdbcNodeFactory(new JdbcNodeFactory.Settings(true, 8, Duration.ofMinutes(1)), () -> "sm_",
+							(anyNode) -> null))
 			.pools(List.of(settings))
 			.application(application)
 			.coordinationStore(store, "/shop/sm", Duration.ofSeconds(20))

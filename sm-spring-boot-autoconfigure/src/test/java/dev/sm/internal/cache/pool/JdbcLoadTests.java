@@ -23,7 +23,8 @@ class JdbcLoadTests extends LoadContractTests {
 
 	@Override
 	protected NodeFactory[] factories() {
-		return new NodeFactory[] { new JdbcNodeFactory(new JdbcNodeFactory.Settings(null, 8, Duration.ofMinutes(1))) };
+		return new NodeFactory[] { new JdbcNodeFactory(new JdbcNodeFactory.Settings(null, 8, Duration.ofMinutes(1)),
+				() -> "sm_", (anyNode) -> null) };
 	}
 
 }

@@ -135,7 +135,8 @@ abstract class DatabaseFaultTests {
 	@Test
 	void expiredValuesAreSwept() throws SQLException {
 		this.node.close();
-		this.node = new JdbcNodeFactory(new JdbcNodeFactory.Settings(true, 4, Duration.ofMillis(20)))
+		this.node = new JdbcNodeFactory(new JdbcNodeFactory.Settings(true, 4, Duration.ofMillis(20)), () -> "sm_",
+				(anyNode) -> null)
 			.create(new NodeConfig("n1", this.server.url(), this.server.username(), this.server.password(),
 					Duration.ofSeconds(20), null));
 		List<KeyValue> entries = new ArrayList<>();

@@ -55,7 +55,8 @@ class JdbcNodeTests {
 	@Test
 	void expiredValuesAreSwept() {
 		this.node.close();
-		this.node = node(new JdbcNodeFactory(new JdbcNodeFactory.Settings(true, 4, Duration.ofMillis(20))), null);
+		this.node = node(new JdbcNodeFactory(new JdbcNodeFactory.Settings(true, 4, Duration.ofMillis(20)), () -> "sm_",
+				(anyNode) -> null), null);
 		List<KeyValue> entries = java.util.stream.IntStream.range(0, 2 * ExpiredRowSweeper.BATCH + 5)
 			.mapToObj((i) -> new KeyValue(bytes("k" + i), bytes("v")))
 			.toList();
@@ -89,7 +90,8 @@ class JdbcNodeTests {
 	@Test
 	void nodeWithoutTablesExplainsWhatToDo() {
 		this.node.close();
-		this.node = node(new JdbcNodeFactory(new JdbcNodeFactory.Settings(false, 4, Duration.ofMinutes(1))), null);
+		this.node = node(new JdbcNodeFactory(new JdbcNodeFactory.Settings(false, 4, Duration.ofMinutes(1)), () -> "sm_",
+				(anyNode) -> null), null);
 		assertFails(NodeUnavailableException.class, new NodeCommand.Ping(),
 				"'sm.cache.jdbc.initialize-schema' to always");
 	}

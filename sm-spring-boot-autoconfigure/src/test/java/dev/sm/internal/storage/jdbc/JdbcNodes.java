@@ -18,10 +18,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 final class JdbcNodes {
 
 	static final JdbcNodeFactory DEFAULT = new JdbcNodeFactory(
-			new JdbcNodeFactory.Settings(null, 8, Duration.ofMinutes(1)));
+			new JdbcNodeFactory.Settings(null, 8, Duration.ofMinutes(1)), () -> "sm_", (anyNode) -> null);
 
 	static final JdbcNodeFactory MAKING_TABLES = new JdbcNodeFactory(
-			new JdbcNodeFactory.Settings(true, 8, Duration.ofMinutes(1)));
+			new JdbcNodeFactory.Settings(true, 8, Duration.ofMinutes(1)), () -> "sm_", (anyNode) -> null);
 
 	private JdbcNodes() {
 	}
