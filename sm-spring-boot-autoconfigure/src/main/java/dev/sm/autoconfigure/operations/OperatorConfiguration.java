@@ -15,7 +15,6 @@ import dev.sm.internal.operations.operator.OperatorService;
 import dev.sm.internal.ownership.lifecycle.CreatedBeans;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.job.Jobs;
-import dev.sm.routing.ShardRouter;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -36,12 +35,12 @@ class OperatorConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	OperatorService smOperatorService(ShardingRuntime runtime, ObjectProvider<ShardRouter> router,
-			ObjectProvider<Timeline> timeline, @Lazy ShardedTemplates templates,
-			ObjectProvider<PoolMigrations> migrations, ObjectProvider<Jobs> jobs, MessageRuntime messages,
-			ObjectProvider<OperatorLog> log, SmProperties properties, ConfigurableListableBeanFactory beans) {
+	OperatorService smOperatorService(ShardingRuntime runtime, ObjectProvider<Timeline> timeline,
+			@Lazy ShardedTemplates templates, ObjectProvider<PoolMigrations> migrations, ObjectProvider<Jobs> jobs,
+			MessageRuntime messages, ObjectProvider<OperatorLog> log, SmProperties properties,
+			ConfigurableListableBeanFactory beans) {
 		// Without Spring Security, no user has a role.
-		return new OperatorService(runtime.managers(), runtime::status, router::getObject,
+		return new OperatorService(runtime.managers(), runtime::status, runtime.configuredCounts(),
 				timeline.getIfAvailable(() -> new Timeline(System::currentTimeMillis, Duration.ZERO)), templates,
 				() -> !CreatedBeans.of(beans, ShardedTemplates.class).isEmpty(), migrations::getIfAvailable,
 				jobs::getObject, messages, () -> CreatedBeans.of(beans, Orphans.class),

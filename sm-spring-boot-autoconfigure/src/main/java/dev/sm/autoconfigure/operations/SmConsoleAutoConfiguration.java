@@ -62,7 +62,6 @@ public final class SmConsoleAutoConfiguration {
 	private static final Logger logger = LoggerFactory.getLogger(SmConsoleAutoConfiguration.class);
 
 	@Bean
-	@ConditionalOnMissingBean
 	NodeTraffic smNodeTraffic() {
 		return new NodeTraffic();
 	}
@@ -102,7 +101,6 @@ public final class SmConsoleAutoConfiguration {
 	}
 
 	@Bean(destroyMethod = "close")
-	@ConditionalOnMissingBean
 	ConsoleBroadcaster smConsoleBroadcaster(ConsoleSource source, SmProperties properties, Environment environment) {
 		if (!ClassUtils.isPresent("tools.jackson.databind.json.JsonMapper", getClass().getClassLoader())) {
 			throw new StartFailureException("The console needs Jackson 3.",
@@ -140,7 +138,6 @@ public final class SmConsoleAutoConfiguration {
 	}
 
 	@Bean
-	@ConditionalOnMissingBean
 	ConsoleController smConsoleController(ConsoleBroadcaster broadcaster, OperatorService operator, KeyService keys,
 			Timeline timeline, SmProperties properties) {
 		return new ConsoleController(broadcaster, operator, keys, timeline, properties.console().readOnly());

@@ -43,7 +43,6 @@ import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardState;
-import dev.sm.routing.ShardRouter;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +63,7 @@ public final class OperatorService {
 
 	private final Supplier<MembershipStatus> session;
 
-	private final Supplier<ShardRouter> router;
+	private final Map<String, Integer> configuredCounts;
 
 	private final Timeline timeline;
 
@@ -85,8 +84,8 @@ public final class OperatorService {
 	private final @Nullable String role;
 
 	/**
-	 * @param router asked only for keys, because a router makes this instance watch the
-	 * whole service
+	 * @param configuredCounts the numbers of fixed shards that apply until the store has
+	 * given its own
 	 * @param cacheStarted whether the pools exist. Any use of the templates creates them
 	 * @param migrations supplies {@code null} if the pools cannot migrate; asked late,
 	 * because that may create the pools
@@ -94,13 +93,13 @@ public final class OperatorService {
 	 * @param role the role that changes require, or {@code null} for none
 	 */
 	public OperatorService(Map<String, ShardManager> managers, Supplier<MembershipStatus> session,
-			Supplier<ShardRouter> router, Timeline timeline, ShardedTemplates templates, BooleanSupplier cacheStarted,
-			Supplier<@Nullable PoolMigrations> migrations, Supplier<Jobs> jobs, MessageRuntime messages,
-			Supplier<List<Orphans>> orphans, OperatorLog log, @Nullable String role) {
+			Map<String, Integer> configuredCounts, Timeline timeline, ShardedTemplates templates,
+			BooleanSupplier cacheStarted, Supplier<@Nullable PoolMigrations> migrations, Supplier<Jobs> jobs,
+			MessageRuntime messages, Supplier<List<Orphans>> orphans, OperatorLog log, @Nullable String role) {
 		// no copy: the service of single jobs is added when all beans exist
 		this.managers = managers;
 		this.session = session;
-		this.router = router;
+		this.configuredCounts = configuredCounts;
 		this.timeline = timeline;
 		this.templates = templates;
 		this.cacheStarted = cacheStarted;
@@ -128,41 +127,29 @@ public final class OperatorService {
 
 	/** Returns the owner of a key in a service that has fixed shards. */
 	public KeyView owner(String service, String key) {
-		ShardManager manager = manager(service);
-		try {
-			return owner(manager, key, this.router.get().forService(service).shardFor(key));
-		}
-		catch (IllegalStateException ex) {
-			throw new IllegalArgumentException(ex.getMessage(), ex);
-		}
+		Assert.isTrue(fixedShards(service) > 0, () -> "service '" + service
+				+ "' has no fixed shards, so keys do not belong to a shard; use the id of a shard instead");
+		return place(service, key);
+	}
+
+	/** Returns the place of a key in each pool, and in each service with fixed shards. */
+	public KeyLocations locate(String key) {
+		List<String> services = this.managers.keySet().stream().filter((service) -> fixedShards(service) > 0).toList();
+		return new KeyLocations(key, byName(pools(), (pool) -> pool(pool).explain(key)),
+				byName(services, (service) -> place(service, key)));
+	}
+
+	private int fixedShards(String service) {
+		return manager(service).fixedShards().orElse(this.configuredCounts.getOrDefault(service, 0));
 	}
 
 	/**
 	 * Returns the owner of a key. In a service with named shards, a key is a shard's id.
 	 */
 	KeyView place(String service, String key) {
-		ShardManager manager = manager(service);
-		int count = manager.fixedShards().orElse(0);
-		return owner(manager, key, (count > 0) ? ManagedShard.idFor(key, count) : key);
-	}
-
-	/** Returns the place of a key in each pool, and in each service with fixed shards. */
-	public KeyLocations locate(String key) {
-		Map<String, KeyView> owners = new TreeMap<>();
-		this.managers.forEach((service, manager) -> {
-			try {
-				owners.put(service, owner(manager, key, this.router.get().forService(service).shardFor(key)));
-			}
-			catch (IllegalStateException | IllegalArgumentException ex) {
-				// A service without fixed shards has no shard for a key, and that of the
-				// single jobs has no router.
-			}
-		});
-		return new KeyLocations(key, byName(pools(), (pool) -> pool(pool).explain(key)), owners);
-	}
-
-	private KeyView owner(ShardManager manager, String key, String id) {
-		ServiceDescription description = manager.describe();
+		int count = fixedShards(service);
+		String id = (count > 0) ? ManagedShard.idFor(key, count) : key;
+		ServiceDescription description = manager(service).describe();
 		ShardInfo info = description.shards()
 			.stream()
 			.filter((shard) -> shard.id().equals(id))
@@ -174,7 +161,7 @@ public final class OperatorService {
 			.findFirst()
 			.map(ParticipantInfo::address)
 			.orElse(null);
-		ShardView shard = views(manager.service(), List.of(info), whyOutdated()).get(0);
+		ShardView shard = views(service, List.of(info), whyOutdated()).get(0);
 		return new KeyView(key, id, shard.owner(), address, shard.since(), shard.epoch(), shard.state(),
 				shard.reason());
 	}

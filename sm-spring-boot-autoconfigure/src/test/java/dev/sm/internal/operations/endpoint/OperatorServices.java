@@ -9,7 +9,6 @@ import dev.sm.event.OperatorLog;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.operations.event.Timeline;
 import dev.sm.internal.operations.operator.OperatorService;
-import dev.sm.internal.routing.DefaultShardRouter;
 import dev.sm.manager.ShardManager;
 
 /**
@@ -27,9 +26,8 @@ final class OperatorServices {
 	/** Keys belong to the one fixed shard of the service {@code orders}. */
 	static OperatorService ofShards(Map<String, ShardManager> managers, OperatorLog log) {
 		return new OperatorService(managers, () -> new MembershipStatus(true, null, null),
-				() -> new DefaultShardRouter(managers.get("orders"), Map.of("orders", 1, "large", 0)),
-				new Timeline(System::currentTimeMillis, Duration.ZERO), null, () -> false, null, null, null, null, log,
-				null);
+				Map.of("orders", 1, "large", 0), new Timeline(System::currentTimeMillis, Duration.ZERO), null,
+				() -> false, null, null, null, null, log, null);
 	}
 
 	static OperatorService ofPools(ShardedTemplates templates, PoolMigrations migrations) {
