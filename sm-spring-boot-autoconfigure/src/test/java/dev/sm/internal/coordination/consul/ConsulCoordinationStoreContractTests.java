@@ -6,9 +6,10 @@ import dev.sm.coordination.CoordinationStore;
 import dev.sm.fixture.ConsulServerFixture;
 import dev.sm.testkit.CoordinationStoreContractTests;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("full")
 class ConsulCoordinationStoreContractTests extends CoordinationStoreContractTests {
@@ -17,16 +18,18 @@ class ConsulCoordinationStoreContractTests extends CoordinationStoreContractTest
 
 	private static String token;
 
+	/**
+	 * Runs after the contract has closed its stores. An open one would notice the loss of
+	 * its session, and leave a marker that keeps the next test from opening one.
+	 */
+	@RegisterExtension
+	final AfterEachCallback deleteKeys = (context) -> server.delete("/kv/contract/?recurse");
+
 	@BeforeAll
 	static void startServer() {
 		// Java 17 cannot close an HTTP client, so the connections of all tests add up
 		server = ConsulServerFixture.start("limits { txn_max_req_len = 2097152, http_max_conns_per_client = 2000 }");
 		token = server.token(ConsulServerFixture.documented("consul-policy.hcl").replace("sm/", "contract/"));
-	}
-
-	@AfterEach
-	void deleteKeys() {
-		server.delete("/kv/contract/?recurse");
 	}
 
 	@AfterAll
