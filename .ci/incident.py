@@ -281,7 +281,13 @@ class Incident:
         self.shows(".says", "150 messages are failing.")
         self.page.press(".says a[href='#failures']")
         self.shows("#inbox-errors tr:nth-child(2)", "12", "The card has expired")
-        self.confirm("#inbox-errors tr:nth-child(2) [data-action=discard]", "Discard 12 failing messages", "12 messages are discarded")
+        self.page.press("#inbox-errors tr:nth-child(2) [data-action=discard]")
+        self.shows("#dialog", "Discard 12 failing messages")
+        self.shop.ask("@tickets.refund('order-150', 'ada@example.org', 'The card has expired')")
+        self.shows("#inbox-errors tr:nth-child(2)", "13")
+        self.page.press("#dialog button.main")
+        self.shows("#said", "Not done: 13 messages are failing now, not 12")
+        self.confirm("#inbox-errors tr:nth-child(2) [data-action=discard]", "Discard 13 failing messages", "13 messages are discarded")
         self.shows(".says", "138 messages are failing.")
         # With a pause of a day, only the button can bring the next attempt. An attempt that is under way sets its own pause.
         later = "(extract(epoch from now()) * 1000 + 80000000)"

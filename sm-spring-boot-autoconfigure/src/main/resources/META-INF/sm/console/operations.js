@@ -121,12 +121,13 @@ export function changeMessage(action, inbox, id, key) {
 export function changeFailures(action, inbox, number, group) {
   const [label, text, done] = {
     retry: ['Retry', 'The listener gets them again now, without the rest of their pause.', 'delivered again'],
-    discard: ['Discard', `They are deleted for good${group ? ', with any that have failed with the same error since they were counted' : ''}. The later messages of their keys go on.`, 'discarded'],
+    discard: ['Discard', 'They are deleted for good, and the later messages of their keys go on.', 'discarded'],
   }[action];
-  // Without the limit, messages would be lost that fail with another error while the question is open.
-  const all = action === 'discard' ? { all: true, atMost: number } : { all: true };
+  const which = group ? { group: group.group } : { all: true };
+  // Without the limit, a discard would also delete the messages that begin to fail while the question is open.
+  const limit = action === 'discard' && { atMost: number };
   confirmFirst(`${label} ${plural(number, 'failing message')} in ${inbox}?`, [text, group && [' This is only for the error:', block('Error', group.error)]], `${label} ${count(number)}`,
-    { action, inbox, ...(group ? { group: group.group } : all) }, (answer) => `${plural(answer.count, 'message is', 'messages are')} ${done}`);
+    { action, inbox, ...which, ...limit }, (answer) => `${plural(answer.count, 'message is', 'messages are')} ${done}`);
 }
 
 export function discardOrphan(inbox, rows) {
