@@ -46,12 +46,12 @@ public final class KeyTraffic {
 	 */
 	public void called(CurrentShard.Key key, String method, double wait, double run, boolean begun, boolean refused) {
 		CallTotals call = new CallTotals(1, (wait + run >= SLOW_MILLIS) ? 1 : 0, refused ? 1 : 0, (long) (wait + run));
-		add(new Usage(Id.of(key), method, 1, 1, now(), begun ? 1 : 0, begun ? wait : 0, run, call));
+		add(new Usage(Id.of(key), method, run, 1, now(), begun ? 1 : 0, begun ? wait : 0, run, call));
 	}
 
 	/** Counts a message or timer whose listener has returned or thrown. */
 	public void delivered(CurrentShard.Key key, String inbox, double wait, double run) {
-		add(new Usage(Id.of(key), inbox, 1, 1, now(), 1, wait, run, CallTotals.NONE));
+		add(new Usage(Id.of(key), inbox, run, 1, now(), 1, wait, run, CallTotals.NONE));
 	}
 
 	private long now() {
@@ -123,7 +123,8 @@ public final class KeyTraffic {
 	 * {@link LockWait}
 	 * @param runMillis the mean of the remaining time, for a call with the way to its
 	 * owner and back
-	 * @param target the method or inbox that the key has mostly used
+	 * @param target the method or inbox that has had most of the key's running time. If
+	 * none has had more than half, it may be any of them
 	 */
 	public record BusyKey(String service, String key, boolean truncated, double rate, double waitMillis,
 			double runMillis, long slow, long refused, String target) {
@@ -160,17 +161,19 @@ public final class KeyTraffic {
 	/**
 	 * Sums over some calls and deliveries of one key.
 	 *
-	 * @param votes the lead of the target in the majority vote of Boyer and Moore
+	 * @param votes the lead of the target in the majority vote of Boyer and Moore. Each
+	 * millisecond of running is a vote, so that many quick calls cannot hide a slow
+	 * listener
 	 * @param timeSum the sum of the times at which they ended. In a report, time 0 is
 	 * when it was made, so that instances need no common clock
 	 * @param begun how many have reached their method or listener. The next two sums are
 	 * over those, or a flood of quick refusals would make a slow key look fast
 	 */
-	public record Usage(Id id, String target, long votes, long count, long timeSum, long begun, double waitSum,
+	public record Usage(Id id, String target, double votes, long count, long timeSum, long begun, double waitSum,
 			double runSum, CallTotals calls) {
 
 		Usage plus(Usage next) {
-			long lead = this.target.equals(next.target) ? this.votes + next.votes : this.votes - next.votes;
+			double lead = this.target.equals(next.target) ? this.votes + next.votes : this.votes - next.votes;
 			return new Usage(this.id, (lead > 0) ? this.target : next.target, Math.abs(lead), this.count + next.count,
 					this.timeSum + next.timeSum, this.begun + next.begun, this.waitSum + next.waitSum,
 					this.runSum + next.runSum, this.calls.plus(next.calls));

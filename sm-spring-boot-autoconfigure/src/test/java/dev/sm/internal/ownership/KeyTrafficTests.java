@@ -88,7 +88,18 @@ class KeyTrafficTests {
 		other.delivered(key("a"), "inbox", 30, 3000);
 		this.millis += 15_000;
 		assertThat(summary(this.traffic, other)).isEqualTo(new Summary(
-				List.of(new BusyKey("s", "a", false, 0.1, 20, 1550, 0, 1, "m")), new CallTotals(2, 0, 1, 110)));
+				List.of(new BusyKey("s", "a", false, 0.1, 20, 1550, 0, 1, "inbox")), new CallTotals(2, 0, 1, 110)));
+	}
+
+	@Test
+	void namesWhatTakesTheTimeAndNotWhatIsCalledMost() {
+		for (int i = 0; i < 1000; i++, this.millis += 20) {
+			if (i % 100 == 0) {
+				this.traffic.delivered(key("a"), "expiries", 0, 1500);
+			}
+			this.traffic.called(key("a"), "hold", 1400, 2, true, false);
+		}
+		assertThat(summary(this.traffic).busiest()).extracting(BusyKey::target).containsExactly("expiries");
 	}
 
 	private void call(String key) {
