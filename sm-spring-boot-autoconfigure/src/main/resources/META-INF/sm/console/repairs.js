@@ -32,6 +32,7 @@ export function removeValue(entry) {
 // The dialog stays open after a refusal, so that nothing has to be typed again.
 function changeValue({ service, state, key, version }, { title, body, label, style, fields, done }) {
   const refusal = h('div', { class: 'refusal', role: 'alert' });
+  const cancel = closeButton('Cancel');
   let sending = false;
 
   async function submit(seenVersion) {
@@ -39,10 +40,12 @@ function changeValue({ service, state, key, version }, { title, body, label, sty
       return;
     }
     sending = true;
-    put(refusal, h('p', { class: 'soft' }, 'Waiting for the owner'));
+    // A change can wait long behind the calls of a hot key, and nothing takes it back meanwhile.
+    cancel.disabled = true;
+    put(refusal, h('p', { class: 'soft' }, 'Waiting for the owner. The change is sent, and cannot be cancelled.'));
     const error = await send({ ...fields(), service, state, key, version: seenVersion }).then(() => null, (failure) => failure);
     const present = error?.status === CONFLICT && await presentValue();
-    sending = false;
+    sending = cancel.disabled = false;
     // the operator may have closed this dialog meanwhile, and opened another
     const open = refusal.isConnected && byId('dialog').open;
     if (error && open) {
@@ -68,7 +71,7 @@ function changeValue({ service, state, key, version }, { title, body, label, sty
       button('overwrite', `${label} anyway`, () => submit(present.version))];
   }
 
-  dialog(title, body, refusal, h('div', { class: 'acts end' }, closeButton('Cancel'), h('button', { class: style, onclick: () => submit(version) }, label)));
+  dialog(title, body, refusal, h('div', { class: 'acts end' }, cancel, h('button', { class: style, onclick: () => submit(version) }, label)));
 }
 
 const reason = (error) => shortened(error.status === UNREADABLE ? `Nothing has changed: ${error.message}` : explain(error), 1000);
