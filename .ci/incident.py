@@ -35,6 +35,8 @@ def check(run, app):
     incident.strangers_read_and_change_nothing()
     incident.another_origin_reads_and_changes_nothing()
     incident.correct_a_value()
+    incident.save_without_a_valid_token()
+    incident.repair_through_two_instances()
     incident.correct_by_sql()
     incident.repair_a_named_shard()
     incident.replay_the_failures()
@@ -256,6 +258,33 @@ class Incident:
 
         self.confirm("[data-action=cancel]", "Cancel the timer seat-0", "The timer is cancelled")
         equal(self.rows("timer_name = 'seat-0'"), 0)
+
+    def save_without_a_valid_token(self):
+        """Holds back the page's request, and deletes the token's cookie meanwhile."""
+        self.page.script("""const real = window.fetch;
+            window.fetch = (path, options) => options.method !== 'POST' ? real(path, options) : new Promise((resolve) => {
+                window.release = () => { window.fetch = real; resolve(real(path, options)); }; })""")
+        self.page.press(f"{CONCERTS} [data-action=set]")
+        self.save(self.editor().replace('"seats": 40', '"seats": 41'))
+        eventually(lambda: self.page.script("return 'release' in window"), True)
+        self.shows(".refusal", "cannot be cancelled")
+        equal(self.page.sees("#dialog button:disabled"), "Cancel")
+        self.page.send("/goog/cdp/execute", {"cmd": "Network.clearBrowserCookies", "params": {}})
+        self.page.script("window.release()")
+        self.shows(".refusal", "Not done", "keep the CSRF token in a cookie")
+        self.page.press("#dialog .acts button:not(.main)")
+        equal(self.page.sees("#dialog"), "")
+        assert "seats=40" in self.poster()
+
+    def repair_through_two_instances(self):
+        """As behind a load balancer, one instance gives out the token and another gets it. Cookies are the same for all ports."""
+        permissions = self.page.script("return (await fetch('api/permissions')).json()")
+        other = self.log_in(self.instances[2], OPERATOR)
+        equal(other.script("""const [{ csrfHeader, csrfToken }, request] = arguments;
+            const headers = { 'Content-Type': 'application/json', 'X-Sm-Console': '1', [csrfHeader]: csrfToken };
+            return (await fetch('api/operations', { method: 'POST', headers, body: JSON.stringify(request) })).status""",
+                           permissions, {"action": "reload", "state": "visits"}), 200)
+        other.send("/url", {"url": "about:blank"})
 
     def correct_by_sql(self):
         self.run.sql("update sm_keyed_state set entry_value = replace(convert_from(entry_value, 'UTF8'), 'Organ', 'Choir')::bytea")

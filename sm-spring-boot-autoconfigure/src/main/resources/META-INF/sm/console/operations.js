@@ -9,6 +9,8 @@ const DESTRUCTIVE = new Set(['discard', 'cancel']);
 // Retrying or discarding a large backlog can take minutes.
 const LONGEST_OPERATION = 600000;
 
+const TOKEN_REFUSED = 'Spring Security has refused the request. Behind a load balancer without sticky or shared sessions, keep the CSRF token in a cookie';
+
 // seesData is null until the server has answered.
 export const permissions = { operator: false, seesData: null };
 
@@ -38,6 +40,10 @@ export async function send(request) {
   const cookie = document.cookie.match(/(?:^|; )XSRF-TOKEN=([^;]+)/);
   if (response?.status === 403 && cookie) {
     response = await post(request, cookie[1]);
+  }
+  // An operator is turned away if the token belongs to a session on another instance, and Spring Security says only "Forbidden".
+  if (permissions.operator && permissions.csrfHeader && [401, 403].includes(response?.status)) {
+    throw Object.assign(new Error(TOKEN_REFUSED), { status: response.status });
   }
   return bodyOf(response).finally(refreshAll);
 }

@@ -9,6 +9,7 @@ import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetailsService;
 import org.springframework.security.provisioning.InMemoryUserDetailsManager;
 import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
 
 /**
  * Who may do what.
@@ -33,7 +34,8 @@ class Access {
 			.authenticated())
 			.httpBasic(Customizer.withDefaults())
 			// scripts send their password each time; the console sends the CSRF token
-			.csrf((csrf) -> csrf.ignoringRequestMatchers(forPrograms))
+			.csrf((csrf) -> csrf.ignoringRequestMatchers(forPrograms)
+				.csrfTokenRepository(new CookieCsrfTokenRepository()))
 			.build();
 	}
 	// end::chain[]
