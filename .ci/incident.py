@@ -315,7 +315,7 @@ class Incident:
         self.shop.ask("@tickets.refund('order-150', 'ada@example.org', 'The card has expired')")
         self.shows("#inbox-errors tr:nth-child(2)", "13")
         self.page.press("#dialog button.main")
-        self.shows("#said", "Not done: 13 messages are failing now, not 12")
+        self.shows("#said", "Not done: the failing messages have changed")
         self.confirm("#inbox-errors tr:nth-child(2) [data-action=discard]", "Discard 13 failing messages", "13 messages are discarded")
         self.shows(".says", "138 messages are failing.")
         # With a pause of a day, only the button can bring the next attempt. An attempt that is under way sets its own pause.

@@ -60,9 +60,9 @@ function showFailures() {
   put(byId('inbox-failures'), table(['Key', 'Inbox', 'Attempts', 'Last error', 'Next attempt', actions('Actions')], shown.map(failure)));
 }
 
-const bulkButtons = (which, inbox, number, group) => [
-  button('retry', `Retry ${which}`, () => changeFailures('retry', inbox, number, group)),
-  button('discard', `Discard ${which}`, () => changeFailures('discard', inbox, number, group)),
+const bulkButtons = (which, inbox, number, version, group) => [
+  button('retry', `Retry ${which}`, () => changeFailures('retry', inbox, number, version, group)),
+  button('discard', `Discard ${which}`, () => changeFailures('discard', inbox, number, version, group)),
 ];
 
 export const messageButtons = (inbox, id, key) => [
@@ -76,11 +76,11 @@ const summary = (one) => [
   count(one.due),
   one.due > 0 ? h('span', { class: one.overdue && 'pill warn' }, duration(one.oldestAgeMillis)) : none(),
   count(one.laterTimers),
-  one.failing > 0 && bulkButtons('all', one.inbox, one.failing),
+  one.failing > 0 && bulkButtons('all', one.inbox, one.failing, one.version),
 ];
 
 const errorGroup = (inbox, group) => [
-  inbox, h('span', { class: 'pill bad' }, count(group.count)), excerpt('Error', group.error), bulkButtons('these', inbox, group.count, group),
+  inbox, h('span', { class: 'pill bad' }, count(group.count)), excerpt('Error', group.error), bulkButtons('these', inbox, group.count, group.version, group),
 ];
 
 const failure = ({ inbox, id, key, timer, attempts, error, nextAttempt }) => [

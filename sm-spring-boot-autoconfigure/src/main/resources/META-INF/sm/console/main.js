@@ -41,7 +41,7 @@ function show() {
   if (what.includes('jobs')) {
     showJobs();
   }
-  if (what.includes('inboxes')) {
+  if (what.includes('inboxes') || what.includes('hello')) {
     showInboxes();
   }
   if (what.includes('work') || what.includes('service')) {

@@ -124,21 +124,21 @@ export function changeMessage(action, inbox, id, key) {
 }
 
 // Changes the failures of one group, or without a group all of the inbox.
-export function changeFailures(action, inbox, number, group) {
+export function changeFailures(action, inbox, number, version, group) {
   const [label, text, done] = {
     retry: ['Retry', 'The listener gets them again now, without the rest of their pause.', 'delivered again'],
     discard: ['Discard', 'They are deleted for good, and the later messages of their keys go on.', 'discarded'],
   }[action];
   const which = group ? { group: group.group } : { all: true };
-  // Without the limit, a discard would also delete the messages that begin to fail while the question is open.
-  const limit = action === 'discard' && { atMost: number };
+  // Without the version, a discard would also delete the messages that begin to fail while the question is open.
+  const seen = action === 'discard' && { version };
   confirmFirst(`${label} ${plural(number, 'failing message')} in ${inbox}?`, [text, group && [' This is only for the error:', block('Error', group.error)]], `${label} ${count(number)}`,
-    { action, inbox, ...which, ...limit }, (answer) => `${plural(answer.count, 'message is', 'messages are')} ${done}`);
+    { action, inbox, ...which, ...seen }, (answer) => `${plural(answer.count, 'message is', 'messages are')} ${done}`);
 }
 
 export function discardOrphan(inbox, rows) {
   confirmFirst(`Discard ${plural(rows, 'row')} of ${inbox}?`, 'All its messages and timers are deleted for good. If you keep them, a release that declares this inbox can still deliver them.',
-    `Discard ${count(rows)}`, { action: 'discard', inbox, all: true }, (answer) => `${plural(answer.count, 'row is', 'rows are')} discarded`);
+    `Discard ${count(rows)}`, { action: 'discard', inbox, all: true, version: rows }, (answer) => `${plural(answer.count, 'row is', 'rows are')} discarded`);
 }
 
 export function finish(pool) {

@@ -83,6 +83,6 @@ export function reloadState({ service, state }) {
 }
 
 export function cancelTimer(inbox, key, timer) {
-  confirmFirst(`Cancel the ${timer ? `timer ${shortened(timer)}` : 'unnamed timer'} of ${shortened(key)}?`, `This one timer is deleted for good from the inbox ${inbox}.`,
+  confirmFirst(`Cancel the ${timer ? `timer ${shortened(timer)}` : 'unnamed timer'} of ${shortened(key)}?`, `The timer of this name is deleted for good from the inbox ${inbox}, even if the application has just set it to another time.`,
     'Cancel the timer', { action: 'cancel', inbox, key, timer }, 'The timer is cancelled');
 }

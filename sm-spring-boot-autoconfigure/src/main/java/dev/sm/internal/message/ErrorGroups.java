@@ -3,8 +3,10 @@ package dev.sm.internal.message;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -51,23 +53,33 @@ final class ErrorGroups {
 
 	private static final int MAX_LISTED = 20;
 
-	/** For each shape, the counts of its groups, which all have the same mask. */
-	private final Map<String, Map<Group, Long>> shapes = new HashMap<>();
+	/**
+	 * For each shape, its groups, which all have the same mask. Each has the count and
+	 * the sum of its rows' fingerprints.
+	 */
+	private final Map<String, Map<Group, LongSummaryStatistics>> shapes = new HashMap<>();
 
-	void add(String error, String key) {
-		Group exact = Group.of(error, key);
+	private int version;
+
+	void add(FailingRow failing) {
+		long fingerprint = failing.row().fingerprint();
+		this.version += (int) fingerprint;
+		Group exact = Group.of(failing.error(), failing.key());
 		if (this.shapes.size() == MAX_SHAPES && !this.shapes.containsKey(exact.shape())) {
 			return;
 		}
-		Map<Group, Long> counts = this.shapes.computeIfAbsent(exact.shape(), (shape) -> new HashMap<>());
+		Map<Group, LongSummaryStatistics> counts = this.shapes.computeIfAbsent(exact.shape(),
+				(shape) -> new HashMap<>());
 		BigInteger mask = counts.keySet().stream().findAny().orElse(exact).mask();
-		if (counts.merge(exact.masked(mask), 1L, Long::sum) == 1) {
+		LongSummaryStatistics rows = rowsOf(exact.masked(mask), counts);
+		rows.accept(fingerprint);
+		if (rows.getCount() == 1) {
 			this.shapes.put(exact.shape(), merged(counts, exact.values().size()));
 		}
 	}
 
 	/** Masks the most varied place, until the groups of a shape are few enough. */
-	private static Map<Group, Long> merged(Map<Group, Long> counts, int places) {
+	private static Map<Group, LongSummaryStatistics> merged(Map<Group, LongSummaryStatistics> counts, int places) {
 		List<Long> variety = IntStream.range(0, places)
 			.mapToObj((place) -> counts.keySet().stream().map((group) -> group.values().get(place)).distinct().count())
 			.toList();
@@ -75,18 +87,27 @@ final class ErrorGroups {
 			return counts;
 		}
 		int place = variety.indexOf(Collections.max(variety));
-		Map<Group, Long> fewer = new HashMap<>();
-		counts.forEach((group, count) -> fewer.merge(group.masked(group.mask().setBit(place)), count, Long::sum));
+		Map<Group, LongSummaryStatistics> fewer = new HashMap<>();
+		counts.forEach((group, rows) -> rowsOf(group.masked(group.mask().setBit(place)), fewer).combine(rows));
 		return merged(fewer, places);
+	}
+
+	private static LongSummaryStatistics rowsOf(Group group, Map<Group, LongSummaryStatistics> counts) {
+		return counts.computeIfAbsent(group, (absent) -> new LongSummaryStatistics());
+	}
+
+	/** Returns the version of all rows, including those that are in no group. */
+	int version() {
+		return this.version;
 	}
 
 	List<ErrorGroup> largest() {
 		return this.shapes.values()
 			.stream()
 			.flatMap((counts) -> counts.entrySet().stream())
-			.sorted(Map.Entry.<Group, Long>comparingByValue().reversed())
+			.map((entry) -> entry.getKey().describe(entry.getValue()))
+			.sorted(Comparator.comparingLong(ErrorGroup::count).reversed())
 			.limit(MAX_LISTED)
-			.map((entry) -> new ErrorGroup(entry.getKey().id(), entry.getKey().text(), entry.getValue()))
 			.toList();
 	}
 
@@ -125,8 +146,9 @@ final class ErrorGroups {
 			return new Group(this.shape, IntStream.range(0, this.values.size()).mapToObj(shown).toList(), mask);
 		}
 
-		String text() {
-			return this.shape.replace("%", "%%").replace(PLACE, "%s").formatted(this.values.toArray());
+		ErrorGroup describe(LongSummaryStatistics rows) {
+			String text = this.shape.replace("%", "%%").replace(PLACE, "%s").formatted(this.values.toArray());
+			return new ErrorGroup(id(), text, rows.getCount(), (int) rows.getSum());
 		}
 
 		String id() {

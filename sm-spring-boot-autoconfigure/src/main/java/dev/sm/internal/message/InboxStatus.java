@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param laterTimers how many timers are not due yet
  * @param failures the oldest messages and timers whose delivery has failed, 20 at most
  * @param errors the largest groups of failures, 20 at most
+ * @param version changes with the set of all failing messages and timers
  * @param overdue {@code null} if no key is overdue
  */
 public record InboxStatus(String name, boolean transactional, Backlog backlog, long laterTimers, List<Failure> failures,
-		List<ErrorGroup> errors, @Nullable Overdue overdue) {
+		List<ErrorGroup> errors, int version, @Nullable Overdue overdue) {
 
 	/**
 	 * Counts the messages and timers that are due, and have not been handled yet. One
@@ -57,12 +58,13 @@ public record InboxStatus(String name, boolean transactional, Backlog backlog, l
 	 *
 	 * @param group the id by which to retry or discard them
 	 * @param error their text, with an asterisk for each word in which they differ
+	 * @param version changes when a message joins or leaves the group
 	 */
-	public record ErrorGroup(String group, String error, long count) {
+	public record ErrorGroup(String group, String error, long count, int version) {
 
 		/** Leaves out the id too, because that hash would confirm a guess of the text. */
 		public ErrorGroup withoutData() {
-			return new ErrorGroup("", classOf(this.error), this.count);
+			return new ErrorGroup("", classOf(this.error), this.count, this.version);
 		}
 
 	}

@@ -13,7 +13,11 @@ record RowId(String hash, long seq, String id) {
 		return new RowId(row.getString(1), row.getLong(2), row.getString(3));
 	}
 
-	/** Returns 64 bits that stand for the id, so that a million fit into 8 MB. */
+	/**
+	 * Returns 64 bits that stand for the id, so that a million fit into 8 MB. The
+	 * <em>version</em> of a set of rows is the sum of their fingerprints in an
+	 * {@code int}. It tells whether an operator has seen the same set.
+	 */
 	long fingerprint() {
 		return Long.parseUnsignedLong(RowHash.of(this.id), 0, 16, 16);
 	}

@@ -64,7 +64,9 @@ class ErrorGroupsTests {
 	}
 
 	private void add(int count, IntFunction<String> error) {
-		IntStream.range(0, count).forEach((i) -> this.rows.add(new FailingRow(null, name(i), error.apply(i))));
+		IntStream.range(0, count)
+			.forEach((i) -> this.rows
+				.add(new FailingRow(new RowId("", 0, "id" + this.rows.size()), name(i), error.apply(i))));
 	}
 
 	/** Spells a number with letters. */
@@ -75,13 +77,21 @@ class ErrorGroupsTests {
 			.collect(Collectors.joining());
 	}
 
-	/** Also checks that each id selects as many rows as the operator was told. */
+	/** Also checks that each id selects the rows of which the operator was told. */
 	private List<String> groups() {
 		ErrorGroups groups = new ErrorGroups();
-		this.rows.forEach((row) -> groups.add(row.error(), row.key()));
-		assertThat(groups.largest()).allMatch(
-				(group) -> this.rows.stream().filter(ErrorGroups.membersOf(group.group())).count() == group.count());
+		this.rows.forEach(groups::add);
+		assertThat(groups.version()).isEqualTo(versionOf(this.rows));
+		assertThat(groups.largest()).allSatisfy((group) -> {
+			List<FailingRow> members = this.rows.stream().filter(ErrorGroups.membersOf(group.group())).toList();
+			assertThat(group.count()).isEqualTo(members.size());
+			assertThat(group.version()).isEqualTo(versionOf(members));
+		});
 		return groups.largest().stream().map((group) -> group.count() + " " + group.error()).toList();
+	}
+
+	private static int versionOf(List<FailingRow> rows) {
+		return (int) rows.stream().mapToLong((each) -> each.row().fingerprint()).sum();
 	}
 
 }

@@ -22,8 +22,11 @@ import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.schema.RowHash;
 import dev.sm.internal.state.StateRuntime;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import org.springframework.util.Assert;
 
 /**
  * Finds the <em>orphans</em>: states and inboxes that have rows, and that no running
@@ -184,9 +187,13 @@ public final class Orphans {
 	 * Deletes the rows of an inbox if it is an orphan, and counts them. The last search
 	 * may be a minute old, so before each transaction it asks whether an instance
 	 * declares the inbox now.
+	 * @param version the number of rows that the operator has seen, or {@code null}
+	 * @throws IllegalArgumentException if the inbox has another number now
 	 */
-	public long discardInbox(String inbox) {
+	public long discardInbox(String inbox, @Nullable String version) {
 		Name name = new Name(Kind.INBOX, this.service, inbox);
+		Assert.isTrue(version == null || version.equals(String.valueOf(this.stored.count(name))),
+				"the inbox's rows have changed since they were shown. Look at them again");
 		long total = 0;
 		while (isOrphan(name) && !readPublishedNames().contains(line(name))) {
 			int removed = this.messageTable.get().removeSome(inbox);

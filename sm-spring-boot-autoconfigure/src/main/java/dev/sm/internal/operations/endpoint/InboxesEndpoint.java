@@ -39,13 +39,13 @@ public class InboxesEndpoint {
 	@WriteOperation
 	public WebEndpointResponse<OperationResponseBody> execute(SecurityContext security, @Nullable String action,
 			@Nullable String inbox, @Nullable String id, @Nullable String all, @Nullable String group,
-			@Nullable String atMost) {
+			@Nullable String version) {
 		OperatorRequest request = EndpointResponses.request(security, Source.INBOXES, action)
 			.with("inbox", inbox)
 			.with("id", id)
 			.with("all", all)
 			.with("group", group)
-			.with("atMost", atMost);
+			.with("version", version);
 		return EndpointResponses.of(() -> this.operator.execute(request, ACTIONS, EndpointResponses.roles(security)));
 	}
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** An {@link InboxStatus} for JSON. The inbox has the name that requests use for it. */
 @JsonInclude(JsonInclude.Include.ALWAYS)
 record InboxView(String inbox, boolean transactional, long due, long failing, long oldestAgeMillis, long laterTimers,
-		List<InboxStatus.Failure> failures, List<InboxStatus.ErrorGroup> errors,
+		List<InboxStatus.Failure> failures, List<InboxStatus.ErrorGroup> errors, int version,
 		InboxStatus.@Nullable Overdue overdue) {
 
 	static InboxView of(InboxStatus status, boolean seesData) {
@@ -18,7 +18,7 @@ record InboxView(String inbox, boolean transactional, long due, long failing, lo
 		return new InboxView(status.name(), status.transactional(), backlog.due(), backlog.failing(),
 				backlog.oldest().toMillis(), status.laterTimers(),
 				status.failures().stream().map((one) -> seesData ? one : one.withoutData()).toList(),
-				status.errors().stream().map((one) -> seesData ? one : one.withoutData()).toList(),
+				status.errors().stream().map((one) -> seesData ? one : one.withoutData()).toList(), status.version(),
 				(seesData || overdue == null) ? overdue : new InboxStatus.Overdue(null, overdue.ageMillis()));
 	}
 

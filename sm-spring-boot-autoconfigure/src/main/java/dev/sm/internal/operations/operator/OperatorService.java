@@ -367,6 +367,7 @@ public final class OperatorService {
 		String inbox = request.required("inbox");
 		String id = request.get("id");
 		String group = request.get("group");
+		String version = request.get("version");
 		boolean discard = action.equals("discard");
 		// Actuator drops unknown fields, so a misspelled 'id' must not mean all.
 		Assert.isTrue((id == null) == (group != null || Boolean.parseBoolean(request.get("all"))),
@@ -374,12 +375,11 @@ public final class OperatorService {
 		boolean declared = this.messages.names().contains(inbox);
 		long count = 0;
 		if (declared) {
-			int atMost = RequestValidator.integer("atMost", request.get("atMost"), Integer.MAX_VALUE, 0,
-					Integer.MAX_VALUE);
-			count = askDatabase(() -> this.messages.retryOrDiscard(inbox, id, group, discard, atMost));
+			count = askDatabase(() -> this.messages.retryOrDiscard(inbox, id, group, discard, version));
 		}
 		else if (discard && id == null && group == null) {
-			count = askDatabase(() -> this.orphans.get().stream().mapToLong((one) -> one.discardInbox(inbox)).sum());
+			count = askDatabase(
+					() -> this.orphans.get().stream().mapToLong((one) -> one.discardInbox(inbox, version)).sum());
 		}
 		if (count == 0 && !declared) {
 			throw RequestFailedException.unknown("inbox", inbox, this.messages.names());

@@ -34,6 +34,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
 /** Two releases with different names for a state and an inbox, on one database. */
@@ -87,11 +88,12 @@ class OrphansTests {
 		ConfigurableApplicationContext rolledBack = start("old");
 		finderOf(rolledBack).tick();
 		assertThat(orphans.list()).extracting(Orphan::name).contains("old-reminders");
-		assertThat(orphans.discardInbox("old-reminders")).isZero();
+		assertThat(orphans.discardInbox("old-reminders", null)).isZero();
 
 		rolledBack.close();
-		assertThat(orphans.discardInbox("old-reminders")).isEqualTo(510);
-		assertThat(orphans.discardInbox("next-reminders")).isZero();
+		assertThatIllegalArgumentException().isThrownBy(() -> orphans.discardInbox("old-reminders", "509"));
+		assertThat(orphans.discardInbox("old-reminders", "510")).isEqualTo(510);
+		assertThat(orphans.discardInbox("next-reminders", null)).isZero();
 		assertThat(orphans.list()).extracting(Orphan::name).containsExactly("old-carts");
 		assertThat(next.getBean(MessageRuntime.class).status("next-reminders").laterTimers()).isOne();
 	}

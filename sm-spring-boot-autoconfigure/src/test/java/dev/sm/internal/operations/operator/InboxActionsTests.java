@@ -11,6 +11,7 @@ import dev.sm.event.OperatorAction;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.operations.diagnostics.Orphans;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,10 +32,10 @@ class InboxActionsTests {
 	@BeforeEach
 	void declare() {
 		given(this.messages.names()).willReturn(Set.of("mails"));
-		given(this.messages.retryOrDiscard("mails", "7", null, true, Integer.MAX_VALUE)).willReturn(1L);
-		given(this.messages.retryOrDiscard("mails", null, "g", true, Integer.MAX_VALUE)).willReturn(2L);
-		given(this.messages.retryOrDiscard("mails", null, null, true, Integer.MAX_VALUE)).willReturn(3L);
-		given(this.orphans.discardInbox("former")).willReturn(4L);
+		given(this.messages.retryOrDiscard("mails", "7", null, true, null)).willReturn(1L);
+		given(this.messages.retryOrDiscard("mails", null, "g", true, null)).willReturn(2L);
+		given(this.messages.retryOrDiscard("mails", null, null, true, null)).willReturn(3L);
+		given(this.orphans.discardInbox("former", null)).willReturn(4L);
 	}
 
 	@ParameterizedTest
@@ -49,6 +50,14 @@ class InboxActionsTests {
 	void discardIsCountedAndLogged(String fields, long count) {
 		assertThat(execute("discard", fields)).hasFieldOrPropertyWithValue("count", count);
 		assertThat(this.log.toString()).contains(fields.split(" ")).contains("count=" + count);
+	}
+
+	@Test
+	void versionReachesInboxesAndOrphans() {
+		given(this.messages.retryOrDiscard("mails", null, "g", true, "-9")).willReturn(5L);
+		given(this.orphans.discardInbox("former", "6")).willReturn(6L);
+		assertThat(execute("discard", "inbox=mails group=g version=-9")).hasFieldOrPropertyWithValue("count", 5L);
+		assertThat(execute("discard", "inbox=former all=true version=6")).hasFieldOrPropertyWithValue("count", 6L);
 	}
 
 	@ParameterizedTest

@@ -29,7 +29,7 @@ class InboxErrorsTests {
 
 		given(messages.status("mails")).willReturn(new InboxStatus("mails", true, new Backlog(1, 1, Duration.ZERO), 0,
 				List.of(new Failure("id", "secret key", false, Instant.EPOCH, 1, Instant.EPOCH, error)),
-				List.of(new InboxStatus.ErrorGroup("secret hash", error, 1)),
+				List.of(new InboxStatus.ErrorGroup("secret hash", error, 1, 0)), 0,
 				new InboxStatus.Overdue("secret overdue", 1)));
 		OperatorService service = new OperatorService(Map.of(), null, null, null, null, null, null, null, messages,
 				List::of, OperatorLog.NONE, "OPERATOR");
