@@ -224,10 +224,8 @@ public final class OperatorService {
 	public Object jobs(@Nullable String job, @Nullable String shard, @Nullable String offset, @Nullable String limit) {
 		Jobs jobs = this.jobs.get();
 		if (job == null) {
-			if (shard != null || offset != null || limit != null) {
-				throw new IllegalArgumentException(
-						"'shard', 'offset' and 'limit' need 'job', the job that they are for");
-			}
+			Assert.isTrue(shard == null && offset == null && limit == null,
+					"'shard', 'offset' and 'limit' need 'job', the job that they are for");
 			return Map.of("jobs", jobs.status().stream().map(JobView::of).toList());
 		}
 		if (shard != null) {
@@ -342,10 +340,8 @@ public final class OperatorService {
 		String job = request.required("job");
 		String shard = request.get("shard");
 		// Actuator drops unknown fields, so a misspelled 'shard' looks like none.
-		if ((shard == null) != Boolean.parseBoolean(request.get("all"))) {
-			throw new IllegalArgumentException("the action '" + action
-					+ "' needs either 'shard' with the id of one shard, or 'all' set to true for the whole job");
-		}
+		Assert.isTrue((shard == null) == Boolean.parseBoolean(request.get("all")), () -> "the action '" + action
+				+ "' needs either 'shard' with the id of one shard, or 'all' set to true for the whole job");
 		if (shard == null) {
 			switch (action) {
 				case "run" -> jobs.runNow(job);

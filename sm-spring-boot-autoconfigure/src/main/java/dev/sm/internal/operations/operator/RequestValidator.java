@@ -61,14 +61,12 @@ final class RequestValidator {
 		for (String part : value.split(",", -1)) {
 			int at = part.lastIndexOf('=');
 			String node = (at > 0) ? part.substring(0, at).strip() : "";
-			if (node.isEmpty()) {
-				throw new IllegalArgumentException(
-						"'nodes' must be nodes with weights such as 'n1=100,n2=150' (had '" + shortened(part) + "')");
-			}
+			Assert.hasLength(node,
+					() -> "'nodes' must be nodes with weights such as 'n1=100,n2=150' (had '" + shortened(part) + "')");
 			int weight = integer("nodes: " + node, part.substring(at + 1), 0, 0, ContinuumSpec.MAX_WEIGHT);
-			if (weights.put(node, weight) != null) {
-				throw new IllegalArgumentException("'nodes' must have each node once (had '" + node + "' twice)");
-			}
+			Assert.isTrue(!weights.containsKey(node),
+					() -> "'nodes' must have each node once (had '" + node + "' twice)");
+			weights.put(node, weight);
 		}
 		return Collections.unmodifiableMap(weights);
 	}
@@ -76,10 +74,8 @@ final class RequestValidator {
 	static String action(@Nullable String value, List<String> known) {
 		Assert.hasText(value, () -> "'action' is required: one of " + String.join(", ", known));
 		String action = value.strip();
-		if (!known.contains(action)) {
-			throw new IllegalArgumentException(
-					"'action' must be one of " + String.join(", ", known) + " (was '" + shortened(action) + "')");
-		}
+		Assert.isTrue(known.contains(action),
+				() -> "'action' must be one of " + String.join(", ", known) + " (was '" + shortened(action) + "')");
 		return action;
 	}
 
