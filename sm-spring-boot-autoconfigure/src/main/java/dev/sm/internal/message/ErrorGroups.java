@@ -68,8 +68,7 @@ final class ErrorGroups {
 		if (this.shapes.size() == MAX_SHAPES && !this.shapes.containsKey(exact.shape())) {
 			return;
 		}
-		Map<Group, LongSummaryStatistics> counts = this.shapes.computeIfAbsent(exact.shape(),
-				(shape) -> new HashMap<>());
+		Map<Group, LongSummaryStatistics> counts = this.shapes.computeIfAbsent(exact.shape(), (any) -> new HashMap<>());
 		BigInteger mask = counts.keySet().stream().findAny().orElse(exact).mask();
 		LongSummaryStatistics rows = rowsOf(exact.masked(mask), counts);
 		rows.accept(fingerprint);

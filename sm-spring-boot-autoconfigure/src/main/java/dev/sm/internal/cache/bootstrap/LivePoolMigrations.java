@@ -16,7 +16,6 @@ import java.util.function.Predicate;
 import dev.sm.cache.MigrationMode;
 import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationPlan;
-import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.continuum.ContinuumSpec;
@@ -41,6 +40,8 @@ import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.NodeRecord;
 import org.jspecify.annotations.Nullable;
+
+import static dev.sm.internal.cache.bootstrap.MigrationPlanner.refused;
 
 /**
  * Migrations that start and end by a change of the pool's phase in the coordination
@@ -315,10 +316,6 @@ final class LivePoolMigrations implements PoolMigrations {
 	List<String> problems(String pool) {
 		MigrationParticipant participant = this.runtime.participant(pool);
 		return (participant != null) ? participant.mismatches() : List.of();
-	}
-
-	private static MigrationRefusedException refused(String reason) {
-		return new MigrationRefusedException(reason, false);
 	}
 
 }

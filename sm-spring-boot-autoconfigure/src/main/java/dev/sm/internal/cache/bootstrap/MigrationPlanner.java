@@ -168,7 +168,7 @@ final class MigrationPlanner {
 
 	}
 
-	private static MigrationRefusedException refused(String reason) {
+	static MigrationRefusedException refused(String reason) {
 		return new MigrationRefusedException(reason, false);
 	}
 

@@ -236,7 +236,8 @@ public final class PendingWrites {
 		return this.missed;
 	}
 
-	private static String name(byte[] key) {
+	/** Returns a key as text with one character for each byte, for use in a map. */
+	static String name(byte[] key) {
 		return new String(key, StandardCharsets.ISO_8859_1);
 	}
 

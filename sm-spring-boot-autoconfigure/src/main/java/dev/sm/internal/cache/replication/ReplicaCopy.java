@@ -1,6 +1,5 @@
 package dev.sm.internal.cache.replication;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -39,7 +38,7 @@ final class ReplicaCopy {
 
 	/** Copies a key to a node that is known to lack it. */
 	void repair(Replica target, byte[] key) {
-		Copy copy = new Copy(target, name(key));
+		Copy copy = new Copy(target, PendingWrites.name(key));
 		if (begin(copy, key)) {
 			end(copy, copy(target, key, Event.REPAIRED));
 		}
@@ -47,7 +46,7 @@ final class ReplicaCopy {
 
 	/** Copies a key to a node that is being filled, if it lacks the key. */
 	void fill(Replica target, byte[] key) {
-		Copy copy = new Copy(target, name(key));
+		Copy copy = new Copy(target, PendingWrites.name(key));
 		if (begin(copy, key)) {
 			end(copy, read(target, key).thenCompose((there) -> {
 				if (there.value() != null) {
@@ -65,10 +64,6 @@ final class ReplicaCopy {
 
 	private void end(Copy copy, CompletableFuture<Boolean> made) {
 		made.whenComplete((absent, failure) -> this.inFlight.remove(copy));
-	}
-
-	private static String name(byte[] key) {
-		return new String(key, StandardCharsets.ISO_8859_1);
 	}
 
 	private static boolean fits(Replica replica, byte[] key) {
