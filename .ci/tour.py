@@ -4,15 +4,18 @@
 docs/images/demo.png is its demo-migration-1300-light.png.
 """
 import json
+import re
 
 from browser import Browser
 from harness import equal, eventually
 
 HOT = "typescript"
+ESCAPE = "\ue00c"  # the key's code in WebDriver
 
 
 def check(run, demo, console):
     tour = Tour(run, demo, console)
+    tour.look_around()
     tour.find_the_hot_key()
     tour.read_the_error()
     tour.migrate_the_ring()
@@ -59,8 +62,24 @@ class Tour:
             return total
         return eventually(read)
 
-    def find_the_hot_key(self):
+    def look_around(self):
+        equal(re.findall("Tomcat|LoadBalancer|Coordination is|Exception", self.demo.log()), [])
         self.owners_are(1, 2, 3)
+        eventually(lambda: {"rank-names", "update-chart", "running"} <= set(self.page.texts("#job-list td")))
+        eventually(lambda: self.page.texts("#services button"), ["sample 64", "single jobs 1"])
+        self.page.type("#find", "react")
+        self.page.shows("#answer", "A request for this key goes to")
+        self.page.type("#find", ESCAPE)
+        # The first instance serves the page, so a visitor must not be able to stop it.
+        equal(self.page.script("return fetch('demo/peers/instance-1', {method: 'DELETE'}).then((response) => response.status)"), 404)
+        (refused,) = self.browser_log()
+        assert "404" in refused, refused
+
+    def browser_log(self):
+        """Returns the browser's errors and warnings since the last call."""
+        return [entry["message"] for entry in self.page.send("/se/log", {"type": "browser"})]
+
+    def find_the_hot_key(self):
         self.page.shows(".says", "1 message is failing.")
         self.press("#demo-key a")
         self.page.shows("#busiest tbody tr:first-child", HOT, "count")
@@ -93,8 +112,13 @@ class Tour:
         self.control("Stop instance-3")
         self.owners_are(1, 2)
         self.control("Unplug instance-2")
-        self.page.shows("#timeline", "instance-3 stopped", "instance-2 was lost")
+        # Its shards' runs are due, while the other shards go on succeeding.
+        eventually(lambda: "due" in self.page.texts("#job-list td:nth-child(5)"))
+        timeline = self.page.shows("#timeline", "instance-3 stopped", "instance-2 was lost")
+        assert "instance-2 stopped" not in timeline, timeline
         self.owners_are(1)
+        # The console reports the gap, which lasts a little longer than the session timeout of ten seconds.
+        eventually(lambda: any(re.match(r"1\d(\.\d)? s", text) for text in self.page.texts("#verdict dd")))
         after = self.downloads()
         assert after >= before, f"{before} downloads have become {after}"
         eventually(lambda: self.downloads() > after)
@@ -116,8 +140,12 @@ class Tour:
         # New owners read the counts from the cache, so they would miss any that the migration has lost.
         equal(self.demo.http("/counts"), self.counts)
         self.downloads()
+        # The jobs that make the chart have moved too.
+        self.demo.http("/counts/newcomer?by=9000000000", method="POST")
+        eventually(lambda: json.loads(self.demo.http("/chart"))[0], {"name": "newcomer", "count": 9_000_000_000})
 
     def end(self):
+        equal(self.browser_log(), [])
         self.demo.stop()
         self.page.shows("#demo-instances", "no response")
         assert "\tat " not in self.demo.log(), "the log has a stack trace"
