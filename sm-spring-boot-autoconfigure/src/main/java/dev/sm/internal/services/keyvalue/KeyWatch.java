@@ -71,7 +71,7 @@ final class KeyWatch implements WatchListener {
 	 */
 	void sendSnapshot(Snapshot present) {
 		for (Entry entry : present.entries()) {
-			this.queue.add(new Event("put", -1, event(entry.key(), entry.revision(), entry).data()));
+			this.queue.add(new Event("put", -1, data(entry.key(), entry.revision(), entry)));
 		}
 		this.queue.add(new Event("current", present.revision(), Map.of("revision", present.revision())));
 		scheduleWrite();
@@ -91,7 +91,8 @@ final class KeyWatch implements WatchListener {
 			onGap("the client is too slow");
 			return;
 		}
-		events.forEach((event) -> this.queue.add(event(event.key(), event.revision(), event.entry())));
+		events.forEach((event) -> this.queue.add(new Event((event.entry() != null) ? "put" : "delete", event.revision(),
+				data(event.key(), event.revision(), event.entry()))));
 		scheduleWrite();
 	}
 
@@ -102,14 +103,14 @@ final class KeyWatch implements WatchListener {
 		scheduleWrite();
 	}
 
-	private static Event event(String key, long revision, @Nullable Entry entry) {
+	private static Map<String, Object> data(String key, long revision, @Nullable Entry entry) {
 		Map<String, Object> data = new LinkedHashMap<>();
 		data.put("key", key.substring(KeySpace.VALUES.length() + 1));
 		if (entry != null) {
 			data.put(KeySpace.isText(entry.value()) ? "value" : "base64", KeySpace.text(entry.value()));
 		}
 		data.put("revision", revision);
-		return new Event((entry != null) ? "put" : "delete", revision, data);
+		return data;
 	}
 
 	private void scheduleWrite() {
