@@ -40,10 +40,7 @@ public record MissedWriteRepair(ReplicaContext context) {
 	 * the node has missed the write
 	 */
 	public Consumer<PendingWrites.End> register(Replica replica, List<byte[]> keys) {
-		long[] numbers = new long[keys.size()];
-		for (int i = 0; i < numbers.length; i++) {
-			numbers[i] = replica.writes().begun(keys.get(i));
-		}
+		long[] numbers = keys.stream().mapToLong(replica.writes()::begun).toArray();
 		return (end) -> {
 			boolean missed = false;
 			for (int i = 0; i < numbers.length; i++) {
@@ -56,9 +53,9 @@ public record MissedWriteRepair(ReplicaContext context) {
 		};
 	}
 
-	/** Starts the repair, unless it is running. */
+	/** Starts the repair. If it is running, it runs once more afterwards. */
 	public void begin(Replica replica) {
-		if (replica.begin()) {
+		if (replica.requestRepair()) {
 			step(replica);
 		}
 	}
@@ -66,7 +63,7 @@ public record MissedWriteRepair(ReplicaContext context) {
 	private void step(Replica replica) {
 		if (this.context.closed().getAsBoolean() || replica.node().bulkhead().open()) {
 			// The repair starts again when the node's circuit breaker closes.
-			replica.pause();
+			end(replica);
 			return;
 		}
 		if (replica.writes().overflowed()) {
@@ -82,11 +79,18 @@ public record MissedWriteRepair(ReplicaContext context) {
 		}
 		else {
 			replica.caughtUp(this.context.clock().getAsLong() + this.context.settings().warmUp().toNanos());
-			// A write that was missed since the check above has started no repair,
-			// because this one was still running. Its stale key would stay on the node.
-			if (replica.writes().missed() > 0) {
-				begin(replica);
-			}
+			end(replica);
+		}
+	}
+
+	/**
+	 * Ends the repair, and starts again if one was requested meanwhile. The node may have
+	 * missed a write or come back just after the last check, and would otherwise keep its
+	 * stale keys.
+	 */
+	private void end(Replica replica) {
+		if (replica.endRepair()) {
+			step(replica);
 		}
 	}
 

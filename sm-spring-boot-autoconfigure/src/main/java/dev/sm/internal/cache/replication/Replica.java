@@ -59,7 +59,8 @@ public final class Replica {
 
 	private volatile Stage stage;
 
-	private boolean repairing;
+	/** 0 if no repair is running, 1 if one is, and 2 if another must follow it. */
+	private int pendingRepairs;
 
 	private int copies;
 
@@ -123,16 +124,18 @@ public final class Replica {
 		this.stage = Stage.CATCHING_UP;
 	}
 
-	/** Marks the repair as running. Returns false if it already is. */
-	synchronized boolean begin() {
-		boolean first = !this.repairing;
-		this.repairing = true;
-		return first;
+	/**
+	 * Requests a repair. Returns true if the caller must start it, and false if it will
+	 * follow the one that is running.
+	 */
+	synchronized boolean requestRepair() {
+		this.pendingRepairs = Math.min(this.pendingRepairs + 1, 2);
+		return this.pendingRepairs == 1;
 	}
 
-	/** Marks the repair as stopped, so that it can be started again. */
-	synchronized void pause() {
-		this.repairing = false;
+	/** Ends the running repair. Returns true if the caller must start another. */
+	synchronized boolean endRepair() {
+		return --this.pendingRepairs > 0;
 	}
 
 	/**
@@ -140,7 +143,6 @@ public final class Replica {
 	 * @param until when the node serves reads at the latest
 	 */
 	synchronized void caughtUp(long until) {
-		this.repairing = false;
 		if (this.stage == Stage.CATCHING_UP) {
 			this.copies = 0;
 			this.present = 0;

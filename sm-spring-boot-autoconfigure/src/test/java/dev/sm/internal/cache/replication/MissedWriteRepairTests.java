@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -27,33 +28,51 @@ class MissedWriteRepairTests {
 
 	private final PoolSettings settings = ScriptedNodes.settings(1, TIMEOUT.toMillis());
 
+	private final Queue<Consumer<PendingWrites.End>> writes = new ArrayDeque<>();
+
 	@Test
 	void aWriteThatIsMissedJustAsTheRepairEndsIsRepairedToo() {
-		Queue<Consumer<PendingWrites.End>> writes = new ArrayDeque<>();
 		// The repair reads the clock after it has found no work, and before it ends.
-		MissedWriteRepair repair = repairWith(() -> {
-			if (!writes.isEmpty()) {
-				writes.remove().accept(PendingWrites.End.MISSED);
-			}
+		assertRepairsTheWrite(repairWith(() -> {
+			missTheWrite();
 			return 0;
-		});
+		}, () -> false));
+	}
+
+	@Test
+	void aRepairThatIsRequestedJustAsAnotherPausesRuns() {
+		// The repair finds a reason to pause only once, as with a circuit breaker that
+		// closes just after it was checked.
+		assertRepairsTheWrite(repairWith(() -> 0, this::missTheWrite));
+	}
+
+	/** Returns false if the write was missed before. */
+	private boolean missTheWrite() {
+		if (this.writes.isEmpty()) {
+			return false;
+		}
+		this.writes.remove().accept(PendingWrites.End.MISSED);
+		return true;
+	}
+
+	private void assertRepairsTheWrite(MissedWriteRepair repair) {
 		try (NodeStorage storage = this.nodes
 			.create(new NodeConfig("n1", ScriptedNodes.URL, null, null, TIMEOUT, null))) {
 			PoolNode node = new PoolNode(this.settings.nodes().get(0), 0, storage, TestPools.permissiveBulkhead(),
 					List.of());
 			Replica replica = new Replica(node, new PendingWrites(10, Hints.NONE), true);
-			writes.add(repair.register(replica, List.of(new byte[] { 'k' })));
+			this.writes.add(repair.register(replica, List.of(new byte[] { 'k' })));
 			repair.begin(replica);
 			assertThat(this.nodes.sent(NodeCommand.Delete.class)).hasSize(1);
 			assertThat(replica.writes().missed()).isZero();
 		}
 	}
 
-	private MissedWriteRepair repairWith(LongSupplier clock) {
+	private MissedWriteRepair repairWith(LongSupplier clock, BooleanSupplier closed) {
 		ReplicaContext.Recorder ignored = (node, operation, failure, started) -> {
 		};
 		return new MissedWriteRepair(new ReplicaContext("p", new byte[0], true, this.settings.replicas(),
-				TIMEOUT.toNanos(), (delay, task) -> task.run(), clock, () -> false, ignored, CacheListener.NONE));
+				TIMEOUT.toNanos(), (delay, task) -> task.run(), clock, closed, ignored, CacheListener.NONE));
 	}
 
 }

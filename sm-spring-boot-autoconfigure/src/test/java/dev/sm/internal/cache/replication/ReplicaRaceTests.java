@@ -32,7 +32,6 @@ class ReplicaRaceTests {
 	private static Replica warming(long until) {
 		Replica replica = new Replica(null, new PendingWrites(1, Hints.NONE), true);
 		replica.away();
-		replica.begin();
 		replica.caughtUp(until);
 		return replica;
 	}
