@@ -1,5 +1,7 @@
 package dev.sm.internal.message;
 
+import java.time.Instant;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,11 @@ import org.jspecify.annotations.Nullable;
 record StoredMessage(String inbox, String hash, long seq, String id, String key, @Nullable String timer, long dueAt,
 		long nextAt, int attempts, boolean postponed, int wakeUps, byte @Nullable [] payload, String headers,
 		String context, String error, long readAtNanos) {
+
+	/** Rounds up to milliseconds since 1970, so that nothing is delivered early. */
+	static long millisNotBefore(Instant time) {
+		return time.plusNanos(999_999).toEpochMilli();
+	}
 
 	RowId rowId() {
 		return new RowId(this.hash, this.seq, this.id);

@@ -1,0 +1,98 @@
+package dev.sm.internal.message;
+
+import java.util.List;
+import java.util.Objects;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** The delivery of one message or timer whose listener is running now. */
+final class ActiveDelivery {
+
+	/**
+	 * The deliveries that this thread is running: one, or those of a batch. It lets the
+	 * inbox recognize a listener that sets or cancels the very timer that it is handling.
+	 */
+	private static final ThreadLocal<List<ActiveDelivery>> ACTIVE_DELIVERIES = ThreadLocal.withInitial(List::of);
+
+	private final StoredMessage message;
+
+	/** Whether a transaction of the listener has deleted the row. */
+	private boolean removed;
+
+	/**
+	 * The new value of the timer being delivered, if its listener has set it again
+	 * outside a transaction. It is written only after the listener has returned.
+	 * Otherwise it would replace the old timer, which must be retried if the listener
+	 * fails.
+	 */
+	private @Nullable NewMessage rescheduled;
+
+	ActiveDelivery(StoredMessage message) {
+		this.message = message;
+	}
+
+	/** Calls a listener, with the given deliveries as those of this thread. */
+	static void run(List<ActiveDelivery> deliveries, Runnable listener) {
+		ACTIVE_DELIVERIES.set(deliveries);
+		try {
+			listener.run();
+		}
+		finally {
+			ACTIVE_DELIVERIES.remove();
+		}
+	}
+
+	/** Returns this thread's delivery if it is for the given timer, or else null. */
+	static @Nullable ActiveDelivery of(Address timer) {
+		return ACTIVE_DELIVERIES.get()
+			.stream()
+			.filter((each) -> timer.isTimer() && Objects.equals(each.message.timer(), timer.timer())
+					&& each.message.hash().equals(timer.hash()) && each.message.inbox().equals(timer.inbox()))
+			.findFirst()
+			.orElse(null);
+	}
+
+	/**
+	 * Like {@link #of}, but null if this thread is in a transaction, or if the
+	 * timer's row was already deleted.
+	 */
+	static @Nullable ActiveDelivery withoutTransaction(Address timer) {
+		ActiveDelivery delivery = TransactionSynchronizationManager.isActualTransactionActive() ? null : of(timer);
+		return (delivery != null && !delivery.removed) ? delivery : null;
+	}
+
+	StoredMessage message() {
+		return this.message;
+	}
+
+	boolean isRemoved() {
+		return this.removed;
+	}
+
+	@Nullable NewMessage rescheduled() {
+		return this.rescheduled;
+	}
+
+	void reschedule(@Nullable NewMessage timer) {
+		this.rescheduled = timer;
+	}
+
+	/**
+	 * Deletes the row in the listener's transaction, or throws {@link SupersededException} if
+	 * someone else was first. A repeated call deletes again, because a rollback to a
+	 * savepoint may have restored the row.
+	 */
+	void remove(MessageTable table) {
+		this.removed |= table.removeInListener(List.of(this.message));
+		if (!this.removed) {
+			throw new SupersededException();
+		}
+	}
+
+	void removeIfPresent(MessageTable table) {
+		this.removed |= table.remove(this.message);
+	}
+
+}

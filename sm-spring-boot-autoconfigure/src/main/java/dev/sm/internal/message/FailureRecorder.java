@@ -1,0 +1,138 @@
+package dev.sm.internal.message;
+
+import java.sql.SQLException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import dev.sm.internal.concurrent.ExponentialBackoff;
+import dev.sm.internal.concurrent.ThrottledLogger;
+import dev.sm.message.Inbox;
+import dev.sm.message.RetryLaterException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+import org.springframework.core.NestedExceptionUtils;
+
+import static dev.sm.internal.message.UnstoredOutcomeException.store;
+
+/**
+ * Decides when a message is delivered again after its listener has failed or postponed
+ * it, and stores that in its row. It also logs the failures. Thread-safe.
+ */
+final class FailureRecorder {
+
+	private static final ThrottledLogger logger = new ThrottledLogger(LoggerFactory.getLogger(Inbox.class),
+			Duration.ofMinutes(1));
+
+	static final long FIRST_BACKOFF_MILLIS = Duration.ofSeconds(1).toMillis();
+
+	private static final long MAX_BACKOFF_MILLIS = Duration.ofMinutes(5).toMillis();
+
+	/**
+	 * How long a message waits if the process crashes again while it is redelivered after
+	 * a crash. The wait doubles with each failed attempt.
+	 */
+	private static final long FIRST_CRASH_BACKOFF_MILLIS = Duration.ofMinutes(1).toMillis();
+
+	private static final long MAX_CRASH_BACKOFF_MILLIS = Duration.ofMinutes(8).toMillis();
+
+	/**
+	 * The shortest time by which a listener can postpone a message. Otherwise one that
+	 * keeps throwing {@link RetryLaterException} would run in a busy loop.
+	 */
+	private static final Duration MIN_DELAY = Duration.ofMillis(20);
+
+	/**
+	 * The longest time by which a listener can postpone a message, so that the time of
+	 * the retry cannot overflow.
+	 */
+	private static final Duration MAX_DELAY = Duration.ofDays(365_000);
+
+	private final String name;
+
+	private final AddressFactory addresses;
+
+	private final MessageTable table;
+
+	private final Clock clock;
+
+	private final OwnerNotifier notifier;
+
+	FailureRecorder(String name, MessageRuntime.Resources resources, OwnerNotifier notifier) {
+		this.name = name;
+		this.addresses = new AddressFactory(name, notifier);
+		this.table = resources.table();
+		this.clock = resources.clock();
+		this.notifier = notifier;
+	}
+
+	/**
+	 * Counts a failed attempt before a delivery that might crash the process. Returns
+	 * false if the row is gone.
+	 */
+	boolean recordPossibleCrash(StoredMessage message) {
+		long retryAt = this.clock.millis() + crashBackoff(message);
+		return this.table.recordFailure(message, MessageTable.CRASH_MARKER, retryAt);
+	}
+
+	/**
+	 * Returns how many milliseconds a message waits if its delivery crashes the process.
+	 * It includes up to 20% of jitter, derived from the id. Otherwise a harmless message
+	 * that ran at the same time as the one that crashes would do so again at each
+	 * attempt.
+	 */
+	private static long crashBackoff(StoredMessage message) {
+		long backoff = ExponentialBackoff.delay(FIRST_CRASH_BACKOFF_MILLIS, MAX_CRASH_BACKOFF_MILLIS,
+				message.attempts());
+		return backoff + Math.floorMod(message.id().hashCode(), backoff / 5);
+	}
+
+	void postpone(StoredMessage message, Duration delay) {
+		Duration bounded = Collections.min(List.of(MAX_DELAY, Collections.max(List.of(MIN_DELAY, delay))));
+		long retryAt = StoredMessage.millisNotBefore(this.clock.instant().plus(bounded));
+		store(() -> this.table.recordPostponement(message, retryAt));
+		if (message.isTimer()) {
+			// After a postponed message, the dispatcher reads the key again and sees the
+			// time of the retry. After a timer it does not, so send it a notice.
+			this.notifier.notifyOwner(this.addresses.ofKey(message.key()), retryAt);
+		}
+	}
+
+	void recordFailure(StoredMessage message, Throwable failure) {
+		long backoff = ExponentialBackoff.delay(FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS, message.attempts());
+		Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
+		// The first line of the error appears in the key's status, which applications may
+		// show to their users. A database's message may quote private data, so move it to
+		// the second line.
+		String error = (findCause(failure, SQLException.class) != null) ? cause.toString().replaceFirst(": ", "\n")
+				: cause.toString();
+		long retryAt = this.clock.millis() + backoff;
+		AtomicBoolean gone = new AtomicBoolean();
+		try {
+			store(() -> gone.set(!this.table.recordFailure(message, error, retryAt)));
+		}
+		finally {
+			logger.atLevel(Level.WARN, this.name + cause.getClass() + gone)
+				.setCause(failure)
+				.log("The listener of inbox '{}' failed in attempt {} of message {}, and {}", this.name,
+						message.attempts() + 1, message.id(),
+						gone.get() ? "does not get it again: it was handled, replaced, cancelled or discarded meanwhile"
+								: "gets it again in " + backoff / 1000 + " s");
+		}
+	}
+
+	void logBatchFailure(List<StoredMessage> batch, Throwable failure) {
+		logger.atLevel(Level.WARN, this.name)
+			.log("The listener of inbox '{}' failed for a batch of {} messages, and gets them again one by one: {}",
+					this.name, batch.size(), failure.toString());
+	}
+
+	static @Nullable Throwable findCause(@Nullable Throwable failure, Class<?> type) {
+		return (failure == null || type.isInstance(failure)) ? failure : findCause(failure.getCause(), type);
+	}
+
+}
