@@ -1,6 +1,5 @@
 package dev.sm.internal.json;
 
-import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -8,7 +7,6 @@ import java.util.EventObject;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
@@ -30,16 +28,12 @@ import tools.jackson.databind.deser.std.ContainerDeserializerBase;
 import tools.jackson.databind.deser.std.ReferenceTypeDeserializer;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.introspect.AnnotatedClass;
-import tools.jackson.databind.introspect.AnnotatedField;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsonFormatVisitors.JsonFormatVisitorWrapper;
 import tools.jackson.databind.jsonFormatVisitors.JsonObjectFormatVisitor;
 import tools.jackson.databind.jsontype.NamedType;
 
-import org.springframework.core.annotation.MergedAnnotation;
-import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -59,10 +53,13 @@ public final class ReadabilityCheck {
 
 	private final String subject;
 
+	private final EntityCheck entities;
+
 	private ReadabilityCheck(DeserializationContext context, JsonMapper mapper, String subject) {
 		this.context = context;
 		this.mapper = mapper;
 		this.subject = subject;
+		this.entities = new EntityCheck(subject);
 	}
 
 	/**
@@ -150,52 +147,14 @@ public final class ReadabilityCheck {
 		List<SettableBeanProperty> restored = new ArrayList<>();
 		bean.properties().forEachRemaining(restored::add);
 		restored.removeIf((field) -> !stored.contains(field.getName()) || field.isIgnorable());
-		boolean embeddable = MergedAnnotations.from(type.getRawClass()).isPresent("jakarta.persistence.Embeddable");
-		if (isEntity(type) || (embeddable && hasSeenEntity())) {
-			requireWholeEntity(type, restored, path);
+		if (EntityCheck.isEntity(type) || (EntityCheck.isEmbeddable(type) && hasSeenEntity())) {
+			this.entities.requireWholeEntity(type, restored, path);
 		}
 		restored.forEach((field) -> visit(field.getType(), field.getValueDeserializer(), path + "." + field.getName()));
 	}
 
 	private boolean hasSeenEntity() {
-		return this.visited.stream().anyMatch(ReadabilityCheck::isEntity);
-	}
-
-	/** By name, because JPA may be missing from the class path. */
-	private static boolean isEntity(JavaType type) {
-		return MergedAnnotations.from(type.getRawClass()).isPresent("jakarta.persistence.Entity");
-	}
-
-	/**
-	 * Allows an entity only if its copy has all persistent fields, and saving it saves
-	 * nothing else. Saving the copy would erase a field that Jackson ignores. A lazy one
-	 * works in tests with new entities, and fails the publisher of a loaded one. A
-	 * cascade would insert a new child again, because its copy has no id yet.
-	 */
-	private void requireWholeEntity(JavaType type, List<SettableBeanProperty> restored, String path) {
-		Set<String> names = restored.stream()
-			.map((each) -> (each.getMember() instanceof AnnotatedField field) ? field.getName() : each.getName())
-			.collect(Collectors.toSet());
-		ReflectionUtils.doWithFields(type.getRawClass(), (field) -> {
-			require(names.contains(field.getName()), path, field, "is ignored by Jackson");
-			for (MergedAnnotation<?> mapping : MergedAnnotations.from(field)) {
-				String fetch = mapping.getValue("fetch").map(Object::toString).orElse("");
-				require(!fetch.equals("LAZY"), path, field, "is lazy");
-				require(ObjectUtils.isEmpty(mapping.getValue("cascade").orElse(null)), path, field, "cascades");
-			}
-		}, ReadabilityCheck::isPersistent);
-	}
-
-	private void require(boolean condition, String path, Field field, String problem) {
-		if (!condition) {
-			throw refusal("the persistent field '" + field.getName() + "' " + problem + ", at " + path
-					+ ". Put the entity's id into the event in its place");
-		}
-	}
-
-	private static boolean isPersistent(Field field) {
-		return !Modifier.isStatic(field.getModifiers()) && !Modifier.isTransient(field.getModifiers())
-				&& !MergedAnnotations.from(field).isPresent("jakarta.persistence.Transient");
+		return this.visited.stream().anyMatch(EntityCheck::isEntity);
 	}
 
 	/** Whether a creator needs no other arguments than the stored fields. */
