@@ -55,8 +55,8 @@ final class ActiveDelivery {
 	}
 
 	/**
-	 * Like {@link #of}, but null if this thread is in a transaction, or if the
-	 * timer's row was already deleted.
+	 * Like {@link #of}, but null if this thread is in a transaction, or if the timer's
+	 * row was already deleted.
 	 */
 	static @Nullable ActiveDelivery withoutTransaction(Address timer) {
 		ActiveDelivery delivery = TransactionSynchronizationManager.isActualTransactionActive() ? null : of(timer);
@@ -80,19 +80,19 @@ final class ActiveDelivery {
 	}
 
 	/**
-	 * Deletes the row in the listener's transaction, or throws {@link SupersededException} if
-	 * someone else was first. A repeated call deletes again, because a rollback to a
-	 * savepoint may have restored the row.
+	 * Deletes the row in the listener's transaction, or throws
+	 * {@link SupersededException} if someone else was first. A repeated call deletes
+	 * again, because a rollback to a savepoint may have restored the row.
 	 */
-	void remove(MessageTable table) {
-		this.removed |= table.removeInListener(List.of(this.message));
+	void remove(MessageRemover remover) {
+		this.removed |= remover.removeInListener(List.of(this.message));
 		if (!this.removed) {
 			throw new SupersededException();
 		}
 	}
 
-	void removeIfPresent(MessageTable table) {
-		this.removed |= table.remove(this.message);
+	void removeIfPresent(MessageRemover remover) {
+		this.removed |= remover.remove(this.message);
 	}
 
 }

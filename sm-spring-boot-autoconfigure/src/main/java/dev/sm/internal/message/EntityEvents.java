@@ -36,7 +36,7 @@ final class EntityEvents {
 	 * @param json returns the present JSON of the event
 	 */
 	void updateBeforeCommit(NewMessage message, Supplier<byte[]> json) {
-		TransactionState transaction = this.table.currentTransaction();
+		TransactionState transaction = this.table.database().currentTransaction();
 		if (transaction != null && TransactionSynchronizationManager.isSynchronizationActive()) {
 			Published published = this.byTransaction.computeIfAbsent(transaction.status(), Published::new);
 			// Spring ignores a synchronization that it has already
@@ -66,7 +66,7 @@ final class EntityEvents {
 						changed.computeIfAbsent(message.to(), (same) -> new HashMap<>()).put(message.id(), payload);
 					}
 				});
-				changed.forEach(EntityEvents.this.table::replacePayloads);
+				changed.forEach(EntityEvents.this.table.writer()::replacePayloads);
 			}
 			catch (TransactionException ex) {
 				// Spring would not roll back after this type of exception.

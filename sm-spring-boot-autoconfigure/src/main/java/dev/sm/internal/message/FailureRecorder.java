@@ -56,7 +56,7 @@ final class FailureRecorder {
 
 	private final AddressFactory addresses;
 
-	private final MessageTable table;
+	private final MessageRetries retries;
 
 	private final Clock clock;
 
@@ -65,7 +65,7 @@ final class FailureRecorder {
 	FailureRecorder(String name, MessageRuntime.Resources resources, OwnerNotifier notifier) {
 		this.name = name;
 		this.addresses = new AddressFactory(name, notifier);
-		this.table = resources.table();
+		this.retries = resources.table().retries();
 		this.clock = resources.clock();
 		this.notifier = notifier;
 	}
@@ -76,7 +76,7 @@ final class FailureRecorder {
 	 */
 	boolean recordPossibleCrash(StoredMessage message) {
 		long retryAt = this.clock.millis() + crashBackoff(message);
-		return this.table.recordFailure(message, MessageTable.CRASH_MARKER, retryAt);
+		return this.retries.recordFailure(message, StoredMessage.CRASH_MARKER, retryAt);
 	}
 
 	/**
@@ -94,7 +94,7 @@ final class FailureRecorder {
 	void postpone(StoredMessage message, Duration delay) {
 		Duration bounded = Collections.min(List.of(MAX_DELAY, Collections.max(List.of(MIN_DELAY, delay))));
 		long retryAt = StoredMessage.millisNotBefore(this.clock.instant().plus(bounded));
-		store(() -> this.table.recordPostponement(message, retryAt));
+		store(() -> this.retries.recordPostponement(message, retryAt));
 		if (message.isTimer()) {
 			// After a postponed message, the dispatcher reads the key again and sees the
 			// time of the retry. After a timer it does not, so send it a notice.
@@ -113,7 +113,7 @@ final class FailureRecorder {
 		long retryAt = this.clock.millis() + backoff;
 		AtomicBoolean gone = new AtomicBoolean();
 		try {
-			store(() -> gone.set(!this.table.recordFailure(message, error, retryAt)));
+			store(() -> gone.set(!this.retries.recordFailure(message, error, retryAt)));
 		}
 		finally {
 			logger.atLevel(Level.WARN, this.name + cause.getClass() + gone)

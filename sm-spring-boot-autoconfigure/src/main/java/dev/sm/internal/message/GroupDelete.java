@@ -17,13 +17,13 @@ final class GroupDelete {
 	 */
 	private static final long MAX_WAIT_MILLIS = 100;
 
-	private final MessageTable table;
+	private final MessageRemover remover;
 
 	/** The group that takes further rows. Guarded by this. */
 	private Group open = new Group(CompletableFuture.completedFuture(List.of()));
 
-	GroupDelete(MessageTable table) {
-		this.table = table;
+	GroupDelete(MessageRemover remover) {
+		this.remover = remover;
 	}
 
 	/** Returns once the row is gone, or throws. */
@@ -43,11 +43,11 @@ final class GroupDelete {
 			synchronized (this) {
 				this.open = new Group(group.deletedIds());
 			}
-			group.deletedIds().completeAsync(() -> this.table.removeUnlocked(group.rows()), Runnable::run);
+			group.deletedIds().completeAsync(() -> this.remover.removeUnlocked(group.rows()), Runnable::run);
 		}
 		// The group skips a locked row, so that only this key has to wait for the lock.
 		if (!group.deletedIds().join().contains(row.id())) {
-			this.table.remove(row);
+			this.remover.remove(row);
 		}
 	}
 

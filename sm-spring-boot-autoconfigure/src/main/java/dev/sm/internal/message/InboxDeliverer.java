@@ -73,7 +73,7 @@ final class InboxDeliverer<M> {
 		this.failures = new FailureRecorder(name, resources, notifier);
 		this.listeners = listeners;
 		this.table = resources.table();
-		this.groupDelete = new GroupDelete(this.table);
+		this.groupDelete = new GroupDelete(this.table.remover());
 		this.observations = new MessageObservations(resources.observations());
 		this.traffic = resources.traffic();
 		this.context = context;
@@ -111,7 +111,7 @@ final class InboxDeliverer<M> {
 	boolean deliverNext(String key, Shard shard) {
 		String hash = this.addresses.ofKey(key).hash();
 		long now = this.clock.millis();
-		List<StoredMessage> rows = this.table.read(this.name, List.of(hash), 1, 1, now).get(hash);
+		List<StoredMessage> rows = this.table.reader().read(this.name, List.of(hash), 1, 1, now).get(hash);
 		return rows != null && rows.get(0).isReady(now) && deliver(rows.get(0), shard, false, () -> false);
 	}
 
@@ -128,26 +128,28 @@ final class InboxDeliverer<M> {
 		if (outcome == Outcome.FAILED) {
 			// The cause may be a database that refuses writes. The messages must then not
 			// come again until that has ended.
-			store(() -> this.table.touch(batch.get(0)));
+			store(() -> this.table.retries().touch(batch.get(0)));
 		}
 		return outcome;
 	}
 
 	/**
-	 * Throws {@link SupersededException} unless some messages are still the first ones of their
-	 * keys. A failover since they were read may have brought earlier messages back, which
-	 * these would overtake. Without a failover, an earlier message is from an overlapping
-	 * transaction, has no place in the order, and must not roll a listener back.
+	 * Throws {@link SupersededException} unless some messages are still the first ones of
+	 * their keys. A failover since they were read may have brought earlier messages back,
+	 * which these would overtake. Without a failover, an earlier message is from an
+	 * overlapping transaction, has no place in the order, and must not roll a listener
+	 * back.
 	 */
 	private void requireNextInOrder(List<StoredMessage> rows) {
 		List<StoredMessage> messages = rows.stream().filter((row) -> !row.isTimer()).toList();
 		if (messages.isEmpty() || System.nanoTime() - messages.get(0).readAtNanos() < FRESH_READ_NANOS
-				|| !this.table.mayHaveFailedOverSince(messages.get(0))) {
+				|| !this.table.reader().mayHaveFailedOverSince(messages.get(0))) {
 			return;
 		}
 		List<String> ids = messages.stream().map(StoredMessage::id).toList();
 		List<String> hashes = messages.stream().map(StoredMessage::hash).distinct().toList();
-		if (!this.table.read(this.name, hashes, 1, 1, Long.MIN_VALUE)
+		if (!this.table.reader()
+			.read(this.name, hashes, 1, 1, Long.MIN_VALUE)
 			.values()
 			.stream()
 			.allMatch((first) -> ids.contains(first.get(0).id()))) {
@@ -221,7 +223,7 @@ final class InboxDeliverer<M> {
 		ActiveDelivery delivery = new ActiveDelivery(message);
 		this.context.run(message.context(), () -> prepareCall(this.listeners.forRow(message), List.of(delivery)).run());
 		NewMessage rescheduled = delivery.rescheduled();
-		if (rescheduled == null && this.table.canRemoveUnlocked() && deleteInGroup.getAsBoolean()) {
+		if (rescheduled == null && this.table.remover().canRemoveUnlocked() && deleteInGroup.getAsBoolean()) {
 			store(() -> this.groupDelete.remove(message));
 		}
 		else {
@@ -240,8 +242,8 @@ final class InboxDeliverer<M> {
 		this.context.run(rows.get(0).context(), () -> {
 			Runnable call = prepareCall(listener, deliveries);
 			// If the thread has a transaction already, only that one may see the row.
-			if (advice == null || this.table.hasTransaction()) {
-				this.table.inTransaction(() -> {
+			if (advice == null || this.table.database().hasTransaction()) {
+				this.table.database().inTransaction(() -> {
 					call.run();
 					removeInTransaction(deliveries, shard);
 				});
@@ -250,7 +252,7 @@ final class InboxDeliverer<M> {
 				// The loss of the shard may have caused the failure that advice has
 				// swallowed. The event then belongs to the next owner.
 				shard.requireHeld();
-				store(() -> this.table.remove(rows.get(0)));
+				store(() -> this.table.remover().remove(rows.get(0)));
 			}
 		});
 	}
@@ -265,7 +267,7 @@ final class InboxDeliverer<M> {
 		for (ActiveDelivery delivery : deliveries) {
 			if (delivery.isRemoved()) {
 				// a rollback to a savepoint may have restored the row
-				delivery.remove(this.table);
+				delivery.remove(this.table.remover());
 			}
 			else {
 				remaining.add(delivery.message());
@@ -274,7 +276,7 @@ final class InboxDeliverer<M> {
 		try {
 			requireNextInOrder(remaining);
 			shard.requireHeld();
-			if (!remaining.isEmpty() && !this.table.removeInListener(remaining)) {
+			if (!remaining.isEmpty() && !this.table.remover().removeInListener(remaining)) {
 				throw new SupersededException();
 			}
 		}
@@ -297,13 +299,13 @@ final class InboxDeliverer<M> {
 	 */
 	private void removeHandled(StoredMessage message, @Nullable NewMessage rescheduled) {
 		if (rescheduled == null) {
-			this.table.remove(message);
+			this.table.remover().remove(message);
 			return;
 		}
-		this.table.atomically(() -> {
+		this.table.database().atomically(() -> {
 			// The listener has set its own timer again. Write that only if nobody else
 			// has replaced or cancelled the timer meanwhile, because their change wins.
-			if (this.table.remove(message)) {
+			if (this.table.remover().remove(message)) {
 				this.sender.write(List.of(rescheduled));
 			}
 		});
@@ -317,7 +319,7 @@ final class InboxDeliverer<M> {
 	private Runnable prepareCall(Listener<M> listener, List<ActiveDelivery> deliveries) {
 		List<Delivery<M>> messages = deliveries.stream()
 			.map((each) -> listener.toDelivery(each.message(),
-					this.table.payload(each.message()).orElseThrow(SupersededException::new)))
+					this.table.reader().payload(each.message()).orElseThrow(SupersededException::new)))
 			.toList();
 		return () -> ActiveDelivery.run(deliveries, () -> listener.call(messages));
 	}

@@ -41,7 +41,8 @@ final class InboxOperations {
 	}
 
 	PendingMessages pending(String key, int offset, int limit) {
-		return this.table.pending(this.name, this.addresses.ofKey(key).hash(), offset, limit, this.clock.millis());
+		return this.table.operatorQueries()
+			.pending(this.name, this.addresses.ofKey(key).hash(), offset, limit, this.clock.millis());
 	}
 
 	InboxStatus.Backlog backlog() {
@@ -63,7 +64,7 @@ final class InboxOperations {
 				&& backlog.oldest().toMillis() >= InboxStatus.Overdue.MIN_AGE_MILLIS;
 		return new InboxStatus(this.name, this.transactional, backlog, search.countLaterTimers(this.name, now),
 				failures, errors.largest(), errors.version(),
-				mayBeOverdue ? this.table.mostOverdue(this.name, now) : null);
+				mayBeOverdue ? this.table.operatorQueries().mostOverdue(this.name, now) : null);
 	}
 
 	/** See {@link MessageRuntime#retryOrDiscard}. */
@@ -77,11 +78,13 @@ final class InboxOperations {
 				"the failing messages have changed since they were shown. Look at them again");
 		LongAdder changed = new LongAdder();
 		forEachChunk(selection.and((each) -> Arrays.binarySearch(chosen, each.row().fingerprint()) >= 0), (rows) -> {
-			changed.add(this.table.retryOrDiscard(this.name, rows.stream().map(FailingRow::row).toList(), discard));
+			changed
+				.add(this.table.bulk().retryOrDiscard(this.name, rows.stream().map(FailingRow::row).toList(), discard));
 			// A notice costs the owner a query, so many keys are left to the next poll.
 			// So is a key that was cut, because its notice finds nothing.
-			if (chosen.length <= MessageTable.PAGE) {
-				rows.forEach((each) -> this.notifier.notifyOwner(this.addresses.ofKey(each.key()), this.clock.millis()));
+			if (chosen.length <= MessageSql.PAGE) {
+				rows.forEach(
+						(each) -> this.notifier.notifyOwner(this.addresses.ofKey(each.key()), this.clock.millis()));
 			}
 		});
 		return changed.sum();
@@ -89,8 +92,8 @@ final class InboxOperations {
 
 	private void forEachChunk(Predicate<FailingRow> selection, Consumer<List<FailingRow>> consumer) {
 		this.table.search()
-			.forEachFailing(this.name, this.clock.millis(), (rows) -> MessageTable
-				.inChunks(rows.stream().filter(selection).toList(), MessageTable.PAGE, consumer));
+			.forEachFailing(this.name, this.clock.millis(),
+					(rows) -> MessageSql.inChunks(rows.stream().filter(selection).toList(), MessageSql.PAGE, consumer));
 	}
 
 }

@@ -83,7 +83,7 @@ final class InboxSender<M> implements Inbox<M> {
 	 */
 	private NewMessage submit(Address to, long dueAt, EventType type, byte[] payload) {
 		RunningChange.noteSend();
-		Outbox outbox = Outbox.current(this.table.currentTransaction(), to);
+		Outbox outbox = Outbox.current(this.table.database().currentTransaction(), to);
 		ActiveDelivery ownTimer = ActiveDelivery.withoutTransaction(to);
 		String context = this.context.capture();
 		return this.observations.send(to, (trace) -> {
@@ -103,8 +103,8 @@ final class InboxSender<M> implements Inbox<M> {
 
 	/** Inserts rows, and notifies the owners of their keys after the commit. */
 	void write(List<NewMessage> messages) {
-		this.table.insert(messages);
-		if (this.table.isAfterTransaction() && !this.warnedOfLateSend.getAndSet(true)) {
+		this.table.writer().insert(messages);
+		if (this.table.database().isAfterTransaction() && !this.warnedOfLateSend.getAndSet(true)) {
 			LoggerFactory.getLogger(Inbox.class)
 				.warn("A message of inbox '{}' was sent after its transaction had ended, so a crash in between would lose it, "
 						+ "and your own writes at that point may never commit. "
@@ -117,7 +117,7 @@ final class InboxSender<M> implements Inbox<M> {
 	@Override
 	public boolean cancel(String key, String timer) {
 		Address to = this.addresses.ofTimer(key, timer);
-		Outbox outbox = Outbox.current(this.table.currentTransaction(), to);
+		Outbox outbox = Outbox.current(this.table.database().currentTransaction(), to);
 		boolean unwritten = outbox != null && outbox.cancel(this, to);
 		ActiveDelivery ownTimer = ActiveDelivery.withoutTransaction(to);
 		if (ownTimer != null) {
@@ -125,7 +125,7 @@ final class InboxSender<M> implements Inbox<M> {
 			ownTimer.reschedule(null);
 		}
 		beforeTimerChange(to);
-		return (ownTimer == null && this.table.removeTimer(to)) || unwritten;
+		return (ownTimer == null && this.table.writer().removeTimer(to)) || unwritten;
 	}
 
 	/**
@@ -137,16 +137,17 @@ final class InboxSender<M> implements Inbox<M> {
 	 * cancelled the timer first. A transactional listener is rolled back instead
 	 */
 	private boolean beforeTimerChange(Address to) {
-		Optional.ofNullable(this.table.currentTransaction()).ifPresent((open) -> open.lockedTimers().add(to.timerId()));
+		Optional.ofNullable(this.table.database().currentTransaction())
+			.ifPresent((open) -> open.lockedTimers().add(to.timerId()));
 		ActiveDelivery ownTimer = TransactionSynchronizationManager.isActualTransactionActive() ? ActiveDelivery.of(to)
 				: null;
 		if (ownTimer != null && this.transactional) {
-			ownTimer.remove(this.table);
+			ownTimer.remove(this.table.remover());
 		}
 		else if (ownTimer != null) {
 			// This at-least-once listener has begun its own transaction. Do not roll that
 			// back if the row is gone: it may record remote work that is already done.
-			ownTimer.removeIfPresent(this.table);
+			ownTimer.removeIfPresent(this.table.remover());
 		}
 		return ownTimer == null || ownTimer.isRemoved();
 	}
@@ -154,8 +155,8 @@ final class InboxSender<M> implements Inbox<M> {
 	@Override
 	public KeyStatus status(String key) {
 		String hash = this.addresses.ofKey(key).hash();
-		Optional<StoredMessage> retry = this.table.findRetries(this.name, hash).stream().findFirst();
-		return new KeyStatus(this.table.countMessages(this.name, hash),
+		Optional<StoredMessage> retry = this.table.reader().findRetries(this.name, hash).stream().findFirst();
+		return new KeyStatus(this.table.reader().countMessages(this.name, hash),
 				retry.map((row) -> Instant.ofEpochMilli(row.nextAt())).orElse(null),
 				retry.flatMap((row) -> row.error().lines().findFirst()).orElse(null));
 	}
@@ -163,7 +164,7 @@ final class InboxSender<M> implements Inbox<M> {
 	@Override
 	public boolean retryNow(String key) {
 		Address to = this.addresses.ofKey(key);
-		List<StoredMessage> retries = this.table.findRetries(this.name, to.hash());
+		List<StoredMessage> retries = this.table.reader().findRetries(this.name, to.hash());
 		wakeUp(to, retries);
 		// Until the caller's transaction commits, a listener cannot see the change that
 		// makes a retry worthwhile, and may postpone a message again. So repeat the call
@@ -184,10 +185,10 @@ final class InboxSender<M> implements Inbox<M> {
 	private void wakeUp(Address to, List<StoredMessage> rows) {
 		long now = this.clock.millis();
 		Stream
-			.of(this.table.findFirstOrLast(this.name, to.hash(), false), rows,
-					this.table.findFirstOrLast(this.name, to.hash(), true))
+			.of(this.table.reader().findFirstOrLast(this.name, to.hash(), false), rows,
+					this.table.reader().findFirstOrLast(this.name, to.hash(), true))
 			.flatMap(List::stream)
-			.forEach((row) -> this.table.wakeUp(row, now));
+			.forEach((row) -> this.table.retries().wakeUp(row, now));
 	}
 
 }

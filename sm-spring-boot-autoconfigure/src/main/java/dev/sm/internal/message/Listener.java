@@ -61,7 +61,8 @@ final class Listener<M> {
 				.warn(method.describe("gets a copy of an entity, which it must not save: "
 						+ "that can overwrite newer data. Put the entity's id into the event in its place"));
 		}
-		TransactionAdvice advice = method.isTransactional() ? method.addTransactionAdvice(resources.table()) : null;
+		TransactionAdvice advice = method.isTransactional() ? method.addTransactionAdvice(resources.table().database())
+				: null;
 		return new Listener<>(inbox, type, EventType.nameOf(type), (one) -> method.invoke(one.get(0)), advice,
 				takesEntities, resources.mapper());
 	}

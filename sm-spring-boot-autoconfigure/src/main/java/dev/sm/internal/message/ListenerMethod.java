@@ -132,7 +132,7 @@ public final class ListenerMethod {
 	 * advisor bean could not ask for that place, because Spring's has the lowest order.
 	 * @return {@code null} if the bean has no advice for transactions, such as a mock
 	 */
-	@Nullable TransactionAdvice addTransactionAdvice(MessageTable table) {
+	@Nullable TransactionAdvice addTransactionAdvice(MessageDatabase database) {
 		require(!this.beans.containsBean(TransactionManagementConfigUtils.TRANSACTION_ASPECT_BEAN_NAME),
 				"gets its transaction from AspectJ's weaver, and sm can only join that of a proxy. "
 						+ "Set transactional = false");
@@ -142,7 +142,7 @@ public final class ListenerMethod {
 			for (int i = advisors.length - 1; i >= 0; i--) {
 				TransactionAttribute transaction = transactionOf(advisors[i]);
 				if (transaction != null) {
-					checkManager(transaction.getQualifier(), table);
+					checkManager(transaction.getQualifier(), database);
 					TransactionAdvice advice = new TransactionAdvice(toString(), transaction);
 					proxy.addAdvisor(i + 1, new ThisMethodAdvisor(advice));
 					return advice;
@@ -163,11 +163,11 @@ public final class ListenerMethod {
 		return null;
 	}
 
-	private void checkManager(@Nullable String qualifier, MessageTable table) {
+	private void checkManager(@Nullable String qualifier, MessageDatabase database) {
 		if (StringUtils.hasText(qualifier)) {
 			PlatformTransactionManager manager = BeanFactoryAnnotationUtils.qualifiedBeanOfType(this.beans,
 					PlatformTransactionManager.class, qualifier);
-			require(table.isInDatabaseOf(manager), "uses the transaction manager '" + qualifier
+			require(database.isInDatabaseOf(manager), "uses the transaction manager '" + qualifier
 					+ "', and its events are in the database of the primary one. Set transactional = false");
 		}
 	}

@@ -165,13 +165,13 @@ final class MessageSearch {
 	 */
 	List<PolledRow> poll(Section section, List<Integer> shards, int count, long until, Collection<String> skipped) {
 		String sql = rowsOfShards(POLLED_COLUMNS.formatted(count), section, shards,
-				" and key_hash <> ?".repeat(skipped.size()), MessageTable.PAGE);
+				" and key_hash <> ?".repeat(skipped.size()), MessageSql.PAGE);
 		List<Object> parameters = new ArrayList<>(List.of(this.service, section.inbox(), section.shardCount(), until));
 		parameters.addAll(skipped);
 		return query(sql, parameters,
 				(row, number) -> new PolledRow(row.getString(1), row.getLong(2), row.getLong(3), row.getInt(4),
 						(section.shardCount() == count) ? new FixedShard(row.getInt(4), count)
-								: FixedShard.of(MessageTable.text(row.getBytes(5)), count)));
+								: FixedShard.of(MessageSql.text(row.getBytes(5)), count)));
 	}
 
 	/**
@@ -209,8 +209,8 @@ final class MessageSearch {
 				row.getString("e"));
 		for (Section section : sections(List.of(inbox))) {
 			// no backoff is longer than this bound, which skips the later timers
-			long until = section.timers() ? now + MessageTable.PARKED_MILLIS : Long.MAX_VALUE;
-			MessageTable.inChunks(section.allShards(), (section.shardCount() + PARTS - 1) / PARTS, (shards) -> {
+			long until = section.timers() ? now + PollVisibility.PARKED_MILLIS : Long.MAX_VALUE;
+			MessageSql.inChunks(section.allShards(), (section.shardCount() + PARTS - 1) / PARTS, (shards) -> {
 				String sql = rowsOfShards(FAILING_COLUMNS, section, shards, FAILING, MAX_ROWS_OF_PART);
 				consumer.accept(query(sql, List.of(this.service, inbox, section.shardCount(), until), mapper));
 			});
@@ -218,7 +218,7 @@ final class MessageSearch {
 	}
 
 	static String cutKey(ResultSet row) throws SQLException {
-		return MessageTable.cut(MessageTable.text(row.getBytes("k")), MAX_KEY_LENGTH);
+		return MessageSql.cut(MessageSql.text(row.getBytes("k")), MAX_KEY_LENGTH);
 	}
 
 	long countLaterTimers(String inbox, long now) {
@@ -245,7 +245,7 @@ final class MessageSearch {
 				// no backoff is longer than this bound, which skips the later timers
 				rows.add(rowsOfShards(columns, section, section.allShards(), "", MAX_COUNTED));
 				Collections.addAll(parameters, this.service, inbox, section.shardCount(),
-						now + MessageTable.PARKED_MILLIS);
+						now + PollVisibility.PARKED_MILLIS);
 			}
 		}
 		parameters.add(now);

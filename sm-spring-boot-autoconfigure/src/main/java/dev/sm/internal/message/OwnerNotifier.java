@@ -14,7 +14,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * not wait for its next poll of the message table. Such a notice may get lost.
  * Thread-safe.
  */
-record OwnerNotifier(Cluster cluster, MessageTable table, Ticker ticker, Clock clock, Duration pollInterval) {
+record OwnerNotifier(Cluster cluster, MessageDatabase database, Ticker ticker, Clock clock, Duration pollInterval) {
 
 	FixedShard shardOf(String key) {
 		return FixedShard.of(key, this.cluster.shardCount());
@@ -52,7 +52,7 @@ record OwnerNotifier(Cluster cluster, MessageTable table, Ticker ticker, Clock c
 
 	private boolean registerIfInTransaction(TransactionSynchronization synchronization) {
 		boolean inTransaction = TransactionSynchronizationManager.isSynchronizationActive()
-				&& TransactionSynchronizationManager.isActualTransactionActive() && !this.table.isAfterTransaction();
+				&& TransactionSynchronizationManager.isActualTransactionActive() && !this.database.isAfterTransaction();
 		if (inTransaction) {
 			TransactionSynchronizationManager.registerSynchronization(synchronization);
 		}

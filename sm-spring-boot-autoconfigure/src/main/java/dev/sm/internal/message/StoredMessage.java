@@ -1,6 +1,10 @@
 package dev.sm.internal.message;
 
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +35,21 @@ import org.jspecify.annotations.Nullable;
 record StoredMessage(String inbox, String hash, long seq, String id, String key, @Nullable String timer, long dueAt,
 		long nextAt, int attempts, boolean postponed, int wakeUps, byte @Nullable [] payload, String headers,
 		String context, String error, long readAtNanos) {
+
+	/**
+	 * The error that is written to a row before a delivery that might crash the process.
+	 * If it does, the next owner finds this text.
+	 */
+	static final String CRASH_MARKER = "This message was due or under way when an instance crashed";
+
+	static Map<String, List<StoredMessage>> byKey(List<StoredMessage> rows) {
+		return rows.stream()
+			.collect(Collectors.groupingBy(StoredMessage::hash, LinkedHashMap::new, Collectors.toList()));
+	}
+
+	static List<Long> seqs(List<StoredMessage> rows) {
+		return rows.stream().map(StoredMessage::seq).toList();
+	}
 
 	/** Rounds up to milliseconds since 1970, so that nothing is delivered early. */
 	static long millisNotBefore(Instant time) {
@@ -68,7 +87,7 @@ record StoredMessage(String inbox, String hash, long seq, String id, String key,
 	 * or another of its batch may have caused a crash.
 	 */
 	boolean hasCrashMarker() {
-		return MessageTable.CRASH_MARKER.equals(this.error);
+		return CRASH_MARKER.equals(this.error);
 	}
 
 }

@@ -1,7 +1,7 @@
 /**
  * Messages and timers. They are rows of {@code MessageTable}, which {@code InboxSender}
- * writes and {@code InboxDeliverer} passes to a listener. The owner of a key learns that it has
- * due rows from a sender's notice ({@code OwnerNotifier}) or from a {@code Poll}.
+ * writes and {@code InboxDeliverer} passes to a listener. The owner of a key learns that
+ * it has due rows from a sender's notice ({@code OwnerNotifier}) or from a {@code Poll}.
  * {@code KeyTaskQueue} decides which key is served next, and {@code Dispatcher} delivers
  * its rows. {@code MessageRuntime} connects all this to the application and its shards.
  * <p>
@@ -14,7 +14,7 @@
  * senders insert into.
  * <li>Later messages may be parked behind a key's first one. Whoever removes that one
  * must wake the next, and notify the owner.
- * <li>Use {@code MessageTable.write}, which refuses a transaction on another database.
+ * <li>Use {@code MessageDatabase.write}, which refuses a transaction on another database.
  * <li>Run each statement that looks for rows through {@code IndexedStatements}.
  * </ul>
  */

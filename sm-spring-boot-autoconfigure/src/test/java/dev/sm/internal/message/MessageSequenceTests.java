@@ -35,7 +35,7 @@ class MessageSequenceTests {
 			this.owner.send("ada", "1");
 			other.send("ada", "2");
 			this.owner.jdbc.execute(damage);
-			this.owner.table.inTransaction(() -> this.owner.send("ada", "3"));
+			this.owner.table.database().inTransaction(() -> this.owner.send("ada", "3"));
 			other.send("ada", "4");
 			this.owner.send("ada", "5");
 		}

@@ -54,7 +54,7 @@ class TableCostTests {
 		@ValueSource(strings = { "on", "off" })
 		void statementIsNeverCompiledAndTheTransactionKeepsItsSettings(String jit) {
 			this.jdbc.execute("set jit = " + jit);
-			this.table.inTransaction(() -> {
+			this.table.database().inTransaction(() -> {
 				List<String> during = this.jdbc.execute((Connection connection) -> IndexedStatements.query(connection,
 						0, "show jit", List.of(), (row, number) -> row.getString(1)));
 				assertThat(during).containsExactly("off");
@@ -175,7 +175,7 @@ class TableCostTests {
 			this.fixture.send("ada", "x".repeat(70_000));
 			StoredMessage row = this.fixture.read("ada").get(0);
 			assertThat(row.payload()).isNull();
-			assertThat(this.table.payload(row).orElseThrow()).hasSize(70_000);
+			assertThat(this.table.reader().payload(row).orElseThrow()).hasSize(70_000);
 		}
 
 		private void poll() {
@@ -186,16 +186,16 @@ class TableCostTests {
 
 		/** Runs the statements that deliver three rows: one alone, and two in a batch. */
 		private void deliver() {
-			this.table.readAll("work", List.of("ada", "bob"), 10);
+			this.table.reader().readAll("work", List.of("ada", "bob"), 10);
 			List<StoredMessage> rows = this.fixture.read("ada");
-			assertThat(this.table.recordFailure(rows.get(0), "error", NOW)).isTrue();
-			assertThat(this.table.remove(rows.get(0))).isTrue();
-			assertThat(this.table.removeInListener(rows.subList(1, 3))).isTrue();
+			assertThat(this.table.retries().recordFailure(rows.get(0), "error", NOW)).isTrue();
+			assertThat(this.table.remover().remove(rows.get(0))).isTrue();
+			assertThat(this.table.remover().removeInListener(rows.subList(1, 3))).isTrue();
 		}
 
 		private long readsOf(Runnable statements) {
 			AtomicLong reads = new AtomicLong();
-			this.table.inTransaction(() -> {
+			this.table.database().inTransaction(() -> {
 				long before = reads();
 				statements.run();
 				reads.set(reads() - before);

@@ -35,12 +35,13 @@ final class TableFixture implements AutoCloseable {
 
 	/** Sends to shard 0 of 8 in the inbox "work". The key serves as its own hash. */
 	void send(String key, String payload) {
-		this.table.insert(List.of(new NewMessage(new Address("work", key, key, new FixedShard(0, 8), null), 0,
-				payload.getBytes(StandardCharsets.UTF_8), "", "")));
+		this.table.writer()
+			.insert(List.of(new NewMessage(new Address("work", key, key, new FixedShard(0, 8), null), 0,
+					payload.getBytes(StandardCharsets.UTF_8), "", "")));
 	}
 
 	List<StoredMessage> read(String key) {
-		return this.table.read("work", List.of(key), 2, 32, Long.MAX_VALUE).getOrDefault(key, List.of());
+		return this.table.reader().read("work", List.of(key), 2, 32, Long.MAX_VALUE).getOrDefault(key, List.of());
 	}
 
 	@Override

@@ -45,7 +45,7 @@ class TenantDatabaseTests {
 		MessageTable table = table(source);
 		source.setUrl(server.url() + (server.url().contains("?") ? "&" : "?") + "currentSchema=acme");
 		send(table);
-		assertThat(table.countMessages("work", "key")).isOne();
+		assertThat(table.reader().countMessages("work", "key")).isOne();
 		server.execute("create database other_tenant");
 		assertRefused(table, source, server.url().replaceFirst("(:\\d+/)\\w+", "$1other_tenant"));
 	}
@@ -67,7 +67,7 @@ class TenantDatabaseTests {
 				}
 			});
 		});
-		assertThat(table.countMessages("work", "key")).isOne();
+		assertThat(table.reader().countMessages("work", "key")).isOne();
 	}
 
 	private void assertRefused(MessageTable table, DriverManagerDataSource source, String url) {
@@ -75,7 +75,7 @@ class TenantDatabaseTests {
 		// as after migrations that run for each tenant
 		MessageTable unread = table(source);
 		assertThatIllegalStateException().isThrownBy(() -> send(table)).withMessageContaining("another database");
-		assertThat(unread.countMessages("work", "key")).isZero();
+		assertThat(unread.reader().countMessages("work", "key")).isZero();
 	}
 
 	private MessageTable table(DataSource source) {
@@ -85,8 +85,9 @@ class TenantDatabaseTests {
 	}
 
 	private static void send(MessageTable table) {
-		table.insert(List
-			.of(new NewMessage(new Address("work", "key", "key", new FixedShard(0, 8), null), 0, new byte[1], "", "")));
+		table.writer()
+			.insert(List.of(new NewMessage(new Address("work", "key", "key", new FixedShard(0, 8), null), 0,
+					new byte[1], "", "")));
 	}
 
 }

@@ -206,7 +206,7 @@ class TransactionEdgeTests {
 
 		@Test
 		void entitiesAreUpdatedBeyondAPageOfOneKey() {
-			int count = MessageTable.PAGE + 1;
+			int count = MessageSql.PAGE + 1;
 			this.application.inTransaction(() -> {
 				JpaFixture.Note note = this.notes.add(this.key, "new");
 				Collections.nCopies(count, new Noted(note)).forEach(this.application.context::publishEvent);

@@ -196,7 +196,7 @@ public final class Orphans {
 				"the inbox's rows have changed since they were shown. Look at them again");
 		long total = 0;
 		while (isOrphan(name) && !readPublishedNames().contains(line(name))) {
-			int removed = this.messageTable.get().removeSome(inbox);
+			int removed = this.messageTable.get().bulk().removeSome(inbox);
 			if (removed == 0) {
 				break;
 			}
