@@ -154,6 +154,16 @@ final class JobDriver implements ShardLifecycleInterceptor {
 
 	@Override
 	public CompletableFuture<Boolean> quiesce(Shard shard) {
+		CompletableFuture<Boolean> drained = ManagedShard.of(shard).backgroundWork().drain();
+		if (drained.isDone()) {
+			return stopJobs(shard);
+		}
+		// The drain may end inside a step of the machine, which must not be entered
+		// twice.
+		return drained.thenComposeAsync((done) -> stopJobs(shard), (task) -> this.ticker.later(0, task));
+	}
+
+	private CompletableFuture<Boolean> stopJobs(Shard shard) {
 		CompletableFuture<Boolean> quiet = new CompletableFuture<>();
 		dispatch((machine) -> machine.quiesce(shard, () -> this.deferredActions.add(() -> quiet.complete(true))));
 		return quiet;
@@ -167,7 +177,7 @@ final class JobDriver implements ShardLifecycleInterceptor {
 	 */
 	private void drop(Shard shard) {
 		this.schedules.remove(shard);
-		CompletableFuture<Boolean> quiet = quiesce(shard);
+		CompletableFuture<Boolean> quiet = stopJobs(shard);
 		AtomicBoolean waiting = new AtomicBoolean();
 		dispatch((machine) -> waiting.set(machine.interruptRuns(shard)));
 		while (waiting.get() && !Futures.await(quiet, DROP_WAIT)) {

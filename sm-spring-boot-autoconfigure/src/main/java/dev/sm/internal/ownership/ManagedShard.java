@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <li>{@link #isValid()} asks the clock. Ask it before an action that only the owner may
  * take, because a paused JVM gets no signal in time.
  * <li>{@link #lost()} signals the end, so that nothing needs to poll for it.
- * <li>A {@linkplain Permits permit} makes a planned drop wait for work in progress.
+ * <li>A permit of {@link #calls()} or {@link #backgroundWork()} makes a planned drop wait
+ * for work in progress.
  * </ul>
  * {@link #held()} is for the application, and sm's own code must not call it. It
  * remembers a negative answer, so that a job which has stopped early because of that
@@ -41,7 +42,7 @@ public abstract class ManagedShard implements Shard {
 
 	private final Permits calls = new Permits(this);
 
-	private final Permits listeners = new Permits(this);
+	private final BackgroundWork backgroundWork;
 
 	private final OpenResults openResults = new OpenResults();
 
@@ -59,6 +60,7 @@ public abstract class ManagedShard implements Shard {
 
 	protected ManagedShard(String service, String id, long epoch, LongSupplier clock) {
 		this.busyTime = new BusyTime(clock);
+		this.backgroundWork = new BackgroundWork(clock);
 		this.service = service;
 		this.id = id;
 		this.epoch = epoch;
@@ -173,12 +175,8 @@ public abstract class ManagedShard implements Shard {
 		return this.calls;
 	}
 
-	/**
-	 * Returns the permits of inbox listeners, which are admitted only until a drop is
-	 * planned.
-	 */
-	public final Permits listeners() {
-		return this.listeners;
+	public final BackgroundWork backgroundWork() {
+		return this.backgroundWork;
 	}
 
 	public final BusyTime busyTime() {

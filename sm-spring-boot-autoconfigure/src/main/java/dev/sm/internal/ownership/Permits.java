@@ -7,7 +7,7 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permits of one kind of work for one ownership of a shard. A planned drop
+ * The permits of keyed calls for one ownership of a shard. A planned drop
  * {@linkplain #drain() drains} them: new work goes to the next owner, and the drop waits
  * for the work in progress. Thread-safe.
  */

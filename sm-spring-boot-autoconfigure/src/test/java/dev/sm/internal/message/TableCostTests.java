@@ -180,8 +180,8 @@ class TableCostTests {
 
 		private void poll() {
 			new Poll(this.table, new HashMap<>()).run(List.of("work"),
-					Stream.of(0, 2, 4, 6).map((id) -> new FixedShard(id, 8)).toList(), NOW, Duration.ofSeconds(1),
-					false);
+					(inbox) -> Stream.of(0, 2, 4, 6).map((id) -> new FixedShard(id, 8)).toList(), NOW,
+					Duration.ofSeconds(1), false);
 		}
 
 		/** Runs the statements that deliver three rows: one alone, and two in a batch. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -19,6 +20,7 @@ import dev.sm.coordination.Entry;
 import dev.sm.internal.job.machine.OwnedShard.Stage;
 import dev.sm.internal.job.machine.Run.Interruption;
 import dev.sm.internal.job.machine.Run.Outcome;
+import dev.sm.internal.ownership.BackgroundWork;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
@@ -227,8 +229,10 @@ public final class JobStateMachine {
 	}
 
 	/**
-	 * Prepares a planned drop: lets the shard's runs end, and stores their progress.
-	 * @param done is called when both have happened, or at the drop if that comes first
+	 * Prepares a drop: starts no more runs for the shard, lets those in progress end, and
+	 * stores their progress. A planned drop drains the shard's {@link BackgroundWork}
+	 * first.
+	 * @param done is called when that has happened, or at the drop if that comes first
 	 */
 	public void quiesce(Shard shard, Runnable done) {
 		OwnedShard owned = owned(shard);
@@ -258,7 +262,6 @@ public final class JobStateMachine {
 		}
 		List<Run> runs = owned.jobs.stream().map((job) -> job.run).filter(Objects::nonNull).toList();
 		for (Run run : runs) {
-			run.delaysHandoff = false;
 			if (owned.shard.isValid()) {
 				interrupt(run, Interruption.SHUTDOWN);
 			}
@@ -326,7 +329,7 @@ public final class JobStateMachine {
 			this.writer.flushSoon();
 		}
 		job.run = null;
-		job.lastRunDuration = this.time.now() - run.startedAt;
+		job.releasePermit();
 		if (run.interruption == Interruption.TIMEOUT) {
 			// The failure was recorded at the timeout. Only store that the run is over.
 			job.sequence++;
@@ -565,6 +568,12 @@ public final class JobStateMachine {
 	 * event. Call this after anything that may affect the job.
 	 */
 	private void plan(ShardJob job) {
+		if (job.run == null && job.owned.mayRun() && isBusy(job)) {
+			job.holdPermitForEarlierRun();
+		}
+		else if (job.run == null) {
+			job.releasePermit();
+		}
 		ShardJob.Trigger trigger = null;
 		long wakeUpAt = Time.NEVER;
 		Instant wakeUpByWall = Time.WALL_NEVER;
@@ -606,27 +615,16 @@ public final class JobStateMachine {
 	}
 
 	/**
-	 * Returns the monotonic time from which a job may start: {@link Time#NONE} for at
-	 * once, {@link Time#NEVER} for not before another event. While a handoff waits for a
-	 * long run, a job of the same shard may start if its last run took less time than the
-	 * long run has so far. Such runs admit no further ones, so the handoff cannot be put
-	 * off for ever.
+	 * Returns the monotonic time from which a job may start, or {@link Time#NEVER} for
+	 * not before another event.
 	 */
 	private long earliestStartAt(ShardJob job) {
-		if (isBusy(job) || !job.owned.shard.isValid() || waitsForApplicationStart(job)) {
+		if (job.owned.stage != Stage.ACTIVE || isBusy(job) || !job.owned.shard.isValid()
+				|| waitsForApplicationStart(job)) {
 			return Time.NEVER;
 		}
-		if (job.owned.stage == Stage.ACTIVE || (!this.stopping && this.loading.contains(job.owned))) {
-			return Time.NONE;
-		}
-		long earliestStartAt = Time.NEVER;
-		for (ShardJob other : job.owned.jobs) {
-			Run run = bulkhead(other).runs.get(other.key.shard());
-			if (run != null && run.delaysHandoff) {
-				earliestStartAt = Math.min(earliestStartAt, run.startedAt + job.lastRunDuration);
-			}
-		}
-		return earliestStartAt;
+		OptionalLong delay = job.admissionDelay();
+		return delay.isPresent() ? this.time.now() + delay.getAsLong() : Time.NEVER;
 	}
 
 	private boolean waitsForApplicationStart(ShardJob job) {
@@ -648,12 +646,16 @@ public final class JobStateMachine {
 				return;
 			}
 			bulkhead.queue.set(job, Time.WALL_NEVER);
-			if (job.owned.shard.isValid()) {
+			if (job.owned.shard.isValid() && job.tryAcquirePermit()) {
 				Run run = job.start(this.time);
 				bulkhead.runs.put(job.key.shard(), run);
 				this.checkRunsAt = Math.min(this.checkRunsAt, Math.min(run.deadlineAt, run.nextLeaseWriteAt(true)));
 				this.writer.save(job, this.time);
 				this.actions.start(run);
+			}
+			else if (job.owned.shard.isValid()) {
+				// a planned drop has begun to wait since the run was queued
+				plan(job);
 			}
 		}
 	}

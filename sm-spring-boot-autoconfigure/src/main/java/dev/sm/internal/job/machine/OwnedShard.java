@@ -60,7 +60,7 @@ final class OwnedShard {
 		/** The shard's jobs run normally. */
 		ACTIVE,
 
-		/** A planned drop is waiting for the runs in progress to end. */
+		/** No run starts, and a drop is waiting for those in progress to end. */
 		LEAVING,
 
 		/** A planned drop is waiting until the store has the final progress. */

@@ -51,13 +51,6 @@ public final class Run {
 	 */
 	long deadlineAt;
 
-	/**
-	 * Whether a planned handoff is waiting for this run, so that shorter jobs of the
-	 * shard may run meanwhile. False if the run itself began during that wait, or the
-	 * wait has been cut short.
-	 */
-	boolean delaysHandoff;
-
 	volatile @Nullable Interruption interruption;
 
 	/**
@@ -89,7 +82,6 @@ public final class Run {
 		this.startedAt = time.now();
 		this.started = time.wall();
 		this.deadlineAt = (job().timeout() != null) ? time.now() + job().timeout().toNanos() : Time.NEVER;
-		this.delaysHandoff = shardJob.owned.stage == OwnedShard.Stage.ACTIVE;
 		this.due = due;
 		this.attempt = attempt;
 		this.lastSuccess = lastSuccess;

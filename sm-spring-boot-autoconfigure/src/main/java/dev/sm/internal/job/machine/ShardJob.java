@@ -3,6 +3,7 @@ package dev.sm.internal.job.machine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.OptionalLong;
 
 import dev.sm.internal.concurrent.ExponentialBackoff;
 import dev.sm.internal.job.machine.Progress.ActiveRun;
@@ -13,6 +14,8 @@ import dev.sm.internal.job.machine.Progress.Version;
 import dev.sm.internal.job.machine.Schedule.Cron;
 import dev.sm.internal.job.machine.Schedule.Off;
 import dev.sm.internal.job.machine.Schedule.Periodic;
+import dev.sm.internal.ownership.BackgroundWork;
+import dev.sm.internal.ownership.BackgroundWork.Permit;
 import dev.sm.job.ShardScheduled.Missed;
 import org.jspecify.annotations.Nullable;
 
@@ -60,10 +63,10 @@ final class ShardJob {
 	@Nullable Run run;
 
 	/**
-	 * How long the last run on this instance took, in nanoseconds. It is not stored, and
-	 * only decides whether another run fits into the wait of a handoff.
+	 * Delays a planned drop during a run, or during the wait for a run of an earlier
+	 * ownership.
 	 */
-	long lastRunDuration;
+	private @Nullable Permit permit;
 
 	/** Counts the changes of this state that must be written to the store. */
 	long sequence;
@@ -375,6 +378,37 @@ final class ShardJob {
 
 	private boolean isAtMostOnce() {
 		return this.job.missed() == Missed.SKIP;
+	}
+
+	/** See {@link BackgroundWork#admissionDelay}. */
+	OptionalLong admissionDelay() {
+		return this.owned.shard.backgroundWork().admissionDelay(source());
+	}
+
+	/**
+	 * Acquires the shard's permit for a run, unless a planned drop does not admit one
+	 * now.
+	 */
+	boolean tryAcquirePermit() {
+		this.permit = this.owned.shard.backgroundWork().tryAcquire(source());
+		return this.permit != null;
+	}
+
+	void holdPermitForEarlierRun() {
+		if (this.permit == null) {
+			this.permit = this.owned.shard.backgroundWork().acquire("an earlier run of " + source());
+		}
+	}
+
+	void releasePermit() {
+		if (this.permit != null) {
+			this.permit.close();
+			this.permit = null;
+		}
+	}
+
+	private String source() {
+		return "job '" + this.job.id() + "'";
 	}
 
 	Run start(Time time) {

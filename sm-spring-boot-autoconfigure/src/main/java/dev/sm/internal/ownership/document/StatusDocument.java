@@ -1,13 +1,14 @@
 package dev.sm.internal.ownership.document;
 
-import dev.sm.internal.ownership.BusyTime.Sample;
-
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+
+import dev.sm.coordination.Keys;
+import dev.sm.internal.ownership.BusyTime.Sample;
 
 /**
  * Document {@code status/{id}}: a participant's answer to its assignment. The controller
@@ -71,15 +72,19 @@ public record StatusDocument(String sessionId, long docRevision, ShardMap<Held> 
 
 	private static int bytes(String shard, Held held) {
 		return TabSeparatedFormat.bytes(shard) + BYTES_OF_EPOCH + Double.toString(held.load()).length()
-				+ busyFields(held.busy()).length();
+				+ Keys.bytes(optionalFields(held));
 	}
 
 	private static String line(String shard, Held held) {
-		return TabSeparatedFormat.line(held.stage().letter, shard, held.epoch(), held.load()) + busyFields(held.busy());
+		return TabSeparatedFormat.line(held.stage().letter, shard, held.epoch(), held.load()) + optionalFields(held);
 	}
 
-	private static String busyFields(Sample busy) {
-		return busy.equals(Sample.IDLE) ? "" : "\t" + busy.load() + "\t" + busy.noise();
+	private static String optionalFields(Held held) {
+		Sample busy = held.busy();
+		if (!held.waitsFor().isEmpty()) {
+			return "\t" + TabSeparatedFormat.line(busy.load(), busy.noise(), held.waitsFor());
+		}
+		return busy.equals(Sample.IDLE) ? "" : "\t" + TabSeparatedFormat.line(busy.load(), busy.noise());
 	}
 
 	private static Sample readBusy(List<String> line) {
@@ -126,7 +131,7 @@ public record StatusDocument(String sessionId, long docRevision, ShardMap<Held> 
 				case "Q" -> quarantined.put(shard, line.get(2));
 				default -> held.put(shard,
 						new Held(Stage.of(line.get(0)), DocumentCodec.checkEpoch(Long.parseLong(line.get(2))),
-								Double.parseDouble(line.get(3)), readBusy(line)));
+								Double.parseDouble(line.get(3)), readBusy(line), (line.size() > 6) ? line.get(6) : ""));
 			}
 		}
 		return new StatusDocument(lines.get(0).get(1), Long.parseLong(lines.get(0).get(2)), NONE_HELD.withAll(held),
@@ -177,8 +182,9 @@ public record StatusDocument(String sessionId, long docRevision, ShardMap<Held> 
 	 * @param load the load that its handler gives, smoothed, or else {@code NaN}
 	 * @param busy the load that sm has measured. It has fields of its own, because the
 	 * controller of an earlier release balances by whatever is in {@code load}
+	 * @param waitsFor the inbox or job whose work delays the shard's drop, or else empty
 	 */
-	public record Held(Stage stage, long epoch, double load, Sample busy) {
+	public record Held(Stage stage, long epoch, double load, Sample busy, String waitsFor) {
 
 		public Held {
 			load = isLoad(load) ? load : Double.NaN;

@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Objects;
 
 import dev.sm.internal.concurrent.ExponentialBackoff;
+import dev.sm.internal.ownership.BackgroundWork.Permit;
 import dev.sm.internal.ownership.BusyTime.Sample;
 import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
@@ -77,6 +78,14 @@ final class LocalShard {
 	private SmoothedLoad load;
 
 	private Sample busy = Sample.IDLE;
+
+	/**
+	 * The source of the work that delays the drop, as last seen; empty if there is none.
+	 */
+	private String waitsFor = "";
+
+	/** The last {@link #waitsFor} that the log has named. */
+	private String loggedWaitsFor = "";
 
 	LocalShard(String id, LocalShards localShards, ActionQueue out) {
 		this.id = id;
@@ -177,6 +186,23 @@ final class LocalShard {
 		if (this.drop != DropState.TIMED_OUT) {
 			this.drop = DropState.DEFERRED;
 		}
+		updateWaitsFor();
+	}
+
+	/**
+	 * Looks which work delays the drop, and logs that once if it is long.
+	 * @return whether the status has changed
+	 */
+	boolean updateWaitsFor() {
+		Permit oldest = (this.shard != null && isDeferred()) ? this.shard.backgroundWork().oldest() : null;
+		String before = this.waitsFor;
+		this.waitsFor = (oldest != null) ? oldest.source() : "";
+		if (oldest != null && oldest.isLong() && !this.waitsFor.equals(this.loggedWaitsFor)) {
+			this.loggedWaitsFor = this.waitsFor;
+			this.out.notice("the move of shard '" + this.id + "' waits for " + this.waitsFor
+					+ ". Its calls and its shorter work go on here");
+		}
+		return !this.waitsFor.equals(before);
 	}
 
 	void quiesced(long epoch) {
@@ -200,6 +226,8 @@ final class LocalShard {
 		this.addWaitingSince = null;
 		this.load = new SmoothedLoad(this.localShards.settings().loads());
 		this.busy = Sample.IDLE;
+		this.waitsFor = "";
+		this.loggedWaitsFor = "";
 	}
 
 	private void invoke(Call call, OwnedShard shard, long now) {
@@ -388,11 +416,11 @@ final class LocalShard {
 		if (current == null || (this.drop == DropState.TIMED_OUT
 				&& this.localShards.settings().onDropTimeout() == DropTimeoutPolicy.FENCE)) {
 			return (this.desired != null && isDesired(Mark.OWN))
-					? new StatusDocument.Held(Stage.ADDING, this.desired.epoch(), Double.NaN, Sample.IDLE) : null;
+					? new StatusDocument.Held(Stage.ADDING, this.desired.epoch(), Double.NaN, Sample.IDLE, "") : null;
 		}
 		// A shard is reported even while it is being dropped. As soon as it is missing
 		// from the status, it goes to its next owner.
-		return new StatusDocument.Held(stage(leaving), current.epoch(), this.load.load(), this.busy);
+		return new StatusDocument.Held(stage(leaving), current.epoch(), this.load.load(), this.busy, this.waitsFor);
 	}
 
 	private Stage stage(boolean leaving) {

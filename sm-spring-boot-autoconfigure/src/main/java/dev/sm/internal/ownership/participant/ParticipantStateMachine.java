@@ -302,6 +302,7 @@ public final class ParticipantStateMachine {
 		}
 		if (now - this.measuredAt - LOAD_INTERVAL.toNanos() >= 0) {
 			this.measuredAt = now;
+			this.localShards.updateEach((shard, local) -> local.updateWaitsFor());
 			List<Shard> added = this.localShards.added();
 			// Each sample rewrites the status of all busy shards. If the load is only
 			// shown, many shards are sampled less often, which bounds those writes.

@@ -141,7 +141,8 @@ record Descriptions(ServiceSettings settings, ServiceKeys keys, DocumentSnapshot
 		double load = (held != null) ? held.shownLoad() : 0;
 		String reason = (quarantined != null) ? quarantined : reason(shard);
 		if (held != null && held.stage() == StatusDocument.Stage.BUSY) {
-			reason = "waits for the end of a run on '" + owner + "'" + (reason.isEmpty() ? "" : "; " + reason);
+			String work = held.waitsFor().isEmpty() ? "the end of its work" : held.waitsFor();
+			reason = "waits for " + work + " on '" + owner + "'" + (reason.isEmpty() ? "" : "; " + reason);
 		}
 		return new ShardInfo(shard, owner, item.epoch(), shardState, load, reason);
 	}

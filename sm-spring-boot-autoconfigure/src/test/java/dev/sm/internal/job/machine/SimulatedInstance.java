@@ -477,7 +477,7 @@ final class SimulatedInstance implements JobActions {
 		private boolean held = true;
 
 		private Lease(String id, long epoch) {
-			super("test", id, epoch);
+			super("test", id, epoch, SimulatedInstance.this.time::now);
 		}
 
 		SimulatedInstance owner() {
@@ -517,8 +517,8 @@ final class SimulatedInstance implements JobActions {
 					release(true, delay());
 				}
 			});
-			step((SimulatedInstance.this.world.fault == Fault.NO_QUIESCE) ? drop
-					: () -> SimulatedInstance.this.machine.quiesce(this, drop));
+			step((SimulatedInstance.this.world.fault == Fault.NO_QUIESCE) ? drop : () -> backgroundWork().drain()
+				.thenRun(() -> later(0, () -> SimulatedInstance.this.machine.quiesce(this, drop))));
 		}
 
 		private void release(boolean planned, long delay) {

@@ -82,7 +82,7 @@ class ShardLoadTrackerTests {
 	private void report(String participant, String shard, long epoch, double load) {
 		StatusDocument status = new StatusDocument("session", 1,
 				StatusDocument.NONE_HELD.with(shard,
-						new StatusDocument.Held(StatusDocument.Stage.HELD, epoch, load, BusyTime.Sample.IDLE)),
+						new StatusDocument.Held(StatusDocument.Stage.HELD, epoch, load, BusyTime.Sample.IDLE, "")),
 				StatusDocument.NONE_PREPARED, StatusDocument.NONE_QUARANTINED);
 		String key = this.state.keys().status(participant);
 		this.state.apply(key, new Entry(key, status.encode(), ++this.revision, null));

@@ -45,12 +45,12 @@ class DocumentTests {
 
 	@Test
 	void statusIsReadAsItWasWritten() {
-		StatusDocument status = new StatusDocument("s7", 12,
-				StatusDocument.NONE_HELD
-					.with("a", new StatusDocument.Held(StatusDocument.Stage.HELD, 5, 1.5, BusyTime.Sample.IDLE))
-					.with("b",
-							new StatusDocument.Held(StatusDocument.Stage.DROPPING, 6, Double.NaN,
-									new BusyTime.Sample(250, 30))),
+		StatusDocument status = new StatusDocument("s7", 12, StatusDocument.NONE_HELD
+			.with("a", new StatusDocument.Held(StatusDocument.Stage.HELD, 5, 1.5, BusyTime.Sample.IDLE, ""))
+			.with("w", new StatusDocument.Held(StatusDocument.Stage.BUSY, 7, 1.5, BusyTime.Sample.IDLE, "job 'a\tb'"))
+			.with("b",
+					new StatusDocument.Held(StatusDocument.Stage.DROPPING, 6, Double.NaN, new BusyTime.Sample(250, 30),
+							"")),
 				StatusDocument.NONE_PREPARED.with("c", true), StatusDocument.NONE_QUARANTINED.with("d", "broke\n"));
 		assertThat(StatusDocument.decode(status.encode())).isEqualTo(status);
 		assertThat(status.encode()).as("an earlier release finds no load for b in the fourth field")

@@ -36,8 +36,8 @@ public enum Mutation {
 
 	/** A shard counts as dropped while its handler drops it. */
 	DROPPING_NOT_REPORTED(replace("ownership.participant.LocalShard",
-			"new StatusDocument.Held(stage(leaving), current.epoch(), this.load.load(), this.busy)",
-			"leaving ? null : new StatusDocument.Held(stage(false), current.epoch(), this.load.load(), this.busy)")),
+			"new StatusDocument.Held(stage(leaving), current.epoch(), this.load.load(), this.busy, this.waitsFor)",
+			"leaving ? null : new StatusDocument.Held(stage(false), current.epoch(), this.load.load(), this.busy, this.waitsFor)")),
 
 	HANDED_OVER_BEFORE_DROP(
 			replace("ownership.participant.StatusWrite", "!this.status.held().containsKey(shard)", "true")),

@@ -34,7 +34,7 @@ class BusyShardTests {
 		assertThat(next.heldShards()).containsExactly("1", "2");
 		assertThat(this.owner.warnings()).isEmpty();
 		assertThat(this.owner.machine().describe().shards().get(0).reason())
-			.startsWith("waits for the end of a run on 'p1'");
+			.startsWith("waits for the end of its work on 'p1'");
 		this.owner.endWork("0");
 		this.cluster.pass(Duration.ofMillis(200));
 		assertThat(next.heldShards()).containsExactly("0", "1", "2");
