@@ -56,6 +56,7 @@ record OpenCall(KeyedMethod method, String key, Permit permit, OpenResult result
 	 */
 	void close(Runnable cancel) {
 		try {
+			this.result.markEnded();
 			cutOffIfShardLeft();
 			run(cancel);
 		}

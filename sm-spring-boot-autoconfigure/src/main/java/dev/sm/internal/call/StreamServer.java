@@ -274,6 +274,7 @@ final class StreamServer {
 			// Remove the stream only after its last signal is queued. A demand that finds
 			// no stream queues an error, which must not overtake that signal.
 			StreamServer.this.streams.remove(this.id);
+			this.call.result().markEnded();
 			// Cancel on another thread. The source's callbacks may wait for a live
 			// object, whose action may wait for this monitor to send an element.
 			Schedulers.boundedElastic().schedule(() -> this.call.close(this::dispose));

@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 import javax.sql.DataSource;
@@ -25,6 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
 /**
  * Notices when the application's pool leads to another database than before, or to one
  * that is read-only. It asks for the database's <em>identity</em>, which changes when the
@@ -34,8 +35,9 @@ import org.slf4j.event.Level;
  * <p>
  * A check can hang on a dead connection while other threads already reach the new server.
  * So a cache does not wait for bad news: each successful check gives it a short lease,
- * and without one it must not answer. Only PostgreSQL, MySQL and MariaDB are monitored.
- * Thread-safe; starts no thread.
+ * and without one it must not answer. It forgets nothing for that reason, because a check
+ * is also late if the pool is busy or the database is slow. Only PostgreSQL, MySQL and
+ * MariaDB are monitored. Thread-safe; starts no thread.
  */
 public final class DatabaseMonitor {
 
@@ -60,11 +62,11 @@ public final class DatabaseMonitor {
 	private static final int NETWORK_TIMEOUT_MILLIS = 10_000;
 
 	/**
-	 * Reads the identity, and whether the server is read-only. The last column locks
-	 * nothing, but a read-only session refuses it, and a proxy that splits reads from
-	 * writes sends it to the primary.
+	 * Reads the identity, whether the server is read-only, and its
+	 * {@link #cheapServerId}. The last column locks nothing, but a read-only session
+	 * refuses it, and a proxy that splits reads from writes sends it to the primary.
 	 */
-	private static final String IDENTITY_QUERY = "select %s, concat_ws(' ', %s, %s), %s, (select epoch from %s where 1 = 0 for update)";
+	private static final String IDENTITY_QUERY = "select %s, concat_ws(' ', %s, %s), %s, %s, (select epoch from %s where 1 = 0 for update)";
 
 	/**
 	 * Is null until the table has its primary key, which a dump adds after the rows. So
@@ -77,6 +79,9 @@ public final class DatabaseMonitor {
 	private static final String MYSQL_TABLE_ID = """
 			(select unix_timestamp(create_time) from information_schema.tables
 			 where table_schema = %s and table_name = '%s')""";
+
+	/** MySQL's code for a write in a read-only transaction, on any server. */
+	private static final int READ_ONLY_TRANSACTION = 1792;
 
 	private final ThrottledLogger failureLog = new ThrottledLogger(logger, Duration.ofMinutes(1));
 
@@ -101,6 +106,9 @@ public final class DatabaseMonitor {
 	/** The {@link System#nanoTime()} since which the present identity is known. */
 	private volatile long identifiedAt;
 
+	/** The {@link Dialect#serverId()} of the server that {@link #identity} describes. */
+	private volatile String cheapServerId = "";
+
 	private long checkedAt;
 
 	private volatile long leaseEnd;
@@ -119,8 +127,9 @@ public final class DatabaseMonitor {
 	private static @Nullable String identityQuery(Dialect dialect, Schema schema) {
 		String epochs = schema.named("sm_shard_epoch");
 		return (dialect.serverId() == null) ? null
-				: IDENTITY_QUERY.formatted(dialect.serverId(), tableId(dialect, epochs),
-						tableId(dialect, schema.named("sm_keyed_state")), dialect.serverIsReadOnly(), epochs);
+				: IDENTITY_QUERY.formatted(dialect.exactServerId(), tableId(dialect, epochs),
+						tableId(dialect, schema.named("sm_keyed_state")), dialect.serverIsReadOnly(),
+						dialect.serverId(), epochs);
 	}
 
 	/**
@@ -140,9 +149,9 @@ public final class DatabaseMonitor {
 	 * Registers an empty cache of rows, whose table must exist by now.
 	 * @param forget empties the cache. It runs before the first lease for another
 	 * database
-	 * @return tells whether the cache has a lease, and so may answer
+	 * @return the lease, without which the cache must not answer
 	 */
-	public BooleanSupplier watch(Runnable forget) {
+	public DatabaseLease watch(Runnable forget) {
 		this.lock.lock();
 		try {
 			// The cache's table may be new, which is no reason for a warning.
@@ -153,7 +162,8 @@ public final class DatabaseMonitor {
 		finally {
 			this.lock.unlock();
 		}
-		return () -> this.query == null || hasLease();
+		return (this.database == null || this.query == null) ? DatabaseLease.PERMANENT
+				: new Lease(this.database.dataSource());
 	}
 
 	private boolean hasLease() {
@@ -162,10 +172,12 @@ public final class DatabaseMonitor {
 
 	/**
 	 * Takes note of a failed write. A check sees only one connection, so it could miss
-	 * that others lead to a read-only server.
+	 * that others lead to a read-only server. A write in a read-only transaction fails in
+	 * the same way, but says nothing about the server.
 	 */
 	public void noteFailure(SQLException failure) {
-		if (Dialect.isReadOnly(failure)) {
+		if (Dialect.isReadOnly(failure) && failure.getErrorCode() != READ_ONLY_TRANSACTION
+				&& !TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
 			this.sawReadOnlyServer = true;
 		}
 	}
@@ -185,10 +197,15 @@ public final class DatabaseMonitor {
 	 */
 	public boolean isSameServer(Connection connection) throws SQLException {
 		Identity known = this.identity;
-		return known != null && Statements
-			.query(connection, 0, "select " + Dialect.of(connection).serverId(), List.of(),
-					(row, number) -> row.getString(1))
-			.contains(known.server());
+		Dialect dialect = Dialect.of(connection);
+		return known != null && (evaluatesTo(connection, dialect.serverId(), this.cheapServerId)
+				|| evaluatesTo(connection, dialect.exactServerId(), known.server()));
+	}
+
+	private static boolean evaluatesTo(Connection connection, @Nullable String expression, String expected)
+			throws SQLException {
+		return Statements.query(connection, 0, "select " + expression, List.of(), (row, number) -> row.getString(1))
+			.contains(expected);
 	}
 
 	/**
@@ -222,10 +239,11 @@ public final class DatabaseMonitor {
 			return;
 		}
 		try {
-			Identity found = readIdentity(this.database.dataSource(), this.query);
+			Answer answer = ask(this.database.dataSource(), this.query);
+			Identity found = answer.identity();
 			boolean replaced = this.identity != null && !this.identity.equals(found);
 			if (replaced || this.readOnly || this.sawReadOnlyServer) {
-				recover(this.database);
+				recover(this.database, replaced);
 			}
 			if (replaced) {
 				logReplacement(Objects.requireNonNull(this.identity), found);
@@ -237,6 +255,7 @@ public final class DatabaseMonitor {
 				this.identifiedAt = System.nanoTime();
 			}
 			this.identity = found;
+			this.cheapServerId = answer.cheapServerId();
 			this.readOnly = false;
 			this.leaseEnd = this.checkedAt + LEASE_NANOS;
 		}
@@ -265,16 +284,15 @@ public final class DatabaseMonitor {
 		}
 	}
 
-	private Identity readIdentity(DataSource dataSource, String query) throws SQLException {
+	private Answer ask(DataSource dataSource, String query) throws SQLException {
 		try (Connection connection = dataSource.getConnection()) {
 			int networkTimeout = connection.getNetworkTimeout();
 			connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
 			try {
-				this.checkedAt = this.nanoTime.getAsLong();
-				return Statements
-					.autoCommitted((same) -> Statements.query(same, 0, query, List.of(), this::mapIdentity))
-					.doInConnection(connection)
-					.get(0);
+				return Statements.autoCommitted((same) -> {
+					this.checkedAt = this.nanoTime.getAsLong();
+					return Statements.query(same, 0, query, List.of(), this::mapAnswer);
+				}).doInConnection(connection).get(0);
 			}
 			finally {
 				if (!connection.isClosed()) {
@@ -284,23 +302,27 @@ public final class DatabaseMonitor {
 		}
 	}
 
-	private Identity mapIdentity(ResultSet row, int number) throws SQLException {
+	private Answer mapAnswer(ResultSet row, int number) throws SQLException {
 		// MySQL lets an administrator write to a read-only server
 		if (row.getBoolean(3)) {
 			throw refuseStaleRead();
 		}
-		return new Identity(row.getString(1), row.getString(2));
+		return new Answer(new Identity(row.getString(1), row.getString(2)), row.getString(4));
 	}
 
 	/**
 	 * Drops what may stem from another server. The caches come last, because until then a
 	 * stale connection or a former owner could give them a wrong row again.
+	 * @param replaced whether the database is another one. If not, the caches stay,
+	 * because a read-only server has given them no row
 	 */
-	private void recover(PrimaryDatabase database) {
+	private void recover(PrimaryDatabase database, boolean replaced) {
 		this.leaseEnd = this.checkedAt;
 		ApplicationPool.evictConnections(database.dataSource());
 		database.restoreEpochs();
-		this.caches.forEach(Runnable::run);
+		if (replaced) {
+			this.caches.forEach(Runnable::run);
+		}
 		this.sawReadOnlyServer = false;
 	}
 
@@ -323,6 +345,33 @@ public final class DatabaseMonitor {
 	 * tables.
 	 */
 	private record Identity(String server, String tables) {
+	}
+
+	private record Answer(Identity identity, String cheapServerId) {
+	}
+
+	private final class Lease implements DatabaseLease {
+
+		private final DataSource pool;
+
+		Lease(DataSource pool) {
+			this.pool = pool;
+		}
+
+		@Override
+		public boolean isValid() {
+			return hasLease();
+		}
+
+		@Override
+		public String whyNotRenewed() {
+			if (isReadOnly() || DatabaseMonitor.this.sawReadOnlyServer) {
+				return "the database is read-only";
+			}
+			return ApplicationPool.isExhausted(this.pool) ? "all connections of the application's pool are in use"
+					: "the database is slow or away";
+		}
+
 	}
 
 }

@@ -28,6 +28,16 @@ public final class ApplicationPool {
 	}
 
 	/**
+	 * Whether threads wait for a connection, because all are in use. One may just be on
+	 * its way from one thread to the next.
+	 */
+	public static boolean isExhausted(DataSource dataSource) {
+		HikariDataSource pool = unwrap(dataSource);
+		return pool != null && pool.isRunning() && pool.getHikariPoolMXBean().getThreadsAwaitingConnection() > 0
+				&& pool.getHikariPoolMXBean().getActiveConnections() >= pool.getMaximumPoolSize() - 1;
+	}
+
+	/**
 	 * Makes the pool replace its connections: idle ones now, and the others when they are
 	 * returned.
 	 */

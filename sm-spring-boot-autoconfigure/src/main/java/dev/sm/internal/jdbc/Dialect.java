@@ -30,6 +30,16 @@ public enum Dialect {
 	/** MySQL's codes for a read-only server, for which it has no SQL state. */
 	private static final Set<Integer> READ_ONLY_CODES = Set.of(1290, 1836);
 
+	/**
+	 * The server's id and start time. The time and the uptime are both those of the
+	 * statement's start, so their difference is constant. Only MariaDB executes the first
+	 * comment, and only MySQL the second.
+	 */
+	private static final String MYSQL_SERVER_START = """
+			concat_ws(' ', @@server_id, unix_timestamp() - (select cast(variable_value as signed)
+			 from /*M! information_schema.global_status */ /*!50708 performance_schema.global_status */
+			 where variable_name = 'Uptime'))""";
+
 	/** Detects the dialect. The drivers answer this without a query. */
 	public static Dialect of(Connection connection) throws SQLException {
 		return switch (productName(connection)) {
@@ -74,7 +84,9 @@ public enum Dialect {
 
 	/**
 	 * Returns an expression whose text changes with a restart or a failover, or
-	 * {@code null} if the product has none.
+	 * {@code null} if the product has none. It is cheap, but on MySQL it also changes
+	 * after each 2^24 evaluations. Where a false alarm does harm, use
+	 * {@link #exactServerId()}.
 	 */
 	public @Nullable String serverId() {
 		return switch (this) {
@@ -84,6 +96,14 @@ public enum Dialect {
 			case MYSQL -> "cast(uuid_short() >> 24 as char)";
 			case H2, OTHER -> null;
 		};
+	}
+
+	/**
+	 * Like {@link #serverId()}, but changes only with a restart or a failover. On MySQL
+	 * it takes about half a millisecond.
+	 */
+	public @Nullable String exactServerId() {
+		return (this == MYSQL) ? MYSQL_SERVER_START : serverId();
 	}
 
 	/**

@@ -60,6 +60,15 @@ public final class OpenResults {
 		return current != null && current.cutOff.isDone();
 	}
 
+	/**
+	 * Whether this thread runs a callback of a result whose caller gets nothing more from
+	 * it.
+	 */
+	public static boolean hasCurrentEnded() {
+		OpenResult current = CURRENT.get();
+		return current != null && current.ended;
+	}
+
 	/** One stream or future. */
 	public final class OpenResult {
 
@@ -68,6 +77,8 @@ public final class OpenResults {
 		private final CompletableFuture<Boolean> cutOff = new CompletableFuture<>();
 
 		private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+
+		private volatile boolean ended;
 
 		private OpenResult(String key) {
 			this.key = key;
@@ -99,6 +110,11 @@ public final class OpenResults {
 			finally {
 				CURRENT.remove();
 			}
+		}
+
+		/** Notes that all further callbacks only clean up. */
+		public void markEnded() {
+			this.ended = true;
 		}
 
 		public void close() {

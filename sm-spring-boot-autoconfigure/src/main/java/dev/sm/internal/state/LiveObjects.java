@@ -10,14 +10,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.fence.DatabaseLease;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.OpenResults;
@@ -77,15 +78,14 @@ final class LiveObjects {
 
 	private final Ticker ticker;
 
-	private final BooleanSupplier hasLease;
+	private final Supplier<DatabaseLease> lease;
 
 	/**
-	 * @param hasLease whether the database is known to be the one that states were read
-	 * from
+	 * @param lease gives the lease of the states, which objects may have copied
 	 */
-	LiveObjects(Ticker ticker, BooleanSupplier hasLease) {
+	LiveObjects(Ticker ticker, Supplier<DatabaseLease> lease) {
 		this.ticker = ticker;
-		this.hasLease = hasLease;
+		this.lease = lease;
 	}
 
 	@SuppressWarnings("unchecked") // equal factories make objects of the same type
@@ -169,9 +169,13 @@ final class LiveObjects {
 	 */
 	StateRow runChange(Shard shard, StateKey key, StateRow current, Expiry expiry, UnaryOperator<StateRow> change) {
 		List<Slot> slots = slotsOf(shard, key.key());
+		// A cleanup runs without a lease, and so may be the first to meet another
+		// database.
+		boolean unchecked = OpenResults.hasCurrentEnded() && !this.lease.get().isValid();
 		for (Slot slot : slots) {
 			StateRow known = slot.knownRows.getOrDefault(key.state(), StateRow.ABSENT);
-			if (current.isCorrectionOf(known) && !expiry.hasExpired(known)) {
+			boolean replaced = current.isCorrectionOf(known) || (unchecked && current.isOlderThan(known));
+			if (replaced && !expiry.hasExpired(known)) {
 				slots.forEach(Slot::discard);
 			}
 		}
@@ -272,7 +276,11 @@ final class LiveObjects {
 			// Actions lock keys of states, so the opposite order could deadlock.
 			Assert.state(RunningChange.current() == null,
 					() -> this + " was used inside a change of a state. Update the state inside the action instead");
-			awaitLease(shard, key);
+			// The cleanup of a stream or future answers nobody, and nobody would repeat
+			// it.
+			if (!OpenResults.hasCurrentEnded()) {
+				awaitLease(outer);
+			}
 			while (true) {
 				Slot slot;
 				try (KeyLocks.Lock lock = lock(id)) {
@@ -334,16 +342,20 @@ final class LiveObjects {
 		}
 
 		/**
-		 * Waits for a check of the database that is late, as under load. If none
-		 * succeeds, the object goes: the refused action may be a stream's cleanup, which
-		 * nobody repeats.
+		 * Waits for a check of the database that is late, as under load.
+		 * @param wanted the key's object, if it has one. It is not idle while callers
+		 * wait for it
 		 */
-		private void awaitLease(Shard shard, String key) {
-			for (int polls = 0; !LiveObjects.this.hasLease.getAsBoolean(); polls++) {
+		private void awaitLease(@Nullable Slot wanted) {
+			DatabaseLease lease = LiveObjects.this.lease.get();
+			for (int polls = 0; !lease.isValid(); polls++) {
+				if (wanted != null) {
+					wanted.markUsed();
+				}
 				if (polls == LEASE_POLLS) {
-					discard(shard, key);
-					throw new TransientDataAccessResourceException(this + " may be out of date, because the database "
-							+ "is away or read-only. Try again when it is back");
+					throw new TransientDataAccessResourceException(
+							this + " was not invoked, because sm cannot rule out a failover while "
+									+ lease.whyNotRenewed() + ". Try again later");
 				}
 				LockSupport.parkNanos(LEASE_POLL_INTERVAL.toNanos());
 			}
@@ -425,9 +437,13 @@ final class LiveObjects {
 			return this.retirement == null;
 		}
 
+		synchronized void markUsed() {
+			this.usedAt = LiveObjects.this.ticker.nanoTime();
+		}
+
 		synchronized void leave() {
 			this.user = null;
-			this.usedAt = LiveObjects.this.ticker.nanoTime();
+			markUsed();
 			this.hadOpenResults = this.ownership.shard.openResults().hasAny(this.id.key());
 			if (this.object == null) {
 				this.ownership.slots.remove(this.id, this);
@@ -442,7 +458,9 @@ final class LiveObjects {
 				this.usedAt = now;
 			}
 			this.hadOpenResults = hasOpenResults;
-			if (this.retirement == null && Duration.ofNanos(now - this.usedAt).compareTo(this.idleTimeout) >= 0) {
+			boolean idle = Duration.ofNanos(now - this.usedAt).compareTo(this.idleTimeout) >= 0;
+			// Without a lease, close() might fail to save, or save a stale copy.
+			if (this.retirement == null && idle && LiveObjects.this.lease.get().isValid()) {
 				// Cut nothing off: a stream that opens right now gets the next object.
 				this.retirement = CompletableFuture.completedFuture(true);
 			}

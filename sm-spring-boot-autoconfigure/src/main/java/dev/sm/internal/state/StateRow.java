@@ -56,6 +56,14 @@ final class StateRow {
 				&& (this.json == null || (this.writtenAt == known.writtenAt && !Arrays.equals(this.json, known.json)));
 	}
 
+	/**
+	 * Whether this row was written before a known one, as after a failover that has lost
+	 * commits.
+	 */
+	boolean isOlderThan(StateRow known) {
+		return known.json != null && this.writtenAt < known.writtenAt;
+	}
+
 	int jsonBytes() {
 		return (this.json != null) ? this.json.length : 0;
 	}

@@ -10,11 +10,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
 import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.fence.DatabaseLease;
 import dev.sm.internal.json.ValueCodec;
 import dev.sm.internal.ownership.HandoffBlockedException;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor;
@@ -75,7 +75,7 @@ public final class StateRuntime implements ShardLifecycleInterceptor, Ordered {
 	private final LiveObjects liveObjects;
 
 	/** Tells whether what was read from the database may still be used. */
-	private volatile BooleanSupplier hasLease = () -> true;
+	private volatile DatabaseLease lease = DatabaseLease.PERMANENT;
 
 	/** The cache that all states share, created with the first of them. */
 	private @Nullable StateCache cache;
@@ -86,7 +86,7 @@ public final class StateRuntime implements ShardLifecycleInterceptor, Ordered {
 	public StateRuntime(Settings settings, Ticker ticker) {
 		this.settings = settings;
 		this.ticker = ticker;
-		this.liveObjects = new LiveObjects(ticker, () -> this.hasLease.getAsBoolean());
+		this.liveObjects = new LiveObjects(ticker, () -> this.lease);
 	}
 
 	/**
@@ -233,8 +233,8 @@ public final class StateRuntime implements ShardLifecycleInterceptor, Ordered {
 
 	private StateCache cache(StateTable table) {
 		if (this.cache == null) {
-			this.hasLease = table.watch(this::forgetFormerDatabase);
-			this.cache = new StateCache(this.settings.cacheBytes(), this.hasLease);
+			this.lease = table.watch(this::forgetFormerDatabase);
+			this.cache = new StateCache(this.settings.cacheBytes(), this.lease::isValid);
 		}
 		return this.cache;
 	}

@@ -2,9 +2,9 @@ package dev.sm.internal.state;
 
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
+import dev.sm.internal.fence.DatabaseLease;
 import dev.sm.shard.Shard;
 
 /**
@@ -25,8 +25,8 @@ public abstract sealed class StateTable permits JdbcStateTable, InMemoryStateTab
 	 * @param onReplaced forgets what was read from the former database
 	 * @return tells whether remembered rows may be used now
 	 */
-	BooleanSupplier watch(Runnable onReplaced) {
-		return () -> true;
+	DatabaseLease watch(Runnable onReplaced) {
+		return DatabaseLease.PERMANENT;
 	}
 
 	/** Returns how many bytes of keys and values one {@link #write} may have. */

@@ -43,6 +43,9 @@ final class Owner implements Ticker {
 	/** Null without a database. */
 	final TransactionTemplate transactions;
 
+	/** Null without a database. */
+	DatabaseMonitor monitor;
+
 	volatile OwnedShard shard;
 
 	private final List<Runnable> tasks = new CopyOnWriteArrayList<>();
@@ -67,9 +70,9 @@ final class Owner implements Ticker {
 	private StateTable jdbcTable(PlatformTransactionManager manager) {
 		JdbcFencedTransactions fence = new JdbcFencedTransactions(List.of(manager), null, SCHEMA,
 				Duration.ofSeconds(30));
-		DatabaseMonitor monitor = new DatabaseMonitor(fence, SCHEMA, this::nanoTime);
-		repeat(DatabaseMonitor.TICK_INTERVAL, monitor::tick);
-		return new JdbcStateTable(fence, monitor, SCHEMA);
+		this.monitor = new DatabaseMonitor(fence, SCHEMA, this::nanoTime);
+		repeat(DatabaseMonitor.TICK_INTERVAL, this.monitor::tick);
+		return new JdbcStateTable(fence, this.monitor, SCHEMA);
 	}
 
 	<V> KeyedState<V> durable(String name, Class<V> type) {
