@@ -6,8 +6,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.ManagedShard;
+import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionExecution;
@@ -15,16 +20,19 @@ import org.springframework.transaction.TransactionExecutionListener;
 
 /**
  * Limits the transactions that run for shards, before they take a connection from the
- * pool. There are two limits:
+ * pool. There are three limits:
  * <ul>
  * <li>Per key of a keyed method. The writing transactions of one key mostly wait for the
  * same rows, and a busy key would otherwise hold all connections while it waits.
+ * <li>Per inbox. Its listeners may all hang on the same remote server, and would
+ * otherwise stop all other work.
  * <li>In total, one less than the size of the pool. A transaction may be waiting for a
  * state update that runs outside any transaction, and that update needs a connection to
  * finish. Even a read-only one may need a second connection, for a write-behind value
  * that its snapshot or replica lacks.
  * </ul>
- * Thread-safe.
+ * A listener waits for as long as its shard is owned, because a timeout would count as a
+ * failed attempt of its message. Thread-safe.
  */
 final class TransactionLimiter implements TransactionExecutionListener {
 
@@ -37,27 +45,112 @@ final class TransactionLimiter implements TransactionExecutionListener {
 	/** The permit of this thread's outermost limited transaction, if it has one. */
 	private static final ThreadLocal<@Nullable Permit> CURRENT_PERMIT = new ThreadLocal<>();
 
+	private final ThrottledLogger logger = new ThrottledLogger(LoggerFactory.getLogger(TransactionLimiter.class),
+			Duration.ofMinutes(1));
+
+	/** By the name of the inbox. */
+	private final Map<String, Semaphore> inboxPermits = new ConcurrentHashMap<>();
+
 	/** Has an entry only while a transaction of the key is open or waiting. */
 	private final Map<CurrentShard.Key, KeyLimit> keyLimits = new ConcurrentHashMap<>();
 
-	/** How long a transaction may wait to begin, for both limits together. */
+	/**
+	 * How long a transaction may wait to begin, for all limits together. A listener only
+	 * logs a warning then.
+	 */
 	private final Duration timeout;
 
 	/** Enforces the total limit: one permit for each pooled connection but one. */
 	private final Semaphore connectionPermits;
 
+	private final int totalLimit;
+
 	TransactionLimiter(Duration timeout, int poolSize) {
 		this.timeout = timeout;
-		this.connectionPermits = new Semaphore(Math.max(1, poolSize - 1), true);
+		this.totalLimit = Math.max(1, poolSize - 1);
+		this.connectionPermits = new Semaphore(this.totalLimit, true);
 	}
 
 	@Override
 	public void beforeBegin(TransactionExecution transaction) {
 		// Only transactions for a shard are limited. A nested one needs no
 		// permit: it would wait for transactions that are waiting for its outer one.
-		if (CurrentShard.get() == null || CURRENT_PERMIT.get() != null) {
+		Shard shard = CurrentShard.get();
+		if (shard == null || CURRENT_PERMIT.get() != null) {
 			return;
 		}
+		ListenerScope listener = ListenerScope.current();
+		Runnable release = (listener != null) ? acquireForListener(listener, ManagedShard.of(shard))
+				: acquireWithTimeout(transaction);
+		CURRENT_PERMIT.set(new Permit(transaction, () -> {
+			CURRENT_PERMIT.remove();
+			release.run();
+		}));
+	}
+
+	/**
+	 * Waits for the permits of a listener, and returns the action that releases them. It
+	 * needs none of its key, because an inbox runs only one listener for each key.
+	 */
+	private Runnable acquireForListener(ListenerScope listener, ManagedShard shard) {
+		Semaphore share = this.inboxPermits.computeIfAbsent(listener.inbox(),
+				(inbox) -> new Semaphore(shareOf(listener), true));
+		if (acquireWhileOwned(share, listener, shard)) {
+			if (acquireWhileOwned(this.connectionPermits, listener, shard)) {
+				return () -> {
+					this.connectionPermits.release();
+					share.release();
+				};
+			}
+			share.release();
+		}
+		RuntimeException refusal = new CannotCreateTransactionException("A listener of inbox '" + listener.inbox()
+				+ "' " + (shard.isValid() ? "was interrupted" : "lost its shard")
+				+ " while it waited to begin a transaction. Its message comes again");
+		listener.recordRefusal(refusal);
+		throw refusal;
+	}
+
+	/**
+	 * Returns how many transactions an inbox may have. A transactional one gets nearly
+	 * all, because {@code sm.messages.max-transactions} limits it before its listeners
+	 * start.
+	 */
+	private int shareOf(ListenerScope listener) {
+		return Math.max(1, listener.isTransactional() ? this.totalLimit - 1 : this.totalLimit / 2);
+	}
+
+	/**
+	 * Returns false, without a permit, if the shard is lost or the thread is interrupted
+	 * during the wait.
+	 */
+	private boolean acquireWhileOwned(Semaphore permits, ListenerScope listener, ManagedShard shard) {
+		if (acquire(permits, System.nanoTime())) {
+			return true;
+		}
+		while (!acquire(permits, System.nanoTime() + this.timeout.toNanos())) {
+			if (!shard.isValid() || Thread.currentThread().isInterrupted()) {
+				return false;
+			}
+			this.logger.atLevel(Level.WARN, listener.inbox())
+				.log("A listener of inbox '{}' has waited {} ms to begin a transaction, and goes on waiting. "
+						+ "The inbox may have {} transactions, and {} of all {} for shards are open. Make no slow calls in a transaction",
+						listener.inbox(), this.timeout.toMillis(), shareOf(listener),
+						this.totalLimit - this.connectionPermits.availablePermits(), this.totalLimit);
+		}
+		// The next owner may have handled this message and later ones meanwhile.
+		if (!shard.isValid()) {
+			permits.release();
+			return false;
+		}
+		return true;
+	}
+
+	/**
+	 * Waits for the permits of a call, a job or a handler, and returns the action that
+	 * releases them.
+	 */
+	private Runnable acquireWithTimeout(TransactionExecution transaction) {
 		long deadlineNanos = System.nanoTime() + this.timeout.toNanos();
 		Runnable releaseKeyPermit = acquireKeyPermit(transaction.isReadOnly() ? null : CurrentShard.key(),
 				deadlineNanos);
@@ -67,11 +160,10 @@ final class TransactionLimiter implements TransactionExecutionListener {
 					+ this.timeout.toMillis() + " ms, because those of other keys have them all. Keep them short, or "
 					+ "raise 'spring.datasource.hikari.maximum-pool-size'");
 		}
-		CURRENT_PERMIT.set(new Permit(transaction, () -> {
-			CURRENT_PERMIT.remove();
+		return () -> {
 			this.connectionPermits.release();
 			releaseKeyPermit.run();
-		}));
+		};
 	}
 
 	/**

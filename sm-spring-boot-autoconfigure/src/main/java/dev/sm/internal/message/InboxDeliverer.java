@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
+import dev.sm.internal.fence.ListenerScope;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.LockWait;
@@ -221,7 +222,8 @@ final class InboxDeliverer<M> {
 			return;
 		}
 		ActiveDelivery delivery = new ActiveDelivery(message);
-		this.context.run(message.context(), () -> prepareCall(this.listeners.forRow(message), List.of(delivery)).run());
+		this.context.run(message.context(),
+				() -> runInScope(prepareCall(this.listeners.forRow(message), List.of(delivery))));
 		NewMessage rescheduled = delivery.rescheduled();
 		if (rescheduled == null && this.table.remover().canRemoveUnlocked() && deleteInGroup.getAsBoolean()) {
 			store(() -> this.groupDelete.remove(message));
@@ -243,18 +245,22 @@ final class InboxDeliverer<M> {
 			Runnable call = prepareCall(listener, deliveries);
 			// If the thread has a transaction already, only that one may see the row.
 			if (advice == null || this.table.database().hasTransaction()) {
-				this.table.database().inTransaction(() -> {
+				runInScope(() -> this.table.database().inTransaction(() -> {
 					call.run();
 					removeInTransaction(deliveries, shard);
-				});
+				}));
 			}
-			else if (!advice.deliver(call, () -> removeInTransaction(deliveries, shard))) {
+			else if (!advice.deliver(() -> runInScope(call), () -> removeInTransaction(deliveries, shard))) {
 				// The loss of the shard may have caused the failure that advice has
 				// swallowed. The event then belongs to the next owner.
 				shard.requireHeld();
 				store(() -> this.table.remover().remove(rows.get(0)));
 			}
 		});
+	}
+
+	private void runInScope(Runnable listener) {
+		new ListenerScope(this.name, this.transactional).run(listener);
 	}
 
 	/**

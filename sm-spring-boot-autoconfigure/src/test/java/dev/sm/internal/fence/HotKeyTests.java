@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
@@ -40,6 +41,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 class HotKeyTests {
@@ -128,6 +130,26 @@ class HotKeyTests {
 				return CurrentShard.runFor(new FormerTransactionsTests.TestShard("1"),
 						() -> transactions.execute((status) -> "begun"));
 			}, (task) -> new Thread(task).start()).join()).isEqualTo("begun"));
+		}
+	}
+
+	@Test
+	void listenerThatLosesItsShardWhileItWaitsFailsEvenIfItSwallowsThat() {
+		try (HikariDataSource pool = new HikariDataSource()) {
+			pool.setJdbcUrl("jdbc:h2:mem:");
+			pool.setMaximumPoolSize(2);
+			JdbcTransactionManager manager = new JdbcTransactionManager(pool);
+			new TransactionListeners("shop", Duration.ofMillis(1)).listenTo(manager);
+			TransactionTemplate transactions = new TransactionTemplate(manager);
+			OwnedShard lost = new OwnedShard("1", 1);
+			lost.lose();
+			Supplier<Throwable> delivery = () -> CurrentShard.runFor(lost,
+					() -> catchThrowable(() -> new ListenerScope("mails", false)
+						.run(() -> catchThrowable(() -> transactions.execute((status) -> "begun")))));
+			inCall(transactions,
+					() -> assertThat(CompletableFuture.supplyAsync(delivery, (task) -> new Thread(task).start()).join())
+						.hasMessageContaining("lost its shard"));
+			assertThat(delivery.get()).as("the failure without a wait").isNull();
 		}
 	}
 

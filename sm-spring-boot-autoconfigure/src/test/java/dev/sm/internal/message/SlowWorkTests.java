@@ -1,0 +1,161 @@
+package dev.sm.internal.message;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+import dev.sm.fixture.DatabaseBeans;
+import dev.sm.internal.call.Instances;
+import dev.sm.job.ShardScheduled;
+import dev.sm.manager.ShardManager;
+import dev.sm.message.Inbox;
+import dev.sm.message.Inboxes;
+import dev.sm.shard.Shard;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Work that hangs until the test lets it go, beside other work of the same shard. */
+@Tag("full")
+@ExtendWith(OutputCaptureExtension.class)
+class SlowWorkTests {
+
+	private final Instances instances = new Instances();
+
+	private final String database = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+
+	private final Office owner = start("a");
+
+	@AfterEach
+	void close() {
+		this.owner.released.complete(true);
+		this.instances.close();
+	}
+
+	@Test
+	void shardThatWaitsForAListenerGoesOnServing(CapturedOutput output) {
+		this.owner.mails.send("first", "hangs");
+		await().until(() -> this.owner.hanging.get() == 1);
+		Office next = moveWaitsFor("inbox 'mails'", output);
+		this.owner.mails.send("successor", "waits for the next owner");
+		assertOtherWorkGoesOn();
+		this.owner.released.complete(true);
+		await().until(() -> next.mailAttempts.size() == 1);
+		assertThat(this.owner.mailAttempts).containsExactly(1);
+	}
+
+	@Test
+	void shardThatWaitsForAJobGoesOnServing(CapturedOutput output) {
+		this.owner.billingHangs = true;
+		await().until(() -> this.owner.hanging.get() == 1);
+		Office next = moveWaitsFor("job 'billing'", output);
+		assertOtherWorkGoesOn();
+		this.owner.released.complete(true);
+		await().until(() -> next.ticks.get() > 0);
+		assertThat(this.owner.hanging).hasValue(1);
+	}
+
+	@Test
+	void hangingInboxLeavesPermitsToOthersAndWaitingIsNoAttempt(CapturedOutput output) {
+		IntStream.range(0, 12).forEach((key) -> this.owner.mails.send("key" + key, "hangs"));
+		await().until(() -> this.owner.hanging.get() >= 4 && output.getAll().contains("and goes on waiting"));
+		assertOtherWorkGoesOn();
+		assertThat(this.owner.hanging).hasValue(4);
+		this.owner.released.complete(true);
+		await().until(() -> this.owner.mailAttempts.size() == 12);
+		assertThat(this.owner.mailAttempts).containsOnly(1);
+	}
+
+	private Office moveWaitsFor(String work, CapturedOutput output) {
+		Office next = start("b");
+		next.released.complete(true);
+		// by then the work counts as long, so the log names it at once
+		int ticks = this.owner.ticks.get();
+		await().until(() -> this.owner.ticks.get() > ticks + 10);
+		this.owner.shards.drain("a");
+		await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+			assertThat(next.shards.describe().shards().get(0).reason()).startsWith("waits for " + work + " on 'a'");
+			assertThat(output).contains("the move of shard '0' waits for " + work);
+		});
+		return next;
+	}
+
+	private void assertOtherWorkGoesOn() {
+		int ticks = this.owner.ticks.get();
+		this.owner.pings.send("first", "message");
+		this.owner.pings.schedule("first", "timer", Instant.now().plusMillis(50));
+		await().until(() -> this.owner.pingAttempts.size() == 2 && this.owner.ticks.get() > ticks + 2);
+		assertThat(this.owner.pingAttempts).containsOnly(1);
+	}
+
+	private Office start(String id) {
+		return this.instances
+			.start(id, List.of(DatabaseBeans.class, Office.class), "database=" + this.database,
+					"sm.coordination.type=local", "sm.shards.count=1", "sm.calls.timeout=1s")
+			.getBean(Office.class);
+	}
+
+	static class Office {
+
+		final CompletableFuture<Boolean> released = new CompletableFuture<>();
+
+		final AtomicInteger hanging = new AtomicInteger();
+
+		final AtomicInteger ticks = new AtomicInteger();
+
+		final List<Integer> mailAttempts = new CopyOnWriteArrayList<>();
+
+		final List<Integer> pingAttempts = new CopyOnWriteArrayList<>();
+
+		final ShardManager shards;
+
+		final Inbox<String> mails;
+
+		final Inbox<String> pings;
+
+		volatile boolean billingHangs;
+
+		Office(Inboxes inboxes, ShardManager shards, PlatformTransactionManager manager) {
+			this.shards = shards;
+			this.mails = inboxes.atLeastOnce("mails", String.class,
+					(mail) -> new TransactionTemplate(manager).executeWithoutResult((status) -> {
+						hang();
+						this.mailAttempts.add(mail.attempt());
+					}));
+			this.pings = inboxes.transactional("pings", String.class, (ping) -> this.pingAttempts.add(ping.attempt()));
+		}
+
+		@ShardScheduled(name = "billing", fixedDelay = 100)
+		void bill(Shard shard) {
+			if (this.billingHangs) {
+				hang();
+			}
+		}
+
+		@ShardScheduled(fixedDelay = 100)
+		void tick(Shard shard) {
+			this.ticks.incrementAndGet();
+		}
+
+		private void hang() {
+			this.hanging.incrementAndGet();
+			this.released.join();
+		}
+
+	}
+
+}
