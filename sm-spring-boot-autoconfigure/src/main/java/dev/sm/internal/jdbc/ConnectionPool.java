@@ -1,11 +1,12 @@
 package dev.sm.internal.jdbc;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -13,6 +14,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.pool.HikariPool;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aop.support.AopUtils;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 
 /**
@@ -44,26 +46,13 @@ public final class ConnectionPool extends HikariDataSource {
 		// the shortest that Hikari accepts
 		setKeepaliveTime(30_000);
 		setConnectionTimeout(wait.toMillis());
-		setValidationTimeout(Math.max(250, timeout.toMillis() / 4));
+		// leaves the other half for a new connection and the request itself
+		setValidationTimeout(Math.max(250, timeout.toMillis() / 2));
 		setInitializationFailTimeout(-1);
 	}
 
-	/**
-	 * Replaces all connections if it is slow to hand out one. A firewall forgets all idle
-	 * connections, and testing one after the other would use up the timeout. A caller who
-	 * waits for only one test tries again by itself, and keeps connections that are slow.
-	 */
 	@Override
 	public Connection getConnection() throws SQLException {
-		CompletableFuture<Boolean> inTime = new CompletableFuture<>();
-		inTime.completeOnTimeout(false, Math.max(200, this.timeout.toMillis() / 8), TimeUnit.MILLISECONDS)
-			.thenAccept((fast) -> {
-				// with none idle, the caller only waits for its turn
-				if (!fast && getConnectionTimeout() > getValidationTimeout() && getHikariPoolMXBean() != null
-						&& getHikariPoolMXBean().getIdleConnections() > 0) {
-					replaceAll();
-				}
-			});
 		try {
 			return super.getConnection();
 		}
@@ -72,7 +61,6 @@ public final class ConnectionPool extends HikariDataSource {
 			throw (reason != null) ? new SQLTransientConnectionException(ex.getMessage(), reason) : ex;
 		}
 		finally {
-			inTime.complete(true);
 			shutDownIfClosed();
 		}
 	}
@@ -82,6 +70,23 @@ public final class ConnectionPool extends HikariDataSource {
 		if (getHikariPoolMXBean() != null) {
 			getHikariPoolMXBean().softEvictConnections();
 		}
+	}
+
+	/**
+	 * Wraps a connection, so that all are replaced when it fails Hikari's validation. A
+	 * firewall forgets all idle connections at once, and Hikari would wait for the
+	 * timeout of one after the other.
+	 */
+	private Connection watchValidation(Connection connection) {
+		InvocationHandler handler = (proxy, method, arguments) -> {
+			Object result = AopUtils.invokeJoinpointUsingReflection(connection, method, arguments);
+			if (method.getName().equals("isValid") && Boolean.FALSE.equals(result)) {
+				replaceAll();
+			}
+			return result;
+		};
+		return (Connection) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { Connection.class },
+				handler);
 	}
 
 	/** Hikari starts a pool on first use, and misses a close during that start. */
@@ -121,7 +126,7 @@ public final class ConnectionPool extends HikariDataSource {
 					try {
 						Connection connection = this.login.call();
 						ConnectionPool.this.loginFailure = null;
-						return connection;
+						return watchValidation(connection);
 					}
 					catch (Exception ex) {
 						ConnectionPool.this.loginFailure = ex;

@@ -63,9 +63,21 @@ final class JdbcRequests implements AutoCloseable {
 	JdbcRequests(JdbcCoordinationStore.Settings settings) {
 		this.settings = settings;
 		this.physical = new PhysicalConnections(settings.dataSource(), settings.requestTimeout());
-		this.pool = ApplicationPool.isHikari(settings.dataSource())
-				? new ConnectionPool("sm-store", this::login, CONNECTIONS, CONNECTION_WAIT, settings.requestTimeout())
-				: null;
+		this.pool = ApplicationPool.isHikari(settings.dataSource()) ? createPool(settings.requestTimeout()) : null;
+	}
+
+	/**
+	 * Creates a pool that avoids logins. A login takes about ten round trips, so on a
+	 * slow database the session would end while its renewal waits for one. Hence all
+	 * connections stay open, and a validation may take as long as any other request.
+	 */
+	private ConnectionPool createPool(Duration timeout) {
+		ConnectionPool pool = new ConnectionPool("sm-store", this::login, CONNECTIONS, CONNECTION_WAIT, timeout);
+		pool.setMinimumIdle(CONNECTIONS);
+		// Hikari warns of an idle timeout in a pool of fixed size
+		pool.setIdleTimeout(0);
+		pool.setValidationTimeout(Math.max(pool.getValidationTimeout(), timeout.toMillis()));
+		return pool;
 	}
 
 	/** Registers a callback for changes, if the database supports notifications. */

@@ -51,7 +51,8 @@ final class StoreConnection implements AutoCloseable {
 		try {
 			this.tables = new Tables(new JdbcTemplate(new SingleConnectionDataSource(connection, true)),
 					StoreSql.requireDialect(connection), Dialect.isMariaDb(connection), prefix);
-			configureDriver((int) timeout.toMillis());
+			setNetworkTimeout((int) timeout.toMillis());
+			configureDriver();
 		}
 		catch (SQLException | RuntimeException ex) {
 			close();
@@ -59,12 +60,15 @@ final class StoreConnection implements AutoCloseable {
 		}
 	}
 
-	private void configureDriver(int timeout) throws SQLException {
+	private void setNetworkTimeout(int timeout) throws SQLException {
 		int networkTimeout = this.connection.getNetworkTimeout();
 		if (networkTimeout != timeout) {
 			this.connection.setNetworkTimeout(Runnable::run, timeout);
 			this.resets.push(() -> this.connection.setNetworkTimeout(Runnable::run, networkTimeout));
 		}
+	}
+
+	private void configureDriver() throws SQLException {
 		if (!this.connection.getAutoCommit()) {
 			this.connection.setAutoCommit(true);
 			this.resets.push(() -> this.connection.setAutoCommit(false));
@@ -155,6 +159,9 @@ final class StoreConnection implements AutoCloseable {
 	}
 
 	<T> T transaction(Function<Tables, T> statements) throws SQLException {
+		// A wait for the store's lock can use up the limit of a statement. The server's
+		// error then needs time to arrive, or the driver would drop a healthy connection.
+		setNetworkTimeout((int) (2 * this.statementMillis));
 		// MySQL has one limit for idle connections, in a transaction or not
 		boolean mySql = this.tables.dialect() == Dialect.MYSQL && !this.tables.mariaDb();
 		Map<String, Object> idleLimit = Map.of("wait_timeout", this.idleMillis / 1000);
