@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -182,11 +183,15 @@ class GroupCommitTests {
 	@Test
 	void busyKeyNeedsOnlyOneMoreTransactionAfterOneOfTheApplication() {
 		AtomicInteger inTransactions = new AtomicInteger();
+		CompletableFuture<Void> applicationEnded = new CompletableFuture<>();
 		List<Update> updates = new ArrayList<>();
 		this.owner.transactions.executeWithoutResult((status) -> {
 			this.texts.invoke("key", append("a"));
 			for (int i = 0; i < 10; i++) {
 				updates.add(start(() -> this.texts.update("key", (old) -> {
+					// The database frees the row before sm hears of the commit. Until
+					// then, each further update rightly needs a transaction too.
+					applicationEnded.join();
 					inTransactions.addAndGet(TransactionSynchronizationManager.isActualTransactionActive() ? 1 : 0);
 					return old + "b";
 				})));
@@ -196,6 +201,7 @@ class GroupCommitTests {
 					.allMatch((update) -> update.thread().getState() == Thread.State.TIMED_WAITING)
 						&& this.pool.getHikariPoolMXBean().getActiveConnections() > 1);
 		});
+		applicationEnded.complete(null);
 		assertThat(updates).extracting(Update::outcome).doesNotHaveDuplicates().contains("abbbbbbbbbb");
 		assertThat(inTransactions).hasValue(1);
 	}
