@@ -192,7 +192,9 @@ final class StorePoller {
 		// read
 		boolean idle = false;
 		boolean reached = true;
-		boolean warned = false;
+		// False until a read has worked: the first connection may just be slow to open,
+		// and the application's start reports a store that stays away.
+		boolean mayWarn = false;
 		long failingSince = pollAt;
 		while (!this.closed) {
 			try {
@@ -207,7 +209,7 @@ final class StorePoller {
 				}
 				idle &= !woken && interval == NOTIFIED_POLL_INTERVAL.toNanos();
 				reached = true;
-				warned = false;
+				mayWarn = true;
 				long now = System.nanoTime();
 				long wait = Math.min(nextSessionsRead(idle) - now, pollAt - now);
 				woken = awaitWakeUp(this.backend.expectsConfirmations() ? Math.min(wait, RETRY_DELAY.toNanos()) : wait);
@@ -215,10 +217,10 @@ final class StorePoller {
 			catch (RuntimeException ex) {
 				failingSince = reached ? System.nanoTime() : failingSince;
 				reached = false;
-				if (!warned && !this.closed && System.nanoTime() - failingSince >= WARN_AFTER.toNanos()) {
+				if (mayWarn && !this.closed && System.nanoTime() - failingSince >= WARN_AFTER.toNanos()) {
 					logger.warn("Cannot read {}. Failed instances are not detected until this works: {}", this.name,
 							ex.getMessage());
-					warned = true;
+					mayWarn = false;
 				}
 				woken = awaitWakeUp(MIN_POLL_INTERVAL.toNanos());
 			}
