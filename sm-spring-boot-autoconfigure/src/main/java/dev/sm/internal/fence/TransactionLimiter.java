@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.ownership.CurrentShard;
@@ -48,8 +49,7 @@ final class TransactionLimiter implements TransactionExecutionListener {
 	private final ThrottledLogger logger = new ThrottledLogger(LoggerFactory.getLogger(TransactionLimiter.class),
 			Duration.ofMinutes(1));
 
-	/** By the name of the inbox. */
-	private final Map<String, Semaphore> inboxPermits = new ConcurrentHashMap<>();
+	private final InboxPermits inboxPermits;
 
 	/** Has an entry only while a transaction of the key is open or waiting. */
 	private final Map<CurrentShard.Key, KeyLimit> keyLimits = new ConcurrentHashMap<>();
@@ -63,12 +63,11 @@ final class TransactionLimiter implements TransactionExecutionListener {
 	/** Enforces the total limit: one permit for each pooled connection but one. */
 	private final Semaphore connectionPermits;
 
-	private final int totalLimit;
-
 	TransactionLimiter(Duration timeout, int poolSize) {
 		this.timeout = timeout;
-		this.totalLimit = Math.max(1, poolSize - 1);
-		this.connectionPermits = new Semaphore(this.totalLimit, true);
+		int total = Math.max(1, poolSize - 1);
+		this.connectionPermits = new Semaphore(total, true);
+		this.inboxPermits = new InboxPermits(total);
 	}
 
 	@Override
@@ -93,16 +92,17 @@ final class TransactionLimiter implements TransactionExecutionListener {
 	 * needs none of its key, because an inbox runs only one listener for each key.
 	 */
 	private Runnable acquireForListener(ListenerScope listener, ManagedShard shard) {
-		Semaphore share = this.inboxPermits.computeIfAbsent(listener.inbox(),
-				(inbox) -> new Semaphore(shareOf(listener), true));
-		if (acquireWhileOwned(share, listener, shard)) {
-			if (acquireWhileOwned(this.connectionPermits, listener, shard)) {
+		Runnable releaseInboxPermit = () -> this.inboxPermits.release(listener);
+		if (acquireWhileOwned((deadline) -> this.inboxPermits.tryAcquire(listener, deadline), releaseInboxPermit,
+				listener, shard)) {
+			if (acquireWhileOwned((deadline) -> acquire(this.connectionPermits, deadline),
+					this.connectionPermits::release, listener, shard)) {
 				return () -> {
 					this.connectionPermits.release();
-					share.release();
+					releaseInboxPermit.run();
 				};
 			}
-			share.release();
+			releaseInboxPermit.run();
 		}
 		RuntimeException refusal = new CannotCreateTransactionException("A listener of inbox '" + listener.inbox()
 				+ "' " + (shard.isValid() ? "was interrupted" : "lost its shard")
@@ -112,35 +112,27 @@ final class TransactionLimiter implements TransactionExecutionListener {
 	}
 
 	/**
-	 * Returns how many transactions an inbox may have. A transactional one gets nearly
-	 * all, because {@code sm.messages.max-transactions} limits it before its listeners
-	 * start.
-	 */
-	private int shareOf(ListenerScope listener) {
-		return Math.max(1, listener.isTransactional() ? this.totalLimit - 1 : this.totalLimit / 2);
-	}
-
-	/**
 	 * Returns false, without a permit, if the shard is lost or the thread is interrupted
 	 * during the wait.
+	 * @param acquire waits for the permit until a {@link System#nanoTime()}
 	 */
-	private boolean acquireWhileOwned(Semaphore permits, ListenerScope listener, ManagedShard shard) {
-		if (acquire(permits, System.nanoTime())) {
+	private boolean acquireWhileOwned(LongPredicate acquire, Runnable release, ListenerScope listener,
+			ManagedShard shard) {
+		if (acquire.test(System.nanoTime())) {
 			return true;
 		}
-		while (!acquire(permits, System.nanoTime() + this.timeout.toNanos())) {
+		while (!acquire.test(System.nanoTime() + this.timeout.toNanos())) {
 			if (!shard.isValid() || Thread.currentThread().isInterrupted()) {
 				return false;
 			}
 			this.logger.atLevel(Level.WARN, listener.inbox())
 				.log("A listener of inbox '{}' has waited {} ms to begin a transaction, and goes on waiting. "
-						+ "The inbox may have {} transactions, and {} of all {} for shards are open. Make no slow calls in a transaction",
-						listener.inbox(), this.timeout.toMillis(), shareOf(listener),
-						this.totalLimit - this.connectionPermits.availablePermits(), this.totalLimit);
+						+ "The inboxes have these numbers of transactions: {}. Make no slow calls in a transaction",
+						listener.inbox(), this.timeout.toMillis(), this.inboxPermits.holders());
 		}
 		// The next owner may have handled this message and later ones meanwhile.
 		if (!shard.isValid()) {
-			permits.release();
+			release.run();
 			return false;
 		}
 		return true;
