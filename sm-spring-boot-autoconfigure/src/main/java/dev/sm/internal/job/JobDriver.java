@@ -180,8 +180,15 @@ final class JobDriver implements ShardLifecycleInterceptor {
 		CompletableFuture<Boolean> quiet = stopJobs(shard);
 		AtomicBoolean waiting = new AtomicBoolean();
 		dispatch((machine) -> waiting.set(machine.interruptRuns(shard)));
+		ManagedShard managed = ManagedShard.of(shard);
+		if (!waiting.get() && managed.isValid() && managed.backgroundWork().oldest() != null) {
+			// A listener has outlasted the shutdown, so the progress is stored only now.
+			// Without it, the next owner would assume a crash, and skip at-most-once
+			// runs.
+			Futures.await(quiet, DROP_WAIT);
+		}
 		while (waiting.get() && !Futures.await(quiet, DROP_WAIT)) {
-			waiting.set(ManagedShard.of(shard).isValid() && !this.closed && !Thread.currentThread().isInterrupted());
+			waiting.set(managed.isValid() && !this.closed && !Thread.currentThread().isInterrupted());
 		}
 		dispatch((machine) -> machine.drop(shard));
 	}

@@ -44,6 +44,8 @@ public final class BackgroundWork {
 
 	private boolean draining;
 
+	private boolean forcedDropIsNear;
+
 	BackgroundWork(LongSupplier nanoTime) {
 		this.nanoTime = nanoTime;
 	}
@@ -66,14 +68,14 @@ public final class BackgroundWork {
 
 	/**
 	 * Returns the nanoseconds until a source gets a permit at the earliest, or nothing if
-	 * the drain has ended.
+	 * it will get none.
 	 */
 	public synchronized OptionalLong admissionDelay(String source) {
 		if (!this.draining) {
 			return OptionalLong.of(0);
 		}
 		Permit oldest = oldest();
-		if (oldest == null) {
+		if (oldest == null || this.forcedDropIsNear) {
 			return OptionalLong.empty();
 		}
 		long duration = this.running.stream()
@@ -99,6 +101,18 @@ public final class BackgroundWork {
 		}
 		completeIfDrained();
 		return this.drained;
+	}
+
+	public synchronized boolean isDraining() {
+		return this.draining;
+	}
+
+	/**
+	 * Lets a drain admit nothing more, because a shutdown will soon cut off all running
+	 * work.
+	 */
+	public synchronized void expectForcedDrop() {
+		this.forcedDropIsNear = true;
 	}
 
 	private synchronized void release(Permit permit) {

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 
 import dev.sm.fixture.DatabaseBeans;
 import dev.sm.internal.call.Instances;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.job.ShardScheduled;
 import dev.sm.manager.ShardManager;
 import dev.sm.message.Inbox;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -80,6 +82,26 @@ class SlowWorkTests {
 		assertThat(this.owner.mailAttempts).containsOnly(1);
 	}
 
+	@Test
+	void twoHangingInboxesLeavePermitsToOthers() {
+		IntStream.range(0, 12).forEach((key) -> this.owner.exports.send("key" + key, "hangs"));
+		IntStream.range(0, 12).forEach((key) -> this.owner.mails.send("key" + key, "hangs"));
+		await().until(() -> this.owner.hanging.get() >= 7);
+		assertOtherWorkGoesOn();
+	}
+
+	@Test
+	void shutdownThatWaitsStartsNothingNearItsEnd(CapturedOutput output) {
+		this.owner.mails.send("first", "hangs");
+		await().until(() -> this.owner.hanging.get() == 1);
+		Office next = moveWaitsFor("inbox 'mails'", output);
+		ManagedShard shard = ManagedShard.of(this.owner.shards.held().iterator().next());
+		CompletableFuture<Void> shutdown = CompletableFuture.runAsync(this.owner.context::close);
+		await().atMost(Duration.ofSeconds(30)).until(() -> shard.backgroundWork().admissionDelay("any").isEmpty());
+		shutdown.join();
+		await().until(() -> next.ticks.get() > 0);
+	}
+
 	private Office moveWaitsFor(String work, CapturedOutput output) {
 		Office next = start("b");
 		next.released.complete(true);
@@ -105,7 +127,8 @@ class SlowWorkTests {
 	private Office start(String id) {
 		return this.instances
 			.start(id, List.of(DatabaseBeans.class, Office.class), "database=" + this.database,
-					"sm.coordination.type=local", "sm.shards.count=1", "sm.calls.timeout=1s")
+					"sm.coordination.type=local", "sm.shards.count=1", "sm.calls.timeout=1s",
+					"spring.lifecycle.timeout-per-shutdown-phase=5s")
 			.getBean(Office.class);
 	}
 
@@ -121,16 +144,23 @@ class SlowWorkTests {
 
 		final List<Integer> pingAttempts = new CopyOnWriteArrayList<>();
 
+		final ConfigurableApplicationContext context;
+
 		final ShardManager shards;
 
 		final Inbox<String> mails;
+
+		final Inbox<String> exports;
 
 		final Inbox<String> pings;
 
 		volatile boolean billingHangs;
 
-		Office(Inboxes inboxes, ShardManager shards, PlatformTransactionManager manager) {
+		Office(ConfigurableApplicationContext context, Inboxes inboxes, ShardManager shards,
+				PlatformTransactionManager manager) {
+			this.context = context;
 			this.shards = shards;
+			this.exports = inboxes.transactional("exports", String.class, (export) -> hang());
 			this.mails = inboxes.atLeastOnce("mails", String.class,
 					(mail) -> new TransactionTemplate(manager).executeWithoutResult((status) -> {
 						hang();

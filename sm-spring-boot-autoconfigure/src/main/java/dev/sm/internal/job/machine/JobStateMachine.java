@@ -623,6 +623,11 @@ public final class JobStateMachine {
 				|| waitsForApplicationStart(job)) {
 			return Time.NEVER;
 		}
+		// The end of the shutdown could cut the run off, and nobody repeats an
+		// at-most-once run.
+		if (this.stopping && job.owned.shard.backgroundWork().isDraining()) {
+			return Time.NEVER;
+		}
 		OptionalLong delay = job.admissionDelay();
 		return delay.isPresent() ? this.time.now() + delay.getAsLong() : Time.NEVER;
 	}
@@ -646,7 +651,7 @@ public final class JobStateMachine {
 				return;
 			}
 			bulkhead.queue.set(job, Time.WALL_NEVER);
-			if (job.owned.shard.isValid() && job.tryAcquirePermit()) {
+			if (earliestStartAt(job) <= this.time.now() && job.tryAcquirePermit()) {
 				Run run = job.start(this.time);
 				bulkhead.runs.put(job.key.shard(), run);
 				this.checkRunsAt = Math.min(this.checkRunsAt, Math.min(run.deadlineAt, run.nextLeaseWriteAt(true)));

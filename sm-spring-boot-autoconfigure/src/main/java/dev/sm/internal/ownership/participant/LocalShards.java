@@ -189,6 +189,13 @@ public final class LocalShards {
 		}
 	}
 
+	/**
+	 * Lets busy shards start no more work, because {@link #stopDeferringDrops()} is near.
+	 */
+	public void expectForcedDrops() {
+		this.owned.values().forEach((shard) -> shard.backgroundWork().expectForcedDrop());
+	}
+
 	/** Drops busy shards without waiting from now on, because no time is left. */
 	public void stopDeferringDrops() {
 		if (waitsForBusyShards()) {

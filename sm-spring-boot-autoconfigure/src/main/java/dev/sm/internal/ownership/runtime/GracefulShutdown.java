@@ -34,6 +34,12 @@ final class GracefulShutdown {
 	/** The time after which busy shards are dropped without waiting for their work. */
 	private long busyShardsDeadline;
 
+	/**
+	 * The time after which busy shards start no more work; {@code null} once they were
+	 * told.
+	 */
+	private @Nullable Long newWorkDeadline;
+
 	private Stage stage = Stage.NOT_BEGUN;
 
 	GracefulShutdown(String id, ServiceState state, ActionQueue out) {
@@ -45,12 +51,14 @@ final class GracefulShutdown {
 
 	/**
 	 * Begins the shutdown. The last tenth of its time, but at most one handler timeout,
-	 * is reserved for dropping the shards that are still busy then.
+	 * is reserved for dropping the shards that are still busy then. They start no work in
+	 * the last third, because that drop would cut it off.
 	 */
 	void begin(long budget, long handlerTimeout, long now) {
 		if (!begun()) {
 			this.stage = Stage.HANDING_OFF;
 			this.deadline = now + budget;
+			this.newWorkDeadline = now + budget - budget / 3;
 			this.busyShardsDeadline = now + budget - Math.min(budget / 10, handlerTimeout);
 		}
 	}
@@ -67,6 +75,10 @@ final class GracefulShutdown {
 			@Nullable SessionValidity session, boolean fullySynced, long now) {
 		if (!begun() || finished()) {
 			return;
+		}
+		if (participant != null && this.newWorkDeadline != null && now - this.newWorkDeadline >= 0) {
+			this.newWorkDeadline = null;
+			participant.localShards().expectForcedDrops();
 		}
 		if (participant != null && now - this.busyShardsDeadline >= 0) {
 			participant.localShards().stopDeferringDrops();
@@ -134,6 +146,9 @@ final class GracefulShutdown {
 
 	void wake(NextDeadline wakeUp) {
 		if (begun() && !finished()) {
+			if (this.newWorkDeadline != null) {
+				wakeUp.at(this.newWorkDeadline);
+			}
 			wakeUp.at(this.busyShardsDeadline);
 			wakeUp.at(this.deadline);
 		}

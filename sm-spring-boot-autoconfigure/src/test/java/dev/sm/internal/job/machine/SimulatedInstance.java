@@ -385,6 +385,8 @@ final class SimulatedInstance implements JobActions {
 		this.runs.put(run, false);
 		this.world.check(room(run.job()) >= 0, "J6", "too many runs at once");
 		this.world.check(isReadyFor(0) || run.trigger.request() != null, "J5", "runs before the application is ready");
+		this.world.check(!this.stopping || !((Lease) run.shard()).backgroundWork().isDraining(), "J3",
+				"starts a run that its shutdown may cut off");
 		history(run).started(run, (Lease) run.shard());
 		if (!this.world.calm && history(run).isFatal(run)) {
 			this.time.after(this.time.chance(0.5) ? 0 : this.time.between(0, 3 * SECOND), () -> {
