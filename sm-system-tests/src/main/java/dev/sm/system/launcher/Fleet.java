@@ -154,6 +154,11 @@ public final class Fleet implements AutoCloseable {
 		return send(anyReady(), method, path, timeout);
 	}
 
+	/** Sends a request to one instance, past the load balancer. */
+	public String send(int number, HttpMethod method, String path, Duration timeout) throws IOException {
+		return send(this.instances.get(number), method, path, timeout);
+	}
+
 	/**
 	 * Posts JSON to any instance that is ready, and returns the answer, whatever its
 	 * status.

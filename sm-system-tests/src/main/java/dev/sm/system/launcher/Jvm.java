@@ -3,6 +3,7 @@ package dev.sm.system.launcher;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -31,6 +32,8 @@ public record Jvm(List<String> options, List<String> program) {
 	public static Jvm of(Class<?> main, Predicate<String> needed) {
 		String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
 			.filter((entry) -> needed.test(new File(entry).getName()))
+			// the JVM cannot archive the classes of a jar that follows a directory
+			.sorted(Comparator.comparing((entry) -> new File(entry).isDirectory()))
 			.collect(Collectors.joining(File.pathSeparator));
 		return new Jvm(List.of(), List.of("-cp", classPath, main.getName()));
 	}

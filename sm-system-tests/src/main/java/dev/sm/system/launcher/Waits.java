@@ -20,12 +20,19 @@ public final class Waits {
 
 	/** Waits for a condition, and tells whether it became true. */
 	public static boolean isTrue(Duration atMost, BooleanSupplier condition) {
+		return isTrue(atMost, Duration.ofMillis(10), condition);
+	}
+
+	/**
+	 * Waits for a condition that is costly to check, and tells whether it became true.
+	 */
+	public static boolean isTrue(Duration atMost, Duration interval, BooleanSupplier condition) {
 		long end = System.nanoTime() + atMost.toNanos();
 		while (!condition.getAsBoolean()) {
 			if (System.nanoTime() - end > 0) {
 				return false;
 			}
-			sleep(10);
+			sleep(interval.toMillis());
 		}
 		return true;
 	}

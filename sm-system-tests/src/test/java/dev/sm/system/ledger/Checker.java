@@ -94,7 +94,7 @@ final class Checker {
 		if (outage.recovered() - outage.end() > RECOVERY_MILLIS) {
 			report(Guarantee.O3, "", "requests failed for too long after " + outage);
 		}
-		if (!outage.fault().isPlanned()) {
+		if (outage.fault().mayRefuseCalls()) {
 			return;
 		}
 		for (Call call : all(Call.class)) {
@@ -171,10 +171,8 @@ final class Checker {
 				|| commitsLost(call.begin() - MEMORY_MILLIS, call.end() + WRITE_BEHIND_MILLIS)) {
 			return;
 		}
-		// each unplanned fault can end an owner's session, which is a crash for its
-		// shards
 		boolean crashed = this.outages.stream()
-			.filter((outage) -> !outage.fault().isPlanned())
+			.filter((outage) -> outage.fault().mayEndSessions())
 			.anyMatch((outage) -> call.end() + WRITE_BEHIND_MILLIS >= outage.begin()
 					&& call.begin() <= outage.recovered());
 		if (!crashed) {

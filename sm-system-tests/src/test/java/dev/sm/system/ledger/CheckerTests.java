@@ -82,6 +82,20 @@ class CheckerTests {
 	}
 
 	@Test
+	void aCallThatLongWorkBreaks() {
+		outage(Fault.LONG_WORK);
+		call(Action.PAY, Outcome.OUTCOME_UNKNOWN, null);
+		assertBroken(Guarantee.O5);
+	}
+
+	@Test
+	void aVisitThatASlowDatabaseLoses() {
+		outage(Fault.SLOW_DATABASE);
+		call(Action.VISIT, Outcome.CONFIRMED, NOT_STORED);
+		assertBroken(Guarantee.S2);
+	}
+
+	@Test
 	void aCallThatRanThoughItWasNotExecuted() {
 		call(Action.PAY, Outcome.NOT_EXECUTED, null);
 		assertBroken(Guarantee.R3);
@@ -310,7 +324,7 @@ class CheckerTests {
 	}
 
 	private void use(String ownership, int entered, int left) {
-		this.history.add(new Use(0, KEY, new UUID(0, 0), ownership, entered, left));
+		this.history.add(new Use(0, KEY, new UUID(0, 0), true, ownership, entered, left));
 	}
 
 	private void outage(Fault fault) {

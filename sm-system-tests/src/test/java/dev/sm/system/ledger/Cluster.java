@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ import org.springframework.util.Assert;
 final class Cluster implements AutoCloseable {
 
 	/** What only the other system tests need. */
-	private static final String UNUSED_LIBRARIES = ".*(jetcd|grpc|vertx|flyway|junit|mockito|-test-).*";
+	private static final String UNUSED_LIBRARIES = ".*(jetcd|grpc|vertx|junit|mockito|-test-).*";
 
 	private static final String REDIS_LIBRARIES = ".*(redis|lettuce|spring-data|boot-data|netty).*";
 
@@ -45,6 +46,9 @@ final class Cluster implements AutoCloseable {
 		.map(Path::of)
 		.findFirst()
 		.orElseThrow();
+
+	/** With a distant database, the updates of a hot account meet and share commits. */
+	private static final Duration USUAL_DELAY = Duration.ofMillis(1);
 
 	private final Servers otherServers = new Servers();
 
@@ -59,6 +63,10 @@ final class Cluster implements AutoCloseable {
 	private final Fleet fleet;
 
 	private final Jvm jvm;
+
+	private final ClassArchive archive;
+
+	private final Slowdowns slowdowns;
 
 	/** The jar of sm with which the tables and the instances begin. */
 	private final Path firstSm;
@@ -78,16 +86,20 @@ final class Cluster implements AutoCloseable {
 
 	private int shards = 8;
 
-	Cluster(Path directory, Store store, @Nullable String earlierSm) {
+	Cluster(Path directory, Store store, @Nullable String earlierSm, Journal journal) {
 		this.directory = directory;
 		String unused = (store == Store.REDIS) ? UNUSED_LIBRARIES : UNUSED_LIBRARIES + "|" + REDIS_LIBRARIES;
 		this.jvm = Jvm.of(LedgerApplication.class, (library) -> !library.matches(unused)).small();
 		this.firstSm = (earlierSm != null) ? Path.of(earlierSm) : PRESENT_SM;
-		this.fleet = new Fleet(this.jvm.replacing(PRESENT_SM, this.firstSm), directory);
+		this.archive = new ClassArchive(this.jvm.replacing(PRESENT_SM, this.firstSm));
+		this.fleet = new Fleet(this.archive.jvm(), directory);
+		this.slowdowns = new Slowdowns(this.fleet, this::jdbc, journal);
 		this.settings.addAll(List.of("--spring.application.name=ledger", "--ledger.directory=" + directory,
 				"--sm.coordination.type=" + store.name().toLowerCase(Locale.ROOT)));
 		this.settings.addAll(List.of("--management.endpoints.web.exposure.include=health,keys,inboxes",
 				"--management.endpoint.keys.access=unrestricted", "--management.endpoint.inboxes.access=unrestricted"));
+		this.settings
+			.addAll(List.of("--spring.jpa.open-in-view=false", "--spring.flyway.locations=filesystem:" + migrations()));
 		if (earlierSm != null) {
 			// a bean that uses what the earlier sm lacks has @Profile("!upgrade")
 			this.settings.add("--spring.profiles.active=upgrade");
@@ -113,16 +125,22 @@ final class Cluster implements AutoCloseable {
 			this.primary.start();
 			this.url = this.primary.url();
 		}
-		Assert.state(Tables.migrate(this.url, this.firstSm, this.directory) > 0, "The ledger needs an empty database");
+		Assert.state(!Tables.exist(jdbc()), "The ledger needs an empty database");
+		Tables.writeMigrations(this.url, this.firstSm, migrations());
 		if (setup != null) {
-			jdbc().execute(setup);
+			// Flyway runs a script without a version after all others
+			Files.writeString(migrations().resolve("R__setup.sql"), setup);
 		}
-		// with a distant database, the updates of a hot account meet and share commits
-		this.proxy.delayAnswers(Duration.ofMillis(1));
+		this.proxy.delayAnswers(USUAL_DELAY);
 		String proxy = this.proxy.wayTo(() -> new InetSocketAddress(address().getHost(), address().getPort()));
 		this.proxyUrl = this.url.replace(address().getAuthority(), proxy);
 		this.settings.add("--spring.datasource.url=" + this.proxyUrl);
+		this.archive.createIfMissing(arguments(), this.directory);
 		this.fleet.start(arguments());
+	}
+
+	private Path migrations() {
+		return this.directory.resolve("migrations");
 	}
 
 	private URI address() {
@@ -134,16 +152,27 @@ final class Cluster implements AutoCloseable {
 	}
 
 	Set<Fault> possibleFaults() {
-		Set<Fault> faults = (this.primary != null) ? EnumSet.allOf(Fault.class) : EnumSet.copyOf(Fault.OF_INSTANCES);
+		Set<Fault> faults = EnumSet.allOf(Fault.class);
+		if (this.primary == null) {
+			faults.removeAll(Fault.OF_SERVER);
+		}
 		if (this.firstSm.equals(PRESENT_SM)) {
 			faults.remove(Fault.RELEASE_CHANGE);
+		}
+		else {
+			// the profile "upgrade" lacks their beans
+			faults.removeAll(Fault.SLOWDOWNS);
 		}
 		return faults;
 	}
 
-	/** Ends a former primary, and starts a replica if the next fault needs one. */
+	/** Ends a former primary, and provides what the next fault needs. */
 	void prepare(Fault fault) {
 		this.servers.stream().filter((server) -> server != this.primary).forEach(Database::close);
+		if (Fault.SLOWDOWNS.contains(fault)) {
+			// a move that is left from the former fault would be blamed on this one
+			this.slowdowns.awaitBalance(this.shards);
+		}
 		if (fault == Fault.SWITCHOVER || fault == Fault.FAILOVER || fault == Fault.LOSSY_FAILOVER) {
 			this.replica = newServer();
 			this.replica.startAsReplicaOf(this.primary);
@@ -151,11 +180,8 @@ final class Cluster implements AutoCloseable {
 		}
 	}
 
-	/**
-	 * Causes a fault, and returns when it is over. A longer run has longer read-only
-	 * times.
-	 */
-	void inject(Fault fault, SplittableRandom random, Duration run) {
+	/** Causes a fault, and returns when it is over. */
+	void inject(Fault fault, SplittableRandom random, Duration maxReadOnly) {
 		switch (fault) {
 			case KILL -> this.fleet.killAndRestart(random.nextInt(Fleet.SIZE));
 			// some pauses end before the session of ten seconds does, and some after it
@@ -167,13 +193,21 @@ final class Cluster implements AutoCloseable {
 			}
 			case RELEASE_CHANGE -> changeRelease();
 			case BROKEN_CONNECTIONS -> this.proxy.breakConnections(Duration.ofSeconds(5), 0.01);
+			case EXHAUSTED_POOL -> this.slowdowns.exhaustPools();
+			case SLOW_DATABASE -> this.slowdowns.useSessionsDuring(() -> {
+				this.proxy.delayAnswers(Duration.ofMillis(900));
+				Waits.sleep(10_000);
+				this.proxy.delayAnswers(USUAL_DELAY);
+			});
+			case LONG_WORK -> this.slowdowns.drainDuringLongWork(random.nextInt(Fleet.SIZE));
+			case HANGING_LISTENERS -> this.slowdowns.hangListeners(random.nextInt(Fleet.SIZE));
 			case DATABASE_RESTART -> {
 				this.primary.crash();
 				this.primary.start();
 			}
 			case READ_ONLY -> {
 				this.primary.setReadOnly(true);
-				Waits.sleep(run.toMillis() / random.nextInt(8, 17));
+				Waits.sleep(random.nextLong(maxReadOnly.toMillis() / 2, maxReadOnly.toMillis()));
 				this.primary.setReadOnly(false);
 			}
 			case SWITCHOVER -> {
@@ -198,16 +232,11 @@ final class Cluster implements AutoCloseable {
 	}
 
 	private void changeRelease() {
-		int scripts = Tables.migrate(this.url, PRESENT_SM, this.directory);
+		Tables.writeMigrations(this.url, PRESENT_SM, migrations());
 		this.upgraded = !this.upgraded;
 		Path next = this.upgraded ? PRESENT_SM : this.firstSm;
-		System.out.printf("After %d new scripts, the instances change to %s%n", scripts, next);
+		System.out.println("The instances change to " + next);
 		this.fleet.deploy(this.jvm.replacing(PRESENT_SM, next));
-	}
-
-	/** Whether the instances have left the earlier sm, and have not gone back yet. */
-	boolean isUpgraded() {
-		return this.upgraded;
 	}
 
 	private void failOver() {

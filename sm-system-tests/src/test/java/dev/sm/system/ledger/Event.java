@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.UUID;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.sm.message.Delivery;
 import dev.sm.system.ledger.Account.Version;
 import org.jspecify.annotations.Nullable;
 
@@ -65,11 +66,12 @@ sealed interface Event {
 	/**
 	 * An action of a live object, or its close.
 	 *
+	 * @param lasting whether the object is never idle
 	 * @param ownership {@code null} for the close
 	 * @param entered the object's counter, which grows at each begin and end of a use
 	 * @param left that counter at the end
 	 */
-	record Use(long begin, String key, UUID object, @Nullable String ownership, int entered,
+	record Use(long begin, String key, UUID object, boolean lasting, @Nullable String ownership, int entered,
 			int left) implements Event {
 
 		@Override
@@ -86,6 +88,34 @@ sealed interface Event {
 	 */
 	record Repair(long begin, long end, Step step, String key, int id, Outcome outcome,
 			List<Integer> seen) implements Event {
+
+		@Override
+		public boolean concerns(String account) {
+			return this.key.equals(account);
+		}
+
+	}
+
+	/**
+	 * Work for a shard that has nothing to do with the slow work of a fault.
+	 *
+	 * @param served whether it was done before the slow work was allowed to end
+	 */
+	record Probe(long begin, Fault fault, Probes.Kind kind, String shard, boolean served) implements Event {
+
+		@Override
+		public boolean concerns(String account) {
+			return this.shard.equals(account);
+		}
+
+	}
+
+	/** A listener of {@link SlowWork} or {@link Probes} has begun. */
+	record Attempt(long begin, String id, String key, int number) implements Event {
+
+		static Attempt of(Delivery<?> delivery) {
+			return new Attempt(Journal.now(), delivery.id(), delivery.key(), delivery.attempt());
+		}
 
 		@Override
 		public boolean concerns(String account) {

@@ -30,21 +30,56 @@ enum Fault {
 	/** The primary crashes, and a replica that lacks the last seconds takes over. */
 	LOSSY_FAILOVER,
 
+	/** Ordinary requests hold all connections of each instance for seven seconds. */
+	EXHAUSTED_POOL,
+
+	/** For ten seconds, each answer of the database takes 900 ms. */
+	SLOW_DATABASE,
+
+	/** An instance is drained while long listeners and a long job run for its shards. */
+	LONG_WORK,
+
+	/**
+	 * More listeners of one inbox hang in their transactions than the pool has
+	 * connections.
+	 */
+	HANGING_LISTENERS,
+
 	/**
 	 * A rolling restart from an earlier sm to the present one, or back. The tables are
 	 * upgraded first, and stay so.
 	 */
 	RELEASE_CHANGE;
 
-	/** The faults that need no control of the database server. */
-	static final Set<Fault> OF_INSTANCES = EnumSet.of(KILL, PAUSE, ROLLING_RESTART, RESHARDING, BROKEN_CONNECTIONS,
-			RELEASE_CHANGE);
+	/** The faults that need control of the database server. */
+	static final Set<Fault> OF_SERVER = EnumSet.of(DATABASE_RESTART, READ_ONLY, SWITCHOVER, FAILOVER, LOSSY_FAILOVER);
+
+	/** The faults in which something is slow, and nothing is broken. */
+	static final Set<Fault> SLOWDOWNS = EnumSet.of(EXHAUSTED_POOL, SLOW_DATABASE, LONG_WORK, HANGING_LISTENERS);
 
 	/**
 	 * Whether instances stop in order, so that no call may fail and no update be lost.
 	 */
 	boolean isPlanned() {
 		return this == ROLLING_RESTART || this == RESHARDING || this == RELEASE_CHANGE;
+	}
+
+	/** Whether an owner may lose its session, which is a crash for its shards. */
+	boolean mayEndSessions() {
+		return !isPlanned() && !SLOWDOWNS.contains(this);
+	}
+
+	boolean mayMoveShards() {
+		return this == LONG_WORK || !SLOWDOWNS.contains(this);
+	}
+
+	boolean mayRefuseCalls() {
+		return !isPlanned() && this != LONG_WORK && this != HANGING_LISTENERS;
+	}
+
+	/** Whether another server process answers afterwards, which might lack commits. */
+	boolean replacesDatabase() {
+		return OF_SERVER.contains(this) && this != READ_ONLY;
 	}
 
 }

@@ -5,7 +5,9 @@ enum Guarantee {
 
 	O3("work resumes within 30 seconds after a fault"),
 
-	O5("a rolling restart refuses no call"),
+	O5("no call is refused because of a planned handoff or a slow listener"),
+
+	O9("long work delays the move of its shard, but not that shard's other work"),
 
 	J1("two runs of a fenced job for one shard never overlap"),
 
@@ -42,6 +44,12 @@ enum Guarantee {
 	M10("the transaction of a listener begins with the tenant of the publisher"),
 
 	M11("the transaction of a listener begins inside its advice"),
+
+	BULKHEAD("the hanging listeners of one inbox hold up no other work"),
+
+	ATTEMPT("an attempt counts only if its listener has run"),
+
+	CLOSE("a live object is closed only for a reason, and a busy pool or a slow database is none"),
 
 	REPAIR("a confirmed repair takes effect once and loses nothing else, and a refused one changes nothing");
 

@@ -6,6 +6,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import dev.sm.message.Delivery;
 import dev.sm.message.InboxListener;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
 import org.aopalliance.intercept.MethodInterceptor;
 
 import org.springframework.aop.Advisor;
@@ -17,6 +19,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Profile;
 import org.springframework.context.annotation.Role;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
 import org.springframework.transaction.annotation.Propagation;
@@ -33,15 +36,16 @@ class Invoices {
 
 	private static final String NEXT_NUMBER = "select count(*) from invoice where account = ?";
 
-	private static final String INSERT = "insert into invoice (account, number, operation, tenant) values (?, ?, ?, ?)";
-
 	/** The events whose first try has failed in this process. */
 	private final Set<String> tried = ConcurrentHashMap.newKeySet();
 
 	private final JdbcTemplate jdbc;
 
-	Invoices(JdbcTemplate jdbc) {
+	private final EntityManager entities;
+
+	Invoices(JdbcTemplate jdbc, EntityManagerFactory factory) {
 		this.jdbc = jdbc;
+		this.entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
 	}
 
 	/** Publishes the event for a charged entry. */
@@ -81,7 +85,7 @@ class Invoices {
 
 	private void write(Operation operation) {
 		int number = this.jdbc.queryForObject(NEXT_NUMBER, Integer.class, operation.account());
-		this.jdbc.update(INSERT, operation.account(), number, operation.id(), Tenants.ofTransaction());
+		this.entities.persist(new InvoiceEntity(operation.account(), number, operation.id(), Tenants.ofTransaction()));
 	}
 
 	@Bean

@@ -35,8 +35,8 @@ import org.springframework.web.bind.annotation.RestController;
  */
 @RestController
 @EnableAutoConfiguration
-@Import({ Accounts.class, Sessions.class, Invoices.class, Workshop.class, LedgerApplication.Relay.class,
-		LedgerApplication.Audits.class })
+@Import({ Accounts.class, Sessions.class, Invoices.class, Workshop.class, SlowWork.class, Probes.class,
+		LedgerApplication.Relay.class, LedgerApplication.Audits.class })
 class LedgerApplication {
 
 	private final Accounts accounts;
@@ -65,10 +65,7 @@ class LedgerApplication {
 	@PostMapping("/{seed}/{request}")
 	Answer serve(@PathVariable long seed, @PathVariable int request) {
 		Operation operation = Operation.of(seed, request);
-		if (this.sessions != null) {
-			// Nobody waits for this call, so that it cannot change the request's outcome.
-			this.sessions.use("session" + request / 4 % 16, null);
-		}
+		useSession(request / 4 % Sessions.KEYS);
 		try {
 			Version seen = switch (operation.route()) {
 				case DIRECT -> this.accounts.apply(operation.account(), request, operation);
@@ -79,6 +76,14 @@ class LedgerApplication {
 		}
 		catch (RuntimeException ex) {
 			return new Answer(outcome(ex), null, ex.toString());
+		}
+	}
+
+	@PostMapping("/sessions/{number}")
+	void useSession(@PathVariable int number) {
+		if (this.sessions != null) {
+			// Nobody waits for this call, so that it cannot change the request's outcome.
+			this.sessions.use("session" + number, null);
 		}
 	}
 

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -39,7 +40,7 @@ class LedgerTests {
 
 	private final long seed = Long.getLong("ledger.seed", System.currentTimeMillis());
 
-	private final Duration duration = Duration.ofSeconds(Long.getLong("ledger.seconds", 120));
+	private final int rounds = Integer.getInteger("ledger.rounds", 1);
 
 	private final String faults = System.getProperty("ledger.faults", ".*");
 
@@ -55,9 +56,11 @@ class LedgerTests {
 		Store store = (this.seed % 2 == 0) ? Store.JDBC : Store.REDIS;
 		System.out.printf("Seed %d, with the store %s. Logs and events are in %s, and stay after a failure.%n",
 				this.seed, store, this.directory);
-		try (Cluster cluster = new Cluster(this.directory, store, this.earlierSm);
-				Journal journal = new Journal(this.directory)) {
+		try (Journal journal = new Journal(this.directory);
+				Cluster cluster = new Cluster(this.directory, store, this.earlierSm, journal)) {
+			long begin = Journal.now();
 			cluster.start(this.database, this.setup);
+			System.out.printf("The start took %d ms%n", Journal.now() - begin);
 			boolean finished = run(cluster, journal);
 			cluster.fleet().stop();
 			List<Event> history = Journal.readAll(this.directory);
@@ -66,7 +69,7 @@ class LedgerTests {
 			RepairChecker repairs = RepairChecker.of(history, cluster.jdbc());
 			printCounts("Repairs", repairs.repairs().stream().map((repair) -> repair.step() + " " + repair.outcome()));
 			verify(new Checker(history, tables, cluster.fleet().hasLogged("may have lost their last updates")),
-					checkInvoices(cluster, tables), repairs.check());
+					List.of(checkInvoices(cluster, tables), repairs.check(), new HarmChecker(history).check()));
 			assertThat(finished).as("M6 and J2: after the faults, no message waits, and the job runs for each shard")
 				.isTrue();
 			if (this.earlierSm == null) {
@@ -95,20 +98,28 @@ class LedgerTests {
 		}
 	}
 
-	/** Each fault comes once before any comes again. An upgrade is always rolled back. */
+	/** Each round has each fault once. An upgrade is always rolled back. */
+	private List<Fault> chooseFaults(Cluster cluster, SplittableRandom random) {
+		List<Fault> chosen = new ArrayList<>();
+		for (int round = 0; round < this.rounds; round++) {
+			List<Fault> remaining = new ArrayList<>(cluster.possibleFaults());
+			remaining.removeIf((fault) -> !fault.name().matches(this.faults));
+			while (!remaining.isEmpty()) {
+				chosen.add(remaining.remove(random.nextInt(remaining.size())));
+			}
+		}
+		if (Collections.frequency(chosen, Fault.RELEASE_CHANGE) % 2 == 1) {
+			chosen.add(Fault.RELEASE_CHANGE);
+		}
+		assertThat(chosen).as("the possible faults that match %s", this.faults).isNotEmpty();
+		return chosen;
+	}
+
 	private void injectFaults(Cluster cluster, Clients clients, Operators operators, Journal journal) {
 		SplittableRandom random = new SplittableRandom(this.seed);
-		List<Fault> remaining = new ArrayList<>();
-		long deadline = Journal.now() + this.duration.toMillis();
 		clients.awaitService();
-		do {
-			if (remaining.isEmpty()) {
-				cluster.possibleFaults()
-					.stream()
-					.filter((each) -> each.name().matches(this.faults))
-					.forEach(remaining::add);
-			}
-			Fault fault = remaining.remove(random.nextInt(remaining.size()));
+		for (Fault fault : chooseFaults(cluster, random)) {
+			long preparation = Journal.now();
 			if (fault == Fault.KILL || fault.isPlanned()) {
 				// a restart would revive what an earlier fault has stopped for good
 				assertThat(awaitMessagesAndJobs(cluster, System.currentTimeMillis()))
@@ -122,27 +133,32 @@ class LedgerTests {
 			// one.
 			clients.skipNestedCalls(fault == Fault.RESHARDING);
 			long begin = Journal.now();
-			cluster.inject(fault, random, this.duration);
+			cluster.inject(fault, random, maxReadOnly());
 			long end = Journal.now();
 			operators.correct(0);
 			clients.awaitService();
 			clients.skipNestedCalls(false);
 			journal.add(new Outage(begin, end, Journal.now(), fault));
-			System.out.printf("%s took %d ms, and the recovery %d ms%n", fault, end - begin, Journal.now() - end);
+			System.out.printf("%s took %d ms, its preparation %d ms, and the recovery %d ms%n", fault, end - begin,
+					begin - preparation, Journal.now() - end);
 			// the next fault would clear the memory of the owners, and with it what this
 			// one has left there
 			clients.awaitService();
 		}
-		while (Journal.now() < deadline || cluster.isUpgraded());
+	}
+
+	/** A longer run has longer read-only times, up to two minutes. */
+	private Duration maxReadOnly() {
+		return Duration.ofSeconds(Math.min(15L * this.rounds * this.rounds, 120));
 	}
 
 	private boolean awaitMessagesAndJobs(Cluster cluster, long dueBy) {
 		long now = Journal.now();
 		// the backoff of a message grows with the time for which the database was
 		// read-only
-		Duration timeout = this.duration.dividedBy(4).plusSeconds(90);
-		return Waits.isTrue(timeout, () -> Tables.waitingMessages(cluster.jdbc(), dueBy) == 0
-				&& Tables.shardsAuditedSince(cluster.jdbc(), now) >= cluster.shards());
+		Duration timeout = maxReadOnly().multipliedBy(2).plusSeconds(90);
+		return Waits.isTrue(timeout, Tables.POLL_INTERVAL, () -> Tables.waitingMessages(cluster.jdbc(), dueBy) == 0
+				&& Tables.shardsAuditedSince(cluster.jdbc(), now).size() >= cluster.shards());
 	}
 
 	private List<Violation> checkInvoices(Cluster cluster, Tables tables) {
@@ -154,8 +170,9 @@ class LedgerTests {
 		return new InvoiceChecker(tables.accounts(), invoices).check();
 	}
 
-	private void verify(Checker checker, List<Violation> ofInvoices, List<Violation> ofRepairs) throws IOException {
-		List<Violation> violations = Stream.of(checker.check(), ofInvoices, ofRepairs).flatMap(List::stream).toList();
+	private void verify(Checker checker, List<List<Violation>> ofOtherCheckers) throws IOException {
+		List<Violation> violations = new ArrayList<>(checker.check());
+		ofOtherCheckers.forEach(violations::addAll);
 		Files.write(this.directory.resolve("violations.txt"), violations.stream().map(Violation::toString).toList());
 		Map<Guarantee, Integer> broken = new TreeMap<>();
 		for (Violation violation : violations) {

@@ -98,7 +98,7 @@ record RepairChecker(List<Repair> repairs, List<Outage> outages, List<Integer> s
 		return this.outages.stream().filter((outage) -> written >= outage.begin()).anyMatch((outage) -> {
 			boolean lostTail = outage.fault() == Fault.LOSSY_FAILOVER
 					&& repair.begin() - Checker.MEMORY_MILLIS <= outage.end();
-			return lostTail || (writeBehind && !outage.fault().isPlanned() && repair.begin() <= outage.recovered());
+			return lostTail || (writeBehind && outage.fault().mayEndSessions() && repair.begin() <= outage.recovered());
 		});
 	}
 

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 
 import dev.sm.call.ShardKey;
 import dev.sm.shard.Shard;
@@ -20,6 +19,8 @@ import org.springframework.context.annotation.Profile;
 @Profile("!upgrade")
 class Sessions {
 
+	static final int KEYS = 16;
+
 	/** These are closed as idle all the time, so that closes race with actions. */
 	private final KeyedObjects<Session> brief;
 
@@ -27,9 +28,8 @@ class Sessions {
 	private final KeyedObjects<Session> lasting;
 
 	Sessions(KeyedStates states, Journal journal) {
-		Function<String, Session> factory = (key) -> new Session(key, UUID.randomUUID(), new AtomicInteger(), journal);
-		this.brief = states.live("brief", factory, Duration.ofMillis(1));
-		this.lasting = states.live("lasting", factory, Duration.ofDays(1));
+		this.brief = states.live("brief", (key) -> new Session(key, false, journal), Duration.ofMillis(1));
+		this.lasting = states.live("lasting", (key) -> new Session(key, true, journal), Duration.ofDays(1));
 	}
 
 	CompletableFuture<Void> use(@ShardKey String key, @Nullable Shard shard) {
@@ -39,13 +39,19 @@ class Sessions {
 		return CompletableFuture.completedFuture(null);
 	}
 
-	private record Session(String key, UUID id, AtomicInteger steps, Journal journal) implements AutoCloseable {
+	private record Session(String key, UUID id, boolean lasting, AtomicInteger steps,
+			Journal journal) implements AutoCloseable {
+
+		Session(String key, boolean lasting, Journal journal) {
+			this(key, UUID.randomUUID(), lasting, new AtomicInteger(), journal);
+		}
 
 		Use record(@Nullable String ownership) {
 			int entered = this.steps.incrementAndGet();
 			// stands for work, so that actions would overlap without a lock
 			Waits.sleep(1);
-			Use use = new Use(Journal.now(), this.key, this.id, ownership, entered, this.steps.incrementAndGet());
+			Use use = new Use(Journal.now(), this.key, this.id, this.lasting, ownership, entered,
+					this.steps.incrementAndGet());
 			this.journal.add(use);
 			return use;
 		}

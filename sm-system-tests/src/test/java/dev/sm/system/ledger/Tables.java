@@ -7,17 +7,17 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import org.flywaydb.core.Flyway;
-
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.LinkedMultiValueMap;
 import org.springframework.util.MultiValueMap;
 
@@ -31,11 +31,18 @@ import org.springframework.util.MultiValueMap;
 record Tables(Map<String, Account> accounts, Map<String, Account> visits, Map<String, List<String>> postings,
 		List<Audit> audits) {
 
+	/**
+	 * Each look at a table opens a connection, which takes processor time from the
+	 * instances.
+	 */
+	static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
 	private static final String CREATE = """
 			create table posting (account varchar(20) not null, entry varchar(40) not null);
-			create table invoice (account varchar(20) not null, number int not null, operation int not null, tenant varchar(20) not null);
+			create table invoice (id varchar(36) primary key, account varchar(20) not null, number int not null, operation int not null, tenant varchar(20) not null);
 			create index invoice_account on invoice (account);
 			create table chore (id int not null);
+			create table probe (wave int not null, kind varchar(20) not null, shard varchar(20) not null);
 			create table audit (shard varchar(20) not null, run int not null, epoch bigint not null, written bigint not null);
 			""";
 
@@ -47,16 +54,15 @@ record Tables(Map<String, Account> accounts, Map<String, Account> visits, Map<St
 
 	private static final String MESSAGES = "select count(*) from sm_message where due_at <= ?";
 
-	private static final String SHARDS_AUDITED_SINCE = "select count(distinct shard) from audit where written > ?";
+	private static final String SHARDS_AUDITED_SINCE = "select distinct shard from audit where written > ?";
 
 	/**
-	 * Creates or upgrades the tables as the guide says: with Flyway, from copies of sm's
-	 * scripts. Flyway fails if a script differs from the one that it has run before.
+	 * Copies sm's scripts among the application's migrations, as the guide says. The next
+	 * instance that starts runs them with Flyway, and fails if a script differs from the
+	 * one that has run before.
 	 * @param sm the jar with the scripts
-	 * @return how many scripts have run
 	 */
-	static int migrate(String url, Path sm, Path directory) {
-		Path migrations = directory.resolve("migrations");
+	static void writeMigrations(String url, Path sm, Path migrations) {
 		String scripts = "classpath*:dev/sm/jdbc/%s/V*.sql"
 			.formatted(url.startsWith("jdbc:postgresql") ? "postgresql" : "mysql");
 		try (URLClassLoader jar = new URLClassLoader(new URL[] { sm.toUri().toURL() }, null)) {
@@ -69,19 +75,23 @@ record Tables(Map<String, Account> accounts, Map<String, Account> visits, Map<St
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
-		return Flyway.configure()
-			.dataSource(new DriverManagerDataSource(url))
-			.locations("filesystem:" + migrations)
-			.load()
-			.migrate().migrationsExecuted;
+	}
+
+	static boolean exist(JdbcTemplate jdbc) {
+		return jdbc.execute((ConnectionCallback<Boolean>) (connection) -> {
+			try (ResultSet tables = connection.getMetaData()
+				.getTables(connection.getCatalog(), connection.getSchema(), "posting", null)) {
+				return tables.next();
+			}
+		});
 	}
 
 	static int waitingMessages(JdbcTemplate jdbc, long dueBy) {
 		return jdbc.queryForObject(MESSAGES, Integer.class, dueBy);
 	}
 
-	static int shardsAuditedSince(JdbcTemplate jdbc, long time) {
-		return jdbc.queryForObject(SHARDS_AUDITED_SINCE, Integer.class, time);
+	static List<String> shardsAuditedSince(JdbcTemplate jdbc, long time) {
+		return jdbc.queryForList(SHARDS_AUDITED_SINCE, String.class, time);
 	}
 
 	static Tables read(JdbcTemplate jdbc) {
