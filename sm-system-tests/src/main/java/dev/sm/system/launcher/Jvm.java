@@ -32,7 +32,7 @@ public record Jvm(List<String> options, List<String> program) {
 	public static Jvm of(Class<?> main, Predicate<String> needed) {
 		String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
 			.filter((entry) -> needed.test(new File(entry).getName()))
-			// the JVM cannot archive the classes of a jar that follows a directory
+			// a class data archive works only for the jars that begin the class path
 			.sorted(Comparator.comparing((entry) -> new File(entry).isDirectory()))
 			.collect(Collectors.joining(File.pathSeparator));
 		return new Jvm(List.of(), List.of("-cp", classPath, main.getName()));

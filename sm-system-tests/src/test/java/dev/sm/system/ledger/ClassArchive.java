@@ -24,18 +24,20 @@ final class ClassArchive {
 
 	private final Jvm application;
 
+	private final List<String> jars;
+
 	private final Path file;
 
 	ClassArchive(Jvm application) {
 		this.application = application;
-		List<String> command = application.command(List.of());
-		List<Long> versions = command.stream()
+		this.jars = application.program()
+			.stream()
 			.flatMap((part) -> Stream.of(part.split(File.pathSeparator)))
-			.map(File::new)
-			.filter(File::isFile)
-			.map(File::lastModified)
+			.filter((entry) -> entry.endsWith(".jar"))
 			.toList();
-		this.file = Path.of("target", "ledger-%x.jsa".formatted(Objects.hash(command, versions))).toAbsolutePath();
+		List<Long> times = this.jars.stream().map((jar) -> new File(jar).lastModified()).toList();
+		int version = Objects.hash(Runtime.version().toString(), this.jars, times);
+		this.file = Path.of("target", "ledger-%x.jsa".formatted(version)).toAbsolutePath();
 	}
 
 	/** Returns the application with the option to use this archive. */
@@ -44,26 +46,31 @@ final class ClassArchive {
 	}
 
 	/**
-	 * Does a training run, which ends before the application takes shards or requests.
+	 * Archives the classes of a training run, which ends before the application takes
+	 * shards or requests.
 	 */
 	void createIfMissing(List<String> arguments, Path directory) throws IOException {
 		if (Files.exists(this.file)) {
 			return;
 		}
+		Path classes = directory.resolve("training.classes");
 		Path written = directory.resolve("training.jsa");
-		try (ServerProcess training = new ServerProcess("training", directory)) {
-			training.start(
-					this.application
-						.with("-XX:ArchiveClassesAtExit=" + written, "-Xlog:cds=error",
-								"-Dspring.context.exit=onRefresh", "-Dserver.address=127.0.0.1", "-Dsm.calls.port=0")
-						.command(arguments));
-			Waits.until("the training run has ended", Duration.ofMinutes(4), () -> !training.running());
-			Assert.state(training.told("ERROR").isEmpty(), "The application does not start, see training.log");
+		Jvm training = this.application.with("-XX:DumpLoadedClassList=" + classes, "-Dspring.context.exit=onRefresh",
+				"-Dserver.address=127.0.0.1", "-Dsm.calls.port=0");
+		Jvm dump = new Jvm(this.application.options(), List.of("-cp", String.join(File.pathSeparator, this.jars)))
+			.with("-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-XX:SharedArchiveFile=" + written);
+		try (ServerProcess process = new ServerProcess("training", directory)) {
+			run(process, training.command(arguments));
+			Assert.state(process.told(" ERROR ").isEmpty(), "The application does not start, see training.log");
+			run(process, dump.command(List.of()));
+			Assert.state(Files.exists(written), "The JVM has written no archive, see training.log");
 		}
-		// some JDKs cannot write an archive, and their instances start without one
-		if (Files.exists(written)) {
-			Files.move(written, this.file, StandardCopyOption.REPLACE_EXISTING);
-		}
+		Files.move(written, this.file, StandardCopyOption.REPLACE_EXISTING);
+	}
+
+	private static void run(ServerProcess process, List<String> command) {
+		process.start(command);
+		Waits.until(process + " has ended", Duration.ofMinutes(4), () -> !process.running());
 	}
 
 }

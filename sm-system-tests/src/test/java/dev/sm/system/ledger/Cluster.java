@@ -106,6 +106,7 @@ final class Cluster implements AutoCloseable {
 		}
 		if (store == Store.REDIS) {
 			this.settings.add("--spring.data.redis.port=" + this.otherServers.redis());
+			this.settings.add("--spring.data.redis.repositories.enabled=false");
 		}
 		Runtime.getRuntime().addShutdownHook(new Thread(this::close));
 	}
