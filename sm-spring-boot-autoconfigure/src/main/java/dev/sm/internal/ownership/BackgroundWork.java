@@ -75,7 +75,7 @@ public final class BackgroundWork {
 			return OptionalLong.of(0);
 		}
 		Permit oldest = oldest();
-		if (oldest == null || this.forcedDropIsNear) {
+		if (oldest == null || this.drained.isDone() || this.forcedDropIsNear) {
 			return OptionalLong.empty();
 		}
 		long duration = this.running.stream()

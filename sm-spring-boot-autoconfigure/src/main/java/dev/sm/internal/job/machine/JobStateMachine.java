@@ -243,6 +243,11 @@ public final class JobStateMachine {
 		owned.quiesceCallbacks.add(done);
 		if (owned.mayRun()) {
 			owned.stage = Stage.LEAVING;
+			if (owned.shard.isValid() && owned.jobs.stream().anyMatch(this::isBusy)) {
+				// The busy job may ignore its interrupt. The next owner would then assume
+				// a crash of the idle ones too, and skip their at-most-once runs.
+				handOver(owned.jobs.stream().filter((job) -> job.hasTakenOver() && !isBusy(job)).toList());
+			}
 			plan(owned);
 		}
 		else if (owned.stage == Stage.LOADING || owned.stage == Stage.ENDED) {
@@ -543,15 +548,19 @@ public final class JobStateMachine {
 				return;
 			}
 			owned.stage = Stage.SAVING;
-			for (ShardJob job : takenOver) {
-				job.reconcile(this.commands.lastPauseOrResume(job.key), this.time);
-				job.handOver();
-			}
+			handOver(takenOver);
 			this.loading.remove(owned);
 			this.saving.add(owned);
-			this.writer.flushSoon();
 		}
 		owned.jobs.forEach(this::plan);
+	}
+
+	private void handOver(List<ShardJob> jobs) {
+		for (ShardJob job : jobs) {
+			job.reconcile(this.commands.lastPauseOrResume(job.key), this.time);
+			job.handOver();
+		}
+		this.writer.flushSoon();
 	}
 
 	/**
