@@ -19,7 +19,7 @@ import org.springframework.jdbc.datasource.AbstractDataSource;
 
 /**
  * Pool of sm's own connections to one database. It starts on first use, and keeps one
- * connection open. Thread-safe.
+ * connection open by default. Thread-safe.
  */
 public final class ConnectionPool extends HikariDataSource {
 

@@ -2,6 +2,7 @@ package dev.sm.internal.message;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,7 @@ import java.util.stream.IntStream;
 import dev.sm.fixture.DatabaseBeans;
 import dev.sm.internal.call.Instances;
 import dev.sm.internal.ownership.ManagedShard;
+import dev.sm.job.JobRun;
 import dev.sm.job.ShardScheduled;
 import dev.sm.manager.ShardManager;
 import dev.sm.message.Inbox;
@@ -102,6 +104,17 @@ class SlowWorkTests {
 		await().until(() -> next.ticks.get() > 0);
 	}
 
+	@Test
+	void jobThatOutlastsAShutdownCostsAnotherJobNoRun(CapturedOutput output) {
+		this.owner.billingHangs = true;
+		await().until(() -> this.owner.hanging.get() == 1 && !this.owner.reminders.isEmpty());
+		Office next = moveWaitsFor("job 'billing'", output);
+		this.owner.context.close();
+		await().atMost(Duration.ofSeconds(30)).until(() -> !next.reminders.isEmpty());
+		// the shutdown takes longer than this, and a skipped run would leave that gap
+		assertThat(next.reminders.get(0)).isBefore(Collections.max(this.owner.reminders).plusSeconds(4));
+	}
+
 	private Office moveWaitsFor(String work, CapturedOutput output) {
 		Office next = start("b");
 		next.released.complete(true);
@@ -128,7 +141,7 @@ class SlowWorkTests {
 		return this.instances
 			.start(id, List.of(DatabaseBeans.class, Office.class), "database=" + this.database,
 					"sm.coordination.type=local", "sm.shards.count=1", "sm.calls.timeout=1s",
-					"spring.lifecycle.timeout-per-shutdown-phase=5s")
+					"spring.lifecycle.timeout-per-shutdown-phase=10s")
 			.getBean(Office.class);
 	}
 
@@ -143,6 +156,9 @@ class SlowWorkTests {
 		final List<Integer> mailAttempts = new CopyOnWriteArrayList<>();
 
 		final List<Integer> pingAttempts = new CopyOnWriteArrayList<>();
+
+		/** The due times of the runs of an at-most-once job. */
+		final List<Instant> reminders = new CopyOnWriteArrayList<>();
 
 		final ConfigurableApplicationContext context;
 
@@ -179,6 +195,11 @@ class SlowWorkTests {
 		@ShardScheduled(fixedDelay = 100)
 		void tick(Shard shard) {
 			this.ticks.incrementAndGet();
+		}
+
+		@ShardScheduled(cron = "* * * * * *", missed = ShardScheduled.Missed.SKIP)
+		void remind(Shard shard, JobRun run) {
+			this.reminders.add(run.due());
 		}
 
 		private void hang() {
