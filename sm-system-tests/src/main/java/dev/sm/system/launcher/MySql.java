@@ -73,15 +73,22 @@ class MySql extends Database {
 		administrator().execute("set global read_only = " + readOnly);
 	}
 
-	/**
-	 * The new server is empty, and replays the primary's binary log from its beginning.
-	 */
+	/** Copies the primary with the clone plugin, which blocks none of its writes. */
 	@Override
 	public void startAsReplicaOf(Database primary) {
+		JdbcTemplate source = primary.administrator();
+		// a primary that is itself a clone has the plugin already
+		if (source.queryForList("select 1 from information_schema.plugins where plugin_name = 'clone'").isEmpty()) {
+			source.execute("install plugin clone soname 'mysql_clone.so'");
+		}
+		source.execute("clone local data directory = '%s'".formatted(this.data.toAbsolutePath()));
 		start();
-		administrator().execute(
-				"change replication source to source_host = '127.0.0.1', source_port = %d, source_user = 'administrator'"
-					.formatted(primary.port));
+		Map<String, @Nullable Object> copy = administrator()
+			.queryForMap("select binlog_file, binlog_position from performance_schema.clone_status");
+		administrator().execute("""
+				change replication source to source_host = '127.0.0.1', source_port = %d,
+				source_user = 'administrator', source_log_file = '%s', source_log_pos = %s
+				""".formatted(primary.port, copy.get("binlog_file"), copy.get("binlog_position")));
 		administrator().execute("start replica");
 	}
 
