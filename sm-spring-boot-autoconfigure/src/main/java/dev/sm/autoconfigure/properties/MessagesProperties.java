@@ -15,7 +15,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param concurrency How many listeners of one inbox may run at a time on one instance.
  * @param maxTransactions How many transactional listeners of all inboxes may run at a
  * time on one instance. Each holds a connection. By default seven tenths of the
- * connection pool.
+ * connection pool. Whatever the number, busy inboxes leave up to three connections of the
+ * pool to other work.
  */
 public record MessagesProperties(@DefaultValue("1s") Duration pollInterval, @DefaultValue("16") int concurrency,
 		@Nullable Integer maxTransactions) {
