@@ -25,7 +25,6 @@ import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.storage.memory.MemoryNodeFactory;
 import dev.sm.storage.NodeFactory;
-import io.etcd.jetcd.api.Event;
 
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.thread.Threading;

@@ -20,6 +20,7 @@ import dev.sm.internal.call.KeyedMethods;
 import dev.sm.internal.call.Notifier;
 import dev.sm.internal.call.Peer;
 import dev.sm.internal.call.Peers;
+import dev.sm.internal.call.RegisteredOwners;
 import dev.sm.internal.call.Reply;
 import dev.sm.internal.call.RunningCalls;
 import dev.sm.internal.call.ServedShards;
@@ -160,7 +161,7 @@ final class CallsLifecycle implements SmartLifecycle, Notifier, Peers {
 						new Startup(runtime::startupStage, runtime::markCalling)),
 				this.context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP),
 				this.context.getBean(KeyTraffic.class), messages::noticed,
-				(self, threads) -> join(runtime, settings, self, threads));
+				(self, threads) -> new RegisteredOwners(runtime, join(runtime, settings, self, threads)));
 		this.calls = calls;
 		this.closer = calls::close;
 	}

@@ -16,13 +16,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-import dev.sm.call.OwnerUnavailableException;
-import dev.sm.call.UnknownShardException;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.Transaction;
-import dev.sm.internal.call.Owners;
 import dev.sm.internal.call.Peer;
 import dev.sm.internal.concurrent.EventLoop;
 import dev.sm.internal.concurrent.Futures;
@@ -41,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * {@link ShardingRuntime} which of them it cannot reach, and ends the sessions of those
  * that crash. Thread-safe.
  */
-public final class PeerDirectory implements Owners {
+public final class PeerDirectory implements AutoCloseable {
 
 	/**
 	 * How long a peer has to answer a ping after its {@linkplain Lifelines lifeline} was
@@ -324,23 +321,16 @@ public final class PeerDirectory implements Owners {
 		return others;
 	}
 
-	@Override
+	/**
+	 * Returns the owner of a shard as last known, without blocking.
+	 * @return the same object for the same owner, or {@code null} if there is none now
+	 */
 	public @Nullable Peer ownerOf(String service, String shardId) {
 		if (this.runtime.owns(service, shardId)) {
 			return this.self;
 		}
 		String session = this.runtime.sessionOfOwner(service, shardId);
 		return (session != null) ? this.bySession.get(session) : null;
-	}
-
-	@Override
-	public void checkOwnerExpected(String service, String shardId) {
-		if (this.runtime.hasNoSuccessor(service)) {
-			throw new OwnerUnavailableException("this instance stops, and no other one takes over");
-		}
-		if (!this.runtime.mayHave(service, shardId)) {
-			throw new UnknownShardException("The service '" + service + "' has no shard '" + shardId + "'");
-		}
 	}
 
 	@Override

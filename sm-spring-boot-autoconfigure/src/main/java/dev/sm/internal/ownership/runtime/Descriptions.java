@@ -29,7 +29,6 @@ import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardState;
 import dev.sm.shard.Assignment;
 import dev.sm.shard.Ownership;
-import dev.sm.storage.NodeRecord.Stage;
 import org.jspecify.annotations.Nullable;
 
 /**

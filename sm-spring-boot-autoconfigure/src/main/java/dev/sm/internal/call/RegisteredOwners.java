@@ -1,0 +1,44 @@
+package dev.sm.internal.call;
+
+import dev.sm.call.OwnerUnavailableException;
+import dev.sm.call.UnknownShardException;
+import dev.sm.internal.call.network.PeerDirectory;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The owners among the instances that have registered their port in the coordination
+ * store. Thread-safe.
+ */
+public final class RegisteredOwners implements Owners {
+
+	private final ShardingRuntime runtime;
+
+	private final PeerDirectory directory;
+
+	public RegisteredOwners(ShardingRuntime runtime, PeerDirectory directory) {
+		this.runtime = runtime;
+		this.directory = directory;
+	}
+
+	@Override
+	public @Nullable Peer ownerOf(String service, String shardId) {
+		return this.directory.ownerOf(service, shardId);
+	}
+
+	@Override
+	public void checkOwnerExpected(String service, String shardId) {
+		if (this.runtime.hasNoSuccessor(service)) {
+			throw new OwnerUnavailableException("this instance stops, and no other one takes over");
+		}
+		if (!this.runtime.mayHave(service, shardId)) {
+			throw new UnknownShardException("The service '" + service + "' has no shard '" + shardId + "'");
+		}
+	}
+
+	@Override
+	public void close() {
+		this.directory.close();
+	}
+
+}
