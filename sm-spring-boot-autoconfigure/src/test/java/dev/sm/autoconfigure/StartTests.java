@@ -54,7 +54,7 @@ class StartTests {
 		try (Classes classes = Classes.afterAStart("--spring.main.web-application-type=servlet", "--server.port=0",
 				"--server.address=127.0.0.1")) {
 			assertThat(classes.isLoaded("dev.sm.internal.call.KeyedMethodAdvisor")).isTrue();
-			assertThat(List.of("dev.sm.internal.call.network.CallServer", "dev.sm.continuum.JumpContinuum"))
+			assertThat(List.of("dev.sm.internal.peer.CallServer", "dev.sm.continuum.JumpContinuum"))
 				.noneMatch(classes::isLoaded);
 		}
 	}

@@ -8,10 +8,10 @@ import java.util.function.BooleanSupplier;
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.UnknownShardException;
 import dev.sm.internal.call.Owners;
-import dev.sm.internal.call.Peer;
 import dev.sm.internal.call.ServedShards;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.document.ShardCount;
+import dev.sm.internal.peer.Peer;
 
 /**
  * The way of calls among the participants of a simulated cluster. Only the sockets are

@@ -15,10 +15,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 
 import dev.sm.call.OwnerUnavailableException;
-import dev.sm.internal.call.Reply.Outcome;
 import dev.sm.internal.concurrent.ExponentialBackoff;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.peer.Peer;
+import dev.sm.internal.peer.Reply;
+import dev.sm.internal.peer.Reply.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /**

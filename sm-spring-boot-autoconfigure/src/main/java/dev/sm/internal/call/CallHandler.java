@@ -9,13 +9,16 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 import dev.sm.call.OwnerUnavailableException;
-import dev.sm.internal.call.Reply.Outcome;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.LockWait;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Permits.Permit;
+import dev.sm.internal.peer.Peer;
+import dev.sm.internal.peer.Reply;
+import dev.sm.internal.peer.Reply.Outcome;
+import dev.sm.internal.peer.Request;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 

@@ -20,6 +20,8 @@ import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.internal.ownership.OpenResults.OpenResult;
 import dev.sm.internal.ownership.RunningChange;
+import dev.sm.internal.peer.Peer;
+import dev.sm.internal.peer.Request;
 import dev.sm.shard.Shard;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;

@@ -12,7 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 import dev.sm.internal.call.FutureServer.Completion;
-import dev.sm.internal.call.Reply.Outcome;
+import dev.sm.internal.peer.Peer;
+import dev.sm.internal.peer.Reply;
+import dev.sm.internal.peer.Reply.Outcome;
+import dev.sm.internal.peer.Request;
 import tools.jackson.databind.json.JsonMapper;
 
 /**

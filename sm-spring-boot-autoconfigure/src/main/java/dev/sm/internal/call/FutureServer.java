@@ -13,9 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
 import dev.sm.call.OutcomeUnknownException;
-import dev.sm.internal.call.Reply.Outcome;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.ownership.Permits.Permit;
+import dev.sm.internal.peer.Reply;
+import dev.sm.internal.peer.Reply.Outcome;
+import dev.sm.internal.peer.Request;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;

@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
+import dev.sm.internal.peer.Peer;
+import dev.sm.internal.peer.Request;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

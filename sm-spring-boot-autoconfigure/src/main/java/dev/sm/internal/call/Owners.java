@@ -2,6 +2,7 @@ package dev.sm.internal.call;
 
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.UnknownShardException;
+import dev.sm.internal.peer.Peer;
 import org.jspecify.annotations.Nullable;
 
 /** Directory of the instances that own shards, as last known. Thread-safe. */

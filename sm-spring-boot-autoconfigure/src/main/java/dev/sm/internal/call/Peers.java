@@ -2,6 +2,8 @@ package dev.sm.internal.call;
 
 import java.util.Map;
 
+import dev.sm.internal.peer.Peer;
+
 /**
  * The application's instances, as far as this one can send them requests. Thread-safe.
  */

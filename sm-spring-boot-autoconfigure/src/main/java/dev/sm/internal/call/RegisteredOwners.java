@@ -2,8 +2,9 @@ package dev.sm.internal.call;
 
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.UnknownShardException;
-import dev.sm.internal.call.network.PeerDirectory;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.peer.Peer;
+import dev.sm.internal.peer.PeerDirectory;
 import org.jspecify.annotations.Nullable;
 
 /**

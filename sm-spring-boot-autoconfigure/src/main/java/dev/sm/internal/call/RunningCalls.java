@@ -6,8 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-import dev.sm.internal.call.Reply.Outcome;
 import dev.sm.internal.concurrent.InterruptScope;
+import dev.sm.internal.peer.Reply;
+import dev.sm.internal.peer.Reply.Outcome;
 
 /**
  * The keyed methods that run on this instance, for any caller. One that exceeds the

@@ -3,6 +3,7 @@ package dev.sm.internal.call;
 import java.util.function.Supplier;
 
 import dev.sm.internal.ownership.Offer.Stage;
+import dev.sm.internal.peer.Request;
 
 /**
  * Keeps calls away from an instance until its {@code ApplicationRunner}s have prepared

@@ -8,6 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 import dev.sm.call.OwnerUnavailableException;
+import dev.sm.internal.peer.Peer;
+import dev.sm.internal.peer.Reply;
+import dev.sm.internal.peer.Request;
 import reactor.core.publisher.FluxSink;
 import tools.jackson.databind.json.JsonMapper;
 

@@ -13,7 +13,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 import dev.sm.call.OwnerUnavailableException;
-import dev.sm.internal.call.Reply.Outcome;
+import dev.sm.internal.peer.Reply;
+import dev.sm.internal.peer.Reply.Outcome;
+import dev.sm.internal.peer.Request;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;

@@ -1,7 +1,7 @@
 /**
  * Calls of keyed methods. {@link dev.sm.internal.call.KeyedMethodAdvisor} catches a call,
  * {@code CallClient} takes it to the owner of its key, and {@code CallHandler} runs it
- * there. The two talk through a {@link dev.sm.internal.call.Peer}, also within one
+ * there. The two talk through a {@link dev.sm.internal.peer.Peer}, also within one
  * instance, so that one instance behaves as many do.
  */
 @NullMarked

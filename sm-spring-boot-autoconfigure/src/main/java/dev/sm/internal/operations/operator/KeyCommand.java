@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-import dev.sm.internal.call.Peer;
-import dev.sm.internal.call.Reply;
-import dev.sm.internal.call.Reply.Outcome;
-import dev.sm.internal.call.Request;
 import dev.sm.internal.concurrent.Threads;
+import dev.sm.internal.peer.Peer;
+import dev.sm.internal.peer.Reply;
+import dev.sm.internal.peer.Reply.Outcome;
+import dev.sm.internal.peer.Request;
 import dev.sm.internal.state.ValueView;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;

@@ -11,12 +11,12 @@ import java.util.function.Predicate;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import dev.sm.internal.call.Peer;
 import dev.sm.internal.call.Peers;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.message.PendingMessages;
 import dev.sm.internal.ownership.KeyTraffic;
+import dev.sm.internal.peer.Peer;
 import dev.sm.internal.state.ValueView;
 import org.jspecify.annotations.Nullable;
 

@@ -13,9 +13,9 @@ import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 import dev.sm.coordination.Entry;
-import dev.sm.internal.call.network.ReachabilityStateMachine;
 import dev.sm.internal.ownership.document.Registration;
 import dev.sm.internal.ownership.view.ServiceEvent;
+import dev.sm.internal.peer.ReachabilityStateMachine;
 import dev.sm.internal.simulation.Timeline;
 
 /**

@@ -1,4 +1,4 @@
-package dev.sm.internal.call.network;
+package dev.sm.internal.peer;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,12 +18,9 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-import dev.sm.internal.call.Peer;
-import dev.sm.internal.call.Reply;
-import dev.sm.internal.call.Reply.Outcome;
-import dev.sm.internal.call.Request;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.ThrottledLogger;
+import dev.sm.internal.peer.Reply.Outcome;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.impl.io.DefaultBHttpServerConnection;
 import org.apache.hc.core5.io.Closer;

@@ -1,4 +1,4 @@
-package dev.sm.internal.call.network;
+package dev.sm.internal.peer;
 
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -8,9 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-import dev.sm.internal.call.Reply;
-import dev.sm.internal.call.Reply.Outcome;
-import dev.sm.internal.call.Request;
+import dev.sm.internal.peer.Reply.Outcome;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.Header;

@@ -1,4 +1,4 @@
-package dev.sm.internal.call.network;
+package dev.sm.internal.peer;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -23,9 +23,6 @@ import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-import dev.sm.internal.call.Peer;
-import dev.sm.internal.call.Reply;
-import dev.sm.internal.call.Request;
 import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
 import org.apache.hc.core5.io.Closer;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package dev.sm.internal.call;
+package dev.sm.internal.peer;
 
 import java.nio.charset.StandardCharsets;
 

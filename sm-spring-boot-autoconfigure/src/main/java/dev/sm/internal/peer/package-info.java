@@ -3,6 +3,6 @@
  * instances publish in the coordination store.
  */
 @NullMarked
-package dev.sm.internal.call.network;
+package dev.sm.internal.peer;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.sm.internal.call.network;
+package dev.sm.internal.peer;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

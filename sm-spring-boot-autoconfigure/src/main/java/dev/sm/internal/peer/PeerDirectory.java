@@ -1,4 +1,4 @@
-package dev.sm.internal.call.network;
+package dev.sm.internal.peer;
 
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +20,6 @@ import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.Transaction;
-import dev.sm.internal.call.Peer;
 import dev.sm.internal.concurrent.EventLoop;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.coordination.session.MembershipStatus;

@@ -1,4 +1,4 @@
-package dev.sm.internal.call.network;
+package dev.sm.internal.peer;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -29,9 +29,7 @@ import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.call.Instances;
-import dev.sm.internal.call.Reply;
-import dev.sm.internal.call.Reply.Outcome;
-import dev.sm.internal.call.Request;
+import dev.sm.internal.peer.Reply.Outcome;
 import org.apache.hc.core5.io.Closer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

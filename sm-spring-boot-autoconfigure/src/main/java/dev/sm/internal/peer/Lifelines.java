@@ -1,4 +1,4 @@
-package dev.sm.internal.call.network;
+package dev.sm.internal.peer;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -9,9 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import dev.sm.internal.call.Reply;
-import dev.sm.internal.call.Reply.Outcome;
-import dev.sm.internal.call.Request;
+import dev.sm.internal.peer.Reply.Outcome;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.io.HttpServerConnection;
 import org.apache.hc.core5.io.Closer;
