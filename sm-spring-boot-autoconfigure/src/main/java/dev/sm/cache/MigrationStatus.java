@@ -3,6 +3,7 @@ package dev.sm.cache;
 import java.time.Instant;
 import java.util.Map;
 
+import dev.sm.event.MigrationPhase;
 import org.jspecify.annotations.Nullable;
 
 /**

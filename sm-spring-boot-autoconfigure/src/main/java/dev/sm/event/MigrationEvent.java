@@ -1,7 +1,5 @@
 package dev.sm.event;
 
-import dev.sm.cache.MigrationPhase;
-
 /**
  * Event published when a migration, which moves keys between the nodes of a cache pool,
  * enters its next phase. Each instance publishes it. Immutable.

@@ -11,12 +11,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 import dev.sm.cache.MigrationMode;
-import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.event.ElectionEvent;
 import dev.sm.event.HandoffEvent;
 import dev.sm.event.MigrationEvent;
+import dev.sm.event.MigrationPhase;
 import dev.sm.event.NodeEvent;
 import dev.sm.event.OperatorAction;
 import dev.sm.event.ParticipantEvent;

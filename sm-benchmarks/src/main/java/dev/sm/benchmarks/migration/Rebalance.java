@@ -12,10 +12,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 import dev.sm.cache.MigrationMode;
-import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.event.MigrationPhase;
 import dev.sm.system.launcher.Commands;
 import dev.sm.system.launcher.Ports;
 import dev.sm.system.launcher.Servers;

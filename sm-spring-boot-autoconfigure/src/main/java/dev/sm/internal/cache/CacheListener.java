@@ -2,7 +2,7 @@ package dev.sm.internal.cache;
 
 import java.util.Map;
 
-import dev.sm.cache.MigrationPhase;
+import dev.sm.event.MigrationPhase;
 
 /**
  * Listener for the results of the commands that pools send to nodes, used for metrics.

@@ -14,13 +14,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 import dev.sm.cache.MigrationMode;
-import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationPlan;
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.continuum.ContinuumSpec;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
+import dev.sm.event.MigrationPhase;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.migration.Layout;

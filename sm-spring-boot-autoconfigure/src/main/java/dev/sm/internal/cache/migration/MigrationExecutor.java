@@ -8,9 +8,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-import dev.sm.cache.MigrationPhase;
 import dev.sm.coordination.Operation;
 import dev.sm.coordination.Transaction;
+import dev.sm.event.MigrationPhase;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.topology.RecordContent;
 import dev.sm.internal.cache.topology.Topology;

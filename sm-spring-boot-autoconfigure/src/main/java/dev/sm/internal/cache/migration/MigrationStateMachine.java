@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 
-import dev.sm.cache.MigrationPhase;
 import dev.sm.coordination.Transaction;
+import dev.sm.event.MigrationPhase;
 import dev.sm.internal.cache.migration.ControllerAction.Job;
 import dev.sm.internal.cache.migration.ControllerAction.Kind;
 import dev.sm.internal.cache.topology.PoolNames;

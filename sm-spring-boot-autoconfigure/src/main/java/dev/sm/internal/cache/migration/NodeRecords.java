@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-import dev.sm.cache.MigrationPhase;
+import dev.sm.event.MigrationPhase;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.node.ConfiguredNodes;
 import dev.sm.internal.cache.node.PoolNode;

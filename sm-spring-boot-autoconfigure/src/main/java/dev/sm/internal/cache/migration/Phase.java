@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 import dev.sm.cache.MigrationMode;
-import dev.sm.cache.MigrationPhase;
+import dev.sm.event.MigrationPhase;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 import dev.sm.cache.MigrationMode;
-import dev.sm.cache.MigrationPhase;
+import dev.sm.event.MigrationPhase;
 import dev.sm.internal.cache.NodeSettings;
 
 import org.springframework.util.Assert;

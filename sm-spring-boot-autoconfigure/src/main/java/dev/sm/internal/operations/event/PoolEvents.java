@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-import dev.sm.cache.MigrationPhase;
 import dev.sm.event.MigrationEvent;
+import dev.sm.event.MigrationPhase;
 import dev.sm.event.NodeEvent;
 import dev.sm.event.PoolEvent;
 import dev.sm.event.SmEvent;

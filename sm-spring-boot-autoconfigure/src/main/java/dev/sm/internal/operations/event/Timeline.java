@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
-import dev.sm.cache.MigrationPhase;
 import dev.sm.event.MigrationEvent;
+import dev.sm.event.MigrationPhase;
 import dev.sm.event.NodeEvent;
 import dev.sm.event.OperatorAction;
 import dev.sm.event.SmEvent;

@@ -3,7 +3,6 @@ package dev.sm.internal.operations.metrics;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.NearCacheStatistics;
 import dev.sm.cache.PoolDescription.NodeInfo;
@@ -11,6 +10,7 @@ import dev.sm.cache.PoolDescription.NodeState;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
+import dev.sm.event.MigrationPhase;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -5,9 +5,9 @@ import java.util.Locale;
 import java.util.Map;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationPlan;
 import dev.sm.cache.MigrationStatus;
+import dev.sm.event.MigrationPhase;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,11 +3,11 @@ package dev.sm.internal.cache.bootstrap;
 import java.util.Map;
 
 import dev.sm.cache.MigrationMode;
-import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationPlan;
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.PoolMigrations;
+import dev.sm.event.MigrationPhase;
 import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.migration.Layout;

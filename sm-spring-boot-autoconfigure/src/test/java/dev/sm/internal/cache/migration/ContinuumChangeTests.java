@@ -12,11 +12,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import dev.sm.cache.MigrationMode;
-import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.continuum.ContinuumSpec;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.event.MigrationPhase;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.InvalidPoolException;
 import dev.sm.internal.cache.NodeSettingsBuilder;

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.UUID;
 
 import dev.sm.cache.MigrationMode;
-import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.event.MigrationPhase;
 import dev.sm.fixture.DatabaseServerFixture;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.NodeSettings;

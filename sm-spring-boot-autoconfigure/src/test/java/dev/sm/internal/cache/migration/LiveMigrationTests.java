@@ -16,12 +16,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import dev.sm.cache.MigrationMode;
-import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedRedisConnectionFactory;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.event.MigrationPhase;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.LoadSettings;
 import dev.sm.internal.cache.NodeSettingsBuilder;

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.UUID;
 
 import dev.sm.cache.MigrationMode;
-import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationPlan;
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.ShardedRedisConnectionFactory;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.event.MigrationPhase;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings.MigrationFence;

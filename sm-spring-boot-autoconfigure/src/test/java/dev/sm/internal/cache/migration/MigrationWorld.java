@@ -14,12 +14,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 import dev.sm.cache.MigrationMode;
-import dev.sm.cache.MigrationPhase;
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumAlgorithms;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
+import dev.sm.event.MigrationPhase;
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.GatedStore;
 import dev.sm.internal.cache.History;

@@ -12,10 +12,10 @@ import java.util.Objects;
 import java.util.UUID;
 
 import dev.sm.cache.MigrationMode;
-import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationPlan;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.event.MigrationPhase;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;

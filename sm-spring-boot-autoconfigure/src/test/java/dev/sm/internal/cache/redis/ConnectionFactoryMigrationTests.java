@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import dev.sm.cache.MigrationMode;
-import dev.sm.cache.MigrationPhase;
+import dev.sm.event.MigrationPhase;
 import dev.sm.internal.cache.PoolSettings.MigrationFence;
 import dev.sm.internal.cache.RedisServers;
 import dev.sm.storage.ReservedKeys;

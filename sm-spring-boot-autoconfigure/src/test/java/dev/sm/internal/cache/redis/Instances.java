@@ -8,12 +8,12 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 import dev.sm.cache.MigrationMode;
-import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedRedisConnectionFactory;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.event.MigrationPhase;
 import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.RedisServers;

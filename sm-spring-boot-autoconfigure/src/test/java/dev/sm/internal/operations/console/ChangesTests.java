@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 import dev.sm.cache.MigrationMode;
-import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.PoolDescription;
 import dev.sm.continuum.ContinuumDiff;
+import dev.sm.event.MigrationPhase;
 import dev.sm.internal.operations.console.Changes.AllShards;
 import dev.sm.internal.operations.console.Changes.ShardChanges;
 import dev.sm.internal.operations.console.MigrationFlows.MigrationFlow;

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 
 import dev.sm.cache.MigrationMode;
-import dev.sm.cache.MigrationPhase;
 import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.PoolDescription;
 import dev.sm.cache.PoolDescription.NodeInfo;
 import dev.sm.cache.PoolDescription.NodeState;
+import dev.sm.event.MigrationPhase;
 import dev.sm.internal.operations.event.Timeline.Handoffs;
 import dev.sm.internal.operations.event.TimelineEntry;
 import dev.sm.manager.ParticipantState;

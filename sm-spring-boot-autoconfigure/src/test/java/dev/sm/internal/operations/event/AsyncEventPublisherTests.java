@@ -7,8 +7,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-import dev.sm.cache.MigrationPhase;
 import dev.sm.event.MigrationEvent;
+import dev.sm.event.MigrationPhase;
 import dev.sm.event.SmEvent;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;

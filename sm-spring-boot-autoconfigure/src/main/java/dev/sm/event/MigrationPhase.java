@@ -1,4 +1,4 @@
-package dev.sm.cache;
+package dev.sm.event;
 
 /**
  * Phase of a {@linkplain PoolMigrations migration}. All instances pass through the phases
