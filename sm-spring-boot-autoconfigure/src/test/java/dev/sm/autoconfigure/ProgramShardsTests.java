@@ -9,13 +9,13 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
+import dev.sm.fixture.PlantedProxy;
 import dev.sm.fixture.Ports;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.start.StartFailureException;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardState;
-import dev.sm.proxy.PlantedProxy;
 import dev.sm.shard.Shard;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;

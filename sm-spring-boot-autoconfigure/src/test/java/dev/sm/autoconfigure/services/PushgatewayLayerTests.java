@@ -18,11 +18,11 @@ import java.util.TreeSet;
 
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumSpec;
+import dev.sm.fixture.PlantedProxy;
 import dev.sm.internal.services.pushgateway.GroupKey;
 import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
 import dev.sm.internal.services.pushgateway.PushgatewayRouter;
 import dev.sm.internal.services.pushgateway.PushgatewayServer;
-import dev.sm.proxy.PlantedProxy;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;

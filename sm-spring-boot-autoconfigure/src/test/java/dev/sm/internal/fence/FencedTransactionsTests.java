@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import dev.sm.fixture.AwkwardIds;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.schema.Schema;
-import dev.sm.shard.AwkwardIds;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import org.h2.jdbcx.JdbcDataSource;

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.fixture.DatabaseServerFixture;
-import dev.sm.internal.jdbc.PgBouncer;
+import dev.sm.fixture.PgBouncer;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.Shard;

@@ -17,8 +17,8 @@ import java.util.concurrent.Future;
 import javax.sql.DataSource;
 
 import dev.sm.fixture.DatabaseServerFixture;
+import dev.sm.fixture.PgBouncer;
 import dev.sm.internal.jdbc.Dialect;
-import dev.sm.internal.jdbc.PgBouncer;
 import dev.sm.internal.schema.Schema.Script;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
-import dev.sm.race.Races;
+import dev.sm.fixture.Races;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyTracking;
 import dev.sm.storage.NodeCommand;

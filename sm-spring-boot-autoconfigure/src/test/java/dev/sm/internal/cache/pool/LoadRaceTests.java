@@ -5,10 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.sm.fixture.Races;
 import dev.sm.internal.cache.HealthSettings;
 import dev.sm.internal.cache.node.KnownFences;
 import dev.sm.internal.cache.node.NodeBulkhead;
-import dev.sm.race.Races;
 import dev.sm.storage.Fence;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package dev.sm.internal.cache.replication;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-import dev.sm.race.Races;
+import dev.sm.fixture.Races;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

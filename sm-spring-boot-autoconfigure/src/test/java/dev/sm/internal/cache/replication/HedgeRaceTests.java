@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.fixture.Races;
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.HealthSettings;
 import dev.sm.internal.cache.PoolSettings;
@@ -24,7 +25,6 @@ import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.ScriptedNodes;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.race.Races;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeUnavailableException;
 import org.junit.jupiter.api.Tag;

@@ -1,6 +1,6 @@
 package dev.sm.internal.cache.replication;
 
-import dev.sm.race.Races;
+import dev.sm.fixture.Races;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumSpec;
-import dev.sm.race.Races;
+import dev.sm.fixture.Races;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

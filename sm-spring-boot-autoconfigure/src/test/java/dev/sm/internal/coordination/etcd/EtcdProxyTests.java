@@ -3,7 +3,7 @@ package dev.sm.internal.coordination.etcd;
 import java.time.Duration;
 
 import dev.sm.coordination.Transaction;
-import dev.sm.proxy.PlantedProxy;
+import dev.sm.fixture.PlantedProxy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -2,7 +2,7 @@ package dev.sm.internal.coordination.jdbc;
 
 import javax.sql.DataSource;
 
-import dev.sm.internal.jdbc.PgBouncer;
+import dev.sm.fixture.PgBouncer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 

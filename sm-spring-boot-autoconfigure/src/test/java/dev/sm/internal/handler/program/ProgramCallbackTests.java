@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.sm.fixture.AwkwardIds;
 import dev.sm.internal.ownership.TestShard;
-import dev.sm.shard.AwkwardIds;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 

@@ -3,12 +3,12 @@ package dev.sm.internal.operations.endpoint;
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.fixture.AwkwardIds;
 import dev.sm.internal.operations.endpoint.EndpointServer.Response;
 import dev.sm.internal.ownership.RecordingShardManager;
 import dev.sm.manager.ShardManagerException;
 import dev.sm.manager.ShardManagerException.Kind;
 import dev.sm.manager.ShardState;
-import dev.sm.shard.AwkwardIds;
 import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

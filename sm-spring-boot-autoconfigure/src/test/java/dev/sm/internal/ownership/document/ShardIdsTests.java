@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Locale;
 
 import dev.sm.coordination.Keys;
+import dev.sm.fixture.AwkwardIds;
 import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.AssignmentDocument.Mark;
-import dev.sm.shard.AwkwardIds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

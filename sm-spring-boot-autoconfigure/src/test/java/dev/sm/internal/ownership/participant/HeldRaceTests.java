@@ -6,11 +6,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
+import dev.sm.fixture.Races;
 import dev.sm.internal.coordination.session.SessionEvent;
 import dev.sm.internal.coordination.session.SessionStateMachine;
 import dev.sm.internal.coordination.session.SessionValidity;
 import dev.sm.internal.ownership.document.ShardCount;
-import dev.sm.race.Races;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

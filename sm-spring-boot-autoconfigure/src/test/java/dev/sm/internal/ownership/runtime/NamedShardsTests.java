@@ -8,13 +8,13 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
+import dev.sm.fixture.AwkwardIds;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.Instances.Instance;
 import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.ServiceDescription.ShardInfo;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardManagerException;
-import dev.sm.shard.AwkwardIds;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;

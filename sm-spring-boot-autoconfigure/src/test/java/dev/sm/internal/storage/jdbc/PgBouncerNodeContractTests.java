@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.util.List;
 
 import dev.sm.fixture.DatabaseServerFixture;
-import dev.sm.internal.jdbc.PgBouncer;
+import dev.sm.fixture.PgBouncer;
 import dev.sm.storage.NodeStorage;
 import dev.sm.testkit.NodeStorageContractTests;
 import org.junit.jupiter.api.Tag;
