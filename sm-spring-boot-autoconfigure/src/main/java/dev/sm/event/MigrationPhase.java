@@ -1,7 +1,7 @@
 package dev.sm.event;
 
 /**
- * Phase of a {@linkplain PoolMigrations migration}. All instances pass through the phases
+ * Phase of a migration, which moves keys between the nodes of a cache pool. All instances pass through the phases
  * together, so that they agree on where a key is.
  */
 public enum MigrationPhase {

@@ -17,7 +17,6 @@ import dev.sm.fixture.DatabaseServerFixture;
 import dev.sm.fixture.PgBouncer;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.schema.Schema;
-import dev.sm.shard.Shard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -55,14 +54,14 @@ class FormerTransactionsTests {
 	}
 
 	private static void runFor(String shard, Runnable work) {
-		CurrentShard.runFor(new TestShard(shard), () -> {
+		CurrentShard.runFor(new HeldShard(shard), () -> {
 			work.run();
 			return null;
 		});
 	}
 
 	private static void runJob(String shard, Runnable work) {
-		CurrentShard.runJob(new TestShard(shard), () -> {
+		CurrentShard.runJob(new HeldShard(shard), () -> {
 			work.run();
 			return null;
 		});
@@ -92,7 +91,7 @@ class FormerTransactionsTests {
 
 		@Test
 		void aFencedTransactionOfTheFormerOwnerIsEnded() throws Exception {
-			Future<?> fenced = this.former.hang(0, (work) -> this.former.fence().run(new TestShard("moved"), work));
+			Future<?> fenced = this.former.hang(0, (work) -> this.former.fence().run(new HeldShard("moved"), work));
 			takeOver("moved", () -> this.next.add(0));
 			assertRolledBack(fenced);
 		}
@@ -128,7 +127,7 @@ class FormerTransactionsTests {
 		}
 
 		private void takeOver(String shard, Runnable firstWork) throws Exception {
-			this.next.listeners.shardReceived(new TestShard(shard));
+			this.next.listeners.shardReceived(new HeldShard(shard));
 			FormerTransactionsTests.this.threads.submit(firstWork).get(30, TimeUnit.SECONDS);
 		}
 
@@ -139,7 +138,7 @@ class FormerTransactionsTests {
 		}
 
 		private void assertSurvivesTakeover(String shard, Future<?> transaction) throws Exception {
-			this.next.listeners.shardReceived(new TestShard(shard));
+			this.next.listeners.shardReceived(new HeldShard(shard));
 			// Once the next owner has ended a job of a shard that it received later, it
 			// has also searched for the transactions of the first shard.
 			this.former.hang(1, (work) -> runJob("later", work));
@@ -190,7 +189,7 @@ class FormerTransactionsTests {
 			Instance next = new Instance(DatabaseServerFixture.postgreSql(), bouncer.url() + "?prepareThreshold=0");
 			next.createRows();
 			former.hang(0, (work) -> runFor("call", work));
-			next.listeners.shardReceived(new TestShard("call"));
+			next.listeners.shardReceived(new HeldShard("call"));
 			assertThat(FormerTransactionsTests.this.threads.submit(() -> next.add(0)).get(30, TimeUnit.SECONDS))
 				.isOne();
 		}
@@ -224,7 +223,7 @@ class FormerTransactionsTests {
 			this.transactions = new TransactionTemplate(manager);
 			this.listeners.listenTo(manager);
 			// the first shard makes it look at the database, and marks begin after that
-			this.listeners.shardReceived(new TestShard("first"));
+			this.listeners.shardReceived(new HeldShard("first"));
 			await().atMost(Duration.ofSeconds(30))
 				.until(() -> manager.getTransactionExecutionListeners()
 					.stream()
@@ -262,14 +261,6 @@ class FormerTransactionsTests {
 				})));
 			assertThat(locked.await(30, TimeUnit.SECONDS)).isTrue();
 			return result;
-		}
-
-	}
-
-	record TestShard(String id, String service, String task, long epoch, boolean held) implements Shard {
-
-		TestShard(String id) {
-			this(id, "orders", null, 1, true);
 		}
 
 	}

@@ -127,7 +127,7 @@ class HotKeyTests {
 			TransactionTemplate transactions = new TransactionTemplate(manager);
 			inCall(transactions, () -> assertThat(CompletableFuture.supplyAsync(() -> {
 				tenant.set("other");
-				return CurrentShard.runFor(new FormerTransactionsTests.TestShard("1"),
+				return CurrentShard.runFor(new HeldShard("1"),
 						() -> transactions.execute((status) -> "begun"));
 			}, (task) -> new Thread(task).start()).join()).isEqualTo("begun"));
 		}
@@ -155,7 +155,7 @@ class HotKeyTests {
 
 	/** Runs a transaction for one key on another thread, and waits for it. */
 	private static void inCall(TransactionTemplate transactions, Runnable work) {
-		Shard shard = new FormerTransactionsTests.TestShard("0");
+		Shard shard = new HeldShard("0");
 		CompletableFuture.runAsync(() -> CurrentShard.runCall(shard, "key", () -> transactions.execute((status) -> {
 			work.run();
 			return null;
