@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-import dev.sm.internal.cache.json.JsonCacheCodec;
 import dev.sm.internal.schema.Schema;
 import dev.sm.json.ValueMapper;
 import dev.sm.shard.Shard;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.dao.DataIntegrityViolationException;
@@ -178,10 +178,10 @@ class JpaFenceTests {
 	@Test
 	void aProxyIsNoValue() {
 		Account proxy = openView().getReference(Account.class, 1);
-		JsonCacheCodec codec = new JsonCacheCodec(new ValueMapper(ValueMapper.builder().build()));
-		assertThat(codec.encode(Hibernate.unproxy(proxy), Account.class)).asString().contains("10");
+		JsonMapper mapper = ValueMapper.builder().build();
+		assertThat(mapper.writeValueAsString(Hibernate.unproxy(proxy))).contains("10");
 		for (Object value : List.of(proxy, new Account[] { proxy }, Map.of("a", List.of(proxy)))) {
-			assertThatException().isThrownBy(() -> codec.encode(value)).withMessageContaining("is a proxy");
+			assertThatException().isThrownBy(() -> mapper.writeValueAsString(value)).withMessageContaining("is a proxy");
 		}
 	}
 
