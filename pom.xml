@@ -31,10 +31,17 @@
   </scm>
 
   <modules>
-    <module>sm-bom</module>
+    <module>modules/sm-bom</module>
+    <module>modules/sm-test-support</module>
+    <module>modules/sm-core</module>
+    <module>modules/sm-keyed</module>
+    <module>modules/sm-cache</module>
+    <module>modules/sm-etcd</module>
+    <module>modules/sm-raft</module>
+    <module>modules/sm-spring-cloud</module>
     <module>sm-spring-boot-autoconfigure</module>
     <module>sm-spring-boot-starter</module>
-    <module>sm-spring-boot-starter-test</module>
+    <module>modules/sm-spring-boot-starter-test</module>
     <module>sample-app</module>
     <module>docs/examples/secured</module>
   </modules>
@@ -65,6 +72,7 @@
     <guava.version>33.6.0-jre</guava.version>
     <ratis.version>3.3.0</ratis.version>
     <httpclient.version>4.5.14</httpclient.version>
+    <checker-qual.version>3.55.1</checker-qual.version>
     <archunit.version>1.5.0</archunit.version>
     <lincheck.version>3.7</lincheck.version>
     <embedded-redis.version>1.4.4</embedded-redis.version>
@@ -166,6 +174,46 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.checkerframework</groupId>
+        <artifactId>checker-qual</artifactId>
+        <version>${checker-qual.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.sm</groupId>
+        <artifactId>sm-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.sm</groupId>
+        <artifactId>sm-keyed</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.sm</groupId>
+        <artifactId>sm-cache</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.sm</groupId>
+        <artifactId>sm-etcd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.sm</groupId>
+        <artifactId>sm-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.sm</groupId>
+        <artifactId>sm-spring-cloud</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.sm</groupId>
+        <artifactId>sm-test-support</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.sm</groupId>
@@ -344,10 +392,42 @@
           <artifactId>maven-clean-plugin</artifactId>
           <version>3.5.0</version>
         </plugin>
+        <!-- A module's tests use classes of the test kit, and a few from the tests of other modules. It cannot depend on
+             the kit, which depends on it, and test jars would be published. So it lists the source files that it needs.
+             This plugin copies them, and the next one has them compiled with the module's tests. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
           <version>3.5.0</version>
+          <executions>
+            <execution>
+              <id>shared-test-code</id>
+              <goals>
+                <goal>copy-resources</goal>
+              </goals>
+              <configuration>
+                <outputDirectory>${project.build.directory}/generated-test-sources/shared</outputDirectory>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>build-helper-maven-plugin</artifactId>
+          <version>3.6.1</version>
+          <executions>
+            <execution>
+              <id>shared-test-code</id>
+              <goals>
+                <goal>add-test-source</goal>
+              </goals>
+              <configuration>
+                <sources>
+                  <source>${project.build.directory}/generated-test-sources/shared</source>
+                </sources>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -458,6 +538,14 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
+          <configuration>
+            <archive>
+              <manifest>
+                <!-- an instance reads its release from there -->
+                <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+              </manifest>
+            </archive>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

@@ -60,30 +60,26 @@
     </dependency>
     <!-- only for the profile etcd -->
     <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-core</artifactId>
+      <groupId>dev.sm</groupId>
+      <artifactId>sm-etcd</artifactId>
     </dependency>
     <!-- only for the profiles consul and pushgateway -->
+    <dependency>
+      <groupId>dev.sm</groupId>
+      <artifactId>sm-spring-cloud</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-consul-discovery</artifactId>
     </dependency>
-    <!-- only for the profile raft -->
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-server</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-grpc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
-    </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-gateway-server-webmvc</artifactId>
+    </dependency>
+    <!-- only for the profile raft -->
+    <dependency>
+      <groupId>dev.sm</groupId>
+      <artifactId>sm-raft</artifactId>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>

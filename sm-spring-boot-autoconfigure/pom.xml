@@ -8,7 +8,7 @@
   </parent>
   <artifactId>sm-spring-boot-autoconfigure</artifactId>
   <name>sm Spring Boot auto-configuration</name>
-  <description>Ownership of shards, a routed cache and routing for Spring Boot: all the code of sm</description>
+  <description>Wires sm's modules into a Spring Boot application, with properties, endpoints, health, metrics and a console</description>
 
   <properties>
     <license.skipAddThirdParty>false</license.skipAddThirdParty>
@@ -20,25 +20,32 @@
       <artifactId>spring-boot-autoconfigure</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-tx</artifactId>
+      <groupId>dev.sm</groupId>
+      <artifactId>sm-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
+      <groupId>dev.sm</groupId>
+      <artifactId>sm-keyed</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
+      <groupId>dev.sm</groupId>
+      <artifactId>sm-cache</artifactId>
+    </dependency>
+
+    <dependency>
+      <groupId>dev.sm</groupId>
+      <artifactId>sm-etcd</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>com.dynatrace.hash4j</groupId>
-      <artifactId>hash4j</artifactId>
+      <groupId>dev.sm</groupId>
+      <artifactId>sm-raft</artifactId>
+      <optional>true</optional>
     </dependency>
-    <!-- carries calls to their owners; alone it changes no client of the application -->
     <dependency>
-      <groupId>org.apache.httpcomponents.core5</groupId>
-      <artifactId>httpcore5</artifactId>
+      <groupId>dev.sm</groupId>
+      <artifactId>sm-spring-cloud</artifactId>
+      <optional>true</optional>
     </dependency>
 
     <dependency>
@@ -74,28 +81,8 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-core</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-consul-discovery</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-server</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-grpc</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -196,8 +183,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-test</artifactId>
+      <groupId>dev.sm</groupId>
+      <artifactId>sm-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -220,20 +207,9 @@
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- tries schedules of threads -->
-    <dependency>
-      <groupId>org.jetbrains.lincheck</groupId>
-      <artifactId>lincheck</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>
       <artifactId>selenium-chrome-driver</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.github.codemonstur</groupId>
-      <artifactId>embedded-redis</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -279,34 +255,6 @@
       <artifactId>gson</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- the user's choice, and never on his class path because of sm -->
-    <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.mariadb.jdbc</groupId>
-      <artifactId>mariadb-java-client</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.mysql</groupId>
-      <artifactId>mysql-connector-j</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.postgresql</groupId>
-      <artifactId>postgresql</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <!-- annotations of the driver's classes, which the compiler asks for -->
-      <groupId>org.checkerframework</groupId>
-      <artifactId>checker-qual</artifactId>
-      <version>3.55.1</version>
-      <scope>provided</scope>
-    </dependency>
     <!-- only for comparisons in the documentation -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
@@ -338,11 +286,52 @@
       </testResource>
     </testResources>
     <plugins>
-      <!-- the tests compile and run the code that the docs show, and the test kit, which depends on this module -->
+      <!-- the test code of other modules that the tests here use (see the parent) -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>shared-test-code</id>
+            <phase>generate-test-sources</phase>
+            <configuration>
+              <resources>
+                <resource>
+                  <directory>../modules/sm-spring-boot-starter-test/src/main/java</directory>
+                </resource>
+                <resource>
+                  <directory>../modules/sm-core/src/test/java</directory>
+                  <includes>
+                    <include>**/SwitchableStore.java</include>
+                    <include>**/TestShard.java</include>
+                  </includes>
+                </resource>
+                <resource>
+                  <directory>../modules/sm-keyed/src/test/java</directory>
+                  <includes>
+                    <include>**/HeldShard.java</include>
+                    <include>**/OwnedShard.java</include>
+                  </includes>
+                </resource>
+                <resource>
+                  <directory>../modules/sm-cache/src/test/java</directory>
+                  <includes>
+                    <include>**/cache/*Builder.java</include>
+                    <include>**/RedisServers.java</include>
+                    <include>**/ScriptedNodes.java</include>
+                    <include>**/SwitchedNodes.java</include>
+                    <include>**/TestPools.java</include>
+                  </includes>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- the tests compile and run the code that the docs show -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.1</version>
         <executions>
           <execution>
             <id>snippets</id>
@@ -353,7 +342,6 @@
             <configuration>
               <sources>
                 <source>../docs/examples/snippets/java</source>
-                <source>../sm-spring-boot-starter-test/src/main/java</source>
               </sources>
             </configuration>
           </execution>
@@ -387,11 +375,8 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
-            <manifest>
-              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-            </manifest>
             <manifestEntries>
-              <Automatic-Module-Name>dev.sm</Automatic-Module-Name>
+              <Automatic-Module-Name>dev.sm.autoconfigure</Automatic-Module-Name>
             </manifestEntries>
           </archive>
         </configuration>

@@ -5,6 +5,7 @@
     <groupId>dev.sm</groupId>
     <artifactId>sm-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>sm-bom</artifactId>
   <packaging>pom</packaging>
@@ -34,30 +35,40 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.etcd</groupId>
-        <artifactId>jetcd-core</artifactId>
-        <version>${jetcd.version}</version>
+        <groupId>dev.sm</groupId>
+        <artifactId>sm-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.sm</groupId>
+        <artifactId>sm-keyed</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.sm</groupId>
+        <artifactId>sm-cache</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.sm</groupId>
+        <artifactId>sm-etcd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.sm</groupId>
+        <artifactId>sm-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.sm</groupId>
+        <artifactId>sm-spring-cloud</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <!-- jetcd and gRPC ask for different versions of it, and gRPC for the one for Android -->
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
         <version>${guava.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-server</artifactId>
-        <version>${ratis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-grpc</artifactId>
-        <version>${ratis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-metrics-default</artifactId>
-        <version>${ratis.version}</version>
       </dependency>
       <dependency>
         <groupId>org.springframework.cloud</groupId>

@@ -5,12 +5,13 @@
     <groupId>dev.sm</groupId>
     <artifactId>sm-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>sm-spring-boot-starter-test</artifactId>
   <name>sm Spring Boot starter for tests</name>
   <description>Runs a sharded application in a simulated cluster, and tests your own stores, nodes and algorithms</description>
 
-  <!-- This code is tested by sm-spring-boot-autoconfigure, which compiles it with its own tests because they use it too. -->
+  <!-- The tests of this code are in sm-spring-boot-autoconfigure. The other modules also use parts of it in theirs. -->
   <dependencies>
     <dependency>
       <groupId>dev.sm</groupId>
