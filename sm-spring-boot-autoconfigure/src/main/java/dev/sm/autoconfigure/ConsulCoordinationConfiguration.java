@@ -14,8 +14,9 @@ import org.springframework.context.annotation.Configuration;
 /** Configuration of coordination through Consul. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnCoordination(CoordinationType.CONSUL)
-@ConditionalOnClass(name = { "org.springframework.cloud.consul.ConsulProperties",
-		"org.springframework.web.client.RestClient", "tools.jackson.databind.json.JsonMapper" })
+@ConditionalOnClass(name = { "dev.sm.internal.coordination.consul.ConsulCoordinationStore",
+		"org.springframework.cloud.consul.ConsulProperties", "org.springframework.web.client.RestClient",
+		"tools.jackson.databind.json.JsonMapper" })
 @ConditionalOnMissingBean(CoordinationStore.class)
 class ConsulCoordinationConfiguration {
 

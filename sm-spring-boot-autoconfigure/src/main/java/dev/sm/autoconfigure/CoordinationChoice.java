@@ -16,6 +16,7 @@ import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.operations.diagnostics.ClientLibrary;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import dev.sm.internal.start.StartFailureException;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -113,7 +114,7 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 				false);
 	}
 
-	StartFailureException missingClient() {
+	StartFailureException missingClient(@Nullable ClassLoader classLoader) {
 		ClientLibrary library = switch (this.type) {
 			case JDBC -> ClientLibrary.SPRING_JDBC;
 			case REDIS -> ClientLibrary.REDIS;
@@ -122,8 +123,11 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 			case CONSUL -> ClientLibrary.CONSUL;
 			case LOCAL -> throw new IllegalStateException("local coordination needs no client library");
 		};
-		return this.explicit ? library.missing(TYPE, text(this.type)) : library.missingFor(
-				"Coordination is " + text(this.type) + " (" + this.reason + ")", "set '" + TYPE + "' to another store");
+		if (this.explicit) {
+			return library.missing(TYPE, text(this.type), classLoader);
+		}
+		return library.missingFor("Coordination is " + text(this.type) + " (" + this.reason + ")",
+				"set '" + TYPE + "' to another store", classLoader);
 	}
 
 	/**

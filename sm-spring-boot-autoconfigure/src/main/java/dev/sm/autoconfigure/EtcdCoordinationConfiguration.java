@@ -20,7 +20,7 @@ import org.springframework.context.annotation.Configuration;
 /** Configuration of coordination through etcd. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnCoordination(CoordinationType.ETCD)
-@ConditionalOnClass(name = "io.etcd.jetcd.Client")
+@ConditionalOnClass(name = { "dev.sm.internal.coordination.etcd.EtcdCoordinationStore", "io.etcd.jetcd.Client" })
 @ConditionalOnMissingBean(CoordinationStore.class)
 class EtcdCoordinationConfiguration {
 

@@ -24,7 +24,10 @@ final class MissingClientNodeFactory implements NodeFactory {
 
 	private final Set<String> schemes;
 
+	private final @Nullable ClassLoader classLoader;
+
 	MissingClientNodeFactory(@Nullable ClassLoader classLoader) {
+		this.classLoader = classLoader;
 		this.schemes = LIBRARIES.entrySet()
 			.stream()
 			.filter((library) -> !library.getValue().isPresent(classLoader))
@@ -41,7 +44,7 @@ final class MissingClientNodeFactory implements NodeFactory {
 	public NodeStorage create(NodeConfig config) {
 		String scheme = config.url().substring(0, config.url().indexOf(':')).toLowerCase(Locale.ROOT);
 		throw Objects.requireNonNull(LIBRARIES.get(scheme))
-			.missing(PoolSettingsMapper.PREFIX + "*.nodes." + config.id() + ".url", scheme + ":...");
+			.missing(PoolSettingsMapper.PREFIX + "*.nodes." + config.id() + ".url", scheme + ":...", this.classLoader);
 	}
 
 }

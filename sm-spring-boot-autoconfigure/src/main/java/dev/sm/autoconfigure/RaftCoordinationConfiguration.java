@@ -38,8 +38,9 @@ import org.springframework.util.StringUtils;
 /** Configuration of coordination through an embedded Raft group. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnCoordination(CoordinationType.RAFT)
-@ConditionalOnClass(name = { "org.apache.ratis.server.RaftServer", "org.apache.ratis.grpc.GrpcFactory",
-		"org.apache.ratis.metrics.impl.MetricRegistriesImpl" })
+@ConditionalOnClass(
+		name = { "dev.sm.internal.coordination.raft.RaftCoordinationStore", "org.apache.ratis.server.RaftServer",
+				"org.apache.ratis.grpc.GrpcFactory", "org.apache.ratis.metrics.impl.MetricRegistriesImpl" })
 @ConditionalOnMissingBean(CoordinationStore.class)
 class RaftCoordinationConfiguration {
 

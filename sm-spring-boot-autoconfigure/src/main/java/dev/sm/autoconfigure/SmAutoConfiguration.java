@@ -48,7 +48,7 @@ public final class SmAutoConfiguration {
 	@ConditionalOnMissingBean
 	@SuppressWarnings("DoNotCallSuggester") // only Spring calls it
 	static CoordinationStore smCoordinationStore(ApplicationContext context) {
-		throw CoordinationChoice.of(context).missingClient();
+		throw CoordinationChoice.of(context).missingClient(context.getClassLoader());
 	}
 
 }

@@ -74,10 +74,11 @@ final class StartChecks {
 	private static void requireLibraries(SmProperties properties, @Nullable ClassLoader classLoader) {
 		Set<String> services = properties.loadBalancer().services().keySet();
 		if (!services.isEmpty() && !ClientLibrary.LOAD_BALANCER.isPresent(classLoader)) {
-			throw ClientLibrary.LOAD_BALANCER.missing("sm.load-balancer.services", services.iterator().next());
+			throw ClientLibrary.LOAD_BALANCER.missing("sm.load-balancer.services", services.iterator().next(),
+					classLoader);
 		}
 		if (properties.pushgateway().enabled() && !ClientLibrary.GATEWAY.isPresent(classLoader)) {
-			throw ClientLibrary.GATEWAY.missing("sm.pushgateway.enabled", "true");
+			throw ClientLibrary.GATEWAY.missing("sm.pushgateway.enabled", "true", classLoader);
 		}
 	}
 

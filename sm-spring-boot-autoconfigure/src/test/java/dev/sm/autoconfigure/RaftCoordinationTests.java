@@ -81,8 +81,7 @@ class RaftCoordinationTests {
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
 				.isInstanceOfSatisfying(StartFailureException.class,
-						(ex) -> assertThat(ex.getAction()).contains("org.apache.ratis:ratis-server",
-								"org.apache.ratis:ratis-grpc", "org.apache.ratis:ratis-metrics-default")));
+						(ex) -> assertThat(ex.getAction()).startsWith("Add dev.sm:sm-raft:")));
 	}
 
 }

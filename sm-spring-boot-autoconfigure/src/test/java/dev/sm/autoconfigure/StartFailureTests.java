@@ -200,8 +200,8 @@ class StartFailureTests {
 		Thread.currentThread().setContextClassLoader(new FilteredClassLoader("io.etcd"));
 		try {
 			assertThat(FailedStart.of(output, "--sm.coordination.type=etcd")).contains(
-					"'sm.coordination.type' is 'etcd', but the client library for it is not on the class path",
-					"Add io.etcd:jetcd-core:0.8.7 to the dependencies");
+					"'sm.coordination.type' is 'etcd', but a library for it is not on the class path",
+					"Add dev.sm:sm-etcd:");
 		}
 		finally {
 			Thread.currentThread().setContextClassLoader(before);
@@ -228,7 +228,7 @@ class StartFailureTests {
 		Thread.currentThread().setContextClassLoader(new FilteredClassLoader("io.lettuce"));
 		try {
 			assertThat(FailedStart.of(output, POOL + "nodes.n1.url=redis://localhost")).contains(
-					"the client library for it is not on the class path",
+					"a library for it is not on the class path",
 					"Add org.springframework.boot:spring-boot-starter-data-redis to the dependencies");
 		}
 		finally {

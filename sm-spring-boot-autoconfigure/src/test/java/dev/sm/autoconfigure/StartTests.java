@@ -8,11 +8,14 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 
 import org.apache.catalina.webresources.TomcatURLStreamHandlerFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -20,6 +23,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 
 /**
  * What a start loads, in a class loader of its own: each class costs time, and a client
@@ -79,6 +83,33 @@ class StartTests {
 		}
 	}
 
+	/**
+	 * Their clients are there, as in an application that uses them for something else.
+	 */
+	@Test
+	void everythingElseStartsWithoutTheOptionalModules() throws Exception {
+		try (Classes classes = Classes.withoutOptionalModules()) {
+			classes.start("--spring.main.web-application-type=servlet", "--server.port=0", "--server.address=127.0.0.1",
+					"--management.endpoints.web.exposure.include=*", "--sm.console.enabled=true");
+			assertThat(classes.isLoaded("dev.sm.internal.operations.endpoint.ShardsEndpoint")).isTrue();
+			assertThat(classes.isLoaded("dev.sm.internal.operations.metrics.OwnershipMetrics")).isTrue();
+		}
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "sm.coordination.type=etcd, sm-etcd", "sm.coordination.raft.http.enabled=true, sm-raft",
+			"sm.coordination.type=consul, sm-spring-cloud", "sm.pushgateway.enabled=true, sm-spring-cloud",
+			"sm.load-balancer.services.items.key=path, sm-spring-cloud" })
+	void aMissingModuleIsTheOneDependencyThatTheFailureNames(String property, String module) throws Exception {
+		try (Classes classes = Classes.withoutOptionalModules()) {
+			assertThatException().isThrownBy(() -> classes.start("--" + property))
+				.havingRootCause()
+				.extracting("action")
+				.asString()
+				.matches("Add dev.sm:" + module + ":\\S+ to the dependencies, .*");
+		}
+	}
+
 	/** Starts an application and ends it. */
 	static final class Application {
 
@@ -110,32 +141,42 @@ class StartTests {
 	/** Knows which classes it has loaded. */
 	private static final class Classes extends URLClassLoader {
 
-		private Classes() {
-			super(classPath(), ClassLoader.getPlatformClassLoader());
+		private Classes(Predicate<String> included) {
+			super(classPath(included), ClassLoader.getPlatformClassLoader());
 		}
 
 		static Classes afterAStart(String... arguments) throws ReflectiveOperationException, IOException {
-			Classes classes = new Classes();
+			Classes classes = new Classes((entry) -> true);
+			classes.start(arguments);
+			return classes;
+		}
+
+		/** Unlike a FilteredClassLoader, this also hides them from sm's own classes. */
+		static Classes withoutOptionalModules() {
+			return new Classes((entry) -> !entry.matches(".*sm-(etcd|raft|spring-cloud).*"));
+		}
+
+		void start(String... arguments) throws ReflectiveOperationException {
 			Thread thread = Thread.currentThread();
 			ClassLoader before = thread.getContextClassLoader();
-			thread.setContextClassLoader(classes);
+			thread.setContextClassLoader(this);
 			try {
-				var run = classes.loadClass(Application.class.getName()).getDeclaredMethod("run", String[].class);
+				var run = loadClass(Application.class.getName()).getDeclaredMethod("run", String[].class);
 				run.setAccessible(true);
 				run.invoke(null, (Object) arguments);
 			}
 			finally {
 				thread.setContextClassLoader(before);
 			}
-			return classes;
 		}
 
 		boolean isLoaded(String name) {
 			return findLoadedClass(name) != null;
 		}
 
-		private static URL[] classPath() {
+		private static URL[] classPath(Predicate<String> included) {
 			return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
+				.filter(included)
 				.map(Classes::url)
 				.toArray(URL[]::new);
 		}

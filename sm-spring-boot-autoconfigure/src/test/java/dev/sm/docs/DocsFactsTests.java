@@ -23,16 +23,12 @@ class DocsFactsTests {
 	private static final String POM = read(ROOT.resolve("pom.xml"));
 
 	@ParameterizedTest
-	@CsvSource({ "jetcd-core:, jetcd.version", "ratis-[a-z-]+:, ratis.version",
-			"spring-cloud-starter-[a-z-]+:, spring-cloud-starters.version" })
-	void versionsInMessagesAreThoseOfTheBom(String library, String property) {
+	@CsvSource({ "SM_VERSION, version", "CLOUD_STARTERS_VERSION, spring-cloud-starters.version" })
+	void versionsInMessagesAreThoseOfTheBom(String constant, String element) {
 		String messages = read(Path.of("src/main/java/dev/sm/internal/operations/diagnostics/ClientLibrary.java"));
-		Matcher version = Pattern.compile(library + "(\\d[\\w.-]*\\w)").matcher(messages);
+		Matcher version = Pattern.compile(constant + " = \"(.*)\"").matcher(messages);
 		assertThat(version.find()).isTrue();
-		do {
-			assertThat(POM).as(version.group()).contains("<" + property + ">" + version.group(1) + "</");
-		}
-		while (version.find());
+		assertThat(POM).contains("<" + element + ">" + version.group(1) + "</");
 	}
 
 	@ParameterizedTest

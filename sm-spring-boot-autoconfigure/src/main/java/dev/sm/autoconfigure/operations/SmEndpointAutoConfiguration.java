@@ -26,6 +26,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
@@ -87,12 +88,20 @@ public final class SmEndpointAutoConfiguration {
 		return new SecretSanitizer();
 	}
 
-	@Bean
-	@ConditionalOnAvailableEndpoint
+	/** Separate, because its method names classes of an optional module. */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(PushgatewayRingManager.class)
 	@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
-	@ConditionalOnBean(PushgatewayRingManager.class)
-	PushgatewayEndpoint smPushgatewayEndpoint(PushgatewayRouter router, PushgatewayRingManager ring) {
-		return new PushgatewayEndpoint(router, ring::status);
+	@Lazy
+	static class PushgatewayEndpointConfiguration {
+
+		@Bean
+		@ConditionalOnAvailableEndpoint
+		@ConditionalOnBean(PushgatewayRingManager.class)
+		PushgatewayEndpoint smPushgatewayEndpoint(PushgatewayRouter router, PushgatewayRingManager ring) {
+			return new PushgatewayEndpoint(router, ring::status);
+		}
+
 	}
 
 }

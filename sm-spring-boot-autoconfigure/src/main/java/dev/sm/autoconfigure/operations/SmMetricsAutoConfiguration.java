@@ -42,6 +42,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.Ordered;
 
@@ -153,11 +154,18 @@ public final class SmMetricsAutoConfiguration {
 		return new CommandMeterBypass();
 	}
 
-	@Bean
+	/** Separate, because its method names classes of an optional module. */
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(PushgatewayRingManager.class)
 	@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
-	@ConditionalOnBean(PushgatewayRingManager.class)
-	PushgatewayMetrics smPushgatewayMetrics(PushgatewayRingManager ring) {
-		return new PushgatewayMetrics(ring::status);
+	static class PushgatewayMetricsConfiguration {
+
+		@Bean
+		@ConditionalOnBean(PushgatewayRingManager.class)
+		PushgatewayMetrics smPushgatewayMetrics(PushgatewayRingManager ring) {
+			return new PushgatewayMetrics(ring::status);
+		}
+
 	}
 
 }

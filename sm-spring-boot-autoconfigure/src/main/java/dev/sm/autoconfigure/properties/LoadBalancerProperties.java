@@ -3,9 +3,7 @@ package dev.sm.autoconfigure.properties;
 import java.time.Duration;
 import java.util.Map;
 
-import dev.sm.internal.loadbalancer.RequestKey;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
-import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -22,22 +20,11 @@ public record LoadBalancerProperties(@DefaultValue Map<String, Service> services
 	}
 
 	private static void checkRouted(String prefix, Service service) {
-		checkKey(prefix + "key", service.key());
 		PropertyChecks.notNegative(prefix + "keep-instances", service.keepInstances());
 		Double maxLoad = service.maxLoad();
 		PropertyChecks.require(maxLoad == null || (maxLoad > 1 && maxLoad <= 1000), prefix + "max-load", maxLoad,
 				"more than 1 and at most 1000");
 		PropertyChecks.between(prefix + "retries", service.retries(), 0, 10);
-	}
-
-	private static void checkKey(String key, String value) {
-		try {
-			RequestKey.parse(value);
-		}
-		catch (IllegalArgumentException ex) {
-			throw new StartFailureException("'" + key + "' is not a valid key source: " + ex.getMessage() + ".",
-					"Change '" + key + "' to one of these forms.");
-		}
 	}
 
 	/**

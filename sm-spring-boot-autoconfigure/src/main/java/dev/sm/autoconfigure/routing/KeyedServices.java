@@ -11,6 +11,7 @@ import dev.sm.continuum.ContinuumAlgorithms;
 import dev.sm.internal.loadbalancer.KeyedService;
 import dev.sm.internal.loadbalancer.RequestKey;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
+import dev.sm.internal.start.StartFailureException;
 import dev.sm.routing.KeyCanonicalizer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +31,9 @@ final class KeyedServices {
 					service.continuum(), "one of " + known.names());
 			KeyCanonicalizer canonicalizer = canonicalizer(prefix + "canonical", service.canonical(), canonicalizers);
 			String zone = service.zoneAffinity() ? properties.participant().zone() : "";
-			this.services.put(name, new KeyedService(name, key(service.key(), canonicalizer), service.continuum(),
-					known::create, service.keepInstances(), service.maxLoad(), service.retries(), zone));
+			RequestKey key = canonical(parseKey(prefix + "key", service.key()), canonicalizer);
+			this.services.put(name, new KeyedService(name, key, service.continuum(), known::create,
+					service.keepInstances(), service.maxLoad(), service.retries(), zone));
 		});
 	}
 
@@ -48,8 +50,17 @@ final class KeyedServices {
 							+ ", the names of the beans of type " + KeyCanonicalizer.class.getName()));
 	}
 
-	private static RequestKey key(String text, @Nullable KeyCanonicalizer canonicalizer) {
-		RequestKey key = RequestKey.parse(text);
+	private static RequestKey parseKey(String property, String text) {
+		try {
+			return RequestKey.parse(text);
+		}
+		catch (IllegalArgumentException ex) {
+			throw new StartFailureException("'" + property + "' is not a valid key source: " + ex.getMessage() + ".",
+					"Change '" + property + "' to one of these forms.");
+		}
+	}
+
+	private static RequestKey canonical(RequestKey key, @Nullable KeyCanonicalizer canonicalizer) {
 		return (request) -> {
 			String found = key.of(request);
 			return (found != null && canonicalizer != null) ? canonicalizer.canonical(found) : found;

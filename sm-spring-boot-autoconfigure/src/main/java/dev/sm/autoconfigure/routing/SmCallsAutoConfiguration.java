@@ -84,7 +84,7 @@ public final class SmCallsAutoConfiguration {
 		ClassLoader classLoader = beans.getBeanClassLoader();
 		if (!ClientLibrary.JACKSON.isPresent(classLoader)) {
 			throw ClientLibrary.JACKSON.missingFor("The values of the keyed method " + method + " travel as JSON",
-					"remove @ShardKey");
+					"remove @ShardKey", classLoader);
 		}
 		if (OPEN_IN_VIEW.stream()
 			.filter((name) -> ClassUtils.isPresent(name, classLoader))

@@ -49,7 +49,7 @@ import org.springframework.web.client.support.RestClientAdapter;
 @AutoConfiguration(after = SmAutoConfiguration.class,
 		afterName = { "org.springframework.cloud.consul.ConsulAutoConfiguration",
 				"org.springframework.cloud.loadbalancer.config.LoadBalancerCacheAutoConfiguration" })
-@ConditionalOnClass({ ConsulRegistration.class, LoadBalancerCacheManager.class })
+@ConditionalOnClass({ InstanceHealth.class, ConsulRegistration.class, LoadBalancerCacheManager.class })
 @ConditionalOnBean(OwnershipSettings.class)
 public final class SmConsulAutoConfiguration {
 

@@ -3,6 +3,7 @@ package dev.sm.autoconfigure.routing;
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.continuum.ContinuumAlgorithm;
+import dev.sm.internal.loadbalancer.KeyedService;
 import dev.sm.internal.loadbalancer.NextNodeInterceptor;
 import dev.sm.internal.services.pushgateway.GroupCanonicalizer;
 import dev.sm.routing.KeyCanonicalizer;
@@ -31,7 +32,7 @@ import org.springframework.core.Ordered;
 @AutoConfiguration(after = SmAutoConfiguration.class,
 		afterName = { "org.springframework.cloud.client.loadbalancer.LoadBalancerAutoConfiguration",
 				"org.springframework.cloud.loadbalancer.config.BlockingLoadBalancerClientAutoConfiguration" })
-@ConditionalOnClass(LoadBalancerClientFactory.class)
+@ConditionalOnClass({ KeyedService.class, LoadBalancerClientFactory.class })
 @ConditionalOnBean(SmProperties.class)
 public final class SmLoadBalancerAutoConfiguration {
 

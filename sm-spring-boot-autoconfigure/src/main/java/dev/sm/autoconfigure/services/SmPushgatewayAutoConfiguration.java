@@ -56,7 +56,7 @@ import org.springframework.web.servlet.function.ServerResponse;
 				"org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClientAutoConfiguration" })
 @ConditionalOnBooleanProperty("sm.pushgateway.enabled")
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
-@ConditionalOnClass({ RestClientProxyExchange.class, DiscoveryClient.class })
+@ConditionalOnClass({ PushgatewayRouter.class, RestClientProxyExchange.class, DiscoveryClient.class })
 @ConditionalOnBean(SmProperties.class)
 public final class SmPushgatewayAutoConfiguration {
 

@@ -35,7 +35,7 @@ import org.springframework.web.servlet.DispatcherServlet;
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration(after = SmAutoConfiguration.class)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
-@ConditionalOnClass(DispatcherServlet.class)
+@ConditionalOnClass({ RaftCoordinationStore.class, DispatcherServlet.class })
 @ConditionalOnBean(type = "dev.sm.internal.coordination.raft.RaftCoordinationStore")
 @ConditionalOnProperty("sm.coordination.raft.http.enabled")
 @Import(BodyLimit.class)

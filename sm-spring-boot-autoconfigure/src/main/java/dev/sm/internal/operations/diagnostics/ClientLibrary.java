@@ -1,6 +1,7 @@
 package dev.sm.internal.operations.diagnostics;
 
 import java.util.List;
+import java.util.stream.Collectors;
 
 import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
@@ -8,74 +9,106 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
 /**
- * Optional client library that only some features need.
+ * The dependencies that a feature needs, and that the starter does not bring: an optional
+ * module of sm, a client library, or both.
  */
 @SuppressWarnings("ImmutableEnumChecker") // its lists are unmodifiable
 public enum ClientLibrary {
 
 	/** For etcd as coordination store. */
-	ETCD(List.of("io.etcd.jetcd.Client"), "io.etcd:jetcd-core:0.8.7"),
+	ETCD(Dependency.module("sm-etcd", "dev.sm.internal.coordination.etcd.EtcdCoordinationStore",
+			"io.etcd.jetcd.Client")),
 
 	/** For an embedded Raft group as coordination store. */
-	RAFT(List.of("org.apache.ratis.server.RaftServer", "org.apache.ratis.grpc.GrpcFactory",
-			"org.apache.ratis.metrics.impl.MetricRegistriesImpl"), "org.apache.ratis:ratis-server:3.3.0",
-			"org.apache.ratis:ratis-grpc:3.3.0", "org.apache.ratis:ratis-metrics-default:3.3.0"),
+	RAFT(Dependency.module("sm-raft", "dev.sm.internal.coordination.raft.RaftCoordinationStore",
+			"org.apache.ratis.server.RaftServer", "org.apache.ratis.grpc.GrpcFactory",
+			"org.apache.ratis.metrics.impl.MetricRegistriesImpl")),
 
 	/** For Consul as coordination store. */
-	CONSUL(List.of("org.springframework.cloud.consul.ConsulProperties", "org.springframework.web.client.RestClient",
-			"tools.jackson.databind.json.JsonMapper"),
-			"org.springframework.cloud:spring-cloud-starter-consul-discovery:5.0.2",
-			"org.springframework.boot:spring-boot-starter-restclient"),
+	CONSUL(Dependency.module("sm-spring-cloud", "dev.sm.internal.coordination.consul.ConsulCoordinationStore"),
+			Dependency.cloudStarter("consul-discovery", "org.springframework.cloud.consul.ConsulProperties"),
+			Dependency.bootStarter("restclient", "org.springframework.web.client.RestClient",
+					"tools.jackson.databind.json.JsonMapper")),
 
 	/** For Redis as coordination store, and for Redis nodes. */
-	REDIS(List.of("io.lettuce.core.RedisClient",
-			"org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails"),
-			"org.springframework.boot:spring-boot-starter-data-redis"),
+	REDIS(Dependency.bootStarter("data-redis", "io.lettuce.core.RedisClient",
+			"org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails")),
 
 	/** For a database as coordination store, with any pool. */
-	SPRING_JDBC(List.of("org.springframework.jdbc.core.JdbcTemplate"),
-			"org.springframework.boot:spring-boot-starter-jdbc"),
+	SPRING_JDBC(Dependency.bootStarter("jdbc", "org.springframework.jdbc.core.JdbcTemplate")),
 
 	/** For database nodes; the application chooses the driver. */
-	JDBC(List.of("org.springframework.jdbc.core.JdbcTemplate", "com.zaxxer.hikari.HikariDataSource"),
-			"org.springframework.boot:spring-boot-starter-jdbc"),
+	JDBC(Dependency.bootStarter("jdbc", "org.springframework.jdbc.core.JdbcTemplate",
+			"com.zaxxer.hikari.HikariDataSource")),
 
 	/** For the values of keyed methods. */
-	JACKSON(List.of("tools.jackson.databind.json.JsonMapper"), "org.springframework.boot:spring-boot-starter-jackson"),
+	JACKSON(Dependency.bootStarter("jackson", "tools.jackson.databind.json.JsonMapper")),
 
 	/** For discovered services that are routed to by key. */
-	LOAD_BALANCER(List.of("org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory"),
-			"org.springframework.cloud:spring-cloud-starter-loadbalancer:5.0.2"),
+	LOAD_BALANCER(Dependency.module("sm-spring-cloud", "dev.sm.internal.loadbalancer.KeyedService"),
+			Dependency.cloudStarter("loadbalancer",
+					"org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory")),
 
-	/** The proxy for Pushgateways. */
-	GATEWAY(List.of("org.springframework.cloud.gateway.server.mvc.handler.RestClientProxyExchange",
-			"org.springframework.cloud.client.discovery.DiscoveryClient"),
-			"org.springframework.cloud:spring-cloud-starter-gateway-server-webmvc:5.0.2");
+	/** For the proxy of Pushgateways. */
+	GATEWAY(Dependency.module("sm-spring-cloud", "dev.sm.internal.services.pushgateway.PushgatewayRouter"),
+			Dependency.cloudStarter("gateway-server-webmvc",
+					"org.springframework.cloud.gateway.server.mvc.handler.RestClientProxyExchange",
+					"org.springframework.cloud.client.discovery.DiscoveryClient"));
 
-	private final List<String> classNames;
+	private static final String SM_VERSION = "0.1.0-SNAPSHOT";
 
-	private final List<String> coordinates;
+	private static final String CLOUD_STARTERS_VERSION = "5.0.2";
 
-	ClientLibrary(List<String> classNames, String... coordinates) {
-		this.classNames = classNames;
-		this.coordinates = List.of(coordinates);
+	private final List<Dependency> dependencies;
+
+	ClientLibrary(Dependency... dependencies) {
+		this.dependencies = List.of(dependencies);
 	}
 
 	public boolean isPresent(@Nullable ClassLoader classLoader) {
-		return this.classNames.stream().allMatch((name) -> ClassUtils.isPresent(name, classLoader));
+		return this.dependencies.stream().allMatch((dependency) -> dependency.isPresent(classLoader));
 	}
 
 	/**
-	 * The failure for a property whose value, never a secret, selects this missing
-	 * library.
+	 * Returns the failure for a property whose value, never a secret, selects this
+	 * feature.
 	 */
-	public StartFailureException missing(String key, String value) {
-		return missingFor("'" + key + "' is '" + value + "'", "change '" + key + "'");
+	public StartFailureException missing(String key, String value, @Nullable ClassLoader classLoader) {
+		return missingFor("'" + key + "' is '" + value + "'", "change '" + key + "'", classLoader);
 	}
 
-	public StartFailureException missingFor(String need, String alternative) {
-		return new StartFailureException(need + ", but the client library for it is not on the class path.",
-				"Add " + String.join(" and ", this.coordinates) + " to the dependencies, or " + alternative + ".");
+	/** Returns a failure that names only the dependencies which the application lacks. */
+	public StartFailureException missingFor(String need, String alternative, @Nullable ClassLoader classLoader) {
+		String missing = this.dependencies.stream()
+			.filter((dependency) -> !dependency.isPresent(classLoader))
+			.map(Dependency::coordinates)
+			.collect(Collectors.joining(" and "));
+		return new StartFailureException(need + ", but a library for it is not on the class path.",
+				"Add " + missing + " to the dependencies, or " + alternative + ".");
+	}
+
+	/** An artifact to add, with classes that show whether the application has it. */
+	private record Dependency(String coordinates, List<String> classNames) {
+
+		static Dependency module(String name, String... classNames) {
+			return new Dependency("dev.sm:" + name + ":" + SM_VERSION, List.of(classNames));
+		}
+
+		static Dependency cloudStarter(String name, String... classNames) {
+			return new Dependency(
+					"org.springframework.cloud:spring-cloud-starter-" + name + ":" + CLOUD_STARTERS_VERSION,
+					List.of(classNames));
+		}
+
+		/** Names no version, because Spring Boot manages it. */
+		static Dependency bootStarter(String name, String... classNames) {
+			return new Dependency("org.springframework.boot:spring-boot-starter-" + name, List.of(classNames));
+		}
+
+		boolean isPresent(@Nullable ClassLoader classLoader) {
+			return this.classNames.stream().allMatch((name) -> ClassUtils.isPresent(name, classLoader));
+		}
+
 	}
 
 }

@@ -1,5 +1,6 @@
 package dev.sm.internal.operations.diagnostics;
 
+import dev.sm.fixture.SourceTree;
 import dev.sm.internal.start.StartFailureException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -12,17 +13,29 @@ class ClientLibraryTests {
 	@ParameterizedTest
 	@EnumSource
 	void namesTheVersionThatIsTested(ClientLibrary library) {
-		StartFailureException missing = library.missing("sm.coordination.type", "x");
+		StartFailureException missing = library.missing("sm.coordination.type", "x",
+				ClassLoader.getPlatformClassLoader());
 		String named = missing.getAction().replaceFirst("Add (.*) to the dependencies.*", "$1");
 		assertThat(named.split(" and ")).allSatisfy((coordinates) -> {
 			String[] parts = coordinates.split(":");
 			if (parts[0].equals("org.springframework.boot")) {
 				assertThat(parts).hasSize(2);
 			}
+			else if (parts[0].equals("dev.sm")) {
+				assertThat(SourceTree.ROOT.resolve("modules/" + parts[1] + "/pom.xml")).content()
+					.contains("<version>" + parts[2] + "</version>");
+			}
 			else {
 				assertThat(System.getProperty("java.class.path")).contains(parts[1] + "-" + parts[2] + ".jar");
 			}
 		});
+	}
+
+	/** A class that was renamed would make its module seem to be missing. */
+	@ParameterizedTest
+	@EnumSource
+	void isFoundWhereItIsPresent(ClientLibrary library) {
+		assertThat(library.isPresent(getClass().getClassLoader())).isTrue();
 	}
 
 }
