@@ -30,12 +30,18 @@ public record Jvm(List<String> options, List<String> program) {
 	 * @param needed gets the file name of each entry
 	 */
 	public static Jvm of(Class<?> main, Predicate<String> needed) {
-		String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
+		Stream<Path> entries = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
 			.filter((entry) -> needed.test(new File(entry).getName()))
-			// a class data archive works only for the jars that begin the class path
-			.sorted(Comparator.comparing((entry) -> new File(entry).isDirectory()))
+			.map(Path::of);
+		return of(entries, List.of(), main.getName());
+	}
+
+	private static Jvm of(Stream<Path> entries, List<String> options, String main) {
+		// a class data archive works only for the jars that begin the class path
+		String classPath = entries.sorted(Comparator.comparing((entry) -> entry.toFile().isDirectory()))
+			.map(Path::toString)
 			.collect(Collectors.joining(File.pathSeparator));
-		return new Jvm(List.of(), List.of("-cp", classPath, main.getName()));
+		return new Jvm(options, List.of("-cp", classPath, main));
 	}
 
 	public static Jvm of(Path jar) {
@@ -55,12 +61,12 @@ public record Jvm(List<String> options, List<String> program) {
 		return new Jvm(Stream.concat(this.options.stream(), Stream.of(more)).toList(), this.program);
 	}
 
-	/** Replaces an entry of the class path, such as a library by an earlier release. */
-	public Jvm replacing(Path entry, Path replacement) {
-		Assert.state(this.program.stream().anyMatch((part) -> part.contains(entry.toString())),
-				() -> entry + " is not on the class path");
-		return new Jvm(this.options,
-				this.program.stream().map((part) -> part.replace(entry.toString(), replacement.toString())).toList());
+	/** Replaces entries of the class path, such as a library by an earlier release. */
+	public Jvm replacing(List<Path> entries, List<Path> replacements) {
+		List<Path> present = Stream.of(this.program.get(1).split(File.pathSeparator)).map(Path::of).toList();
+		Assert.state(present.containsAll(entries), () -> entries + " are not all on the class path");
+		Stream<Path> kept = present.stream().filter((entry) -> !entries.contains(entry));
+		return of(Stream.concat(replacements.stream(), kept), this.options, this.program.get(2));
 	}
 
 	public List<String> command(List<String> arguments) {

@@ -37,15 +37,13 @@ import org.springframework.util.Assert;
 final class Cluster implements AutoCloseable {
 
 	/** What only the other system tests need. */
-	private static final String UNUSED_LIBRARIES = ".*(jetcd|grpc|vertx|junit|mockito|-test-).*";
+	private static final String UNUSED_LIBRARIES = ".*(etcd|grpc|vertx|junit|mockito|-test-).*";
 
 	private static final String REDIS_LIBRARIES = ".*(redis|lettuce|spring-data|boot-data|netty).*";
 
-	private static final Path PRESENT_SM = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-		.filter((entry) -> entry.contains("sm-spring-boot-autoconfigure"))
-		.map(Path::of)
-		.findFirst()
-		.orElseThrow();
+	private static final List<Path> PRESENT_SM = entries(System.getProperty("java.class.path"))
+		.filter((entry) -> entry.toString().matches(".*/sm-(core|keyed|cache|spring-boot-autoconfigure)/.*"))
+		.toList();
 
 	/** With a distant database, the updates of a hot account meet and share commits. */
 	private static final Duration USUAL_DELAY = Duration.ofMillis(1);
@@ -69,7 +67,7 @@ final class Cluster implements AutoCloseable {
 	private final Slowdowns slowdowns;
 
 	/** The jar of sm with which the tables and the instances begin. */
-	private final Path firstSm;
+	private final List<Path> firstSm;
 
 	private boolean upgraded;
 
@@ -90,7 +88,7 @@ final class Cluster implements AutoCloseable {
 		this.directory = directory;
 		String unused = (store == Store.REDIS) ? UNUSED_LIBRARIES : UNUSED_LIBRARIES + "|" + REDIS_LIBRARIES;
 		this.jvm = Jvm.of(LedgerApplication.class, (library) -> !library.matches(unused)).small();
-		this.firstSm = (earlierSm != null) ? Path.of(earlierSm) : PRESENT_SM;
+		this.firstSm = (earlierSm != null) ? entries(earlierSm).toList() : PRESENT_SM;
 		this.archive = new ClassArchive(this.jvm.replacing(PRESENT_SM, this.firstSm));
 		this.fleet = new Fleet(this.archive.jvm(), directory);
 		this.slowdowns = new Slowdowns(this.fleet, this::jdbc, journal);
@@ -232,10 +230,14 @@ final class Cluster implements AutoCloseable {
 		}
 	}
 
+	private static Stream<Path> entries(String classPath) {
+		return Stream.of(classPath.split(File.pathSeparator)).map(Path::of);
+	}
+
 	private void changeRelease() {
 		Tables.writeMigrations(this.url, PRESENT_SM, migrations());
 		this.upgraded = !this.upgraded;
-		Path next = this.upgraded ? PRESENT_SM : this.firstSm;
+		List<Path> next = this.upgraded ? PRESENT_SM : this.firstSm;
 		System.out.println("The instances change to " + next);
 		this.fleet.deploy(this.jvm.replacing(PRESENT_SM, next));
 	}

@@ -2,6 +2,7 @@ package dev.sm.system.ledger;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.util.LinkedMultiValueMap;
 import org.springframework.util.MultiValueMap;
+import org.springframework.util.function.ThrowingFunction;
 
 /**
  * What the database has after a run. It is read with SQL, so that no memory of an
@@ -60,14 +62,15 @@ record Tables(Map<String, Account> accounts, Map<String, Account> visits, Map<St
 	 * Copies sm's scripts among the application's migrations, as the guide says. The next
 	 * instance that starts runs them with Flyway, and fails if a script differs from the
 	 * one that has run before.
-	 * @param sm the jar with the scripts
+	 * @param sm the jars of sm, one of which has the scripts
 	 */
-	static void writeMigrations(String url, Path sm, Path migrations) {
+	static void writeMigrations(String url, List<Path> sm, Path migrations) {
 		String scripts = "classpath*:dev/sm/jdbc/%s/V*.sql"
 			.formatted(url.startsWith("jdbc:postgresql") ? "postgresql" : "mysql");
-		try (URLClassLoader jar = new URLClassLoader(new URL[] { sm.toUri().toURL() }, null)) {
+		URL[] urls = sm.stream().map(Path::toUri).map(ThrowingFunction.of(URI::toURL)).toArray(URL[]::new);
+		try (URLClassLoader jars = new URLClassLoader(urls, null)) {
 			Files.createDirectories(migrations);
-			for (Resource script : new PathMatchingResourcePatternResolver(jar).getResources(scripts)) {
+			for (Resource script : new PathMatchingResourcePatternResolver(jars).getResources(scripts)) {
 				Files.write(migrations.resolve(script.getFilename()), script.getContentAsByteArray());
 			}
 			Files.writeString(migrations.resolve("V0_1__ledger.sql"), CREATE);
