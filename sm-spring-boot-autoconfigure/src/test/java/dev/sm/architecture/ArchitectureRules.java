@@ -84,7 +84,7 @@ final class ArchitectureRules {
 		rules.put("adaptersAreLeaves", adaptersAreLeaves());
 		rules.put("optionalLibrariesStayInTheirPackages", optionalLibrariesStayInTheirPackages());
 		rules.put("pureCodeUsesNoSpring", pureCodeUsesNoSpring());
-		rules.put("nothingKnowsTheWiring", nothingKnowsTheWiring());
+		rules.put("operationsDoNotKnowTheWiring", operationsDoNotKnowTheWiring());
 		rules.put("onlyTheWiringKnowsAutoConfiguration", onlyTheWiringKnowsAutoConfiguration());
 		rules.put("noCycles", noCycles());
 		rules.put("simulatedCodeReadsNoClock", simulatedCodeReadsNoClock());
@@ -244,9 +244,10 @@ final class ArchitectureRules {
 		return outermost;
 	}
 
-	private ArchRule nothingKnowsTheWiring() {
+	/** For all other packages, the compiler checks this: they are in other modules. */
+	private ArchRule operationsDoNotKnowTheWiring() {
 		return noClasses().that()
-			.resideOutsideOfPackage(WIRING)
+			.resideInAPackage("dev.sm.internal.operations..")
 			.should()
 			.dependOnClassesThat()
 			.resideInAPackage(WIRING)

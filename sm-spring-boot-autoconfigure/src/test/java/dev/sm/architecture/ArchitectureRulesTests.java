@@ -42,7 +42,7 @@ class ArchitectureRulesTests {
 			adaptersAreLeaves | internal.storage.redis: class Bad { dev.sm.internal.storage.memory.Adapter node; } | internal.storage.memory: public class Adapter { }
 			optionalLibrariesStayInTheirPackages | internal.cache.pool: class Bad { io.lettuce.core.RedisURI uri; }
 			pureCodeUsesNoSpring | shard: class Bad { org.springframework.core.Ordered ordered; }
-			nothingKnowsTheWiring | internal.storage: class Bad { dev.sm.autoconfigure.Wiring wiring; } | autoconfigure: public class Wiring { }
+			operationsDoNotKnowTheWiring | internal.operations: class Bad { dev.sm.autoconfigure.Wiring wiring; } | autoconfigure: public class Wiring { }
 			onlyTheWiringKnowsAutoConfiguration | internal.operations: class Bad { @Bean Object bean() { return null; } }
 			onlyTheWiringKnowsAutoConfiguration | internal.operations: @Conditional(Condition.class) class Bad { }
 			noCycles | shard: public class Left { dev.sm.cache.Right right; } | cache: public class Right { dev.sm.shard.Left left; }

@@ -17,6 +17,7 @@ class ArchitectureTests {
 
 	private static final JavaClasses CLASSES = new ClassFileImporter()
 		.withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+		.withImportOption((location) -> !location.contains("sm-test-support"))
 		.importPackages("dev.sm");
 
 	static Stream<Arguments> rules() {

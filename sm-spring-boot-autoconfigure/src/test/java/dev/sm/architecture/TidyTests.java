@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import dev.sm.fixture.SourceTree;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,9 +44,22 @@ class TidyTests {
 	@Test
 	void testsDoNotSleep() {
 		Pattern banned = Pattern.compile("Thread\\.sleep\\(|TimeUnit\\.\\w+\\.sleep\\(|@Disa" + "bled");
-		assertThat(offenders(sources("src/test/java"),
+		Stream<Path> support = SourceTree.files(SourceTree.ROOT.resolve("modules/sm-test-support/src"))
+			.filter((file) -> name(file).endsWith(".java"));
+		assertThat(offenders(Stream.concat(sources("src/test/java"), support),
 				(file) -> !name(file).equals("ArchitectureRulesTests.java") && banned.matcher(read(file)).find()))
 			.isEmpty();
+	}
+
+	/** The module path refuses such a package, and its private parts would cross jars. */
+	@Test
+	void noPackageLiesInTwoModules() {
+		List<Path> folders = new ArrayList<>(SourceTree.libraryFolders("src/main/java"));
+		folders.add(SourceTree.ROOT.resolve("modules/sm-spring-boot-starter-test/src/main/java"));
+		Stream<Path> packages = folders.stream()
+			.flatMap(
+					(folder) -> SourceTree.files(folder).map((file) -> folder.relativize(file.getParent())).distinct());
+		assertThat(packages).contains(Path.of("dev/sm/shard")).doesNotHaveDuplicates();
 	}
 
 	private static List<String> offenders(Stream<Path> files, Predicate<Path> offends) {
@@ -58,21 +73,11 @@ class TidyTests {
 	}
 
 	private static Stream<Path> sources(String folder) {
-		Path root = Path.of("..").toAbsolutePath().normalize();
-		return Stream.of("sm-spring-boot-autoconfigure", "sample-app")
-			.map((module) -> root.resolve(module).resolve(folder))
-			.filter(Files::isDirectory)
-			.flatMap(TidyTests::walk)
+		return Stream
+			.concat(SourceTree.libraryFolders(folder).stream(),
+					Stream.of(SourceTree.ROOT.resolve("sample-app").resolve(folder)))
+			.flatMap(SourceTree::files)
 			.filter((file) -> file.toString().endsWith(".java"));
-	}
-
-	private static Stream<Path> walk(Path folder) {
-		try {
-			return Files.walk(folder);
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
 	}
 
 	private static String read(Path file) {

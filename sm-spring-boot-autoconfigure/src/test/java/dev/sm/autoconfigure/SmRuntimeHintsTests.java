@@ -1,11 +1,9 @@
 package dev.sm.autoconfigure;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
+import dev.sm.fixture.SourceTree;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -19,18 +17,14 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class SmRuntimeHintsTests {
 
-	private static final Path RESOURCES = Path.of("src", "main", "resources");
-
 	private static final List<String> BUILD_TIME = List.of("META-INF/spring", "META-INF/additional-spring");
 
-	static Stream<String> resources() throws IOException {
-		try (Stream<Path> files = Files.walk(RESOURCES)) {
-			return files.filter(Files::isRegularFile)
-				.map((file) -> RESOURCES.relativize(file).toString().replace('\\', '/'))
-				.filter((file) -> BUILD_TIME.stream().noneMatch(file::startsWith))
-				.toList()
-				.stream();
-		}
+	static Stream<String> resources() {
+		return SourceTree.libraryFolders("src/main/resources")
+			.stream()
+			.flatMap((folder) -> SourceTree.files(folder).map(folder::relativize))
+			.map((file) -> file.toString().replace('\\', '/'))
+			.filter((file) -> BUILD_TIME.stream().noneMatch(file::startsWith));
 	}
 
 	@ParameterizedTest

@@ -24,8 +24,12 @@ class StarterTests {
 	void bringsNoClientOfAnyStore() throws IOException {
 		assertThat(brought("sm-spring-boot-starter")).containsExactly("sm-spring-boot-autoconfigure",
 				"spring-boot-starter");
-		assertThat(brought("sm-spring-boot-autoconfigure")).containsExactly("spring-boot-autoconfigure", "spring-tx",
-				"jspecify", "slf4j-api", "hash4j", "httpcore5");
+		assertThat(brought("sm-spring-boot-autoconfigure")).containsExactly("spring-boot-autoconfigure", "sm-core",
+				"sm-keyed", "sm-cache");
+		assertThat(brought("modules/sm-core")).containsExactly("spring-boot", "spring-tx", "jspecify", "slf4j-api",
+				"hash4j", "httpcore5");
+		assertThat(brought("modules/sm-keyed")).containsExactly("sm-core");
+		assertThat(brought("modules/sm-cache")).containsExactly("sm-core");
 	}
 
 	private static List<String> brought(String module) throws IOException {

@@ -36,7 +36,7 @@ class DocsTests {
 	private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
 	static Stream<Path> pages() throws IOException {
-		List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
+		List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md"), ROOT.resolve("modules/README.md")));
 		try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
 			docs.filter((page) -> page.toString().endsWith(".md")).forEach(pages::add);
 		}
@@ -75,7 +75,7 @@ class DocsTests {
 		Matcher library = LIBRARY.matcher(read(page));
 		while (!page.getParent().endsWith("decisions") && library.find()) {
 			assertThat(library.group(2)).as("version of %s in %s", library.group(), page).isNull();
-			assertThat(read(ROOT.resolve("sm-bom/pom.xml"))).contains("<artifactId>" + library.group(1) + "<");
+			assertThat(read(ROOT.resolve("modules/sm-bom/pom.xml"))).contains("<artifactId>" + library.group(1) + "<");
 		}
 	}
 

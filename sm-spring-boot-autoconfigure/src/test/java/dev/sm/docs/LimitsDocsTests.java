@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import dev.sm.fixture.SourceTree;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -66,7 +67,7 @@ class LimitsDocsTests {
 	}
 
 	private static String source(String test) {
-		try (Stream<Path> all = Files.walk(Path.of("src", "test", "java"))) {
+		try (Stream<Path> all = SourceTree.libraryFolders("src/test/java").stream().flatMap(SourceTree::files)) {
 			Path found = all.filter((file) -> file.endsWith(test + ".java")).findFirst().orElseThrow();
 			return Files.readString(found);
 		}

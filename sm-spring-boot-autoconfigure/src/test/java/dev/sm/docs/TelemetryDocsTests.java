@@ -1,6 +1,6 @@
 package dev.sm.docs;
 
-import java.io.File;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +24,7 @@ import dev.sm.event.PoolEvent;
 import dev.sm.event.ShardEvent;
 import dev.sm.event.SmEvent;
 import dev.sm.fixture.RedisServerFixture;
+import dev.sm.fixture.SourceTree;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;
@@ -188,8 +189,10 @@ class TelemetryDocsTests {
 	@Test
 	void namesLoggersThatThereAre() {
 		assertThat(TelemetryPage.rows("Logs").keySet()).allSatisfy((name) -> {
-			String file = "src/main/java/" + name.replace('.', '/');
-			assertThat(new File(file + ".java").exists() || new File(file).isDirectory()).as(name).isTrue();
+			String file = name.replace('.', '/');
+			assertThat(SourceTree.libraryFolders("src/main/java")).as(name)
+				.anyMatch((sources) -> Files.exists(sources.resolve(file + ".java"))
+						|| Files.isDirectory(sources.resolve(file)));
 		});
 	}
 

@@ -1,6 +1,6 @@
 /**
- * The transport of calls between instances: HTTP/1.1 over mutual TLS, with keys that the
- * instances publish in the coordination store.
+ * The port on which instances call and watch each other: HTTP/1.1 over mutual TLS, with
+ * keys that the instances publish in the coordination store.
  */
 @NullMarked
 package dev.sm.internal.peer;

@@ -2,7 +2,6 @@ package dev.sm.internal.cache.redis;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,6 +19,7 @@ import java.util.stream.IntStream;
 import dev.sm.cache.ShardedRedisConnectionFactory;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.fixture.RedisServerFixture;
+import dev.sm.fixture.SourceTree;
 import dev.sm.internal.cache.NearSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.RedisServers;
@@ -253,7 +253,7 @@ class ConnectionFactoryTests {
 
 	@Test
 	void theDocumentationListsEachCommandInItsRow() throws IOException {
-		List<Set<String>> rows = Files.readAllLines(Path.of("../docs/reference/cache.md"))
+		List<Set<String>> rows = Files.readAllLines(SourceTree.ROOT.resolve("docs/reference/cache.md"))
 			.stream()
 			.filter((line) -> line.matches("\\| .* \\| `[A-Z_` ]+` \\|"))
 			.map((line) -> Set.of(line.replaceAll(".*\\| `|` \\|$", "").split("` `")))
