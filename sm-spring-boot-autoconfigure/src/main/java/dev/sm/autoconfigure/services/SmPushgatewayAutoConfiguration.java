@@ -16,12 +16,12 @@ import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.loadbalancer.InstanceHealth;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
+import dev.sm.internal.services.http.RawBodyFilter;
 import dev.sm.internal.services.pushgateway.KnownGateways;
 import dev.sm.internal.services.pushgateway.PushgatewayHandler;
 import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
 import dev.sm.internal.services.pushgateway.PushgatewayRouter;
 import dev.sm.internal.services.pushgateway.PushgatewayShard;
-import dev.sm.internal.services.pushgateway.RawBodyFilter;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

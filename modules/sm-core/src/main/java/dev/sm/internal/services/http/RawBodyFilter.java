@@ -1,4 +1,4 @@
-package dev.sm.internal.services.pushgateway;
+package dev.sm.internal.services.http;
 
 import java.io.IOException;
 import java.util.Collections;
@@ -33,7 +33,7 @@ public final class RawBodyFilter implements Filter {
 	 * @param request a request that has passed this filter
 	 * @return the type, or {@code null} if this filter has not changed it
 	 */
-	static @Nullable String contentType(ServerRequest request) {
+	public static @Nullable String contentType(ServerRequest request) {
 		return (String) request.servletRequest().getAttribute(CONTENT_TYPE);
 	}
 
