@@ -38,6 +38,7 @@ import org.springframework.cloud.gateway.server.mvc.handler.RestClientProxyExcha
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.core.env.Environment;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.servlet.function.RequestPredicates;
@@ -98,9 +99,10 @@ public final class SmPushgatewayAutoConfiguration {
 	}
 
 	@Bean
-	FilterRegistrationBean<RawBodyFilter> smPushgatewayRawBodies() {
-		FilterRegistrationBean<RawBodyFilter> filter = new FilterRegistrationBean<>(new RawBodyFilter());
-		filter.setUrlPatterns(List.of("/metrics/*"));
+	FilterRegistrationBean<RawBodyFilter> smPushgatewayRawBodies(Environment environment) {
+		String servletPath = environment.getProperty("spring.mvc.servlet.path", "");
+		FilterRegistrationBean<RawBodyFilter> filter = new FilterRegistrationBean<>(
+				new RawBodyFilter(servletPath + "/metrics/**"));
 		filter.setOrder(Ordered.HIGHEST_PRECEDENCE);
 		return filter;
 	}

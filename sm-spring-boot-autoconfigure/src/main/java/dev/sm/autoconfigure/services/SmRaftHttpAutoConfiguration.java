@@ -5,6 +5,7 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.event.OperatorLog;
 import dev.sm.internal.coordination.raft.RaftCoordinationStore;
 import dev.sm.internal.operations.endpoint.BodyLimit;
+import dev.sm.internal.services.http.RawBodyFilter;
 import dev.sm.internal.services.keyvalue.GroupController;
 import dev.sm.internal.services.keyvalue.KeyValueController;
 import dev.sm.internal.services.keyvalue.KeyWatches;
@@ -21,6 +22,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.cloud.CloudPlatform;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
@@ -42,6 +44,18 @@ import org.springframework.web.servlet.DispatcherServlet;
 public final class SmRaftHttpAutoConfiguration {
 
 	private static final Logger logger = LoggerFactory.getLogger(SmRaftHttpAutoConfiguration.class);
+
+	/**
+	 * The application may put a prefix before the paths of its servlet or its
+	 * controllers.
+	 */
+	@Bean
+	FilterRegistrationBean<RawBodyFilter> smRaftRawBodies() {
+		FilterRegistrationBean<RawBodyFilter> filter = new FilterRegistrationBean<>(
+				new RawBodyFilter("/**/sm/kv/**", "/**/sm/raft/join", "/**/sm/raft/leave"));
+		filter.setOrder(Ordered.HIGHEST_PRECEDENCE);
+		return filter;
+	}
 
 	@Bean
 	KeyWatches smRaftKeyWatches(RaftCoordinationStore store) {

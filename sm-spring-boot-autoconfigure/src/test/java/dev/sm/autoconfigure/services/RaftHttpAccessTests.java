@@ -20,6 +20,7 @@ import dev.sm.fixture.Ports;
 import dev.sm.internal.coordination.raft.RaftCoordinationStore;
 import dev.sm.internal.operations.endpoint.BodyLimit;
 import dev.sm.internal.services.keyvalue.GroupController;
+import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.WebApplicationType;
@@ -38,12 +40,14 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.http.converter.autoconfigure.HttpMessageConvertersAutoConfiguration;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
+import org.springframework.boot.servlet.autoconfigure.MultipartAutoConfiguration;
 import org.springframework.boot.tomcat.autoconfigure.servlet.TomcatServletWebServerAutoConfiguration;
 import org.springframework.boot.web.error.ErrorPage;
 import org.springframework.boot.web.error.ErrorPageRegistrar;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.boot.webmvc.autoconfigure.DispatcherServletAutoConfiguration;
 import org.springframework.boot.webmvc.autoconfigure.WebMvcAutoConfiguration;
+import org.springframework.cloud.gateway.server.mvc.filter.FormFilter;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -52,6 +56,7 @@ import org.springframework.core.Ordered;
 import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.filter.HiddenHttpMethodFilter;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerExecutionChain;
 import org.springframework.web.servlet.HandlerMapping;
@@ -68,13 +73,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * The token of keys, leases and members is asked for however an application has set up
- * Spring MVC, and however a request is written.
+ * Spring MVC, and however a request is written. Bodies and form fields also arrive in
+ * each setup.
  */
 @Timeout(60)
 @Tag("full")
 class RaftHttpAccessTests {
 
 	private static final String TREASURE = "treasure";
+
+	private static final String FORM = "application/x-www-form-urlencoded";
 
 	@TempDir
 	private static Path folder;
@@ -184,6 +192,52 @@ class RaftHttpAccessTests {
 		}
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "/, /prefix", "/api, /api/prefix" })
+	void aValueIsStoredAsItIsWhateverItsType(String servletPath, String prefix) {
+		try (Server server = new Server(FormReaders.class, "spring.mvc.servlet.path=" + servletPath)) {
+			String key = prefix + "/sm/kv/color";
+			for (String type : List.of(FORM, "Application/X-WWW-Form-Urlencoded; charset=UTF-8",
+					"multipart/form-data; boundary=x")) {
+				String value = "100% a+b&_method=DELETE&" + type;
+				assertThat(server.send("PUT", key + "?a=b", "s3cret", value, type).status()).as(type).isEqualTo(200);
+				assertThat(server.ask("GET", key, "s3cret").body()).isEqualTo(value);
+			}
+			server.send("POST", key + "?_method=PUT", "s3cret", "blue", FORM);
+			assertThat(server.ask("GET", key, "s3cret").body()).isEqualTo("blue");
+		}
+	}
+
+	@Test
+	void aBodyThatAFilterHasConsumedIsNotTakenAsEmpty() {
+		try (Server server = new Server(BodyReader.class)) {
+			assertThat(server.send("PUT", "/sm/kv/consumed", "s3cret", "blue").body()).contains("has consumed");
+			assertThat(server.ask("GET", "/sm/kv/consumed", "s3cret").status()).isEqualTo(404);
+		}
+	}
+
+	@Test
+	void theFormFieldsOfLeasesPassTheFilterOfTheGateway() {
+		try (Server server = new Server(FormReaders.class)) {
+			String leases = "/prefix/sm/lease/";
+			String id = server.send("POST", leases + "grant?ttl=600", "s3cret", "name=/a", FORM).body();
+			server.send("POST", leases + "keepalive/" + id, "s3cret", "key=k&data=7", FORM);
+			assertThat(server.send("POST", leases + "kv/k", "s3cret", "prefix=/a", FORM).body()).isEqualTo("[7]");
+			assertThat(server.send("POST", leases + "kv/k", "s3cret", "prefix=/b", FORM).body()).isEqualTo("[]");
+		}
+	}
+
+	@Test
+	void dataThatALeaseWouldNotStoreIsRefused() {
+		try (Server server = new Server(Boot.class)) {
+			String path = "/sm/lease/keepalive/"
+					+ server.ask("POST", "/sm/lease/grant?ttl=600&name=n", "s3cret").body();
+			assertThat(server.send("POST", path, "s3cret", "{\"key\":\"k\"}").status()).isEqualTo(400);
+			assertThat(server.ask("POST", path + "?data=d", "s3cret").status()).isEqualTo(400);
+			assertThat(server.ask("POST", path, "s3cret").status()).isEqualTo(200);
+		}
+	}
+
 	private record Reply(int status, String body) {
 
 	}
@@ -200,10 +254,11 @@ class RaftHttpAccessTests {
 
 		private final String base;
 
-		Server(Class<?> setUp) {
+		Server(Class<?> setUp, String... properties) {
 			this.context = new SpringApplicationBuilder(Application.class, setUp).web(WebApplicationType.SERVLET)
 				.properties("server.port=0", "server.address=127.0.0.1", "spring.main.banner-mode=off",
 						"sm.coordination.raft.http.enabled=true", "sm.coordination.raft.http.token=s3cret")
+				.properties(properties)
 				.run();
 			this.base = "http://127.0.0.1:" + ((WebServerApplicationContext) this.context).getWebServer().getPort();
 		}
@@ -221,6 +276,10 @@ class RaftHttpAccessTests {
 		}
 
 		Reply send(String httpMethod, String path, @Nullable String token, String body) {
+			return send(httpMethod, path, token, body, "application/json");
+		}
+
+		Reply send(String httpMethod, String path, @Nullable String token, String body, String type) {
 			HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(this.base + path))
 				.timeout(Duration.ofSeconds(20))
 				.method(httpMethod, BodyPublishers.ofString(body));
@@ -228,7 +287,7 @@ class RaftHttpAccessTests {
 				request.header("Authorization", "Bearer " + token);
 			}
 			if (!body.isEmpty()) {
-				request.header("Content-Type", "application/json");
+				request.header("Content-Type", type);
 			}
 			try {
 				HttpResponse<String> reply = client.send(request.build(), BodyHandlers.ofString());
@@ -285,6 +344,27 @@ class RaftHttpAccessTests {
 		@Override
 		public void configurePathMatch(PathMatchConfigurer configurer) {
 			configurer.addPathPrefix("/prefix", (type) -> true);
+		}
+
+	}
+
+	/** Adds all that parses forms, beside the filter that Spring Boot always has. */
+	@Configuration(proxyBeanMethods = false)
+	@ImportAutoConfiguration(MultipartAutoConfiguration.class)
+	@Import({ Prefixed.class, HiddenHttpMethodFilter.class, FormFilter.class })
+	static class FormReaders {
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class BodyReader {
+
+		@Bean
+		Filter consuming() {
+			return (request, response, chain) -> {
+				request.getInputStream().readAllBytes();
+				chain.doFilter(request, response);
+			};
 		}
 
 	}

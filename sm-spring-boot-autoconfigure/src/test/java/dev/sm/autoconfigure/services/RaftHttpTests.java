@@ -88,9 +88,7 @@ class RaftHttpTests {
 			String... properties) {
 		List<String> all = new ArrayList<>(List.of("server.port=0", "server.address=127.0.0.1",
 				"spring.main.banner-mode=off", "spring.cloud.consul.enabled=false", "sm.participant.enabled=false",
-				"sm.coordination.raft.http.enabled=true",
-				"spring.cloud.gateway.server.webmvc.form-filter.enabled=false",
-				"sm.coordination.raft.data-dir=" + folder.resolve(name)));
+				"sm.coordination.raft.http.enabled=true", "sm.coordination.raft.data-dir=" + folder.resolve(name)));
 		all.addAll(List.of(properties));
 		return new SpringApplicationBuilder(Application.class).properties(all.toArray(new String[0]))
 			.initializers((context) -> prepared.complete(null))

@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
+import java.util.Objects;
 
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -17,36 +18,63 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.MediaType;
-import org.springframework.web.servlet.function.ServerRequest;
+import org.springframework.util.AntPathMatcher;
+import org.springframework.util.PathMatcher;
 
 /**
- * Filter that prevents bodies from being parsed as forms. {@code curl --data-binary}
- * declares every body as a form, and the filters of Spring and the gateway would parse it
- * and write it again. It must precede all other filters, for paths of metrics only.
+ * Keeps the bodies of requests to some paths from being parsed as forms. {@code curl -d}
+ * declares every body as a form. The web server, Spring's filters or its multipart
+ * resolver would then consume the body, and the handler would find it empty. This filter
+ * must precede all others. Parameters in the query stay visible.
  */
 public final class RawBodyFilter implements Filter {
 
 	private static final String CONTENT_TYPE = RawBodyFilter.class.getName() + ".contentType";
+
+	private final PathMatcher matcher = new AntPathMatcher();
+
+	private final List<String> paths;
+
+	/**
+	 * Creates a filter.
+	 * @param paths Ant patterns for paths below the context path
+	 */
+	public RawBodyFilter(String... paths) {
+		this.paths = List.of(paths);
+	}
 
 	/**
 	 * Returns the original content type of the body.
 	 * @param request a request that has passed this filter
 	 * @return the type, or {@code null} if this filter has not changed it
 	 */
-	public static @Nullable String contentType(ServerRequest request) {
-		return (String) request.servletRequest().getAttribute(CONTENT_TYPE);
+	public static @Nullable String contentType(ServletRequest request) {
+		return (String) request.getAttribute(CONTENT_TYPE);
 	}
 
 	@Override
 	public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
 			throws IOException, ServletException {
 		String type = request.getContentType();
-		if (type != null && type.startsWith(MediaType.APPLICATION_FORM_URLENCODED_VALUE)) {
+		if (type != null && isForm(type) && request instanceof HttpServletRequest http && matches(http)) {
 			request.setAttribute(CONTENT_TYPE, type);
-			chain.doFilter(new NoForm((HttpServletRequest) request), response);
+			// Once the stream is taken, the web server reads parameters only from the
+			// query.
+			request.getInputStream();
+			chain.doFilter(new NoForm(http), response);
 			return;
 		}
 		chain.doFilter(request, response);
+	}
+
+	private static boolean isForm(String contentType) {
+		String type = contentType.toLowerCase(Locale.ROOT);
+		return type.contains(MediaType.APPLICATION_FORM_URLENCODED_VALUE) || type.startsWith("multipart/");
+	}
+
+	private boolean matches(HttpServletRequest request) {
+		String path = request.getServletPath() + Objects.requireNonNullElse(request.getPathInfo(), "");
+		return this.paths.stream().anyMatch((pattern) -> this.matcher.match(pattern, path));
 	}
 
 	/** Request whose body is not a form. */
@@ -70,26 +98,6 @@ public final class RawBodyFilter implements Filter {
 		public Enumeration<String> getHeaders(String name) {
 			return name.equalsIgnoreCase(HttpHeaders.CONTENT_TYPE) ? Collections.enumeration(List.of(getContentType()))
 					: super.getHeaders(name);
-		}
-
-		@Override
-		public @Nullable String getParameter(String name) {
-			return null;
-		}
-
-		@Override
-		public Map<String, String[]> getParameterMap() {
-			return Map.of();
-		}
-
-		@Override
-		public Enumeration<String> getParameterNames() {
-			return Collections.emptyEnumeration();
-		}
-
-		@Override
-		public String @Nullable [] getParameterValues(String name) {
-			return null;
 		}
 
 	}

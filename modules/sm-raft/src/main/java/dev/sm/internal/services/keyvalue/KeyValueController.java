@@ -1,7 +1,6 @@
 package dev.sm.internal.services.keyvalue;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.Locale;
 
 import dev.sm.coordination.CoordinationStore;
@@ -91,10 +90,7 @@ public final class KeyValueController extends GuardedController {
 			@RequestHeader(name = HttpHeaders.IF_NONE_MATCH, required = false) @Nullable String ifNoneMatch,
 			HttpServletRequest request, HttpServletResponse response) throws IOException {
 		String path = KeySpace.key(KeySpace.VALUES, key);
-		byte[] body;
-		try (InputStream in = request.getInputStream()) {
-			body = in.readNBytes(KeySpace.MAX_BYTES + 1);
-		}
+		byte[] body = Requests.body(request, KeySpace.MAX_BYTES + 1);
 		Transaction.Builder transaction = conditional(path, ifMatch, ifNoneMatch).put(path, KeySpace.encode(body));
 		commit(key, transaction, response);
 	}

@@ -2,23 +2,24 @@ package dev.sm.internal.services.keyvalue;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.coordination.GroupAccess;
 import dev.sm.internal.services.http.Responses;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.StringNode;
 
 import org.springframework.stereotype.Controller;
+import org.springframework.util.Assert;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestMethod;
-import org.springframework.web.bind.annotation.RequestParam;
 
 /**
  * HTTP API for leases, with which services register and discover each other. Every member
@@ -40,13 +41,21 @@ public final class LeaseController extends GuardedController {
 	}
 
 	@PostMapping("/grant")
-	void grant(@RequestParam long ttl, @RequestParam String name, HttpServletResponse response) throws IOException {
-		Responses.json(response, this.leases.grant(ttl, name));
+	void grant(HttpServletRequest request, HttpServletResponse response) throws IOException {
+		String ttl = Requests.requiredParameter(request, "ttl");
+		Assert.isTrue(ttl.matches("-?\\d{1,18}"), "'ttl' must be a whole number of seconds");
+		String name = Requests.requiredParameter(request, "name");
+		Responses.json(response, this.leases.grant(Long.parseLong(ttl), name));
 	}
 
 	@PostMapping("/keepalive/{id}")
-	void keepAlive(@PathVariable long id, @RequestParam(required = false) @Nullable String key,
-			@RequestParam(required = false) @Nullable String data, HttpServletResponse response) throws IOException {
+	void keepAlive(@PathVariable long id, HttpServletRequest request, HttpServletResponse response) throws IOException {
+		String key = Requests.parameter(request, "key");
+		String data = Requests.parameter(request, "data");
+		if (key == null && (data != null || request.getContentLengthLong() > 0)) {
+			throw new IllegalArgumentException(
+					"the request has data, but no 'key'. Send the form fields 'key' and 'data'");
+		}
 		this.leases.keepAlive(id, key, data);
 		Responses.json(response, null);
 	}
@@ -63,8 +72,8 @@ public final class LeaseController extends GuardedController {
 	}
 
 	@RequestMapping(path = "/kv/{*key}", method = { RequestMethod.GET, RequestMethod.POST })
-	void find(@PathVariable String key, @RequestParam(defaultValue = "") String prefix, HttpServletResponse response)
-			throws IOException {
+	void find(@PathVariable String key, HttpServletRequest request, HttpServletResponse response) throws IOException {
+		String prefix = Objects.requireNonNullElse(Requests.parameter(request, "prefix"), "");
 		Responses.json(response,
 				this.leases.find(key.startsWith("/") ? key.substring(1) : key, prefix)
 					.stream()

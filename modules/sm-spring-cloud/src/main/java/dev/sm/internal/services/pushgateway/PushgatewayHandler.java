@@ -43,7 +43,7 @@ public record PushgatewayHandler(PushgatewayRouter router, ProxyExchange exchang
 	@Override
 	public ServerResponse handle(ServerRequest request) {
 		HttpServletRequest raw = request.servletRequest();
-		String path = raw.getRequestURI().substring(raw.getContextPath().length());
+		String path = request.requestPath().pathWithinApplication().value();
 		// Remove a trailing slash, which a gateway accepts only after the job's name.
 		String target = (path.endsWith("/") ? path.substring(0, path.length() - 1) : path)
 				+ ((raw.getQueryString() != null) ? "?" + raw.getQueryString() : "");
@@ -116,7 +116,7 @@ public record PushgatewayHandler(PushgatewayRouter router, ProxyExchange exchang
 
 	private static HttpHeaders forwardedHeaders(ServerRequest request) {
 		HttpHeaders passed = forwardedHeaders(request.headers().asHttpHeaders());
-		String contentType = RawBodyFilter.contentType(request);
+		String contentType = RawBodyFilter.contentType(request.servletRequest());
 		if (contentType != null) {
 			passed.set(HttpHeaders.CONTENT_TYPE, contentType);
 		}
