@@ -4,7 +4,6 @@ import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.event.OperatorLog;
 import dev.sm.internal.coordination.raft.RaftCoordinationStore;
-import dev.sm.internal.operations.endpoint.BodyLimit;
 import dev.sm.internal.services.http.RawBodyFilter;
 import dev.sm.internal.services.keyvalue.GroupController;
 import dev.sm.internal.services.keyvalue.KeyValueController;
@@ -24,7 +23,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplicat
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
@@ -40,7 +38,6 @@ import org.springframework.web.servlet.DispatcherServlet;
 @ConditionalOnClass({ RaftCoordinationStore.class, DispatcherServlet.class })
 @ConditionalOnBean(type = "dev.sm.internal.coordination.raft.RaftCoordinationStore")
 @ConditionalOnProperty("sm.coordination.raft.http.enabled")
-@Import(BodyLimit.class)
 public final class SmRaftHttpAutoConfiguration {
 
 	private static final Logger logger = LoggerFactory.getLogger(SmRaftHttpAutoConfiguration.class);

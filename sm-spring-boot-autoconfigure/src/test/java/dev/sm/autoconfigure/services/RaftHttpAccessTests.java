@@ -238,6 +238,19 @@ class RaftHttpAccessTests {
 		}
 	}
 
+	@Test
+	void aChangeOfMembersIsReadEvenIfItIsDeclaredAsAForm() {
+		try (Server server = new Server(FormReaders.class)) {
+			assertThat(
+					server.send("POST", "/prefix/sm/raft/join", "s3cret", "{\"raftAddr\":\"nonsense\"}", FORM).body())
+				.contains("must be 'host:port'", "nonsense");
+			assertThat(server.send("POST", "/prefix/sm/raft/leave", "s3cret", "{\"member\":\"x\"}", FORM).body())
+				.contains("'member' is unknown");
+			assertThat(server.send("POST", "/prefix/sm/raft/leave?id=x", "s3cret", "{}", FORM).body())
+				.contains("has parameters");
+		}
+	}
+
 	private record Reply(int status, String body) {
 
 	}

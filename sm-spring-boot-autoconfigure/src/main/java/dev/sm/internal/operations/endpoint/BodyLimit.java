@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 import dev.sm.internal.services.http.Responses;
@@ -29,7 +28,7 @@ import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.mvc.method.annotation.RequestBodyAdviceAdapter;
 
 /**
- * Limit for request bodies of sm's own endpoints and controllers. These bodies are parsed
+ * Limit for request bodies of sm's own endpoints and console. These bodies are parsed
  * into memory, and many small values can take far more space than the text. Other request
  * bodies are not limited. Thread-safe.
  */
@@ -45,8 +44,7 @@ public final class BodyLimit extends RequestBodyAdviceAdapter {
 	/** The handlers with which Spring Boot calls endpoints. */
 	private static final Pattern ACTUATOR = Pattern.compile("org\\.springframework\\.boot\\.(.*\\.)?actuate\\..*");
 
-	private static final Set<String> CONTROLLERS = Set.of("dev.sm.internal.operations.console",
-			"dev.sm.internal.services.keyvalue");
+	private static final String CONSOLE = "dev.sm.internal.operations.console";
 
 	private final BeanFactory beans;
 
@@ -58,8 +56,7 @@ public final class BodyLimit extends RequestBodyAdviceAdapter {
 	public boolean supports(MethodParameter parameter, Type type,
 			Class<? extends HttpMessageConverter<?>> converterType) {
 		Class<?> asked = parameter.getContainingClass();
-		return CONTROLLERS.contains(asked.getPackageName())
-				|| (ACTUATOR.matcher(asked.getName()).matches() && isOurs());
+		return CONSOLE.equals(asked.getPackageName()) || (ACTUATOR.matcher(asked.getName()).matches() && isOurs());
 	}
 
 	/**

@@ -10,8 +10,6 @@ import jakarta.servlet.http.HttpServletResponse;
 
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
-import org.springframework.http.converter.HttpMessageNotReadableException;
-import org.springframework.web.bind.MissingServletRequestParameterException;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.context.request.async.AsyncRequestNotUsableException;
@@ -47,9 +45,8 @@ abstract class GuardedController {
 		Responses.error(response, failure.getStatusCode().value(), failure.getReason());
 	}
 
-	@ExceptionHandler({ IllegalArgumentException.class, MissingServletRequestParameterException.class,
-			HttpMessageNotReadableException.class })
-	void badRequest(Exception failure, HttpServletResponse response) throws IOException {
+	@ExceptionHandler
+	void badRequest(IllegalArgumentException failure, HttpServletResponse response) throws IOException {
 		Responses.error(response, HttpStatus.BAD_REQUEST.value(), failure.getMessage());
 	}
 

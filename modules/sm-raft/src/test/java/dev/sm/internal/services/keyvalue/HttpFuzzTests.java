@@ -110,6 +110,9 @@ public class HttpFuzzTests {
 		for (String part : path.replaceFirst("^/*", "").split("/", -1)) {
 			text.append('/').append(escaped(part));
 		}
+		if (query.isEmpty()) {
+			return URI.create(text.toString());
+		}
 		text.append('?');
 		for (String part : query.split("&", -1)) {
 			int equals = part.indexOf('=');
