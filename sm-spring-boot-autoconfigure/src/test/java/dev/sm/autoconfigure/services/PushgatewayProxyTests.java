@@ -2,6 +2,8 @@ package dev.sm.autoconfigure.services;
 
 import java.time.Duration;
 
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.Transaction;
 import dev.sm.internal.services.pushgateway.PushgatewayRouter;
 import dev.sm.internal.services.pushgateway.PushgatewayServer;
 import org.junit.jupiter.api.AutoClose;
@@ -56,6 +58,14 @@ class PushgatewayProxyTests {
 			.toBodilessEntity();
 		assertThat(client.get().uri("http://" + gateway.node() + "/metrics").retrieve().body(String.class))
 			.containsPattern("level\\S+ 7");
+	}
+
+	@Test
+	void aRingThatTheStoreHasLostIsWrittenAgain() {
+		CoordinationStore store = proxy.getBean(CoordinationStore.class);
+		String key = "/proxy/pushgateways/pushgateway";
+		store.commit(Transaction.builder().delete(key).build()).toCompletableFuture().join();
+		await().until(() -> store.get(key).toCompletableFuture().join() != null);
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -51,6 +51,17 @@ class GatewayRegistrationTests {
 	}
 
 	@Test
+	void aRegistrationThatTheAgentHasLostIsSoonBack() {
+		try (ConfigurableApplicationContext context = run("--sm.pushgateway.enabled=true",
+				"--sm.pushgateway.gateways=127.0.0.1:1")) {
+			assertThat(context.isRunning()).isTrue();
+			eventually().until(() -> agent("services").contains("127.0.0.1_1"));
+			this.consul.put("/agent/service/deregister/127.0.0.1_1", "");
+			eventually().until(() -> agent("services").contains("127.0.0.1_1"));
+		}
+	}
+
+	@Test
 	void refusedRegistrationsAreReported(CapturedOutput output) {
 		try (ConfigurableApplicationContext context = run("--sm.pushgateway.enabled=true",
 				"--sm.pushgateway.gateways=127.0.0.1:1", "--sm.coordination.type=consul",

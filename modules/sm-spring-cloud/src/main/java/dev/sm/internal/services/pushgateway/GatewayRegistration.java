@@ -20,7 +20,7 @@ import org.springframework.cloud.consul.model.http.agent.NewService;
 /**
  * Registers the configured gateways with the Consul agent, each with a health check, and
  * deregisters those that are no longer configured. A thread of its own repeats this every
- * minute, because an agent may lose its registrations.
+ * few seconds, because an agent may lose its registrations.
  */
 public final class GatewayRegistration implements InitializingBean, DisposableBean {
 
@@ -29,7 +29,13 @@ public final class GatewayRegistration implements InitializingBean, DisposableBe
 	/** Marks the registrations that come from the configuration of a proxy. */
 	static final String META_KEY = "sm-pushgateway";
 
-	private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
+	private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(5);
+
+	/**
+	 * Removals are rarer, because proxies that share an agent and differ in their
+	 * configuration undo each other's registrations.
+	 */
+	private static final Duration REMOVAL_INTERVAL = Duration.ofMinutes(1);
 
 	private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
@@ -50,6 +56,8 @@ public final class GatewayRegistration implements InitializingBean, DisposableBe
 	private final Set<String> registered = new HashSet<>();
 
 	private String lastFailure = "";
+
+	private long nextRemovalAt = System.nanoTime();
 
 	public GatewayRegistration(AgentServices agent, String serviceName, List<String> gateways, Duration checkInterval) {
 		this.agent = agent;
@@ -93,13 +101,24 @@ public final class GatewayRegistration implements InitializingBean, DisposableBe
 				this.registered.add(service.getId());
 			}
 		}
+		if (System.nanoTime() - this.nextRemovalAt >= 0) {
+			removeOthers(present, wanted);
+			this.nextRemovalAt = System.nanoTime() + REMOVAL_INTERVAL.toNanos();
+		}
+	}
+
+	private void removeOthers(Map<String, Object> present, Set<String> wanted) {
 		present.forEach((id, json) -> {
-			if (!wanted.contains(id) && json instanceof Map<?, ?> service
-					&& service.get("Meta") instanceof Map<?, ?> meta && this.serviceName.equals(meta.get(META_KEY))) {
+			if (!wanted.contains(id) && isRegisteredByProxy(json)) {
 				this.agent.deregister(id);
 				logger.info("Removed Pushgateway '{}' from Consul: it is no longer configured", id);
 			}
 		});
+	}
+
+	private boolean isRegisteredByProxy(Object json) {
+		return json instanceof Map<?, ?> service && service.get("Meta") instanceof Map<?, ?> meta
+				&& this.serviceName.equals(meta.get(META_KEY));
 	}
 
 	private NewService service(String gateway) {

@@ -68,8 +68,8 @@ public final class KnownGateways implements Supplier<Map<String, Integer>> {
 		this.configured.forEach((gateway) -> known.put(gateway, DEFAULT_WEIGHT));
 		known.putAll(discoverOrUseLast());
 		Set<String> withdrawn = this.inMaintenance.get();
-		// Maintenance is ignored if it covers all gateways. With an empty list, the proxy
-		// would keep its ring as it is, even when one of its members fails.
+		// Maintenance is ignored if it covers all gateways. With an empty list, a
+		// gateway that has failed could not join again.
 		if (!withdrawn.containsAll(known.keySet())) {
 			known.keySet().removeAll(withdrawn);
 		}

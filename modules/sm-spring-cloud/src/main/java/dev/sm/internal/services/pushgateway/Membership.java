@@ -57,6 +57,12 @@ final class Membership {
 			}
 		});
 		if (members.isEmpty()) {
+			// Discovery may have lost its data. The members that are alive go on, and
+			// take over from those that are not.
+			members.putAll(ring.members());
+			members.keySet().removeIf((node) -> !isAlive(node));
+		}
+		if (members.isEmpty()) {
 			// No gateway could take over. Keep the ring, so that the groups are still in
 			// the right place when their gateways come back.
 			return ring;

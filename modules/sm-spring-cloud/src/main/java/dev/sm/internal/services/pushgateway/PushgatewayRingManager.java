@@ -42,6 +42,8 @@ public final class PushgatewayRingManager implements AutoCloseable {
 
 	private static final Duration MAX_UNSETTLED_PAUSE = Duration.ofSeconds(4);
 
+	private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
+
 	private final PushgatewayRouter router;
 
 	private final RingStore ringStore;
@@ -99,6 +101,8 @@ public final class PushgatewayRingManager implements AutoCloseable {
 
 	public void start(Duration interval) {
 		this.ringStore.start();
+		this.loop.scheduleWithFixedDelay(this.ringStore::refresh, REFRESH_INTERVAL.toMillis(),
+				REFRESH_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
 		this.loop.scheduleWithFixedDelay(this::tickIfLeading, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
@@ -153,7 +157,7 @@ public final class PushgatewayRingManager implements AutoCloseable {
 		all.addAll(ring.leaving());
 		this.membership.probed(probe(all));
 		GatewayRing next = this.membership.next(ring, known, cleanJoiningGateways(ring, known));
-		if (!next.equals(ring)) {
+		if (!next.equals(ring) || this.ringStore.isLost()) {
 			this.ringStore.replace(next);
 		}
 		else if (System.nanoTime() - this.nextCleanUpAt >= 0) {

@@ -1,6 +1,7 @@
 package dev.sm.internal.services.pushgateway;
 
 import java.time.Duration;
+import java.util.Objects;
 
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.CoordinationStore;
@@ -8,6 +9,7 @@ import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.concurrent.EventLoop;
+import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.coordination.session.BlockingStore;
 import dev.sm.internal.coordination.session.StoreCache;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,9 @@ final class RingStore {
 
 	private volatile boolean loaded;
 
+	/** The key as it was last read, or {@code null} if it was absent. */
+	private volatile @Nullable Entry stored;
+
 	RingStore(CoordinationStore store, String prefix, String name, PushgatewayRouter router) {
 		this.store = store;
 		this.key = Keys.child(Keys.child(prefix, "pushgateways"), name);
@@ -55,6 +60,28 @@ final class RingStore {
 	/** Whether the store has responded, so that the router has the stored set. */
 	boolean isLoaded() {
 		return this.loaded;
+	}
+
+	/** Whether the router uses a ring that the store no longer has. */
+	boolean isLost() {
+		return this.stored == null && !this.router.ring().equals(GatewayRing.EMPTY);
+	}
+
+	/**
+	 * Reads the key again, and returns at once. The watch can miss that the store has
+	 * lost its data, if the store has reached its former revision before the watch
+	 * reconnects.
+	 */
+	void refresh() {
+		Entry before = this.stored;
+		Futures.send(() -> this.store.get(this.key))
+			.thenAccept((entry) -> this.loop.execute(() -> updateUnlessOvertaken(before, entry)));
+	}
+
+	private synchronized void updateUnlessOvertaken(@Nullable Entry before, @Nullable Entry entry) {
+		if (Objects.equals(before, this.stored)) {
+			updateRouter(entry);
+		}
 	}
 
 	private void changed(StoreCache cache) {
@@ -74,7 +101,16 @@ final class RingStore {
 	}
 
 	private synchronized void updateRouter(@Nullable Entry entry) {
-		if (entry != null && entry.revision() != this.router.revision()) {
+		// A store that has lost data may use a revision again, for another ring.
+		if (Objects.equals(entry, this.stored)) {
+			return;
+		}
+		this.stored = entry;
+		if (entry == null) {
+			// Pushes go on. With revision 0, the leader's next write creates the key.
+			this.router.use(this.router.ring(), 0);
+		}
+		else {
 			try {
 				GatewayRing ring = GatewayRing.decode(entry.value());
 				logger.info("Active Pushgateways: {}", ring.members().keySet());

@@ -15,6 +15,14 @@ class MembershipTests {
 	private final Membership membership = new Membership();
 
 	@Test
+	void aDeadMemberLeavesEvenIfDiscoveryKnowsNoGateway() {
+		this.membership.probed(Map.of("a", true, "b", false));
+		this.membership.probed(Map.of("a", true, "b", false));
+		assertThat(this.membership.next(GatewayRing.of(Map.of("a", 100, "b", 100), Set.of()), Map.of(), Set.of()))
+			.isEqualTo(GatewayRing.of(Map.of("a", 100), Set.of("b")));
+	}
+
+	@Test
 	void takesWhoAnswersAndIsClean() {
 		this.membership.probed(Map.of("a:1", true, "b:1", true, "c:1", false));
 		GatewayRing ring = this.membership.next(GatewayRing.EMPTY, Map.of("a:1", 100, "b:1", 50, "c:1", 100),
