@@ -1,6 +1,7 @@
 package dev.sm.internal.cache.bootstrap;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -37,7 +38,8 @@ final class NodeCredentials {
 	}
 
 	/**
-	 * Makes new connections use the refreshed credentials.
+	 * Makes new connections use the refreshed credentials, on all nodes or on none.
+	 * @param now the settings with the credentials in use
 	 * @param next the refreshed settings
 	 * @throws InvalidPoolException if the credentials of a node have changed, and its
 	 * type cannot change them at runtime
@@ -45,14 +47,30 @@ final class NodeCredentials {
 	static void apply(PoolSettings now, PoolSettings next, List<PoolNode> nodes) {
 		Map<String, NodeSettings> before = byId(now);
 		Map<String, NodeSettings> after = byId(next);
+		List<Change> changes = new ArrayList<>();
 		for (PoolNode node : nodes) {
 			NodeSettings old = before.get(node.id());
 			NodeSettings settings = after.get(node.id());
-			if (old != null && settings != null && !tryChange(node, settings, next.timeout())
-					&& !settings.weight(0).ssl(null).equals(old.weight(0).ssl(null))) {
-				throw new InvalidPoolException(next.name(), "node '" + node.id()
-						+ "' cannot change its user or password at runtime. Restart the instances");
+			if (old != null && settings != null && !settings.weight(0).ssl(null).equals(old.weight(0).ssl(null))) {
+				changes.add(new Change(node, old, settings));
 			}
+		}
+		// Passing the credentials in use changes nothing, but shows which nodes refuse.
+		changes.forEach((change) -> requireChange(change.node(), change.before(), now));
+		try {
+			changes.forEach((change) -> requireChange(change.node(), change.after(), next));
+		}
+		catch (RuntimeException ex) {
+			// Only a node itself can tell that its new credentials are malformed.
+			changes.forEach((change) -> tryChange(change.node(), change.before(), now.timeout()));
+			throw ex;
+		}
+	}
+
+	private static void requireChange(PoolNode node, NodeSettings settings, PoolSettings pool) {
+		if (!tryChange(node, settings, pool.timeout())) {
+			throw new InvalidPoolException(pool.name(),
+					"node '" + node.id() + "' cannot change its user or password at runtime. Restart the instances");
 		}
 	}
 
@@ -72,6 +90,9 @@ final class NodeCredentials {
 			changed &= tryChange(node.readReplicas().get(i), settings.readReplica(i), timeout);
 		}
 		return changed;
+	}
+
+	private record Change(PoolNode node, NodeSettings before, NodeSettings after) {
 	}
 
 }

@@ -38,13 +38,15 @@ record PoolRefresher(LivePoolMigrations migrations, MigrationRuntime runtime, Po
 			return applyCredentials(pool, next);
 		}
 		PoolChange change;
-		List<PoolNode> added;
+		List<PoolNode> added = List.of();
 		try {
 			change = PoolChange.of(configured.settings(), next, participant.known().phase());
-			NodeCredentials.apply(configured.settings(), next, configured.nodes());
 			added = this.factory.addedNodes(change, configured, this.runtime.guardOf(pool.name()));
+			// This changes the running pool, so nothing after it may refuse the refresh.
+			NodeCredentials.apply(configured.settings(), next, configured.nodes());
 		}
 		catch (InvalidPoolException | InvalidNodeException ex) {
+			added.forEach(PoolNode::close);
 			return refused(pool.name(), String.valueOf(ex.getMessage()));
 		}
 		configured.change(change.settings(), added);
@@ -58,6 +60,7 @@ record PoolRefresher(LivePoolMigrations migrations, MigrationRuntime runtime, Po
 		try {
 			PoolChange.refuseAllButCredentials(pool.settings(), next);
 			NodeCredentials.apply(pool.settings(), next, pool.topology().nodes());
+			pool.configured().change(next, List.of());
 			return new Outcome(Result.UNCHANGED, null);
 		}
 		catch (InvalidPoolException | InvalidNodeException ex) {
