@@ -163,14 +163,16 @@ public final class MigrationParticipant implements MigrationHooks {
 	 */
 	public CompletableFuture<Boolean> whenPhase(Predicate<Phase> condition) {
 		CompletableFuture<Boolean> seen = new CompletableFuture<>();
-		syncPhase().whenComplete((phase, failure) -> {
+		// Begin on the event loop, which owns the waiters. Otherwise the callback would
+		// run on the caller's thread if the phase has been read by then.
+		this.support.loop().execute(() -> syncPhase().whenComplete((phase, failure) -> {
 			if (phase != null && condition.test(phase) && phase.equals(this.known.phase())) {
 				seen.complete(true);
 			}
 			else {
 				this.waiters.add(new Waiter(condition, seen));
 			}
-		});
+		}));
 		return seen;
 	}
 
