@@ -12,7 +12,7 @@ sealed interface FollowerAction {
 
 	/**
 	 * Request to wait until no operation from an earlier view can have an effect,
-	 * answered with {@link FollowerEvent.Drained} or {@link FollowerEvent.Failed}.
+	 * answered with {@link FollowerEvent.Drained} or {@link FollowerEvent.DrainFailed}.
 	 */
 	record Drain(Phase.View view) implements FollowerAction {
 

@@ -34,7 +34,11 @@ sealed interface FollowerEvent {
 
 	}
 
-	/** A request to drain or to confirm has failed. */
+	/** A request to drain has failed. A confirmation may still be under way. */
+	record DrainFailed() implements FollowerEvent {
+	}
+
+	/** A request to confirm has failed. */
 	record Failed() implements FollowerEvent {
 
 	}

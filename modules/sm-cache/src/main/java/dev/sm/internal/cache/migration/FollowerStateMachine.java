@@ -66,6 +66,8 @@ final class FollowerStateMachine {
 		if (event instanceof FollowerEvent.Began began) {
 			this.session = began.session();
 			this.confirmed = null;
+			// A write that is under way belongs to the former session, and ends with it.
+			this.pending = null;
 		}
 		else if (event instanceof FollowerEvent.Ended) {
 			this.session = null;
@@ -81,8 +83,11 @@ final class FollowerStateMachine {
 		else if (event instanceof FollowerEvent.Written written) {
 			onWritten(written.applied(), now);
 		}
-		else if (event instanceof FollowerEvent.Failed) {
+		else if (event instanceof FollowerEvent.DrainFailed) {
 			this.draining = false;
+			retryLater(now);
+		}
+		else if (event instanceof FollowerEvent.Failed) {
 			this.writing = false;
 			this.pending = null;
 			retryLater(now);

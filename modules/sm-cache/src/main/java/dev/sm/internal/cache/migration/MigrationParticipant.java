@@ -267,7 +267,7 @@ public final class MigrationParticipant implements MigrationHooks {
 		Futures.each(nodes, (node) -> node.send(new MigrationCommand.Drain(), null))
 			.whenComplete((drained, failure) -> this.support.loop()
 				.execute(() -> dispatch(
-						(failure == null) ? new FollowerEvent.Drained(view) : new FollowerEvent.Failed())));
+						(failure == null) ? new FollowerEvent.Drained(view) : new FollowerEvent.DrainFailed())));
 	}
 
 	private void confirm(FollowerAction.Confirm confirm) {
