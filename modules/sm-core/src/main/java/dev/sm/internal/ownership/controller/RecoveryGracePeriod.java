@@ -5,6 +5,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
+import dev.sm.internal.ownership.document.AssignmentDocument;
+import dev.sm.internal.ownership.document.Versioned;
 import dev.sm.internal.ownership.view.NextDeadline;
 import dev.sm.internal.ownership.view.ServiceState;
 
@@ -33,17 +35,23 @@ final class RecoveryGracePeriod {
 	 */
 	Set<String> awaited(long now) {
 		Set<String> awaited = new TreeSet<>();
-		this.missingSince.keySet().removeIf((id) -> this.state.sessionId(id) != null);
+		this.missingSince.keySet().removeIf((id) -> !isMissingWithShards(id));
 		if (this.grace > 0) {
-			this.state.assignments().forEach((id, document) -> {
-				if (this.state.sessionId(id) == null && !this.state.drains().contains(id)
-						&& !document.value().entries().isEmpty()
-						&& now - this.missingSince.computeIfAbsent(id, (any) -> now) - this.grace < 0) {
-					awaited.add(id);
+			for (String id : this.state.assignments().keySet()) {
+				if (isMissingWithShards(id) && !this.state.drains().contains(id)) {
+					long since = this.missingSince.computeIfAbsent(id, (any) -> now);
+					if (now - since < this.grace) {
+						awaited.add(id);
+					}
 				}
-			});
+			}
 		}
 		return awaited;
+	}
+
+	private boolean isMissingWithShards(String id) {
+		Versioned<AssignmentDocument> assignment = this.state.assignments().get(id);
+		return this.state.sessionId(id) == null && assignment != null && !assignment.value().entries().isEmpty();
 	}
 
 	void wake(NextDeadline wakeUp) {

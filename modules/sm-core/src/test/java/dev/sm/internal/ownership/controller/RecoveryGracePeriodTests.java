@@ -4,8 +4,12 @@ import java.time.Duration;
 import java.util.List;
 
 import dev.sm.internal.ownership.document.AssignmentDocument;
+import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.document.UserRequests;
+import dev.sm.internal.ownership.document.Versioned;
+import dev.sm.internal.ownership.view.NextDeadline;
 import dev.sm.internal.ownership.view.ScriptedCluster;
+import dev.sm.internal.ownership.view.ServiceState;
 import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
@@ -101,6 +105,20 @@ class RecoveryGracePeriodTests {
 		this.cluster.write("drains/p2", UserRequests.drain());
 		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(this.p1.heldShards()).hasSize(3);
+	}
+
+	@Test
+	void oneThatNeverReturnsIsForgottenWithItsAssignment() {
+		ServiceState state = new ServiceState(new ServiceKeys("/sm/orders"), 100);
+		RecoveryGracePeriod grace = new RecoveryGracePeriod(state, GRACE.toNanos());
+		state.assignments()
+			.put("p2", new Versioned<>(AssignmentDocument.decode(this.cluster.read("assignments/p2")), 1));
+		assertThat(grace.awaited(0)).containsExactly("p2");
+		state.assignments().clear();
+		assertThat(grace.awaited(1)).isEmpty();
+		NextDeadline wakeUp = new NextDeadline(1);
+		grace.wake(wakeUp);
+		assertThat(wakeUp.get()).isEmpty();
 	}
 
 	private long epoch() {
