@@ -1,4 +1,5 @@
 # Coordination through etcd on this machine.
+# Add the profile redis to keep the counts of a shard that moves to another instance.
 sm:
   coordination:
     type: etcd

@@ -1,4 +1,5 @@
 # Three instances on this machine as a Raft group: start them with the profiles raft, raft,second and raft,third.
+# Add the profile redis to keep the counts of a shard that moves to another instance.
 sm:
   coordination:
     type: raft

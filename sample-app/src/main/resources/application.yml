@@ -26,3 +26,14 @@ logging:
   level:
     # hide one line for each of the 64 shards
     dev.sm.internal.ownership.runtime.ShardingRuntime: warn
+---
+# Without the profile redis, instances that share a store each keep their counts in memory.
+# A shard that moves to another instance then leaves its counts behind.
+spring.config.activate.on-profile: "(raft | etcd | consul) & !redis"
+sm:
+  cache:
+    pools:
+      default:
+        nodes:
+          n1: { url: "memory:" }
+        allow-private-nodes: true
