@@ -15,7 +15,13 @@ import org.springframework.cloud.consul.model.http.health.HealthService;
  * {@code spring.cloud.consul.discovery.query-passing} is set, Spring Cloud Consul also
  * returns unhealthy instances.
  */
-public record ConsulHealth(@Nullable ConsulServiceWatch watch) implements InstanceHealth {
+public final class ConsulHealth implements InstanceHealth {
+
+	private final @Nullable ConsulServiceWatch watch;
+
+	public ConsulHealth(@Nullable ConsulServiceWatch watch) {
+		this.watch = watch;
+	}
 
 	@Override
 	public Set<String> inMaintenance(String service) {

@@ -17,7 +17,7 @@ import org.springframework.cloud.client.ServiceInstance;
  * node}, otherwise its host and port. So all clients agree, and an instance can keep its
  * keys when its address changes. Immutable.
  */
-record Instances(Map<String, ServiceInstance> byNode, Map<String, Integer> weights, @Nullable Continuum continuum) {
+final class Instances {
 
 	static final String NODE = "node";
 
@@ -26,6 +26,19 @@ record Instances(Map<String, ServiceInstance> byNode, Map<String, Integer> weigh
 	static final String ZONE = "zone";
 
 	private static final int DEFAULT_WEIGHT = 100;
+
+	private final Map<String, ServiceInstance> byNode;
+
+	private final Map<String, Integer> weights;
+
+	private final @Nullable Continuum continuum;
+
+	private Instances(Map<String, ServiceInstance> byNode, Map<String, Integer> weights,
+			@Nullable Continuum continuum) {
+		this.byNode = byNode;
+		this.weights = weights;
+		this.continuum = continuum;
+	}
 
 	static Instances of(List<ServiceInstance> list, KeyedService service, @Nullable Instances before) {
 		Map<String, ServiceInstance> byNode = new TreeMap<>();

@@ -27,9 +27,7 @@ import org.springframework.http.client.ClientHttpResponse;
  * they cannot have arrived. Requests to all other services go to another interceptor.
  * Thread-safe.
  */
-public record NextNodeInterceptor(Map<String, KeyedService> services, LoadBalancerClient loadBalancer,
-		LoadBalancerRequestFactory requests,
-		BlockingLoadBalancerInterceptor others) implements BlockingLoadBalancerInterceptor {
+public final class NextNodeInterceptor implements BlockingLoadBalancerInterceptor {
 
 	private static final Logger logger = LoggerFactory.getLogger(NextNodeInterceptor.class);
 
@@ -41,6 +39,22 @@ public record NextNodeInterceptor(Map<String, KeyedService> services, LoadBalanc
 	 * request.
 	 */
 	private static final Set<Integer> RETRYABLE_STATUSES = Set.of(502, 503, 504);
+
+	private final Map<String, KeyedService> services;
+
+	private final LoadBalancerClient loadBalancer;
+
+	private final LoadBalancerRequestFactory requests;
+
+	private final BlockingLoadBalancerInterceptor others;
+
+	public NextNodeInterceptor(Map<String, KeyedService> services, LoadBalancerClient loadBalancer,
+			LoadBalancerRequestFactory requests, BlockingLoadBalancerInterceptor others) {
+		this.services = services;
+		this.loadBalancer = loadBalancer;
+		this.requests = requests;
+		this.others = others;
+	}
 
 	@Override
 	public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)

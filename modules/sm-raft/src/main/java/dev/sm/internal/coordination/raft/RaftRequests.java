@@ -17,7 +17,27 @@ import org.apache.ratis.protocol.RaftPeerId;
 /**
  * Client for requests to other members, with its connections. Thread-safe.
  */
-record RaftRequests(RaftClientRpc rpc, ClientId clientId, AtomicLong callIds) implements Closeable {
+final class RaftRequests implements Closeable {
+
+	private final RaftClientRpc rpc;
+
+	private final ClientId clientId;
+
+	private final AtomicLong callIds;
+
+	RaftRequests(RaftClientRpc rpc, ClientId clientId, AtomicLong callIds) {
+		this.rpc = rpc;
+		this.clientId = clientId;
+		this.callIds = callIds;
+	}
+
+	RaftClientRpc rpc() {
+		return this.rpc;
+	}
+
+	ClientId clientId() {
+		return this.clientId;
+	}
 
 	RaftClientRequest of(RaftGroupId group, RaftPeerId target, Message content) {
 		return RaftClientRequest.newBuilder()

@@ -17,14 +17,25 @@ import org.springframework.core.env.Environment;
  * Listener that adds sm's metadata to this instance's registration in Consul, once the
  * port of the web server is known. Configured metadata takes precedence.
  */
-public record ConsulMetadata(OwnershipSettings settings, @Nullable String address,
-		Environment environment) implements ApplicationListener<InstancePreRegisteredEvent> {
+public final class ConsulMetadata implements ApplicationListener<InstancePreRegisteredEvent> {
 
 	/**
 	 * The factor between a participant's weight and that on a continuum over instances: a
 	 * weight of 1 becomes 100.
 	 */
 	private static final int PARTS = 100;
+
+	private final OwnershipSettings settings;
+
+	private final @Nullable String address;
+
+	private final Environment environment;
+
+	public ConsulMetadata(OwnershipSettings settings, @Nullable String address, Environment environment) {
+		this.settings = settings;
+		this.address = address;
+		this.environment = environment;
+	}
 
 	@Override
 	public void onApplicationEvent(InstancePreRegisteredEvent event) {

@@ -14,10 +14,18 @@ import org.springframework.context.ApplicationListener;
  * Listener that warns if Consul has refused to register this instance, which Spring Cloud
  * Consul does not notice. Callers would never find the instance.
  */
-public record RegistrationCheck(AgentServices agent,
-		ObjectProvider<ConsulRegistration> registration) implements ApplicationListener<InstanceRegisteredEvent<?>> {
+public final class RegistrationCheck implements ApplicationListener<InstanceRegisteredEvent<?>> {
 
 	private static final Logger logger = LoggerFactory.getLogger(RegistrationCheck.class);
+
+	private final AgentServices agent;
+
+	private final ObjectProvider<ConsulRegistration> registration;
+
+	public RegistrationCheck(AgentServices agent, ObjectProvider<ConsulRegistration> registration) {
+		this.agent = agent;
+		this.registration = registration;
+	}
 
 	@Override
 	public void onApplicationEvent(InstanceRegisteredEvent<?> event) {

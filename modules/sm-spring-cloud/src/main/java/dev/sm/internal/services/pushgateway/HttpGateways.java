@@ -15,7 +15,13 @@ import org.springframework.web.client.RestClientException;
 /**
  * Blocking client for the HTTP API of gateways. Thread-safe.
  */
-record HttpGateways(RestClient rest) {
+final class HttpGateways {
+
+	private final RestClient rest;
+
+	HttpGateways(RestClient rest) {
+		this.rest = rest;
+	}
 
 	private static URI uri(String node, String path) {
 		return URI.create("http://" + node + path);

@@ -24,12 +24,8 @@ import org.springframework.web.servlet.function.ServerResponse;
 /**
  * Handler that forwards a push to the gateway of its group unchanged, or redirects the
  * client. Thread-safe.
- *
- * @param redirects whether clients are redirected to the gateway with status 307 instead
- * @param triesNext whether to try the next gateway for the group if one is unreachable
  */
-public record PushgatewayHandler(PushgatewayRouter router, ProxyExchange exchange, boolean redirects,
-		boolean triesNext) implements HandlerFunction<ServerResponse> {
+public final class PushgatewayHandler implements HandlerFunction<ServerResponse> {
 
 	private static final Logger logger = LoggerFactory.getLogger(PushgatewayHandler.class);
 
@@ -39,6 +35,28 @@ public record PushgatewayHandler(PushgatewayRouter router, ProxyExchange exchang
 	 */
 	private static final Set<String> NOT_FORWARDED = Set.of("connection", "keep-alive", "proxy-authenticate",
 			"proxy-authorization", "te", "trailer", "transfer-encoding", "upgrade", "host", "content-length", "expect");
+
+	private final PushgatewayRouter router;
+
+	private final ProxyExchange exchange;
+
+	private final boolean redirects;
+
+	private final boolean triesNext;
+
+	/**
+	 * Creates a handler.
+	 * @param redirects whether clients are redirected to the gateway with status 307
+	 * instead
+	 * @param triesNext whether to try the next gateway for the group if one is
+	 * unreachable
+	 */
+	public PushgatewayHandler(PushgatewayRouter router, ProxyExchange exchange, boolean redirects, boolean triesNext) {
+		this.router = router;
+		this.exchange = exchange;
+		this.redirects = redirects;
+		this.triesNext = triesNext;
+	}
 
 	@Override
 	public ServerResponse handle(ServerRequest request) {
