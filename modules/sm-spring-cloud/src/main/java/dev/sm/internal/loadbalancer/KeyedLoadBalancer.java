@@ -91,11 +91,13 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 				.map((known) -> this.last.update(known, this.clock.getAsLong()))
 				.toFuture();
 			Mono<Instances> result = Mono.fromFuture(lookup, true);
-			return !this.last.isKept(this.clock.getAsLong()) ? result
-					: result.timeout(PATIENCE, Mono.fromSupplier(() -> {
-						this.overdue = lookup;
-						return this.last.kept(this.clock.getAsLong());
-					}));
+			if (!this.last.isKept(this.clock.getAsLong())) {
+				return result;
+			}
+			return result.timeout(PATIENCE, Mono.fromSupplier(() -> {
+				this.overdue = lookup;
+				return this.last.kept(this.clock.getAsLong());
+			}));
 		});
 	}
 

@@ -41,8 +41,13 @@ final class LastInstances {
 		if (healthy.isEmpty()) {
 			return kept(now);
 		}
-		Instances instances = (before != null && before.list.equals(healthy)) ? before.instances
-				: Instances.of(healthy, this.service, (before != null) ? before.instances : null);
+		Instances instances;
+		if (before != null && before.list.equals(healthy)) {
+			instances = before.instances;
+		}
+		else {
+			instances = Instances.of(healthy, this.service, (before != null) ? before.instances : null);
+		}
 		this.known = new Known(list, healthy, instances, now);
 		return instances;
 	}

@@ -55,8 +55,11 @@ public record SentRequest(RequestData data) {
 	public @Nullable String cookie(String name) {
 		Matcher inHeader = Pattern.compile("(?:^|;) *" + Pattern.quote(name) + "=([^;]*)")
 			.matcher(String.valueOf(header("Cookie")));
+		if (inHeader.find()) {
+			return inHeader.group(1);
+		}
 		MultiValueMap<String, String> cookies = this.data.getCookies();
-		return inHeader.find() ? inHeader.group(1) : (cookies != null) ? cookies.getFirst(name) : null;
+		return (cookies != null) ? cookies.getFirst(name) : null;
 	}
 
 }

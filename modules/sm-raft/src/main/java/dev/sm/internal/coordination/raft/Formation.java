@@ -36,7 +36,8 @@ final class Formation {
 		Set<UUID> beginning = new HashSet<>();
 		statuses.values().forEach((status) -> {
 			if (status.group() != null) {
-				(status.hasLog() ? running : beginning).add(status.group());
+				Set<UUID> groups = status.hasLog() ? running : beginning;
+				groups.add(status.group());
 			}
 		});
 		if (running.size() > 1) {

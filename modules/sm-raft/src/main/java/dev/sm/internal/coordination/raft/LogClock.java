@@ -40,7 +40,9 @@ final class LogClock {
 		if (stamp != null) {
 			long passed = sinceLast(stamp);
 			this.time += Math.min(passed, MAX_STEP);
-			this.stamp = (this.stamp == null || passed > 0) ? stamp : this.stamp;
+			if (this.stamp == null || passed > 0) {
+				this.stamp = stamp;
+			}
 		}
 		return changed;
 	}
@@ -60,11 +62,12 @@ final class LogClock {
 	/**
 	 * Whether a leader must write an entry to advance the time.
 	 * @param deadline a time of the log at which an event is due
-	 * 
+	 *
 	 */
 	boolean isDue(long term, long stamp, long deadline) {
 		long passed = sinceLast(stamp);
-		return term != this.term || this.stamp == null || passed >= MAX_STEP / 2 || this.time + passed >= deadline;
+		boolean termHasNoStamp = term != this.term || this.stamp == null;
+		return termHasNoStamp || passed >= MAX_STEP / 2 || this.time + passed >= deadline;
 	}
 
 	void write(Encoder out) throws IOException {

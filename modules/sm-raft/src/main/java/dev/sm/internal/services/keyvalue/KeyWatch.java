@@ -71,7 +71,7 @@ final class KeyWatch implements WatchListener {
 	 */
 	void sendSnapshot(Snapshot present) {
 		for (Entry entry : present.entries()) {
-			this.queue.add(new Event("put", -1, data(entry.key(), entry.revision(), entry)));
+			this.queue.add(new Event("put", null, data(entry.key(), entry.revision(), entry)));
 		}
 		this.queue.add(new Event("current", present.revision(), Map.of("revision", present.revision())));
 		scheduleWrite();
@@ -91,15 +91,17 @@ final class KeyWatch implements WatchListener {
 			onGap("the client is too slow");
 			return;
 		}
-		events.forEach((event) -> this.queue.add(new Event((event.entry() != null) ? "put" : "delete", event.revision(),
-				data(event.key(), event.revision(), event.entry()))));
+		for (WatchEvent event : events) {
+			String name = (event.entry() != null) ? "put" : "delete";
+			this.queue.add(new Event(name, event.revision(), data(event.key(), event.revision(), event.entry())));
+		}
 		scheduleWrite();
 	}
 
 	@Override
 	public void onGap(String reason) {
 		closeWatch();
-		this.queue.add(new Event("gap", -1, Map.of("reason", reason)));
+		this.queue.add(new Event("gap", null, Map.of("reason", reason)));
 		scheduleWrite();
 	}
 
@@ -138,7 +140,10 @@ final class KeyWatch implements WatchListener {
 	private void write() throws IOException {
 		for (Event event = this.queue.poll(); event != null; event = this.queue.poll()) {
 			SseEmitter.SseEventBuilder message = Responses.event(event.name(), event.data());
-			this.emitter.send((event.revision() >= 0) ? message.id(Long.toString(event.revision())) : message);
+			if (event.revision() != null) {
+				message.id(event.revision().toString());
+			}
+			this.emitter.send(message);
 			this.backlog.decrementAndGet();
 			if (event.name().equals("gap")) {
 				this.emitter.complete();
@@ -166,9 +171,9 @@ final class KeyWatch implements WatchListener {
 	/**
 	 * An event that waits to be sent.
 	 *
-	 * @param revision the id of the event, or -1 if it has none
+	 * @param revision the id of the event, or {@code null} if it has none
 	 */
-	private record Event(String name, long revision, Map<String, Object> data) {
+	private record Event(String name, @Nullable Long revision, Map<String, Object> data) {
 
 	}
 

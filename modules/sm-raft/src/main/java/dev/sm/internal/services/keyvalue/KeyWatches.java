@@ -44,9 +44,12 @@ public final class KeyWatches extends UnpausedLifecycle {
 		KeyWatch watch = new KeyWatch(this.writers, this.open::remove);
 		this.open.add(watch);
 		try {
-			if (isStopped() || this.open.size() > MAX_WATCHES) {
+			if (isStopped()) {
+				throw new ResponseStatusException(HttpStatus.SERVICE_UNAVAILABLE, "the application is stopping");
+			}
+			if (this.open.size() > MAX_WATCHES) {
 				throw new ResponseStatusException(HttpStatus.SERVICE_UNAVAILABLE,
-						isStopped() ? "the application is stopping" : "there are " + MAX_WATCHES + " watches already");
+						"there are " + MAX_WATCHES + " watches already");
 			}
 			long from;
 			if (seen != null) {

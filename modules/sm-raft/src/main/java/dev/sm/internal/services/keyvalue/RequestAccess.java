@@ -78,8 +78,11 @@ public final class RequestAccess {
 
 	private static boolean carriesToken(HttpServletRequest request, byte[] token) {
 		String header = request.getHeader(HttpHeaders.AUTHORIZATION);
-		return header != null && header.regionMatches(true, 0, SCHEME, 0, SCHEME.length()) && MessageDigest
-			.isEqual(header.substring(SCHEME.length()).trim().getBytes(StandardCharsets.UTF_8), token);
+		if (header == null || !header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
+			return false;
+		}
+		byte[] sent = header.substring(SCHEME.length()).trim().getBytes(StandardCharsets.UTF_8);
+		return MessageDigest.isEqual(sent, token);
 	}
 
 	/**
@@ -98,8 +101,9 @@ public final class RequestAccess {
 		String host = request.getServerName().toLowerCase(Locale.ROOT);
 		boolean hasLocalHostName = host.equals("localhost") || host.equals("[::1]") || host.equals("::1")
 				|| host.matches("127(\\.\\d{1,3}){3}");
-		return hasLocalHostName && isLoopback(request.getRemoteAddr()) && !request.getProtocol().equals("HTTP/1.0")
-				&& BROWSER_AND_PROXY_HEADERS.stream().map(request::getHeader).allMatch(Objects::isNull);
+		boolean browserOrProxy = request.getProtocol().equals("HTTP/1.0")
+				|| BROWSER_AND_PROXY_HEADERS.stream().map(request::getHeader).anyMatch(Objects::nonNull);
+		return hasLocalHostName && isLoopback(request.getRemoteAddr()) && !browserOrProxy;
 	}
 
 	private static boolean isLoopback(String address) {

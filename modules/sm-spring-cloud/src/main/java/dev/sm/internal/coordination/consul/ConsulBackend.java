@@ -64,13 +64,15 @@ final class ConsulBackend implements PollingBackend {
 	public boolean renewSession(String id, Deadline deadline) {
 		Duration ttl = this.ttls.get(id);
 		String key = this.sessions + id;
-		if (ttl == null || !this.agent
-			.send(Kind.RENEWAL, List.of(ConsulOperation.get(key), ConsulOperation.set(key, ttl + RENEWED)), deadline)
-			.applied()) {
-			this.ttls.remove(id);
+		if (ttl == null) {
 			return false;
 		}
-		return true;
+		List<ConsulOperation> renewal = List.of(ConsulOperation.get(key), ConsulOperation.set(key, ttl + RENEWED));
+		boolean renewed = this.agent.send(Kind.RENEWAL, renewal, deadline).applied();
+		if (!renewed) {
+			this.ttls.remove(id);
+		}
+		return renewed;
 	}
 
 	@Override
@@ -84,7 +86,8 @@ final class ConsulBackend implements PollingBackend {
 	public void expireSession(SessionState seen, Deadline deadline) {
 		String key = this.sessions + seen.id();
 		List<ConsulOperation> end = List.of(ConsulOperation.check(key, seen.renewals()), ConsulOperation.delete(key));
-		if (this.agent.send(Kind.REPEATABLE, end, deadline).applied() || get(key, deadline) == null) {
+		boolean ended = this.agent.send(Kind.REPEATABLE, end, deadline).applied();
+		if (ended || get(key, deadline) == null) {
 			removeKeysOf(seen.id(), deadline);
 			// without a watch, the copy would go on showing the keys
 			this.mirror.changesAfter(Long.MAX_VALUE, deadline);

@@ -39,8 +39,13 @@ record ConsulItem(String key, String value, long flags, long index, long created
 		byte[] bytes = ((session != null) ? session + "\n" + value : value).getBytes(StandardCharsets.UTF_8);
 		boolean compress = mayCompress && bytes.length >= MIN_COMPRESSED_BYTES;
 		// tools that edit a value read the flags as a double, which has 53 bits
-		long flags = (ThreadLocalRandom.current().nextLong(1L << 50) << 2) | ((session != null) ? BOUND : 0)
-				| (compress ? COMPRESSED : 0);
+		long flags = ThreadLocalRandom.current().nextLong(1L << 50) << 2;
+		if (session != null) {
+			flags |= BOUND;
+		}
+		if (compress) {
+			flags |= COMPRESSED;
+		}
 		byte[] stored = compress ? convert(bytes, DeflaterInputStream::new) : bytes;
 		return new ConsulItem(key, Base64.getEncoder().encodeToString(stored), flags, 0, 0);
 	}
@@ -61,8 +66,11 @@ record ConsulItem(String key, String value, long flags, long index, long created
 			bytes = convert(bytes, InflaterInputStream::new);
 		}
 		String text = new String(bytes, StandardCharsets.UTF_8);
-		int end = isBound() ? text.indexOf('\n') : -1;
-		return new Entry(this.key, text.substring(end + 1), this.index, (end >= 0) ? text.substring(0, end) : null);
+		int end = text.indexOf('\n');
+		if (!isBound() || end < 0) {
+			return new Entry(this.key, text, this.index, null);
+		}
+		return new Entry(this.key, text.substring(end + 1), this.index, text.substring(0, end));
 	}
 
 	private static byte[] convert(byte[] bytes, UnaryOperator<InputStream> codec) {

@@ -151,8 +151,8 @@ final class ConsulMirror {
 	}
 
 	private void refresh(Set<String> wanted, Deadline deadline) {
-		if (this.head != null && wanted.equals(this.folders) && System.nanoTime() - this.readAt < MAX_AGE.toNanos()
-				&& this.head.equals(read(Set.of(), deadline).items().get(this.headKey))) {
+		boolean recentlyRead = wanted.equals(this.folders) && System.nanoTime() - this.readAt < MAX_AGE.toNanos();
+		if (recentlyRead && this.head != null && this.head.equals(read(Set.of(), deadline).items().get(this.headKey))) {
 			return;
 		}
 		while (!take(wanted, read(wanted, deadline))) {
@@ -185,8 +185,9 @@ final class ConsulMirror {
 			.removeIf((key) -> key.endsWith("/") || folder(key).equals(folder(this.headKey))
 					|| wanted.stream().noneMatch((folder) -> Keys.covers(folder, key)));
 		List<String> gone = this.items.keySet().stream().filter((key) -> !next.containsKey(key)).toList();
-		if ((head.equals(this.head) && !gone.isEmpty())
-				|| next.values().stream().anyMatch((item) -> item.index() > head.index())) {
+		boolean deletedByOthers = head.equals(this.head) && !gone.isEmpty();
+		boolean writtenByOthers = next.values().stream().anyMatch((item) -> item.index() > head.index());
+		if (deletedByOthers || writtenByOthers) {
 			return false;
 		}
 		gone.forEach((key) -> this.deletions.put(key, head.index()));
@@ -209,10 +210,16 @@ final class ConsulMirror {
 
 	/** Whether a key has changed without a new index, as it does in a restore. */
 	private boolean wasRestored(ConsulItem head, Map<String, ConsulItem> next) {
-		return (head.index() <= this.revision && !head.equals(this.head)) || next.values()
+		if (changedWithoutNewIndex(head, this.head)) {
+			return true;
+		}
+		return next.values()
 			.stream()
-			.anyMatch((item) -> item.index() <= this.revision && !item.equals(this.items.get(item.key()))
-					&& covers(item.key()));
+			.anyMatch((item) -> changedWithoutNewIndex(item, this.items.get(item.key())) && covers(item.key()));
+	}
+
+	private boolean changedWithoutNewIndex(ConsulItem item, @Nullable ConsulItem before) {
+		return item.index() <= this.revision && !item.equals(before);
 	}
 
 }

@@ -46,8 +46,12 @@ record CleanUp(List<Removal> removals, int duplicates, int misplaced) {
 			Map.Entry<String, GroupCopy> kept = Collections.max(group.getValue().entrySet(),
 					Comparator.comparingDouble((copy) -> copy.getValue().pushedAt()));
 			String latest = kept.getKey();
-			duplicates += (group.getValue().size() > 1) ? 1 : 0;
-			misplaced += latest.equals(home) ? 0 : 1;
+			if (group.getValue().size() > 1) {
+				duplicates++;
+			}
+			if (!latest.equals(home)) {
+				misplaced++;
+			}
 			group.getValue().forEach((node, copy) -> {
 				if (!node.equals(latest) && !node.equals(home)) {
 					removals.add(removal(node, copy, latest, kept.getValue()));

@@ -43,7 +43,10 @@ public record GroupKey(SortedMap<String, String> labels) {
 		Assert.isTrue(StandardCharsets.UTF_8.newEncoder().canEncode(decoded),
 				"a metrics path must not contain half of a surrogate pair");
 		String rest = decoded.substring(PREFIX.length());
-		String[] parts = (rest.endsWith("/") ? rest.substring(0, rest.length() - 1) : rest).split("/", -1);
+		if (rest.endsWith("/")) {
+			rest = rest.substring(0, rest.length() - 1);
+		}
+		String[] parts = rest.split("/", -1);
 		Assert.isTrue(parts.length % 2 == 0, "each label of a group must have a value");
 		TreeMap<String, String> labels = new TreeMap<>();
 		for (int i = 0; i < parts.length; i += 2) {

@@ -97,7 +97,11 @@ public final class KnownGateways implements Supplier<Map<String, Integer>> {
 			if (ex instanceof InterruptedException) {
 				Thread.currentThread().interrupt();
 			}
-			if (ex instanceof TimeoutException && ++this.timeouts < MAX_TIMEOUTS_PER_LOOKUP) {
+			boolean timedOut = ex instanceof TimeoutException;
+			if (timedOut) {
+				this.timeouts++;
+			}
+			if (timedOut && this.timeouts < MAX_TIMEOUTS_PER_LOOKUP) {
 				this.pendingLookup = lookup;
 			}
 			else {
@@ -122,8 +126,9 @@ public final class KnownGateways implements Supplier<Map<String, Integer>> {
 		for (DiscoveryClient client : this.discovery) {
 			for (ServiceInstance instance : client.getInstances(this.service)) {
 				Map<String, String> metadata = Objects.requireNonNullElse(instance.getMetadata(), Map.of());
-				(metadata.containsKey(GatewayRegistration.META_KEY) ? registeredByProxies : found).put(
-						instance.getHost() + ":" + instance.getPort(),
+				Map<String, Integer> gateways = metadata.containsKey(GatewayRegistration.META_KEY) ? registeredByProxies
+						: found;
+				gateways.put(instance.getHost() + ":" + instance.getPort(),
 						parseWeight(metadata.getOrDefault("weight", "")));
 			}
 		}

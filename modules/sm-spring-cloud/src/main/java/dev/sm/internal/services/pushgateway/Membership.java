@@ -30,8 +30,14 @@ final class Membership {
 	 */
 	void probed(Map<String, Boolean> results) {
 		this.failures.keySet().retainAll(results.keySet());
-		results.forEach((node, healthy) -> this.failures.merge(node, healthy ? 0 : 1,
-				(before, now) -> healthy ? 0 : before + 1));
+		results.forEach((node, healthy) -> {
+			if (healthy) {
+				this.failures.put(node, 0);
+			}
+			else {
+				this.failures.merge(node, 1, Integer::sum);
+			}
+		});
 	}
 
 	boolean isAlive(String node) {

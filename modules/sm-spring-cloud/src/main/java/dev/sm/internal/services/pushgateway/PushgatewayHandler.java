@@ -63,8 +63,10 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 		HttpServletRequest raw = request.servletRequest();
 		String path = request.requestPath().pathWithinApplication().value();
 		// Remove a trailing slash, which a gateway accepts only after the job's name.
-		String target = (path.endsWith("/") ? path.substring(0, path.length() - 1) : path)
-				+ ((raw.getQueryString() != null) ? "?" + raw.getQueryString() : "");
+		String target = path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+		if (raw.getQueryString() != null) {
+			target += "?" + raw.getQueryString();
+		}
 		GroupKey key;
 		try {
 			key = GroupKey.parse(path);

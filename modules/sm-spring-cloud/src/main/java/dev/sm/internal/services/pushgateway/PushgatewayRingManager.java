@@ -214,8 +214,8 @@ public final class PushgatewayRingManager implements AutoCloseable {
 		boolean settled = cleanUp.misplaced() == 0 && cleanUp.duplicates() == 0;
 		this.pause = settled ? SETTLED_PAUSE
 				: Collections.min(List.of(this.pause.multipliedBy(2), MAX_UNSETTLED_PAUSE));
-		this.nextCleanUpAt = System.nanoTime()
-				+ (cleanUp.removals().isEmpty() ? this.pause : this.settleTime).toNanos();
+		Duration delay = cleanUp.removals().isEmpty() ? this.pause : this.settleTime;
+		this.nextCleanUpAt = System.nanoTime() + delay.toNanos();
 	}
 
 	private CleanUp planCleanUp(Set<String> nodes) {
@@ -247,13 +247,19 @@ public final class PushgatewayRingManager implements AutoCloseable {
 		all.addAll(ring.members().keySet());
 		all.addAll(ring.leaving());
 		for (String node : all) {
-			State state = ring.members().containsKey(node) ? State.MEMBER
-					: ring.leaving().contains(node) ? State.LEAVING : State.WAITING;
+			State state = stateOf(node, ring);
 			int weight = ring.members().getOrDefault(node, known.getOrDefault(node, 0));
 			list.add(new PushgatewayStatus.Gateway(node, state, weight, ring.members().containsKey(node)));
 		}
 		return new PushgatewayStatus(isLeader(), list, this.lastCleanUp.duplicates(), this.lastCleanUp.misplaced(),
 				this.removed.get());
+	}
+
+	private static State stateOf(String node, GatewayRing ring) {
+		if (ring.members().containsKey(node)) {
+			return State.MEMBER;
+		}
+		return ring.leaving().contains(node) ? State.LEAVING : State.WAITING;
 	}
 
 	@Override
