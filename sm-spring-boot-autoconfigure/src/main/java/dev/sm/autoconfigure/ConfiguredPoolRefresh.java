@@ -16,7 +16,19 @@ import org.springframework.core.env.Environment;
 /**
  * Refresh that reloads the settings of pools from the application's environment.
  */
-record ConfiguredPoolRefresh(Pools pools, PoolsFactory factory, Environment environment) implements PoolRefresh {
+final class ConfiguredPoolRefresh implements PoolRefresh {
+
+	private final Pools pools;
+
+	private final PoolsFactory factory;
+
+	private final Environment environment;
+
+	ConfiguredPoolRefresh(Pools pools, PoolsFactory factory, Environment environment) {
+		this.pools = pools;
+		this.factory = factory;
+		this.environment = environment;
+	}
 
 	@Override
 	public Map<String, Outcome> refresh() {

@@ -19,11 +19,8 @@ import org.springframework.util.StringUtils;
 
 /**
  * Resolver that finds the connection details of each node.
- *
- * @param pools the configured pools, or one with the nodes that have connection details
  */
-record NodeConnectionDetailsResolver(Map<String, NodeConnectionDetails> details,
-		Map<String, CacheProperties.Pool> pools) {
+final class NodeConnectionDetailsResolver {
 
 	private static final Logger logger = LoggerFactory.getLogger(NodeConnectionDetailsResolver.class);
 
@@ -31,6 +28,20 @@ record NodeConnectionDetailsResolver(Map<String, NodeConnectionDetails> details,
 	 * The id of a node without a configured name, also used for the Redis of Spring Boot.
 	 */
 	private static final String UNNAMED = "redis";
+
+	private final Map<String, NodeConnectionDetails> details;
+
+	/** The configured pools, or one with the nodes that have connection details. */
+	private final Map<String, CacheProperties.Pool> pools;
+
+	NodeConnectionDetailsResolver(Map<String, NodeConnectionDetails> details, Map<String, CacheProperties.Pool> pools) {
+		this.details = details;
+		this.pools = pools;
+	}
+
+	Map<String, CacheProperties.Pool> pools() {
+		return this.pools;
+	}
 
 	/** Finds beans with connection details, and logs those that match no node. */
 	static NodeConnectionDetailsResolver of(ListableBeanFactory beans, CacheProperties properties) {

@@ -32,14 +32,26 @@ import org.springframework.util.unit.DataSize;
 
 /**
  * Mapper from properties to the settings of pools.
- *
- * @param sharedCoordination whether instances share a coordination store, so that they
- * should share nodes too
  */
-record PoolSettingsMapper(ObjectProvider<SslBundles> sslBundles, NodeConnectionDetailsResolver connected,
-		boolean sharedCoordination) {
+final class PoolSettingsMapper {
 
 	static final String PREFIX = "sm.cache.pools.";
+
+	private final ObjectProvider<SslBundles> sslBundles;
+
+	private final NodeConnectionDetailsResolver connected;
+
+	/**
+	 * Whether instances share a coordination store, so that they should share nodes too.
+	 */
+	private final boolean sharedCoordination;
+
+	PoolSettingsMapper(ObjectProvider<SslBundles> sslBundles, NodeConnectionDetailsResolver connected,
+			boolean sharedCoordination) {
+		this.sslBundles = sslBundles;
+		this.connected = connected;
+		this.sharedCoordination = sharedCoordination;
+	}
 
 	/** Empty if no pool is configured and no node has connection details. */
 	List<PoolSettings> map() {

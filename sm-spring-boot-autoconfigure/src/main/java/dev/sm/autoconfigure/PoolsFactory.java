@@ -34,7 +34,19 @@ import org.springframework.util.ClassUtils;
 /**
  * Factory of the pools, from the properties and the beans of the application.
  */
-record PoolsFactory(SmProperties properties, CoordinationStore store, ConfigurableApplicationContext context) {
+final class PoolsFactory {
+
+	private final SmProperties properties;
+
+	private final CoordinationStore store;
+
+	private final ConfigurableApplicationContext context;
+
+	PoolsFactory(SmProperties properties, CoordinationStore store, ConfigurableApplicationContext context) {
+		this.properties = properties;
+		this.store = store;
+		this.context = context;
+	}
 
 	/** Whether instances in other JVMs use the same coordination store. */
 	private boolean isShared() {

@@ -20,7 +20,7 @@ import dev.sm.internal.cache.topology.TaggedContinuum;
  * Builds the continuum of a pool from its settings and weights, and explains to the user
  * what is wrong if that is not possible.
  */
-public record ContinuumFactory(ContinuumAlgorithms algorithms) {
+public final class ContinuumFactory {
 
 	/**
 	 * The order of nodes for algorithms that do not number them. It matters only where
@@ -30,6 +30,12 @@ public record ContinuumFactory(ContinuumAlgorithms algorithms) {
 	private static final Comparator<NodeSettings> BY_INDEX_THEN_NAME = Comparator
 		.comparing((NodeSettings node) -> (node.index() != null) ? node.index() : Integer.MAX_VALUE)
 		.thenComparing(NodeSettings::continuumName);
+
+	private final ContinuumAlgorithms algorithms;
+
+	public ContinuumFactory(ContinuumAlgorithms algorithms) {
+		this.algorithms = algorithms;
+	}
 
 	/**
 	 * Creates the continuum of a pool.

@@ -177,7 +177,7 @@ final class PoolFactory {
 				this.timer.later(), this.timer.clock());
 		CommandDispatcher dispatcher = new CommandDispatcher(settings, this.timer, this.components.listener(), moving,
 				redundancy);
-		return Pool.of(configured, topologies, new KeyEncoder(settings.keyPrefix(), nested), this.components.codec(),
+		return new Pool(configured, topologies, new KeyEncoder(settings.keyPrefix(), nested), this.components.codec(),
 				dispatcher, this.components.loadExecutor(), this.nodes.nearCache(settings.name()));
 	}
 

@@ -25,11 +25,23 @@ import org.slf4j.LoggerFactory;
  * nodes, and starts a migration if the pool is set to do so. {@link Pools} calls it for
  * one pool at a time.
  */
-record PoolRefresher(LivePoolMigrations migrations, MigrationRuntime runtime, PoolFactory factory) {
+final class PoolRefresher {
 
 	private static final Logger logger = LoggerFactory.getLogger(PoolRefresher.class);
 
 	private static final Duration ADOPTION_TIMEOUT = Duration.ofSeconds(10);
+
+	private final LivePoolMigrations migrations;
+
+	private final MigrationRuntime runtime;
+
+	private final PoolFactory factory;
+
+	PoolRefresher(LivePoolMigrations migrations, MigrationRuntime runtime, PoolFactory factory) {
+		this.migrations = migrations;
+		this.runtime = runtime;
+		this.factory = factory;
+	}
 
 	Outcome apply(Pool pool, PoolSettings next) {
 		MigrationParticipant participant = this.runtime.participant(pool.name());

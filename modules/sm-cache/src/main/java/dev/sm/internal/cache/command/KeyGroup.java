@@ -8,17 +8,51 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Group of an operation's keys that are placed on the same node.
- *
- * @param placed the stored form of the only key, if that key may be on two nodes;
- * otherwise {@code null}
- * @param stored the same keys as the node stores them
- * @param positions the positions of these keys among all keys of the operation
  */
-public record KeyGroup(PoolNode node, byte @Nullable [] placed, List<String> keys, List<byte[]> stored,
-		List<Integer> positions) {
+public final class KeyGroup {
+
+	private final PoolNode node;
+
+	/**
+	 * The stored form of the only key, if that key may be on two nodes; otherwise
+	 * {@code null}.
+	 */
+	private final byte @Nullable [] placed;
+
+	private final List<String> keys;
+
+	/** The same keys as the node stores them. */
+	private final List<byte[]> stored;
+
+	/** The positions of these keys among all keys of the operation. */
+	private final List<Integer> positions;
 
 	KeyGroup(PoolNode node, byte @Nullable [] placed, int size) {
-		this(node, placed, new ArrayList<>(size), new ArrayList<>(size), new ArrayList<>(size));
+		this.node = node;
+		this.placed = placed;
+		this.keys = new ArrayList<>(size);
+		this.stored = new ArrayList<>(size);
+		this.positions = new ArrayList<>(size);
+	}
+
+	public PoolNode node() {
+		return this.node;
+	}
+
+	public byte @Nullable [] placed() {
+		return this.placed;
+	}
+
+	List<String> keys() {
+		return this.keys;
+	}
+
+	public List<byte[]> stored() {
+		return this.stored;
+	}
+
+	List<Integer> positions() {
+		return this.positions;
 	}
 
 	void add(String key, byte[] storedKey, int position) {

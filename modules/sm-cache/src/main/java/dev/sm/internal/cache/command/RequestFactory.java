@@ -24,11 +24,36 @@ import org.springframework.util.Assert;
 /**
  * Builds the request for each operation of a pool, for blocking and asynchronous callers
  * alike. It validates the arguments, and encodes keys and values. Immutable.
- *
- * @param fence the ownership under which the requests are sent, or {@code null}
  */
-public record RequestFactory(String pool, KeyEncoder keys, ValueSerializer values, @Nullable Duration defaultTtl,
-		@Nullable Fence fence) {
+public final class RequestFactory {
+
+	private final String pool;
+
+	private final KeyEncoder keys;
+
+	private final ValueSerializer values;
+
+	private final @Nullable Duration defaultTtl;
+
+	/** The ownership under which the requests are sent, or {@code null}. */
+	private final @Nullable Fence fence;
+
+	public RequestFactory(String pool, KeyEncoder keys, ValueSerializer values, @Nullable Duration defaultTtl,
+			@Nullable Fence fence) {
+		this.pool = pool;
+		this.keys = keys;
+		this.values = values;
+		this.defaultTtl = defaultTtl;
+		this.fence = fence;
+	}
+
+	public ValueSerializer values() {
+		return this.values;
+	}
+
+	public @Nullable Fence fence() {
+		return this.fence;
+	}
 
 	public RequestFactory fencedBy(Fence fence) {
 		return new RequestFactory(this.pool, this.keys, this.values, this.defaultTtl, fence);

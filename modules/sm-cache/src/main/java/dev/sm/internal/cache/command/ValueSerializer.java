@@ -18,7 +18,16 @@ import org.springframework.util.Assert;
  * whole numbers as decimal digits, so that a node can add to them. The codec encodes all
  * other types.
  */
-public record ValueSerializer(CacheCodec codec, ValueSettings settings) {
+public final class ValueSerializer {
+
+	private final CacheCodec codec;
+
+	private final ValueSettings settings;
+
+	public ValueSerializer(CacheCodec codec, ValueSettings settings) {
+		this.codec = codec;
+		this.settings = settings;
+	}
 
 	/**
 	 * Returns the bytes to store.

@@ -37,7 +37,13 @@ import org.springframework.dao.DataAccessResourceFailureException;
  * can no longer store a value. Then it deletes the key again if it may hold the loaded
  * value. Thread-safe.
  */
-public record Evictions(Pool pool) {
+public final class Evictions {
+
+	private final Pool pool;
+
+	public Evictions(Pool pool) {
+		this.pool = pool;
+	}
 
 	public <T> T await(Request<Long, T> delete) {
 		return await(delete::describe, () -> async(delete));

@@ -25,15 +25,36 @@ import org.springframework.util.Assert;
  * converts between objects and bytes. A value that this version of the application cannot
  * decode is deleted and loaded again.
  */
-public record ReadThroughLoad<T>(Pool pool, Loads loads, RequestFactory requests, String key, Type type, Duration ttl,
-		Callable<? extends @Nullable T> loader) {
+public final class ReadThroughLoad<T> {
 
 	private static final int ATTEMPTS = 3;
 
-	public ReadThroughLoad {
+	private final Pool pool;
+
+	private final Loads loads;
+
+	private final RequestFactory requests;
+
+	private final String key;
+
+	private final Type type;
+
+	private final Duration ttl;
+
+	private final Callable<? extends @Nullable T> loader;
+
+	public ReadThroughLoad(Pool pool, Loads loads, RequestFactory requests, String key, Type type, Duration ttl,
+			Callable<? extends @Nullable T> loader) {
 		RequestFactory.checkType(type);
 		Assert.notNull(loader, "'loader' must not be null");
 		RequestFactory.checkedTtl(ttl);
+		this.pool = pool;
+		this.loads = loads;
+		this.requests = requests;
+		this.key = key;
+		this.type = type;
+		this.ttl = ttl;
+		this.loader = loader;
 	}
 
 	public @Nullable T await() {

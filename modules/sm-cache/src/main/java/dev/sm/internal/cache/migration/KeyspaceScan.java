@@ -14,12 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads everything that a node holds for a pool, page by page: keys, marks and staged
  * copies. The jobs of a migration use it. It has no state, so scans can run concurrently.
- *
- * @param pool the encoded name of the pool
- * @param pageSize the approximate number of keys per page
- * @param pageDelay the delay after a page, in nanoseconds
  */
-record KeyspaceScan(String pool, byte[] prefix, int pageSize, long pageDelay, Scheduler later) {
+final class KeyspaceScan {
 
 	private static final int PAGE_SIZE = 1000;
 
@@ -27,6 +23,27 @@ record KeyspaceScan(String pool, byte[] prefix, int pageSize, long pageDelay, Sc
 
 	/** How many keys a node can scan in the time that it needs to move one. */
 	private static final long SCANNED_KEYS_PER_MOVE = 64;
+
+	/** The encoded name of the pool. */
+	private final String pool;
+
+	private final byte[] prefix;
+
+	/** The approximate number of keys per page. */
+	private final int pageSize;
+
+	/** The delay after a page, in nanoseconds. */
+	private final long pageDelay;
+
+	private final Scheduler later;
+
+	KeyspaceScan(String pool, byte[] prefix, int pageSize, long pageDelay, Scheduler later) {
+		this.pool = pool;
+		this.prefix = prefix;
+		this.pageSize = pageSize;
+		this.pageDelay = pageDelay;
+		this.later = later;
+	}
 
 	/**
 	 * Creates a scan. If the rate of moves is limited, the scan pauses between small

@@ -24,7 +24,13 @@ import dev.sm.storage.ScanPage;
  * job is idempotent, so a new controller can repeat it. A former controller does no harm,
  * because nodes reject its changes of keys once their records have moved on.
  */
-record MigrationJobs(MigrationSupport support) {
+final class MigrationJobs {
+
+	private final MigrationSupport support;
+
+	MigrationJobs(MigrationSupport support) {
+		this.support = support;
+	}
 
 	/**
 	 * Before a migration, deletes from each node the keys that are about to move there,

@@ -24,7 +24,16 @@ import org.springframework.dao.QueryTimeoutException;
  * Classifies the failures of nodes, and translates them into Spring's
  * {@link DataAccessException}s, with messages that name the operation, node and pool.
  */
-public record Failures(String pool, Duration timeout) {
+public final class Failures {
+
+	private final String pool;
+
+	private final Duration timeout;
+
+	public Failures(String pool, Duration timeout) {
+		this.pool = pool;
+		this.timeout = timeout;
+	}
 
 	/**
 	 * Translates a failure.

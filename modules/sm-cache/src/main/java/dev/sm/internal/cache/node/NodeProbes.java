@@ -14,16 +14,36 @@ import org.slf4j.LoggerFactory;
 /**
  * Pings the nodes whose circuit breaker is open, in the background, so that no operation
  * of the application has to find out whether they have recovered.
- *
- * @param clock returns nanoseconds
- * @param timeout the timeout of a probe in nanoseconds
- * @param closed tells whether the pool is closed, which ends all probing
- * @param onRecovered is called when a probe has closed a node's circuit breaker
  */
-public record NodeProbes(String pool, Scheduler later, LongSupplier clock, long timeout, BooleanSupplier closed,
-		Consumer<PoolNode> onRecovered) {
+public final class NodeProbes {
 
 	private static final Logger logger = LoggerFactory.getLogger(NodeProbes.class);
+
+	private final String pool;
+
+	private final Scheduler later;
+
+	/** Returns nanoseconds. */
+	private final LongSupplier clock;
+
+	/** The timeout of a probe in nanoseconds. */
+	private final long timeout;
+
+	/** Tells whether the pool is closed, which ends all probing. */
+	private final BooleanSupplier closed;
+
+	/** Is called when a probe has closed a node's circuit breaker. */
+	private final Consumer<PoolNode> onRecovered;
+
+	public NodeProbes(String pool, Scheduler later, LongSupplier clock, long timeout, BooleanSupplier closed,
+			Consumer<PoolNode> onRecovered) {
+		this.pool = pool;
+		this.later = later;
+		this.clock = clock;
+		this.timeout = timeout;
+		this.closed = closed;
+		this.onRecovered = onRecovered;
+	}
 
 	/** Starts to probe a node whose circuit breaker has opened. */
 	public void startProbing(PoolNode node) {

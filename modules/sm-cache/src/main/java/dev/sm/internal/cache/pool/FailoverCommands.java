@@ -21,11 +21,30 @@ import org.jspecify.annotations.Nullable;
  * Translates the commands of a pool into commands for its failover pool, with a key
  * prefix and a limited TTL. Each key is sent separately, because keys of one failed node
  * may belong to different nodes there.
- *
- * @param prefix the prefix of the pool's keys there
- * @param ttl the maximum TTL of its values
  */
-record FailoverCommands(Pool target, byte[] prefix, Duration ttl) {
+final class FailoverCommands {
+
+	private final Pool target;
+
+	/** The prefix of the pool's keys there. */
+	private final byte[] prefix;
+
+	/** The maximum TTL of its values. */
+	private final Duration ttl;
+
+	FailoverCommands(Pool target, byte[] prefix, Duration ttl) {
+		this.target = target;
+		this.prefix = prefix;
+		this.ttl = ttl;
+	}
+
+	Pool target() {
+		return this.target;
+	}
+
+	Duration ttl() {
+		return this.ttl;
+	}
 
 	/**
 	 * Returns a supplier that sends the command to the failover pool, or {@code null} if
@@ -74,8 +93,16 @@ record FailoverCommands(Pool target, byte[] prefix, Duration ttl) {
 	 * increment. The conditional writes of a load are allowed, because at worst the value
 	 * is loaded twice.
 	 */
-	private record Translator(FailoverCommands to,
-			Operation operation) implements KeyCommand.KeyVisitor<Optional<Supplier<?>>, RuntimeException> {
+	private static final class Translator implements KeyCommand.KeyVisitor<Optional<Supplier<?>>, RuntimeException> {
+
+		private final FailoverCommands to;
+
+		private final Operation operation;
+
+		Translator(FailoverCommands to, Operation operation) {
+			this.to = to;
+			this.operation = operation;
+		}
 
 		@Override
 		public Optional<Supplier<?>> get(NodeCommand.Get get) {

@@ -8,13 +8,34 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A command that was sent to a node, with its future response.
- *
- * @param node the node that receives the command, or receives it first
- * @param inFlight the counter in which the command must be ended. If it is set, the
- * command also holds a permit of the node's bulkhead. It is {@code null} if the caller
- * has nothing to release
  */
-public record InFlightRequest<R>(PoolNode node, CompletableFuture<R> future, @Nullable OperationCounter inFlight) {
+public final class InFlightRequest<R> {
+
+	/** The node that receives the command, or receives it first. */
+	private final PoolNode node;
+
+	private final CompletableFuture<R> future;
+
+	/**
+	 * The counter in which the command must be ended. If it is set, the command also
+	 * holds a permit of the node's bulkhead. It is {@code null} if the caller has nothing
+	 * to release.
+	 */
+	private final @Nullable OperationCounter inFlight;
+
+	public InFlightRequest(PoolNode node, CompletableFuture<R> future, @Nullable OperationCounter inFlight) {
+		this.node = node;
+		this.future = future;
+		this.inFlight = inFlight;
+	}
+
+	PoolNode node() {
+		return this.node;
+	}
+
+	public CompletableFuture<R> future() {
+		return this.future;
+	}
 
 	/**
 	 * Releases the permit and ends the count. Call it once, after the future has

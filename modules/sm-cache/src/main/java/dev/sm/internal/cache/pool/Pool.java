@@ -20,23 +20,68 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parts of a running pool. A caller builds a request with {@link #requests()}, and
- * sends it with {@link #dispatcher()}. Thread-safe.
- *
- * @param configured the settings and nodes, which a refresh may change
- * @param requests the factory of requests without an epoch
+ * A running pool. A caller builds a request with {@link #requests()}, and sends it with
+ * {@link #dispatcher()}. Thread-safe.
  */
-public record Pool(ConfiguredNodes configured, TopologyHistory topologies, KeyEncoder keys, RequestFactory requests,
-		CommandDispatcher dispatcher, Executor loadExecutor, @Nullable NearCache near) {
+public final class Pool {
 
 	private static final Logger logger = LoggerFactory.getLogger(Pool.class);
 
-	public static Pool of(ConfiguredNodes configured, TopologyHistory topologies, KeyEncoder keys, CacheCodec codec,
+	/** The settings and nodes, which a refresh may change. */
+	private final ConfiguredNodes configured;
+
+	private final TopologyHistory topologies;
+
+	private final KeyEncoder keys;
+
+	/** The factory of requests without an epoch. */
+	private final RequestFactory requests;
+
+	private final CommandDispatcher dispatcher;
+
+	private final Executor loadExecutor;
+
+	private final @Nullable NearCache near;
+
+	public Pool(ConfiguredNodes configured, TopologyHistory topologies, KeyEncoder keys, CacheCodec codec,
 			CommandDispatcher dispatcher, Executor loadExecutor, @Nullable NearCache near) {
+		this.configured = configured;
+		this.topologies = topologies;
+		this.keys = keys;
 		PoolSettings settings = configured.settings();
-		RequestFactory requests = new RequestFactory(settings.name(), keys,
-				new ValueSerializer(codec, settings.values()), settings.defaultTtl(), null);
-		return new Pool(configured, topologies, keys, requests, dispatcher, loadExecutor, near);
+		this.requests = new RequestFactory(settings.name(), keys, new ValueSerializer(codec, settings.values()),
+				settings.defaultTtl(), null);
+		this.dispatcher = dispatcher;
+		this.loadExecutor = loadExecutor;
+		this.near = near;
+	}
+
+	public ConfiguredNodes configured() {
+		return this.configured;
+	}
+
+	public TopologyHistory topologies() {
+		return this.topologies;
+	}
+
+	public KeyEncoder keys() {
+		return this.keys;
+	}
+
+	public RequestFactory requests() {
+		return this.requests;
+	}
+
+	public CommandDispatcher dispatcher() {
+		return this.dispatcher;
+	}
+
+	public Executor loadExecutor() {
+		return this.loadExecutor;
+	}
+
+	public @Nullable NearCache near() {
+		return this.near;
 	}
 
 	public String name() {

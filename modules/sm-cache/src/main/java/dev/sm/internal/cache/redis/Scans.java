@@ -24,11 +24,20 @@ import org.springframework.dao.InvalidDataAccessApiUsageException;
  * If that has changed, the scan starts again. It may then repeat elements, which Redis
  * allows, but it misses none. Thread-safe.
  */
-record Scans(Pool pool, Sender sender) {
+final class Scans {
 
 	private static final byte[] ALL = Words.bytes("*");
 
 	private static final int DEFAULT_COUNT = 10;
+
+	private final Pool pool;
+
+	private final Sender sender;
+
+	Scans(Pool pool, Sender sender) {
+		this.pool = pool;
+		this.sender = sender;
+	}
 
 	/** Executes HSCAN, SSCAN or ZSCAN. */
 	RespValue elements(Part command) {

@@ -33,10 +33,16 @@ import org.springframework.dao.DataAccessResourceFailureException;
  * Sender of commands through the dispatcher of a pool. All methods block, and fail with a
  * {@link DataAccessException}. Thread-safe.
  */
-record Sender(Pool pool) {
+final class Sender {
 
 	/** The maximum number of commands that one caller has in flight. */
 	static final int BATCH = 500;
+
+	private final Pool pool;
+
+	Sender(Pool pool) {
+		this.pool = pool;
+	}
 
 	/** Whether two keys always share a node, so that one command may use both. */
 	boolean colocated(byte[] key, byte[] other) {

@@ -21,10 +21,8 @@ import org.slf4j.LoggerFactory;
  * all keys of the pool are deleted from it. Failed steps are retried. Replicated pools
  * and pools with a failover pool both use it. It waits for no response, and continues in
  * callbacks.
- *
- * @param context the context that the pool's nodes share
  */
-public record MissedWriteRepair(ReplicaContext context) {
+public final class MissedWriteRepair {
 
 	private static final Logger logger = LoggerFactory.getLogger(MissedWriteRepair.class);
 
@@ -33,6 +31,13 @@ public record MissedWriteRepair(ReplicaContext context) {
 	private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
 	private static final Duration REMINDER_INTERVAL = Duration.ofSeconds(10);
+
+	/** The context that the pool's nodes share. */
+	private final ReplicaContext context;
+
+	public MissedWriteRepair(ReplicaContext context) {
+		this.context = context;
+	}
 
 	/**
 	 * Registers a write that is about to be sent.

@@ -17,12 +17,23 @@ import org.jspecify.annotations.Nullable;
  * Router that sends reads to the read replicas of a node, round-robin. If a replica does
  * not respond within half the timeout, the primary is read. Reads that need the latest
  * value always use the primary: those of owners, loads, and moving keys.
- *
- * @param timeout the timeout of an operation in nanoseconds
- * @param clock returns nanoseconds
- * @param recorder receives the result of each command
  */
-public record ReadReplicaRouter(long timeout, LongSupplier clock, ReplicaContext.Recorder recorder) implements Route {
+public final class ReadReplicaRouter implements Route {
+
+	/** The timeout of an operation in nanoseconds. */
+	private final long timeout;
+
+	/** Returns nanoseconds. */
+	private final LongSupplier clock;
+
+	/** Receives the result of each command. */
+	private final ReplicaContext.Recorder recorder;
+
+	public ReadReplicaRouter(long timeout, LongSupplier clock, ReplicaContext.Recorder recorder) {
+		this.timeout = timeout;
+		this.clock = clock;
+		this.recorder = recorder;
+	}
 
 	@Override
 	public boolean serves(PoolNode node, Operation operation) {

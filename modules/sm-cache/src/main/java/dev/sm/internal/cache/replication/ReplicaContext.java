@@ -14,16 +14,83 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The settings and services of a pool that its {@link Redundancy} needs.
- *
- * @param scansOnlyOwnKeys whether all keys with the prefix are the pool's
- * @param settings the settings for writes and reads
- * @param timeout the timeout of an operation in nanoseconds
- * @param clock returns nanoseconds
- * @param recorder receives the result of a command
  */
-public record ReplicaContext(String pool, byte[] prefix, boolean scansOnlyOwnKeys, ReplicaSettings settings,
-		long timeout, Scheduler later, LongSupplier clock, BooleanSupplier closed, Recorder recorder,
-		CacheListener listener) {
+public final class ReplicaContext {
+
+	private final String pool;
+
+	private final byte[] prefix;
+
+	/** Whether all keys with the prefix are the pool's. */
+	private final boolean scansOnlyOwnKeys;
+
+	/** The settings for writes and reads. */
+	private final ReplicaSettings settings;
+
+	/** The timeout of an operation in nanoseconds. */
+	private final long timeout;
+
+	private final Scheduler later;
+
+	/** Returns nanoseconds. */
+	private final LongSupplier clock;
+
+	private final BooleanSupplier closed;
+
+	/** Receives the result of a command. */
+	private final Recorder recorder;
+
+	private final CacheListener listener;
+
+	public ReplicaContext(String pool, byte[] prefix, boolean scansOnlyOwnKeys, ReplicaSettings settings, long timeout,
+			Scheduler later, LongSupplier clock, BooleanSupplier closed, Recorder recorder, CacheListener listener) {
+		this.pool = pool;
+		this.prefix = prefix;
+		this.scansOnlyOwnKeys = scansOnlyOwnKeys;
+		this.settings = settings;
+		this.timeout = timeout;
+		this.later = later;
+		this.clock = clock;
+		this.closed = closed;
+		this.recorder = recorder;
+		this.listener = listener;
+	}
+
+	public String pool() {
+		return this.pool;
+	}
+
+	byte[] prefix() {
+		return this.prefix;
+	}
+
+	boolean scansOnlyOwnKeys() {
+		return this.scansOnlyOwnKeys;
+	}
+
+	public ReplicaSettings settings() {
+		return this.settings;
+	}
+
+	long timeout() {
+		return this.timeout;
+	}
+
+	Scheduler later() {
+		return this.later;
+	}
+
+	public LongSupplier clock() {
+		return this.clock;
+	}
+
+	BooleanSupplier closed() {
+		return this.closed;
+	}
+
+	Recorder recorder() {
+		return this.recorder;
+	}
 
 	public void event(Replica replica, Event event) {
 		this.listener.onEvent(this.pool, replica.node().id(), event);

@@ -14,7 +14,16 @@ import org.jspecify.annotations.Nullable;
  * Continuum that adds hash tags to an algorithm without them, by placing only the part of
  * a key that the tag encloses.
  */
-public record TaggedContinuum(Continuum continuum, String hashTag) implements Continuum {
+public final class TaggedContinuum implements Continuum {
+
+	private final Continuum continuum;
+
+	private final String hashTag;
+
+	public TaggedContinuum(Continuum continuum, String hashTag) {
+		this.continuum = continuum;
+		this.hashTag = hashTag;
+	}
 
 	@Override
 	public String nodeFor(byte[] key) {

@@ -23,13 +23,19 @@ import static dev.sm.internal.jdbc.Statements.placeholders;
  * its connection is closed and it never commits, or its locks have made all newer writes
  * of these keys wait.
  */
-record JdbcCommands(String node) {
+final class JdbcCommands {
 
 	/** Returns no row if the lease is gone, and a row of nulls if no key has a value. */
 	private static final String READ_WITH_LEASE = """
 			select e.entry_key, e.entry_value from sm_writer_lease l
 			left join sm_entry e on e.entry_key in (%s) and (e.expires_at is null or e.expires_at > {now})
 			where l.id = ?""";
+
+	private final String node;
+
+	JdbcCommands(String node) {
+		this.node = node;
+	}
 
 	/**
 	 * Executes a command.

@@ -23,13 +23,26 @@ import org.jspecify.annotations.Nullable;
  * create them are in {@code dev/sm/storage/jdbc}. Keys have at most 2,048 bytes, values
  * at most 10 MiB. TTLs use the database's clock. Expired values are invisible, and are
  * removed at regular intervals. Every command is one transaction.
- *
- * @param tablePrefix asked when a node is created, before it touches its database
- * @param sources returns the source of a node's physical connections, or {@code null} if
- * the driver opens them from the node's URL
  */
-public record JdbcNodeFactory(Settings settings, Supplier<String> tablePrefix,
-		Function<NodeConfig, @Nullable DataSource> sources) implements NodeFactory {
+public final class JdbcNodeFactory implements NodeFactory {
+
+	private final Settings settings;
+
+	/** Asked when a node is created, before it touches its database. */
+	private final Supplier<String> tablePrefix;
+
+	/**
+	 * Returns the source of a node's physical connections, or {@code null} if the driver
+	 * opens them from the node's URL.
+	 */
+	private final Function<NodeConfig, @Nullable DataSource> sources;
+
+	public JdbcNodeFactory(Settings settings, Supplier<String> tablePrefix,
+			Function<NodeConfig, @Nullable DataSource> sources) {
+		this.settings = settings;
+		this.tablePrefix = tablePrefix;
+		this.sources = sources;
+	}
 
 	@Override
 	public Set<String> schemes() {

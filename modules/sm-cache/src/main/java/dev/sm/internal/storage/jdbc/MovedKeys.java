@@ -20,7 +20,7 @@ import static dev.sm.internal.jdbc.Statements.repeat;
  * that has moved. It has the token of the key's staged copy, so that whoever finds the
  * mark can promote that copy on the new node.
  */
-record MovedKeys(JdbcSession session) {
+final class MovedKeys {
 
 	private static final String READ = "select entry_key, token from sm_moved where entry_key in (%s)";
 
@@ -29,6 +29,12 @@ record MovedKeys(JdbcSession session) {
 	private static final String DELETE_WITH_TOKEN = "delete from sm_moved where entry_key = ? and token = ?";
 
 	private static final String DELETE = "delete from sm_moved where entry_key in (%s)";
+
+	private final JdbcSession session;
+
+	MovedKeys(JdbcSession session) {
+		this.session = session;
+	}
 
 	Map<ByteBuffer, String> find(List<byte[]> keys) throws SQLException {
 		Map<ByteBuffer, String> tokens = new HashMap<>();

@@ -23,7 +23,7 @@ import dev.sm.storage.ScanPage;
  * letter for the table and the last key, so a scan continues at the same place even if
  * rows were added or removed.
  */
-record Scans(JdbcSession session, String node) {
+final class Scans {
 
 	private static final char KEYS = 'k';
 
@@ -46,6 +46,15 @@ record Scans(JdbcSession session, String node) {
 	private static final String PAGE_OF_FENCES = "select scope, epoch from sm_fence where scope > ? order by scope limit %s";
 
 	private static final String ALL_RECORDS = "select pool, record from sm_record";
+
+	private final JdbcSession session;
+
+	private final String node;
+
+	Scans(JdbcSession session, String node) {
+		this.session = session;
+		this.node = node;
+	}
 
 	ScanPage scan(NodeCommand.Scan scan) throws SQLException {
 		boolean first = ScanPage.START.equals(scan.cursor());

@@ -21,7 +21,7 @@ import static dev.sm.internal.jdbc.Statements.repeat;
  * token, and stays invisible until it is promoted, because the original may still change
  * until the old node has marked the key as moved.
  */
-record StagedCopies(JdbcSession session, String node, Entries entries) {
+final class StagedCopies {
 
 	private static final String INSERT = "insert into sm_staged (token, entry_value, expires_at) values %s";
 
@@ -29,6 +29,18 @@ record StagedCopies(JdbcSession session, String node, Entries entries) {
 			select token, entry_value, expires_at, {now} from sm_staged where token in (%s) order by token for update""";
 
 	private static final String DELETE = "delete from sm_staged where token in (%s)";
+
+	private final JdbcSession session;
+
+	private final String node;
+
+	private final Entries entries;
+
+	StagedCopies(JdbcSession session, String node, Entries entries) {
+		this.session = session;
+		this.node = node;
+		this.entries = entries;
+	}
 
 	void stage(List<Staging> copies) throws SQLException {
 		for (List<Staging> chunk : ParameterBatches.exact(copies, (staging) -> staging.copy().bytes().length)) {

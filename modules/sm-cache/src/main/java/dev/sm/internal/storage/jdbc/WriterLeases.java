@@ -14,7 +14,7 @@ import dev.sm.storage.MigrationCommand;
  * participant that has missed a change of phase: the removal waits for running
  * transactions, and later ones fail.
  */
-record WriterLeases(JdbcSession session) {
+final class WriterLeases {
 
 	private static final String FIND = "select 1 from sm_writer_lease where id = ? %s";
 
@@ -27,6 +27,12 @@ record WriterLeases(JdbcSession session) {
 	private static final String DELETE = "delete from sm_writer_lease where id = ?";
 
 	private static final String DELETE_UNUSED = "delete from sm_writer_lease where seen_at < {now} - ?";
+
+	private final JdbcSession session;
+
+	WriterLeases(JdbcSession session) {
+		this.session = session;
+	}
 
 	boolean isValid(byte[] lease) throws SQLException {
 		return this.session.exists(FIND.formatted(""), lease);

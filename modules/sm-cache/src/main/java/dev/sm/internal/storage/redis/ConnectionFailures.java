@@ -20,12 +20,24 @@ import io.netty.handler.ssl.NotSslRecordException;
  * Factory of exceptions that explain why a node is unreachable, and which setting to
  * change. The errors of Redis and its client do not name the setting.
  */
-record ConnectionFailures(String node, PropertyNames names, boolean tls) {
+final class ConnectionFailures {
 
 	/**
 	 * The prefix that Netty's native transports add to an error of the operating system.
 	 */
 	private static final Pattern NATIVE_ERROR_PREFIX = Pattern.compile("^\\S+ failed with error\\(-?\\d+\\): ");
+
+	private final String node;
+
+	private final PropertyNames names;
+
+	private final boolean tls;
+
+	ConnectionFailures(String node, PropertyNames names, boolean tls) {
+		this.node = node;
+		this.names = names;
+		this.tls = tls;
+	}
 
 	/** Returns the exception for a failed connection attempt. */
 	NodeUnavailableException notConnected(Throwable error) {

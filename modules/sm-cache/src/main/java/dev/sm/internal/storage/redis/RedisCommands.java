@@ -46,10 +46,21 @@ import org.springframework.util.Assert;
  * connection. A command normally takes one round trip. One that has a fence, or that
  * Redis lacks, runs as a {@link KeyScript}.
  */
-record RedisCommands(String node, Duration timeout,
-		NodeConnection connection) implements NodeCommand.Visitor<CompletionStage<?>, RuntimeException> {
+final class RedisCommands implements NodeCommand.Visitor<CompletionStage<?>, RuntimeException> {
 
 	private static final byte[] NO_TTL = DecimalNumbers.encode(0);
+
+	private final String node;
+
+	private final Duration timeout;
+
+	private final NodeConnection connection;
+
+	RedisCommands(String node, Duration timeout, NodeConnection connection) {
+		this.node = node;
+		this.timeout = timeout;
+		this.connection = connection;
+	}
 
 	/**
 	 * Sends a command. If Lettuce rejects it by throwing an exception, the returned stage

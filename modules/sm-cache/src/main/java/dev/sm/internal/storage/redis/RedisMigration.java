@@ -29,14 +29,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * Translator of migration commands into calls of {@link MigrationScripts}.
  */
-record RedisMigration(String node, NodeConnection connection,
-		RedisCommands commands) implements MigrationCommand.MigrationVisitor<CompletionStage<?>, RuntimeException> {
+final class RedisMigration implements MigrationCommand.MigrationVisitor<CompletionStage<?>, RuntimeException> {
 
 	private static final byte[] NODE = Utf8.bytes(ReservedKeys.NODE);
 
 	private static final byte[] STRING = Utf8.bytes("string");
 
 	private static final byte[] DUMP = Utf8.bytes("dump");
+
+	private final String node;
+
+	private final NodeConnection connection;
+
+	private final RedisCommands commands;
+
+	RedisMigration(String node, NodeConnection connection, RedisCommands commands) {
+		this.node = node;
+		this.connection = connection;
+		this.commands = commands;
+	}
 
 	@Override
 	public CompletionStage<?> readRecord(MigrationCommand.ReadRecord read) {

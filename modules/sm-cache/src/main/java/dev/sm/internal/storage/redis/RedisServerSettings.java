@@ -62,12 +62,34 @@ interface RedisServerSettings {
 
 	/**
 	 * Settings from a node's own configuration.
-	 *
-	 * @param sentinels the sentinels that lead to the server, or {@code null}
-	 * @param ssl supplies the TLS context, or {@code null} for the JVM's default
 	 */
-	record OfUrl(PropertyNames names, RedisUrl url, @Nullable SentinelUrl sentinels, CurrentCredentials credentials,
-			@Nullable Supplier<SSLContext> ssl) implements RedisServerSettings {
+	final class OfUrl implements RedisServerSettings {
+
+		private final PropertyNames names;
+
+		private final RedisUrl url;
+
+		/** The sentinels that lead to the server, or {@code null}. */
+		private final @Nullable SentinelUrl sentinels;
+
+		private final CurrentCredentials credentials;
+
+		/** Supplies the TLS context, or {@code null} for the JVM's default. */
+		private final @Nullable Supplier<SSLContext> ssl;
+
+		OfUrl(PropertyNames names, RedisUrl url, @Nullable SentinelUrl sentinels, CurrentCredentials credentials,
+				@Nullable Supplier<SSLContext> ssl) {
+			this.names = names;
+			this.url = url;
+			this.sentinels = sentinels;
+			this.credentials = credentials;
+			this.ssl = ssl;
+		}
+
+		@Override
+		public PropertyNames names() {
+			return this.names;
+		}
 
 		@Override
 		public RedisConfiguration server() {
@@ -116,10 +138,15 @@ interface RedisServerSettings {
 	/**
 	 * Settings from a connection factory of the application. Reads go to the primary,
 	 * whatever the factory prefers, because a replica may lack acknowledged writes.
-	 *
-	 * @param factory the factory, of which only the settings are used
 	 */
-	record OfFactory(LettuceConnectionFactory factory) implements RedisServerSettings {
+	final class OfFactory implements RedisServerSettings {
+
+		/** The factory, of which only the settings are used. */
+		private final LettuceConnectionFactory factory;
+
+		OfFactory(LettuceConnectionFactory factory) {
+			this.factory = factory;
+		}
 
 		@Override
 		public RedisConfiguration server() {

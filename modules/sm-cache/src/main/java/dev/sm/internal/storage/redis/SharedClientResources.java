@@ -97,13 +97,18 @@ final class SharedClientResources {
 
 	/**
 	 * Customizer that adds the handlers of a node's channel.
-	 *
-	 * @param application the application's own customizer, or {@code null}
 	 */
-	private record Handlers(@Nullable NettyCustomizer application) implements NettyCustomizer {
+	private static final class Handlers implements NettyCustomizer {
 
 		/** The maximum number of commands that are flushed with one system call. */
 		private static final int MAX_COMMANDS = 64;
+
+		/** The application's own customizer, or {@code null}. */
+		private final @Nullable NettyCustomizer application;
+
+		Handlers(@Nullable NettyCustomizer application) {
+			this.application = application;
+		}
 
 		@Override
 		public void afterBootstrapInitialized(Bootstrap bootstrap) {

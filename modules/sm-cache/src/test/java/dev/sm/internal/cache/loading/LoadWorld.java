@@ -198,7 +198,7 @@ final class LoadWorld {
 					new MigratingRequest.Context("p", topologies, MigrationHooks.NONE, this.time::after,
 							this.time::now),
 					null);
-			this.pool = Pool.of(new ConfiguredNodes(settings, topologies.current().nodes()), topologies,
+			this.pool = new Pool(new ConfiguredNodes(settings, topologies.current().nodes()), topologies,
 					new KeyEncoder("", NestedPools.NONE), new PlainCodec(), dispatcher, Runnable::run, null);
 			this.loads = new Loads(this.pool);
 		}

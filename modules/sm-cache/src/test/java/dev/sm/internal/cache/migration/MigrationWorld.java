@@ -521,7 +521,7 @@ final class MigrationWorld {
 			CommandDispatcher dispatcher = new CommandDispatcher(this.world.settings, deadlines, CacheListener.NONE,
 					new MigratingRequest.Context("p", topologies, this.member, this::later, this.world.time::now),
 					null);
-			this.pool = Pool.of(parts.nodes(), topologies, new KeyEncoder("", NestedPools.NONE), new PlainCodec(),
+			this.pool = new Pool(parts.nodes(), topologies, new KeyEncoder("", NestedPools.NONE), new PlainCodec(),
 					dispatcher, Runnable::run, null);
 			this.member.start();
 			beginSession();
