@@ -47,9 +47,9 @@ final class ApplicationRedis {
 		}
 		BeanDefinition definition = beans.getMergedBeanDefinition(name);
 		// after AOT processing, a definition names only its factory bean
-		return (definition.getFactoryBeanName() != null || definition.getFactoryMethodName() != null)
-				&& Stream.of(definition.getFactoryBeanName(), definition.getBeanClassName())
-					.anyMatch((source) -> source != null && source.startsWith(BOOT));
+		boolean fromBeanMethod = definition.getFactoryBeanName() != null || definition.getFactoryMethodName() != null;
+		return fromBeanMethod && Stream.of(definition.getFactoryBeanName(), definition.getBeanClassName())
+			.anyMatch((source) -> source != null && source.startsWith(BOOT));
 	}
 
 }

@@ -86,8 +86,7 @@ final class NodeConnectionDetailsResolver {
 		if (pool != null) {
 			return names.contains(pool) ? pool : null;
 		}
-		return names.contains(DefaultPool.NAME) ? DefaultPool.NAME
-				: (names.size() == 1) ? names.iterator().next() : null;
+		return DefaultPool.nameAmong(names);
 	}
 
 	private static @Nullable String id(NodeConnectionDetails node, CacheProperties.Pool pool) {

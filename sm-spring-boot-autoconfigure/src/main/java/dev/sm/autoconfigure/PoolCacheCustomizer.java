@@ -2,7 +2,6 @@ package dev.sm.autoconfigure;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 
@@ -61,10 +60,8 @@ final class PoolCacheCustomizer implements RedisCacheManagerBuilderCustomizer,
 				others.put(name, pool(templates, "sm.cache.caches." + name + ".pool", cache.pool()));
 			}
 		});
-		Set<String> names = templates.names();
-		String common = StringUtils.hasText(properties.spring().pool()) ? properties.spring().pool()
-				: names.contains(DefaultPool.NAME) ? DefaultPool.NAME
-						: (names.size() == 1) ? names.iterator().next() : null;
+		String configured = properties.spring().pool();
+		String common = StringUtils.hasText(configured) ? configured : DefaultPool.nameAmong(templates.names());
 		Pool commonPool = pool(templates, "sm.cache.spring.pool", common);
 		return (cache) -> others.getOrDefault(cache, commonPool);
 	}

@@ -74,9 +74,10 @@ public final class SmRedisHealthAutoConfiguration {
 				.anyMatch((entry) -> entry.getKey().endsWith(".url") && entry.getValue().trim().startsWith("redis"));
 			boolean other = "redis".equalsIgnoreCase(environment.getProperty("sm.coordination.type"))
 					|| ApplicationRedis.isConfigured(Objects.requireNonNull(context.getBeanFactory()), environment);
-			return new ConditionOutcome(pools && !other, ConditionMessage.forCondition("Redis nodes only")
-				.because("pools " + (pools ? "" : "do not ") + "need Spring Data Redis, and the application has "
-						+ (other ? "another" : "no other") + " Redis"));
+			String need = pools ? "pools need Spring Data Redis" : "pools do not need Spring Data Redis";
+			String has = other ? "the application has another Redis" : "the application has no other Redis";
+			return new ConditionOutcome(pools && !other,
+					ConditionMessage.forCondition("Redis nodes only").because(need + ", and " + has));
 		}
 
 	}

@@ -210,11 +210,13 @@ final class LivePoolMigrations implements PoolMigrations {
 				throw refused("the migration of pool '" + pool + "' has only started (" + phase.step() + ")");
 			}
 			Progress progress = progress(pool);
-			if (phase.copying() && !(progress.migrationId() == phase.migrationId() && progress.clean())) {
-				throw refused("pool '" + pool + "' still has keys to move ("
-						+ ((progress.migrationId() == phase.migrationId() && progress.remaining() != null)
-								? progress.remaining() : "their number is not known yet")
-						+ ((progress.problem() != null) ? ": " + progress.problem() : "")
+			boolean current = progress.migrationId() == phase.migrationId();
+			boolean copied = current && progress.clean();
+			if (phase.copying() && !copied) {
+				String remaining = (current && progress.remaining() != null) ? progress.remaining().toString()
+						: "their number is not known yet";
+				String problem = (progress.problem() != null) ? ": " + progress.problem() : "";
+				throw refused("pool '" + pool + "' still has keys to move (" + remaining + problem
 						+ "); end it when 'remaining' is 0");
 			}
 			return phase.at(MigrationPhase.CLOSED);

@@ -85,9 +85,10 @@ final class MigrationPlanner {
 	private static MigrationPlan.Move estimate(double part, ContinuumDiff.Move move, Topology topology,
 			@Nullable NodeSize held) {
 		Long bytes = (held != null) ? held.bytes() : null;
+		Long movedKeys = (held != null) ? Math.round(part * held.keys()) : null;
+		Long movedBytes = (bytes != null) ? Math.round(part * bytes) : null;
 		return new MigrationPlan.Move(topology.named(move.from()).id(), topology.named(move.to()).id(), move.share(),
-				(held != null) ? Math.round(part * held.keys()) : null,
-				(bytes != null) ? Math.round(part * bytes) : null);
+				movedKeys, movedBytes);
 	}
 
 	/**

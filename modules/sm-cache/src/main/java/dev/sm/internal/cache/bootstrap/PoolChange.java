@@ -87,9 +87,9 @@ record PoolChange(PoolSettings settings, List<NodeSettings> added, InitialWeight
 	 */
 	private static void checkFixedSettings(PoolSettings now, PoolSettings next, boolean migrated) {
 		for (RecordComponent component : PoolSettings.class.getRecordComponents()) {
-			if (!CHANGEABLE.contains(component.getName())
-					&& !(migrated && CONTINUUM_SETTINGS.contains(component.getName()))
-					&& !Objects.equals(value(component, now), value(component, next))) {
+			boolean mayChange = CHANGEABLE.contains(component.getName())
+					|| (migrated && CONTINUUM_SETTINGS.contains(component.getName()));
+			if (!mayChange && !Objects.equals(value(component, now), value(component, next))) {
 				throw new InvalidPoolException(next.name(),
 						"'" + propertyName(component.getName()) + "' cannot change at runtime: it was '"
 								+ value(component, now) + "' and is '" + value(component, next)

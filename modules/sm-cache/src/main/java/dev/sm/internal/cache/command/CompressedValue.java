@@ -76,8 +76,10 @@ final class CompressedValue {
 		if (!hasMarker(stored)) {
 			return stored;
 		}
-		int length = (stored.length >= HEADER_LENGTH) ? ByteBuffer.wrap(stored, MARKER.length, Integer.BYTES).getInt()
-				: -1;
+		if (stored.length < HEADER_LENGTH) {
+			throw broken("its header is incomplete");
+		}
+		int length = ByteBuffer.wrap(stored, MARKER.length, Integer.BYTES).getInt();
 		// A damaged header must not cause the allocation of a huge array.
 		if (length < 0 || length > MAX_BYTES || length > (long) MAX_RATIO * (stored.length - HEADER_LENGTH + 1)) {
 			throw broken("its header specifies " + length + " bytes");

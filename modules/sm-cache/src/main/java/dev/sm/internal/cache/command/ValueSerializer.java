@@ -146,7 +146,8 @@ public final class ValueSerializer {
 
 	private static @Nullable Object wholeNumber(byte[] bytes, Type type) {
 		boolean isLong = type == Long.class || type == long.class;
-		if ((!isLong && type != Integer.class && type != int.class) || bytes.length > 20) {
+		boolean isInteger = type == Integer.class || type == int.class;
+		if (!(isLong || isInteger) || bytes.length > 20) {
 			return null;
 		}
 		String digits = new String(bytes, StandardCharsets.ISO_8859_1);

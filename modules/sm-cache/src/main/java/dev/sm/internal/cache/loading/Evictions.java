@@ -151,7 +151,10 @@ public final class Evictions {
 			Map<ByteBuffer, String> checksums) {
 		List<byte[]> keys = found.group().stored();
 		List<byte @Nullable []> values = found.response();
-		return (values == null) ? keys.stream() : IntStream.range(0, keys.size()).filter((i) -> {
+		if (values == null) {
+			return keys.stream();
+		}
+		return IntStream.range(0, keys.size()).filter((i) -> {
 			byte[] value = values.get(i);
 			String checksum = checksums.get(ByteBuffer.wrap(keys.get(i)));
 			return Lease.ANY_VALUE.equals(checksum) || (value != null && Lease.checksumOf(value).equals(checksum));

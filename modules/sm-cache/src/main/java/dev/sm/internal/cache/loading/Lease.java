@@ -160,8 +160,13 @@ final class Lease {
 
 	private CompletableFuture<Boolean> write(byte[] value, @Nullable Duration ttl) {
 		return send(new NodeCommand.PutIfAbsent(new KeyValue(this.key, value), ttl, this.fence))
-			.thenCompose((written) -> end(content(STORING), written ? checksumOf(value) : this.checksum)
-				.thenCompose((inTime) -> (written && !inTime) ? undoWrite(value) : done(written)));
+			.thenCompose((written) -> {
+				if (!written) {
+					return end(content(STORING), this.checksum).thenApply((inTime) -> false);
+				}
+				return end(content(STORING), checksumOf(value))
+					.thenCompose((inTime) -> inTime ? done(true) : undoWrite(value));
+			});
 	}
 
 	/**

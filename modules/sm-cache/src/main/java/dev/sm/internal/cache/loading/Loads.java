@@ -2,13 +2,13 @@ package dev.sm.internal.cache.loading;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.Operation;
@@ -90,12 +90,19 @@ public final class Loads {
 					? CompletableFuture.completedFuture(new Turn.Loaded(present)) : turn(key, outer);
 			result.whenComplete((value, failure) -> turn.cancel(false));
 			return turn;
-		})
-			.thenCompose((turn) -> (turn instanceof Turn.Loaded loaded)
-					? CompletableFuture.<byte @Nullable []>completedFuture(loaded.value())
-					: runAsync(key, ((Turn.Load) turn).lease(), outer, ttl, loader))
-			.handle((value, failure) -> (failure != null) ? result.completeExceptionally(Futures.unwrap(failure))
-					: result.complete(value));
+		}).thenCompose((turn) -> {
+			if (turn instanceof Turn.Loaded loaded) {
+				return CompletableFuture.<byte @Nullable []>completedFuture(loaded.value());
+			}
+			return runAsync(key, ((Turn.Load) turn).lease(), outer, ttl, loader);
+		}).whenComplete((value, failure) -> {
+			if (failure != null) {
+				result.completeExceptionally(Futures.unwrap(failure));
+			}
+			else {
+				result.complete(value);
+			}
+		});
 		return result;
 	}
 
@@ -146,7 +153,9 @@ public final class Loads {
 	private byte @Nullable [] run(Key key, @Nullable Lease lease, List<Running> outer, @Nullable Duration ttl,
 			Supplier<byte @Nullable []> loader) {
 		List<Running> before = running.get();
-		running.set(Stream.concat(outer.stream(), Stream.of(new Running(this.pool, key.stored()))).toList());
+		List<Running> nested = new ArrayList<>(outer);
+		nested.add(new Running(this.pool, key.stored()));
+		running.set(nested);
 		try {
 			byte[] value = loader.get();
 			if (lease != null) {

@@ -74,7 +74,10 @@ final class Waiters {
 		// Read the value after the claim. Another load may end just before the claim, and
 		// an earlier read would miss its value and load the key again.
 		Futures.send(lease::claim).thenCompose((claim) -> lease.value().handle((value, failure) -> {
-			boolean loads = claim == Claim.ACQUIRED && value == null && failure == null && handOver(lease, served);
+			boolean loads = false;
+			if (claim == Claim.ACQUIRED && value == null && failure == null) {
+				loads = handOver(lease, served);
+			}
 			if (claim == Claim.ACQUIRED && !loads) {
 				lease.release();
 			}

@@ -31,8 +31,10 @@ record Confirmation(long migrationId, boolean aware, String connections) {
 	 * view in which keys move comes before the one that uses only the new nodes.
 	 */
 	boolean reached(Phase.View view) {
-		return this.migrationId > view.migrationId()
-				|| (this.migrationId == view.migrationId() && (this.aware == view.isMigrating() || !this.aware));
+		if (this.migrationId != view.migrationId()) {
+			return this.migrationId > view.migrationId();
+		}
+		return !this.aware || view.isMigrating();
 	}
 
 }

@@ -98,13 +98,14 @@ final class CopyJob {
 		return Futures.each(this.topology.owners(), this::copy).thenCompose((done) -> {
 			this.estimatedTotal = this.moved + ((this.problem != null) ? Math.max(this.foundInPass, 1) : 0);
 			boolean emptyPass = this.foundInPass == 0 && this.problem == null;
-			report(emptyPass && emptyPassesBefore == 1);
-			if (emptyPass && emptyPassesBefore == 1) {
+			int emptyPasses = emptyPass ? emptyPassesBefore + 1 : 0;
+			boolean clean = emptyPasses == 2;
+			report(clean);
+			if (clean) {
 				return CompletableFuture.completedFuture(null);
 			}
-			return this.support.later()
-				.pause(emptyPass ? 0 : 1_000_000L)
-				.thenCompose((paused) -> runPass(emptyPass ? emptyPassesBefore + 1 : 0));
+			long pauseNanos = emptyPass ? 0 : 1_000_000L;
+			return this.support.later().pause(pauseNanos).thenCompose((paused) -> runPass(emptyPasses));
 		});
 	}
 

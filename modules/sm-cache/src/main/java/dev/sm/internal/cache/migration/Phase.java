@@ -118,9 +118,11 @@ public record Phase(long migrationId, MigrationPhase step, @Nullable MigrationMo
 	 * is the normal order, so it does not count as being behind.
 	 */
 	boolean isBehind(Phase recorded) {
-		return (recorded.step == MigrationPhase.STABLE)
-				? recorded.migrationId > this.migrationId + ((this.step == MigrationPhase.NEW) ? 1 : 0)
-				: ORDER.compare(this, recorded) < 0;
+		if (recorded.step != MigrationPhase.STABLE) {
+			return ORDER.compare(this, recorded) < 0;
+		}
+		long expectedId = (this.step == MigrationPhase.NEW) ? this.migrationId + 1 : this.migrationId;
+		return recorded.migrationId > expectedId;
 	}
 
 	/** Returns the position of this phase among those with the same migration id. */
@@ -164,8 +166,10 @@ public record Phase(long migrationId, MigrationPhase step, @Nullable MigrationMo
 
 		/** Whether this view comes before another one. */
 		boolean precedes(View other) {
-			return this.migrationId < other.migrationId
-					|| (this.migrationId == other.migrationId && this.isMigrating && !other.isMigrating);
+			if (this.migrationId != other.migrationId) {
+				return this.migrationId < other.migrationId;
+			}
+			return this.isMigrating && !other.isMigrating;
 		}
 
 	}

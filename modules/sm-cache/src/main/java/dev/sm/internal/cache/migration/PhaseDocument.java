@@ -94,8 +94,11 @@ public final class PhaseDocument {
 	private static Layout layout(Map<String, String> values, String side) {
 		Map<String, Integer> weights = weights(values, side + ".");
 		String algorithm = values.get("continuum." + side);
+		if (algorithm == null) {
+			return new Layout(weights);
+		}
 		String hash = values.getOrDefault("hash." + side, "");
-		return (algorithm == null) ? new Layout(weights) : new Layout(weights, algorithm, hash.isEmpty() ? null : hash,
+		return new Layout(weights, algorithm, hash.isEmpty() ? null : hash,
 				values.getOrDefault("hash-tag." + side, ""));
 	}
 

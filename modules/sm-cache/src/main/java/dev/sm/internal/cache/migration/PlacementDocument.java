@@ -53,7 +53,8 @@ public final class PlacementDocument {
 		List<String> differences = new ArrayList<>();
 		before.forEach((name, value) -> {
 			String other = now.get(name);
-			if (other != null && !other.equals(value) && !(migrated && CONTINUUM_SETTINGS.contains(name))) {
+			boolean mayDiffer = migrated && CONTINUUM_SETTINGS.contains(name);
+			if (other != null && !other.equals(value) && !mayDiffer) {
 				String what = name.startsWith("node.") ? "label or index of node '" + name.substring(5) + "'"
 						: "'" + name + "'";
 				differences.add(what + " was '" + value + "' and is '" + other + "'");

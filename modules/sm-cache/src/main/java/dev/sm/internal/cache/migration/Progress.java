@@ -30,9 +30,10 @@ public record Progress(long migrationId, long moved, @Nullable Long remaining, b
 	}
 
 	String format() {
-		return HEADER + "\n" + this.migrationId + "\n" + this.moved + "\n"
-				+ ((this.remaining != null) ? this.remaining.toString() : "-") + "\n" + this.clean + "\n"
-				+ ((this.problem != null) ? this.problem.replaceAll("\\s+", " ") : "") + "\n";
+		String remainingLine = (this.remaining != null) ? this.remaining.toString() : "-";
+		String problemLine = (this.problem != null) ? this.problem.replaceAll("\\s+", " ") : "";
+		return HEADER + "\n" + this.migrationId + "\n" + this.moved + "\n" + remainingLine + "\n" + this.clean + "\n"
+				+ problemLine + "\n";
 	}
 
 	/** Parses the text; an invalid one counts as no progress. */
@@ -42,9 +43,10 @@ public record Progress(long migrationId, long moved, @Nullable Long remaining, b
 				|| !lines[2].matches("[0-9]{1,18}") || !lines[3].matches("-|[0-9]{1,18}")) {
 			return none(0);
 		}
-		return new Progress(Long.parseLong(lines[1]), Long.parseLong(lines[2]),
-				"-".equals(lines[3]) ? null : (Long) Long.parseLong(lines[3]), Boolean.parseBoolean(lines[4]),
-				lines[5].isEmpty() ? null : lines[5]);
+		Long remaining = "-".equals(lines[3]) ? null : Long.valueOf(lines[3]);
+		String problem = lines[5].isEmpty() ? null : lines[5];
+		return new Progress(Long.parseLong(lines[1]), Long.parseLong(lines[2]), remaining,
+				Boolean.parseBoolean(lines[4]), problem);
 	}
 
 }

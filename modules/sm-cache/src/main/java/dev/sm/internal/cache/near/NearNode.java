@@ -69,7 +69,12 @@ final class NearNode implements NearStorage, KeyTracking {
 
 	/** Whether any key is one of sm's own, such as a lease. Those are never cached. */
 	private static boolean hasReservedKey(List<byte[]> keys) {
-		return keys.stream().anyMatch(ReservedKeys::contains);
+		for (byte[] key : keys) {
+			if (ReservedKeys.contains(key)) {
+				return true;
+			}
+		}
+		return false;
 	}
 
 	private CompletionStage<List<byte @Nullable []>> get(List<byte[]> keys, Tracking.Watch watch) {
@@ -88,7 +93,9 @@ final class NearNode implements NearStorage, KeyTracking {
 		for (byte[] key : keys) {
 			byte[] value = (fresh && watch != null) ? inMemory(key, watch, now) : null;
 			values.add(value);
-			found += (value != null) ? 1 : 0;
+			if (value != null) {
+				found++;
+			}
 		}
 		this.counters.read(found, keys.size() - found);
 		if (watch != null && found > 0) {

@@ -55,10 +55,11 @@ public final class FailoverPool implements Redundancy {
 
 	@Override
 	public void start() {
-		this.nodes.values()
-			.stream()
-			.filter((standIn) -> standIn.replica.stage() != Replica.Stage.SERVING)
-			.forEach((standIn) -> this.repair.begin(standIn.replica));
+		for (StandIn standIn : this.nodes.values()) {
+			if (standIn.replica.stage() != Replica.Stage.SERVING) {
+				this.repair.begin(standIn.replica);
+			}
+		}
 	}
 
 	@Override
@@ -136,10 +137,11 @@ public final class FailoverPool implements Redundancy {
 	 */
 	public void cleared() {
 		long now = this.context.clock().getAsLong();
-		this.nodes.values()
-			.stream()
-			.filter((standIn) -> standIn.mayHaveValues(now) && !standIn.mayBeStale(now))
-			.forEach((standIn) -> standIn.staleUntil = standIn.valuesExpireAt);
+		for (StandIn standIn : this.nodes.values()) {
+			if (standIn.mayHaveValues(now) && !standIn.mayBeStale(now)) {
+				standIn.staleUntil = standIn.valuesExpireAt;
+			}
+		}
 	}
 
 	@Override

@@ -141,12 +141,17 @@ final class CommandTable {
 		List<Integer> keys = new ArrayList<>(List.of(1));
 		int next = options;
 		while (next < words.size()) {
-			String option = Words.keyword(words, next++);
+			String option = Words.keyword(words, next);
+			next++;
 			if (option.equals("STORE") || option.equals("STOREDIST")) {
-				keys.add(next++);
+				keys.add(next);
+				next++;
 			}
-			else if ((option.equals("BY") || option.equals("GET")) && Words.keyword(words, next++).contains("*")) {
-				throw refused("SORT with a pattern", "its keys may be on other nodes. Sort in the application");
+			else if (option.equals("BY") || option.equals("GET")) {
+				if (Words.keyword(words, next).contains("*")) {
+					throw refused("SORT with a pattern", "its keys may be on other nodes. Sort in the application");
+				}
+				next++;
 			}
 		}
 		return keys.stream().mapToInt(Integer::intValue).toArray();
@@ -159,9 +164,10 @@ final class CommandTable {
 	private static int[] streamKeys(List<byte[]> words, int options) {
 		int next = options;
 		while (next < words.size() && !"STREAMS".equals(Words.keyword(words, next))) {
-			if ("BLOCK".equals(Words.keyword(words, next++))) {
+			if ("BLOCK".equals(Words.keyword(words, next))) {
 				throw Kind.BLOCKING.refused(Words.keyword(words, 0) + " with BLOCK");
 			}
+			next++;
 		}
 		return IntStream.rangeClosed(next + 1, next + Math.max(1, (words.size() - next) / 2)).toArray();
 	}

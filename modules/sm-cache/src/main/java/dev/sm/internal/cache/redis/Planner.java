@@ -150,12 +150,7 @@ final class Planner {
 	private Plan split(String name, List<byte[]> words, List<byte[]> keys) {
 		return switch (name) {
 			case "RENAME" -> Plan.alone(() -> rename(keys.get(0), keys.get(1)));
-			case "MSET" -> (words.size() % 2 == 0)
-					? Plan.alone(() -> Words.error("ERR wrong number of arguments for 'mset' command"))
-					: new Plan(IntStream.range(0, keys.size())
-						.mapToObj((i) -> new Part(List.of(words.get(0), keys.get(i), words.get(2 * i + 2)),
-								List.of(keys.get(i))))
-						.toList(), (replies) -> Words.OK);
+			case "MSET" -> setEach(words, keys);
 			case "MGET" -> each(name, keys,
 					(replies) -> Words.array(replies.stream().map((reply) -> reply.elements().get(0)).toList()));
 			case "SDIFF" -> each("SMEMBERS", keys, (sets) -> combine(sets, Set::removeAll));
@@ -163,6 +158,19 @@ final class Planner {
 			case "SUNION" -> each("SMEMBERS", keys, (sets) -> combine(sets, Set::addAll));
 			default -> each(name, keys, (counts) -> Words.integer(counts.stream().mapToLong(RespValue::number).sum()));
 		};
+	}
+
+	private static Plan setEach(List<byte[]> words, List<byte[]> keys) {
+		if (words.size() % 2 == 0) {
+			return Plan.alone(() -> Words.error("ERR wrong number of arguments for 'mset' command"));
+		}
+		List<Part> parts = new ArrayList<>(keys.size());
+		for (int i = 0; i < keys.size(); i++) {
+			byte[] key = keys.get(i);
+			byte[] value = words.get(2 * i + 2);
+			parts.add(new Part(List.of(words.get(0), key, value), List.of(key)));
+		}
+		return new Plan(parts, (replies) -> Words.OK);
 	}
 
 	private static Plan each(String name, List<byte[]> keys, Function<List<RespValue>, RespValue> reply) {

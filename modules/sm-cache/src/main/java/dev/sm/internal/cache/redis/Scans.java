@@ -88,8 +88,9 @@ final class Scans {
 			scan.seek(given.leg(), (given.onNode().signum() == 0) ? ScanPage.START : given.onNode().toString());
 		}
 		List<byte[]> keys = scan.read(count);
-		return page(scan.isDone() ? Cursor.START : Cursor.of(scan.position()),
-				Words.array(((type != null) ? ofType(keys, type) : keys).stream().map(Words::string).toList()));
+		Cursor following = scan.isDone() ? Cursor.START : Cursor.of(scan.position());
+		List<byte[]> wanted = (type != null) ? ofType(keys, type) : keys;
+		return page(following, Words.array(wanted.stream().map(Words::string).toList()));
 	}
 
 	private List<byte[]> ofType(List<byte[]> keys, String type) {

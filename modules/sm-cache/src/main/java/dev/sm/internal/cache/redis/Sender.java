@@ -149,9 +149,15 @@ final class Sender {
 	}
 
 	private static Resp resp(List<Part> parts, boolean atomic) {
-		return new Resp(parts.stream().map(Part::words).toList(), atomic,
-				parts.stream().flatMap((part) -> part.keys().stream()).toList(),
-				parts.stream().anyMatch((part) -> CommandTable.writes(part.words())));
+		List<List<byte[]>> commands = new ArrayList<>(parts.size());
+		List<byte[]> keys = new ArrayList<>();
+		boolean writes = false;
+		for (Part part : parts) {
+			commands.add(part.words());
+			keys.addAll(part.keys());
+			writes = writes || CommandTable.writes(part.words());
+		}
+		return new Resp(commands, atomic, keys, writes);
 	}
 
 	private Request<Resp.Replies, Resp.Replies> request(@Nullable PoolNode node, Resp resp) {

@@ -45,7 +45,10 @@ public final class MissedWriteRepair {
 	 * the node has missed the write
 	 */
 	public Consumer<PendingWrites.End> register(Replica replica, List<byte[]> keys) {
-		long[] numbers = keys.stream().mapToLong(replica.writes()::begun).toArray();
+		long[] numbers = new long[keys.size()];
+		for (int i = 0; i < numbers.length; i++) {
+			numbers[i] = replica.writes().begun(keys.get(i));
+		}
 		return (end) -> {
 			boolean missed = false;
 			for (int i = 0; i < numbers.length; i++) {
@@ -148,10 +151,18 @@ public final class MissedWriteRepair {
 	 * and deletes nothing, if they might be someone else's data.
 	 */
 	private CompletableFuture<Boolean> removeOwn(Replica replica, List<byte[]> found) {
-		return (found.isEmpty() ? CompletableFuture.completedFuture(found) : withoutNestedPools(replica, found))
-			.thenCompose((keys) -> (keys.isEmpty() || !this.context.scansOnlyOwnKeys())
-					? CompletableFuture.completedFuture(keys.isEmpty())
-					: send(replica, new NodeCommand.Delete(keys, null)).thenApply((count) -> true));
+		if (found.isEmpty()) {
+			return CompletableFuture.completedFuture(true);
+		}
+		return withoutNestedPools(replica, found).thenCompose((keys) -> {
+			if (keys.isEmpty()) {
+				return CompletableFuture.completedFuture(true);
+			}
+			if (!this.context.scansOnlyOwnKeys()) {
+				return CompletableFuture.completedFuture(false);
+			}
+			return send(replica, new NodeCommand.Delete(keys, null)).thenApply((count) -> true);
+		});
 	}
 
 	/**

@@ -117,7 +117,13 @@ public final class PendingWrites {
 			return false;
 		}
 		entry.pending--;
-		entry.waits.removeIf((wait) -> wait.ended(number) && finished.add(wait));
+		for (Iterator<Wait> waits = entry.waits.iterator(); waits.hasNext();) {
+			Wait wait = waits.next();
+			if (wait.ended(number)) {
+				waits.remove();
+				finished.add(wait);
+			}
+		}
 		boolean wasMissed = entry.missed;
 		this.missed += switch (end) {
 			case DONE -> entry.done(number);
@@ -181,8 +187,10 @@ public final class PendingWrites {
 		}
 		synchronized (this) {
 			Entry entry = this.entries.get(name(key));
-			return (this.overflowed || (entry != null && entry.missed)) ? State.MISSED
-					: (entry != null) ? State.WRITING : State.KNOWN;
+			if (this.overflowed || (entry != null && entry.missed)) {
+				return State.MISSED;
+			}
+			return (entry != null) ? State.WRITING : State.KNOWN;
 		}
 	}
 
@@ -274,7 +282,11 @@ public final class PendingWrites {
 		 * Counts a write that has ended, and returns whether it was the last one awaited.
 		 */
 		private boolean ended(long number) {
-			return number <= this.last && --this.remaining == 0;
+			if (number > this.last) {
+				return false;
+			}
+			this.remaining--;
+			return this.remaining == 0;
 		}
 
 	}

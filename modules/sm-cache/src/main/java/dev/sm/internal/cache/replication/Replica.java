@@ -111,8 +111,11 @@ public final class Replica {
 		return switch (worst) {
 			case MISSED -> RANK_MISSED;
 			case WRITING -> RANK_WRITING;
-			case KNOWN -> (this.stage == Stage.CATCHING_UP) ? RANK_CATCHING_UP
-					: (this.stage == Stage.WARMING) ? RANK_WARMING : this.sameZone ? 0 : RANK_SERVING;
+			case KNOWN -> switch (this.stage) {
+				case CATCHING_UP -> RANK_CATCHING_UP;
+				case WARMING -> RANK_WARMING;
+				case SERVING -> this.sameZone ? 0 : RANK_SERVING;
+			};
 		};
 	}
 
@@ -135,7 +138,8 @@ public final class Replica {
 
 	/** Ends the running repair. Returns true if the caller must start another. */
 	synchronized boolean endRepair() {
-		return --this.pendingRepairs > 0;
+		this.pendingRepairs--;
+		return this.pendingRepairs > 0;
 	}
 
 	/**
@@ -157,7 +161,9 @@ public final class Replica {
 	 */
 	synchronized void copied(boolean absent) {
 		this.copies++;
-		this.present += absent ? 0 : 1;
+		if (!absent) {
+			this.present++;
+		}
 		if (this.copies == SAMPLE_SIZE) {
 			if (this.stage == Stage.WARMING && this.present >= WARM_THRESHOLD) {
 				this.stage = Stage.SERVING;

@@ -81,8 +81,8 @@ final class ReplicaCopy {
 				.map(CompletableFuture::join)
 				.filter((found) -> found.value() != null && found.remaining() != 0)
 				.toList();
-			if (!held.isEmpty() && held.size() >= this.replicas.missesNeeded() && mayCopyTo(target, key)
-					&& !isTooOld(sentAt)) {
+			boolean enoughHoldIt = !held.isEmpty() && held.size() >= this.replicas.missesNeeded();
+			if (enoughHoldIt && mayCopyTo(target, key) && !isTooOld(sentAt)) {
 				return put(target, new KeyValue(key, Objects.requireNonNull(held.get(0).value())), ttlOf(held), event);
 			}
 			return CompletableFuture.completedFuture(false);

@@ -161,7 +161,10 @@ final class ReplicaRead {
 			return true;
 		}
 		boolean exhausted = this.inFlight == 0 && this.asked >= this.preferredNodes;
-		return (exhausted && this.asked == this.allNodes) || ((exhausted || this.late) && isDecided());
+		if (exhausted && this.asked == this.allNodes) {
+			return true;
+		}
+		return (exhausted || this.late) && isDecided();
 	}
 
 	/** Whether every key was found, or is missing on enough nodes. */

@@ -154,10 +154,18 @@ public final class Replicas implements Redundancy {
 		}
 		ranked.sort(Comparator.comparingInt(Ranked::rank));
 		int best = Math.max(Replica.RANK_WARMING, ranked.get(0).rank());
-		return new Order(ranked.stream()
-			.filter((each) -> each.rank() <= Math.max(best, Replica.RANK_DOWN - 1))
-			.map(Ranked::replica)
-			.toList(), (int) ranked.stream().filter((each) -> each.rank() <= best).count());
+		int worstUsable = Math.max(best, Replica.RANK_DOWN - 1);
+		List<Replica> usable = new ArrayList<>(ranked.size());
+		int preferred = 0;
+		for (Ranked each : ranked) {
+			if (each.rank() <= worstUsable) {
+				usable.add(each.replica());
+			}
+			if (each.rank() <= best) {
+				preferred++;
+			}
+		}
+		return new Order(usable, preferred);
 	}
 
 	/**

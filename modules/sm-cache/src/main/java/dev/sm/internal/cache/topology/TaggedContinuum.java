@@ -60,8 +60,14 @@ public final class TaggedContinuum implements Continuum {
 	 * that is not empty, otherwise the whole key.
 	 */
 	public static byte[] placed(byte[] key, @Nullable String hashTag) {
-		int start = (hashTag != null) ? indexOf(key, hashTag.charAt(0), 0) : -1;
-		int end = (hashTag != null && start >= 0) ? indexOf(key, hashTag.charAt(1), start + 1) : -1;
+		if (hashTag == null) {
+			return key;
+		}
+		int start = indexOf(key, hashTag.charAt(0), 0);
+		if (start < 0) {
+			return key;
+		}
+		int end = indexOf(key, hashTag.charAt(1), start + 1);
 		return (end > start + 1) ? Arrays.copyOfRange(key, start + 1, end) : key;
 	}
 

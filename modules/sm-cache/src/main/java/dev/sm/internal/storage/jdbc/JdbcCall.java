@@ -44,7 +44,11 @@ final class JdbcCall<R> extends CompletableFuture<R> {
 	 * Otherwise an increment could count twice.
 	 */
 	boolean tryResend() {
-		return (!this.mayBeCommitted || Resending.isIdempotent(this.command)) && this.resent++ < Resending.MAX_TIMES;
+		if (this.mayBeCommitted && !Resending.isIdempotent(this.command)) {
+			return false;
+		}
+		this.resent++;
+		return this.resent <= Resending.MAX_TIMES;
 	}
 
 	@SuppressWarnings("unchecked")

@@ -32,6 +32,9 @@ final class JdbcErrors {
 	/** Timeouts of locks and statements. */
 	private static final Set<Integer> TIMEOUT_CODES = Set.of(1205, 1969, 3024, 50200, 57014);
 
+	/** PostgreSQL's timeouts of statements, locks and idle transactions. */
+	private static final Set<String> TIMEOUT_STATES = Set.of("57014", "55P03", "25P03");
+
 	/** Servers that are read-only, have no free connections, or are shutting down. */
 	private static final Set<Integer> UNAVAILABLE_CODES = Set.of(1040, 1053, 1290, 1836, 90067, 90098, 90121);
 
@@ -63,9 +66,13 @@ final class JdbcErrors {
 
 	/** Whether the connection, and so the server, may be lost. */
 	static boolean isConnectionFailure(Throwable error) {
-		return causes(error).anyMatch((cause) -> cause instanceof SQLTransientConnectionException
-				|| cause instanceof SQLRecoverableException || (cause instanceof SQLException sql
-						&& sql.getErrorCode() != PACKET_TOO_LARGE && isConnectionState(state(sql))));
+		return causes(error).anyMatch((cause) -> {
+			if (cause instanceof SQLTransientConnectionException || cause instanceof SQLRecoverableException) {
+				return true;
+			}
+			return cause instanceof SQLException sql && sql.getErrorCode() != PACKET_TOO_LARGE
+					&& isConnectionState(state(sql));
+		});
 	}
 
 	/** Whether the server refuses writes, as the old primary does after a switchover. */
@@ -122,10 +129,13 @@ final class JdbcErrors {
 	}
 
 	private static boolean isTimeout(Throwable error) {
-		return causes(error).anyMatch((cause) -> cause instanceof TimeoutException
-				|| cause instanceof SQLTimeoutException || cause instanceof InterruptedIOException
-				|| (cause instanceof SQLException sql && (TIMEOUT_CODES.contains(sql.getErrorCode())
-						|| state(sql).equals("57014") || state(sql).equals("55P03") || state(sql).equals("25P03"))));
+		return causes(error).anyMatch((cause) -> {
+			if (cause instanceof SQLException sql) {
+				return sql instanceof SQLTimeoutException || TIMEOUT_CODES.contains(sql.getErrorCode())
+						|| TIMEOUT_STATES.contains(state(sql));
+			}
+			return cause instanceof TimeoutException || cause instanceof InterruptedIOException;
+		});
 	}
 
 	private static boolean isFull(Throwable error) {

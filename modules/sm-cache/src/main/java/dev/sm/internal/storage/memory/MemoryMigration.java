@@ -173,10 +173,9 @@ final class MemoryMigration implements MigrationCommand.MigrationVisitor<Object,
 			return (token != null) ? new SourceKeyState(null, token) : SourceKeyState.ABSENT;
 		}
 		boolean never = item.expiresAt() == Item.NEVER;
-		return new SourceKeyState(
-				new KeyCopy(KeyCopy.Kind.STRING, item.value(), never ? KeyCopy.NEVER : item.expiresAt(),
-						never ? KeyCopy.NEVER : Math.max(1, item.expiresAt() - this.store.now())),
-				null);
+		long expiresAt = never ? KeyCopy.NEVER : item.expiresAt();
+		long remaining = never ? KeyCopy.NEVER : Math.max(1, item.expiresAt() - this.store.now());
+		return new SourceKeyState(new KeyCopy(KeyCopy.Kind.STRING, item.value(), expiresAt, remaining), null);
 	}
 
 	@Override

@@ -94,7 +94,9 @@ final class MemoryNode implements NodeStorage, NodeCommand.Visitor<Object, Runti
 		long existed = 0;
 		for (byte[] key : delete.keys()) {
 			boolean removed = this.store.update(key, (stored) -> new Change<>(null, stored != null));
-			existed += removed ? 1 : 0;
+			if (removed) {
+				existed++;
+			}
 		}
 		return existed;
 	}

@@ -40,7 +40,8 @@ final class MemoryScan {
 			if (!entry.getValue().expired(now) && ReservedKeys.isVisible(key, scan.prefix())) {
 				keys.add(key);
 			}
-			if (++scanned == scan.count()) {
+			scanned++;
+			if (scanned == scan.count()) {
 				return new ScanPage(KeyCursors.after(KEYS, key), keys);
 			}
 		}

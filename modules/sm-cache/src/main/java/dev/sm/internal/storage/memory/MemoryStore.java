@@ -97,7 +97,9 @@ final class MemoryStore {
 			if (!this.hasSeenTtl && result.item() != null && result.item().expiresAt() != Item.NEVER) {
 				this.hasSeenTtl = true;
 			}
-			applied.growth = ((result.item() != null) ? 1 : 0) - ((stored != null) ? 1 : 0);
+			int itemsBefore = (stored != null) ? 1 : 0;
+			int itemsAfter = (result.item() != null) ? 1 : 0;
+			applied.growth = itemsAfter - itemsBefore;
 			return result.item();
 		});
 		if (this.size.addAndGet(applied.growth) > this.maxEntries || this.hasSeenTtl) {

@@ -32,7 +32,8 @@ final class ClusterScan {
 			NodeCommand.Scan scan) {
 		NavigableSet<String> servers = primaryIds(cluster);
 		int colon = scan.cursor().indexOf(':');
-		String server = (colon < 0) ? (servers.isEmpty() ? null : servers.first()) : scan.cursor().substring(0, colon);
+		String first = servers.isEmpty() ? null : servers.first();
+		String server = (colon < 0) ? first : scan.cursor().substring(0, colon);
 		if (server == null || !servers.contains(server)) {
 			return CompletableFuture.failedFuture(new NodeUnavailableException(
 					"the scan cannot continue, because its server has left the cluster", null));

@@ -58,10 +58,11 @@ final class ConnectionFailures {
 	 */
 	static boolean isUnexplained(Throwable error) {
 		Throwable root = root(error);
-		return (root instanceof RedisConnectionException || root instanceof IOException
-				|| root instanceof IllegalStateException)
-				&& !(root instanceof SSLException || root instanceof ConnectException
-						|| root instanceof UnknownHostException);
+		if (root instanceof SSLException || root instanceof ConnectException || root instanceof UnknownHostException) {
+			return false;
+		}
+		return root instanceof RedisConnectionException || root instanceof IOException
+				|| root instanceof IllegalStateException;
 	}
 
 	private String reason(Throwable error) {
@@ -141,11 +142,15 @@ final class ConnectionFailures {
 	 */
 	private static Throwable root(Throwable error) {
 		Throwable root = error;
-		while (root.getCause() != null && root.getCause() != root && !(root instanceof RedisCommandExecutionException
-				|| root instanceof UnknownHostException || root instanceof ConnectException)) {
+		while (root.getCause() != null && root.getCause() != root && !givesReason(root)) {
 			root = root.getCause();
 		}
 		return root;
+	}
+
+	private static boolean givesReason(Throwable error) {
+		return error instanceof RedisCommandExecutionException || error instanceof UnknownHostException
+				|| error instanceof ConnectException;
 	}
 
 	private static boolean hasCause(Throwable error, Class<?> type) {

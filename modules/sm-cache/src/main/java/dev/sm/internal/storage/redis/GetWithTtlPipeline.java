@@ -65,8 +65,10 @@ final class GetWithTtlPipeline {
 	}
 
 	private static ValueWithTtl withTtl(byte @Nullable [] value, long remaining) {
-		return (value != null) ? new ValueWithTtl(value, (remaining == -1) ? KeyCopy.NEVER : Math.max(0, remaining))
-				: ValueWithTtl.ABSENT;
+		if (value == null) {
+			return ValueWithTtl.ABSENT;
+		}
+		return new ValueWithTtl(value, (remaining == -1) ? KeyCopy.NEVER : Math.max(0, remaining));
 	}
 
 }

@@ -38,9 +38,10 @@ enum ReadyCredentials implements RedisCredentialsProviderFactory {
 	 * user without a password logs in with an empty one.
 	 */
 	static StaticCredentialsProvider of(@Nullable String username, RedisPassword password) {
-		boolean named = username != null && !username.isBlank();
-		return new StaticCredentialsProvider(named ? username : null,
-				password.isPresent() ? password.get() : named ? new char[0] : null);
+		if (username == null || username.isBlank()) {
+			return new StaticCredentialsProvider(null, password.isPresent() ? password.get() : null);
+		}
+		return new StaticCredentialsProvider(username, password.isPresent() ? password.get() : new char[0]);
 	}
 
 }

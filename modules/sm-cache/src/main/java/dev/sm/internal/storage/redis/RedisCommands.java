@@ -237,8 +237,10 @@ final class RedisCommands implements NodeCommand.Visitor<CompletionStage<?>, Run
 	static ValueWithTtl withTtl(List<?> response) {
 		byte[] value = (byte[]) response.get(0);
 		long remaining = (Long) Objects.requireNonNull(response.get(1));
-		return (value != null) ? new ValueWithTtl(value, (remaining < 0) ? KeyCopy.NEVER : Math.max(1, remaining))
-				: ValueWithTtl.ABSENT;
+		if (value == null) {
+			return ValueWithTtl.ABSENT;
+		}
+		return new ValueWithTtl(value, (remaining < 0) ? KeyCopy.NEVER : Math.max(1, remaining));
 	}
 
 	@Override

@@ -213,8 +213,9 @@ final class RedisMigration implements MigrationCommand.MigrationVisitor<Completi
 		}
 		boolean string = "string".equals(Utf8.text((byte[]) response.get(0)));
 		long remaining = (Long) response.get(3);
-		return new SourceKeyState(new KeyCopy(string ? Kind.STRING : Kind.REDIS_DUMP, (byte[]) response.get(1),
-				(Long) response.get(2), (remaining < 0) ? KeyCopy.NEVER : Math.max(1, remaining)), null);
+		Kind format = string ? Kind.STRING : Kind.REDIS_DUMP;
+		long ttl = (remaining < 0) ? KeyCopy.NEVER : Math.max(1, remaining);
+		return new SourceKeyState(new KeyCopy(format, (byte[]) response.get(1), (Long) response.get(2), ttl), null);
 	}
 
 	private static byte[] kind(KeyCopy copy) {

@@ -135,7 +135,8 @@ final class RedisNode implements TrackingStorage {
 			if (error == null) {
 				complete(response);
 			}
-			else if (mayResend(Futures.unwrap(error)) && this.resent++ < Resending.MAX_TIMES) {
+			else if (mayResend(Futures.unwrap(error)) && this.resent < Resending.MAX_TIMES) {
+				this.resent++;
 				sendWhenConnected();
 			}
 			else {
@@ -149,8 +150,10 @@ final class RedisNode implements TrackingStorage {
 		 */
 		private boolean mayResend(Throwable error) {
 			Throwable cause = error.getCause();
-			if (!(error instanceof NodeUnavailableException) || cause == null || RedisErrors.timedOut(cause)
-					|| this.connection == null || !RedisNode.this.connections.failed(this.connection, cause)) {
+			if (!(error instanceof NodeUnavailableException) || cause == null || RedisErrors.timedOut(cause)) {
+				return false;
+			}
+			if (this.connection == null || !RedisNode.this.connections.failed(this.connection, cause)) {
 				return false;
 			}
 			return Resending.isIdempotent(this.command)
@@ -159,9 +162,10 @@ final class RedisNode implements TrackingStorage {
 
 		/** Whether a refusal proves that no part of the command was executed. */
 		private boolean isAtomic() {
-			return this.command instanceof KeyCommand || this.command instanceof MigrationCommand.Step
-					|| (this.command instanceof NodeCommand.Resp resp
-							&& (resp.atomic() || resp.commands().size() == 1));
+			if (this.command instanceof NodeCommand.Resp resp) {
+				return resp.atomic() || resp.commands().size() == 1;
+			}
+			return this.command instanceof KeyCommand || this.command instanceof MigrationCommand.Step;
 		}
 
 		private void fail(Throwable error) {

@@ -27,7 +27,10 @@ final class RedisScan {
 	 */
 	static CompletionStage<ScanPage> page(NodeConnection connection, NodeCommand.Scan scan) {
 		StatefulRedisClusterConnection<byte[], byte[]> cluster = connection.cluster();
-		return (cluster != null) ? ClusterScan.page(cluster, scan) : connection.commands()
+		if (cluster != null) {
+			return ClusterScan.page(cluster, scan);
+		}
+		return connection.commands()
 			.scan(cursor(scan.cursor()), arguments(scan))
 			.thenApply(
 					(found) -> new ScanPage(found.isFinished() ? ScanPage.END : found.getCursor(), keys(found, scan)));

@@ -2,6 +2,7 @@ package dev.sm.internal.storage.redis;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -56,13 +57,15 @@ final class RedisSize {
 	 * meanwhile. Returns {@code null} if there are keys, but none could be measured.
 	 */
 	private static @Nullable Long estimateBytes(List<CompletableFuture<Long>> measured, long keys) {
-		double mean = measured.stream()
+		if (keys == 0) {
+			return 0L;
+		}
+		OptionalDouble mean = measured.stream()
 			.map(CompletableFuture::join)
 			.filter(Objects::nonNull)
 			.mapToLong(Long::longValue)
-			.average()
-			.orElse(-1);
-		return (keys == 0) ? Long.valueOf(0) : (mean >= 0) ? Long.valueOf(Math.round(mean * keys)) : null;
+			.average();
+		return mean.isPresent() ? Math.round(mean.getAsDouble() * keys) : null;
 	}
 
 }

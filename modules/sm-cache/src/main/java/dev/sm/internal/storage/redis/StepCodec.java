@@ -44,9 +44,11 @@ final class StepCodec implements KeyCommand.KeyVisitor<StepCodec.Call, RuntimeEx
 			keys.add((token != null) ? Utf8.bytes(ReservedKeys.STAGE + token) : markKey(key));
 			keys.add((fence != null) ? Utf8.bytes(ReservedKeys.FENCE + fence.scope()) : key);
 			Call call = call(operation.command());
-			Collections.addAll(arguments, Utf8.bytes(call.name()), (token != null) ? Utf8.bytes(token) : NONE,
-					call.value(), RedisCommands.millis(call.ttl()),
-					(fence != null) ? DecimalNumbers.encode(fence.epoch()) : NONE);
+			arguments.add(Utf8.bytes(call.name()));
+			arguments.add((token != null) ? Utf8.bytes(token) : NONE);
+			arguments.add(call.value());
+			arguments.add(RedisCommands.millis(call.ttl()));
+			arguments.add((fence != null) ? DecimalNumbers.encode(fence.epoch()) : NONE);
 		}
 	}
 
