@@ -141,7 +141,7 @@ public sealed interface NodeCommand<R> permits KeyCommand, MigrationCommand, Nod
 
 		public Put {
 			checkNotEmpty(entries);
-			entries.forEach((entry) -> ReservedKeys.refuseOwn(entry.key()));
+			entries.forEach((entry) -> ReservedKeys.requireNotMetadata(entry.key()));
 			TimeToLive.check(ttl);
 		}
 
@@ -177,7 +177,7 @@ public sealed interface NodeCommand<R> permits KeyCommand, MigrationCommand, Nod
 	record PutIfAbsent(KeyValue entry, @Nullable Duration ttl, @Nullable Fence fence) implements KeyCommand<Boolean> {
 
 		public PutIfAbsent {
-			ReservedKeys.refuseOwn(entry.key());
+			ReservedKeys.requireNotMetadata(entry.key());
 			TimeToLive.check(ttl);
 		}
 
@@ -238,7 +238,7 @@ public sealed interface NodeCommand<R> permits KeyCommand, MigrationCommand, Nod
 		}
 
 		public Increment {
-			ReservedKeys.refuseOwn(key);
+			ReservedKeys.requireNotMetadata(key);
 			TimeToLive.check(ttl);
 		}
 
@@ -264,7 +264,7 @@ public sealed interface NodeCommand<R> permits KeyCommand, MigrationCommand, Nod
 	record Expire(byte[] key, Duration ttl, @Nullable Fence fence) implements KeyCommand<Boolean> {
 
 		public Expire {
-			ReservedKeys.refuseOwn(key);
+			ReservedKeys.requireNotMetadata(key);
 			TimeToLive.check(ttl);
 		}
 
@@ -295,7 +295,7 @@ public sealed interface NodeCommand<R> permits KeyCommand, MigrationCommand, Nod
 
 		public Replace(byte[] key, byte[] expected, byte @Nullable [] value, @Nullable Duration ttl,
 				@Nullable Fence fence) {
-			ReservedKeys.refuseOwn(key);
+			ReservedKeys.requireNotMetadata(key);
 			TimeToLive.check(ttl);
 			this.key = key;
 			this.expected = expected;
@@ -324,7 +324,7 @@ public sealed interface NodeCommand<R> permits KeyCommand, MigrationCommand, Nod
 	record GetWithTtl(byte[] key) implements KeyCommand<ValueWithTtl>, Query {
 
 		public GetWithTtl {
-			ReservedKeys.refuseOwn(key);
+			ReservedKeys.requireNotMetadata(key);
 		}
 
 		@Override
@@ -427,7 +427,7 @@ public sealed interface NodeCommand<R> permits KeyCommand, MigrationCommand, Nod
 
 	private static void checkKeys(List<byte[]> keys) {
 		checkNotEmpty(keys);
-		keys.forEach(ReservedKeys::refuseOwn);
+		keys.forEach(ReservedKeys::requireNotMetadata);
 	}
 
 	private static void checkNotEmpty(List<?> items) {

@@ -6,9 +6,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Keys that sm stores on a node for internal use, next to those of the application. They
- * start with one of a few prefixes, or are those of a coordination store on the same
- * Redis. Commands with such keys are rejected, and scans do not return them.
+ * Keys that sm stores on a node for internal use, next to those of the application. An
+ * application cannot use them, and its scans do not return them. There are two kinds:
+ * <ul>
+ * <li><em>Metadata</em>: the records, fences, marks and staged copies that a node keeps,
+ * and the keys of a coordination store on the same Redis. No {@link KeyCommand} may name
+ * them.
+ * <li><em>Leases</em> of loads. A pool reads and writes them with ordinary commands, so a
+ * node treats them like values.
+ * </ul>
  */
 public final class ReservedKeys {
 
@@ -51,10 +57,10 @@ public final class ReservedKeys {
 	/**
 	 * Returns whether a key is reserved.
 	 * @param key the key
-	 * @return whether it starts with a reserved prefix or belongs to a coordination store
+	 * @return whether it is metadata or a lease
 	 */
-	public static boolean contains(byte[] key) {
-		return isOwn(key) || startsWith(key, LEASE_PREFIX);
+	public static boolean isReserved(byte[] key) {
+		return isMetadata(key) || startsWith(key, LEASE_PREFIX);
 	}
 
 	/**
@@ -65,7 +71,7 @@ public final class ReservedKeys {
 	 * @return whether the key is the application's, or a lease that the scan asks for
 	 */
 	public static boolean isVisible(byte[] key, byte[] prefix) {
-		return !contains(key) || startsWith(prefix, LEASE_PREFIX);
+		return !isReserved(key) || startsWith(prefix, LEASE_PREFIX);
 	}
 
 	/**
@@ -83,8 +89,8 @@ public final class ReservedKeys {
 	 * @param key the key
 	 * @throws IllegalArgumentException if it is reserved
 	 */
-	public static void refuse(byte[] key) {
-		if (contains(key)) {
+	public static void requireNotReserved(byte[] key) {
+		if (isReserved(key)) {
 			String shown = new String(key, 0, Math.min(key.length, MAX_SHOWN_BYTES), StandardCharsets.US_ASCII);
 			throw new IllegalArgumentException("key '" + shown.replaceAll("\\p{Cntrl}", "?") + "' must not start with "
 					+ NODE + ", " + FENCE + ", " + MOVED + ", " + STAGE + " or " + LEASE
@@ -93,28 +99,47 @@ public final class ReservedKeys {
 		}
 	}
 
-	static void refuseOwn(byte[] key) {
-		if (isOwn(key)) {
-			refuse(key);
+	/**
+	 * Rejects a command's key that is metadata. A lease passes, because pools write it.
+	 */
+	static void requireNotMetadata(byte[] key) {
+		if (isMetadata(key)) {
+			requireNotReserved(key);
 		}
 	}
 
-	private static boolean isOwn(byte[] key) {
-		return (startsWith(key, COMMON_PREFIX) && startsWithAny(key, NODE_PREFIXES)) || isOfAStore(key);
+	private static boolean isMetadata(byte[] key) {
+		return hasNodePrefix(key) || isCoordinationKey(key);
 	}
 
-	private static boolean isOfAStore(byte[] key) {
-		for (int name = key.length; name >= Math.max(STORE_TAG.length, key.length - MAX_STORE_NAME); name--) {
-			if (key[name - 1] == ':') {
-				return Arrays.equals(key, name - STORE_TAG.length, name, STORE_TAG, 0, STORE_TAG.length)
-						&& STORE_NAMES.contains(new String(key, name, key.length - name, StandardCharsets.US_ASCII));
+	private static boolean hasNodePrefix(byte[] key) {
+		if (!startsWith(key, COMMON_PREFIX)) {
+			return false;
+		}
+		for (byte[] prefix : NODE_PREFIXES) {
+			if (startsWith(key, prefix)) {
+				return true;
 			}
 		}
 		return false;
 	}
 
-	private static boolean startsWithAny(byte[] key, List<byte[]> prefixes) {
-		return prefixes.stream().anyMatch((prefix) -> startsWith(key, prefix));
+	/**
+	 * Whether a key ends with {@link #STORE} and one of {@link #STORE_NAMES}. Every key
+	 * of every command is checked, so only its last bytes are searched for the colon.
+	 */
+	private static boolean isCoordinationKey(byte[] key) {
+		int earliest = Math.max(STORE_TAG.length, key.length - MAX_STORE_NAME);
+		for (int nameStart = key.length; nameStart >= earliest; nameStart--) {
+			if (key[nameStart - 1] == ':') {
+				if (!Arrays.equals(key, nameStart - STORE_TAG.length, nameStart, STORE_TAG, 0, STORE_TAG.length)) {
+					return false;
+				}
+				String name = new String(key, nameStart, key.length - nameStart, StandardCharsets.US_ASCII);
+				return STORE_NAMES.contains(name);
+			}
+		}
+		return false;
 	}
 
 	private static boolean startsWith(byte[] key, byte[] prefix) {

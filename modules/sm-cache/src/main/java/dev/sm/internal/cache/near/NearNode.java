@@ -70,7 +70,7 @@ final class NearNode implements NearStorage, KeyTracking {
 	/** Whether any key is one of sm's own, such as a lease. Those are never cached. */
 	private static boolean hasReservedKey(List<byte[]> keys) {
 		for (byte[] key : keys) {
-			if (ReservedKeys.contains(key)) {
+			if (ReservedKeys.isReserved(key)) {
 				return true;
 			}
 		}

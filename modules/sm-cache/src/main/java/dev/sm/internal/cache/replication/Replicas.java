@@ -97,7 +97,7 @@ public final class Replicas implements Redundancy {
 			return refused(operation.label(), "nodes could return different results; use a sharded pool");
 		}
 		List<byte[]> keys = command.keys();
-		if (!keys.isEmpty() && ReservedKeys.contains(keys.get(0))) {
+		if (!keys.isEmpty() && ReservedKeys.isReserved(keys.get(0))) {
 			return send(leaseNode(), operation, command, fence);
 		}
 		if (keys.isEmpty() || command instanceof NodeCommand.GetWithTtl) {

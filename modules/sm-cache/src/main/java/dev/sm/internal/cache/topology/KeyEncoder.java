@@ -56,7 +56,7 @@ public final class KeyEncoder {
 			throw new IllegalArgumentException("key '" + KeyText.abbreviate(Utf8.text(key)) + "' must have at most "
 					+ MAX_BYTES + " bytes with the pool's prefix (had " + stored.length + ")");
 		}
-		ReservedKeys.refuse(stored);
+		ReservedKeys.requireNotReserved(stored);
 		String other = this.nested.owner(stored);
 		if (other != null) {
 			throw new IllegalArgumentException("key '" + KeyText.abbreviate(Utf8.text(key))
@@ -71,7 +71,7 @@ public final class KeyEncoder {
 	 * pool's prefix.
 	 */
 	public byte @Nullable [] decode(byte[] stored) {
-		return (ByteArrays.startsWith(stored, this.prefix) && !ReservedKeys.contains(stored))
+		return (ByteArrays.startsWith(stored, this.prefix) && !ReservedKeys.isReserved(stored))
 				? Arrays.copyOfRange(stored, this.prefix.length, stored.length) : null;
 	}
 

@@ -50,7 +50,7 @@ final class MemoryScan {
 
 	/** Counts the keys that start with a prefix, and their bytes. Takes no lock. */
 	static NodeSize size(MemoryStore store, byte[] prefix) {
-		LongSummaryStatistics sizes = live(store, prefix).filter((entry) -> !ReservedKeys.contains(entry.getKey()))
+		LongSummaryStatistics sizes = live(store, prefix).filter((entry) -> !ReservedKeys.isReserved(entry.getKey()))
 			.mapToLong((entry) -> entry.getKey().length + entry.getValue().value().length)
 			.summaryStatistics();
 		return new NodeSize(sizes.getCount(), sizes.getSum());

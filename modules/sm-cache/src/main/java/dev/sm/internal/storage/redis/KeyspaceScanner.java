@@ -116,7 +116,7 @@ final class KeyspaceScanner {
 	 * follow the keys that they belong to.
 	 */
 	private static boolean isMovable(byte[] key) {
-		return !ReservedKeys.contains(key) || ReservedKeys.subject(key) != key;
+		return !ReservedKeys.isReserved(key) || ReservedKeys.subject(key) != key;
 	}
 
 	private static boolean belongsToPool(byte[] key, int from, byte[] prefix) {

@@ -40,7 +40,7 @@ final class RedisSize {
 			long all) {
 		List<byte[]> own = found.getKeys()
 			.stream()
-			.filter((key) -> !ReservedKeys.contains(key) && ByteArrays.startsWith(key, prefix))
+			.filter((key) -> !ReservedKeys.isReserved(key) && ByteArrays.startsWith(key, prefix))
 			.toList();
 		long keys = found.isFinished() ? own.size()
 				: Math.round((double) all * own.size() / Math.max(1, found.getKeys().size()));
