@@ -12,8 +12,10 @@ import java.util.function.Predicate;
 
 import dev.sm.internal.storage.Utf8;
 import dev.sm.storage.Fence;
+import dev.sm.storage.FencePage;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyMove;
+import dev.sm.storage.KeyspacePage;
 import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.MigrationCommand.Guard;
 import dev.sm.storage.MigrationCommand.Marking;
@@ -23,6 +25,7 @@ import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeException;
 import dev.sm.storage.NodeRecord;
 import dev.sm.storage.NodeRecord.Stage;
+import dev.sm.storage.NodeSize;
 import dev.sm.storage.SourceKeyState;
 import dev.sm.storage.StepResult;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * Executes the commands of a migration, inside the transaction that {@link JdbcCommands}
  * manages. A command with a guard takes a shared lock on the pool's record, so the stage
  * that it has checked cannot change before its transaction ends.
+ * <p>
+ * A command that has no result returns {@code true}.
  */
 final class MigrationSteps implements MigrationCommand.MigrationVisitor<Object, SQLException> {
 
@@ -50,7 +55,7 @@ final class MigrationSteps implements MigrationCommand.MigrationVisitor<Object, 
 
 	private final MovedKeys moved;
 
-	private final StagedCopies staged;
+	private final StagedCopies copies;
 
 	MigrationSteps(JdbcSession session, String node, KeyValueStatements statements) {
 		this.session = session;
@@ -58,85 +63,88 @@ final class MigrationSteps implements MigrationCommand.MigrationVisitor<Object, 
 		this.statements = statements;
 		this.entries = new Entries(session, node);
 		this.moved = new MovedKeys(session);
-		this.staged = new StagedCopies(session, node, this.entries);
+		this.copies = new StagedCopies(session, node, this.entries);
 	}
 
 	@Override
-	public Object readRecord(MigrationCommand.ReadRecord read) throws SQLException {
+	public Optional<NodeRecord> readRecord(MigrationCommand.ReadRecord read) throws SQLException {
 		return Optional.ofNullable(findRecord(this.session, read.pool(), ""));
 	}
 
 	@Override
-	public Object listRecords(MigrationCommand.ListRecords list) throws SQLException {
+	public Map<String, NodeRecord> listRecords(MigrationCommand.ListRecords list) throws SQLException {
 		return new Scans(this.session, this.node).records();
 	}
 
 	@Override
-	public Object scanKeys(MigrationCommand.ScanKeys scan) throws SQLException {
+	public KeyspacePage scanKeys(MigrationCommand.ScanKeys scan) throws SQLException {
 		return new Scans(this.session, this.node).scanKeys(scan);
 	}
 
 	@Override
-	public Object listFences(MigrationCommand.ListFences list) throws SQLException {
+	public FencePage listFences(MigrationCommand.ListFences list) throws SQLException {
 		return new Scans(this.session, this.node).fences(list.cursor());
 	}
 
 	@Override
-	public Object measure(MigrationCommand.Measure measure) throws SQLException {
+	public NodeSize measure(MigrationCommand.Measure measure) throws SQLException {
 		return this.entries.size(measure.prefix());
 	}
 
 	@Override
-	public Object closeConnections(MigrationCommand.CloseConnections close) throws SQLException {
+	public Long closeConnections(MigrationCommand.CloseConnections close) throws SQLException {
 		return new WriterLeases(this.session).removeOthers(close);
 	}
 
 	@Override
-	public Object drain(MigrationCommand.Drain drain) {
+	public Boolean drain(MigrationCommand.Drain drain) {
 		// JdbcCommands has waited for the transactions, as only it knows their lease
 		return true;
 	}
 
 	@Override
-	public Object raiseFences(MigrationCommand.RaiseFences raise) throws SQLException {
+	public Boolean raiseFences(MigrationCommand.RaiseFences raise) throws SQLException {
 		for (Fence fence : raise.fences().stream().sorted(Comparator.comparing(Fence::scope)).toList()) {
 			this.statements.raise(fence);
 		}
 		return true;
 	}
 
+	/**
+	 * Stores copies on their new node, where no read sees them until they are promoted.
+	 */
 	@Override
-	public Object stage(MigrationCommand.Stage stage) throws SQLException {
-		checkGuard(stage.guard(), (now) -> now != Stage.SETTLE);
-		this.staged.stage(stage.copies());
+	public Boolean stage(MigrationCommand.Stage command) throws SQLException {
+		requireNotSettling(command.guard());
+		this.copies.stage(command.copies());
 		return true;
 	}
 
 	@Override
-	public Object promote(MigrationCommand.Promote promote) throws SQLException {
-		checkGuard(promote.guard(), (stage) -> (stage == Stage.SETTLE) == promote.settling());
-		this.staged.promote(promote.moves());
+	public Boolean promote(MigrationCommand.Promote promote) throws SQLException {
+		requireStage(promote.guard(), (stage) -> (stage == Stage.SETTLE) == promote.settling());
+		this.copies.promote(promote.moves());
 		return true;
 	}
 
 	@Override
-	public Object unmark(MigrationCommand.Unmark unmark) throws SQLException {
-		checkGuard(unmark.guard(), (stage) -> (stage == Stage.SETTLE) == unmark.settling());
+	public Boolean unmark(MigrationCommand.Unmark unmark) throws SQLException {
+		requireStage(unmark.guard(), (stage) -> (stage == Stage.SETTLE) == unmark.settling());
 		this.moved.unmark(unmark.moves());
 		return true;
 	}
 
 	@Override
-	public Object discard(MigrationCommand.Discard discard) throws SQLException {
-		checkGuard(discard.guard(), (stage) -> stage == Stage.PREP);
+	public Boolean discard(MigrationCommand.Discard discard) throws SQLException {
+		requireStage(discard.guard(), (stage) -> stage == Stage.PREP);
 		this.entries.delete(discard.keys());
 		this.moved.discard(discard.keys());
-		this.staged.discard(discard.tokens());
+		this.copies.discard(discard.tokens());
 		return true;
 	}
 
 	@Override
-	public Object raiseRecord(MigrationCommand.RaiseRecord raise) throws SQLException {
+	public NodeRecord raiseRecord(MigrationCommand.RaiseRecord raise) throws SQLException {
 		NodeRecord found = findRecord(this.session, raise.pool(), "for update");
 		if (found != null && found.compareTo(raise.record()) >= 0) {
 			return found;
@@ -146,12 +154,16 @@ final class MigrationSteps implements MigrationCommand.MigrationVisitor<Object, 
 	}
 
 	@Override
-	public Object step(MigrationCommand.Step step) throws SQLException {
-		Stage stage = checkGuard(step.guard(), (now) -> now != Stage.SETTLE);
+	public List<StepResult> step(MigrationCommand.Step step) throws SQLException {
+		Stage stage = requireNotSettling(step.guard());
 		List<StepResult> results = new ArrayList<>(step.operations().size());
 		for (Operation operation : step.operations()) {
-			results
-				.add((step.place() == Place.SOURCE) ? executeOnSource(stage, operation) : executeOnTarget(operation));
+			if (step.place() == Place.SOURCE) {
+				results.add(executeOnSource(stage, operation));
+			}
+			else {
+				results.add(executeOnTarget(operation));
+			}
 		}
 		return results;
 	}
@@ -192,7 +204,7 @@ final class MigrationSteps implements MigrationCommand.MigrationVisitor<Object, 
 	private StepResult executeOnTarget(Operation operation) throws SQLException {
 		String token = operation.token();
 		if (token != null) {
-			this.staged.promote(List.of(new KeyMove(operation.key(), token)));
+			this.copies.promote(List.of(new KeyMove(operation.key(), token)));
 		}
 		return attempt(this.statements, operation.command());
 	}
@@ -207,8 +219,8 @@ final class MigrationSteps implements MigrationCommand.MigrationVisitor<Object, 
 	}
 
 	@Override
-	public Object peek(MigrationCommand.Peek peek) throws SQLException {
-		checkGuard(peek.guard(), (stage) -> stage == Stage.RUN);
+	public List<SourceKeyState> peek(MigrationCommand.Peek peek) throws SQLException {
+		requireStage(peek.guard(), (stage) -> stage == Stage.RUN);
 		List<byte[]> keys = peek.keys();
 		Map<ByteBuffer, Entries.Row> rows = this.entries.find(keys, false);
 		Map<ByteBuffer, String> tokens = this.moved.find(keys);
@@ -232,8 +244,8 @@ final class MigrationSteps implements MigrationCommand.MigrationVisitor<Object, 
 	}
 
 	@Override
-	public Object mark(MigrationCommand.Mark mark) throws SQLException {
-		checkGuard(mark.guard(), (stage) -> stage == Stage.RUN);
+	public List<Boolean> mark(MigrationCommand.Mark mark) throws SQLException {
+		requireStage(mark.guard(), (stage) -> stage == Stage.RUN);
 		List<Marking> markings = mark.markings();
 		Map<ByteBuffer, Entries.Row> rows = this.entries.find(markings.stream().map(Marking::key).toList(), true);
 		List<Boolean> results = new ArrayList<>(markings.size());
@@ -258,7 +270,15 @@ final class MigrationSteps implements MigrationCommand.MigrationVisitor<Object, 
 		return ((at != null) ? at : KeyCopy.NEVER) == seen.expiresAt() && Arrays.equals(row.value(), seen.bytes());
 	}
 
-	private Stage checkGuard(Guard guard, Predicate<Stage> allowed) throws SQLException {
+	private Stage requireNotSettling(Guard guard) throws SQLException {
+		return requireStage(guard, (stage) -> stage != Stage.SETTLE);
+	}
+
+	/**
+	 * Locks the pool's record, and returns its stage. Throws if the node is in another
+	 * migration, or at a stage that does not allow the command.
+	 */
+	private Stage requireStage(Guard guard, Predicate<Stage> allowed) throws SQLException {
 		return guard.check(this.node, findRecord(this.session, guard.pool(), this.session.dialect().forShare()),
 				allowed);
 	}
