@@ -11,8 +11,9 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 
 /**
  * Finds out where a Lettuce factory connects, because sm opens connections of its own to
- * that server. A factory that was created from a general {@code RedisConfiguration} does
- * not return it, and seems to use {@code localhost:6379}.
+ * that server. A factory that was created from a general {@code RedisConfiguration} has
+ * the right host and port in its getters, but {@code localhost:6379} in the standalone
+ * configuration that sm reads.
  */
 final class LettuceAddress {
 
@@ -23,22 +24,30 @@ final class LettuceAddress {
 	 * Returns a factory whose configuration names the real server: this one, or a copy.
 	 * @return {@code null} for static replicas, whose addresses no getter shows
 	 */
-	static @Nullable RedisConnectionFactory reveal(@Nullable RedisConnectionFactory factory, Environment environment) {
-		if (!(factory instanceof LettuceConnectionFactory lettuce) || lettuce.isClusterAware()
-				|| lettuce.isRedisSentinelAware() || lettuce.getSocketConfiguration() != null) {
+	static @Nullable RedisConnectionFactory withExplicitAddress(@Nullable RedisConnectionFactory factory,
+			Environment environment) {
+		if (!(factory instanceof LettuceConnectionFactory lettuce) || !usesHostAndPort(lettuce)) {
 			return factory;
 		}
-		if (lettuce.getHostName().equals("localhost") && lettuce.getPort() == 6379
-				&& hasReplicas(lettuce, environment)) {
+		// A factory with static replicas reports the default address. If sm believed it,
+		// it would connect to the wrong server.
+		boolean reportsDefault = lettuce.getHostName().equals("localhost") && lettuce.getPort() == 6379;
+		if (reportsDefault && hasReplicas(lettuce, environment)) {
 			return null;
 		}
 		RedisStandaloneConfiguration server = new RedisStandaloneConfiguration(lettuce.getHostName(),
 				lettuce.getPort());
 		server.setDatabase(lettuce.getDatabase());
 		server.setPassword(lettuce.getPassword());
-		// the original, if possible, so that sm follows a change of its password
-		return isSame(server, lettuce.getStandaloneConfiguration()) ? lettuce
-				: new LettuceConnectionFactory(server, lettuce.getClientConfiguration());
+		if (isSame(server, lettuce.getStandaloneConfiguration())) {
+			// A copy would miss a later change of the factory's password.
+			return lettuce;
+		}
+		return new LettuceConnectionFactory(server, lettuce.getClientConfiguration());
+	}
+
+	private static boolean usesHostAndPort(LettuceConnectionFactory factory) {
+		return !factory.isClusterAware() && !factory.isRedisSentinelAware() && factory.getSocketConfiguration() == null;
 	}
 
 	private static boolean hasReplicas(LettuceConnectionFactory factory, Environment environment) {

@@ -33,7 +33,7 @@ class RedisCoordinationConfiguration {
 							+ " A ShardedRedisConnectionFactory does not count: declare a LettuceConnectionFactory bean beside it.");
 		}
 		if (ClassUtils.isPresent("io.lettuce.core.RedisClient", beans.getBeanClassLoader())) {
-			redis = LettuceAddress.reveal(redis, environment);
+			redis = LettuceAddress.withExplicitAddress(redis, environment);
 		}
 		if (redis == null) {
 			throw new StartFailureException(

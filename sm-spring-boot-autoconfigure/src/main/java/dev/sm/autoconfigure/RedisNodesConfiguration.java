@@ -45,7 +45,7 @@ class RedisNodesConfiguration {
 	@Order(Ordered.LOWEST_PRECEDENCE)
 	ApplicationRedisFactory smApplicationRedisFactory(ConfigurableListableBeanFactory beans, Environment environment) {
 		return new ApplicationRedisFactory(
-				() -> LettuceAddress.reveal(ServerConnectionFactory.find(beans), environment));
+				() -> LettuceAddress.withExplicitAddress(ServerConnectionFactory.find(beans), environment));
 	}
 
 	@Bean
@@ -60,6 +60,7 @@ class RedisNodesConfiguration {
 
 		private static final String SCHEME = "sm-connection-factory";
 
+		/** Looks the bean up when a pool needs it, so that it is not created early. */
 		private final Supplier<@Nullable RedisConnectionFactory> factory;
 
 		ApplicationRedisFactory(Supplier<@Nullable RedisConnectionFactory> factory) {
@@ -67,20 +68,27 @@ class RedisNodesConfiguration {
 		}
 
 		/**
-		 * Empty if it is not clear which Redis to use, or sm does not support its client.
+		 * Returns the settings of a pool whose only node is the application's Redis. They
+		 * are empty if it is not clear which Redis to use, or sm does not support its
+		 * client.
 		 */
 		Optional<PoolSettings> settings(Environment environment) {
+			if (!(this.factory.get() instanceof LettuceConnectionFactory lettuce)) {
+				return Optional.empty();
+			}
 			Duration timeout = Binder.get(environment)
 				.bind("spring.data.redis.timeout", Duration.class)
 				.orElseGet(() -> Duration.ZERO);
-			// zero means no timeout, but a pool always has one
+			// For Boot, zero means no timeout. A pool needs one, and keeps its default.
 			Map<String, Duration> properties = (timeout.toMillis() > 0) ? Map.of("timeout", timeout) : Map.of();
-			RedisConnectionFactory redis = this.factory.get();
-			return (redis instanceof LettuceConnectionFactory lettuce)
-					? Optional.of(PoolSettingsMapper.defaultPool("redis", url(lettuce), properties)) : Optional.empty();
+			return Optional.of(PoolSettingsMapper.defaultPool("redis", url(lettuce), properties));
 		}
 
-		/** Instances only compare it. The factory makes the connections. */
+		/**
+		 * Returns the node's URL. Instances compare it to notice that they use different
+		 * servers. Nothing connects to it: {@link #create} takes the address and the
+		 * credentials from the connection factory.
+		 */
 		private static String url(LettuceConnectionFactory redis) {
 			return SCHEME + "://" + redis.getHostName() + ":" + redis.getPort() + "/" + redis.getDatabase();
 		}

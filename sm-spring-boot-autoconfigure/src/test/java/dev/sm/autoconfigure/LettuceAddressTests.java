@@ -25,15 +25,16 @@ class LettuceAddressTests {
 		RedisStandaloneConfiguration server = new RedisStandaloneConfiguration("elsewhere", 7000);
 		server.setPassword("secret");
 		LettuceConnectionFactory factory = new LettuceConnectionFactory(server, FROM_REPLICA);
-		assertThat(LettuceAddress.reveal(factory, this.environment)).isSameAs(factory);
+		assertThat(LettuceAddress.withExplicitAddress(factory, this.environment)).isSameAs(factory);
 	}
 
 	@Test
 	void factoryFromAUrlLeadsToItsServer() {
 		LettuceConnectionFactory factory = new LettuceConnectionFactory(
 				LettuceConnectionFactory.createRedisConfiguration("redis://:secret@elsewhere:7000/3"));
-		LettuceConnectionFactory revealed = (LettuceConnectionFactory) LettuceAddress.reveal(factory, this.environment);
-		assertThat(revealed.getStandaloneConfiguration()).extracting("hostName", "port", "database", "password")
+		LettuceConnectionFactory explicit = (LettuceConnectionFactory) LettuceAddress.withExplicitAddress(factory,
+				this.environment);
+		assertThat(explicit.getStandaloneConfiguration()).extracting("hostName", "port", "database", "password")
 			.containsExactly("elsewhere", 7000, 3, RedisPassword.of("secret"));
 	}
 
@@ -41,7 +42,7 @@ class LettuceAddressTests {
 	void staticReplicasAreNotTakenForTheLocalHost() {
 		LettuceConnectionFactory factory = new LettuceConnectionFactory(
 				new RedisStaticMasterReplicaConfiguration("elsewhere", 7000), FROM_REPLICA);
-		assertThat(LettuceAddress.reveal(factory, this.environment)).isNull();
+		assertThat(LettuceAddress.withExplicitAddress(factory, this.environment)).isNull();
 	}
 
 }
