@@ -7,7 +7,6 @@ import java.util.Map;
 
 import dev.sm.fixture.SwitchableStore;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
-import dev.sm.internal.ownership.Application;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -26,9 +25,7 @@ class StoreAwayTests {
 	@Test
 	void theRouterAnswersFromTheLastKnownAssignmentWhileTheStoreIsAway() {
 		SwitchableStore store = new SwitchableStore(LocalCoordinationStore.shared("away-" + System.nanoTime()));
-		OwnershipSettings settings = new OwnershipSettings("/sm", "", Application.named("shop"), "p1",
-				URI.create("http://p1:8080"), "", 1, null, java.util.Set.of(), true, Duration.ofSeconds(3),
-				Duration.ofSeconds(5));
+		OwnershipSettings settings = reachableParticipantWithAShortSession();
 		try (ShardingRuntime runtime = new ShardingRuntime(store, settings, List.of(TestSettings.service("orders", 4)),
 				Runnable::run)) {
 			runtime.register("orders", ShardCallback.NONE);
@@ -37,12 +34,26 @@ class StoreAwayTests {
 			Awaitility.await().until(() -> runtime.manager("orders").held().size() == 4);
 			Awaitility.await().until(() -> router.ownerOf("3").isPresent());
 			ShardOwner owner = router.ownerOf("3").orElseThrow();
+
 			store.cut();
 			Awaitility.await().until(() -> !runtime.status().valid());
+
 			assertThat(runtime.manager("orders").held()).isEmpty();
 			assertThat(router.ownerOf("3")).contains(owner);
 			store.join();
 		}
+	}
+
+	/**
+	 * The router needs the owner's address, and the test waits for the session to expire.
+	 */
+	private static OwnershipSettings reachableParticipantWithAShortSession() {
+		URI address = URI.create("http://p1:8080");
+		Duration sessionTtl = Duration.ofSeconds(3);
+		OwnershipSettings usual = TestSettings.participant("/sm", "p1");
+		return new OwnershipSettings(usual.prefix(), usual.fenceSuffix(), usual.application(), usual.participantId(),
+				address, usual.zone(), usual.weight(), usual.maxShards(), usual.tags(), usual.participates(),
+				sessionTtl, usual.requestTimeout());
 	}
 
 }
