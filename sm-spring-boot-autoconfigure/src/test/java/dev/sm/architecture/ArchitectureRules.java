@@ -146,12 +146,16 @@ final class ArchitectureRules {
 		};
 	}
 
+	/**
+	 * Applications construct {@code ShardedRedisConnectionFactory} themselves, so it
+	 * needs one internal interface to reach its pool.
+	 */
 	private ArchRule apiUsesNothingInternal() {
 		return noClasses().that()
 			.resideOutsideOfPackages(INTERNAL, WIRING)
 			.should()
-			.dependOnClassesThat()
-			.resideInAPackage(INTERNAL)
+			.dependOnClassesThat(JavaClass.Predicates.resideInAPackage(INTERNAL)
+				.and(DescribedPredicate.not(JavaClass.Predicates.simpleName("RedisConnectionSource"))))
 			.allowEmptyShould(true);
 	}
 

@@ -2,6 +2,7 @@ package dev.sm.cache;
 
 import java.util.function.Supplier;
 
+import dev.sm.internal.cache.connection.RedisConnectionSource;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.DataAccessException;
@@ -34,13 +35,19 @@ public class ShardedRedisConnectionFactory implements RedisConnectionFactory {
 
 	/**
 	 * Creates a factory, without a request to a node.
-	 * @param template the template of the pool
+	 * @param template the template of the pool, or a proxy or decorator that returns its
+	 * {@link ShardedTemplate#async() async()} unchanged
 	 * @throws IllegalArgumentException if the pool is replicated, or has keys on a node
 	 * that is not Redis
 	 */
 	public ShardedRedisConnectionFactory(ShardedTemplate template) {
 		this.pool = template.name();
-		this.connections = template.redisConnections();
+		if (!(template.async() instanceof RedisConnectionSource source)) {
+			throw new IllegalArgumentException("The template of pool '" + this.pool
+					+ "' does not lead to a pool of sm (was " + template.getClass().getName()
+					+ "). Give ShardedRedisConnectionFactory the template from ShardedTemplates");
+		}
+		this.connections = source.redisConnections();
 	}
 
 	@Override

@@ -2,7 +2,6 @@ package dev.sm.cache;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * Reads and writes a cache that spreads its keys over several servers. Each server, such
@@ -44,13 +43,5 @@ public interface ShardedTemplate extends ShardedOperations {
 	 * @return the statistics; empty if the pool has no near cache
 	 */
 	Optional<NearCacheStatistics> near();
-
-	/**
-	 * Returns what {@link ShardedRedisConnectionFactory} needs of the pool. Applications
-	 * use that class instead.
-	 * @return a supplier of Spring Data's {@code RedisConnection}
-	 * @throws IllegalArgumentException unless the pool is sharded and its nodes are Redis
-	 */
-	Supplier<?> redisConnections();
 
 }

@@ -6,13 +6,16 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 import dev.sm.cache.AsyncShardedOperations;
 import dev.sm.internal.cache.command.RequestFactory;
+import dev.sm.internal.cache.connection.RedisConnectionSource;
 import dev.sm.internal.cache.loading.Evictions;
 import dev.sm.internal.cache.loading.Loads;
 import dev.sm.internal.cache.loading.ReadThroughLoad;
 import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.cache.redis.PoolConnections;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
@@ -21,7 +24,7 @@ import org.springframework.core.ParameterizedTypeReference;
  * The asynchronous counterpart of {@link BlockingOperations}. Its futures may complete on
  * a thread that reads responses, so their callbacks must not block. Thread-safe.
  */
-final class AsyncOperations implements AsyncShardedOperations {
+final class AsyncOperations implements AsyncShardedOperations, RedisConnectionSource {
 
 	private final Pool pool;
 
@@ -36,6 +39,11 @@ final class AsyncOperations implements AsyncShardedOperations {
 		this.evictions = new Evictions(pool);
 		this.pool = pool;
 		this.requests = requests;
+	}
+
+	@Override
+	public Supplier<?> redisConnections() {
+		return new PoolConnections(this.pool);
 	}
 
 	@Override

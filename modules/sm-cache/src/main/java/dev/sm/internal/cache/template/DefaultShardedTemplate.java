@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 import dev.sm.cache.NearCacheStatistics;
 import dev.sm.cache.Placement;
@@ -15,7 +14,6 @@ import dev.sm.cache.ShardedTemplate;
 import dev.sm.continuum.Explanation;
 import dev.sm.internal.cache.NearCache;
 import dev.sm.internal.cache.pool.Pool;
-import dev.sm.internal.cache.redis.PoolConnections;
 import dev.sm.internal.cache.topology.TaggedContinuum;
 import dev.sm.internal.cache.topology.Topology;
 
@@ -67,11 +65,6 @@ public final class DefaultShardedTemplate extends BlockingOperations implements 
 	@Override
 	public Optional<NearCacheStatistics> near() {
 		return Optional.ofNullable(this.pool.near()).map(NearCache::counts);
-	}
-
-	@Override
-	public Supplier<?> redisConnections() {
-		return new PoolConnections(this.pool);
 	}
 
 	@Override

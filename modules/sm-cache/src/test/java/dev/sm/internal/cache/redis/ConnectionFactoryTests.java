@@ -55,6 +55,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.Mockito.mock;
 
 /** What Spring Data Redis does on a pool where it differs from one Redis. */
 @Tag("full")
@@ -65,6 +67,22 @@ class ConnectionFactoryTests {
 
 	private static StringRedisTemplate redis(ShardedTemplate pool) {
 		return new StringRedisTemplate(new ShardedRedisConnectionFactory(pool));
+	}
+
+	@Test
+	void aTemplateBehindAProxyLeadsToItsPool() {
+		ShardedTemplate pool = servers.open(List.of(servers.get(0).url()), UnaryOperator.identity());
+		ShardedTemplate proxy = mock(ShardedTemplate.class, delegatesTo(pool));
+
+		redis(proxy).opsForValue().set("colour", "blue");
+
+		assertThat(pool.get("colour", String.class)).isEqualTo("blue");
+	}
+
+	@Test
+	void aTemplateWithoutAPoolIsRefused() {
+		assertThatIllegalArgumentException().isThrownBy(() -> redis(mock(ShardedTemplate.class)))
+			.withMessageContaining("the template from ShardedTemplates");
 	}
 
 	@Test
