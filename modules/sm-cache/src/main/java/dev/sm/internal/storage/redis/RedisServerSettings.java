@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration.LettuceClientConfigurationBuilder;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
@@ -46,9 +45,7 @@ interface RedisServerSettings {
 	}
 
 	static RedisServerSettings of(NodeConfig config) {
-		SentinelUrl sentinels = SentinelUrl.of(config);
-		RedisUrl url = (sentinels != null) ? sentinels.server() : RedisUrl.of(config);
-		return new OfUrl(PropertyNames.ofNode(config.id()), url, sentinels, new CurrentCredentials(url), config.ssl());
+		return new OfUrl(config);
 	}
 
 	static RedisServerSettings of(String id, RedisConnectionFactory factory) {
@@ -69,21 +66,16 @@ interface RedisServerSettings {
 
 		private final RedisUrl url;
 
-		/** The sentinels that lead to the server, or {@code null}. */
-		private final @Nullable SentinelUrl sentinels;
-
 		private final CurrentCredentials credentials;
 
 		/** Supplies the TLS context, or {@code null} for the JVM's default. */
 		private final @Nullable Supplier<SSLContext> ssl;
 
-		OfUrl(PropertyNames names, RedisUrl url, @Nullable SentinelUrl sentinels, CurrentCredentials credentials,
-				@Nullable Supplier<SSLContext> ssl) {
-			this.names = names;
-			this.url = url;
-			this.sentinels = sentinels;
-			this.credentials = credentials;
-			this.ssl = ssl;
+		OfUrl(NodeConfig config) {
+			this.names = PropertyNames.ofNode(config.id());
+			this.url = RedisUrl.of(config);
+			this.credentials = new CurrentCredentials(this.url);
+			this.ssl = config.ssl();
 		}
 
 		@Override
@@ -93,18 +85,12 @@ interface RedisServerSettings {
 
 		@Override
 		public RedisConfiguration server() {
-			if (this.sentinels != null) {
-				return this.sentinels.configuration();
-			}
-			RedisStandaloneConfiguration server = new RedisStandaloneConfiguration(this.url.host(), this.url.port());
-			server.setDatabase(this.url.database());
-			return server;
+			return this.url.configuration();
 		}
 
 		@Override
 		public boolean changeCredentials(NodeConfig config) {
-			SentinelUrl others = SentinelUrl.of(config);
-			this.credentials.change((others != null) ? others.server() : RedisUrl.of(config));
+			this.credentials.change(RedisUrl.of(config));
 			return true;
 		}
 

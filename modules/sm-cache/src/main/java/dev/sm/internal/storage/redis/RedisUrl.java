@@ -2,108 +2,178 @@ package dev.sm.internal.storage.redis;
 
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 
 import dev.sm.storage.InvalidNodeException;
 import dev.sm.storage.NodeConfig;
+import io.lettuce.core.RedisURI;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.data.redis.connection.RedisConfiguration;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.util.StringUtils;
+
 /**
- * URL of a Redis node. {@link #toString()} contains no secrets.
+ * The URL of a Redis node. Lettuce's {@link RedisURI} reads it, but is lenient: it takes
+ * {@code my_host:7000} for a host on the default port, and skips unknown parameters. Such
+ * URLs are refused here. Neither errors nor {@link #toString()} contain secrets.
  *
- * @param username the user name, or {@code null}
- * @param password the password, or {@code null}
+ * @param addresses the server, or its sentinels
+ * @param primary the name by which sentinels know the server, or {@code null} without
+ * them
  */
-record RedisUrl(String host, int port, int database, @Nullable String username, @Nullable String password,
-		boolean tls) {
+record RedisUrl(List<Address> addresses, @Nullable String primary, int database, @Nullable String username,
+		@Nullable String password, boolean tls) {
 
-	private static final int DEFAULT_PORT = 6379;
+	private static final String SERVER_FORM = "redis://[[USER]:PASSWORD@]HOST[:PORT][/DATABASE], or rediss:// for TLS";
 
-	private static final int MAX_PORT = 65_535;
+	private static final String SENTINEL_FORM = "redis-sentinel://[[USER]:PASSWORD@]HOST[:PORT][,HOST[:PORT]...][/DATABASE]#PRIMARY, or rediss-sentinel:// for TLS";
 
-	private static final String FORM = "its URL must be redis://[[USER]:PASSWORD@]HOST[:PORT][/DATABASE], or rediss:// for TLS";
+	private static final String BAD_HOST = "the host is missing, or has characters that a host cannot have";
+
+	private static final String BAD_PORT = "PORT is a number from 1 to 65535";
 
 	static RedisUrl of(NodeConfig config) {
-		URI uri = parse(config);
-		String scheme = (uri.getScheme() != null) ? uri.getScheme().toLowerCase(Locale.ROOT) : "";
-		if (!scheme.equals("redis") && !scheme.equals("rediss")) {
-			throw invalid(config, "");
+		URI uri = toUri(config);
+		RedisURI parsed = parse(config, uri);
+		List<Address> addresses = hasSentinels(config) ? sentinels(config, uri, parsed)
+				: List.of(server(config, uri, parsed));
+
+		// RedisURI's credentials would log in as someone else. It drops a user whose
+		// password is configured separately, and splits at an encoded colon.
+		String username = config.username();
+		String password = config.password();
+		int at = uri.getRawAuthority().lastIndexOf('@');
+		if (at >= 0) {
+			String userInfo = uri.getRawAuthority().substring(0, at);
+			int colon = userInfo.indexOf(':');
+			if (username == null && colon > 0) {
+				username = decode(userInfo.substring(0, colon));
+			}
+			if (password == null) {
+				password = decode(userInfo.substring(colon + 1));
+			}
 		}
-		if (uri.getHost() == null) {
-			throw invalid(config, " (the host is missing, or has characters that a host cannot have)");
-		}
-		if (uri.getRawQuery() != null || uri.getRawFragment() != null) {
-			throw invalid(config, " (parameters are not supported)");
-		}
-		String user = null;
-		String password = null;
-		if (uri.getRawUserInfo() != null) {
-			int colon = uri.getRawUserInfo().indexOf(':');
-			user = (colon > 0) ? decode(uri.getRawUserInfo().substring(0, colon)) : null;
-			password = decode(uri.getRawUserInfo().substring(colon + 1));
-		}
-		return new RedisUrl(host(uri), port(config, uri), database(config, uri),
-				(config.username() != null) ? config.username() : user,
-				(config.password() != null) ? config.password() : password, scheme.equals("rediss"));
+		return new RedisUrl(addresses, parsed.getSentinelMasterId(), parsed.getDatabase(), username, password,
+				parsed.isSsl());
 	}
 
-	/**
-	 * Parses the URL. The parser's exception is not passed on, because its message
-	 * contains the whole URL, including the password.
-	 */
-	private static URI parse(NodeConfig config) {
+	private static URI toUri(NodeConfig config) {
+		String scheme = scheme(config);
+		if (!scheme.matches("rediss?(-sentinel)?")) {
+			throw invalid(config, "it has another scheme");
+		}
+		String url = scheme + config.url().substring(scheme.length());
+		if (hasSentinels(config)) {
+			// URI allows the brackets of IPv6 only around a single host.
+			url = url.replace("[", "%5B").replace("]", "%5D");
+		}
 		try {
-			return new URI(config.url());
+			return new URI(url);
 		}
 		catch (URISyntaxException ex) {
-			throw invalid(config, " (" + ex.getReason() + " at index " + ex.getIndex()
-					+ "; special characters in a password must be percent-encoded)");
+			throw invalid(config, ex.getReason() + " at index " + ex.getIndex()
+					+ "; special characters in a password must be percent-encoded");
 		}
 	}
 
-	private static String host(URI uri) {
-		String host = uri.getHost();
-		return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+	private static RedisURI parse(NodeConfig config, URI uri) {
+		try {
+			return RedisURI.create(uri);
+		}
+		catch (IllegalArgumentException | IllegalStateException ex) {
+			throw invalid(config, "a part is missing, or PORT or DATABASE is not a valid number");
+		}
 	}
 
-	private static int port(NodeConfig config, URI uri) {
-		if (uri.getPort() < 0) {
-			return DEFAULT_PORT;
+	private static Address server(NodeConfig config, URI uri, RedisURI parsed) {
+		if (uri.getHost() == null) {
+			throw invalid(config, BAD_HOST);
 		}
-		if (uri.getPort() < 1 || uri.getPort() > MAX_PORT) {
-			throw invalid(config, " (PORT is a number from 1 to " + MAX_PORT + ")");
+		if (uri.getPort() == 0) {
+			throw invalid(config, BAD_PORT);
 		}
-		return uri.getPort();
+		if (uri.getQuery() != null || uri.getFragment() != null) {
+			throw invalid(config, "parameters are not supported");
+		}
+		String withoutBrackets = StringUtils.deleteAny(parsed.getHost(), "[]");
+		return new Address(withoutBrackets, parsed.getPort());
 	}
 
-	private static int database(NodeConfig config, URI uri) {
-		String path = (uri.getRawPath() != null) ? uri.getRawPath() : "";
-		if (path.isEmpty() || path.equals("/")) {
-			return 0;
+	private static List<Address> sentinels(NodeConfig config, URI uri, RedisURI parsed) {
+		String query = uri.getQuery();
+		if (query != null && (uri.getFragment() != null || !query.matches("(?i)sentinelMasterId=[^&;]+"))) {
+			throw invalid(config, "the only parameter is sentinelMasterId, instead of #PRIMARY");
 		}
-		if (!path.matches("/[0-9]{1,5}")) {
-			throw invalid(config, " (DATABASE is a number)");
+		List<Address> addresses = new ArrayList<>();
+		for (RedisURI sentinel : parsed.getSentinels()) {
+			if (!isHost(sentinel.getHost())) {
+				throw invalid(config, BAD_HOST);
+			}
+			if (sentinel.getPort() == 0) {
+				throw invalid(config, BAD_PORT);
+			}
+			addresses.add(new Address(sentinel.getHost(), sentinel.getPort()));
 		}
-		return Integer.parseInt(path.substring(1));
+		return List.copyOf(addresses);
+	}
+
+	private static boolean isHost(String text) {
+		try {
+			return new URI("redis", text, null, null).getHost() != null;
+		}
+		catch (URISyntaxException ex) {
+			return false;
+		}
+	}
+
+	private static boolean hasSentinels(NodeConfig config) {
+		return scheme(config).endsWith("-sentinel");
+	}
+
+	/** Returns the scheme in lower case, which is the only case that Lettuce knows. */
+	private static String scheme(NodeConfig config) {
+		return config.url().split(":", 2)[0].toLowerCase(Locale.ROOT);
+	}
+
+	private static String decode(String text) {
+		return StringUtils.uriDecode(text, StandardCharsets.UTF_8);
 	}
 
 	/**
-	 * Decodes a user name or password. A plus is escaped first, because
-	 * {@link URLDecoder} is made for forms, and would turn it into a space.
+	 * Creates the error without a cause, because parsers quote the URL and its password.
 	 */
-	private static String decode(String text) {
-		return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+	private static InvalidNodeException invalid(NodeConfig config, String detail) {
+		String form = hasSentinels(config) ? SENTINEL_FORM : SERVER_FORM;
+		return new InvalidNodeException(config.id(), "its URL must be " + form + " (" + detail + ")", null);
 	}
 
-	private static InvalidNodeException invalid(NodeConfig config, String detail) {
-		return new InvalidNodeException(config.id(), FORM + detail, null);
+	/** Returns where to connect. {@link CurrentCredentials} supplies the credentials. */
+	RedisConfiguration configuration() {
+		if (this.primary == null) {
+			Address address = this.addresses.get(0);
+			RedisStandaloneConfiguration server = new RedisStandaloneConfiguration(address.host(), address.port());
+			server.setDatabase(this.database);
+			return server;
+		}
+		RedisSentinelConfiguration sentinels = new RedisSentinelConfiguration().master(this.primary);
+		for (Address address : this.addresses) {
+			sentinels.sentinel(address.host(), address.port());
+		}
+		sentinels.setDatabase(this.database);
+		return sentinels;
 	}
 
 	@Override
 	public String toString() {
-		return "RedisUrl[host=" + this.host + ", port=" + this.port + ", database=" + this.database + "]";
+		return "RedisUrl[addresses=" + this.addresses + ", database=" + this.database + "]";
+	}
+
+	record Address(String host, int port) {
 	}
 
 }

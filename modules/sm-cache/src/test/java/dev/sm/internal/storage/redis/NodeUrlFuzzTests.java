@@ -38,8 +38,8 @@ public class NodeUrlFuzzTests {
 	private static void read(String url) {
 		try {
 			RedisUrl read = RedisUrl.of(new NodeConfig("n1", url, null, null, Duration.ofSeconds(1), null));
-			assertThat(read.host()).isNotEmpty();
-			assertThat(read.port()).isBetween(1, 65_535);
+			assertThat(read.addresses().get(0).host()).isNotEmpty();
+			assertThat(read.addresses().get(0).port()).isBetween(1, 65_535);
 			assertThat(read.toString()).doesNotContain(PASSWORD);
 		}
 		catch (InvalidNodeException ex) {

@@ -1,7 +1,9 @@
 package dev.sm.internal.storage.redis;
 
 import java.time.Duration;
+import java.util.List;
 
+import dev.sm.internal.storage.redis.RedisUrl.Address;
 import dev.sm.storage.InvalidNodeException;
 import dev.sm.storage.NodeConfig;
 import org.junit.jupiter.api.Test;
@@ -15,38 +17,58 @@ class RedisUrlTests {
 
 	@Test
 	void hostIsEnough() {
-		assertThat(url("redis://cache")).isEqualTo(new RedisUrl("cache", 6379, 0, null, null, false));
+		assertThat(url("redis://cache"))
+			.isEqualTo(new RedisUrl(List.of(new Address("cache", 6379)), null, 0, null, null, false));
 	}
 
 	@Test
 	void everythingCanBeSaid() {
 		assertThat(url("rediss://me:p%40ss+w%2F@cache.example:7000/3"))
-			.isEqualTo(new RedisUrl("cache.example", 7000, 3, "me", "p@ss+w/", true));
+			.isEqualTo(new RedisUrl(List.of(new Address("cache.example", 7000)), null, 3, "me", "p@ss+w/", true));
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "redis://:secret@cache", "redis://secret@cache" })
 	void passwordNeedsNoUser(String url) {
-		assertThat(url(url)).isEqualTo(new RedisUrl("cache", 6379, 0, null, "secret", false));
+		assertThat(url(url))
+			.isEqualTo(new RedisUrl(List.of(new Address("cache", 6379)), null, 0, null, "secret", false));
 	}
 
 	@Test
 	void addressMayBeOfVersionSix() {
-		assertThat(url("redis://[::1]:7000").host()).isEqualTo("::1");
+		assertThat(url("redis://[::1]:7000").addresses()).containsExactly(new Address("::1", 7000));
+	}
+
+	@Test
+	void schemeMayBeInUpperCase() {
+		assertThat(url("REDISS://cache")).isEqualTo(url("rediss://cache"));
+	}
+
+	@Test
+	void userNeedsNoPassword() {
+		assertThat(url("redis://me:@cache").username()).isEqualTo("me");
+	}
+
+	@Test
+	void encodedColonBelongsToThePassword() {
+		assertThat(url("redis://s€%3Acr%C3%A9t@cache")).extracting(RedisUrl::username, RedisUrl::password)
+			.containsExactly(null, "s€:crét");
 	}
 
 	@Test
 	void configuredCredentialsGoBeforeThoseOfTheUrl() {
 		RedisUrl url = RedisUrl
 			.of(new NodeConfig("n1", "redis://me:mine@cache", "you", "yours", Duration.ofSeconds(1), null));
-		assertThat(url).isEqualTo(new RedisUrl("cache", 6379, 0, "you", "yours", false));
+		assertThat(url).isEqualTo(new RedisUrl(List.of(new Address("cache", 6379)), null, 0, "you", "yours", false));
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "redis:", "redis://", "redis:///3", "http://:hidden@cache", "redis://:hidden@cache/x",
 			"redis://:hidden@cache?timeout=1s", "redis://:hid#den@cache", "redis://:hid den@cache",
 			"redis://:hidden%2@cache", "redis://:hidden%zz@cache", "redis://u:hidden@a_b@cache",
-			"redis://:hidden@cache:99999999999", "redis://:hidden@cache:70000", "" })
+			"redis://:hidden@cache:99999999999", "redis://:hidden@cache:70000", "redis://:hidden@my_cache:7000",
+			"redis://:hidden@cache:0", "redis://:hidden@one,two", "redis://me:1/hidden@cache",
+			"redis://:hidden@cache/-1", "redis://:hidden@cache#main", "" })
 	void badUrlIsRefusedWithoutShowingIt(String url) {
 		assertThatExceptionOfType(InvalidNodeException.class).isThrownBy(() -> url(url))
 			.withMessageContaining("node 'n1'")

@@ -1,8 +1,8 @@
 package dev.sm.internal.storage.redis;
 
 import java.time.Duration;
-import java.util.Set;
 
+import dev.sm.internal.storage.redis.RedisUrl.Address;
 import dev.sm.storage.InvalidNodeException;
 import dev.sm.storage.NodeConfig;
 import io.lettuce.core.RedisURI;
@@ -19,37 +19,42 @@ class SentinelUrlTests {
 	@ValueSource(strings = { "redis-sentinel://me:p%40ss@one:7000,two/3#main",
 			"rediss-sentinel://me:p%40ss@one:7000,two/3?sentinelMasterId=main" })
 	void readsWhatLettuceReads(String text) {
-		SentinelUrl url = url(text);
+		RedisUrl url = url(text);
 		RedisURI same = RedisURI.create(text);
-		assertThat(url).isNotNull();
-		assertThat(url.sentinels()).isEqualTo(Set.of("one:7000", "two:26379"))
-			.allMatch((sentinel) -> same.getSentinels()
-				.stream()
-				.anyMatch((uri) -> sentinel.equals(uri.getHost() + ":" + uri.getPort())));
+		assertThat(url.addresses()).containsExactly(new Address("one", 7000), new Address("two", 26379));
 		assertThat(url.primary()).isEqualTo("main").isEqualTo(same.getSentinelMasterId());
-		assertThat(url.server().database()).isEqualTo(3).isEqualTo(same.getDatabase());
-		assertThat(url.server().password()).isEqualTo("p@ss");
-		assertThat(url.server().username()).isEqualTo("me");
-		assertThat(url.server().tls()).isEqualTo(same.isSsl());
+		assertThat(url.database()).isEqualTo(3).isEqualTo(same.getDatabase());
+		assertThat(url.password()).isEqualTo("p@ss");
+		assertThat(url.username()).isEqualTo("me");
+		assertThat(url.tls()).isEqualTo(same.isSsl());
 	}
 
 	@Test
-	void anotherUrlIsNone() {
-		assertThat(url("redis://cache")).isNull();
+	void anotherUrlHasNoPrimary() {
+		assertThat(url("redis://cache").primary()).isNull();
+	}
+
+	@Test
+	void addressesMayBeOfVersionSix() {
+		assertThat(url("redis-sentinel://[::1]:7000,[::2]#main").addresses()).containsExactly(new Address("::1", 7000),
+				new Address("::2", 26379));
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "redis-sentinel://:hidden@one", "redis-sentinel:", "redis-sentinel://:hidden@#main",
 			"redis-sentinel://:hidden@one,,two#main", "redis-sentinel://:hidden@one:70000#main",
-			"redis-sentinel://:hid@den@one/x#main" })
+			"redis-sentinel://:hid@den@one/x#main", "redis-sentinel://:hidden@one:1;two:2#main",
+			"redis-sentinel://:hidden@one:0#main", "redis-sentinel://:hidden@one?timeout=1s#main",
+			"redis-sentinel://:hidden@one?sentinelMasterId=main&database=2", "redis-sentinel://me:hidden#main" })
 	void badUrlIsRefusedWithoutShowingIt(String text) {
 		assertThatExceptionOfType(InvalidNodeException.class).isThrownBy(() -> url(text))
 			.withMessageContaining("node 'n1'")
-			.satisfies((ex) -> assertThat(ex.toString()).doesNotContain("hid").doesNotContain("den"));
+			.satisfies((ex) -> assertThat(ex.toString()).doesNotContain("hid").doesNotContain("den"))
+			.withNoCause();
 	}
 
-	private static SentinelUrl url(String url) {
-		return SentinelUrl.of(new NodeConfig("n1", url, null, null, Duration.ofSeconds(1), null));
+	private static RedisUrl url(String url) {
+		return RedisUrl.of(new NodeConfig("n1", url, null, null, Duration.ofSeconds(1), null));
 	}
 
 }
