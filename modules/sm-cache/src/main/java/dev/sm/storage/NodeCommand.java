@@ -145,16 +145,6 @@ public sealed interface NodeCommand<R> permits KeyCommand, MigrationCommand, Nod
 			TimeToLive.check(ttl);
 		}
 
-		/**
-		 * Creates a command that writes one value.
-		 * @param key the key
-		 * @param value the value
-		 * @return the command, without TTL and fence
-		 */
-		public static Put of(byte[] key, byte[] value) {
-			return new Put(List.of(new KeyValue(key, value)), null, null);
-		}
-
 		@Override
 		public List<byte[]> keys() {
 			return this.entries.stream().map(KeyValue::key).toList();
@@ -226,16 +216,6 @@ public sealed interface NodeCommand<R> permits KeyCommand, MigrationCommand, Nod
 	 */
 	record Increment(byte[] key, long delta, @Nullable Duration ttl,
 			@Nullable Fence fence) implements KeyCommand<Long> {
-
-		/**
-		 * Creates a command without a TTL.
-		 * @param key the key
-		 * @param delta the number to add
-		 * @param fence the ownership under which the number is changed, or {@code null}
-		 */
-		public Increment(byte[] key, long delta, @Nullable Fence fence) {
-			this(key, delta, null, fence);
-		}
 
 		public Increment {
 			ReservedKeys.requireNotMetadata(key);

@@ -262,7 +262,7 @@ public abstract class NodeMigrationContractTests {
 		run(new MigrationCommand.Stage(GUARD, List.of(staging("p:7:1", "8"))));
 		assertThat(target(get("k", "p:7:2")).<List<byte[]>>response().get(0)).isNull();
 		assertThat(target(get("k", null)).<List<byte[]>>response().get(0)).isNull();
-		Operation increment = new Operation(new NodeCommand.Increment(bytes("k"), 5, null), "p:7:1");
+		Operation increment = new Operation(new NodeCommand.Increment(bytes("k"), 5, null, null), "p:7:1");
 		assertThat(target(increment).<Long>response()).isEqualTo(13);
 		assertThat(target(increment).<Long>response()).isEqualTo(18);
 		assertThat(scanKeys().staged()).isEmpty();
@@ -435,7 +435,7 @@ public abstract class NodeMigrationContractTests {
 	@Test
 	void drainCompletesOnceAllIsDone() {
 		for (int i = 0; i < 100; i++) {
-			this.node.execute(new NodeCommand.Increment(bytes("n"), 1, null));
+			this.node.execute(new NodeCommand.Increment(bytes("n"), 1, null, null));
 		}
 		assertThat(run(new MigrationCommand.Drain())).isTrue();
 		assertThat(value("n")).isEqualTo("100");
@@ -532,11 +532,11 @@ public abstract class NodeMigrationContractTests {
 	}
 
 	private static Operation increment(String key) {
-		return operation(new NodeCommand.Increment(bytes(key), 5, null));
+		return operation(new NodeCommand.Increment(bytes(key), 5, null, null));
 	}
 
 	private static Operation putOperation(String key, String value) {
-		return operation(NodeCommand.Put.of(bytes(key), bytes(value)));
+		return operation(putOf(bytes(key), bytes(value)));
 	}
 
 	private static Operation nx(String key, String value) {
@@ -577,6 +577,11 @@ public abstract class NodeMigrationContractTests {
 
 	private static String text(byte[] bytes) {
 		return new String(bytes, StandardCharsets.UTF_8);
+	}
+
+	/** Returns a command that writes one value, without TTL and fence. */
+	private static NodeCommand.Put putOf(byte[] key, byte[] value) {
+		return new NodeCommand.Put(List.of(new KeyValue(key, value)), null, null);
 	}
 
 }

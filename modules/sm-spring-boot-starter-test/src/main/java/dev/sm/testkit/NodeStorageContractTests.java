@@ -103,8 +103,8 @@ public abstract class NodeStorageContractTests {
 	void commandsForOneKeyKeepTheirOrder() {
 		for (int round = 0; round < 10; round++) {
 			NodeStorage node = node();
-			node.execute(NodeCommand.Put.of(bytes("k"), bytes("old")));
-			node.execute(NodeCommand.Put.of(bytes("k"), bytes("new")));
+			node.execute(putOf(bytes("k"), bytes("old")));
+			node.execute(putOf(bytes("k"), bytes("new")));
 			var between = node.execute(NodeCommand.Get.of(bytes("k")));
 			node.execute(new NodeCommand.Delete(keys("k", "k"), null));
 			assertThat(get("k")).isNull();
@@ -143,7 +143,7 @@ public abstract class NodeStorageContractTests {
 		for (int i = 0; i < all.length; i++) {
 			all[i] = (byte) i;
 		}
-		run(NodeCommand.Put.of(all, all));
+		run(putOf(all, all));
 		assertThat(run(NodeCommand.Get.of(all)).get(0)).isEqualTo(all);
 	}
 
@@ -168,7 +168,7 @@ public abstract class NodeStorageContractTests {
 	void valueMayBeAMegabyte() {
 		byte[] value = new byte[1 << 20];
 		Arrays.fill(value, (byte) 0xA5);
-		run(NodeCommand.Put.of(bytes("big"), value));
+		run(putOf(bytes("big"), value));
 		assertThat(run(NodeCommand.Get.of(bytes("big"))).get(0)).isEqualTo(value);
 	}
 
@@ -306,7 +306,7 @@ public abstract class NodeStorageContractTests {
 	@ValueSource(longs = { 1, Long.MAX_VALUE })
 	void incrementThatOverflowsChangesNothing(long delta) {
 		put("k", Long.toString(Long.MAX_VALUE));
-		assertFails(NodeCommandException.class, new NodeCommand.Increment(bytes("k"), delta, null));
+		assertFails(NodeCommandException.class, new NodeCommand.Increment(bytes("k"), delta, null, null));
 		assertThat(get("k")).isEqualTo(Long.toString(Long.MAX_VALUE));
 	}
 
@@ -314,7 +314,7 @@ public abstract class NodeStorageContractTests {
 	@ValueSource(strings = { "", "x", "1.5", " 1", "1 ", "01", "+1", "-0", "9223372036854775808" })
 	void whatIsNotANumberIsNotIncremented(String value) {
 		put("k", value);
-		assertFails(NodeCommandException.class, new NodeCommand.Increment(bytes("k"), 1, null));
+		assertFails(NodeCommandException.class, new NodeCommand.Increment(bytes("k"), 1, null, null));
 		assertThat(get("k")).isEqualTo(value);
 	}
 
@@ -322,7 +322,7 @@ public abstract class NodeStorageContractTests {
 	void failureIsNotWrapped() {
 		put("k", "x");
 		CompletableFuture<Throwable> reported = new CompletableFuture<>();
-		this.node.execute(new NodeCommand.Increment(bytes("k"), 1, null))
+		this.node.execute(new NodeCommand.Increment(bytes("k"), 1, null, null))
 			.whenComplete((sum, error) -> reported.complete(error));
 		assertThat(reported.orTimeout(20, TimeUnit.SECONDS).join()).isInstanceOf(NodeCommandException.class);
 	}
@@ -358,7 +358,7 @@ public abstract class NodeStorageContractTests {
 		return List.of(new NodeCommand.Put(List.of(entry("k", "bad")), null, old),
 				new NodeCommand.Put(List.of(entry("k", "bad"), entry("l", "bad")), LONG, old),
 				new NodeCommand.PutIfAbsent(entry("l", "bad"), null, old), new NodeCommand.Delete(keys("k"), old),
-				new NodeCommand.Increment(bytes("k"), 1, old),
+				new NodeCommand.Increment(bytes("k"), 1, null, old),
 				new NodeCommand.Expire(bytes("k"), Duration.ofMillis(1), old), new NodeCommand.RaiseFence(old));
 	}
 
@@ -379,7 +379,7 @@ public abstract class NodeStorageContractTests {
 				new NodeCommand.Put(List.of(entry("k", "3"), entry("l", "4")), LONG, fence),
 				new NodeCommand.PutIfAbsent(entry("l", "3"), null, fence),
 				new NodeCommand.PutIfAbsent(entry("k", "3"), LONG, fence), new NodeCommand.Delete(keys("k"), fence),
-				new NodeCommand.Increment(bytes("k"), 1, fence), new NodeCommand.Expire(bytes("k"), LONG, fence),
+				new NodeCommand.Increment(bytes("k"), 1, null, fence), new NodeCommand.Expire(bytes("k"), LONG, fence),
 				new NodeCommand.RaiseFence(fence));
 	}
 
@@ -406,7 +406,7 @@ public abstract class NodeStorageContractTests {
 		Fence fence = new Fence("orders/1", 5);
 		run(new NodeCommand.Put(List.of(entry("n", "41"), entry("e", "")), LONG, fence));
 		assertThat(get("e")).isEmpty();
-		assertThat(run(new NodeCommand.Increment(bytes("n"), 1, fence))).isEqualTo(42);
+		assertThat(run(new NodeCommand.Increment(bytes("n"), 1, null, fence))).isEqualTo(42);
 		assertThat(run(new NodeCommand.PutIfAbsent(entry("n", "x"), null, fence))).isFalse();
 		assertThat(run(new NodeCommand.PutIfAbsent(entry("m", "x"), LONG, fence))).isTrue();
 		assertThat(run(new NodeCommand.Expire(bytes("n"), LONG, fence))).isTrue();
@@ -418,8 +418,8 @@ public abstract class NodeStorageContractTests {
 	void fencedIncrementIsExactInAllItsRange() {
 		Fence fence = new Fence("orders/1", 5);
 		put("k", Long.toString(Long.MAX_VALUE - 1));
-		assertThat(run(new NodeCommand.Increment(bytes("k"), 1, fence))).isEqualTo(Long.MAX_VALUE);
-		assertFails(NodeCommandException.class, new NodeCommand.Increment(bytes("k"), 1, fence));
+		assertThat(run(new NodeCommand.Increment(bytes("k"), 1, null, fence))).isEqualTo(Long.MAX_VALUE);
+		assertFails(NodeCommandException.class, new NodeCommand.Increment(bytes("k"), 1, null, fence));
 	}
 
 	@Test
@@ -526,7 +526,7 @@ public abstract class NodeStorageContractTests {
 	@Test
 	void prefixIsAnyBytes() {
 		byte[] key = { (byte) 0xFF, 0, (byte) 0x80, '*' };
-		run(NodeCommand.Put.of(key, key));
+		run(putOf(key, key));
 		ScanPage page = scanAll(new byte[] { (byte) 0xFF, 0 }, 100).get(0);
 		assertThat(page.keys()).singleElement().isEqualTo(key);
 	}
@@ -690,9 +690,8 @@ public abstract class NodeStorageContractTests {
 	void closedNodeFailsEveryCommand() {
 		put("k", "v");
 		this.node.close();
-		for (NodeCommand<?> command : List.of(NodeCommand.Get.of(bytes("k")),
-				NodeCommand.Put.of(bytes("k"), bytes("v")), new NodeCommand.Ping(),
-				new NodeCommand.RaiseFence(new Fence("orders/1", 3)))) {
+		for (NodeCommand<?> command : List.of(NodeCommand.Get.of(bytes("k")), putOf(bytes("k"), bytes("v")),
+				new NodeCommand.Ping(), new NodeCommand.RaiseFence(new Fence("orders/1", 3)))) {
 			assertFails(NodeUnavailableException.class, command);
 		}
 	}
@@ -755,7 +754,7 @@ public abstract class NodeStorageContractTests {
 	}
 
 	protected final void put(String key, String value) {
-		run(NodeCommand.Put.of(bytes(key), bytes(value)));
+		run(putOf(bytes(key), bytes(value)));
 	}
 
 	protected final String get(String key) {
@@ -772,7 +771,7 @@ public abstract class NodeStorageContractTests {
 	}
 
 	protected final long increment(String key, long delta) {
-		return run(new NodeCommand.Increment(bytes(key), delta, null));
+		return run(new NodeCommand.Increment(bytes(key), delta, null, null));
 	}
 
 	protected final Set<String> scan(String prefix, int count) {
@@ -838,6 +837,11 @@ public abstract class NodeStorageContractTests {
 
 	protected static String text(byte[] bytes) {
 		return (bytes != null) ? new String(bytes, StandardCharsets.UTF_8) : null;
+	}
+
+	/** Returns a command that writes one value, without TTL and fence. */
+	private static NodeCommand.Put putOf(byte[] key, byte[] value) {
+		return new NodeCommand.Put(List.of(new KeyValue(key, value)), null, null);
 	}
 
 }

@@ -71,11 +71,6 @@ public final class NodeBulkhead {
 		this.inFlight.decrementAndGet();
 	}
 
-	/** Returns the number of operations in flight to the node. */
-	public int inFlight() {
-		return this.inFlight.get();
-	}
-
 	/** Returns the reason why operations are currently rejected. */
 	public String reason() {
 		return this.open

@@ -87,10 +87,6 @@ final class CommandTable {
 		return !READS.contains(Words.keyword(words, 0));
 	}
 
-	static Map<String, Entry> all() {
-		return COMMANDS;
-	}
-
 	/**
 	 * Looks up a command by its name in upper case.
 	 * @throws InvalidDataAccessApiUsageException if a pool cannot execute it

@@ -59,6 +59,8 @@ import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeRecord;
 import dev.sm.storage.ScanPage;
 
+import static dev.sm.internal.storage.TestCommands.putOf;
+
 /**
  * A simulated world of one pool: nodes, a store, and instances with the machines and the
  * operations of production, which are paused, killed and cut off while migrations begin,
@@ -155,12 +157,12 @@ final class MigrationWorld {
 			byte[] key = key(i).getBytes(StandardCharsets.UTF_8);
 			int owner = topology.owner(key).position();
 			if (i % 3 != 0) {
-				this.nodes.get(owner).now(NodeCommand.Put.of(key, bytes(i)));
+				this.nodes.get(owner).now(putOf(key, bytes(i)));
 				this.history.initially(key(i), i);
 			}
 			for (int other = 0; other < NODES; other++) {
 				if (other != owner && this.time.chance(0.2)) {
-					this.nodes.get(other).now(NodeCommand.Put.of(key, bytes(900 + i)));
+					this.nodes.get(other).now(putOf(key, bytes(900 + i)));
 				}
 			}
 		}

@@ -16,6 +16,8 @@ import dev.sm.storage.ValueWithTtl;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import static dev.sm.internal.storage.TestCommands.putOf;
+
 /**
  * A read is under way while its key changes: what is kept in memory afterwards is what
  * the node has.
@@ -36,7 +38,7 @@ class NearNodeRaceTests {
 	void aReadAgainstAWriteFromHere() {
 		Races.holds("near cache, written", () -> {
 			World world = new World(new ConcurrentHashMap<>());
-			Races.atOnce(world::read, () -> world.near.execute(NodeCommand.Put.of(KEY, new byte[] { 2 })));
+			Races.atOnce(world::read, () -> world.near.execute(putOf(KEY, new byte[] { 2 })));
 			Races.require(world.read() == 2, "what is kept is what the node has");
 		});
 	}

@@ -19,6 +19,7 @@ import dev.sm.storage.ValueWithTtl;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import static dev.sm.internal.storage.TestCommands.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -82,7 +83,7 @@ class NearNodeTests {
 	@Test
 	void aWriteFromHereKeepsOutWhatIsBeingRead() {
 		CompletableFuture<String> reading = this.node.held(() -> get("k"));
-		this.near.execute(NodeCommand.Put.of(bytes("k"), bytes("2")));
+		this.near.execute(putOf(bytes("k"), bytes("2")));
 		this.node.answer();
 		assertThat(reading.join()).isEqualTo("1");
 		assertThat(read("k")).isEqualTo("2");
@@ -91,7 +92,7 @@ class NearNodeTests {
 	@Test
 	void aWriteIsForgottenBeforeItGetsAResponse() {
 		CompletableFuture<Boolean> written = this.node
-			.held(() -> this.near.execute(NodeCommand.Put.of(bytes("k"), bytes("2"))).toCompletableFuture());
+			.held(() -> this.near.execute(putOf(bytes("k"), bytes("2"))).toCompletableFuture());
 		// the node has executed the write only when it answers
 		this.node.values.put("k", "1");
 		read("k");
@@ -172,7 +173,7 @@ class NearNodeTests {
 		read("k");
 		this.node.values.put("k", "2");
 		assertThat(text(this.near.executeDirectly(NodeCommand.Get.of(bytes("k")))).join()).isEqualTo("2");
-		this.near.executeDirectly(NodeCommand.Put.of(bytes("k"), bytes("3")));
+		this.near.executeDirectly(putOf(bytes("k"), bytes("3")));
 		assertThat(read("k")).isEqualTo("3");
 	}
 

@@ -68,7 +68,8 @@ class LoadRaceTests {
 				}
 			};
 			Races.atOnce(caller, caller);
-			Races.require(health.inFlight() == 0, "all have left");
+			Races.require(health.tryAcquirePermission(), "all have left");
+			Races.require(!health.tryAcquirePermission(), "still one place");
 		});
 	}
 

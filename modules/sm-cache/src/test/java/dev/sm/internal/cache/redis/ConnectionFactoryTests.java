@@ -49,6 +49,7 @@ import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.core.RedisCallback;
 import org.springframework.data.redis.core.StringRedisTemplate;
 import org.springframework.data.redis.core.script.RedisScript;
+import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -251,7 +252,7 @@ class ConnectionFactoryTests {
 
 		for (CommandDetail command : known) {
 			String name = command.getName().toUpperCase(Locale.ROOT);
-			CommandTable.Entry entry = CommandTable.all().get(name);
+			CommandTable.Entry entry = commandTable().get(name);
 			boolean hasKeys = command.getFirstKeyPosition() > 0 || command.getFlags().contains(Flag.MOVABLEKEYS);
 			boolean supported = entry != null && entry.kind().compareTo(Kind.ANY_KEYS) <= 0;
 			if (hasKeys && (entry == null || (supported && !compared.contains(name)))) {
@@ -281,11 +282,15 @@ class ConnectionFactoryTests {
 	}
 
 	private static Set<String> commands(Kind kind) {
-		return CommandTable.all()
-			.keySet()
+		return commandTable().keySet()
 			.stream()
-			.filter((name) -> CommandTable.all().get(name).kind() == kind)
+			.filter((name) -> commandTable().get(name).kind() == kind)
 			.collect(Collectors.toSet());
+	}
+
+	@SuppressWarnings("unchecked")
+	private static Map<String, CommandTable.Entry> commandTable() {
+		return (Map<String, CommandTable.Entry>) ReflectionTestUtils.getField(CommandTable.class, "COMMANDS");
 	}
 
 }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import static dev.sm.internal.storage.TestCommands.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -103,7 +104,7 @@ abstract class DatabaseFaultTests {
 				statement.execute("kill " + id);
 			}
 		}
-		assertThat(run(new NodeCommand.Increment(bytes("n"), 1, null))).isEqualTo(1);
+		assertThat(run(new NodeCommand.Increment(bytes("n"), 1, null, null))).isEqualTo(1);
 		put("k", "w");
 		assertThat(get("k")).isEqualTo("w");
 	}
@@ -114,7 +115,7 @@ abstract class DatabaseFaultTests {
 		this.node = JdbcNodes.on(this.server, this.server.url(), Duration.ofSeconds(60));
 		byte[] value = new byte[Entries.MAX_VALUE];
 		Arrays.fill(value, (byte) '\'');
-		run(NodeCommand.Put.of(bytes("big"), value));
+		run(putOf(bytes("big"), value));
 		assertThat(run(NodeCommand.Get.of(bytes("big"))).get(0)).isEqualTo(value);
 	}
 
@@ -156,7 +157,7 @@ abstract class DatabaseFaultTests {
 	}
 
 	void put(String key, String value) {
-		run(NodeCommand.Put.of(bytes(key), bytes(value)));
+		run(putOf(bytes(key), bytes(value)));
 	}
 
 	String get(String key) {

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
+import static dev.sm.internal.storage.TestCommands.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -61,7 +62,7 @@ class JdbcNodeTests {
 			.mapToObj((i) -> new KeyValue(bytes("k" + i), bytes("v")))
 			.toList();
 		run(new NodeCommand.Put(entries, Duration.ofMillis(1), null));
-		run(NodeCommand.Put.of(bytes("stays"), bytes("v")));
+		run(putOf(bytes("stays"), bytes("v")));
 		await().until(() -> rows("sm_entry") == 1);
 		assertThat(run(NodeCommand.Get.of(bytes("stays"))).get(0)).isEqualTo(bytes("v"));
 	}
@@ -74,16 +75,16 @@ class JdbcNodeTests {
 	@Test
 	void keysOfAnyLengthUpToTheLimitAreTaken() {
 		byte[] longest = new byte[Entries.MAX_KEY];
-		run(NodeCommand.Put.of(longest, bytes("v")));
+		run(putOf(longest, bytes("v")));
 		assertThat(run(NodeCommand.Get.of(longest)).get(0)).isEqualTo(bytes("v"));
-		assertFails(NodeCommandException.class, NodeCommand.Put.of(new byte[Entries.MAX_KEY + 1], bytes("v")),
+		assertFails(NodeCommandException.class, putOf(new byte[Entries.MAX_KEY + 1], bytes("v")),
 				"at most 2048 bytes (had 2049)");
 		assertThat(run(NodeCommand.Get.of(new byte[Entries.MAX_KEY + 1])).get(0)).isNull();
 	}
 
 	@Test
 	void valueBeyondTheLimitIsRefused() {
-		assertFails(NodeCommandException.class, NodeCommand.Put.of(bytes("k"), new byte[Entries.MAX_VALUE + 1]),
+		assertFails(NodeCommandException.class, putOf(bytes("k"), new byte[Entries.MAX_VALUE + 1]),
 				"a value must have at most");
 	}
 
@@ -104,12 +105,12 @@ class JdbcNodeTests {
 		this.node = node(JdbcNodes.DEFAULT, first);
 		NodeStorage other = node(JdbcNodes.DEFAULT, second);
 		try {
-			run(NodeCommand.Put.of(bytes("k"), bytes("v")));
+			run(putOf(bytes("k"), bytes("v")));
 			run(other, new NodeCommand.Ping());
 			first.open.set(false);
 			assertThat(run(other, new MigrationCommand.CloseConnections("sm:p:", Set.of("sm:p:b")))).isEqualTo(1);
-			for (NodeCommand<?> command : List.of(NodeCommand.Get.of(bytes("k")),
-					NodeCommand.Put.of(bytes("k"), bytes("late")), new NodeCommand.Ping())) {
+			for (NodeCommand<?> command : List.of(NodeCommand.Get.of(bytes("k")), putOf(bytes("k"), bytes("late")),
+					new NodeCommand.Ping())) {
 				assertFails(NodeUnavailableException.class, command, "it must follow first");
 			}
 			assertThat(run(other, NodeCommand.Get.of(bytes("k"))).get(0)).isEqualTo(bytes("v"));

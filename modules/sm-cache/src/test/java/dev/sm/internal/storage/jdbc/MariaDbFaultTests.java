@@ -52,7 +52,7 @@ class MariaDbFaultTests extends DatabaseFaultTests {
 		while (!stop.isDone()) {
 			sent.incrementAndGet();
 			try {
-				run(new NodeCommand.Increment(bytes("n"), 1, null));
+				run(new NodeCommand.Increment(bytes("n"), 1, null, null));
 				answered.incrementAndGet();
 			}
 			catch (NodeUnavailableException ex) {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static dev.sm.internal.storage.TestCommands.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -142,7 +143,7 @@ class MemoryNodeTests {
 	}
 
 	private static void put(NodeStorage node, String key, String value) {
-		execute(node, NodeCommand.Put.of(bytes(key), bytes(value)));
+		execute(node, putOf(bytes(key), bytes(value)));
 	}
 
 	private static String get(NodeStorage node, String key) {

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
+import static dev.sm.internal.storage.TestCommands.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -102,7 +103,7 @@ class RedisClusterTests {
 	void scanGoesOverAllServers() {
 		Set<String> keys = new HashSet<>();
 		for (int i = 0; i < 100; i++) {
-			run(NodeCommand.Put.of(bytes("k" + i), bytes("v")));
+			run(putOf(bytes("k" + i), bytes("v")));
 			keys.add("k" + i);
 		}
 		Set<String> reported = new HashSet<>();
@@ -142,7 +143,7 @@ class RedisClusterTests {
 
 	@Test
 	void nodeComesBackAfterLostConnections() {
-		run(NodeCommand.Put.of(bytes("k"), bytes("v")));
+		run(putOf(bytes("k"), bytes("v")));
 		servers.forEach((server) -> server.execute("CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes"));
 		await().ignoreExceptions()
 			.untilAsserted(() -> assertThat(run(NodeCommand.Get.of(bytes("k"))).get(0)).isEqualTo(bytes("v")));
@@ -160,14 +161,14 @@ class RedisClusterTests {
 			this.node = RedisNodes.ofConnectionFactory(
 					new LettuceConnectionFactory(new RedisClusterConfiguration(List.of("127.0.0.1:" + network.port()))),
 					Duration.ofSeconds(20));
-			run(new NodeCommand.Increment(bytes("k"), 1, null));
+			run(new NodeCommand.Increment(bytes("k"), 1, null, null));
 			server.execute("CONFIG", "RESETSTAT");
 			server.pause();
 			try {
 				List<CompletableFuture<Long>> increments = new ArrayList<>();
 				for (int i = 0; i < 5; i++) {
-					increments
-						.add(this.node.execute(new NodeCommand.Increment(bytes("k"), 1, null)).toCompletableFuture());
+					increments.add(this.node.execute(new NodeCommand.Increment(bytes("k"), 1, null, null))
+						.toCompletableFuture());
 				}
 				network.cut();
 				assertThat(increments)
@@ -179,7 +180,7 @@ class RedisClusterTests {
 				server.resume();
 			}
 			long sum = await().ignoreExceptions()
-				.until(() -> run(new NodeCommand.Increment(bytes("k"), 1, null)), (value) -> true);
+				.until(() -> run(new NodeCommand.Increment(bytes("k"), 1, null, null)), (value) -> true);
 			assertThat(sum).as("1 before, 0 to 5 unanswered, 1 after").isBetween(2L, 7L);
 			assertThat(server.execute("INFO", "commandstats")).contains("cmdstat_incrby:calls=" + (sum - 1) + ",");
 		}

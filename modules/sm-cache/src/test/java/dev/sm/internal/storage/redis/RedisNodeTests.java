@@ -36,6 +36,7 @@ import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
+import static dev.sm.internal.storage.TestCommands.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -92,7 +93,7 @@ class RedisNodeTests {
 	@Test
 	void scriptThatTheServerForgotIsSentAgain() {
 		NodeStorage node = node();
-		NodeCommand<Long> increment = new NodeCommand.Increment(bytes("k"), 1, new Fence("orders/1", 3));
+		NodeCommand<Long> increment = new NodeCommand.Increment(bytes("k"), 1, null, new Fence("orders/1", 3));
 		run(node, increment);
 		server.execute("SCRIPT", "FLUSH");
 		assertThat(run(node, increment)).isEqualTo(2);
@@ -150,7 +151,7 @@ class RedisNodeTests {
 		try (RedisServerFixture replica = RedisServerFixture.start("--replicaof", "127.0.0.1",
 				Integer.toString(server.port()))) {
 			NodeStorage node = node(replica.url());
-			assertFails(node, NodeUnavailableException.class, NodeCommand.Put.of(bytes("k"), bytes("v")), "READONLY");
+			assertFails(node, NodeUnavailableException.class, putOf(bytes("k"), bytes("v")), "READONLY");
 			assertFails(node, NodeUnavailableException.class,
 					new NodeCommand.Put(List.of(new KeyValue(bytes("k"), bytes("v"))), null, new Fence("orders/1", 3)),
 					"READONLY");
@@ -163,8 +164,7 @@ class RedisNodeTests {
 				Integer.toString(server.port()))) {
 			NodeStorage node = node(replica.url());
 			for (int i = 0; i < 50; i++) {
-				assertFails(node, NodeUnavailableException.class, NodeCommand.Put.of(bytes("k"), bytes("v")),
-						"node 'n1'");
+				assertFails(node, NodeUnavailableException.class, putOf(bytes("k"), bytes("v")), "node 'n1'");
 			}
 			assertThat(replica.execute("CLIENT", "LIST", "TYPE", "normal").replaceAll("(?s).*\\bid=(\\d+).*", "$1"))
 				.satisfies((id) -> assertThat(Integer.parseInt(id)).isLessThan(40));
@@ -206,7 +206,7 @@ class RedisNodeTests {
 	void commandsInFlightWhenTheConnectionIsCutAreNotSentAgain() {
 		try (TcpProxyFixture network = TcpProxyFixture.start(server.port())) {
 			NodeStorage node = node("redis://127.0.0.1:" + network.port(), Duration.ofSeconds(20));
-			run(node, new NodeCommand.Increment(bytes("k"), 1, null));
+			run(node, new NodeCommand.Increment(bytes("k"), 1, null, null));
 			server.execute("CONFIG", "RESETSTAT");
 			server.pause();
 			try {
@@ -220,7 +220,7 @@ class RedisNodeTests {
 			finally {
 				server.resume();
 			}
-			long sum = run(node, new NodeCommand.Increment(bytes("k"), 1, null));
+			long sum = run(node, new NodeCommand.Increment(bytes("k"), 1, null, null));
 			assertThat(sum).as("1 before, 0 to 5 unanswered, 1 after").isBetween(2L, 7L);
 			assertThat(server.execute("INFO", "commandstats")).contains("cmdstat_incrby:calls=" + (sum - 1) + ",");
 		}
@@ -229,7 +229,7 @@ class RedisNodeTests {
 	private static List<CompletableFuture<Long>> sendIncrements(NodeStorage node, int count) {
 		List<CompletableFuture<Long>> increments = new ArrayList<>();
 		for (int i = 0; i < count; i++) {
-			increments.add(node.execute(new NodeCommand.Increment(bytes("k"), 1, null)).toCompletableFuture());
+			increments.add(node.execute(new NodeCommand.Increment(bytes("k"), 1, null, null)).toCompletableFuture());
 		}
 		return increments;
 	}
@@ -376,7 +376,7 @@ class RedisNodeTests {
 	}
 
 	private static void put(NodeStorage node, String key, String value) {
-		run(node, NodeCommand.Put.of(bytes(key), bytes(value)));
+		run(node, putOf(bytes(key), bytes(value)));
 	}
 
 	private static String get(NodeStorage node, String key) {

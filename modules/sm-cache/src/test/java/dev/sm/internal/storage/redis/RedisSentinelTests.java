@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Set;
 
 import dev.sm.fixture.RedisServerFixture;
-import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
+import static dev.sm.internal.storage.TestCommands.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -71,7 +71,7 @@ class RedisSentinelTests {
 	}
 
 	private static void put(NodeStorage node, String value) {
-		node.execute(NodeCommand.Put.of(bytes("k"), bytes(value))).toCompletableFuture().join();
+		node.execute(putOf(bytes("k"), bytes(value))).toCompletableFuture().join();
 	}
 
 	private static byte[] bytes(String text) {

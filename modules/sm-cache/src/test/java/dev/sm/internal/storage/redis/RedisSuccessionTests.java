@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
+import static dev.sm.internal.storage.TestCommands.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -138,7 +139,7 @@ class RedisSuccessionTests {
 		open(this.server.url(), Duration.ofSeconds(10));
 		List<CompletableFuture<Long>> counts = new ArrayList<>();
 		for (long i = 0; i < 200; i++) {
-			counts.add(this.node.execute(new NodeCommand.Increment(bytes("n"), 1, null)).toCompletableFuture());
+			counts.add(this.node.execute(new NodeCommand.Increment(bytes("n"), 1, null, null)).toCompletableFuture());
 		}
 		for (int i = 0; i < counts.size(); i++) {
 			assertThat(counts.get(i)).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(i + 1L);
@@ -173,7 +174,7 @@ class RedisSuccessionTests {
 	}
 
 	private CompletableFuture<?> put(String value) {
-		return this.node.execute(NodeCommand.Put.of(bytes("k"), bytes(value))).toCompletableFuture();
+		return this.node.execute(putOf(bytes("k"), bytes(value))).toCompletableFuture();
 	}
 
 	/** The number of the node's connection, which is the only one besides the asking. */
