@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -84,9 +85,16 @@ abstract class HashedContinuum implements Continuum {
 		List<String> chosen = new ArrayList<>();
 		while (chosen.size() < count && !left.isEmpty()) {
 			Set<String> used = new HashSet<>();
-			// a node without a zone gets a name that no zone has
-			left.removeIf((node) -> chosen.size() < count && used.add(zones.getOrDefault(node, "\n" + node))
-					&& chosen.add(node));
+			Iterator<String> candidates = left.iterator();
+			while (chosen.size() < count && candidates.hasNext()) {
+				String node = candidates.next();
+				// a node without a zone gets a name that no zone has
+				String zone = zones.getOrDefault(node, "\n" + node);
+				if (used.add(zone)) {
+					chosen.add(node);
+					candidates.remove();
+				}
+			}
 		}
 		return List.copyOf(chosen);
 	}

@@ -59,9 +59,17 @@ final class JumpContinuum extends HashedContinuum {
 		for (int bucket = 0; bucket < common; bucket++) {
 			tally.add(owner(bucket), other.owner(bucket), each);
 		}
-		few.bucketsByNode(0)
-			.forEach((old, a) -> many.bucketsByNode(common)
-				.forEach((end, b) -> tally.add(grows ? old : end, grows ? end : old, each * a * b / common)));
+		few.bucketsByNode(0).forEach((old, oldBuckets) -> {
+			many.bucketsByNode(common).forEach((end, endBuckets) -> {
+				double share = each * oldBuckets * endBuckets / common;
+				if (grows) {
+					tally.add(old, end, share);
+				}
+				else {
+					tally.add(end, old, share);
+				}
+			});
+		});
 		return true;
 	}
 

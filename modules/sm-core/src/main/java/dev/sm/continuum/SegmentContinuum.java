@@ -87,8 +87,12 @@ final class SegmentContinuum extends HashedContinuum {
 			long end = Math.min(hereEnd, thereEnd);
 			tally.add(name(this.segments.owner(here)), other.name(other.segments.owner(there)),
 					(end - start) / (double) values);
-			here += (hereEnd == end) ? 1 : 0;
-			there += (thereEnd == end) ? 1 : 0;
+			if (hereEnd == end) {
+				here++;
+			}
+			if (thereEnd == end) {
+				there++;
+			}
 			start = end;
 		}
 		return true;

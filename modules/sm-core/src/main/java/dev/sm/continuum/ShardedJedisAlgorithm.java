@@ -143,10 +143,13 @@ final class ShardedJedisAlgorithm {
 		 */
 		private double part(long before, long end) {
 			long length = end - before;
-			if (this.function.equals("md5")) {
-				return (length == 0) ? 1 : (length & 0xffff_ffffL) / 0x1p32;
+			if (length == 0) {
+				return 1;
 			}
-			return (length == 0) ? 1 : (length > 0) ? length / 0x1p64 : 1 + length / 0x1p64;
+			if (this.function.equals("md5")) {
+				return (length & 0xffff_ffffL) / 0x1p32;
+			}
+			return (length > 0) ? length / 0x1p64 : 1 + length / 0x1p64;
 		}
 
 	}

@@ -83,7 +83,8 @@ final class SlotTable {
 			latest = Math.max(latest, Draw.time(claim));
 			this.counts[node]++;
 			this.words[word] |= (long) node << (place * this.bits);
-			if (++place == this.perWord) {
+			place++;
+			if (place == this.perWord) {
 				place = 0;
 				word++;
 			}
@@ -105,7 +106,8 @@ final class SlotTable {
 			int node = numbers[node(slot)];
 			table.counts[node]++;
 			table.words[word] |= (long) node << (place * table.bits);
-			if (++place == table.perWord) {
+			place++;
+			if (place == table.perWord) {
 				place = 0;
 				word++;
 			}

@@ -53,7 +53,10 @@ public final class ThrottledLogger {
 	private synchronized boolean isFirst(String kind) {
 		long now = System.nanoTime();
 		this.loggedAt.values().removeIf((at) -> now - at >= this.intervalNanos);
-		return this.loggedAt.size() < MAX_KINDS && this.loggedAt.putIfAbsent(kind, now) == null;
+		if (this.loggedAt.size() >= MAX_KINDS) {
+			return false;
+		}
+		return this.loggedAt.putIfAbsent(kind, now) == null;
 	}
 
 }

@@ -2,7 +2,6 @@ package dev.sm.internal.handler;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
-import java.util.Collection;
 import java.util.UUID;
 
 import dev.sm.handler.OnShardAdd;

@@ -54,8 +54,13 @@ record HandlerMethod(Object bean, Method method) {
 
 	private Object id(Shard shard, Class<?> type) {
 		try {
-			return (type == String.class) ? shard.id()
-					: (type == UUID.class) ? UUID.fromString(shard.id()) : (Object) Long.valueOf(shard.id());
+			if (type == String.class) {
+				return shard.id();
+			}
+			if (type == UUID.class) {
+				return UUID.fromString(shard.id());
+			}
+			return Long.valueOf(shard.id());
 		}
 		catch (IllegalArgumentException ex) {
 			throw new IllegalArgumentException(name() + " takes the id as a " + type.getSimpleName() + ", but it is '"

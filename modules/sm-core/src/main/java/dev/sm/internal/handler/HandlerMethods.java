@@ -67,8 +67,7 @@ final class HandlerMethods {
 		if (Map.class.isAssignableFrom(id)) {
 			throw invalid(ids.method(), "returns rows. Return their ids, each as a String, number or UUID");
 		}
-		List<Class<?>> unfit = (id == UUID.class) ? List.of(long.class, Long.class)
-				: Number.class.isAssignableFrom(id) ? List.of(UUID.class) : List.of();
+		List<Class<?>> unfit = parameterTypesUnfitFor(id);
 		for (Method method : annotatedWith((each) -> AnnotatedElementUtils.hasAnnotation(each, ShardScheduled.class)
 				|| Stream.of(HandlerEvent.values()).anyMatch((event) -> event.isOn(each)))) {
 			if (method.getParameterCount() > 0 && unfit.contains(method.getParameterTypes()[0])) {
@@ -76,6 +75,13 @@ final class HandlerMethods {
 						+ ((id == UUID.class) ? "UUID" : "long"));
 			}
 		}
+	}
+
+	private static List<Class<?>> parameterTypesUnfitFor(Class<?> idType) {
+		if (idType == UUID.class) {
+			return List.of(long.class, Long.class);
+		}
+		return Number.class.isAssignableFrom(idType) ? List.of(UUID.class) : List.of();
 	}
 
 	Map<HandlerEvent, HandlerMethod> byEvent() {

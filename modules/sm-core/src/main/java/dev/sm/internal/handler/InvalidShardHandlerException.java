@@ -10,9 +10,17 @@ import org.jspecify.annotations.Nullable;
 public class InvalidShardHandlerException extends StartFailureException {
 
 	public InvalidShardHandlerException(Class<?> handlerType, @Nullable String method, String reason) {
-		super(sentence("shard handler '" + handlerType.getName() + "'"
-				+ ((method != null) ? ", method '" + method + "'" : "") + ": " + reason),
-				"Change " + ((method != null) ? "method '" + method + "' of '" : "'") + handlerType.getName() + "'.");
+		super(problem(handlerType, method, reason), remedy(handlerType, method));
+	}
+
+	private static String problem(Class<?> handlerType, @Nullable String method, String reason) {
+		String inMethod = (method != null) ? ", method '" + method + "'" : "";
+		return sentence("shard handler '" + handlerType.getName() + "'" + inMethod + ": " + reason);
+	}
+
+	private static String remedy(Class<?> handlerType, @Nullable String method) {
+		String methodOf = (method != null) ? "method '" + method + "' of " : "";
+		return "Change " + methodOf + "'" + handlerType.getName() + "'.";
 	}
 
 }

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.ownership.ApplicationClasses;
@@ -60,8 +59,10 @@ record ShardHandlerBeans(ConfigurableListableBeanFactory factory) {
 
 	private static void refuse(Class<?> type) {
 		if (ApplicationClasses.mayBeApplicationClass(type)) {
-			Stream.concat(Stream.of(type), ClassUtils.getAllInterfacesForClassAsSet(type).stream())
-				.forEach((each) -> ReflectionUtils.doWithMethods(each, (method) -> refuse(type, method)));
+			ReflectionUtils.doWithMethods(type, (method) -> refuse(type, method));
+			for (Class<?> implemented : ClassUtils.getAllInterfacesForClassAsSet(type)) {
+				ReflectionUtils.doWithMethods(implemented, (method) -> refuse(type, method));
+			}
 		}
 	}
 

@@ -98,7 +98,8 @@ public final class JobMethod {
 		if (numberGiven && !text.isEmpty()) {
 			throw new IllegalArgumentException("it must not have both 'concurrency' and 'concurrencyString'");
 		}
-		if (single && concurrency > 1 && (numberGiven || !text.isEmpty())) {
+		boolean concurrencyGiven = numberGiven || !text.isEmpty();
+		if (single && concurrencyGiven && concurrency > 1) {
 			throw new IllegalArgumentException(
 					"'concurrency' has no effect, because the runs of a single job never overlap; remove it, or take a Shard to run for each shard");
 		}

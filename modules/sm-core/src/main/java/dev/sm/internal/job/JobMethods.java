@@ -157,10 +157,11 @@ public final class JobMethods {
 					&& beans.keySet().stream().filter((each) -> type.equals(this.types.get(each))).count() == 1;
 			for (Method method : methods(type)) {
 				boolean single = Stream.of(method.getParameterTypes()).allMatch(JobRun.class::equals);
-				jobs.add(new JobMethod(bean, invocable(bean, type, method), annotation(method),
-						(useClassName ? type.getSimpleName() : name) + "." + method.getName(),
-						single ? singleJobsOf(defaultService) : service(name, type, defaultService), this.beans, zone,
-						enabled));
+				Method invocable = invocable(bean, type, method);
+				ShardScheduled annotation = annotation(method);
+				String defaultName = (useClassName ? type.getSimpleName() : name) + "." + method.getName();
+				String service = single ? singleJobsOf(defaultService) : service(name, type, defaultService);
+				jobs.add(new JobMethod(bean, invocable, annotation, defaultName, service, this.beans, zone, enabled));
 			}
 		});
 		return jobs;

@@ -123,13 +123,15 @@ public final class JobRuntime implements AutoCloseable {
 				Duration.ofMillis(1));
 		ZoneId zone = this.clock.getZone();
 		Map<String, JobMethod> methods = new TreeMap<>();
-		found.stream().flatMap((each) -> each.create(defaultService, zone, this.enabled).stream()).forEach((method) -> {
-			JobMethod other = methods.put(method.name(), method);
-			if (other != null) {
-				throw new InvalidJobException(method.method(), "has the same name '" + method.name() + "' as '"
-						+ ClassUtils.getQualifiedMethodName(other.method()) + "'; give each its own 'name'");
+		for (JobMethods each : found) {
+			for (JobMethod method : each.create(defaultService, zone, this.enabled)) {
+				JobMethod other = methods.put(method.name(), method);
+				if (other != null) {
+					throw new InvalidJobException(method.method(), "has the same name '" + method.name() + "' as '"
+							+ ClassUtils.getQualifiedMethodName(other.method()) + "'; give each its own 'name'");
+				}
 			}
-		});
+		}
 		ObservationRegistry observations = beans.getBeanProvider(ObservationRegistry.class)
 			.getIfUnique(() -> ObservationRegistry.NOOP);
 		Map<String, Service> services = new TreeMap<>();

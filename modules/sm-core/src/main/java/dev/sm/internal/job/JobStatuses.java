@@ -47,14 +47,26 @@ final class JobStatuses {
 		// A stored run is alive only while its instance still owns the shard, or its
 		// lease lasts. Otherwise it has died with the instance, and is due again.
 		boolean started = !run.started().equals(Time.WALL_NONE);
-		boolean running = started && ((epoch > 0 && progress.version().epoch() >= epoch)
-				|| (run.leaseMillis() > 0 && progress.version().written().plusMillis(run.leaseMillis()).isAfter(wall)));
-		Instant next = paused ? Time.WALL_NEVER
-				: (started && !running) ? Time.min(progress.schedule().due(), progress.nextRun()) : progress.nextRun();
-		return new JobStatus(job, shardId, orNull(last.succeeded()), orNull(last.failed()),
-				last.error().isEmpty() ? null : last.error(), orNull(next), running, running ? run.participant() : null,
-				running ? orNull(run.started()) : null, paused, last.failing(),
-				!running && next.isBefore(wall.minus(OVERDUE_AFTER)));
+		boolean stillOwned = epoch > 0 && progress.version().epoch() >= epoch;
+		boolean running = started && (stillOwned || leaseLasts(progress, wall));
+		Instant next = progress.nextRun();
+		if (paused) {
+			next = Time.WALL_NEVER;
+		}
+		else if (started && !running) {
+			next = Time.min(progress.schedule().due(), next);
+		}
+		String error = last.error().isEmpty() ? null : last.error();
+		String runningOn = running ? run.participant() : null;
+		Instant runningSince = running ? orNull(run.started()) : null;
+		boolean overdue = !running && next.isBefore(wall.minus(OVERDUE_AFTER));
+		return new JobStatus(job, shardId, orNull(last.succeeded()), orNull(last.failed()), error, orNull(next),
+				running, runningOn, runningSince, paused, last.failing(), overdue);
+	}
+
+	private static boolean leaseLasts(Progress progress, Instant wall) {
+		long leaseMillis = progress.run().leaseMillis();
+		return leaseMillis > 0 && progress.version().written().plusMillis(leaseMillis).isAfter(wall);
 	}
 
 	/**

@@ -66,8 +66,13 @@ final class Results {
 		if (result instanceof Future<?> future) {
 			return future;
 		}
-		Flow.Publisher<?> publisher = (result instanceof Flow.Publisher<?> flow) ? flow
-				: REACTIVE_STREAMS ? ReactiveStreams.adapt(result, observation) : null;
+		Flow.Publisher<?> publisher = null;
+		if (result instanceof Flow.Publisher<?> flow) {
+			publisher = flow;
+		}
+		else if (REACTIVE_STREAMS) {
+			publisher = ReactiveStreams.adapt(result, observation);
+		}
 		if (publisher == null) {
 			return null;
 		}

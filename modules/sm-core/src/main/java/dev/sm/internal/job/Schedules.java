@@ -67,7 +67,8 @@ final class Schedules {
 		Duration rate = duration("fixedRate", annotation.fixedRate(), annotation.fixedRateString());
 		Duration initial = duration("initialDelay", annotation.initialDelay(), annotation.initialDelayString());
 		long given = Stream.of(!cron.isEmpty(), delay != null, rate != null).filter(Boolean::booleanValue).count();
-		if (given > 1 || (given == 0 && initial == null && this.perShard == null)) {
+		boolean neverDue = given == 0 && initial == null && this.perShard == null;
+		if (given > 1 || neverDue) {
 			throw new IllegalArgumentException("it must have exactly one of 'cron', 'fixedDelay' and 'fixedRate'");
 		}
 		Assert.isTrue(cron.isEmpty() || initial == null, "it must not have 'initialDelay' beside 'cron'");
@@ -175,8 +176,10 @@ final class Schedules {
 		if (number >= 0 && !resolved.isEmpty()) {
 			throw new IllegalArgumentException("it must not have both '" + name + "' and '" + name + "String'");
 		}
-		return (number >= 0) ? capped(Duration.ofNanos(this.unit.toNanos(number)))
-				: resolved.isEmpty() ? null : parse(name + "String", resolved);
+		if (number >= 0) {
+			return capped(Duration.ofNanos(this.unit.toNanos(number)));
+		}
+		return resolved.isEmpty() ? null : parse(name + "String", resolved);
 	}
 
 	private Duration parse(String name, String text) {

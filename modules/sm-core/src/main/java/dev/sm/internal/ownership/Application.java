@@ -22,8 +22,8 @@ public record Application(String name, String mainClass) {
 	 * sm.service} to the name that it had by default.
 	 */
 	public boolean isSameAs(Application other) {
-		return this.name.equals(other.name)
-				&& (this.mainClass.isEmpty() || other.mainClass.isEmpty() || this.mainClass.equals(other.mainClass));
+		boolean mainClassUnknown = this.mainClass.isEmpty() || other.mainClass.isEmpty();
+		return this.name.equals(other.name) && (mainClassUnknown || this.mainClass.equals(other.mainClass));
 	}
 
 	@Override

@@ -20,8 +20,9 @@ public final class ApplicationClasses {
 	 */
 	public static boolean mayBeApplicationClass(Class<?> type) {
 		String name = type.getName();
-		return !name.startsWith("java.") && (!name.startsWith("org.springframework.") || name.contains(".samples."))
-				&& hierarchy(type).allMatch(ApplicationClasses::isReadable);
+		boolean ofJava = name.startsWith("java.");
+		boolean ofSpring = name.startsWith("org.springframework.") && !name.contains(".samples.");
+		return !ofJava && !ofSpring && hierarchy(type).allMatch(ApplicationClasses::isReadable);
 	}
 
 	private static Stream<Class<?>> hierarchy(Class<?> type) {

@@ -65,8 +65,7 @@ public final class Expressions {
 			Assert.isTrue(type == null || members(type).contains(call.getName()), () -> "the expression names '"
 					+ call.getName() + "', but '@" + bean.getName() + "' has no such public method");
 		}
-		String member = (node instanceof MethodReference method) ? method.getName()
-				: (node instanceof PropertyOrFieldReference property) ? property.getName() : null;
+		String member = memberName(node);
 		if (member != null && target != null && !ClassUtils.hasAtLeastOneMethodWithName(Object.class, member)) {
 			List<String> known = members(target);
 			Assert.isTrue(known.contains(member),
@@ -82,6 +81,13 @@ public final class Expressions {
 			boolean onTarget = !(node instanceof InlineMap) && (i == 0 || !(node instanceof CompoundExpression));
 			check(node.getChild(i), onTarget ? target : null, beans);
 		}
+	}
+
+	private static @Nullable String memberName(SpelNode node) {
+		if (node instanceof MethodReference method) {
+			return method.getName();
+		}
+		return (node instanceof PropertyOrFieldReference property) ? property.getName() : null;
 	}
 
 	private static List<String> members(Class<?> type) {

@@ -45,8 +45,13 @@ public final class KeyTraffic {
 	 * @param refused whether it was not executed, or got no answer
 	 */
 	public void called(CurrentShard.Key key, String method, double wait, double run, boolean begun, boolean refused) {
-		CallTotals call = new CallTotals(1, (wait + run >= SLOW_MILLIS) ? 1 : 0, refused ? 1 : 0, (long) (wait + run));
-		add(new Usage(Id.of(key), method, run, 1, now(), begun ? 1 : 0, begun ? wait : 0, run, call));
+		double millis = wait + run;
+		int slowCalls = (millis >= SLOW_MILLIS) ? 1 : 0;
+		int refusedCalls = refused ? 1 : 0;
+		int begunCalls = begun ? 1 : 0;
+		double waitUntilBegun = begun ? wait : 0;
+		CallTotals call = new CallTotals(1, slowCalls, refusedCalls, (long) millis);
+		add(new Usage(Id.of(key), method, run, 1, now(), begunCalls, waitUntilBegun, run, call));
 	}
 
 	/** Counts a message or timer whose listener has returned or thrown. */
@@ -227,7 +232,10 @@ public final class KeyTraffic {
 			this.calls = this.calls.plus(one.calls());
 			Map<Id, Counter> table = (one.slowOrRefused() > 0) ? this.troubled : this.ordinary;
 			if (table.size() == KEYS_PER_TABLE && !table.containsKey(one.id())) {
-				table.values().removeIf((counter) -> counter.usage.count() == ++counter.decrements);
+				table.values().removeIf((counter) -> {
+					counter.decrements++;
+					return counter.decrements == counter.usage.count();
+				});
 			}
 			Counter counter = table.get(one.id());
 			if (counter != null) {

@@ -45,7 +45,8 @@ public final class Permits {
 	 */
 	public synchronized @Nullable Permit tryAcquire(boolean nested) {
 		boolean beforeDrain = this.state == State.OPEN;
-		if (!(beforeDrain || (nested && this.activeFromBeforeDrain > 0)) || !isValid()) {
+		boolean admitted = beforeDrain || (nested && this.activeFromBeforeDrain > 0);
+		if (!admitted || !isValid()) {
 			return null;
 		}
 		return acquire(beforeDrain);
@@ -72,7 +73,8 @@ public final class Permits {
 		if (beforeDrain) {
 			this.activeFromBeforeDrain--;
 		}
-		if (--this.active == 0 && this.state != State.OPEN) {
+		this.active--;
+		if (this.active == 0 && this.state != State.OPEN) {
 			this.drained.complete(true);
 		}
 	}

@@ -174,10 +174,11 @@ final class SchemaCheck {
 	}
 
 	private Problem problem(String reason, @Nullable SQLException cause, String remedy, List<String> scripts) {
-		String message = this.schema.named("sm cannot use " + this.script.tables() + ": " + reason)
-				+ ((cause != null) ? " (" + cause.getMessage() + "). " : ". ") + remedy + " "
-				+ String.join(" and ", scripts) + " of sm's jar"
-				+ (this.schema.prefix().equals("sm_") ? "" : ", with the prefix '" + this.schema.prefix() + "'")
+		String details = (cause != null) ? " (" + cause.getMessage() + ")" : "";
+		String withPrefix = this.schema.prefix().equals("sm_") ? ""
+				: ", with the prefix '" + this.schema.prefix() + "'";
+		String message = this.schema.named("sm cannot use " + this.script.tables() + ": " + reason) + details + ". "
+				+ remedy + " " + String.join(" and ", scripts) + " of sm's jar" + withPrefix
 				+ ", and let the application's user select, insert, update and delete there";
 		return new Problem(message, cause, scripts);
 	}

@@ -75,7 +75,11 @@ public final class LiveConsoleSource implements ConsoleSource {
 		this.timeline.session(session.valid(), (session.error() != null) ? session.error() : "");
 		Map<String, ServiceDescription> described = new LinkedHashMap<>();
 		this.runtime.managers().forEach((name, manager) -> described.put(name, manager.describe()));
-		described.keySet().stream().filter((name) -> !this.runtime.isUnused(name)).forEach(this.everUsed::add);
+		for (String name : described.keySet()) {
+			if (!this.runtime.isUnused(name)) {
+				this.everUsed.add(name);
+			}
+		}
 		described.keySet().retainAll(this.everUsed);
 		Map<String, PoolDescription> pools = new LinkedHashMap<>();
 		Map<String, MigrationStatus> states = new LinkedHashMap<>();

@@ -91,8 +91,13 @@ final class Activity {
 			return String.format(Locale.ROOT, "%.1f s", Math.max(millis, 100) / 1000.0);
 		}
 		long seconds = Math.round(millis / 1000.0);
-		return (seconds < 120) ? seconds + " s"
-				: (seconds < 7200) ? Math.round(seconds / 60.0) + " min" : Math.round(seconds / 3600.0) + " h";
+		if (seconds < 120) {
+			return seconds + " s";
+		}
+		if (seconds < 7200) {
+			return Math.round(seconds / 60.0) + " min";
+		}
+		return Math.round(seconds / 3600.0) + " h";
 	}
 
 }

@@ -6,9 +6,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import dev.sm.event.ShardEvent;
 
@@ -44,11 +43,13 @@ final class HeldCounts {
 		List<String> messages = new ArrayList<>();
 		this.services.forEach((service, count) -> {
 			if (count.isUnlogged() && now - count.changedAt >= SETTLE_TIME.toMillis()) {
-				String changes = Stream
-					.of((count.taken > 0) ? "took " + count.taken : "",
-							(count.dropped > 0) ? "handed over " + count.dropped : "")
-					.filter((change) -> !change.isEmpty())
-					.collect(Collectors.joining(", "));
+				StringJoiner changes = new StringJoiner(", ");
+				if (count.taken > 0) {
+					changes.add("took " + count.taken);
+				}
+				if (count.dropped > 0) {
+					changes.add("handed over " + count.dropped);
+				}
 				messages.add("Service '" + service + "': this instance holds " + Activity.shards(count.held.size())
 						+ " (" + changes + ")");
 				count.taken = 0;

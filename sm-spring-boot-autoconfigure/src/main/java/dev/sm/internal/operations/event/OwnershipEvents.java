@@ -83,12 +83,14 @@ public final class OwnershipEvents implements ShardLifecycleInterceptor {
 	}
 
 	private void settle() {
-		this.timeline.settle().stream().filter((entry) -> isLoggedHere(entry.service())).forEach((entry) -> {
-			log(entry);
-			if (entry.kind() == TimelineEntry.Kind.LOSS) {
-				this.listeners.forEach((listener) -> listener.lost(entry.service()));
+		for (TimelineEntry entry : this.timeline.settle()) {
+			if (isLoggedHere(entry.service())) {
+				log(entry);
+				if (entry.kind() == TimelineEntry.Kind.LOSS) {
+					this.listeners.forEach((listener) -> listener.lost(entry.service()));
+				}
 			}
-		});
+		}
 		this.held.takeMessages(System.currentTimeMillis()).forEach(logger::info);
 		if (this.timeline.isBusy() || this.held.isBusy()) {
 			settleLater();
@@ -115,9 +117,9 @@ public final class OwnershipEvents implements ShardLifecycleInterceptor {
 
 	private static void log(TimelineEntry entry) {
 		boolean warn = entry.level() != TimelineEntry.Level.INFO && entry.until() == 0;
+		String details = entry.text().isEmpty() ? "" : ". " + entry.text();
 		logger.atLevel(warn ? Level.WARN : Level.INFO)
-			.log("Service '{}': {}{}{}", entry.service(), entry.title(), entry.text().isEmpty() ? "" : ". ",
-					entry.text());
+			.log("Service '{}': {}{}", entry.service(), entry.title(), details);
 	}
 
 	/** Publishes an event after a shard was added or dropped. */

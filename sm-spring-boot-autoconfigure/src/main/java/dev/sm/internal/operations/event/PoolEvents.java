@@ -44,7 +44,11 @@ public final class PoolEvents implements CacheListener {
 	@Override
 	public void onStep(String pool, long migration, MigrationPhase step, Map<String, Integer> next) {
 		this.events.accept(new MigrationEvent(pool, migration, step));
-		if (step == MigrationPhase.STABLE && !next.equals(this.weights.put(pool, next))) {
+		if (step != MigrationPhase.STABLE) {
+			return;
+		}
+		Map<String, Integer> previous = this.weights.put(pool, next);
+		if (!next.equals(previous)) {
 			this.events.accept(new PoolEvent(pool, next));
 		}
 	}

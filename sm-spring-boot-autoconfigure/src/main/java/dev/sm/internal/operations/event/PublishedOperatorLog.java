@@ -19,10 +19,11 @@ public record PublishedOperatorLog(ApplicationEventPublisher publisher) implemen
 
 	@Override
 	public void record(OperatorAction action) {
-		logger.atLevel((action.outcome() == OperatorAction.Outcome.DONE) ? Level.INFO : Level.WARN)
+		Level level = (action.outcome() == OperatorAction.Outcome.DONE) ? Level.INFO : Level.WARN;
+		String reason = action.reason().isEmpty() ? "" : ": " + action.reason();
+		logger.atLevel(level)
 			.log("Operator '{}' by {}: {} {}: {}{}", action.who(), action.where().name().toLowerCase(Locale.ROOT),
-					action.action(), action.details(), action.outcome(),
-					action.reason().isEmpty() ? "" : ": " + action.reason());
+					action.action(), action.details(), action.outcome(), reason);
 		this.publisher.publishEvent(action);
 	}
 

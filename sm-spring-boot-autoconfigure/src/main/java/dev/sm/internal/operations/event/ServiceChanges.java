@@ -118,7 +118,8 @@ final class ServiceChanges {
 			this.changes.add(new ShardChange((before != null) ? before.owner() : null, shard));
 			place(now.service(), shard, known ? events : new ArrayList<>());
 			String from = isHere(now) ? handedOffBy(before, shard, present) : null;
-			if (from != null && this.handoffs.putIfAbsent(shard.id(), from) == null) {
+			if (from != null && !this.handoffs.containsKey(shard.id())) {
+				this.handoffs.put(shard.id(), from);
 				events.add(new HandoffEvent(now.service(), shard.id(), from, null, HandoffEvent.Kind.STARTED));
 			}
 			endHandoff(now.service(), shard, events);
@@ -142,11 +143,13 @@ final class ServiceChanges {
 	 */
 	private void place(String service, ShardInfo shard, List<SmEvent> events) {
 		if (!OWNERLESS.contains(shard.state())) {
-			if (shard.owner() != null && this.ownerless.remove(shard.id()) != null) {
+			if (shard.owner() != null && this.ownerless.containsKey(shard.id())) {
+				this.ownerless.remove(shard.id());
 				events.add(new ShardEvent(service, shard.id(), shard.epoch(), ShardEvent.Kind.PLACED, shard.reason()));
 			}
 		}
-		else if (!shard.reason().isEmpty() && shard.state() != this.ownerless.put(shard.id(), shard.state())) {
+		else if (!shard.reason().isEmpty() && shard.state() != this.ownerless.get(shard.id())) {
+			this.ownerless.put(shard.id(), shard.state());
 			events.add(new ShardEvent(service, shard.id(), shard.epoch(),
 					(shard.state() == ShardState.UNPLACED) ? ShardEvent.Kind.UNPLACED : ShardEvent.Kind.QUARANTINED,
 					shard.reason()));

@@ -206,13 +206,22 @@ final class ServiceTimeline {
 			drain.done = drain.total - remaining;
 			drain.progressAt = now;
 		}
-		drain.describe((remaining > 0) ? "Draining " + drain.subject : drain.subject + " is drained",
-				handedOver(drain) + ((remaining > 0) ? "" : ". It can be stopped now"));
+		if (remaining > 0) {
+			drain.describe("Draining " + drain.subject, handedOver(drain));
+		}
+		else {
+			drain.describe(drain.subject + " is drained", handedOver(drain) + ". It can be stopped now");
+		}
 	}
 
 	private String handedOver(Activity drain) {
-		return (drain.total == 0) ? "It had no shards of " + this.service : "Handed over "
-				+ ((drain.done < drain.total) ? drain.done + " of " : "") + "its " + shards(drain.total);
+		if (drain.total == 0) {
+			return "It had no shards of " + this.service;
+		}
+		if (drain.done < drain.total) {
+			return "Handed over " + drain.done + " of its " + shards(drain.total);
+		}
+		return "Handed over its " + shards(drain.total);
 	}
 
 	private void controllerSeen(@Nullable String controller) {
@@ -386,11 +395,18 @@ final class ServiceTimeline {
 				// Keeps the reason that the entry shows.
 				return;
 			}
-			boolean adding = shard.state() == ShardState.ADDING;
-			boolean onItsWay = adding || shard.state() == ShardState.DROPPING || shard.reason().isEmpty();
-			this.grace = onItsWay ? HANDOFF_GRACE : UNPLACED_GRACE;
-			this.reason = adding ? "Its handler has not finished adding it"
-					: onItsWay ? "It waits for a new owner" : shard.reason();
+			if (shard.state() == ShardState.ADDING) {
+				this.grace = HANDOFF_GRACE;
+				this.reason = "Its handler has not finished adding it";
+			}
+			else if (shard.state() == ShardState.DROPPING || shard.reason().isEmpty()) {
+				this.grace = HANDOFF_GRACE;
+				this.reason = "It waits for a new owner";
+			}
+			else {
+				this.grace = UNPLACED_GRACE;
+				this.reason = shard.reason();
+			}
 		}
 
 	}

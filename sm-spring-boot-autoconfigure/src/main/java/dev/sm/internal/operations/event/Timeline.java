@@ -100,7 +100,8 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 	}
 
 	private Activity open(Kind kind, String service, String subject) {
-		Activity activity = new Activity(++this.count, kind, service, subject, this.clock.getAsLong());
+		this.count++;
+		Activity activity = new Activity(this.count, kind, service, subject, this.clock.getAsLong());
 		this.activities.addLast(activity);
 		if (this.activities.size() > MAX_ENTRIES) {
 			this.activities.removeFirst();
@@ -112,22 +113,36 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 		if (action.outcome() != OperatorAction.Outcome.DONE) {
 			return;
 		}
-		Map<String, String> details = action.details();
-		String job = details.containsKey("job") ? " job " + details.get("job") : "";
-		String shard = details.containsKey("shard") ? (job.isEmpty() ? "" : " for") + " shard " + details.get("shard")
-				: "";
-		String participant = details.containsKey("participant")
-				? (shard.isEmpty() ? " " : " to ") + details.get("participant") : "";
-		String pool = details.containsKey("pool") ? " migration of pool " + details.get("pool") : "";
-		boolean ofOneKey = details.containsKey("keyHash");
-		String rows = ofOneKey ? " a timer" : (details.containsKey("id") ? " a message" : " messages");
-		String inbox = details.containsKey("inbox") ? rows + " of inbox " + details.get("inbox") : "";
-		String state = details.containsKey("state")
-				? (ofOneKey ? " a value of state " : " state ") + details.get("state") : "";
-		Activity request = open(Kind.OPERATOR, details.getOrDefault("service", ""), "");
+		Activity request = open(Kind.OPERATOR, action.details().getOrDefault("service", ""), "");
 		request.who = action.who();
-		request.describe(StringUtils.capitalize(action.action()) + job + shard + participant + pool + inbox + state, "")
-			.end(request.at);
+		request.describe(title(action), "").end(request.at);
+	}
+
+	/** Puts an action into words, such as "Move shard 7 to instance-2". */
+	private static String title(OperatorAction action) {
+		Map<String, String> details = action.details();
+		StringBuilder title = new StringBuilder(StringUtils.capitalize(action.action()));
+		if (details.containsKey("job")) {
+			title.append(" job ").append(details.get("job"));
+		}
+		if (details.containsKey("shard")) {
+			title.append(details.containsKey("job") ? " for shard " : " shard ").append(details.get("shard"));
+		}
+		if (details.containsKey("participant")) {
+			title.append(details.containsKey("shard") ? " to " : " ").append(details.get("participant"));
+		}
+		if (details.containsKey("pool")) {
+			title.append(" migration of pool ").append(details.get("pool"));
+		}
+		boolean ofOneKey = details.containsKey("keyHash");
+		if (details.containsKey("inbox")) {
+			String messages = details.containsKey("id") ? " a message" : " messages";
+			title.append(ofOneKey ? " a timer" : messages).append(" of inbox ").append(details.get("inbox"));
+		}
+		if (details.containsKey("state")) {
+			title.append(ofOneKey ? " a value of state " : " state ").append(details.get("state"));
+		}
+		return title.toString();
 	}
 
 	synchronized void node(NodeEvent event) {

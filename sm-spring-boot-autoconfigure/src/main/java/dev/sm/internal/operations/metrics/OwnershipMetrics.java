@@ -71,8 +71,12 @@ public class OwnershipMetrics implements MeterBinder {
 				() -> known(service, (known) -> known.participants().size()));
 		gauge(registry, service, "sm.generation", "Generation of the assignment",
 				() -> known(service, ServiceDescription::generation));
-		gauge(registry, service, "sm.controller", "Whether this instance is the controller: 1 or 0",
-				() -> this.runtime.isUnused(service) ? Double.NaN : isController(service) ? 1 : 0);
+		gauge(registry, service, "sm.controller", "Whether this instance is the controller: 1 or 0", () -> {
+			if (this.runtime.isUnused(service)) {
+				return Double.NaN;
+			}
+			return isController(service) ? 1.0 : 0.0;
+		});
 	}
 
 	private double count(String service, Predicate<ServiceDescription.ShardInfo> counted) {

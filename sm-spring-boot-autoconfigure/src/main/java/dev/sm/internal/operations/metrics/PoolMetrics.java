@@ -54,11 +54,18 @@ public record PoolMetrics(ShardedTemplates templates, @Nullable PoolMigrations m
 			.description("Whether a migration is running: 1 or 0")
 			.tag("pool", pool)
 			.register(registry);
-		Gauge.builder("sm.cache.migration.remaining", () -> {
-			MigrationStatus status = migrations.status(pool);
-			Long remaining = status.remaining();
-			return status.step() == MigrationPhase.STABLE ? 0 : (remaining != null) ? remaining : Double.NaN;
-		}).description("Keys that still have to move; NaN while unknown").tag("pool", pool).register(registry);
+		Gauge.builder("sm.cache.migration.remaining", () -> remainingKeys(migrations.status(pool)))
+			.description("Keys that still have to move; NaN while unknown")
+			.tag("pool", pool)
+			.register(registry);
+	}
+
+	private static double remainingKeys(MigrationStatus status) {
+		if (status.step() == MigrationPhase.STABLE) {
+			return 0;
+		}
+		Long remaining = status.remaining();
+		return (remaining != null) ? remaining.doubleValue() : Double.NaN;
 	}
 
 	private static void near(MeterRegistry registry, ShardedTemplate template) {

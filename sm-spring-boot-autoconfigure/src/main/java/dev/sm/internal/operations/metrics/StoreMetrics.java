@@ -53,10 +53,14 @@ public class StoreMetrics implements MeterBinder, StoreDecorator {
 	}
 
 	private void record(String operation, long start, @Nullable Throwable failure) {
-		Throwable cause = (failure != null) ? Futures.unwrap(failure) : null;
-		Outcome outcome = (cause == null) ? Outcome.SUCCESS
-				: (cause instanceof SessionLostException) ? Outcome.SESSION_LOST : Outcome.ERROR;
-		this.timers.record(new Request(operation, outcome), System.nanoTime() - start);
+		this.timers.record(new Request(operation, outcome(failure)), System.nanoTime() - start);
+	}
+
+	private static Outcome outcome(@Nullable Throwable failure) {
+		if (failure == null) {
+			return Outcome.SUCCESS;
+		}
+		return (Futures.unwrap(failure) instanceof SessionLostException) ? Outcome.SESSION_LOST : Outcome.ERROR;
 	}
 
 	private static Timer timer(Request request, MeterRegistry registry) {

@@ -51,7 +51,8 @@ public final class ObservedHandlers implements ShardLifecycleInterceptor {
 			this.periodStart = now;
 			this.calls = 0;
 		}
-		return this.calls++ < MAX_CALLS;
+		this.calls++;
+		return this.calls <= MAX_CALLS;
 	}
 
 }

@@ -15,11 +15,17 @@ record InboxView(String inbox, boolean transactional, long due, long failing, lo
 	static InboxView of(InboxStatus status, boolean seesData) {
 		InboxStatus.Backlog backlog = status.backlog();
 		InboxStatus.Overdue overdue = status.overdue();
+		List<InboxStatus.Failure> failures = status.failures();
+		List<InboxStatus.ErrorGroup> errors = status.errors();
+		if (!seesData) {
+			failures = failures.stream().map(InboxStatus.Failure::withoutData).toList();
+			errors = errors.stream().map(InboxStatus.ErrorGroup::withoutData).toList();
+			if (overdue != null) {
+				overdue = new InboxStatus.Overdue(null, overdue.ageMillis());
+			}
+		}
 		return new InboxView(status.name(), status.transactional(), backlog.due(), backlog.failing(),
-				backlog.oldest().toMillis(), status.laterTimers(),
-				status.failures().stream().map((one) -> seesData ? one : one.withoutData()).toList(),
-				status.errors().stream().map((one) -> seesData ? one : one.withoutData()).toList(), status.version(),
-				(seesData || overdue == null) ? overdue : new InboxStatus.Overdue(null, overdue.ageMillis()));
+				backlog.oldest().toMillis(), status.laterTimers(), failures, errors, status.version(), overdue);
 	}
 
 }

@@ -171,9 +171,9 @@ public final class OperatorService {
 		Set<String> held = (outdated != null)
 				? manager(service).held().stream().map(Shard::id).collect(Collectors.toSet()) : Set.of();
 		return shards.stream().map((shard) -> {
-			Long since = this.timeline.since(service, shard.id());
-			return ShardView.of(shard, (since != null) ? Instant.ofEpochMilli(since) : null,
-					held.contains(shard.id()) ? null : outdated);
+			Long sinceMillis = this.timeline.since(service, shard.id());
+			Instant since = (sinceMillis != null) ? Instant.ofEpochMilli(sinceMillis) : null;
+			return ShardView.of(shard, since, held.contains(shard.id()) ? null : outdated);
 		}).toList();
 	}
 
@@ -340,7 +340,9 @@ public final class OperatorService {
 		String job = request.required("job");
 		String shard = request.get("shard");
 		// Actuator drops unknown fields, so a misspelled 'shard' looks like none.
-		Assert.isTrue((shard == null) == Boolean.parseBoolean(request.get("all")), () -> "the action '" + action
+		boolean all = Boolean.parseBoolean(request.get("all"));
+		boolean oneShard = shard != null;
+		Assert.isTrue(oneShard != all, () -> "the action '" + action
 				+ "' needs either 'shard' with the id of one shard, or 'all' set to true for the whole job");
 		if (shard == null) {
 			switch (action) {

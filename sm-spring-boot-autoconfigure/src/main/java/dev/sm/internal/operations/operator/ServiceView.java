@@ -56,9 +56,9 @@ public record ServiceView(long generation, @Nullable String controller, @Nullabl
 			double load, String reason) {
 
 		static ShardView of(ShardInfo info, @Nullable Instant since, @Nullable String outdated) {
-			return new ShardView(info.id(), info.owner(), since, info.epoch(),
-					(outdated != null) ? UNKNOWN : info.state().name(), finite(info.load()),
-					(outdated != null) ? outdated : info.reason());
+			String state = (outdated != null) ? UNKNOWN : info.state().name();
+			String reason = (outdated != null) ? outdated : info.reason();
+			return new ShardView(info.id(), info.owner(), since, info.epoch(), state, finite(info.load()), reason);
 		}
 
 	}

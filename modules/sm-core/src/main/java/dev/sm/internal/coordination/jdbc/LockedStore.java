@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import dev.sm.coordination.Compare;
 import dev.sm.coordination.Operation;
 import dev.sm.coordination.SessionLostException;
 import dev.sm.coordination.Transaction;
@@ -160,8 +161,10 @@ final class LockedStore {
 	 * Writes the keys of the transaction if all its compares hold, and returns whether.
 	 */
 	boolean apply() {
-		if (!this.transaction.compares().stream().allMatch((each) -> revisionOf(each.key()) == each.revision())) {
-			return false;
+		for (Compare compare : this.transaction.compares()) {
+			if (revisionOf(compare.key()) != compare.revision()) {
+				return false;
+			}
 		}
 		if (!this.lostSessions.isEmpty()) {
 			throw new SessionLostException(this.lostSessions.iterator().next());

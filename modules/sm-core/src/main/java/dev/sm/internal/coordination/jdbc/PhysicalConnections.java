@@ -73,12 +73,20 @@ public final class PhysicalConnections extends AbstractDataSource {
 			pool.getConnection().close();
 		}
 		DataSource factory = ((HikariPool) pool.getHikariPoolMXBean()).getUnwrappedDataSource();
-		HikariCredentialsProvider provider = pool.getCredentialsProvider();
-		Credentials login = (provider != null) ? provider.getCredentials()
-				: Boolean.getBoolean("com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride")
-						? Credentials.of(pool.getUsername(), pool.getPassword()) : pool.getCredentials();
+		Credentials login = credentials(pool);
 		return (login.getUsername() != null) ? factory.getConnection(login.getUsername(), login.getPassword())
 				: factory.getConnection();
+	}
+
+	private static Credentials credentials(HikariDataSource pool) {
+		HikariCredentialsProvider provider = pool.getCredentialsProvider();
+		if (provider != null) {
+			return provider.getCredentials();
+		}
+		if (Boolean.getBoolean("com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride")) {
+			return Credentials.of(pool.getUsername(), pool.getPassword());
+		}
+		return pool.getCredentials();
 	}
 
 	@Override

@@ -115,7 +115,11 @@ final class ChangeFeed implements HistoryWatch.Source {
 
 	private synchronized void add(Changes changes, long from) {
 		ChangeHistory known = (this.history != null) ? this.history : new ChangeHistory(HISTORY_CAPACITY, from);
-		changes.changes().stream().filter((change) -> change.revision() > from).forEach(known::add);
+		for (Change change : changes.changes()) {
+			if (change.revision() > from) {
+				known.add(change);
+			}
+		}
 		this.history = known;
 		this.revision = changes.revision();
 	}

@@ -189,7 +189,8 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 				}
 			});
 			bound = new HashSet<>(this.unlisted);
-			read = ++this.readsBegun;
+			this.readsBegun++;
+			read = this.readsBegun;
 		}
 		List<SessionState> sessions = new ArrayList<>(this.backend.sessions(deadline));
 		synchronized (this) {
@@ -298,8 +299,9 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 		}
 		synchronized (this) {
 			long restores = this.backend.restores();
-			if (restores != this.restores
-					|| (least <= this.revision && (found < least || (this.renewalsLost && found != least)))) {
+			boolean restored = restores != this.restores;
+			boolean revisionsLost = found < least || (this.renewalsLost && found != least);
+			if (restored || (least <= this.revision && revisionsLost)) {
 				this.restores = restores;
 				wentBack(found);
 			}
@@ -323,7 +325,8 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 	/** Fails while the holder of a session that was given up may still act on it. */
 	private synchronized void requireTold() {
 		for (OwnSession session : this.own.values()) {
-			if (session.open && session.givenUp && !session.told && !session.vanished && !session.isOlderThan(1)) {
+			boolean holderUnaware = session.open && session.givenUp && !session.told;
+			if (holderUnaware && !session.vanished && !session.isOlderThan(1)) {
 				throw new CoordinationException(this.name + " went back in time");
 			}
 		}

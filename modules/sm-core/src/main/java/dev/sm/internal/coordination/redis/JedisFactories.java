@@ -23,9 +23,16 @@ final class JedisFactories {
 		JedisClientConfiguration client = client(factory.getClientConfiguration(), timeout);
 		RedisClusterConfiguration cluster = factory.getClusterConfiguration();
 		RedisSentinelConfiguration sentinel = factory.getSentinelConfiguration();
-		JedisConnectionFactory copy = (cluster != null) ? new JedisConnectionFactory(cluster, client)
-				: (sentinel != null) ? new JedisConnectionFactory(sentinel, client) : new JedisConnectionFactory(
-						Objects.requireNonNull(factory.getStandaloneConfiguration()), client);
+		JedisConnectionFactory copy;
+		if (cluster != null) {
+			copy = new JedisConnectionFactory(cluster, client);
+		}
+		else if (sentinel != null) {
+			copy = new JedisConnectionFactory(sentinel, client);
+		}
+		else {
+			copy = new JedisConnectionFactory(Objects.requireNonNull(factory.getStandaloneConfiguration()), client);
+		}
 		if (UNIFIED) {
 			copy.setUseUnifiedJedis(factory.isUseUnifiedJedis());
 		}

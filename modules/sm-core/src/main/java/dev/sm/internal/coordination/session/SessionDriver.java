@@ -147,8 +147,9 @@ public final class SessionDriver {
 		SessionValidity validity = this.validity;
 		boolean valid = validity != null && validity.validAt(this.loop.now());
 		Long respondedAt = this.respondedAt;
-		return new MembershipStatus(valid, (validity != null) ? validity.id() : null, this.lastError,
-				(respondedAt != null) ? Duration.ofNanos(this.loop.now() - respondedAt) : null);
+		String sessionId = (validity != null) ? validity.id() : null;
+		Duration silence = (respondedAt != null) ? Duration.ofNanos(this.loop.now() - respondedAt) : null;
+		return new MembershipStatus(valid, sessionId, this.lastError, silence);
 	}
 
 	private void post(SessionEvent event) {
@@ -231,8 +232,12 @@ public final class SessionDriver {
 		List<MembershipListener> current = List.copyOf(this.listeners);
 		boolean again = this.ended;
 		this.loop.execute(() -> {
-			logger.atLevel(again ? Level.INFO : Level.DEBUG)
-				.log("Session '{}' began{}", validity.id(), again ? ": the coordination store has recovered" : "");
+			if (again) {
+				logger.info("Session '{}' began: the coordination store has recovered", validity.id());
+			}
+			else {
+				logger.debug("Session '{}' began", validity.id());
+			}
 			current.forEach((listener) -> notifySafely(listener, (each) -> each.began(validity)));
 		});
 	}

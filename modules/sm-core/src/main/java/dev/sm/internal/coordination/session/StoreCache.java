@@ -61,7 +61,8 @@ public final class StoreCache {
 			return;
 		}
 		closeWatch();
-		int readGeneration = ++this.generation;
+		this.generation++;
+		int readGeneration = this.generation;
 		Futures.send(() -> this.store.list(this.prefix)).whenComplete((snapshot, failure) -> this.loop.execute(() -> {
 			if (readGeneration != this.generation || this.stopped) {
 				return;

@@ -37,8 +37,13 @@ final class Fields {
 	}
 
 	static String encodeTime(Instant wall) {
-		return wall.equals(Time.WALL_NONE) ? "_"
-				: wall.equals(Time.WALL_NEVER) ? "~" : encodeNumber(wall.toEpochMilli());
+		if (wall.equals(Time.WALL_NONE)) {
+			return "_";
+		}
+		if (wall.equals(Time.WALL_NEVER)) {
+			return "~";
+		}
+		return encodeNumber(wall.toEpochMilli());
 	}
 
 	static Instant decodeTime(String field) {

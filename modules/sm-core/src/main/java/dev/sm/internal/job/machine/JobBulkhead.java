@@ -61,8 +61,15 @@ final class JobBulkhead {
 	 * might block the shard here for ever.
 	 */
 	boolean isRunning(String shardId) {
-		return this.runs.containsKey(shardId) || (!this.orphans.isEmpty() && this.orphans.stream()
-			.anyMatch((run) -> !this.stuck.contains(run) && run.shard().id().equals(shardId)));
+		if (this.runs.containsKey(shardId)) {
+			return true;
+		}
+		for (Run orphan : this.orphans) {
+			if (!this.stuck.contains(orphan) && orphan.shard().id().equals(shardId)) {
+				return true;
+			}
+		}
+		return false;
 	}
 
 	void markOrphaned(Run run) {

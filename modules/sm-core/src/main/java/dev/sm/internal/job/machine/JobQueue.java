@@ -38,7 +38,8 @@ final class JobQueue<T extends Comparable<T>> {
 			this.queue.remove(old);
 		}
 		if (!time.equals(this.never)) {
-			Item<T> item = new Item<>(time, this.arrivals++, job);
+			Item<T> item = new Item<>(time, this.arrivals, job);
+			this.arrivals++;
 			this.items.put(job, item);
 			this.queue.add(item);
 		}

@@ -8,7 +8,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -385,7 +384,10 @@ public final class JobStateMachine {
 			bulkhead(run.shardJob).stuck.add(run);
 			this.actions.ignoredInterrupt(run);
 			this.jobsWithLeasedOrphans.remove(run.shardJob);
-			Optional.ofNullable(this.shards.get(run.shard().id())).ifPresent(this::plan);
+			OwnedShard owned = this.shards.get(run.shard().id());
+			if (owned != null) {
+				plan(owned);
+			}
 		}
 		if (run.interruption == null) {
 			maintainLease(run, held);
@@ -653,10 +655,14 @@ public final class JobStateMachine {
 	private void startRuns(JobBulkhead bulkhead) {
 		while (bulkhead.availablePermits() > 0) {
 			ShardJob job = bulkhead.queue.first();
-			if (job != null && job.mayStart() && (job.wasAborted() || !bulkhead.isInBurst(this.time.now()))) {
+			if (job == null || !job.mayStart()) {
+				return;
+			}
+			if (job.wasAborted() || !bulkhead.isInBurst(this.time.now())) {
 				writeStartsAhead(bulkhead.queue.first(bulkhead.availablePermits()));
 			}
-			if (job == null || !job.mayStart()) {
+			if (!job.mayStart()) {
+				// The run now waits until its start is stored.
 				return;
 			}
 			bulkhead.queue.set(job, Time.WALL_NEVER);

@@ -189,8 +189,7 @@ final class LogCleaner {
 		if (!this.jobIds.contains(target.job())) {
 			return command.issued().isBefore(time.wall().minus(UNKNOWN_JOB_RETENTION));
 		}
-		Set<String> targetShards = this.hasSingleJobs ? Set.of(target.job())
-				: target.isAllShards() ? shards : Set.of(target.shard());
+		Set<String> targetShards = shardsOf(target, shards);
 		if (targetShards.isEmpty()) {
 			// The service has no shards yet. Keep the request for a while, since the
 			// first may be about to appear, but not for those added much later.
@@ -202,6 +201,13 @@ final class LogCleaner {
 			// may take that back, and then needs the request again.
 			return progress != null && progress.doneRequest() >= command.revision() && !progress.doneInAdvance();
 		});
+	}
+
+	private Set<String> shardsOf(JobKey target, Set<String> allShards) {
+		if (this.hasSingleJobs) {
+			return Set.of(target.job());
+		}
+		return target.isAllShards() ? allShards : Set.of(target.shard());
 	}
 
 }

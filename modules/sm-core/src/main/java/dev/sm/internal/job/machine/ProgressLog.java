@@ -154,12 +154,17 @@ final class ProgressLog {
 		StringBuilder segment = new StringBuilder(FORMAT);
 		for (String line : lines) {
 			if (segment.length() + line.length() >= SEGMENT_BYTES) {
-				transaction.put(this.ownPrefix + ++this.segmentsWritten, segment.toString());
+				transaction.put(nextSegmentKey(), segment.toString());
 				segment.setLength(FORMAT.length());
 			}
 			segment.append('\n').append(line);
 		}
-		return transaction.put(this.ownPrefix + ++this.segmentsWritten, segment.toString());
+		return transaction.put(nextSegmentKey(), segment.toString());
+	}
+
+	private String nextSegmentKey() {
+		this.segmentsWritten++;
+		return this.ownPrefix + this.segmentsWritten;
 	}
 
 	/**

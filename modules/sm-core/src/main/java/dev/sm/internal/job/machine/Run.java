@@ -119,7 +119,8 @@ public final class Run {
 
 	/** Marks the job's progress as changed, so that its next write carries the lease. */
 	void writeLease(long now) {
-		this.leaseSequence = ++this.shardJob.sequence;
+		this.shardJob.sequence++;
+		this.leaseSequence = this.shardJob.sequence;
 		this.leaseWrittenAt = now;
 	}
 
@@ -142,7 +143,8 @@ public final class Run {
 		if (this.interruption == Interruption.TIMEOUT) {
 			return Outcome.FAILURE;
 		}
-		if (this.interruption != null || (!held && (threw || !this.leased))) {
+		boolean abortedByShardLoss = !held && (threw || !this.leased);
+		if (this.interruption != null || abortedByShardLoss) {
 			return Outcome.ABORTED;
 		}
 		return threw ? Outcome.FAILURE : Outcome.SUCCESS;

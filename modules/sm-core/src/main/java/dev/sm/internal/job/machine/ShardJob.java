@@ -309,8 +309,10 @@ final class ShardJob {
 	 * {@link Time#NEVER}.
 	 */
 	long wakeUpAt(Time time) {
-		return (time.now() < this.retryAt) ? this.retryAt
-				: (isScheduleActive() && this.cursor.schedule instanceof Periodic) ? this.cursor.dueAt : Time.NEVER;
+		if (time.now() < this.retryAt) {
+			return this.retryAt;
+		}
+		return (isScheduleActive() && this.cursor.schedule instanceof Periodic) ? this.cursor.dueAt : Time.NEVER;
 	}
 
 	/** Returns when a cron run is due, or {@link Time#WALL_NEVER}. */
@@ -326,7 +328,8 @@ final class ShardJob {
 	 */
 	boolean setTrigger(@Nullable Trigger trigger) {
 		if (!Objects.equals(trigger, this.trigger) && isAtMostOnce()) {
-			this.sequenceRequiredToStart = ++this.sequence;
+			this.sequence++;
+			this.sequenceRequiredToStart = this.sequence;
 		}
 		this.trigger = trigger;
 		if (trigger != null && this.unrecordedCrashSuspected) {
@@ -348,7 +351,8 @@ final class ShardJob {
 	void writeStartAhead() {
 		if (!this.startWrittenAhead && !isAtMostOnce()) {
 			this.startWrittenAhead = true;
-			this.sequenceRequiredToStart = ++this.sequence;
+			this.sequence++;
+			this.sequenceRequiredToStart = this.sequence;
 		}
 	}
 
@@ -529,18 +533,26 @@ final class ShardJob {
 		else if (this.retryAt > time.now()) {
 			nextRun = Time.max(nextRun, time.toWall(this.retryAt));
 		}
-		// Count the attempt in progress as aborted: a crash would leave no time to do so.
-		int inProgress = (this.startWrittenAhead || (this.run != null && this.trigger != null && !isAtMostOnce())) ? 1
-				: 0;
-		Attempts attempts = new Attempts((doneInAdvance != null) ? 0 : this.attempts.failures(),
-				this.attempts.abortsInARow() + (this.unrecordedCrashSuspected ? 2 * inProgress : inProgress),
-				this.attempts.totalAborts() + inProgress);
+		Attempts attempts = attemptsToStore(doneInAdvance != null);
 		String session = this.owned.shard.sessionId();
 		ActiveRun run = (this.run == null) ? ActiveRun.NONE
 				: new ActiveRun(this.owned.participant, session, this.run.started, this.run.leaseMillis(time.now()));
 		long doneRequest = Math.max(this.doneRequest, (doneInAdvance != null) ? doneInAdvance.requestRevision() : 0);
 		return new Progress(this.key, new Version(this.owned.shard.epoch(), this.sequence, time.wall()), schedule,
 				nextRun, doneRequest, attempts, run, this.lastResult, doneInAdvance != null, this.handedOver);
+	}
+
+	private Attempts attemptsToStore(boolean doneInAdvance) {
+		int failures = doneInAdvance ? 0 : this.attempts.failures();
+		int abortsInARow = this.attempts.abortsInARow();
+		int totalAborts = this.attempts.totalAborts();
+		// Count the attempt in progress as aborted: a crash would leave no time to do so.
+		boolean hasRepeatableRun = this.run != null && this.trigger != null && !isAtMostOnce();
+		if (this.startWrittenAhead || hasRepeatableRun) {
+			abortsInARow += this.unrecordedCrashSuspected ? 2 : 1;
+			totalAborts++;
+		}
+		return new Attempts(failures, abortsInARow, totalAborts);
 	}
 
 	/**

@@ -99,7 +99,8 @@ final class AssignmentTransaction {
 		touched.forEach((other) -> draft(other).remove(shard));
 		AssignmentDocumentBuilder target = draft(participant);
 		target.address(sessionId);
-		target.put(shard, new Item(Mark.OWN, ++this.epoch));
+		this.epoch++;
+		target.put(shard, new Item(Mark.OWN, this.epoch));
 		if (overruled) {
 			this.overruledMoves.add(shard);
 		}

@@ -290,9 +290,11 @@ final class PlanRequestFactory {
 						+ " participants; sm tries it again after the quarantine, or when you resume it: " + reasons);
 			}
 		});
-		this.offered.stream()
-			.filter((shard) -> offering(shard).isEmpty())
-			.forEach((shard) -> givenUp.put(shard, "every participant that offers it is shutting down"));
+		for (String shard : this.offered) {
+			if (offering(shard).isEmpty()) {
+				givenUp.put(shard, "every participant that offers it is shutting down");
+			}
+		}
 		return givenUp;
 	}
 

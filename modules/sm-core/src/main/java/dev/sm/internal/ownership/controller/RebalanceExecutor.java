@@ -113,11 +113,11 @@ final class RebalanceExecutor {
 			plan.moves().forEach((move) -> classify(move.shardId(), awaited));
 		}
 		this.targets.keySet().forEach((shard) -> classify(shard, awaited));
-		this.state.index()
-			.shards()
-			.stream()
-			.filter((shard) -> !this.targets.containsKey(shard))
-			.forEach((shard) -> classify(shard, awaited));
+		for (String shard : this.state.index().shards()) {
+			if (!this.targets.containsKey(shard)) {
+				classify(shard, awaited);
+			}
+		}
 		this.preparations.retain(this.pending);
 		sortByChunk(this.pending);
 		sortByChunk(this.planned);

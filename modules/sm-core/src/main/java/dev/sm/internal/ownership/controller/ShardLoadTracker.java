@@ -51,7 +51,10 @@ final class ShardLoadTracker {
 		}
 		Set<String> gone = new HashSet<>(this.seen.keySet());
 		gone.removeAll(this.state.statuses().keySet());
-		gone.forEach((participant) -> extendValidity(participant, this.seen.remove(participant), now));
+		for (String participant : gone) {
+			Versioned<StatusDocument> lastStatus = this.seen.remove(participant);
+			extendValidity(participant, lastStatus, now);
+		}
 		changed |= this.known.entrySet().removeIf((load) -> isExpired(load.getKey(), load.getValue(), now));
 		if (changed || this.known.values().stream().anyMatch(Known::fades)) {
 			Map<String, Double> current = new HashMap<>();

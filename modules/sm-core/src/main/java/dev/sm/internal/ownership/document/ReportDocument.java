@@ -39,10 +39,21 @@ public record ReportDocument(Map<String, String> reasons) {
 		}
 		kept.replaceAll((shard, reason) -> DocumentCodec
 			.reason(reason.substring(0, Math.min(MAX_REASON_LENGTH, reason.length()))));
-		int[] bytes = { TabSeparatedFormat.VERSION.length() };
-		kept.entrySet()
-			.removeIf((entry) -> (bytes[0] += bytes(entry.getKey(), entry.getValue())) > Keys.MAX_VALUE_BYTES);
-		return new ReportDocument(kept);
+		return new ReportDocument(firstThatFit(kept));
+	}
+
+	/** Leaves out the reasons that would make the document too large for the store. */
+	private static Map<String, String> firstThatFit(Map<String, String> reasons) {
+		Map<String, String> fitting = new TreeMap<>();
+		int bytes = TabSeparatedFormat.VERSION.length();
+		for (Map.Entry<String, String> entry : reasons.entrySet()) {
+			bytes += bytes(entry.getKey(), entry.getValue());
+			if (bytes > Keys.MAX_VALUE_BYTES) {
+				break;
+			}
+			fitting.put(entry.getKey(), entry.getValue());
+		}
+		return fitting;
 	}
 
 	public String encode() {

@@ -52,7 +52,8 @@ public record ShardCount(int count, @Nullable Integer next, RetiredShards retire
 	 * @return whether it is a number from 0 to {@code count - 1}
 	 */
 	public static boolean isFixed(String shard, int count) {
-		if (shard.isEmpty() || shard.length() > 6 || (shard.charAt(0) == '0' && shard.length() > 1)) {
+		boolean leadingZero = shard.length() > 1 && shard.charAt(0) == '0';
+		if (shard.isEmpty() || shard.length() > 6 || leadingZero) {
 			return false;
 		}
 		for (int i = 0; i < shard.length(); i++) {

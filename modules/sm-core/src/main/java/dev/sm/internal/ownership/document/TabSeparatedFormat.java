@@ -68,7 +68,13 @@ final class TabSeparatedFormat {
 		StringBuilder text = new StringBuilder();
 		for (int i = 0; i < field.length(); i++) {
 			char ch = field.charAt(i);
-			text.append((ch == '\\' && i + 1 < field.length()) ? unescape(field.charAt(++i)) : ch);
+			if (ch == '\\' && i + 1 < field.length()) {
+				i++;
+				text.append(unescape(field.charAt(i)));
+			}
+			else {
+				text.append(ch);
+			}
 		}
 		return text.toString();
 	}

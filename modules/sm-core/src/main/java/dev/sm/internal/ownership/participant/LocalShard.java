@@ -277,7 +277,8 @@ final class LocalShard {
 		if (blocked) {
 			// An unavailable database is not the handler's fault. Retry without a limit,
 			// because a quarantine could last much longer than the outage.
-			if (this.blockedAdds++ == 0) {
+			this.blockedAdds++;
+			if (this.blockedAdds == 1) {
 				this.out.warn("shard '" + this.id + "' cannot be added yet. Retrying: " + error);
 			}
 			this.retryAt = now + retryDelay(this.blockedAdds);
@@ -427,7 +428,10 @@ final class LocalShard {
 		if (leaving) {
 			return isDeferred() ? Stage.BUSY : Stage.DROPPING;
 		}
-		return isGivenUp() ? Stage.FAILED : isAdded() ? Stage.HELD : Stage.ADDING;
+		if (isGivenUp()) {
+			return Stage.FAILED;
+		}
+		return isAdded() ? Stage.HELD : Stage.ADDING;
 	}
 
 	/** Whether the shard is prepared, and waits to be owned. */
@@ -451,7 +455,8 @@ final class LocalShard {
 			return false;
 		}
 		if (this.shard != null) {
-			return isDeferred() || (shouldKeep(this.shard) && (isAdded() || isGivenUp()));
+			boolean addEnded = isAdded() || isGivenUp();
+			return isDeferred() || (shouldKeep(this.shard) && addEnded);
 		}
 		return !isDesired(Mark.OWN)
 				&& (isDesired(Mark.PREPARE) ? this.prepared : this.desired != null || !this.prepared);

@@ -109,8 +109,9 @@ public final class ParticipantStateMachine {
 		boolean endsWithSession = this.service.ownership() == OwnershipMode.EXCLUSIVE;
 		ShardCount count = Objects.requireNonNullElseGet(this.state.count(),
 				() -> new ShardCount(this.service.count(), null));
-		return new OwnedShard(this.service.service(), this.fencedService, shard, (spec != null) ? spec.task() : null,
-				epoch, count, this.clock, endsWithSession ? this.session : null);
+		String task = (spec != null) ? spec.task() : null;
+		return new OwnedShard(this.service.service(), this.fencedService, shard, task, epoch, count, this.clock,
+				endsWithSession ? this.session : null);
 	}
 
 	public void begin(SessionValidity session) {
@@ -224,18 +225,24 @@ public final class ParticipantStateMachine {
 	/** Writes the status, unless the stored one is recent enough or a write must wait. */
 	private void writeStatus(long now) {
 		if (this.session == null || this.writingStatus || !shouldReportStatus()
-				|| !this.registrar.registered(this.session) || this.statusBackoff.waiting(now)
-				|| this.handoffRetries.waiting(now) || awaitsDocumentsOfNextOwners()) {
+				|| !this.registrar.registered(this.session)) {
+			return;
+		}
+		boolean backingOff = this.statusBackoff.waiting(now) || this.handoffRetries.waiting(now);
+		if (backingOff || awaitsDocumentsOfNextOwners()) {
 			return;
 		}
 		Versioned<StatusDocument> known = this.state.statuses().get(this.id);
 		long revision = (this.appliedDocument != null) ? this.appliedDocument.revision() : 0;
-		if (this.written != null && known != null
-				&& (known.value().docRevision() == revision || this.localShards.isBusyWithMany())
-				&& known.value().sessionId().equals(this.session.id()) && !this.written.outdated(this.localShards, now)
-				&& known.value().equals(this.written.status())) {
-			this.written = this.written.withStatus(known.value());
-			return;
+		if (this.written != null && known != null) {
+			StatusDocument stored = known.value();
+			boolean revisionSuffices = stored.docRevision() == revision || this.localShards.isBusyWithMany();
+			boolean ofThisSession = stored.sessionId().equals(this.session.id());
+			boolean recentEnough = revisionSuffices && ofThisSession && !this.written.outdated(this.localShards, now);
+			if (recentEnough && stored.equals(this.written.status())) {
+				this.written = this.written.withStatus(stored);
+				return;
+			}
 		}
 		StatusWrite write = new StatusWrite(this.state, this.id, this.session.id(), this.localShards, revision,
 				assignmentOfSession(this.session.id()));
@@ -306,9 +313,11 @@ public final class ParticipantStateMachine {
 			List<Shard> added = this.localShards.added();
 			// Each sample rewrites the status of all busy shards. If the load is only
 			// shown, many shards are sampled less often, which bounds those writes.
-			if (this.service.loads().measuredLoad() || this.measurements++ % (1 + added.size() / 500) == 0) {
+			int sampleEvery = this.service.loads().measuredLoad() ? 1 : 1 + added.size() / 500;
+			if (this.measurements % sampleEvery == 0) {
 				this.localShards.updateEach((shard, local) -> local.sampleBusyTime());
 			}
+			this.measurements++;
 			if (!added.isEmpty()) {
 				this.out.add(new ServiceAction.MeasureLoads(added));
 			}

@@ -119,7 +119,8 @@ final class Registrar {
 		updateReachability();
 		Registration wanted = Registration.of(this.settings, session.id(), draining, this.seenEpoch, this.count,
 				this.prepares, this.offered, this.cannotReach, this.unreachable);
-		if ((present != null && present.value().equals(wanted)) || this.writing || this.backoff.waiting(now)) {
+		boolean upToDate = present != null && present.value().equals(wanted);
+		if (upToDate || this.writing || this.backoff.waiting(now)) {
 			return;
 		}
 		register(wanted, present);

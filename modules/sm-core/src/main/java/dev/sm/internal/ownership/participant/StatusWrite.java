@@ -150,9 +150,10 @@ final class StatusWrite {
 	 */
 	private boolean canReceive(NextOwner nextOwner) {
 		Versioned<AssignmentDocument> document = this.state.assignments().get(nextOwner.participant());
-		return !nextOwner.participant().equals(this.participant)
-				&& nextOwner.sessionId().equals(this.state.sessionId(nextOwner.participant()))
-				&& (document == null || document.value().readable());
+		boolean isOther = !nextOwner.participant().equals(this.participant);
+		boolean hasSameSession = nextOwner.sessionId().equals(this.state.sessionId(nextOwner.participant()));
+		boolean readable = document == null || document.value().readable();
+		return isOther && hasSameSession && readable;
 	}
 
 	StatusDocument status() {

@@ -90,8 +90,8 @@ final class Cohorts {
 		Participant[] participants = this.model.participants;
 		return IntStream.range(0, participants.length).filter((p) -> {
 			Participant participant = participants[p];
-			return participant.weight() > 0 && !participant.draining() && this.model.room(p) > 0
-					&& participant.tags().containsAll(requirement.tags)
+			boolean takesShards = participant.weight() > 0 && !participant.draining() && this.model.room(p) > 0;
+			return takesShards && participant.tags().containsAll(requirement.tags)
 					&& !requirement.excluded.contains(participant.id());
 		}).toArray();
 	}

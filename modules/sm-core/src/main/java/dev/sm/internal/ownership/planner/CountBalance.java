@@ -101,7 +101,8 @@ final class CountBalance {
 			}
 			int i = leastLoaded.remove();
 			this.eligible.give(shard, i);
-			if (--missing[i] > 0) {
+			missing[i]--;
+			if (missing[i] > 0) {
 				leastLoaded.add(i);
 			}
 		}

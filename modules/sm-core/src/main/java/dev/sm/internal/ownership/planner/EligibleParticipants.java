@@ -84,8 +84,11 @@ final class EligibleParticipants {
 		Set<Integer> withHotShard = new HashSet<>();
 		for (int shard : this.cohort.shards()) {
 			int i = givenTo(shard);
-			if (i >= 0 && this.model.hot.get(shard) && (withHotShard.add(i) || !this.cohort.counted())) {
-				continue;
+			if (i >= 0 && this.model.hot.get(shard)) {
+				boolean firstHotShard = withHotShard.add(i);
+				if (firstHotShard || !this.cohort.counted()) {
+					continue;
+				}
 			}
 			amount += this.model.sizes[shard];
 			if (i >= 0) {
@@ -166,11 +169,10 @@ final class EligibleParticipants {
 	private void keep(int[] counts, int[] unassigned) {
 		int next = 0;
 		for (int shard : this.cohort.shards()) {
-			int owner = this.model.owner[shard];
-			int i = (owner >= 0) ? this.position[owner] : -1;
+			int i = holder(shard);
 			if (i >= 0 && counts[i] > 0) {
 				counts[i]--;
-				this.model.target[shard] = owner;
+				this.model.target[shard] = this.model.owner[shard];
 				this.load[i] += this.model.sizes[shard];
 			}
 			else {

@@ -88,7 +88,8 @@ final class GroupLoad {
 		else {
 			new LoadBalance(model, cohort, new EligibleParticipants(model, cohort)).place();
 		}
-		if (++this.placedCohorts == this.cohorts.size()) {
+		this.placedCohorts++;
+		if (this.placedCohorts == this.cohorts.size()) {
 			finish(model);
 			this.count = null;
 			this.load = null;

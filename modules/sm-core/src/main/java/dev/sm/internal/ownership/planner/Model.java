@@ -181,8 +181,9 @@ final class Model {
 	boolean suits(int shard, int participant) {
 		Participant candidate = this.participants[participant];
 		String pin = this.shards[shard].pin();
+		boolean pinnedElsewhere = pin != null && !pin.equals(candidate.id());
 		return candidate.weight() > 0 && candidate.tags().containsAll(this.shards[shard].tags())
-				&& !excluded(shard).contains(candidate.id()) && (pin == null || pin.equals(candidate.id()));
+				&& !excluded(shard).contains(candidate.id()) && !pinnedElsewhere;
 	}
 
 	/** Whether the sizes are measured loads, and not only weights. */

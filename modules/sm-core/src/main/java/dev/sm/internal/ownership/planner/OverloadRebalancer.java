@@ -2,6 +2,7 @@ package dev.sm.internal.ownership.planner;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.stream.IntStream;
@@ -56,17 +57,18 @@ record OverloadRebalancer(EligibleParticipants eligible, AssignedShards assigned
 	}
 
 	private void fillEmpty(int newcomer) {
-		IntStream.range(0, this.eligible.size())
+		List<Integer> donors = IntStream.range(0, this.eligible.size())
 			.filter((i) -> this.eligible.load[i] > this.eligible.evenShare[i])
 			.boxed()
 			.sorted(this.eligible.mostLoadedFirst())
-			.forEach((donor) -> {
-				int index = indexOfLargestFitting(donor, newcomer, this.eligible.evenShare[newcomer]);
-				while (index < this.assigned.of(donor).size() && this.eligible.room(newcomer) > 0) {
-					this.assigned.move(index, donor, newcomer);
-					index = indexOfLargestFitting(donor, newcomer, this.eligible.evenShare[newcomer]);
-				}
-			});
+			.toList();
+		for (int donor : donors) {
+			int index = indexOfLargestFitting(donor, newcomer, this.eligible.evenShare[newcomer]);
+			while (index < this.assigned.of(donor).size() && this.eligible.room(newcomer) > 0) {
+				this.assigned.move(index, donor, newcomer);
+				index = indexOfLargestFitting(donor, newcomer, this.eligible.evenShare[newcomer]);
+			}
+		}
 	}
 
 	private boolean relieveOverloaded() {
@@ -92,12 +94,12 @@ record OverloadRebalancer(EligibleParticipants eligible, AssignedShards assigned
 		boolean moved = false;
 		while (this.eligible.load[donor] > this.eligible.goal(donor) && !leastLoaded.isEmpty()) {
 			int to = leastLoaded.element();
-			int index = choose(donor, to);
-			if (index < 0) {
+			OptionalInt index = choose(donor, to);
+			if (index.isEmpty()) {
 				break;
 			}
 			leastLoaded.remove();
-			this.assigned.move(index, donor, to);
+			this.assigned.move(index.getAsInt(), donor, to);
 			if (this.eligible.room(to) > 0) {
 				leastLoaded.add(to);
 			}
@@ -109,18 +111,20 @@ record OverloadRebalancer(EligibleParticipants eligible, AssignedShards assigned
 	/**
 	 * Chooses the donor's shard to move: the largest that fits, or else the smallest, if
 	 * the receiver then stays below the donor's present load per weight.
-	 * @return the shard's index in the donor's list, or -1
+	 * @return the shard's index in the donor's list, or empty if no move helps
 	 */
-	private int choose(int donor, int to) {
+	private OptionalInt choose(int donor, int to) {
 		int index = indexOfLargestFitting(donor, to, this.eligible.goal(to));
 		int last = this.assigned.of(donor).size() - 1;
 		if (index <= last) {
-			return index;
+			return OptionalInt.of(index);
 		}
-		boolean helps = last >= 0 && this.eligible.overloaded(donor)
-				&& (this.eligible.load[to] + this.assigned.size(donor, last)) / this.eligible.weight[to]
-						+ Rounding.EPSILON < this.eligible.load[donor] / this.eligible.weight[donor];
-		return helps ? last : -1;
+		if (last < 0 || !this.eligible.overloaded(donor)) {
+			return OptionalInt.empty();
+		}
+		double receiverAfter = (this.eligible.load[to] + this.assigned.size(donor, last)) / this.eligible.weight[to];
+		double donorBefore = this.eligible.load[donor] / this.eligible.weight[donor];
+		return (receiverAfter + Rounding.EPSILON < donorBefore) ? OptionalInt.of(last) : OptionalInt.empty();
 	}
 
 	/**

@@ -33,8 +33,16 @@ record Pins(Model model) {
 	 * shard could use up that participant's limit, and push one of them out.
 	 */
 	private void placeAll(List<Integer> shards) {
-		shards.stream().filter((shard) -> wanted(shard) == this.model.owner[shard]).forEach(this::place);
-		shards.stream().filter((shard) -> wanted(shard) != this.model.owner[shard]).forEach(this::place);
+		for (int shard : shards) {
+			if (wanted(shard) == this.model.owner[shard]) {
+				place(shard);
+			}
+		}
+		for (int shard : shards) {
+			if (wanted(shard) != this.model.owner[shard]) {
+				place(shard);
+			}
+		}
 	}
 
 	private void place(int shard) {

@@ -51,10 +51,12 @@ final class Reasons {
 		}
 		ShardSpec spec = this.model.shards[shard];
 		Double load = this.model.request.loads().get(spec.id());
+		String measure = (load != null) ? "load" : "weight";
+		double amount = (load != null) ? load : spec.weight();
+		double neededWeight = this.model.sizes[shard] * this.model.activeWeights().getSum() / total;
 		return String.format(Locale.ROOT,
 				"too much load for any participant: its %s of %.4g needs the even share of a participant with weight %.3g; split it",
-				(load != null) ? "load" : "weight", (load != null) ? load : spec.weight(),
-				this.model.sizes[shard] * this.model.activeWeights().getSum() / total);
+				measure, amount, neededWeight);
 	}
 
 	/** Explains why a shard had to leave its owner, regardless of the balance. */

@@ -77,8 +77,12 @@ final class Rounding {
 			int z = this.zone[i];
 			share[z] += this.shares[i];
 			floors[z] += this.counts[i];
-			canRoundUp[z] += canRoundUp(i) ? 1 : 0;
-			savesMove[z] += (canRoundUp(i) && this.current[i] > this.counts[i]) ? 1 : 0;
+			if (canRoundUp(i)) {
+				canRoundUp[z]++;
+				if (this.current[i] > this.counts[i]) {
+					savesMove[z]++;
+				}
+			}
 		}
 		int[] extra = new int[this.zones];
 		for (int z = 0; z < this.zones; z++) {

@@ -86,7 +86,10 @@ public final class Targets extends AbstractMap<String, String> {
 
 	@Override
 	public @Nullable String get(Object key) {
-		int shard = (key instanceof String id) ? Arrays.binarySearch(this.layout.ids, id) : -1;
+		if (!(key instanceof String id)) {
+			return null;
+		}
+		int shard = Arrays.binarySearch(this.layout.ids, id);
 		return (shard >= 0 && this.target[shard] >= 0) ? owner(shard) : null;
 	}
 

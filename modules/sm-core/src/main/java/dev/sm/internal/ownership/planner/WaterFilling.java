@@ -38,9 +38,8 @@ final class WaterFilling {
 			int[] current = new EligibleParticipants(model, cohort).current;
 			put(cohort, Arrays.stream(current).asDoubleStream().toArray());
 		}
-		int passes = 0;
 		double flow = Double.MAX_VALUE;
-		while (flow > CONVERGED_FLOW && passes++ < MAX_PASSES) {
+		for (int pass = 0; pass < MAX_PASSES && flow > CONVERGED_FLOW; pass++) {
 			flow = 0;
 			for (Cohort cohort : cohorts) {
 				flow = Math.max(flow, redistribute(cohort));

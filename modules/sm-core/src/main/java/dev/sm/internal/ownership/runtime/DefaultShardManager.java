@@ -71,7 +71,11 @@ final class DefaultShardManager implements ShardManager {
 	@Override
 	public Set<Shard> held() {
 		Set<Shard> held = new LinkedHashSet<>();
-		new TreeMap<>(owned()).values().stream().filter(ManagedShard::isValid).forEach(held::add);
+		for (ManagedShard shard : new TreeMap<>(owned()).values()) {
+			if (shard.isValid()) {
+				held.add(shard);
+			}
+		}
 		rememberLossOfCurrentShard((id) -> true);
 		return Collections.unmodifiableSet(held);
 	}

@@ -124,12 +124,17 @@ record Descriptions(ServiceSettings settings, ServiceKeys keys, DocumentSnapshot
 		if (status != null) {
 			load = status.value().held().values().stream().mapToDouble(StatusDocument.Held::shownLoad).sum();
 		}
-		boolean draining = registration.draining() || this.state.drains().contains(id);
 		String address = this.witness.isConfirmed(registration.sessionId()) ? registration.address() : null;
 		return new ParticipantInfo(id, address, registration.zone(), registration.weight(),
-				draining ? ParticipantState.DRAINING
-						: registration.unreachable() ? ParticipantState.UNREACHABLE : ParticipantState.ACTIVE,
-				load, shards, registration.release().version(), registration.release().protocol());
+				participantState(id, registration), load, shards, registration.release().version(),
+				registration.release().protocol());
+	}
+
+	private ParticipantState participantState(String id, Registration registration) {
+		if (registration.draining() || this.state.drains().contains(id)) {
+			return ParticipantState.DRAINING;
+		}
+		return registration.unreachable() ? ParticipantState.UNREACHABLE : ParticipantState.ACTIVE;
 	}
 
 	private ShardInfo describeOwned(String shard, String owner, Item item) {
@@ -149,8 +154,10 @@ record Descriptions(ServiceSettings settings, ServiceKeys keys, DocumentSnapshot
 	private ShardInfo describeUnowned(String shard, @Nullable String failedOwner) {
 		String reason = (failedOwner != null) ? reasonAfterFailureOf(failedOwner) : reason(shard);
 		String failed = quarantineReason(shard);
-		return new ShardInfo(shard, null, 0, (failed != null) ? ShardState.QUARANTINED : ShardState.UNPLACED, 0,
-				(failed != null) ? joinReasons(reason, failed) : reason);
+		if (failed != null) {
+			return new ShardInfo(shard, null, 0, ShardState.QUARANTINED, 0, joinReasons(reason, failed));
+		}
+		return new ShardInfo(shard, null, 0, ShardState.UNPLACED, 0, reason);
 	}
 
 	private String reason(String shard) {
@@ -170,8 +177,11 @@ record Descriptions(ServiceSettings settings, ServiceKeys keys, DocumentSnapshot
 
 	/** Joins the reason of the controller and the failure of the handler. */
 	private static String joinReasons(String reason, String failed) {
+		if (reason.isEmpty()) {
+			return failed;
+		}
 		String failure = failed.substring(failed.indexOf(": ") + 2);
-		return reason.isEmpty() ? failed : reason.contains(failure) ? reason : reason + "; " + failed;
+		return reason.contains(failure) ? reason : reason + "; " + failed;
 	}
 
 	/** Why a live participant has quarantined a shard, or {@code null}. */

@@ -96,8 +96,7 @@ final class GracefulShutdown {
 			// Only the whole service shows whether another participant can take over.
 			return;
 		}
-		if (this.stage == Stage.HANDING_OFF && (!participant.registered()
-				|| (!hasAssignedShards() && participant.localShards().isEmpty()) || this.successors.foundNone())) {
+		if (this.stage == Stage.HANDING_OFF && isHandoffOver(participant)) {
 			this.stage = Stage.RELEASING;
 		}
 		if (this.stage == Stage.RELEASING) {
@@ -106,6 +105,14 @@ final class GracefulShutdown {
 				deregister(participant.registered(), controller.term());
 			}
 		}
+	}
+
+	private boolean isHandoffOver(ParticipantStateMachine participant) {
+		if (!participant.registered()) {
+			return true;
+		}
+		boolean allHandedOff = !hasAssignedShards() && participant.localShards().isEmpty();
+		return allHandedOff || this.successors.foundNone();
 	}
 
 	/** Whether the assignment still makes this participant the owner of any shard. */

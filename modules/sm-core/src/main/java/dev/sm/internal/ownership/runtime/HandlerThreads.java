@@ -184,16 +184,19 @@ final class HandlerThreads implements Executor {
 
 	private void work() {
 		this.starting.decrementAndGet();
-		do {
+		while (true) {
 			for (Runnable call = next(); call != null; call = next()) {
 				call.run();
 				this.returned.incrementAndGet();
 			}
 			this.threads.decrementAndGet();
+			// A call that was queued just now may have started no thread, because this
+			// one was still counted. Check again, or that call might never run.
+			if (!hasQueuedCalls()) {
+				return;
+			}
+			this.threads.incrementAndGet();
 		}
-		// A call that was queued just now may have started no thread, because this one
-		// was still counted. Check again, or that call might never run.
-		while (hasQueuedCalls() && this.threads.incrementAndGet() > 0);
 	}
 
 	private @Nullable Runnable next() {

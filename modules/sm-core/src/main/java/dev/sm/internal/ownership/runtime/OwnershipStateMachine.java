@@ -281,8 +281,8 @@ public final class OwnershipStateMachine {
 	 * successor), and once the application has asked for it.
 	 */
 	private void updateWatches(long now) {
-		boolean all = this.watchAll || this.participant == null || this.shutdown.begun()
-				|| (this.controller != null && this.controller.isController());
+		boolean isController = this.controller != null && this.controller.isController();
+		boolean all = this.watchAll || this.participant == null || this.shutdown.begun() || isController;
 		ServiceKeys keys = this.state.keys();
 		Set<String> nextOwners = (this.participant != null) ? this.participant.nextOwners() : Set.of();
 		this.cache.setPrefixes(all ? Set.of(keys.root()) : keys.of(this.participantId, nextOwners), this.out);

@@ -267,7 +267,9 @@ public final class ShardingRuntime implements AutoCloseable {
 	 * @throws IllegalStateException if the runtime is running, or has ended for good
 	 */
 	public synchronized void start(@Nullable URI address) {
-		if ((this.stage != Stage.NEW && this.stage != Stage.STOPPED) || this.closed || this.exited.isDone()) {
+		boolean running = this.stage != Stage.NEW && this.stage != Stage.STOPPED;
+		boolean endedForGood = this.closed || this.exited.isDone();
+		if (running || endedForGood) {
 			throw new IllegalStateException("sm is running, or has ended for good; create a new application context");
 		}
 		if (this.stage == Stage.STOPPED) {

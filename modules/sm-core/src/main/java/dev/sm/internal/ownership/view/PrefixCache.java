@@ -67,7 +67,11 @@ final class PrefixCache {
 		this.knownRevision = knownRevision;
 		this.prefix = prefix;
 		this.listener = listener;
-		known.stream().filter((key) -> Keys.covers(prefix, key)).forEach(this.known::add);
+		for (String key : known) {
+			if (Keys.covers(prefix, key)) {
+				this.known.add(key);
+			}
+		}
 	}
 
 	/** Whether no change is known to be missing. */

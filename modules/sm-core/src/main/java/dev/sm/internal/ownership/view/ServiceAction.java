@@ -4,7 +4,6 @@ import java.util.List;
 
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.ownership.Application;
-import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
 import dev.sm.shard.Shard;
 import org.slf4j.event.Level;
 

@@ -216,7 +216,7 @@ public final class ServiceState implements ServiceDocuments {
 				sawEpoch(is.epoch());
 			}
 		});
-		if (!Objects.equals((before != null) ? before.value() : null, (after != null) ? after.value() : null)) {
+		if (!haveSameValue(before, after)) {
 			this.assignmentVersion++;
 		}
 		this.generation = Math.max(this.generation + 1, (after != null) ? after.revision() : 0);
@@ -261,9 +261,16 @@ public final class ServiceState implements ServiceDocuments {
 	/** Updates a value that plans depend on, and notes whether it has changed. */
 	private <T> void putPlanInput(Map<String, Versioned<T>> map, String name, @Nullable Versioned<T> after) {
 		Versioned<T> before = putOrRemove(map, name, after);
-		if (!Objects.equals((before != null) ? before.value() : null, (after != null) ? after.value() : null)) {
+		if (!haveSameValue(before, after)) {
 			this.planVersion++;
 		}
+	}
+
+	private static <T> boolean haveSameValue(@Nullable Versioned<T> before, @Nullable Versioned<T> after) {
+		if (before == null || after == null) {
+			return before == null && after == null;
+		}
+		return Objects.equals(before.value(), after.value());
 	}
 
 	private static <T> @Nullable T putOrRemove(Map<String, T> map, String name, @Nullable T after) {
@@ -322,8 +329,11 @@ public final class ServiceState implements ServiceDocuments {
 		}
 		ServiceKeys.Path path = this.keys.path(key);
 		Entry status = path.kind().equals("status") ? this.statusKeys.get(path.name()) : null;
+		if (status != null) {
+			return status.revision();
+		}
 		Versioned<?> assignment = path.kind().equals("assignments") ? this.assignments.get(path.name()) : null;
-		return (status != null) ? status.revision() : (assignment != null) ? assignment.revision() : 0;
+		return (assignment != null) ? assignment.revision() : 0;
 	}
 
 	@Override
