@@ -4,8 +4,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /** An algorithm that comes with sm. */
-record BuiltInAlgorithm(String name, boolean ordered,
-		Function<ContinuumSpec, Continuum> factory) implements ContinuumAlgorithm {
+final class BuiltInAlgorithm implements ContinuumAlgorithm {
 
 	/** A lambda, unlike a method reference, loads its classes only when it is used. */
 	static final List<BuiltInAlgorithm> ALL = List.of(
@@ -21,6 +20,28 @@ record BuiltInAlgorithm(String name, boolean ordered,
 			new BuiltInAlgorithm("libmemcached-ketama", false, (spec) -> KetamaAlgorithm.LIBMEMCACHED.create(spec)),
 			new BuiltInAlgorithm("spymemcached-ketama", false, (spec) -> KetamaAlgorithm.SPYMEMCACHED.create(spec)),
 			new BuiltInAlgorithm("twemproxy-ketama", false, (spec) -> KetamaAlgorithm.TWEMPROXY.create(spec)));
+
+	private final String name;
+
+	private final boolean ordered;
+
+	private final Function<ContinuumSpec, Continuum> factory;
+
+	BuiltInAlgorithm(String name, boolean ordered, Function<ContinuumSpec, Continuum> factory) {
+		this.name = name;
+		this.ordered = ordered;
+		this.factory = factory;
+	}
+
+	@Override
+	public String name() {
+		return this.name;
+	}
+
+	@Override
+	public boolean ordered() {
+		return this.ordered;
+	}
 
 	@Override
 	public Continuum create(ContinuumSpec spec) {

@@ -12,16 +12,8 @@ import dev.sm.continuum.Ring.Search;
  * multiplied by its weight relative to the average: four from each MD5 digest of {@code
  * label-0}, {@code label-1} and so on. So unless all weights are equal, changing a weight
  * or the number of nodes also moves keys between other nodes.
- *
- * @param nodes returns the nodes of a spec in the order in which their points are created
- * @param label returns the label of a node, which is hashed
- * @param points calculates the number of points of a node
- * @param lastWins whether the later of two nodes gets a point that both have
- * @param search how to find the point of a hash
- * @param hashes the hash functions that are accepted for keys
  */
-record KetamaAlgorithm(Function<ContinuumSpec, RingNodes> nodes, UnaryOperator<String> label, KetamaPoints points,
-		boolean lastWins, Search search, Map<String, CompatibleHash> hashes) {
+final class KetamaAlgorithm {
 
 	private static final Map<String, CompatibleHash> MD5_ALONE = Map.of("md5", CompatibleHash.MD5);
 
@@ -47,6 +39,34 @@ record KetamaAlgorithm(Function<ContinuumSpec, RingNodes> nodes, UnaryOperator<S
 			KetamaPoints.SPYMEMCACHED, true, Search.AT_OR_AFTER, CompatibleHash.SPYMEMCACHED);
 
 	private static final String DEFAULT_PORT = ":11211";
+
+	/** Returns the nodes of a spec in the order in which their points are created. */
+	private final Function<ContinuumSpec, RingNodes> nodes;
+
+	/** Returns the label of a node, which is hashed. */
+	private final UnaryOperator<String> label;
+
+	/** Calculates the number of points of a node. */
+	private final KetamaPoints points;
+
+	/** Whether the later of two nodes gets a point that both have. */
+	private final boolean lastWins;
+
+	/** How to find the point of a hash. */
+	private final Search search;
+
+	/** The hash functions that are accepted for keys. */
+	private final Map<String, CompatibleHash> hashes;
+
+	KetamaAlgorithm(Function<ContinuumSpec, RingNodes> nodes, UnaryOperator<String> label, KetamaPoints points,
+			boolean lastWins, Search search, Map<String, CompatibleHash> hashes) {
+		this.nodes = nodes;
+		this.label = label;
+		this.points = points;
+		this.lastWins = lastWins;
+		this.search = search;
+		this.hashes = hashes;
+	}
 
 	// but not from /host:11211, libmemcached's imitation of spymemcached
 	private static String withoutDefaultPort(String name) {

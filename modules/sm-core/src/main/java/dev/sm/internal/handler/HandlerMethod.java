@@ -15,10 +15,20 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Method of a handler bean, which sm calls with the arguments that it declares.
  */
-record HandlerMethod(Object bean, Method method) {
+final class HandlerMethod {
 
-	HandlerMethod {
+	private final Object bean;
+
+	private final Method method;
+
+	HandlerMethod(Object bean, Method method) {
 		ReflectionUtils.makeAccessible(method);
+		this.bean = bean;
+		this.method = method;
+	}
+
+	Method method() {
+		return this.method;
 	}
 
 	/**

@@ -24,7 +24,13 @@ import org.springframework.util.StringUtils;
 /**
  * Finder for the beans with {@link ShardHandler}, which also reads their annotation.
  */
-record ShardHandlerBeans(ConfigurableListableBeanFactory factory) {
+final class ShardHandlerBeans {
+
+	private final ConfigurableListableBeanFactory factory;
+
+	ShardHandlerBeans(ConfigurableListableBeanFactory factory) {
+		this.factory = factory;
+	}
 
 	Set<String> names() {
 		Set<String> names = new TreeSet<>();

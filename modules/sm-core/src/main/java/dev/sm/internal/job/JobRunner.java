@@ -124,7 +124,7 @@ final class JobRunner {
 				// count as a success although its method was never called.
 				shard.requireHeld();
 				if (run.interruption() == null) {
-					this.method.call(argument, observation, call.interrupted());
+					this.method.call(argument, observation, call.interrupted);
 				}
 				if (shard.hasSeenLoss()) {
 					// The method was told that the shard is lost, so it may have returned
@@ -164,11 +164,11 @@ final class JobRunner {
 		// Interrupt inside computeIfPresent, which excludes the removal of the call.
 		// Otherwise the interrupt could hit the next run on the same thread.
 		Call call = this.calls.computeIfPresent(run, (same, current) -> {
-			current.thread().interrupt();
+			current.thread.interrupt();
 			return current;
 		});
 		if (call != null) {
-			call.interrupted().complete(true);
+			call.interrupted.complete(true);
 		}
 		if (run.interruption() == Run.Interruption.TIMEOUT) {
 			logger.error("A run of {} for shard '{}' is interrupted, because it exceeds its timeout of {} ms",
@@ -186,7 +186,7 @@ final class JobRunner {
 	void logIgnoredInterrupt(Run run) {
 		Call call = this.calls.get(run);
 		Throwable position = new Throwable("the run is here");
-		position.setStackTrace((call != null) ? call.thread().getStackTrace() : new StackTraceElement[0]);
+		position.setStackTrace((call != null) ? call.thread.getStackTrace() : new StackTraceElement[0]);
 		logger.warn(
 				"A run of {} for shard '{}' ignores its interrupt. {} Make it end at an interrupt, or give its connections a timeout",
 				this.method, run.shard().id(),
@@ -205,7 +205,17 @@ final class JobRunner {
 	}
 
 	/** A call of the job's method in progress, with the means to interrupt it. */
-	private record Call(Thread thread, CompletableFuture<Boolean> interrupted) {
+	private static final class Call {
+
+		private final Thread thread;
+
+		private final CompletableFuture<Boolean> interrupted;
+
+		private Call(Thread thread, CompletableFuture<Boolean> interrupted) {
+			this.thread = thread;
+			this.interrupted = interrupted;
+		}
+
 	}
 
 	private record DefaultJobRun(String job, Shard shard, Instant due, int attempt,

@@ -16,15 +16,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wraps a {@link ShardCallback}, so that its lifecycle calls pass through the
  * interceptors, and run with their shard as the {@link CurrentShard}.
- *
- * @param interceptors the interceptors, from the innermost to the outermost
- * @param offered the shards that this instance offers to own
  */
-public record InterceptedCallback(ShardCallback delegate, List<ShardLifecycleInterceptor> interceptors,
-		Offer offered) implements ShardCallback {
+public final class InterceptedCallback implements ShardCallback {
+
+	private final ShardCallback delegate;
+
+	/** The interceptors, from the innermost to the outermost. */
+	private final List<ShardLifecycleInterceptor> interceptors;
+
+	/** The shards that this instance offers to own. */
+	private final Offer offered;
 
 	public InterceptedCallback(ShardCallback delegate, List<ShardLifecycleInterceptor> interceptors) {
 		this(delegate, interceptors, delegate.offered());
+	}
+
+	public InterceptedCallback(ShardCallback delegate, List<ShardLifecycleInterceptor> interceptors, Offer offered) {
+		this.delegate = delegate;
+		this.interceptors = interceptors;
+		this.offered = offered;
+	}
+
+	@Override
+	public Offer offered() {
+		return this.offered;
 	}
 
 	@Override

@@ -14,10 +14,18 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 /**
  * Listener that logs the URL of the console once the web server has its port.
  */
-public record ConsoleAddress(String path,
-		ApplicationContext context) implements ApplicationListener<WebServerInitializedEvent> {
+public final class ConsoleAddress implements ApplicationListener<WebServerInitializedEvent> {
 
 	private static final Logger logger = LoggerFactory.getLogger(ConsoleAddress.class);
+
+	private final String path;
+
+	private final ApplicationContext context;
+
+	public ConsoleAddress(String path, ApplicationContext context) {
+		this.path = path;
+		this.context = context;
+	}
 
 	@Override
 	public void onApplicationEvent(WebServerInitializedEvent event) {

@@ -95,7 +95,16 @@ public final class BodyLimit extends RequestBodyAdviceAdapter {
 	}
 
 	/** Request body that was read. */
-	private record Read(HttpHeaders headers, InputStream body) implements HttpInputMessage {
+	private static final class Read implements HttpInputMessage {
+
+		private final HttpHeaders headers;
+
+		private final InputStream body;
+
+		private Read(HttpHeaders headers, InputStream body) {
+			this.headers = headers;
+			this.body = body;
+		}
 
 		@Override
 		public HttpHeaders getHeaders() {

@@ -15,10 +15,19 @@ import org.springframework.context.ApplicationEventPublisher;
  * Operator log that also publishes the actuator's audit events, of type {@value #TYPE}.
  * Thread-safe.
  */
-public record OperatorAudit(OperatorLog delegate, ApplicationEventPublisher publisher) implements OperatorLog {
+public final class OperatorAudit implements OperatorLog {
 
 	/** The type of the audit events. */
 	public static final String TYPE = "SM_OPERATION";
+
+	private final OperatorLog delegate;
+
+	private final ApplicationEventPublisher publisher;
+
+	public OperatorAudit(OperatorLog delegate, ApplicationEventPublisher publisher) {
+		this.delegate = delegate;
+		this.publisher = publisher;
+	}
 
 	@Override
 	public void record(OperatorAction action) {

@@ -13,9 +13,15 @@ import org.springframework.context.ApplicationEventPublisher;
 /**
  * Log of operators' actions that also publishes them as application events. Thread-safe.
  */
-public record PublishedOperatorLog(ApplicationEventPublisher publisher) implements OperatorLog {
+public final class PublishedOperatorLog implements OperatorLog {
 
 	private static final Logger logger = LoggerFactory.getLogger(OperatorLog.class);
+
+	private final ApplicationEventPublisher publisher;
+
+	public PublishedOperatorLog(ApplicationEventPublisher publisher) {
+		this.publisher = publisher;
+	}
 
 	@Override
 	public void record(OperatorAction action) {

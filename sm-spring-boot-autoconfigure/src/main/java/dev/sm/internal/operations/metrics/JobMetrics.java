@@ -16,7 +16,16 @@ import io.micrometer.core.instrument.MeterRegistry;
  * so each instance also reports shards that have no owner. None is tagged by shard.
  * Thread-safe.
  */
-public record JobMetrics(JobRuntime jobs, BooleanSupplier hasSession) {
+public final class JobMetrics {
+
+	private final JobRuntime jobs;
+
+	private final BooleanSupplier hasSession;
+
+	public JobMetrics(JobRuntime jobs, BooleanSupplier hasSession) {
+		this.jobs = jobs;
+		this.hasSession = hasSession;
+	}
 
 	/** Registers the meters. Call it when the jobs have been found. */
 	public void bindTo(MeterRegistry registry) {

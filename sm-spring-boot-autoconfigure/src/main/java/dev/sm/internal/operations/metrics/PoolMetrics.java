@@ -21,10 +21,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Metrics of the pools' nodes, as last known: reading them sends no request to a node.
  * Thread-safe.
- *
- * @param migrations their migrations, or {@code null} if there are none
  */
-public record PoolMetrics(ShardedTemplates templates, @Nullable PoolMigrations migrations) implements MeterBinder {
+public final class PoolMetrics implements MeterBinder {
+
+	private final ShardedTemplates templates;
+
+	/** The pools' migrations, or {@code null} if there are none. */
+	private final @Nullable PoolMigrations migrations;
+
+	public PoolMetrics(ShardedTemplates templates, @Nullable PoolMigrations migrations) {
+		this.templates = templates;
+		this.migrations = migrations;
+	}
 
 	@Override
 	public void bindTo(MeterRegistry registry) {

@@ -15,9 +15,15 @@ import io.micrometer.core.instrument.binder.MeterBinder;
  * {@code sm.pushgateway.duplicates} and {@code sm.pushgateway.misplaced} count groups in
  * the last cleanup, on the instance that runs it.
  */
-public record PushgatewayMetrics(Supplier<PushgatewayStatus> status) implements MeterBinder {
+public final class PushgatewayMetrics implements MeterBinder {
 
 	private static final String PREFIX = "sm.pushgateway.";
+
+	private final Supplier<PushgatewayStatus> status;
+
+	public PushgatewayMetrics(Supplier<PushgatewayStatus> status) {
+		this.status = status;
+	}
 
 	@Override
 	public void bindTo(MeterRegistry registry) {

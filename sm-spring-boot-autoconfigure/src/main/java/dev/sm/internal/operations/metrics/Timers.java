@@ -38,7 +38,16 @@ final class Timers<K> {
 		}
 	}
 
-	private record Bound<K>(MeterRegistry registry, ConcurrentMap<K, Timer> timers) {
+	private static final class Bound<K> {
+
+		private final MeterRegistry registry;
+
+		private final ConcurrentMap<K, Timer> timers;
+
+		private Bound(MeterRegistry registry, ConcurrentMap<K, Timer> timers) {
+			this.registry = registry;
+			this.timers = timers;
+		}
 
 	}
 

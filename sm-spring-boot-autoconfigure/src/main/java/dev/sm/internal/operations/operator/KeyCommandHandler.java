@@ -23,11 +23,24 @@ import org.springframework.dao.OptimisticLockingFailureException;
  * The owner's side of {@linkplain KeyCommand commands}. They wait in no queue of calls,
  * so that an operator can see a key that is overloaded. Their sender has checked the
  * operator's role. Thread-safe.
- *
- * @param calls takes all other requests
  */
-public record KeyCommandHandler(Peer calls, ShardingRuntime runtime, StateRuntime states,
-		KeyTraffic traffic) implements Peer {
+public final class KeyCommandHandler implements Peer {
+
+	/** Takes the requests that are not commands. */
+	private final Peer calls;
+
+	private final ShardingRuntime runtime;
+
+	private final StateRuntime states;
+
+	private final KeyTraffic traffic;
+
+	public KeyCommandHandler(Peer calls, ShardingRuntime runtime, StateRuntime states, KeyTraffic traffic) {
+		this.calls = calls;
+		this.runtime = runtime;
+		this.states = states;
+		this.traffic = traffic;
+	}
 
 	@Override
 	public Connection connect() {

@@ -27,10 +27,8 @@ import org.springframework.util.Assert;
  * owner, which may have newer ones than the table. Messages and timers come from the
  * database. Whoever shows a result must have checked that the user is an operator. Errors
  * are logged, so they never quote a key or a value. Thread-safe.
- *
- * @param ownService the service that has the inboxes, and that a request means by default
  */
-public record KeyService(OperatorService operator, MessageRuntime messages, Peers peers, String ownService) {
+public final class KeyService {
 
 	/** The actions that {@link #execute} takes. */
 	public static final List<String> ACTIONS = List.of("set", "remove", "cancel", "reload");
@@ -38,6 +36,26 @@ public record KeyService(OperatorService operator, MessageRuntime messages, Peer
 	private static final int DEFAULT_LIMIT = 20;
 
 	private static final int MAX_LIMIT = 100;
+
+	private final OperatorService operator;
+
+	private final MessageRuntime messages;
+
+	private final Peers peers;
+
+	/** The service that has the inboxes, and that a request means by default. */
+	private final String ownService;
+
+	public KeyService(OperatorService operator, MessageRuntime messages, Peers peers, String ownService) {
+		this.operator = operator;
+		this.messages = messages;
+		this.peers = peers;
+		this.ownService = ownService;
+	}
+
+	public OperatorService operator() {
+		return this.operator;
+	}
 
 	/** Returns all that a key has. If its owner fails, only the values are missing. */
 	public Object describe(@Nullable String requestedService, String key, @Nullable String offset,

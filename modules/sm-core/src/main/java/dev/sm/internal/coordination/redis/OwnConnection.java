@@ -70,10 +70,10 @@ final class OwnConnection implements AutoCloseable {
 		CompletableFuture<Client> used = connection();
 		Client client = await(used, wait);
 		try {
-			if (client.sentinel() != null && client.sentinel().primaryWasReplaced()) {
+			if (client.sentinel != null && client.sentinel.primaryWasReplaced()) {
 				throw new CoordinationException("Sentinel has replaced the primary");
 			}
-			return request.apply(client.redis());
+			return request.apply(client.redis);
 		}
 		catch (RuntimeException ex) {
 			giveUp(used, ex);
@@ -116,7 +116,7 @@ final class OwnConnection implements AutoCloseable {
 		try {
 			if (own instanceof Lifecycle lifecycle) {
 				lifecycle.start();
-				client = new Client(client.redis(), own,
+				client = new Client(client.redis, own,
 						LETTUCE ? SentinelWatch.start(own, this.timeout.dividedBy(2)) : null);
 				own.getConnection().close();
 			}
@@ -177,12 +177,23 @@ final class OwnConnection implements AutoCloseable {
 
 	/**
 	 * Started client.
-	 *
-	 * @param own its factory, or {@code null} if that is the application's
-	 * @param sentinel its watch, or {@code null} if it needs none
 	 */
-	private record Client(StringRedisTemplate redis, @Nullable RedisConnectionFactory own,
-			@Nullable SentinelWatch sentinel) {
+	private static final class Client {
+
+		private final StringRedisTemplate redis;
+
+		/** The client's factory, or {@code null} if that is the application's. */
+		private final @Nullable RedisConnectionFactory own;
+
+		/** The watch of Sentinel, or {@code null} if the client needs none. */
+		private final @Nullable SentinelWatch sentinel;
+
+		private Client(StringRedisTemplate redis, @Nullable RedisConnectionFactory own,
+				@Nullable SentinelWatch sentinel) {
+			this.redis = redis;
+			this.own = own;
+			this.sentinel = sentinel;
+		}
 
 		void close() {
 			if (this.sentinel != null) {

@@ -17,10 +17,18 @@ import org.jspecify.annotations.Nullable;
  * A change takes two steps. When all registered instances are configured with the same
  * new number, it is stored as {@link ShardCount#next()}, and all fixed shards are
  * dropped. When none is left, the new number takes effect.
- *
- * @param ownCount the number that this instance is configured with
  */
-record ShardCountAgreement(ServiceState state, int ownCount) {
+final class ShardCountAgreement {
+
+	private final ServiceState state;
+
+	/** The number that this instance is configured with. */
+	private final int ownCount;
+
+	ShardCountAgreement(ServiceState state, int ownCount) {
+		this.state = state;
+		this.ownCount = ownCount;
+	}
 
 	/**
 	 * Returns the transaction that stores the number, or the next step of its change.

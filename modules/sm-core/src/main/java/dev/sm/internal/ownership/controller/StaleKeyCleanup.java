@@ -9,9 +9,15 @@ import org.jspecify.annotations.Nullable;
  * Deletes keys that are no longer needed: requests to resume shards that are not
  * quarantined, and chunks that their document's head does not list.
  */
-record StaleKeyCleanup(ServiceState state) {
+final class StaleKeyCleanup {
 
 	private static final int MAX_AT_ONCE = 40;
+
+	private final ServiceState state;
+
+	StaleKeyCleanup(ServiceState state) {
+		this.state = state;
+	}
 
 	/**
 	 * Returns a transaction that deletes a batch of these keys.

@@ -86,7 +86,7 @@ final class GroupLoad {
 			new CountBalance(model, cohort).place();
 		}
 		else {
-			new LoadBalance(model, cohort, new EligibleParticipants(model, cohort)).place();
+			new LoadBalance(model, cohort).place();
 		}
 		this.placedCohorts++;
 		if (this.placedCohorts == this.cohorts.size()) {

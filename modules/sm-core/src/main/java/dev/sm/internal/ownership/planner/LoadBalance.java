@@ -9,7 +9,19 @@ import java.util.Queue;
  * possible, until {@link OverloadRebalancer} moves them. The others go to the least
  * loaded participant, the largest first (Graham's LPT rule).
  */
-record LoadBalance(Model model, Cohort cohort, EligibleParticipants eligible) {
+final class LoadBalance {
+
+	private final Model model;
+
+	private final Cohort cohort;
+
+	private final EligibleParticipants eligible;
+
+	LoadBalance(Model model, Cohort cohort) {
+		this.model = model;
+		this.cohort = cohort;
+		this.eligible = new EligibleParticipants(model, cohort);
+	}
 
 	void place() {
 		fill(keep(this.model.largestFirst(this.cohort.shards())));

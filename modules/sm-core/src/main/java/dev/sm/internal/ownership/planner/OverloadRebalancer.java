@@ -13,12 +13,21 @@ import java.util.stream.IntStream;
  * tolerance. A participant without shards gets what others have above their even share,
  * even if they are within the tolerance. Otherwise a new instance could stay idle.
  */
-record OverloadRebalancer(EligibleParticipants eligible, AssignedShards assigned) {
+final class OverloadRebalancer {
 
 	/**
 	 * Limits the passes. Several are needed, because one move can make another possible.
 	 */
 	private static final int MAX_PASSES = 64;
+
+	private final EligibleParticipants eligible;
+
+	private final AssignedShards assigned;
+
+	OverloadRebalancer(EligibleParticipants eligible, AssignedShards assigned) {
+		this.eligible = eligible;
+		this.assigned = assigned;
+	}
 
 	/**
 	 * Whether a participant is overloaded, or has no shards.

@@ -12,7 +12,13 @@ import dev.sm.shard.ShardSpec;
  * cannot take its shard, a pinned shard goes to no other, while a preferred one is later
  * placed like any shard.
  */
-record Pins(Model model) {
+final class Pins {
+
+	private final Model model;
+
+	Pins(Model model) {
+		this.model = model;
+	}
 
 	void place() {
 		placeAll(IntStream.of(this.model.layout.pinned).boxed().toList());

@@ -8,10 +8,22 @@ import java.util.stream.IntStream;
  * of an overloaded participant, the <em>donor</em>, for a lighter one of another
  * participant, so that the counts stay the same.
  */
-record ShardSwap(Model model, EligibleParticipants eligible, AssignedShards assigned) {
+final class ShardSwap {
 
 	/** The number of least loaded participants that are considered for an exchange. */
 	private static final int MAX_CANDIDATES = 4;
+
+	private final Model model;
+
+	private final EligibleParticipants eligible;
+
+	private final AssignedShards assigned;
+
+	ShardSwap(Model model, EligibleParticipants eligible, AssignedShards assigned) {
+		this.model = model;
+		this.eligible = eligible;
+		this.assigned = assigned;
+	}
 
 	static boolean needed(EligibleParticipants eligible) {
 		return IntStream.range(0, eligible.size()).anyMatch(eligible::overloaded);

@@ -36,7 +36,22 @@ import org.jspecify.annotations.Nullable;
  * {@link Assignment} that operators and routers read. This visits every shard, so
  * {@link ServiceSnapshot} does it only on demand, on the reader's thread.
  */
-record Descriptions(ServiceSettings settings, ServiceKeys keys, DocumentSnapshot state, SessionWitness witness) {
+final class Descriptions {
+
+	private final ServiceSettings settings;
+
+	private final ServiceKeys keys;
+
+	private final DocumentSnapshot state;
+
+	private final SessionWitness witness;
+
+	Descriptions(ServiceSettings settings, ServiceKeys keys, DocumentSnapshot state, SessionWitness witness) {
+		this.settings = settings;
+		this.keys = keys;
+		this.state = state;
+		this.witness = witness;
+	}
 
 	/** Sorts shard ids: first the numbers by value, then the names alphabetically. */
 	private static Stream<String> sorted(Set<String> ids) {

@@ -25,10 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Writes and removes many shard specs, in a few concurrent transactions. Specs that the
  * store has already are not written again. Thread-safe. Blocks its caller until the store
  * has responded.
- *
- * @param fixedCount the number of fixed shards, which exist without a spec
  */
-record SpecBatchWriter(ServiceKeys keys, int fixedCount, StoreOperation operation) {
+final class SpecBatchWriter {
 
 	private static final int ATTEMPTS = 8;
 
@@ -36,6 +34,19 @@ record SpecBatchWriter(ServiceKeys keys, int fixedCount, StoreOperation operatio
 
 	/** Up to this many specs are read one by one. For more, all specs are listed. */
 	private static final int MAX_SINGLE_READS = 16;
+
+	private final ServiceKeys keys;
+
+	/** The number of fixed shards, which exist without a spec. */
+	private final int fixedCount;
+
+	private final StoreOperation operation;
+
+	SpecBatchWriter(ServiceKeys keys, int fixedCount, StoreOperation operation) {
+		this.keys = keys;
+		this.fixedCount = fixedCount;
+		this.operation = operation;
+	}
 
 	/** The ids of all shards that have a spec. */
 	Set<String> ids() {

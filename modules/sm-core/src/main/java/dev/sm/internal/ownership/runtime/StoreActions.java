@@ -106,7 +106,16 @@ final class StoreActions {
 	}
 
 	/** Watch listener that posts changes as events. */
-	private record Listener(long watchId, Consumer<ServiceEvent> post) implements WatchListener {
+	private static final class Listener implements WatchListener {
+
+		private final long watchId;
+
+		private final Consumer<ServiceEvent> post;
+
+		private Listener(long watchId, Consumer<ServiceEvent> post) {
+			this.watchId = watchId;
+			this.post = post;
+		}
 
 		@Override
 		public void onEvents(List<WatchEvent> events, long revision) {

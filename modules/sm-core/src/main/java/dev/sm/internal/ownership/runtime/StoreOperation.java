@@ -10,10 +10,25 @@ import dev.sm.manager.ShardManagerException.Kind;
 /**
  * A request of a caller that waits for the store. It has a timeout, and reports failures
  * as a {@link ShardManagerException} that says what was attempted.
- *
- * @param description completes the sentence "could not ..."
  */
-record StoreOperation(CoordinationStore store, Duration timeout, String description) {
+final class StoreOperation {
+
+	private final CoordinationStore store;
+
+	private final Duration timeout;
+
+	/** Completes the sentence "could not ...". */
+	private final String description;
+
+	StoreOperation(CoordinationStore store, Duration timeout, String description) {
+		this.store = store;
+		this.timeout = timeout;
+		this.description = description;
+	}
+
+	CoordinationStore store() {
+		return this.store;
+	}
 
 	/** Returns a view of the store whose calls share one timeout, which starts now. */
 	BlockingStore begin() {
