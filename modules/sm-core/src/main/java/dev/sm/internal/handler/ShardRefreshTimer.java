@@ -83,7 +83,9 @@ public final class ShardRefreshTimer implements Runnable, AutoCloseable {
 		Duration retryDelay = (RETRY_DELAY.compareTo(this.interval) < 0) ? RETRY_DELAY : this.interval;
 		try {
 			while (true) {
-				TimeUnit.NANOSECONDS.sleep((refresh() ? this.interval : retryDelay).toNanos());
+				boolean refreshed = refresh();
+				Duration pause = refreshed ? this.interval : retryDelay;
+				TimeUnit.NANOSECONDS.sleep(pause.toNanos());
 			}
 		}
 		catch (InterruptedException ex) {

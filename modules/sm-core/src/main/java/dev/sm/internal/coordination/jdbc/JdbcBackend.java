@@ -136,16 +136,17 @@ final class JdbcBackend implements PollingBackend {
 	@Override
 	public Changes changesAfter(long after, Deadline deadline) {
 		return this.requests.statement(deadline, (tables) -> {
-			long[] store = new long[2];
+			long[] present = new long[1];
+			long[] oldest = new long[1];
 			List<WatchEvent> events = new ArrayList<>();
 			tables.query(CHANGES_AFTER, (row) -> {
-				store[0] = row.getLong("present");
-				store[1] = row.getLong("oldest");
+				present[0] = row.getLong("present");
+				oldest[0] = row.getLong("oldest");
 				if (row.getBytes("entry_key") != null) {
 					events.add(event(row));
 				}
 			}, after);
-			return Changes.of(store[0], store[1], events);
+			return Changes.of(present[0], oldest[0], events);
 		});
 	}
 

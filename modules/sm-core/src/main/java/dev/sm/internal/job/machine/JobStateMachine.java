@@ -448,7 +448,14 @@ public final class JobStateMachine {
 		List<Entry> segments = new ArrayList<>();
 		List<Entry> commands = new ArrayList<>();
 		String commandPrefix = this.root + "/commands/";
-		entries.forEach((entry) -> (entry.key().startsWith(commandPrefix) ? commands : segments).add(entry));
+		for (Entry entry : entries) {
+			if (entry.key().startsWith(commandPrefix)) {
+				commands.add(entry);
+			}
+			else {
+				segments.add(entry);
+			}
+		}
 		this.revision = revision;
 		if (this.log.update(segments)) {
 			restoreLostProgress();

@@ -275,7 +275,12 @@ final class PlanRequestFactory {
 		this.state.registrations().forEach((id, registration) -> {
 			Offer offer = registration.value().offered();
 			if (!registration.value().draining() && offer.shards().contains(shard)) {
-				((offer.stage() != Stage.READY || offer.lastResort().contains(shard)) ? lastResort : offering).add(id);
+				if (offer.stage() != Stage.READY || offer.lastResort().contains(shard)) {
+					lastResort.add(id);
+				}
+				else {
+					offering.add(id);
+				}
 			}
 		});
 		return offering.isEmpty() ? lastResort : offering;

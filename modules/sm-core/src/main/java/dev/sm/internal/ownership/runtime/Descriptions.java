@@ -57,7 +57,14 @@ final class Descriptions {
 	private static Stream<String> sorted(Set<String> ids) {
 		List<String> numbers = new ArrayList<>();
 		List<String> names = new ArrayList<>();
-		ids.forEach((id) -> (isNumber(id) ? numbers : names).add(id));
+		for (String id : ids) {
+			if (isNumber(id)) {
+				numbers.add(id);
+			}
+			else {
+				names.add(id);
+			}
+		}
 		numbers.sort(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
 		names.sort(null);
 		return Stream.concat(numbers.stream(), names.stream());
