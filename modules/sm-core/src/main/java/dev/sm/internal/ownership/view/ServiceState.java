@@ -11,7 +11,6 @@ import java.util.function.Function;
 import dev.sm.coordination.Entry;
 import dev.sm.internal.ownership.Application;
 import dev.sm.internal.ownership.document.AssignmentDocument;
-import dev.sm.internal.ownership.document.AssignmentDocument.Item;
 import dev.sm.internal.ownership.document.AssignmentDocumentBuilder;
 import dev.sm.internal.ownership.document.CorruptDocumentException;
 import dev.sm.internal.ownership.document.DocumentCodec;
