@@ -1,7 +1,6 @@
 package dev.sm.autoconfigure;
 
 import java.time.Clock;
-import java.util.Optional;
 
 import dev.sm.autoconfigure.properties.MessagesProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
@@ -87,8 +86,10 @@ class InboxesConfiguration {
 
 		@Override
 		public void notifyOwner(String shardId, String notice) {
-			Optional.ofNullable(this.notifier.get())
-				.ifPresent((port) -> port.notifyOwner(this.service, shardId, notice));
+			Notifier port = this.notifier.get();
+			if (port != null) {
+				port.notifyOwner(this.service, shardId, notice);
+			}
 		}
 
 	}

@@ -56,13 +56,15 @@ record ShardCallbacks(ConfigurableApplicationContext context, String defaultServ
 		for (OwnedWithoutHandler owned : this.context.getBeansOfType(OwnedWithoutHandler.class).values()) {
 			owned.services().forEach((service) -> callbacks.putIfAbsent(service, ShardCallback.NONE));
 		}
-		runtime.services()
-			.stream()
-			.filter((service) -> !callbacks.containsKey(service))
-			.filter((service) -> (callbacks.isEmpty() && !runtime.mayOwn()) || !service.equals(this.defaultService))
-			.forEach((service) -> logger.atLevel(service.equals(this.defaultService) ? Level.INFO : Level.WARN)
-				.log("Service '{}' has no @ShardHandler bean in this application, so "
-						+ "this instance owns none of its shards", service));
+		for (String service : runtime.services()) {
+			boolean isDefault = service.equals(this.defaultService);
+			boolean ownsNothing = callbacks.isEmpty() && !runtime.mayOwn();
+			if (!callbacks.containsKey(service) && (ownsNothing || !isDefault)) {
+				logger.atLevel(isDefault ? Level.INFO : Level.WARN)
+					.log("Service '{}' has no @ShardHandler bean in this application, so "
+							+ "this instance owns none of its shards", service);
+			}
+		}
 		callbacks.forEach((service, callback) -> {
 			if (!configured.contains(service)) {
 				throw new StartFailureException(

@@ -4,11 +4,9 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.manager.ServiceDescription;
@@ -73,7 +71,8 @@ final class ParticipantManager implements ShardManager {
 
 	@Override
 	public OptionalInt fixedShards() {
-		return Stream.ofNullable(describe().fixedShards()).mapToInt((fixed) -> fixed.count()).findFirst();
+		ServiceDescription.FixedShards fixed = describe().fixedShards();
+		return (fixed != null) ? OptionalInt.of(fixed.count()) : OptionalInt.empty();
 	}
 
 	private ShardManager connected() {
@@ -96,8 +95,13 @@ final class ParticipantManager implements ShardManager {
 	@Override
 	public void refresh() {
 		ShardManager wishes = connected();
-		Optional.ofNullable(this.participant.get())
-			.ifPresentOrElse((caller) -> caller.refresh(wishes), wishes::refresh);
+		SimulatedParticipant caller = this.participant.get();
+		if (caller != null) {
+			caller.refresh(wishes);
+		}
+		else {
+			wishes.refresh();
+		}
 	}
 
 	@Override

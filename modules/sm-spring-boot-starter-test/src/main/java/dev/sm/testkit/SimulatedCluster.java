@@ -288,8 +288,9 @@ public final class SimulatedCluster implements AutoCloseable {
 				.toList();
 			long before = generation;
 			generation = seen.stream().mapToLong(ServiceDescription::generation).sum();
-			quiet = (generation == before && this.all.stream().noneMatch(SimulatedParticipant::busy)
-					&& seen.stream().allMatch(this::isSettled)) ? quiet + 1 : 0;
+			boolean settled = generation == before && this.all.stream().noneMatch(SimulatedParticipant::busy)
+					&& seen.stream().allMatch(this::isSettled);
+			quiet = settled ? quiet + 1 : 0;
 
 			if (this.time.now() > until) {
 				throw new AssertionError("not settled after " + SETTLE_TIMEOUT.toSeconds() + " s"
@@ -313,13 +314,15 @@ public final class SimulatedCluster implements AutoCloseable {
 	private boolean isSettled(ServiceDescription seen) {
 		Set<String> known = seen.participants().stream().map(ParticipantInfo::id).collect(Collectors.toSet());
 		Map<String, Set<String>> held = held(seen.service());
-		return this.all.stream()
-			.allMatch((participant) -> !participant.reachable() || !participant.services().contains(seen.service())
-					|| known.contains(participant.id()))
-				&& seen.shards()
-					.stream()
-					.allMatch((shard) -> shard.owner() == null || shard.state() == ShardState.HELD
-							&& held.getOrDefault(shard.owner(), Set.of()).contains(shard.id()));
+		boolean allKnown = this.all.stream()
+			.filter((participant) -> participant.reachable() && participant.services().contains(seen.service()))
+			.allMatch((participant) -> known.contains(participant.id()));
+		boolean allHeld = seen.shards()
+			.stream()
+			.filter((shard) -> shard.owner() != null)
+			.allMatch((shard) -> shard.state() == ShardState.HELD
+					&& held.getOrDefault(shard.owner(), Set.of()).contains(shard.id()));
+		return allKnown && allHeld;
 	}
 
 	/** A lost shard is never held again, so only an add can make a second holder. */
@@ -364,10 +367,11 @@ public final class SimulatedCluster implements AutoCloseable {
 
 	private Map<String, Set<String>> held(String service) {
 		Map<String, Set<String>> held = new TreeMap<>();
-		this.all.stream()
-			.filter((participant) -> participant.running() && participant.services().contains(service))
-			.forEach((participant) -> held.computeIfAbsent(participant.id(), (id) -> new TreeSet<>())
-				.addAll(participant.held(service)));
+		for (SimulatedParticipant participant : this.all) {
+			if (participant.running() && participant.services().contains(service)) {
+				held.computeIfAbsent(participant.id(), (id) -> new TreeSet<>()).addAll(participant.held(service));
+			}
+		}
 		return held;
 	}
 
@@ -585,8 +589,12 @@ public final class SimulatedCluster implements AutoCloseable {
 	public void close() {
 		this.closed = true;
 		this.all.forEach(SimulatedParticipant::close);
-		Optional.ofNullable(this.wishes).ifPresent(ShardingRuntime::close);
-		Optional.ofNullable(this.cache).ifPresent(AnnotationConfigApplicationContext::close);
+		if (this.wishes != null) {
+			this.wishes.close();
+		}
+		if (this.cache != null) {
+			this.cache.close();
+		}
 		reportFailures();
 		if (this.all.isEmpty() && this.time.now() > 0) {
 			throw new AssertionError("No job or handler has run, because no participant was started. " + START);

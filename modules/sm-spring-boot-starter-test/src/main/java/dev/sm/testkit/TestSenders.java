@@ -166,8 +166,9 @@ final class TestSenders implements BeanPostProcessor, TransactionExecutionListen
 		 * Returns the test's own transaction if statements go to it now, or else null.
 		 */
 		private TransactionStatus testTransaction() {
-			return (TestTransaction.isActive() && transactions().size() == 1
-					&& TransactionSynchronizationManager.isActualTransactionActive()) ? transactions().get(0) : null;
+			boolean current = TestTransaction.isActive() && transactions().size() == 1
+					&& TransactionSynchronizationManager.isActualTransactionActive();
+			return current ? transactions().get(0) : null;
 		}
 
 		/**
@@ -206,7 +207,8 @@ final class TestSenders implements BeanPostProcessor, TransactionExecutionListen
 			finally {
 				// The mark stays for the rest of the test, so after the first failure
 				// only an exception tells that a unit has failed.
-				endUnit(test, test != null && test.isRollbackOnly() && !(wasRollbackOnly && returned));
+				boolean failed = test != null && test.isRollbackOnly() && !(wasRollbackOnly && returned);
+				endUnit(test, failed);
 			}
 		}
 

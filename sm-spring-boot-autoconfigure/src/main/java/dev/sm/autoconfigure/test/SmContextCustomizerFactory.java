@@ -85,8 +85,10 @@ final class SmContextCustomizerFactory implements ContextCustomizerFactory {
 			.filter((service) -> properties.participant().enabled() && runtime.mayOwn(service))
 			.forEach((service) -> awaitShards(runtime, service, properties.coordination().startTimeout()));
 		context.addApplicationListener((event) -> {
-			if ((event instanceof ApplicationReadyEvent ready && ready.getApplicationContext() == context)
-					|| (event instanceof ContextStartedEvent && event.getSource() == context)) {
+			boolean ready = event instanceof ApplicationReadyEvent readyEvent
+					&& readyEvent.getApplicationContext() == context;
+			boolean started = event instanceof ContextStartedEvent && event.getSource() == context;
+			if (ready || started) {
 				await.run();
 			}
 		});

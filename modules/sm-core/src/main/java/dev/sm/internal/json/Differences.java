@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -44,17 +43,23 @@ final class Differences {
 		List<?> elements = elementsOf(original);
 		List<?> copies = elementsOf(copy);
 		if (elements != null && copies != null && elements.size() == copies.size()) {
-			IntStream.range(0, copies.size()).forEach((i) -> compare(elements.get(i), copies.get(i), path + "[]"));
+			for (int i = 0; i < copies.size(); i++) {
+				compare(elements.get(i), copies.get(i), path + "[]");
+			}
 		}
 		else if (original instanceof Map<?, ?> map && copy instanceof Map<?, ?> other
 				&& map.keySet().equals(other.keySet())) {
 			map.forEach((key, value) -> compare(value, other.get(key), path + "[]"));
 		}
-		else if (original == null || copy == null || original.getClass() != copy.getClass() || elements != null
-				|| (isOpaque(original) && !original.toString().equals(copy.toString()))) {
+		else if (original == null || copy == null || original.getClass() != copy.getClass() || elements != null) {
 			this.paths.add(path);
 		}
-		else if (!isOpaque(original) && this.visited.add(original)) {
+		else if (isOpaque(original)) {
+			if (!original.toString().equals(copy.toString())) {
+				this.paths.add(path);
+			}
+		}
+		else if (this.visited.add(original)) {
 			ReflectionUtils.doWithFields(original.getClass(),
 					(field) -> compare(field.get(original), field.get(copy), path + "." + field.getName()),
 					(field) -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
@@ -70,8 +75,13 @@ final class Differences {
 	}
 
 	private static @Nullable List<?> elementsOf(@Nullable Object value) {
-		return (value instanceof Collection<?> all) ? new ArrayList<>(all) : (value instanceof Object[] all)
-				? Arrays.asList(all) : (value instanceof Optional<?> optional) ? optional.stream().toList() : null;
+		if (value instanceof Collection<?> all) {
+			return new ArrayList<>(all);
+		}
+		if (value instanceof Object[] all) {
+			return Arrays.asList(all);
+		}
+		return (value instanceof Optional<?> optional) ? optional.stream().toList() : null;
 	}
 
 }

@@ -48,8 +48,10 @@ public final class Immutables {
 		}
 		// those of List.of and the like; an unmodifiable view changes with its source
 		if (type.getName().startsWith("java.util.ImmutableCollections$")) {
-			return (value instanceof Map<?, ?> map) ? areImmutable(map.keySet()) && areImmutable(map.values())
-					: value instanceof Collection<?> all && areImmutable(all);
+			if (value instanceof Map<?, ?> map) {
+				return areImmutable(map.keySet()) && areImmutable(map.values());
+			}
+			return value instanceof Collection<?> all && areImmutable(all);
 		}
 		return ClassUtils.isPrimitiveWrapper(type) || PLAIN.contains(type) || type.getPackageName().equals("java.time");
 	}

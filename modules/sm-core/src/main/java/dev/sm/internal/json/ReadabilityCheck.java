@@ -183,8 +183,10 @@ public final class ReadabilityCheck {
 	private void warnOfTransientFields(JavaType type, String description) {
 		Set<String> stored = storedFields(type);
 		ReflectionUtils.doWithFields(type.getRawClass(), (field) -> {
-			if (stored != null && !stored.contains(field.getName()) && Modifier.isTransient(field.getModifiers())
-					&& field.getDeclaringClass() != EventObject.class && !field.isAnnotationPresent(JsonIgnore.class)) {
+			boolean lost = stored != null && !stored.contains(field.getName())
+					&& Modifier.isTransient(field.getModifiers());
+			if (lost && field.getDeclaringClass() != EventObject.class
+					&& !field.isAnnotationPresent(JsonIgnore.class)) {
 				logger.warn(
 						"{} gets its events without the transient field {}.{}. Remove 'transient', or add @JsonIgnore "
 								+ "if it does not need that field",

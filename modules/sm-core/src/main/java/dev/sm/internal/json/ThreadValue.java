@@ -3,7 +3,6 @@ package dev.sm.internal.json;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -49,8 +48,15 @@ public record ThreadValue(Supplier<@Nullable Object> getter, Consumer<@Nullable 
 			String key = (accessor.key() instanceof String text) ? text : name;
 			Assert.state(!values.containsKey(key),
 					() -> "Two ThreadLocalAccessor beans have the key '" + key + "'. Give '" + name + "' another one");
-			values.put(key, new ThreadValue(accessor::getValue,
-					(value) -> Optional.ofNullable(value).ifPresentOrElse(accessor::setValue, accessor::setValue),
+			Consumer<@Nullable Object> setter = (value) -> {
+				if (value != null) {
+					accessor.setValue(value);
+				}
+				else {
+					accessor.setValue();
+				}
+			};
+			values.put(key, new ThreadValue(accessor::getValue, setter,
 					new ValueCodec(mapper, type.getType(), "The value of the ThreadLocalAccessor '" + name + "'")));
 		}
 	}

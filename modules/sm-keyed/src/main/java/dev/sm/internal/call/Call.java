@@ -207,8 +207,8 @@ final class Call {
 			return;
 		}
 		String subject = "The call of " + this.method.name() + " for shard '" + shardId() + "'";
-		String why = ((reason != null) ? reason + "; " : "")
-				+ ((last == Stage.SENT) ? "its owner had not answered" : this.noAnswerReason);
+		String noAnswer = (last == Stage.SENT) ? "its owner had not answered" : this.noAnswerReason;
+		String why = (reason != null) ? reason + "; " + noAnswer : noAnswer;
 		RuntimeException failure = (last == Stage.SENT || this.mayHaveRun)
 				? new OutcomeUnknownException(subject + " may have run: " + why)
 				: new OwnerUnavailableException(subject + " was not executed: " + why);

@@ -134,9 +134,9 @@ final class CallClient {
 		// would often time out while it runs, with an unknown outcome. A nested call may
 		// wait longer, because its refusal fails a keyed method that is half done.
 		boolean outermost = id.depth() == 0;
-		return new Bulkhead<>(permits, this.settings.concurrency() - permits,
-				outermost ? STALL_TIMEOUT : Bulkhead.MAX_STALL_TIMEOUT,
-				this.settings.timeout().dividedBy(outermost ? 3 : 1));
+		Duration stallTimeout = outermost ? STALL_TIMEOUT : Bulkhead.MAX_STALL_TIMEOUT;
+		Duration maxWait = outermost ? this.settings.timeout().dividedBy(3) : this.settings.timeout();
+		return new Bulkhead<>(permits, this.settings.concurrency() - permits, stallTimeout, maxWait);
 	}
 
 	private synchronized @Nullable Call release(BulkheadId id, Call call) {
@@ -304,9 +304,11 @@ final class CallClient {
 			this.bulkheads
 				.forEach((id, bulkhead) -> bulkhead.shed(now).forEach((call) -> ends.add(() -> refuse(id, call))));
 		}
-		this.pendingCalls.stream()
-			.filter((call) -> call.isOverdue(now))
-			.forEach((call) -> ends.add(() -> call.giveUp(OVERDUE)));
+		for (Call call : this.pendingCalls) {
+			if (call.isOverdue(now)) {
+				ends.add(() -> call.giveUp(OVERDUE));
+			}
+		}
 		List<Call> again = new ArrayList<>();
 		this.steppedAside.drainTo(again);
 		if (!again.isEmpty()) {

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -24,7 +23,6 @@ import tools.jackson.databind.json.JsonMapper;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.i18n.LocaleContextHolder;
 import org.springframework.util.Assert;
-import org.springframework.util.StringUtils;
 
 /**
  * Copies thread-local values from the caller's thread to the owner's, each as JSON in a
@@ -104,9 +102,12 @@ final class CallContext {
 				requireNotRenamed(header, headers.keySet());
 			}
 		});
-		this.byName.forEach((header, each) -> Optional.ofNullable(headers.get(header))
-			.filter(StringUtils::hasLength)
-			.ifPresent((json) -> each.setter().accept(each.read(json))));
+		this.byName.forEach((header, each) -> {
+			String json = headers.get(header);
+			if (json != null && !json.isEmpty()) {
+				each.setter().accept(each.read(json));
+			}
+		});
 	}
 
 	/**

@@ -188,10 +188,10 @@ final class CallHandler implements Peer {
 				return returned(method, result, observation);
 			}
 			if (method.returnsFuture()) {
-				return this.futures.await(request, call,
-						(result != null) ? (CompletableFuture<?>) result : CompletableFuture.completedFuture(null),
-						deadline, (value, failure) -> (failure != null) ? threw(failure, observation)
-								: returned(method, value, observation));
+				CompletableFuture<?> future = (result != null) ? (CompletableFuture<?>) result
+						: CompletableFuture.completedFuture(null);
+				return this.futures.await(request, call, future, deadline, (value, failure) -> (failure != null)
+						? threw(failure, observation) : returned(method, value, observation));
 			}
 			// for a Flux, the reply has only the id of a stream, to be polled later
 			String stream = this.streams.open(Reactive.source(call, result, observation), call);

@@ -12,6 +12,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -184,19 +185,33 @@ final class ExceptionCodec {
 					(field) -> collectDeclaredTypes(ResolvableType.forField(field), declaredTypes), INSTANCE_FIELDS);
 			return true;
 		}
-		return type.isArray() ? isAllowed(type.getComponentType(), declaredTypes) : type.isPrimitive()
-				|| Enum.class.isAssignableFrom(type) || PLAIN_VALUES.matcher(type.getName()).matches();
+		if (type.isArray()) {
+			return isAllowed(type.getComponentType(), declaredTypes);
+		}
+		return type.isPrimitive() || Enum.class.isAssignableFrom(type)
+				|| PLAIN_VALUES.matcher(type.getName()).matches();
 	}
 
 	/** Adds a field's type, its type arguments, and their permitted subclasses. */
 	private static void collectDeclaredTypes(ResolvableType field, Map<String, Class<?>> declaredTypes) {
-		Stream.concat(Stream.of(field), Stream.of(field.getGenerics()))
-			.map(ResolvableType::toClass)
-			.flatMap((type) -> Stream.concat(Stream.of(type),
-					Stream.ofNullable(type.getPermittedSubclasses()).flatMap(Stream::of)))
+		List<Class<?>> types = new ArrayList<>();
+		addWithPermittedSubclasses(field.toClass(), types);
+		for (ResolvableType argument : field.getGenerics()) {
+			addWithPermittedSubclasses(argument.toClass(), types);
+		}
+		for (Class<?> type : types) {
 			// reading a JavaType from JSON would initialize any class that it names
-			.filter((type) -> !JavaType.class.isAssignableFrom(type))
-			.forEach((type) -> declaredTypes.put(type.getName(), type));
+			if (!JavaType.class.isAssignableFrom(type)) {
+				declaredTypes.put(type.getName(), type);
+			}
+		}
+	}
+
+	private static void addWithPermittedSubclasses(Class<?> type, List<Class<?>> types) {
+		types.add(type);
+		if (type.isSealed()) {
+			Collections.addAll(types, type.getPermittedSubclasses());
+		}
 	}
 
 	/**

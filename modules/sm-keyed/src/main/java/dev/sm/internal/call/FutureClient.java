@@ -50,7 +50,8 @@ final class FutureClient {
 	 * {@link Outcome#WAITING}. Complete the future if it is not needed.
 	 */
 	synchronized CompletableFuture<Reply> expect(Peer owner, Call call) {
-		String id = Long.toString(++this.lastId);
+		this.lastId++;
+		String id = Long.toString(this.lastId);
 		call.request().headers().put(FutureServer.ID_HEADER, id);
 		CompletableFuture<Reply> reply = new CompletableFuture<>();
 		this.expected.computeIfAbsent(owner, (absent) -> new HashMap<>()).put(id, reply);

@@ -195,9 +195,11 @@ final class FutureServer {
 	 */
 	private synchronized void expireReplies(long now) {
 		for (List<Unfetched> replies : this.outboxes.values()) {
-			replies.stream()
-				.filter((reply) -> now - reply.since() > LONG_POLL_TIMEOUT.toNanos())
-				.forEach((reply) -> reply.permit().close());
+			for (Unfetched reply : replies) {
+				if (now - reply.since() > LONG_POLL_TIMEOUT.toNanos()) {
+					reply.permit().close();
+				}
+			}
 			replies.removeIf((reply) -> now - reply.since() > this.settings.timeout().toNanos());
 		}
 		this.outboxes.values().removeIf(List::isEmpty);

@@ -10,10 +10,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -92,10 +92,12 @@ final class KeyedMethod {
 		Set<Method> keyed = KeyedDeclaration.methodsOf(declaration.beanClass()).keySet();
 		// the id has the parameters' types only if their names do not identify the method
 		boolean typed = names.isEmpty() || keyed.stream().anyMatch((other) -> isOverloadWithSameNames(method, other));
-		this.id = this.parameters.keySet()
-			.stream()
-			.map((i) -> (typed ? types[i].getSimpleName() + " " : "") + (names.isEmpty() ? "" : names.get(i)))
-			.collect(Collectors.joining(", ", name() + "(", ")"));
+		StringJoiner signature = new StringJoiner(", ", name() + "(", ")");
+		for (int index : this.parameters.keySet()) {
+			String parameterName = names.isEmpty() ? "" : names.get(index);
+			signature.add(typed ? types[index].getSimpleName() + " " + parameterName : parameterName);
+		}
+		this.id = signature.toString();
 		this.target = target;
 		this.invocable = AopUtils.isJdkDynamicProxy(target) ? interfaceMethod(declaration, target) : method;
 		this.shardOfKey = shardOfKey;

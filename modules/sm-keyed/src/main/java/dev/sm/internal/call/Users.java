@@ -66,7 +66,14 @@ final class Users {
 		}
 		return new User(user.getName(),
 				user.getAuthorities().stream().map(GrantedAuthority::getAuthority).filter(Objects::nonNull).toList(),
-				TRUST.isAnonymous(user) ? Login.ANONYMOUS : TRUST.isRememberMe(user) ? Login.REMEMBERED : Login.FULL);
+				loginOf(user));
+	}
+
+	private static Login loginOf(Authentication user) {
+		if (TRUST.isAnonymous(user)) {
+			return Login.ANONYMOUS;
+		}
+		return TRUST.isRememberMe(user) ? Login.REMEMBERED : Login.FULL;
 	}
 
 	void set(@Nullable User user) {

@@ -151,8 +151,10 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 	 */
 	public static @Nullable DataSource dataSource(PlatformTransactionManager manager) {
 		BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(manager);
-		return (manager instanceof ConfigurableTransactionManager && properties.isReadableProperty("dataSource")
-				&& properties.getPropertyValue("dataSource") instanceof DataSource dataSource) ? dataSource : null;
+		if (!(manager instanceof ConfigurableTransactionManager) || !properties.isReadableProperty("dataSource")) {
+			return null;
+		}
+		return (properties.getPropertyValue("dataSource") instanceof DataSource dataSource) ? dataSource : null;
 	}
 
 	@Override
@@ -532,7 +534,9 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 		ShardNotHeldException ex = new ShardNotHeldException(shard.service(), shard.id(), shard.epoch());
 		// Attach the SQL error as suppressed. If a cause mentioned a closed connection,
 		// Spring MVC would assume that the client has left, and answer 200.
-		Optional.ofNullable(cause).ifPresent(ex::addSuppressed);
+		if (cause != null) {
+			ex.addSuppressed(cause);
+		}
 		throw ex;
 	}
 

@@ -196,10 +196,13 @@ final class PrimaryDatabase {
 			.mapToObj((id) -> PortableName.of(Integer.toString(id)))
 			.collect(Collectors.toSet());
 		List<Row> rows = new ArrayList<>();
-		inTransaction((connection) -> this.epochs.list(connection, PortableName.of(service))
-			.stream()
-			.filter((row) -> ids.contains(row.shard()) && row.epoch() <= retired.lastEpoch())
-			.forEach((row) -> rows.add(new Row(row.service(), row.shard(), retired.lastEpoch() + 1))));
+		inTransaction((connection) -> {
+			for (Row row : this.epochs.list(connection, PortableName.of(service))) {
+				if (ids.contains(row.shard()) && row.epoch() <= retired.lastEpoch()) {
+					rows.add(new Row(row.service(), row.shard(), retired.lastEpoch() + 1));
+				}
+			}
+		});
 		raiseInBatches(rows);
 		this.fencedRetiredShards.put(service, retired);
 	}

@@ -84,9 +84,11 @@ public final class StoredNames {
 
 	private <T> List<T> query(String statement, Name name, RowMapper<T> mapper) {
 		boolean state = name.kind() == Kind.STATE;
+		String table = this.schema.named(state ? "sm_keyed_state" : "sm_message");
 		// PostgreSQL uses the index of inboxes only with the condition on shard_count
-		String sql = statement.formatted(this.schema.named(state ? "sm_keyed_state" : "sm_message"), name.kind(),
-				state ? "" : "and shard_count > 0", this.dialect.orderBy("service", name.kind().toString()));
+		String indexCondition = state ? "" : "and shard_count > 0";
+		String sql = statement.formatted(table, name.kind(), indexCondition,
+				this.dialect.orderBy("service", name.kind().toString()));
 		return this.jdbc.execute((Connection connection) -> IndexedStatements.query(connection, TIMEOUT_SECONDS, sql,
 				List.of(PortableName.of(name.service()), name.name()), mapper));
 	}

@@ -46,12 +46,14 @@ final class ActiveDelivery {
 
 	/** Returns this thread's delivery if it is for the given timer, or else null. */
 	static @Nullable ActiveDelivery of(Address timer) {
-		return ACTIVE_DELIVERIES.get()
-			.stream()
-			.filter((each) -> timer.isTimer() && Objects.equals(each.message.timer(), timer.timer())
-					&& each.message.hash().equals(timer.hash()) && each.message.inbox().equals(timer.inbox()))
-			.findFirst()
-			.orElse(null);
+		for (ActiveDelivery delivery : ACTIVE_DELIVERIES.get()) {
+			StoredMessage row = delivery.message;
+			boolean sameKey = row.hash().equals(timer.hash()) && row.inbox().equals(timer.inbox());
+			if (sameKey && timer.isTimer() && Objects.equals(row.timer(), timer.timer())) {
+				return delivery;
+			}
+		}
+		return null;
 	}
 
 	/**

@@ -361,12 +361,18 @@ final class Dispatcher {
 				Outcome outcome = deliverBatch(inbox, batch, ownership);
 				if (outcome == Outcome.FAILED) {
 					failed = true;
-					batch.stream()
-						.filter(StoredMessage::isTimer)
-						.forEach((timer) -> deliverRow(inbox, timer, true, ownership, () -> false));
+					for (StoredMessage row : batch) {
+						if (row.isTimer()) {
+							deliverRow(inbox, row, true, ownership, () -> false);
+						}
+					}
 				}
 				// The timers of a superseded batch are not tried alone, but read again.
-				batch.stream().filter((row) -> outcome == Outcome.HANDLED || row.isTimer()).forEach(delivered::add);
+				for (StoredMessage row : batch) {
+					if (outcome == Outcome.HANDLED || row.isTimer()) {
+						delivered.add(row);
+					}
+				}
 			}
 			// After a failed batch, its rows are delivered one by one without a time
 			// limit. Otherwise the one that has caused the failure might not be reached,
@@ -438,8 +444,7 @@ final class Dispatcher {
 	 */
 	private List<List<StoredMessage>> batchesOf(Collection<List<StoredMessage>> keys, Ownership ownership) {
 		long now = this.clock.millis();
-		Predicate<StoredMessage> mayShare = (row) -> row.isReady(now) && row.payload() != null && !row.isRetry()
-				&& !row.hasCrashMarker() && !(row.dueAt() <= ownership.crashedAt && inIsolation(ownership, now));
+		Predicate<StoredMessage> mayShare = (row) -> row.isReady(now) && !mustRunAlone(row, ownership, now);
 		Map<String, List<StoredMessage>> batches = new LinkedHashMap<>();
 		for (List<StoredMessage> rows : keys) {
 			String context = rows.stream().filter(mayShare).map(StoredMessage::context).findFirst().orElse("");
@@ -449,6 +454,12 @@ final class Dispatcher {
 			rows.stream().filter((row) -> !row.isTimer()).takeWhile(fits).forEach(batch::add);
 		}
 		return batches.values().stream().filter((batch) -> batch.size() > 1).toList();
+	}
+
+	private static boolean mustRunAlone(StoredMessage row, Ownership ownership, long now) {
+		boolean large = row.payload() == null;
+		boolean isolated = row.dueAt() <= ownership.crashedAt && inIsolation(ownership, now);
+		return large || row.isRetry() || row.hasCrashMarker() || isolated;
 	}
 
 	private Outcome deliverBatch(DeclaredInbox<?> inbox, List<StoredMessage> batch, Ownership ownership) {
@@ -485,16 +496,21 @@ final class Dispatcher {
 		List<StoredMessage> timers = rows.stream().filter(StoredMessage::isTimer).toList();
 		long now = this.clock.millis();
 		boolean moreTimers = timers.size() > 1 && timers.get(1).isReady(now);
-		timers.stream()
-			.filter((timer) -> !timer.isReady(now))
-			.forEach((timer) -> pollNoLaterThan(task.inbox(), timer.nextAt()));
-		if (!timers.isEmpty() && timers.get(0).isReady(now)
-				&& !deliverRow(inbox, timers.get(0), true, ownership, () -> rows.size() == 1 && onlyDeleteLeft(task))) {
-			// The timer has failed, or someone else has changed or locked it. A poll
-			// finds its retry, and the key's further timers.
-			pollNoLaterThan(task.inbox(),
-					moreTimers ? now : this.clock.millis() + FailureRecorder.FIRST_BACKOFF_MILLIS);
-			moreTimers = false;
+		for (StoredMessage timer : timers) {
+			if (!timer.isReady(now)) {
+				pollNoLaterThan(task.inbox(), timer.nextAt());
+			}
+		}
+		if (!timers.isEmpty() && timers.get(0).isReady(now)) {
+			boolean handled = deliverRow(inbox, timers.get(0), true, ownership,
+					() -> rows.size() == 1 && onlyDeleteLeft(task));
+			if (!handled) {
+				// The timer has failed, or someone else has changed or locked it. A poll
+				// finds its retry, and the key's further timers.
+				pollNoLaterThan(task.inbox(),
+						moreTimers ? now : this.clock.millis() + FailureRecorder.FIRST_BACKOFF_MILLIS);
+				moreTimers = false;
+			}
 		}
 		for (int i = timers.size(); i < rows.size(); i++) {
 			StoredMessage message = rows.get(i);
@@ -509,8 +525,9 @@ final class Dispatcher {
 				return moreTimers && ownership.admits(task.inbox());
 			}
 			boolean last = i == rows.size() - 1;
-			if (!deliverRow(inbox, message, i == timers.size() || inbox.kind() == Kind.BATCHED, ownership,
-					() -> last && onlyDeleteLeft(task)) || moreTimers || (!last && this.ticker.nanoTime() > sliceEnd)) {
+			boolean mayHaveRun = i == timers.size() || inbox.kind() == Kind.BATCHED;
+			boolean handled = deliverRow(inbox, message, mayHaveRun, ownership, () -> last && onlyDeleteLeft(task));
+			if (!handled || moreTimers || (!last && this.ticker.nanoTime() > sliceEnd)) {
 				return ownership.admits(task.inbox());
 			}
 		}
@@ -527,9 +544,13 @@ final class Dispatcher {
 	private boolean deliverRow(DeclaredInbox<?> inbox, StoredMessage row, boolean mayHaveRun, Ownership ownership,
 			BooleanSupplier deleteInGroup) {
 		boolean suspect = row.hasCrashMarker() || (mayHaveRun && row.dueAt() <= ownership.crashedAt);
-		return ownership.admits(row.inbox())
-				&& ((suspect && inIsolation(ownership, this.clock.millis())) ? deliverAlone(inbox, row, ownership)
-						: inbox.deliverer().deliver(row, ownership.view, suspect, deleteInGroup));
+		if (!ownership.admits(row.inbox())) {
+			return false;
+		}
+		if (suspect && inIsolation(ownership, this.clock.millis())) {
+			return deliverAlone(inbox, row, ownership);
+		}
+		return inbox.deliverer().deliver(row, ownership.view, suspect, deleteInGroup);
 	}
 
 	/**
@@ -549,7 +570,9 @@ final class Dispatcher {
 			return false;
 		}
 		finally {
-			this.isolation.release(acquired ? 1 : 0);
+			if (acquired) {
+				this.isolation.release();
+			}
 		}
 	}
 

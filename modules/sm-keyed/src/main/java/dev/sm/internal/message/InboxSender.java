@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
+import dev.sm.internal.fence.OpenTransactions.TransactionState;
 import dev.sm.internal.ownership.RunningChange;
 import dev.sm.message.Inbox;
 import dev.sm.message.KeyStatus;
@@ -137,8 +138,10 @@ final class InboxSender<M> implements Inbox<M> {
 	 * cancelled the timer first. A transactional listener is rolled back instead
 	 */
 	private boolean beforeTimerChange(Address to) {
-		Optional.ofNullable(this.table.database().currentTransaction())
-			.ifPresent((open) -> open.lockedTimers().add(to.timerId()));
+		TransactionState transaction = this.table.database().currentTransaction();
+		if (transaction != null) {
+			transaction.lockedTimers().add(to.timerId());
+		}
 		ActiveDelivery ownTimer = TransactionSynchronizationManager.isActualTransactionActive() ? ActiveDelivery.of(to)
 				: null;
 		if (ownTimer != null && this.transactional) {

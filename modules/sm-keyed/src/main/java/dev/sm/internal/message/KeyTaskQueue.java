@@ -123,7 +123,9 @@ final class KeyTaskQueue {
 			List<KeyTask> tasks = mayStartWorker(queue) ? queue.takeNext() : List.of();
 			if (!tasks.isEmpty()) {
 				queue.workers++;
-				this.runningTransactions += queue.transactional ? 1 : 0;
+				if (queue.transactional) {
+					this.runningTransactions++;
+				}
 				// move this inbox to the end, so that the others come first next time
 				this.queues.remove(tasks.get(0).inbox());
 				this.queues.put(tasks.get(0).inbox(), queue);
@@ -156,7 +158,9 @@ final class KeyTaskQueue {
 		if (!queue.deleting.remove(tasks.get(0).hash())) {
 			queue.workers--;
 		}
-		this.runningTransactions -= queue.transactional ? 1 : 0;
+		if (queue.transactional) {
+			this.runningTransactions--;
+		}
 		tasks.forEach((task) -> queue.running.remove(task.hash()));
 		unfinished.forEach(
 				(task) -> queue.waiting.putIfAbsent(task.hash(), KeyTask.of(task.inbox(), task.hash(), task.shard())));

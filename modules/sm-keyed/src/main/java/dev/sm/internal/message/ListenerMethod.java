@@ -83,8 +83,8 @@ public final class ListenerMethod {
 	/** Returns the class of the first parameter. */
 	private Class<?> checkSignature() {
 		int count = this.method.getParameterCount();
-		require(this.method.getReturnType() == void.class
-				&& (count == 1 || (count == 2 && this.method.getParameterTypes()[1] == Delivery.class)),
+		boolean takesDelivery = count == 2 && this.method.getParameterTypes()[1] == Delivery.class;
+		require(this.method.getReturnType() == void.class && (count == 1 || takesDelivery),
 				"has a wrong signature. Let it return void, and take the event and optionally its Delivery");
 		Class<?> event = parameter(0).toClass();
 		require(event != Object.class && !event.isPrimitive() && event.getTypeParameters().length == 0,

@@ -50,7 +50,8 @@ final class ListeningShards {
 
 	synchronized void add(ManagedShard shard) {
 		this.shardCount = shard.count();
-		this.shards.put(idOf(shard), new Ownership(shard, ++this.addCount));
+		this.addCount++;
+		this.shards.put(idOf(shard), new Ownership(shard, this.addCount));
 	}
 
 	/** Lets no further listener start for a shard. */

@@ -184,9 +184,12 @@ final class MessageDatabase {
 	 * MySQL, the server is enough, because the table's name includes its database.
 	 */
 	private boolean isOwnersDatabase(Connection connection) throws SQLException {
-		return Objects.equals(this.url, connection.getMetaData().getURL())
-				|| ((this.sql.dialect() == Dialect.MYSQL || Objects.equals(this.catalog, connection.getCatalog()))
-						&& this.monitor.isSameServer(connection));
+		if (Objects.equals(this.url, connection.getMetaData().getURL())) {
+			return true;
+		}
+		boolean catalogFits = this.sql.dialect() == Dialect.MYSQL
+				|| Objects.equals(this.catalog, connection.getCatalog());
+		return catalogFits && this.monitor.isSameServer(connection);
 	}
 
 	<T> T execute(ConnectionCallback<T> work) {

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -159,7 +158,14 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 	public void starting(boolean starting) {
 		this.started = !starting;
 		this.shards.starting(starting);
-		Optional.ofNullable(this.dispatcher).ifPresent(Dispatcher::pollAll);
+		pollAll();
+	}
+
+	private void pollAll() {
+		Dispatcher dispatcher = this.dispatcher;
+		if (dispatcher != null) {
+			dispatcher.pollAll();
+		}
 	}
 
 	/** Returns the names of the declared inboxes, in alphabetical order. */
@@ -277,12 +283,15 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 		// Record the drop as planned only if the shard is still ours. If it was lost with
 		// the coordination session, the database may be unreachable too.
 		if (event == Event.DROP && inboxShard != null && inboxShard.isValid()) {
-			Optional.ofNullable(this.dispatcher).ifPresent((dispatcher) -> dispatcher.recordPlannedDrop(shard));
+			Dispatcher dispatcher = this.dispatcher;
+			if (dispatcher != null) {
+				dispatcher.recordPlannedDrop(shard);
+			}
 		}
 		if (event == Event.ADD && inboxShard != null) {
 			inboxShard.added().thenRun(() -> {
 				this.shards.add(inboxShard);
-				Optional.ofNullable(this.dispatcher).ifPresent(Dispatcher::pollAll);
+				pollAll();
 			});
 		}
 	}

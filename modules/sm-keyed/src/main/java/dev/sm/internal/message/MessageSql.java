@@ -1,10 +1,10 @@
 package dev.sm.internal.message;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 import dev.sm.internal.jdbc.Dialect;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +57,10 @@ record MessageSql(String table, String service, Dialect dialect, boolean lateral
 	 * the given ones.
 	 */
 	List<Object> keyArgs(String inbox, String hash, Object... after) {
-		return Stream.concat(Stream.of(hash, this.service, inbox), Stream.of(after)).toList();
+		List<Object> args = new ArrayList<>();
+		Collections.addAll(args, hash, this.service, inbox);
+		Collections.addAll(args, after);
+		return args;
 	}
 
 	/**
@@ -65,8 +68,10 @@ record MessageSql(String table, String service, Dialect dialect, boolean lateral
 	 * its id.
 	 */
 	List<Object> rowArgs(StoredMessage row, Object... before) {
-		return Stream.concat(Stream.of(before), keyArgs(row.inbox(), row.hash(), row.seq(), row.id()).stream())
-			.toList();
+		List<Object> args = new ArrayList<>();
+		Collections.addAll(args, before);
+		args.addAll(keyArgs(row.inbox(), row.hash(), row.seq(), row.id()));
+		return args;
 	}
 
 	/**
@@ -92,8 +97,11 @@ record MessageSql(String table, String service, Dialect dialect, boolean lateral
 
 	/** Returns the beginning of a text, without splitting a surrogate pair. */
 	static String cut(String text, int length) {
-		return (text.length() <= length) ? text
-				: text.substring(0, Character.isLowSurrogate(text.charAt(length)) ? length - 1 : length);
+		if (text.length() <= length) {
+			return text;
+		}
+		boolean splitsPair = Character.isLowSurrogate(text.charAt(length));
+		return text.substring(0, splitsPair ? length - 1 : length);
 	}
 
 }

@@ -1,11 +1,12 @@
 package dev.sm.internal.message;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.jdbc.Statements;
@@ -72,7 +73,11 @@ final class MessageWriter {
 		// timer. Sort the timers, so that two statements lock them in the same order and
 		// cannot deadlock.
 		Map<String, NewMessage> timers = new TreeMap<>();
-		all.stream().filter((each) -> each.to().isTimer()).forEach((timer) -> timers.put(timer.to().timerId(), timer));
+		for (NewMessage message : all) {
+			if (message.to().isTimer()) {
+				timers.put(message.to().timerId(), message);
+			}
+		}
 		inChunks(List.copyOf(timers.values()), MAX_ROWS_PER_INSERT,
 				(chunk) -> insert(this.sql.dialect()
 					.upsert(forTimers(INSERT_TIMERS, chunk.size()), "key_hash, service, inbox, seq", RESET_BY_SCHEDULE),
@@ -99,22 +104,22 @@ final class MessageWriter {
 		return insert.formatted(this.sql.table(), repeat("(?, ?, " + VALUES + ")", rows, ", "));
 	}
 
-	private List<Object> newRows(List<NewMessage> messages) {
-		return messages.stream().flatMap(this::newRow).toList();
-	}
-
 	/**
-	 * Returns the SQL parameters for a new row. Those of a timer begin with its
+	 * Returns the SQL parameters for new rows. Those of a timer begin with its
 	 * {@code seq} and its name. The database generates the {@code seq} of a message.
 	 */
-	private Stream<Object> newRow(NewMessage message) {
-		Address to = message.to();
-		return Stream.concat(
-				(to.timer() != null) ? Stream.of(to.timerSeq(), to.timer().getBytes(StandardCharsets.UTF_8))
-						: Stream.of(),
-				Stream.of(to.hash(), this.sql.service(), to.inbox(), to.isTimer(),
-						to.key().getBytes(StandardCharsets.UTF_8), message.id(), to.shard().id(), to.shard().count(),
-						message.dueAt(), message.dueAt(), message.payload(), message.headers(), message.context()));
+	private List<Object> newRows(List<NewMessage> messages) {
+		List<Object> parameters = new ArrayList<>();
+		for (NewMessage message : messages) {
+			Address to = message.to();
+			if (to.timer() != null) {
+				Collections.addAll(parameters, to.timerSeq(), to.timer().getBytes(StandardCharsets.UTF_8));
+			}
+			Collections.addAll(parameters, to.hash(), this.sql.service(), to.inbox(), to.isTimer(),
+					to.key().getBytes(StandardCharsets.UTF_8), message.id(), to.shard().id(), to.shard().count(),
+					message.dueAt(), message.dueAt(), message.payload(), message.headers(), message.context());
+		}
+		return parameters;
 	}
 
 	/**
@@ -150,7 +155,7 @@ final class MessageWriter {
 			// deadlock with inserts of unrelated timers. So insert a placeholder with an
 			// empty id if the timer is missing: then there is always a row to delete.
 			insert(forTimers(INSERT_TIMERS_IF_ABSENT_MYSQL, 1),
-					newRow(new NewMessage("", to, 0, new byte[0], "", "")).toList());
+					newRows(List.of(new NewMessage("", to, 0, new byte[0], "", ""))));
 			if (this.database.write(this.sql.deleteRow(), this.sql.keyArgs(to.inbox(), to.hash(), to.timerSeq(), ""))) {
 				return false;
 			}

@@ -138,9 +138,11 @@ final class Poll {
 			long until = (earliest != null) ? Math.max(this.now, earliest - 1) : this.now + lookAhead.toMillis();
 			List<PolledRow> rows = this.table.search()
 				.poll(section, ids, this.shards.get(0).count(), until, skippedKeys);
-			rows.stream()
-				.filter((row) -> row.nextAt() > this.now)
-				.forEach((row) -> this.nextPollAt.merge(section.inbox(), row.nextAt(), Math::min));
+			for (PolledRow row : rows) {
+				if (row.nextAt() > this.now) {
+					this.nextPollAt.merge(section.inbox(), row.nextAt(), Math::min);
+				}
+			}
 			List<PolledRow> due = rows.stream().filter((row) -> row.nextAt() <= this.now).toList();
 			// In a full page, rows that are not due yet may hide due ones of later
 			// shards. The next query leaves them out, because it ends before the earliest

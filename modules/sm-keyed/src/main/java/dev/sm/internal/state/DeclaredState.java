@@ -263,8 +263,9 @@ final class DeclaredState<V> implements KeyedState<V> {
 
 		@Override
 		public String toString() {
-			return ((this.kind == Kind.DURABLE) ? "durable(" : "writeBehind(") + this.type.getTypeName()
-					+ ((this.timeToLive != null) ? ", " + this.timeToLive : "") + ")";
+			String method = (this.kind == Kind.DURABLE) ? "durable" : "writeBehind";
+			String expiry = (this.timeToLive != null) ? ", " + this.timeToLive : "";
+			return method + "(" + this.type.getTypeName() + expiry + ")";
 		}
 
 	}

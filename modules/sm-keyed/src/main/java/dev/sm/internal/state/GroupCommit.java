@@ -1,7 +1,6 @@
 package dev.sm.internal.state;
 
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -97,7 +96,9 @@ final class GroupCommit {
 	 */
 	private void writeAsLeader(GroupKey groupKey, Group group, @Nullable Group previous, Consumer<Write> commit) {
 		try {
-			Optional.ofNullable(previous).ifPresent(GroupCommit::awaitCommit);
+			if (previous != null) {
+				awaitCommit(previous);
+			}
 			// An interrupt is meant for the leader alone, and must not fail the updates
 			// of the whole group.
 			InterruptScope.deferDuring(() -> commit.accept(group.seal()));
@@ -119,7 +120,10 @@ final class GroupCommit {
 					"The write of a durable state has not ended within " + WriteStrategy.LOCK_TIMEOUT.toSeconds()
 							+ " s, and may still commit. Check the database and its pool");
 		}
-		Optional.ofNullable(group.failure).ifPresent(ReflectionUtils::rethrowRuntimeException);
+		Throwable failure = group.failure;
+		if (failure != null) {
+			ReflectionUtils.rethrowRuntimeException(failure);
+		}
 	}
 
 	boolean hasGroup(StateKey key, Shard shard) {

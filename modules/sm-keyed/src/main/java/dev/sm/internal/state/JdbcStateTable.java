@@ -376,12 +376,15 @@ public final class JdbcStateTable extends StateTable {
 			all = newRowArgs(key, next);
 		}
 		all.addAll(parameters);
+		// Deleting a missing row needs no statement.
+		if (next.json == null && expected == StateRow.ABSENT) {
+			return true;
+		}
 		try {
-			// Deleting a missing row needs no statement. Only MySQL gets a JDBC timeout:
-			// PostgreSQL's driver would wake a timer thread for each, so
-			// fenceCheck() sets a lock timeout on the server instead.
-			return (next.json == null && expected == StateRow.ABSENT) || Statements.execute(connection,
-					(this.dialect == Dialect.MYSQL) ? timeoutSeconds() : 0, sql, all) > 0;
+			// Only MySQL gets a JDBC timeout: PostgreSQL's driver would wake a timer
+			// thread for each, so fenceCheck() sets a lock timeout on the server instead.
+			int timeout = (this.dialect == Dialect.MYSQL) ? timeoutSeconds() : 0;
+			return Statements.execute(connection, timeout, sql, all) > 0;
 		}
 		catch (SQLException ex) {
 			// SQL state class 23 is a violated constraint, here a duplicate key: the row
@@ -483,9 +486,10 @@ public final class JdbcStateTable extends StateTable {
 	 * them before the statement has committed.
 	 */
 	private String fenceCheck(List<Shard> shards, List<Object> parameters) {
-		shards.stream()
-			.map(Row::of)
-			.forEach((row) -> Collections.addAll(parameters, row.service(), row.shard(), row.epoch()));
+		for (Shard shard : shards) {
+			Row row = Row.of(shard);
+			Collections.addAll(parameters, row.service(), row.shard(), row.epoch());
+		}
 		String column = (this.dialect == Dialect.POSTGRESQL)
 				? "set_config('lock_timeout', '" + LOCK_TIMEOUT_SECONDS + "s', true)" : "shard";
 		String epochs = repeat("(service = ? and shard = ? and epoch = ?)", shards.size(), " or ");

@@ -150,7 +150,8 @@ final class StateCache {
 	synchronized Access beginWrite(StateKey key) {
 		KeyActivity activity = this.inProgress.computeIfAbsent(key, (same) -> new KeyActivity());
 		activity.writers++;
-		return new Access(key, activity, ++activity.generation);
+		activity.generation++;
+		return new Access(key, activity, activity.generation);
 	}
 
 	/**

@@ -52,8 +52,10 @@ final class StateRow {
 	 * Whether a value has gone, or has changed while its time has not, as SQL leaves it.
 	 */
 	boolean isCorrectionOf(StateRow known) {
-		return known.json != null
-				&& (this.json == null || (this.writtenAt == known.writtenAt && !Arrays.equals(this.json, known.json)));
+		if (known.json == null) {
+			return false;
+		}
+		return this.json == null || (this.writtenAt == known.writtenAt && !Arrays.equals(this.json, known.json));
 	}
 
 	/**

@@ -297,8 +297,14 @@ final class WriteThrough implements WriteStrategy {
 	 */
 	private static void replace(StateKey key, Shard shard, Expiry expiry, Write write, Predicate<StateRow> statement) {
 		boolean staysAbsent = write.after() == write.before() && write.after().json == null;
-		if (!staysAbsent && !statement.test(write.before())
-				&& !(expiry.hasExpired(write.before()) && statement.test(StateRow.ABSENT))) {
+		if (staysAbsent) {
+			return;
+		}
+		boolean written = statement.test(write.before());
+		if (!written && expiry.hasExpired(write.before())) {
+			written = statement.test(StateRow.ABSENT);
+		}
+		if (!written) {
 			shard.requireHeld();
 			throw conflict(key);
 		}
