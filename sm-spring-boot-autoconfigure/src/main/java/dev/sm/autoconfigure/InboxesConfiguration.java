@@ -69,8 +69,19 @@ class InboxesConfiguration {
 		return new EagerInboxes(beans);
 	}
 
-	private record RunningCluster(ShardingRuntime runtime, String service,
-			SingletonSupplier<Notifier> notifier) implements MessageRuntime.Cluster {
+	private static final class RunningCluster implements MessageRuntime.Cluster {
+
+		private final ShardingRuntime runtime;
+
+		private final String service;
+
+		private final SingletonSupplier<Notifier> notifier;
+
+		RunningCluster(ShardingRuntime runtime, String service, SingletonSupplier<Notifier> notifier) {
+			this.runtime = runtime;
+			this.service = service;
+			this.notifier = notifier;
+		}
 
 		@Override
 		public int shardCount() {

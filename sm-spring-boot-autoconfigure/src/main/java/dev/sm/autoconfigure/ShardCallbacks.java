@@ -30,15 +30,34 @@ import org.springframework.context.ConfigurableApplicationContext;
 /**
  * Factory that finds the shard handlers and jobs of an application, and creates their
  * callbacks with all interceptors.
- *
- * @param defaultService the service of handlers that name none
  */
-record ShardCallbacks(ConfigurableApplicationContext context, String defaultService, OwnedServices services,
-		JobRuntime jobs, ObjectProvider<ShardLifecycleInterceptor> interceptors) {
+final class ShardCallbacks {
 
 	static final String JOB_RUNTIME = "smJobRuntime";
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardCallbacks.class);
+
+	private final ConfigurableApplicationContext context;
+
+	private final String defaultService;
+
+	private final OwnedServices services;
+
+	private final JobRuntime jobs;
+
+	private final ObjectProvider<ShardLifecycleInterceptor> interceptors;
+
+	/**
+	 * @param defaultService the service of handlers that name none
+	 */
+	ShardCallbacks(ConfigurableApplicationContext context, String defaultService, OwnedServices services,
+			JobRuntime jobs, ObjectProvider<ShardLifecycleInterceptor> interceptors) {
+		this.context = context;
+		this.defaultService = defaultService;
+		this.services = services;
+		this.jobs = jobs;
+		this.interceptors = interceptors;
+	}
 
 	/** Returns whether there is any, so that this instance may own shards. */
 	boolean registerWith(ShardingRuntime runtime) {

@@ -251,7 +251,18 @@ public final class SmTransactionAutoConfiguration {
 	 * The {@link FencedTransactions} bean that applications get may be wrapped in a
 	 * proxy.
 	 */
-	record Fence(JdbcFencedTransactions transactions) {
+	static final class Fence {
+
+		private final JdbcFencedTransactions transactions;
+
+		Fence(JdbcFencedTransactions transactions) {
+			this.transactions = transactions;
+		}
+
+		JdbcFencedTransactions transactions() {
+			return this.transactions;
+		}
+
 	}
 
 }

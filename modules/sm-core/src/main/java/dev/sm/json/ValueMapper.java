@@ -39,11 +39,27 @@ import org.springframework.util.ClassUtils;
  * change to a web API must not change what is stored. Declare a bean of this type to
  * replace it: {@code new ValueMapper(ValueMapper.builder().addModule(module).build())}.
  * Thread-safe.
- *
- * @param mapper the mapper, which must read what it writes, and what earlier releases of
- * the application have written
  */
-public record ValueMapper(JsonMapper mapper) {
+public final class ValueMapper {
+
+	private final JsonMapper mapper;
+
+	/**
+	 * Creates the bean for a Jackson mapper.
+	 * @param mapper the mapper, which must read what it writes, and what earlier releases
+	 * of the application have written
+	 */
+	public ValueMapper(JsonMapper mapper) {
+		this.mapper = mapper;
+	}
+
+	/**
+	 * Returns the Jackson mapper that this bean was created with.
+	 * @return the mapper
+	 */
+	public JsonMapper mapper() {
+		return this.mapper;
+	}
 
 	/**
 	 * Returns a builder with sm's defaults. They store an object's fields instead of what

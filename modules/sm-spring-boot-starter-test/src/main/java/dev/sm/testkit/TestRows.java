@@ -26,10 +26,27 @@ import org.springframework.util.ClassUtils;
 /**
  * The messages and timers of one test context. They are stored under a random name of the
  * service, so no other context delivers them, and deleting them spares all other rows.
- *
- * @param from the SQL that selects these rows, from its word "from" on
  */
-record TestRows(MessageTable table, JdbcTemplate jdbc, String from) {
+final class TestRows {
+
+	private final MessageTable table;
+
+	private final JdbcTemplate jdbc;
+
+	private final String from;
+
+	/**
+	 * @param from the SQL that selects these rows, from its word "from" on
+	 */
+	TestRows(MessageTable table, JdbcTemplate jdbc, String from) {
+		this.table = table;
+		this.jdbc = jdbc;
+		this.from = from;
+	}
+
+	MessageTable table() {
+		return this.table;
+	}
 
 	static TestRows of(BeanFactory beans) {
 		FencedTransactions fence = beans.getBeanProvider(FencedTransactions.class).getIfAvailable();

@@ -18,11 +18,36 @@ import org.springframework.util.ClassUtils;
 
 /**
  * A thread-local value that sm carries to another thread as JSON, such as a tenant.
- *
- * @param getter returns this thread's value, or {@code null} if it has none
- * @param setter sets this thread's value, or removes it if given {@code null}
  */
-public record ThreadValue(Supplier<@Nullable Object> getter, Consumer<@Nullable Object> setter, ValueCodec codec) {
+public final class ThreadValue {
+
+	private final Supplier<@Nullable Object> getter;
+
+	private final Consumer<@Nullable Object> setter;
+
+	private final ValueCodec codec;
+
+	/**
+	 * @param getter returns this thread's value, or {@code null} if it has none
+	 * @param setter sets this thread's value, or removes it if given {@code null}
+	 */
+	public ThreadValue(Supplier<@Nullable Object> getter, Consumer<@Nullable Object> setter, ValueCodec codec) {
+		this.getter = getter;
+		this.setter = setter;
+		this.codec = codec;
+	}
+
+	public Supplier<@Nullable Object> getter() {
+		return this.getter;
+	}
+
+	public Consumer<@Nullable Object> setter() {
+		return this.setter;
+	}
+
+	public ValueCodec codec() {
+		return this.codec;
+	}
 
 	/**
 	 * Returns the values of the application's {@code ThreadLocalAccessor} beans, by their

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Observations at both ends of a call. Micrometer's handlers carry the trace and its
  * baggage from one to the other in one header of the request. Thread-safe.
  */
-record CallObservations(ObservationRegistry registry) {
+final class CallObservations {
 
 	/**
 	 * The header that holds all of the tracer's headers. If those stood beside sm's own,
@@ -29,6 +29,12 @@ record CallObservations(ObservationRegistry registry) {
 	/** The value of the tag {@code outcome} for each exception by which a call fails. */
 	private static final Map<Class<?>, String> OUTCOMES = Map.of(OwnerUnavailableException.class, "not-executed",
 			OutcomeUnknownException.class, "unknown", UnknownShardException.class, "unknown-shard");
+
+	private final ObservationRegistry registry;
+
+	CallObservations(ObservationRegistry registry) {
+		this.registry = registry;
+	}
 
 	/**
 	 * Starts the caller's observation, which writes the trace into the headers.

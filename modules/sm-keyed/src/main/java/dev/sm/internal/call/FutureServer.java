@@ -107,7 +107,7 @@ final class FutureServer {
 	Reply await(Request request, OpenCall call, CompletableFuture<?> future, long deadline,
 			BiFunction<@Nullable Object, @Nullable Throwable, Reply> toReply) {
 		Permit permit = call.permit().duplicate();
-		Waiting entry = new Waiting(call, deadline, new CompletableFuture<>());
+		Waiting entry = new Waiting(call, deadline);
 		add(entry);
 		CompletableFuture<Reply> reply = entry.outcome().handle((value, failure) -> {
 			// As for any call, a former owner reports no result. An unknown outcome also
@@ -230,10 +230,32 @@ final class FutureServer {
 
 	/**
 	 * A future that waits.
-	 *
-	 * @param outcome completes as the application's future does, unless sm gives up first
 	 */
-	private record Waiting(OpenCall call, long deadline, CompletableFuture<@Nullable Object> outcome) {
+	private static final class Waiting {
+
+		private final OpenCall call;
+
+		private final long deadline;
+
+		/** Completes as the application's future does, unless sm gives up first. */
+		private final CompletableFuture<@Nullable Object> outcome = new CompletableFuture<>();
+
+		Waiting(OpenCall call, long deadline) {
+			this.call = call;
+			this.deadline = deadline;
+		}
+
+		OpenCall call() {
+			return this.call;
+		}
+
+		long deadline() {
+			return this.deadline;
+		}
+
+		CompletableFuture<@Nullable Object> outcome() {
+			return this.outcome;
+		}
 
 		boolean isOf(KeyedMethod method) {
 			return this.call.method().equals(method);

@@ -12,7 +12,12 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * listener gives that value inside a transaction, it must wait for the commit. Otherwise
  * a caller could hear of a success that is then rolled back.
  */
-record PendingCommit(CompletableFuture<Boolean> committed) implements TransactionSynchronization {
+final class PendingCommit implements TransactionSynchronization {
+
+	private final CompletableFuture<Boolean> committed = new CompletableFuture<>();
+
+	private PendingCommit() {
+	}
 
 	/**
 	 * Returns whether this thread's work commits, which is true at once without such a
@@ -23,9 +28,9 @@ record PendingCommit(CompletableFuture<Boolean> committed) implements Transactio
 				|| !TransactionSynchronizationManager.isActualTransactionActive()) {
 			return CompletableFuture.completedFuture(true);
 		}
-		PendingCommit pending = new PendingCommit(new CompletableFuture<>());
+		PendingCommit pending = new PendingCommit();
 		TransactionSynchronizationManager.registerSynchronization(pending);
-		return pending.committed();
+		return pending.committed;
 	}
 
 	@Override

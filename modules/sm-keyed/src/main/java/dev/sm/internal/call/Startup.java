@@ -14,14 +14,32 @@ import dev.sm.internal.peer.Request;
  * or the runners of both would wait for each other. So a starting instance accepts the
  * calls of starting instances, but only once it has made a call itself, which shows that
  * its runners have come as far.
- *
- * @param stage returns how far the application has started
- * @param markCalling advances the stage from {@code LOADING} to {@code CALLING}
  */
-public record Startup(Supplier<Stage> stage, Runnable markCalling) {
+public final class Startup {
 
 	/** The header that marks the calls of an instance that is starting. */
 	static final String HEADER = "starting";
+
+	private final Supplier<Stage> stage;
+
+	private final Runnable markCalling;
+
+	/**
+	 * @param stage returns how far the application has started
+	 * @param markCalling advances the stage from {@code LOADING} to {@code CALLING}
+	 */
+	public Startup(Supplier<Stage> stage, Runnable markCalling) {
+		this.stage = stage;
+		this.markCalling = markCalling;
+	}
+
+	Supplier<Stage> stage() {
+		return this.stage;
+	}
+
+	Runnable markCalling() {
+		return this.markCalling;
+	}
 
 	/** Whether this instance has started far enough to run a request. */
 	boolean admits(Request request) {

@@ -129,23 +129,91 @@ public final class OpenTransactions {
 
 	/**
 	 * What sm knows about one open transaction. Only that transaction's thread uses it.
-	 *
-	 * @param holder Spring's holder of the transaction's connection
-	 * @param fencedShards the shards that must still be held at the commit, each with
-	 * whether its epoch is known to be raised in this transaction's database
-	 * @param primaryShards those of them that are checked against the primary database's
-	 * own table of epochs, whichever schema the connection has selected
-	 * @param outcomeListeners are told once how the transaction has ended, so that they
-	 * can update what is cached in memory
-	 * @param lockedTimers the ids of the inbox timers that the transaction has set or
-	 * cancelled, and whose rows it has therefore locked
-	 * @param beganNanos the {@link System#nanoTime()} before its first statement
-	 * @param beganInterrupted whether its thread was already interrupted when it began
 	 */
-	public record TransactionState(ConfigurableTransactionManager manager, TransactionStatus status,
-			DataSource dataSource, ConnectionHolder holder, Map<Shard, Boolean> fencedShards, Set<Shard> primaryShards,
-			List<Consumer<Outcome>> outcomeListeners, Set<String> lockedTimers, long beganNanos,
-			boolean beganInterrupted) {
+	public static final class TransactionState {
+
+		private final ConfigurableTransactionManager manager;
+
+		private final TransactionStatus status;
+
+		private final DataSource dataSource;
+
+		/** Spring's holder of the transaction's connection. */
+		private final ConnectionHolder holder;
+
+		/**
+		 * The shards that must still be held at the commit, each with whether its epoch
+		 * is known to be raised in this transaction's database.
+		 */
+		private final Map<Shard, Boolean> fencedShards = new LinkedHashMap<>();
+
+		/**
+		 * The fenced shards that are checked against the primary database's own table of
+		 * epochs, whichever schema the connection has selected.
+		 */
+		private final Set<Shard> primaryShards = new HashSet<>();
+
+		/**
+		 * These are told once how the transaction has ended, so that they can update what
+		 * is cached in memory.
+		 */
+		private final List<Consumer<Outcome>> outcomeListeners = new ArrayList<>();
+
+		/**
+		 * The ids of the inbox timers that the transaction has set or cancelled, and
+		 * whose rows it has therefore locked.
+		 */
+		private final Set<String> lockedTimers = new HashSet<>();
+
+		/** The {@link System#nanoTime()} before the transaction's first statement. */
+		private final long beganNanos = System.nanoTime();
+
+		/** Whether the thread was already interrupted when the transaction began. */
+		private final boolean beganInterrupted = Thread.currentThread().isInterrupted();
+
+		private TransactionState(ConfigurableTransactionManager manager, TransactionStatus status,
+				DataSource dataSource, ConnectionHolder holder) {
+			this.manager = manager;
+			this.status = status;
+			this.dataSource = dataSource;
+			this.holder = holder;
+		}
+
+		public TransactionStatus status() {
+			return this.status;
+		}
+
+		DataSource dataSource() {
+			return this.dataSource;
+		}
+
+		public ConnectionHolder holder() {
+			return this.holder;
+		}
+
+		Map<Shard, Boolean> fencedShards() {
+			return this.fencedShards;
+		}
+
+		Set<Shard> primaryShards() {
+			return this.primaryShards;
+		}
+
+		public List<Consumer<Outcome>> outcomeListeners() {
+			return this.outcomeListeners;
+		}
+
+		public Set<String> lockedTimers() {
+			return this.lockedTimers;
+		}
+
+		public long beganNanos() {
+			return this.beganNanos;
+		}
+
+		boolean beganInterrupted() {
+			return this.beganInterrupted;
+		}
 
 		private void notifyOutcome(Outcome outcome) {
 			this.outcomeListeners.forEach((listener) -> listener.accept(outcome));
@@ -242,9 +310,7 @@ public final class OpenTransactions {
 					all = new ArrayList<>(2);
 					OpenTransactions.this.threadTransactions.set(all);
 				}
-				all.add(new TransactionState(this.manager, status, this.dataSource, holder, new LinkedHashMap<>(),
-						new HashSet<>(), new ArrayList<>(), new HashSet<>(), System.nanoTime(),
-						Thread.currentThread().isInterrupted()));
+				all.add(new TransactionState(this.manager, status, this.dataSource, holder));
 				if (TransactionSynchronizationManager.isSynchronizationActive()) {
 					TransactionListeners.afterCompletion(() -> rollBackIfUnchecked(transaction));
 				}

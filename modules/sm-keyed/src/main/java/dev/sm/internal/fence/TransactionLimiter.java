@@ -211,7 +211,24 @@ final class TransactionLimiter implements TransactionExecutionListener {
 	}
 
 	/** The permits of one key, and the number of transactions that hold or await one. */
-	private record KeyLimit(Semaphore permits, int transactions) {
+	private static final class KeyLimit {
+
+		private final Semaphore permits;
+
+		private final int transactions;
+
+		KeyLimit(Semaphore permits, int transactions) {
+			this.permits = permits;
+			this.transactions = transactions;
+		}
+
+		Semaphore permits() {
+			return this.permits;
+		}
+
+		int transactions() {
+			return this.transactions;
+		}
 
 		KeyLimit plus(int change) {
 			return new KeyLimit(this.permits, this.transactions + change);

@@ -32,33 +32,35 @@ final class GroupDelete {
 		boolean first;
 		synchronized (this) {
 			group = this.open;
-			first = group.rows().isEmpty();
-			group.rows().add(row);
+			first = group.rows.isEmpty();
+			group.rows.add(row);
 		}
 		if (first) {
-			group.previous()
-				.handle((ids, failure) -> true)
+			group.previous.handle((ids, failure) -> true)
 				.completeOnTimeout(false, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS)
 				.join();
 			synchronized (this) {
-				this.open = new Group(group.deletedIds());
+				this.open = new Group(group.deletedIds);
 			}
-			group.deletedIds().completeAsync(() -> this.remover.removeUnlocked(group.rows()), Runnable::run);
+			group.deletedIds.completeAsync(() -> this.remover.removeUnlocked(group.rows), Runnable::run);
 		}
 		// The group skips a locked row, so that only this key has to wait for the lock.
-		if (!group.deletedIds().join().contains(row.id())) {
+		if (!group.deletedIds.join().contains(row.id())) {
 			this.remover.remove(row);
 		}
 	}
 
-	/**
-	 * @param previous completes with the statement of the group before
-	 */
-	private record Group(CompletableFuture<?> previous, List<StoredMessage> rows,
-			CompletableFuture<List<String>> deletedIds) {
+	private static final class Group {
+
+		/** Completes with the statement of the group before. */
+		private final CompletableFuture<?> previous;
+
+		private final List<StoredMessage> rows = new ArrayList<>();
+
+		private final CompletableFuture<List<String>> deletedIds = new CompletableFuture<>();
 
 		Group(CompletableFuture<?> previous) {
-			this(previous, new ArrayList<>(), new CompletableFuture<>());
+			this.previous = previous;
 		}
 
 	}

@@ -17,7 +17,13 @@ import io.micrometer.observation.transport.SenderContext;
  * The sender's tracing headers are stored in the message's row by {@link TraceHeaders},
  * so that the listener can continue the trace. Thread-safe.
  */
-record MessageObservations(ObservationRegistry registry) {
+final class MessageObservations {
+
+	private final ObservationRegistry registry;
+
+	MessageObservations(ObservationRegistry registry) {
+		this.registry = registry;
+	}
 
 	/**
 	 * Observes the sending of a message.

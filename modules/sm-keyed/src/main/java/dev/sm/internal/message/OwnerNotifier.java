@@ -14,7 +14,25 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * not wait for its next poll of the message table. Such a notice may get lost.
  * Thread-safe.
  */
-record OwnerNotifier(Cluster cluster, MessageDatabase database, Ticker ticker, Clock clock, Duration pollInterval) {
+final class OwnerNotifier {
+
+	private final Cluster cluster;
+
+	private final MessageDatabase database;
+
+	private final Ticker ticker;
+
+	private final Clock clock;
+
+	private final Duration pollInterval;
+
+	OwnerNotifier(Cluster cluster, MessageDatabase database, Ticker ticker, Clock clock, Duration pollInterval) {
+		this.cluster = cluster;
+		this.database = database;
+		this.ticker = ticker;
+		this.clock = clock;
+		this.pollInterval = pollInterval;
+	}
 
 	FixedShard shardOf(String key) {
 		return FixedShard.of(key, this.cluster.shardCount());
@@ -45,7 +63,7 @@ record OwnerNotifier(Cluster cluster, MessageDatabase database, Ticker ticker, C
 		return registerIfInTransaction(new TransactionSynchronization() {
 			@Override
 			public void afterCommit() {
-				ticker().execute(task);
+				OwnerNotifier.this.ticker.execute(task);
 			}
 		});
 	}

@@ -7,11 +7,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when the values of a state expire.
- *
- * @param timeToLive how long a value lives after its last write, or {@code null} if
- * values never expire
  */
-record Expiry(@Nullable Duration timeToLive, Clock clock) {
+final class Expiry {
+
+	private final @Nullable Duration timeToLive;
+
+	private final Clock clock;
+
+	/**
+	 * @param timeToLive how long a value lives after its last write, or {@code null} if
+	 * values never expire
+	 */
+	Expiry(@Nullable Duration timeToLive, Clock clock) {
+		this.timeToLive = timeToLive;
+		this.clock = clock;
+	}
+
+	@Nullable Duration timeToLive() {
+		return this.timeToLive;
+	}
 
 	/**
 	 * Returns the instant, in milliseconds since 1970, at or before which a value must

@@ -13,14 +13,30 @@ import org.springframework.util.Assert;
  * such as in a keyed method. It is not enough that this instance happens to hold that
  * shard: such code would work with one instance, and fail with ten. Error messages never
  * include the key, because keys may be secrets. Thread-safe.
- *
- * @param subject what error messages call the thing that was used, such as "State"
- * @param namedShards true if the service has named shards, where the only key of a shard
- * is its id; false if keys are hashed to a fixed number of shards
- * @param services all services that can have states. A shard of any other service belongs
- * to a single job
  */
-record KeyAccessCheck(String subject, String service, boolean namedShards, Set<String> services) {
+final class KeyAccessCheck {
+
+	private final String subject;
+
+	private final String service;
+
+	private final boolean namedShards;
+
+	private final Set<String> services;
+
+	/**
+	 * @param subject what error messages call the thing that was used, such as "State"
+	 * @param namedShards true if the service has named shards, where the only key of a
+	 * shard is its id; false if keys are hashed to a fixed number of shards
+	 * @param services all services that can have states. A shard of any other service
+	 * belongs to a single job
+	 */
+	KeyAccessCheck(String subject, String service, boolean namedShards, Set<String> services) {
+		this.subject = subject;
+		this.service = service;
+		this.namedShards = namedShards;
+		this.services = services;
+	}
 
 	/**
 	 * Returns the shard that this thread is running for. Throws if there is none, if the
