@@ -59,7 +59,7 @@ final class ParticipantManager implements ShardManager {
 
 	@Override
 	public Assignment assignment() {
-		return (this.participant.get() != null) ? this.participant.get().machine(this.service).assignment()
+		return (this.participant.get() != null) ? this.participant.get().machine(this.service).snapshot().assignment()
 				: new Assignment(0, Map.of());
 	}
 

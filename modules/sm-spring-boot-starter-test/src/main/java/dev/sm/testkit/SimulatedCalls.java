@@ -9,6 +9,7 @@ import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.UnknownShardException;
 import dev.sm.internal.call.Owners;
 import dev.sm.internal.call.ServedShards;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.document.ShardCount;
 import dev.sm.internal.peer.Peer;
@@ -60,10 +61,16 @@ final class SimulatedCalls implements Owners {
 
 	private Peer find(String service, String shardId) {
 		return this.members.stream()
-			.filter((member) -> member.answers().getAsBoolean() && member.shards().serves(service, shardId))
+			.filter((member) -> member.answers().getAsBoolean() && serves(member, service, shardId))
 			.map(Member::peer)
 			.findFirst()
 			.orElse(null);
+	}
+
+	/** Whether a participant runs new calls for a shard. */
+	private static boolean serves(Member member, String service, String shardId) {
+		ManagedShard shard = member.shards().find(service, shardId);
+		return shard != null && shard.calls().isOpen();
 	}
 
 	private boolean exists(String service, String shardId) {

@@ -51,14 +51,8 @@ public final class ServedShards implements ShardLifecycleInterceptor {
 		}
 	}
 
-	/** Whether new calls for a shard run here. */
-	public boolean serves(String service, String shardId) {
-		ManagedShard shard = this.shards.get(new Id(service, shardId));
-		return shard != null && shard.calls().isOpen();
-	}
-
 	/** Returns a shard that is served or draining, or else {@code null}. */
-	@Nullable ManagedShard find(String service, String shardId) {
+	public @Nullable ManagedShard find(String service, String shardId) {
 		return this.shards.get(new Id(service, shardId));
 	}
 

@@ -43,7 +43,7 @@ public final class SimulatedService {
 	/** As in production, a description lasts until the machine publishes a change. */
 	public ServiceDescription describe() {
 		if (this.description == null) {
-			this.description = this.machine.describe();
+			this.description = this.machine.snapshot().description();
 		}
 		return this.description;
 	}

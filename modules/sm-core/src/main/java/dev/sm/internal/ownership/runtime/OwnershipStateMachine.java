@@ -25,8 +25,6 @@ import dev.sm.internal.ownership.view.ServiceAction;
 import dev.sm.internal.ownership.view.ServiceCache;
 import dev.sm.internal.ownership.view.ServiceEvent;
 import dev.sm.internal.ownership.view.ServiceState;
-import dev.sm.manager.ServiceDescription;
-import dev.sm.shard.Assignment;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
@@ -364,25 +362,15 @@ public final class OwnershipStateMachine {
 	}
 
 	/** Returns a snapshot of the current state, which any thread may read later. */
-	ServiceSnapshot snapshot() {
+	public ServiceSnapshot snapshot() {
 		return new ServiceSnapshot(this.service, this.state.keys(), DocumentSnapshot.of(this.state, this.fault),
 				isFullySynced(), SessionWitness.NONE);
-	}
-
-	/** Returns the last known assignment, computed on request. */
-	public Assignment assignment() {
-		return snapshot().assignment();
-	}
-
-	/** Returns the description of the service, computed on request. */
-	public ServiceDescription describe() {
-		return snapshot().description();
 	}
 
 	/**
 	 * Whether the whole service is known, and not only the data that this participant
 	 * needs.
-	 * @return whether {@link #assignment()} and {@link #describe()} are complete
+	 * @return whether a {@link #snapshot()} is complete
 	 */
 	public boolean isFullySynced() {
 		return this.cache.wasListed(this.state.keys().root());

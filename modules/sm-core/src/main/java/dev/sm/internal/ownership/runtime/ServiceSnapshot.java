@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * publishes it. The assignment and the description visit every shard, so they are
  * computed only when first read. Thread-safe.
  */
-final class ServiceSnapshot {
+public final class ServiceSnapshot {
 
 	private final ServiceSettings settings;
 
@@ -98,7 +98,7 @@ final class ServiceSnapshot {
 		return found != null && found.value().unreachable();
 	}
 
-	synchronized Assignment assignment() {
+	public synchronized Assignment assignment() {
 		if (this.assignment == null) {
 			this.assignment = (this.documents != null) ? descriptions(this.documents).assignment()
 					: new Assignment(0, Map.of());
@@ -106,7 +106,7 @@ final class ServiceSnapshot {
 		return this.assignment;
 	}
 
-	synchronized ServiceDescription description() {
+	public synchronized ServiceDescription description() {
 		if (this.description == null) {
 			this.description = (this.documents != null) ? descriptions(this.documents).describe()
 					: new ServiceDescription(this.settings.service(), 0, null, List.of(), List.of());

@@ -95,7 +95,7 @@ class RecoveryGracePeriodTests {
 	void theNextControllerWaitsToo() {
 		this.cluster.endSession(this.p1.crash());
 		this.cluster.pass(Duration.ofSeconds(20));
-		assertThat(this.p3.machine().describe().controller()).isEqualTo("p3");
+		assertThat(this.p3.machine().snapshot().description().controller()).isEqualTo("p3");
 		assertThat(this.p3.heldShards()).hasSize(2);
 		assertThat(this.cluster.start("p2").heldShards()).isEqualTo(this.shards);
 	}

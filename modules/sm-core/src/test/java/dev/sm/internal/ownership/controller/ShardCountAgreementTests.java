@@ -37,7 +37,7 @@ class ShardCountAgreementTests {
 		this.cluster.pass(Duration.ofSeconds(10));
 		assertThat(this.old.heldShards()).hasSize(2).doesNotContainAnyElementsOf(this.fresh.heldShards());
 		assertThat(this.fresh.heldShards()).hasSize(2).isSubsetOf(ids(4));
-		FixedShards known = Objects.requireNonNull(this.old.machine().describe().fixedShards());
+		FixedShards known = Objects.requireNonNull(this.old.machine().snapshot().description().fixedShards());
 		assertThat(known.count()).isEqualTo(4);
 		assertThat(known.waitsFor()).contains("'new' configured with 8");
 	}
@@ -50,7 +50,7 @@ class ShardCountAgreementTests {
 		this.cluster.pass(Duration.ofSeconds(1));
 		List<String> trace = this.cluster.trace();
 		assertThat(this.fresh.heldShards()).hasSize(4);
-		assertThat(this.fresh.machine().describe().fixedShards()).isEqualTo(new FixedShards(8, ""));
+		assertThat(this.fresh.machine().snapshot().description().fixedShards()).isEqualTo(new FixedShards(8, ""));
 		int added = IntStream.range(0, trace.size())
 			.filter((i) -> trace.get(i).contains(" ADD 7 "))
 			.findFirst()

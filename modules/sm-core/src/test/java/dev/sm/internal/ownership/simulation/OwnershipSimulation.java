@@ -150,11 +150,11 @@ public final class OwnershipSimulation {
 	}
 
 	private Map<String, Ownership> owners() {
-		return witness().service().assignment().owners();
+		return witness().service().snapshot().assignment().owners();
 	}
 
 	private @Nullable String controller() {
-		return witness().service().describe().controller();
+		return witness().service().snapshot().description().controller();
 	}
 
 	private SimulatedInstance witness() {

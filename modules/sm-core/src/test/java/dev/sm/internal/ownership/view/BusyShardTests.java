@@ -33,7 +33,7 @@ class BusyShardTests {
 		assertThat(this.owner.heldShards()).containsExactly("0");
 		assertThat(next.heldShards()).containsExactly("1", "2");
 		assertThat(this.owner.warnings()).isEmpty();
-		assertThat(this.owner.machine().describe().shards().get(0).reason())
+		assertThat(this.owner.machine().snapshot().description().shards().get(0).reason())
 			.startsWith("waits for the end of its work on 'p1'");
 		this.owner.endWork("0");
 		this.cluster.pass(Duration.ofMillis(200));

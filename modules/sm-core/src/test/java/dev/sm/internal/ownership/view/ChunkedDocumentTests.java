@@ -38,7 +38,8 @@ class ChunkedDocumentTests {
 		assertThat(this.cluster.read("assignments/p1")).startsWith("v2\t");
 		assertThat(this.cluster.read("status/p1")).startsWith("v2\t");
 		assertThat(this.cluster.keys("assignments/p1")).hasSizeGreaterThan(5);
-		assertThat(p1.machine().describe().shards()).allMatch((shard) -> shard.state() == ShardState.HELD);
+		assertThat(p1.machine().snapshot().description().shards())
+			.allMatch((shard) -> shard.state() == ShardState.HELD);
 		assertThat(this.cluster.unreadableKeys()).isEmpty();
 	}
 
@@ -78,7 +79,7 @@ class ChunkedDocumentTests {
 		assertThat(p1.heldShards()).hasSize(SHARDS);
 		assertThat(writes(p1, "/sm/orders/status/p1/").stream().map(Operation.Put::key).distinct()).hasSize(1);
 		assertThat(this.cluster.keys("status/p1").size()).isGreaterThan(3);
-		assertThat(p1.machine().describe().shards()).hasSize(SHARDS)
+		assertThat(p1.machine().snapshot().description().shards()).hasSize(SHARDS)
 			.allMatch((shard) -> shard.state() == ShardState.HELD);
 	}
 
@@ -182,7 +183,8 @@ class ChunkedDocumentTests {
 		sameHash.forEach((id) -> small.write("specs/" + id, UserRequests.spec(ShardSpec.of(id))));
 		small.pass(Duration.ofSeconds(3));
 		assertThat(p1.heldShards()).isNotEmpty();
-		assertThat(p1.machine().describe().shards()).filteredOn((shard) -> shard.state() == ShardState.UNPLACED)
+		assertThat(p1.machine().snapshot().description().shards())
+			.filteredOn((shard) -> shard.state() == ShardState.UNPLACED)
 			.isNotEmpty()
 			.allMatch((shard) -> shard.reason().contains("is full"));
 	}

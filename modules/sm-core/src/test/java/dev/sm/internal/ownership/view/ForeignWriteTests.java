@@ -54,7 +54,7 @@ class ForeignWriteTests {
 	@Test
 	void controllerIsElectedOverAKeyWithoutSession() {
 		this.cluster.write("controller", "garbage");
-		assertThat(this.p1.machine().describe().controller()).isEqualTo("p1");
+		assertThat(this.p1.machine().snapshot().description().controller()).isEqualTo("p1");
 	}
 
 	@Test
@@ -113,13 +113,13 @@ class ForeignWriteTests {
 			.encode());
 		this.p1.openSession();
 		this.cluster.pass(Duration.ofSeconds(3));
-		assertThat(this.p1.machine().assignment().owners().get("0").epoch()).isGreaterThan(HIGH);
+		assertThat(this.p1.machine().snapshot().assignment().owners().get("0").epoch()).isGreaterThan(HIGH);
 	}
 
 	private long add(String shard) {
 		this.cluster.write("specs/" + shard, UserRequests.spec(ShardSpec.of(shard)));
 		this.cluster.pass(Duration.ofSeconds(3));
-		return this.p1.machine().assignment().owners().get(shard).epoch();
+		return this.p1.machine().snapshot().assignment().owners().get(shard).epoch();
 	}
 
 }

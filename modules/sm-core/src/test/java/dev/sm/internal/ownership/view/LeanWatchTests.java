@@ -43,7 +43,7 @@ class LeanWatchTests {
 				PARTICIPANTS, receivedByObserver, observer.bytesReceived() - allBytes, received,
 				(sum(lean, ScriptedCluster.Member::bytesReceived) - beforeBytes) / others);
 		assertThat(received).isLessThan(receivedByObserver / 4.0);
-		assertThat(observer.machine().assignment().owners()).hasSize(4 * PARTICIPANTS);
+		assertThat(observer.machine().snapshot().assignment().owners()).hasSize(4 * PARTICIPANTS);
 		assertThat(lean.get(1).machine().isFullySynced()).isFalse();
 	}
 
@@ -67,7 +67,7 @@ class LeanWatchTests {
 			.filter((member) -> member.machine().isFullySynced())
 			.toList();
 		assertThat(whole).hasSize(1);
-		assertThat(whole.get(0).machine().assignment().owners()).hasSize(4 * PARTICIPANTS);
+		assertThat(whole.get(0).machine().snapshot().assignment().owners()).hasSize(4 * PARTICIPANTS);
 	}
 
 	@Test
@@ -76,10 +76,10 @@ class LeanWatchTests {
 		members.get(3).deliver(new ServiceEvent.WatchAll());
 		this.cluster.run();
 		assertThat(members.get(3).machine().isFullySynced()).isTrue();
-		assertThat(members.get(3).machine().assignment().owners()).hasSize(4 * PARTICIPANTS);
+		assertThat(members.get(3).machine().snapshot().assignment().owners()).hasSize(4 * PARTICIPANTS);
 		this.cluster.endSession(members.get(5).crash());
 		this.cluster.pass(Duration.ofSeconds(1));
-		Map<String, Ownership> owners = members.get(3).machine().assignment().owners();
+		Map<String, Ownership> owners = members.get(3).machine().snapshot().assignment().owners();
 		assertThat(owners).hasSize(4 * PARTICIPANTS);
 		members.get(3).heldShards().forEach((shard) -> assertThat(owners.get(shard).participantId()).isEqualTo("p3"));
 	}

@@ -28,7 +28,7 @@ class OfferedShardsTests {
 		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(first.heldShards()).hasSize(3);
 		assertThat(second.heldShards()).hasSize(2);
-		assertThat(first.machine().describe().shards()).extracting((shard) -> shard.id())
+		assertThat(first.machine().snapshot().description().shards()).extracting((shard) -> shard.id())
 			.containsExactly("a", "b", "c", "d", "new");
 	}
 

@@ -32,8 +32,9 @@ class OwnershipStateMachineTests {
 	void firstParticipantIsControllerAndHoldsAll() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		assertThat(this.cluster.trace()).containsExactly("p1 ADD 0 held", "p1 ADD 1 held");
-		assertThat(p1.machine().describe().controller()).isEqualTo("p1");
-		assertThat(p1.machine().describe().shards()).allMatch((shard) -> shard.state() == ShardState.HELD);
+		assertThat(p1.machine().snapshot().description().controller()).isEqualTo("p1");
+		assertThat(p1.machine().snapshot().description().shards())
+			.allMatch((shard) -> shard.state() == ShardState.HELD);
 		assertThat(p1.actions()).contains(new ServiceAction.Ready());
 	}
 
@@ -73,11 +74,11 @@ class OwnershipStateMachineTests {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		String spec = UserRequests.spec(dev.sm.shard.ShardSpec.of("s9"));
 		this.cluster.write("specs/s9", spec);
-		long first = p1.machine().assignment().owners().get("s9").epoch();
+		long first = p1.machine().snapshot().assignment().owners().get("s9").epoch();
 		this.cluster.delete("specs/s9");
-		assertThat(p1.machine().assignment().owners()).doesNotContainKey("s9");
+		assertThat(p1.machine().snapshot().assignment().owners()).doesNotContainKey("s9");
 		this.cluster.write("specs/s9", spec);
-		assertThat(p1.machine().assignment().owners().get("s9").epoch()).isGreaterThan(first);
+		assertThat(p1.machine().snapshot().assignment().owners().get("s9").epoch()).isGreaterThan(first);
 	}
 
 	@Test
@@ -241,8 +242,9 @@ class OwnershipStateMachineTests {
 		p1.stop(Duration.ofSeconds(10));
 		assertThat(p2.heldShards()).containsExactly("0", "1");
 		assertThat(p1.actions()).containsOnlyOnce(new ServiceAction.Stopped());
-		assertThat(p2.machine().describe().controller()).isEqualTo("p2");
-		assertThat(p1.machine().describe().controller()).as("what it follows for its last calls").isEqualTo("p2");
+		assertThat(p2.machine().snapshot().description().controller()).isEqualTo("p2");
+		assertThat(p1.machine().snapshot().description().controller()).as("what it follows for its last calls")
+			.isEqualTo("p2");
 	}
 
 	@Test
@@ -279,11 +281,11 @@ class OwnershipStateMachineTests {
 	void changeOfControllerMovesNothing() {
 		this.cluster.start("p1");
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
-		Map<String, ?> before = p2.machine().assignment().owners();
+		Map<String, ?> before = p2.machine().snapshot().assignment().owners();
 		this.cluster.trace();
 		this.cluster.delete("controller");
 		assertThat(this.cluster.read("controller")).isNotEmpty();
-		assertThat(p2.machine().assignment().owners()).isEqualTo(before);
+		assertThat(p2.machine().snapshot().assignment().owners()).isEqualTo(before);
 		assertThat(this.cluster.trace()).isEmpty();
 	}
 
@@ -312,7 +314,7 @@ class OwnershipStateMachineTests {
 	@Test
 	void epochStartsFromTheWallClock() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
-		assertThat(p1.machine().assignment().owners().get("0").epoch()).isEqualTo((1000 << 10) + 1);
+		assertThat(p1.machine().snapshot().assignment().owners().get("0").epoch()).isEqualTo((1000 << 10) + 1);
 	}
 
 	@Test
@@ -327,11 +329,11 @@ class OwnershipStateMachineTests {
 	@Test
 	void unreadableAssignmentIsDroppedAndGivenAnew() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
-		long before = p1.machine().assignment().owners().get("0").epoch();
+		long before = p1.machine().snapshot().assignment().owners().get("0").epoch();
 		this.cluster.trace();
 		this.cluster.write("assignments/p1", "rubbish");
 		assertThat(this.cluster.trace()).containsExactly("p1 DROP 0", "p1 DROP 1", "p1 ADD 0 held", "p1 ADD 1 held");
-		assertThat(p1.machine().assignment().owners().get("0").epoch()).isGreaterThan(before);
+		assertThat(p1.machine().snapshot().assignment().owners().get("0").epoch()).isGreaterThan(before);
 	}
 
 	@Test

@@ -70,7 +70,8 @@ class PoisonTests {
 	private ServiceDescription.ShardInfo describe() {
 		return this.members.get(0)
 			.machine()
-			.describe()
+			.snapshot()
+			.description()
 			.shards()
 			.stream()
 			.filter((shard) -> shard.id().equals("a"))
