@@ -7,6 +7,7 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.call.Notifier;
 import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.message.InboxListenerFactory;
+import dev.sm.internal.message.ListeningShards;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.message.MessageTable;
 import dev.sm.internal.ownership.KeyTraffic;
@@ -39,7 +40,8 @@ class InboxesConfiguration {
 		return new MessageRuntime(
 				new MessageRuntime.Settings(service, messages.pollInterval(), messages.concurrency(),
 						messages.maxTransactions()),
-				ticker, new RunningCluster(runtime, service, SingletonSupplier.ofNullable(notifier::getIfAvailable)));
+				ticker, new RunningCluster(runtime, service, SingletonSupplier.ofNullable(notifier::getIfAvailable)),
+				new ListeningShards());
 	}
 
 	/** Lazy, because it needs Jackson. */

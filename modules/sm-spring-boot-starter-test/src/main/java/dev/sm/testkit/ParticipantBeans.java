@@ -30,6 +30,7 @@ import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.job.JobMethod;
 import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.message.InboxListenerFactory;
+import dev.sm.internal.message.ListeningShards;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.message.MessageTable;
 import dev.sm.internal.ownership.InterceptedCallback;
@@ -306,7 +307,7 @@ final class ParticipantBeans implements AutoCloseable {
 						ParticipantBeans.this.cluster.notifyOwner(shardId, notice);
 					}
 
-				});
+				}, new ListeningShards());
 	}
 
 	private Inboxes inboxes() {

@@ -1,12 +1,17 @@
 package dev.sm.testkit;
 
+import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
+import dev.sm.internal.message.ListeningShards;
 import dev.sm.internal.message.MessageRuntime;
+import dev.sm.internal.message.StoredMessage;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.schema.RowHash;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +32,8 @@ final class TestDeliveries implements MessageRuntime.Cluster {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+	private final ListeningShards shards = new ListeningShards();
+
 	private final MessageRuntime runtime;
 
 	private final ShardingRuntime sharding;
@@ -36,6 +43,8 @@ final class TestDeliveries implements MessageRuntime.Cluster {
 	private final PausableTicker ticker;
 
 	private final Supplier<TestRows> rows;
+
+	private final Supplier<Clock> clock;
 
 	/** Counts the commits of rows that are due soon. */
 	private final AtomicLong notices = new AtomicLong();
@@ -47,12 +56,13 @@ final class TestDeliveries implements MessageRuntime.Cluster {
 	private volatile boolean mayHaveRows;
 
 	TestDeliveries(MessageRuntime.Settings settings, ShardingRuntime sharding, PausableTicker ticker,
-			Supplier<TestRows> rows) {
+			Supplier<TestRows> rows, Supplier<Clock> clock) {
 		this.sharding = sharding;
 		this.service = settings.service();
 		this.ticker = ticker;
 		this.rows = rows;
-		this.runtime = new MessageRuntime(settings, ticker, this);
+		this.clock = clock;
+		this.runtime = new MessageRuntime(settings, ticker, this, this.shards);
 	}
 
 	MessageRuntime runtime() {
@@ -61,6 +71,29 @@ final class TestDeliveries implements MessageRuntime.Cluster {
 
 	TestRows rows() {
 		return this.rows.get();
+	}
+
+	Clock clock() {
+		return this.clock.get();
+	}
+
+	/**
+	 * Delivers a key's next due timer or message on this thread, and in its transaction.
+	 * That is the only way to deliver a row that will never commit.
+	 * @return whether the listener has handled one
+	 */
+	boolean deliverNext(String inbox, String key) {
+		ListeningShards.Ownership ownership = this.shards.find(key, this.shards.addCount());
+		if (ownership == null) {
+			return false;
+		}
+		String hash = RowHash.of(key);
+		long now = clock().millis();
+		List<StoredMessage> next = rows().table().reader().read(inbox, List.of(hash), 1, 1, now).get(hash);
+		if (next == null || !next.get(0).isReady(now)) {
+			return false;
+		}
+		return this.runtime.inbox(inbox).deliverer().deliver(next.get(0), ownership.view, false, () -> false);
 	}
 
 	@Override
@@ -109,7 +142,7 @@ final class TestDeliveries implements MessageRuntime.Cluster {
 	void awaitStart() {
 		if (!this.runtime.names().isEmpty()) {
 			int held = this.sharding.manager(this.service).held().size();
-			awaitIdle(() -> this.runtime.openShardCount() >= held);
+			awaitIdle(() -> this.shards.openShards().size() >= held);
 		}
 	}
 

@@ -36,12 +36,13 @@ class TestInboxesConfiguration {
 
 	@Bean
 	TestDeliveries smTestDeliveries(SmProperties properties, Environment environment, ShardingRuntime sharding,
-			Ticker ticker, BeanFactory beans) {
+			Ticker ticker, ObjectProvider<Clock> clock, BeanFactory beans) {
 		MessagesProperties messages = properties.messages();
 		MessageRuntime.Settings settings = new MessageRuntime.Settings(properties.determineService(environment),
 				messages.pollInterval(), messages.concurrency(), messages.maxTransactions());
 		return new TestDeliveries(settings, sharding, new PausableTicker(ticker),
-				SingletonSupplier.of(() -> TestRows.of(beans)));
+				SingletonSupplier.of(() -> TestRows.of(beans)),
+				SingletonSupplier.of(() -> clock.getIfUnique(Clock::systemUTC)));
 	}
 
 	@Bean
@@ -53,11 +54,10 @@ class TestInboxesConfiguration {
 	@Bean
 	@Lazy
 	Inboxes smTestInboxes(TestDeliveries deliveries, TestSenders senders, ValueMapper mapper,
-			ObjectProvider<Clock> clock, ObjectProvider<ObservationRegistry> observations, ListableBeanFactory beans) {
+			ObjectProvider<ObservationRegistry> observations, ListableBeanFactory beans) {
 		return senders.watch(deliveries.runtime()
 			.inboxes(() -> new MessageRuntime.Resources(deliveries.rows().table(), new KeyTraffic(System::nanoTime),
-					mapper, clock.getIfUnique(Clock::systemUTC),
-					observations.getIfUnique(() -> ObservationRegistry.NOOP), beans)));
+					mapper, deliveries.clock(), observations.getIfUnique(() -> ObservationRegistry.NOOP), beans)));
 	}
 
 }

@@ -9,7 +9,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 import dev.sm.internal.call.KeyedMethodAdvisor;
-import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
@@ -232,10 +231,10 @@ final class TestSenders implements BeanPostProcessor, TransactionExecutionListen
 		}
 
 		private void deliverPending(TransactionStatus test, boolean senderFailed) {
-			MessageRuntime runtime = TestSenders.this.deliveries.get().runtime();
+			TestDeliveries deliveries = TestSenders.this.deliveries.get();
 			complete(test, !senderFailed);
 			for (Destination next = this.pending.poll(); next != null; next = this.pending.poll()) {
-				boolean handled = runtime.deliverNext(next.inbox(), next.key());
+				boolean handled = deliveries.deliverNext(next.inbox(), next.key());
 				complete(test, handled);
 				if (handled) {
 					this.pending.add(next);

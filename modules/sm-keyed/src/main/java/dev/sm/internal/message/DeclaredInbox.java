@@ -4,7 +4,7 @@ package dev.sm.internal.message;
  * An inbox that the application has declared: its listeners, and its parts for senders,
  * for the owners of its keys and for operators. Thread-safe.
  */
-final class DeclaredInbox<M> {
+public final class DeclaredInbox<M> {
 
 	private final Kind kind;
 
@@ -40,7 +40,7 @@ final class DeclaredInbox<M> {
 		return this.sender;
 	}
 
-	InboxDeliverer<M> deliverer() {
+	public InboxDeliverer<M> deliverer() {
 		return this.deliverer;
 	}
 

@@ -9,7 +9,7 @@ import dev.sm.internal.ownership.ManagedShard;
  * @param id from 0 to {@code count - 1}
  * @param count the total number of shards
  */
-record FixedShard(int id, int count) {
+public record FixedShard(int id, int count) {
 
 	/** Returns the shard that a key belongs to if there are {@code count} shards. */
 	static FixedShard of(String key, int count) {

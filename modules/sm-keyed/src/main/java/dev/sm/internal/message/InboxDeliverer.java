@@ -27,7 +27,7 @@ import static dev.sm.internal.message.UnstoredOutcomeException.store;
  * Passes the rows of one inbox to its listener, on the owner of their key. It deletes the
  * rows that were handled, and leaves the others to {@link FailureRecorder}. Thread-safe.
  */
-final class InboxDeliverer<M> {
+public final class InboxDeliverer<M> {
 
 	/**
 	 * Rows that were read longer ago than this may come from a database that has failed
@@ -41,8 +41,6 @@ final class InboxDeliverer<M> {
 	private final String name;
 
 	private final boolean transactional;
-
-	private final AddressFactory addresses;
 
 	private final InboxSender<M> sender;
 
@@ -69,7 +67,6 @@ final class InboxDeliverer<M> {
 			MessageContext context, MessageRuntime.Resources resources, OwnerNotifier notifier) {
 		this.name = name;
 		this.transactional = transactional;
-		this.addresses = new AddressFactory(name, notifier);
 		this.sender = sender;
 		this.failures = new FailureRecorder(name, resources, notifier);
 		this.listeners = listeners;
@@ -99,21 +96,13 @@ final class InboxDeliverer<M> {
 	 * @return whether the listener has succeeded, and its work was not rolled back
 	 * @throws UnstoredOutcomeException if the row could not be deleted or updated
 	 */
-	boolean deliver(StoredMessage message, Shard shard, boolean suspect, BooleanSupplier deleteInGroup) {
+	public boolean deliver(StoredMessage message, Shard shard, boolean suspect, BooleanSupplier deleteInGroup) {
 		if (suspect && !this.failures.recordPossibleCrash(message)) {
 			return false;
 		}
 		return run(List.of(message), shard, () -> handle(message, shard, deleteInGroup),
 				(delay) -> this.failures.postpone(message, delay),
 				(failure) -> this.failures.recordFailure(message, failure)) == Outcome.HANDLED;
-	}
-
-	/** See {@link MessageRuntime#deliverNext}. */
-	boolean deliverNext(String key, Shard shard) {
-		String hash = this.addresses.ofKey(key).hash();
-		long now = this.clock.millis();
-		List<StoredMessage> rows = this.table.reader().read(this.name, List.of(hash), 1, 1, now).get(hash);
-		return rows != null && rows.get(0).isReady(now) && deliver(rows.get(0), shard, false, () -> false);
 	}
 
 	/**

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * dropped. While a planned drop waits, the shard's {@link BackgroundWork} decides which
  * inboxes go on. Thread-safe.
  */
-final class ListeningShards {
+public final class ListeningShards {
 
 	private final Map<FixedShard, Ownership> shards = new HashMap<>();
 
@@ -70,7 +70,7 @@ final class ListeningShards {
 	 * Returns the shards for which listeners may run, sorted by id. While the number of
 	 * shards changes, only those under the latest number are returned.
 	 */
-	List<FixedShard> openShards() {
+	public List<FixedShard> openShards() {
 		return shardsThat(Ownership::isOpen);
 	}
 
@@ -93,7 +93,7 @@ final class ListeningShards {
 	}
 
 	/** Returns how often a shard was added so far. See {@link #find} for its use. */
-	synchronized long addCount() {
+	public synchronized long addCount() {
 		return this.addCount;
 	}
 
@@ -105,13 +105,13 @@ final class ListeningShards {
 	 * @return {@code null} if the key's shard is not here, is not opened yet, or was
 	 * added after the read
 	 */
-	synchronized @Nullable Ownership find(String key, long addsBeforeRead) {
+	public synchronized @Nullable Ownership find(String key, long addsBeforeRead) {
 		Ownership ownership = this.shards.get(FixedShard.of(key, this.shardCount));
 		return (ownership != null && ownership.opened && ownership.addNumber <= addsBeforeRead) ? ownership : null;
 	}
 
 	/** One period in which this instance owns a shard, from its add to its drop. */
-	static final class Ownership {
+	public static final class Ownership {
 
 		final ManagedShard shard;
 
@@ -120,7 +120,7 @@ final class ListeningShards {
 		 * repeated if it may have seen its shard lost, and what a listener sees must not
 		 * count for that.
 		 */
-		final Shard view;
+		public final Shard view;
 
 		/** The value of {@link #addCount()} just after this shard was added. */
 		private final long addNumber;

@@ -20,7 +20,7 @@ import static dev.sm.internal.message.MessageSql.text;
  * Reads the rows of known keys. The queries that know no key are in
  * {@link MessageSearch}. Thread-safe.
  */
-final class MessageReader {
+public final class MessageReader {
 
 	/**
 	 * The columns of a {@link StoredMessage}. Payloads above 64 KiB are left out, so that
@@ -78,7 +78,8 @@ final class MessageReader {
 	 * @param messages the most messages of one key
 	 * @param until timers that are due after this time are left out
 	 */
-	Map<String, List<StoredMessage>> read(String inbox, List<String> hashes, int timers, int messages, long until) {
+	public Map<String, List<StoredMessage>> read(String inbox, List<String> hashes, int timers, int messages,
+			long until) {
 		String ofOneKey = NEXT_ROWS_OF_KEY.formatted(this.rowColumns, this.sql.withIndex("by_key_timers"), timers,
 				this.sql.byPrimaryKey(), messages);
 		List<StoredMessage> rows = queryRows(inbox, repeat(ofOneKey, hashes.size(), " union all "),

@@ -50,7 +50,7 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 
 	private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,100}");
 
-	private final ListeningShards shards = new ListeningShards();
+	private final ListeningShards shards;
 
 	/** The inboxes that further methods may share, by name. Guarded by this. */
 	private final Map<String, DeclaredInbox<Object>> eventInboxes = new HashMap<>();
@@ -66,10 +66,11 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 
 	private volatile boolean started;
 
-	public MessageRuntime(Settings settings, Ticker ticker, Cluster cluster) {
+	public MessageRuntime(Settings settings, Ticker ticker, Cluster cluster, ListeningShards shards) {
 		this.settings = settings;
 		this.ticker = ticker;
 		this.cluster = cluster;
+		this.shards = shards;
 	}
 
 	/**
@@ -238,23 +239,8 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 			.retryOrDiscard((group != null) ? hasId.and(ErrorGroups.membersOf(group)) : hasId, discard, version);
 	}
 
-	/** Returns the number of shards for which listeners may run here. */
-	public int openShardCount() {
-		return this.shards.openShards().size();
-	}
-
-	/**
-	 * Delivers a key's next due timer or message on this thread, and in its transaction.
-	 * That is the only way to deliver a row that will never commit, so the test kit needs
-	 * it.
-	 * @return whether the listener has handled one
-	 */
-	public boolean deliverNext(String inbox, String key) {
-		ListeningShards.Ownership ownership = this.shards.find(key, this.shards.addCount());
-		return ownership != null && inbox(inbox).deliverer().deliverNext(key, ownership.view);
-	}
-
-	private DeclaredInbox<?> inbox(String name) {
+	/** Returns an inbox, which must have been declared. */
+	public DeclaredInbox<?> inbox(String name) {
 		Dispatcher dispatcher = this.dispatcher;
 		return Objects.requireNonNull((dispatcher != null) ? dispatcher.inboxes().get(name) : null, name);
 	}

@@ -100,7 +100,7 @@ public final class MessageTable {
 		return this.search;
 	}
 
-	MessageReader reader() {
+	public MessageReader reader() {
 		return this.reader;
 	}
 

@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * @param error the text of its last failure, or {@code ""}
  * @param readAtNanos the {@link System#nanoTime()} before the query that has read the row
  */
-record StoredMessage(String inbox, String hash, long seq, String id, String key, @Nullable String timer, long dueAt,
-		long nextAt, int attempts, boolean postponed, int wakeUps, byte @Nullable [] payload, String headers,
-		String context, String error, long readAtNanos) {
+public record StoredMessage(String inbox, String hash, long seq, String id, String key, @Nullable String timer,
+		long dueAt, long nextAt, int attempts, boolean postponed, int wakeUps, byte @Nullable [] payload,
+		String headers, String context, String error, long readAtNanos) {
 
 	/**
 	 * The error that is written to a row before a delivery that might crash the process.
@@ -77,7 +77,7 @@ record StoredMessage(String inbox, String hash, long seq, String id, String key,
 	 * {@link #nextAt}. Other messages need not: for them, that time only hides them from
 	 * polls.
 	 */
-	boolean isReady(long now) {
+	public boolean isReady(long now) {
 		return this.nextAt <= now || (!isTimer() && !isRetry());
 	}
 
