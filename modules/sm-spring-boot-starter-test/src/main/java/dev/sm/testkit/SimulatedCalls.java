@@ -10,6 +10,7 @@ import dev.sm.call.UnknownShardException;
 import dev.sm.internal.call.Owners;
 import dev.sm.internal.call.ServedShards;
 import dev.sm.internal.ownership.ManagedShard;
+import dev.sm.internal.ownership.Permits.Permit;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.document.ShardCount;
 import dev.sm.internal.peer.Peer;
@@ -70,7 +71,12 @@ final class SimulatedCalls implements Owners {
 	/** Whether a participant runs new calls for a shard. */
 	private static boolean serves(Member member, String service, String shardId) {
 		ManagedShard shard = member.shards().find(service, shardId);
-		return shard != null && shard.calls().isOpen();
+		if (shard == null) {
+			return false;
+		}
+		try (Permit permit = shard.calls().tryAcquire(false)) {
+			return permit != null;
+		}
 	}
 
 	private boolean exists(String service, String shardId) {

@@ -14,6 +14,7 @@ import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.ShardKey;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.ManagedShard;
+import dev.sm.internal.ownership.Permits.Permit;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 import dev.sm.shard.ShardNotHeldException;
@@ -222,7 +223,11 @@ class LiveResultsTests {
 		ManagedShard shard = shard();
 		ShardManager manager = a.getBean(ShardManager.class);
 		manager.move(this.shardId, manager.held(this.shardId).isPresent() ? "b" : "a");
-		await().until(() -> !shard.calls().isOpen());
+		await().until(() -> {
+			try (Permit permit = shard.calls().tryAcquire(false)) {
+				return permit == null;
+			}
+		});
 		return shard;
 	}
 

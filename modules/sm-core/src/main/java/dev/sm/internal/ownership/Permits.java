@@ -29,11 +29,6 @@ public final class Permits {
 		this.shard = shard;
 	}
 
-	/** Whether new work is admitted: the shard is valid, and no drain has begun. */
-	public boolean isOpen() {
-		return this.state == State.OPEN && this.shard.isValid();
-	}
-
 	/**
 	 * Acquires a permit for a piece of work.
 	 * @param nested whether other work that holds a permit is waiting for this work.
