@@ -1,4 +1,4 @@
-"""Drives a headless Chromium through the WebDriver protocol, for the pages of .ci/examples."""
+"""Drives a headless Chromium through the WebDriver protocol, for the pages of the examples."""
 import base64
 import json
 import os

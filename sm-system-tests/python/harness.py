@@ -1,8 +1,6 @@
-"""Builds and starts the applications of .ci/examples and of other checks, and their servers."""
+"""Builds and starts the applications of the examples and of other checks, and their servers."""
 import base64
-import concurrent.futures
 import contextlib
-import fnmatch
 import getpass
 import glob
 import itertools
@@ -26,20 +24,17 @@ import urllib.request
 from http.client import HTTPConnection, HTTPException
 from pathlib import Path
 
-import inventory
-from pages import PAGES, ROOT, SNIPPETS, Block, block, only
+from pages import PAGES, ROOT, SNIPPETS, block, only
 
 DEADLINE = int(os.environ.get("SM_EXAMPLES_DEADLINE", 120))  # seconds for one step
 DRIVERS = {"org.postgresql:postgresql"}
-MISTAKE = re.compile("Unknown property|has no effect|handler failed to measure|Neither 'spring.application.name'")  # sm only warns of these
-ENTRIES = {}
 # below the ports that the system gives to outgoing connections
 PORTS = itertools.count(random.randrange(12000, 30000))
 INTERRUPTED = threading.Event()
 
 
 def source(name):
-    found = [file for file in (*SNIPPETS, *ROOT.glob(".ci/reader/*")) if file.name in (name, name + ".java")]
+    found = [file for file in (*SNIPPETS, *Path(__file__).parent.glob("reader/*")) if file.name in (name, name + ".java")]
     return only(found, f"snippet with the name {name}")
 
 
@@ -218,7 +213,8 @@ class Run:
 
     def close(self):
         for process in reversed(self.processes):
-            process.kill()
+            with process.process:  # closes its pipes
+                process.kill()
 
     def port(self, name):
         """The port on loopback that stands for a name, such as an address in an example."""
@@ -416,77 +412,8 @@ class Fleet:
             return 0, str(error)
 
 
-def example(*parts, name=None):
-    """Makes a check an entry. It gets a Run, and these parts: applications, blocks, files or folders."""
-    return lambda check: ENTRIES.update({name or check.__name__: (check, parts)})
-
-
-def contents(part):
-    if isinstance(part, App):
-        return part.files + part.blocks
-    return part.rglob("*") if isinstance(part, Path) and part.is_dir() else [part]
-
-
-def passes(name, folder, postgres):
-    check, parts = ENTRIES[name]
-    start = time.monotonic()
-    with contextlib.closing(Run(folder / name, postgres)) as run:
-        try:
-            check(run, *parts)
-            equal(run.blocks, {part for part in parts if isinstance(part, Block)})
-            equal([line for each in run.processes for line in each.log().splitlines() if MISTAKE.search(line)], [])
-        except Exception:
-            logs = "".join(f"--- {each.file}\n{each.log()[-5000:]}\n" for each in run.processes)
-            print(f"{logs}{traceback.format_exc()}FAILED {name}", flush=True)
-            return False
-    print(f"ok {name} ({time.monotonic() - start:.0f} s)", flush=True)
-    return True
-
-
-def build(names, run):
-    modules = {f"{name}-{i}": app for name in names for i, app in enumerate(ENTRIES[name][1]) if isinstance(app, App)}
-    for module, app in modules.items():
-        app.create(run.folder / module)
-    run.write("pom.xml", pom("examples", "<packaging>pom</packaging><modules>%s</modules>" % "".join(f"<module>{each}</module>" for each in modules)))
-    run.call("mvn", "-B", "-ntp", "-q", "-fae", "-T2", "test-compile", "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath",
-             "-Dmdep.outputFile=classpath", "-DincludeScope=runtime", timeout=1200)
-
-
-def select_entries(arguments):
-    """The entries that match one of the patterns, or none of them after --except. Without a pattern, all."""
-    excluded = arguments[:1] == ["--except"]
-    matches = [fnmatch.filter(ENTRIES, pattern) for pattern in (arguments[1:] if excluded else arguments or ["*"])]
-    if not all(matches):
-        sys.exit("The entries are: " + " ".join(ENTRIES))
-    return [name for name in ENTRIES if any(name in each for each in matches) != excluded]
-
-
-def main(arguments):
-    inventory.check({each for _, parts in ENTRIES.values() for part in parts for each in contents(part)})
-    run_entries(select_entries(arguments))
-
-
 def prepare_environment():
     java = [os.environ["JAVA_HOME"] + "/bin"] if os.environ.get("JAVA_HOME") else []
     os.environ["PATH"] = ":".join([*java, *glob.glob("/usr/lib/postgresql/*/bin"), "/usr/lib/rabbitmq/bin", os.environ["PATH"], "/usr/sbin"])
     os.environ["no_proxy"] = "127.0.0.1," + os.environ.get("no_proxy", "")
     signal.signal(signal.SIGTERM, signal.default_int_handler)
-
-
-def run_entries(names):
-    prepare_environment()
-    folder = Path(tempfile.mkdtemp(prefix="sm-examples-"))
-    folder.chmod(0o755)
-    build(names, Run(folder / "projects"))
-    with contextlib.closing(Run(folder / "postgres")) as shared:
-        postgres = shared.postgresql()
-        workers = concurrent.futures.ThreadPoolExecutor(2)
-        try:
-            results = list(workers.map(lambda name: passes(name, folder, postgres), names))
-        finally:
-            INTERRUPTED.set()
-            workers.shutdown(cancel_futures=True)
-            postgres.stop(signal.SIGQUIT)  # a kill would leave its shared memory
-    if not all(results):
-        sys.exit(f"FAILED: {' '.join(name for name, ok in zip(names, results) if not ok)}. Projects and logs are in {folder}")
-    shutil.rmtree(folder)

@@ -3,7 +3,7 @@ import collections
 import re
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 PAGES = {str(file.relative_to(ROOT).with_suffix("")).removeprefix("docs/") if file != ROOT / "docs/README.md" else "index": file.read_text()
          for pattern in ("README.md", "docs/**/*.md", "sample-app/*.md") for file in sorted(ROOT.glob(pattern))
          if file.parent.name != "decisions"}
@@ -34,10 +34,10 @@ def check_blocks(used, listed):
     for each in BLOCKS:
         where = f"The block in line {each.line} of {each.page}"
         assert each.file or each.language not in ("java", "yaml", "yml", "python", "properties"), f"{where} needs a snippet file"
-        assert each in run or each in listed, f"{where} is not run. Give it to an entry of .ci/examples, or a reason in .ci/inventory.py"
-        assert each not in run or each not in listed, f"{where} has an entry. Remove it from .ci/inventory.py"
+        assert each in run or each in listed, f"{where} is not run. Give it to an entry, or a reason in test_inventory.py"
+        assert each not in run or each not in listed, f"{where} has an entry. Remove it from test_inventory.py"
     for file in SNIPPETS - {each.file for each in BLOCKS}:
-        assert file in used, f"{file} is in no entry of .ci/examples"
+        assert file in used, f"{file} is in no entry"
 
 
 def check_runners(names):
@@ -45,4 +45,4 @@ def check_runners(names):
     for name in names:
         test, _, method = name.partition("#")
         assert (test in tests and f"void {method}" in tests[test].read_text()
-                or "/" in name and name in (ROOT / ".ci/nightly").read_text()), f".ci/inventory.py names {name}, which CI does not run"
+                or "/" in name and name in (ROOT / ".ci/nightly").read_text()), f"test_inventory.py names {name}, which CI does not run"

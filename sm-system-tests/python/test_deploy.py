@@ -1,5 +1,4 @@
-#!/usr/bin/python3
-"""Runs the auction as its Dockerfile, Compose file and manifests say, without Docker: deploy [compose] [kubernetes].
+"""Runs the auction as its Dockerfile, Compose file and manifests say, without Docker.
 
 Each container is a process with a network namespace of its own, and each NetworkPolicy becomes rules of nftables. Java
 and PostgreSQL are the machine's, not those of the images. Needs root, what .ci/setup installs, and the auction's jar.
@@ -15,13 +14,13 @@ import socket
 import subprocess
 import sys
 import time
+import unittest
 import urllib.error
 import urllib.request
 from pathlib import Path
 
 import yaml
 
-sys.dont_write_bytecode = True
 from harness import equal, eventually
 from pages import ROOT, only
 
@@ -193,13 +192,23 @@ def check(host, database, instances):
         print("ok: an instance that is cut off from the others is alive, but not ready", flush=True)
 
 
-if os.getpid() != 1:
-    # Each platform has namespaces of its own. Their processes, files and networks end with them.
-    for platform in sys.argv[1:] or ["compose", "kubernetes"]:
-        print(platform, flush=True)
-        if subprocess.call(["unshare", "--net", "--ipc", "--pid", "--kill-child", "--mount-proc", sys.executable, __file__, platform]):
-            sys.exit(f"FAILED {platform}")
-else:
+class DeployTests(unittest.TestCase):
+
+    def test_compose(self):
+        self.deploy("compose")
+
+    def test_kubernetes(self):
+        self.deploy("kubernetes")
+
+    def deploy(self, platform):
+        """Runs this file as process 1 of new namespaces. Their processes, files and networks end with it."""
+        unshare = "unshare", "--net", "--ipc", "--pid", "--kill-child", "--mount-proc"
+        self.assertEqual(subprocess.call([*unshare, sys.executable, "-B", __file__, platform]), 0)
+
+
+if __name__ == "__main__":
+    if os.getpid() != 1:
+        sys.exit("Outside its namespaces, this would hide the machine's /run. Run 'python3 -m unittest test_deploy'.")
     os.environ.update(PATH=PATH, no_proxy="*")
     sh("""mount -t tmpfs none /run; mount -t tmpfs none /dev/shm; mkdir /run/app; touch /run/hosts; mount --bind /run/hosts /etc/hosts
         ip link add lan up type bridge; ip address add 10.0.0.1/24 dev lan""")

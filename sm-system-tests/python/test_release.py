@@ -1,19 +1,19 @@
-#!/usr/bin/env python3
-"""Stages the last commit with a throwaway key, and checks the files: check-release [--twice].
+"""Stages the last commit with a throwaway key, and checks the files. .ci/check-release starts this.
 
 A new project with an empty local repository then runs the README's first example from them, on PostgreSQL and on etcd.
---twice also builds the release a second time, and compares the two. Needs gpg, and the servers that .ci/setup installs.
+Needs gpg, and the servers that .ci/setup installs.
 """
 import hashlib
 import os
 import re
-import sys
 import tempfile
+import unittest
 from pathlib import Path
+from unittest import mock
 from xml.etree import ElementTree
 
-sys.dont_write_bytecode = True
-from harness import App, Run, equal, eventually, example, run_entries
+from entries import Entry, started
+from harness import App, Run, equal, eventually
 from pages import ROOT
 
 JARS = {".pom", ".jar", "-sources.jar", "-javadoc.jar", "-cyclonedx.json"}
@@ -72,29 +72,38 @@ def on_etcd(run, app):
     connections_move(run, app, f"--sm.coordination.etcd.endpoints={url}")
 
 
-def check_example(run, staging):
+def staged_examples(staging):
     for check, files, dependencies in (on_postgresql, "database.yml", "jdbc org.postgresql:postgresql"), (on_etcd, "", "io.etcd:jetcd-core"):
         app = App("setup README reference/stores", f"DeviceConnections Gateways {files}", f"{STARTER} {dependencies}")
         app.sections += f"""<repositories><repository><id>staging</id><url>{staging.as_uri()}</url></repository></repositories>
             <build><plugins><plugin><artifactId>maven-enforcer-plugin</artifactId><executions><execution><goals><goal>enforce</goal></goals>
             <configuration><rules><dependencyConvergence/></rules></configuration></execution></executions></plugin></plugins></build>"""
-        example(app)(check)
-    os.environ["MAVEN_OPTS"] = f"-Dmaven.repo.local={run.folder / 'empty'} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
-    run_entries(["on_postgresql", "on_etcd"])
+        yield Entry(check.__name__, check, [app])
 
 
-if sys.argv[1:] not in ([], ["--twice"]):
-    sys.exit(__doc__)
-with tempfile.TemporaryDirectory(prefix="sm-release-") as folder:
-    os.environ["GNUPGHOME"] = folder
-    run = Run(Path(folder, "work"))
-    try:
-        run.call("gpg", "--batch", "--passphrase", "", "--quick-generate-key", "throwaway@example.org", "ed25519", "sign")
-        staging, files = stage(run, "first")
-        check_files(run, files)
-        if sys.argv[1:]:
-            equal([name for name, file in stage(run, "second")[1].items() if file.read_bytes() != files[name].read_bytes()], [])
-            print("ok both builds are the same, byte for byte", flush=True)
-        check_example(run, staging)
-    finally:
-        run.call("gpgconf", "--kill", "all")
+class ReleaseTests(unittest.TestCase):
+
+    @classmethod
+    def setUpClass(cls):
+        folder = cls.enterClassContext(tempfile.TemporaryDirectory(prefix="sm-release-"))
+        cls.enterClassContext(mock.patch.dict(os.environ, GNUPGHOME=folder))
+        cls.work = Run(Path(folder, "work"))
+        cls.addClassCleanup(cls.work.call, "gpgconf", "--kill", "all")
+        cls.work.call("gpg", "--batch", "--passphrase", "", "--quick-generate-key", "throwaway@example.org", "ed25519", "sign")
+        cls.staging, cls.files = stage(cls.work, "first")
+
+    def test_files_are_complete_and_signed(self):
+        check_files(self.work, self.files)
+
+    @unittest.skipUnless("SM_RELEASE_TWICE" in os.environ, "needs --twice")
+    def test_two_builds_are_the_same(self):
+        _, second = stage(self.work, "second")
+        equal([name for name, file in second.items() if file.read_bytes() != self.files[name].read_bytes()], [])
+
+    def test_new_projects_run_from_an_empty_repository(self):
+        entries = list(staged_examples(self.staging))
+        options = f"-Dmaven.repo.local={self.work.folder / 'empty'} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
+        with mock.patch.dict(os.environ, MAVEN_OPTS=options), started(entries) as outcomes:
+            for entry, outcome in zip(entries, outcomes):
+                with self.subTest(entry.name):
+                    outcome.result()

@@ -9,7 +9,7 @@ at 0.7 of what the plain row serves, and 0.5 through three keys. Runs differ by 
 import pathlib, re, subprocess, sys, time
 
 sys.dont_write_bytecode = True
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / ".ci"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "python"))
 from harness import Fleet, until
 
 connections = sys.argv[2] if sys.argv[2:] else "300"

@@ -1,6 +1,6 @@
 """The incident of docs/operations.md, in a browser, on three instances with Flyway, Spring Security and a single job.
 
-".ci/examples console" runs it. It leaves screenshots in both themes in the folder that SM_PICTURES names, if any.
+The entry "console" runs it. It leaves screenshots in both themes in the folder that SM_PICTURES names, if any.
 """
 import base64
 import concurrent.futures

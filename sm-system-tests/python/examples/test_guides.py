@@ -1,10 +1,4 @@
-#!/usr/bin/env python3
-"""Runs the examples of README.md and docs/ as a reader's applications: examples [--except] [PATTERN...].
-
-Needs a JDK, Maven, the servers that .ci/setup installs, and "./mvnw -Pbenchmarks -DskipTests install". The tutorial needs
-the ports that it names. harness.py builds and starts the applications. reader/ has the classes that the pages leave to
-the reader. inventory.py lists the blocks that do not run here.
-"""
+"""The examples of README.md and docs/."""
 import base64
 import collections
 import contextlib
@@ -17,11 +11,10 @@ import sys
 import urllib.request
 from http.client import HTTPConnection
 
-sys.dont_write_bytecode = True
-import incident
-import tour
 from browser import Browser
-from harness import DEADLINE, App, equal, eventually, example, fails, http, main, source
+from entries import example
+from examples import incident, tour
+from harness import DEADLINE, App, equal, eventually, fails, http, source
 from pages import PAGES, ROOT, block, code, only
 
 SM = "dev.sm:sm-spring-boot-starter:0.1.0-SNAPSHOT"
@@ -288,7 +281,7 @@ def readme_together(run, app):
 for boot in BOOTS:
     example(App("setup README", "DeviceConnections Gateways Outbox Likes Reminders Tokens database.yml "
                 "Watchdog DevicePoller Thermometers DeviceOwner", f"<xml> webmvc {DATABASE}", boot=boot),
-            name=f"readme_boot_{boot[:3]}")(readme_together)
+            name=f"readme_boot_{boot[:3].replace('.', '_')}")(readme_together)
 
 
 @example(App("setup README", "Outbox", "<xml>", boot="3.5.16"))
@@ -474,8 +467,8 @@ def webhooks(run, files):
     project = files.relative_to(ROOT)
     build_project(run, files, f"./mvnw -q -f {project} package")
     # unlike a kill, the signal of timeout lets the check stop its servers
-    print(run.call("timeout", 900, sys.executable, "-B", ROOT / ".ci/webhooks.py", project / "target/webhooks.jar", 3,
-                   timeout=1000, env={**os.environ, "TMPDIR": str(run.folder)}), flush=True)
+    print(run.call("timeout", 900, sys.executable, "-m", "examples.webhooks", project / "target/webhooks.jar", 3,
+                   timeout=1000, env={**os.environ, "TMPDIR": str(run.folder), "PYTHONPATH": str(ROOT / "sm-system-tests/python")}), flush=True)
 
 
 # ownership.md
@@ -721,9 +714,9 @@ def with_jedis(run, app):
 # their versions of Lettuce and Jedis differ much
 for boot in BOOTS:
     example(App("cache", "pools.yml Sessions CachedBooks CacheSnippets RedisOnAPool Leader", f"{SM} cache data-redis jackson", boot=boot),
-            name=f"pools_boot_{boot[:3]}")(pools)
+            name=f"pools_boot_{boot[:3].replace('.', '_')}")(pools)
     example(App("coordination-stores reference/stores", "Outbox", f"{SM} data-redis", own="redis.clients:jedis", boot=boot),
-            name=f"jedis_boot_{boot[:3]}")(with_jedis)
+            name=f"jedis_boot_{boot[:3].replace('.', '_')}")(with_jedis)
 
 
 def write(instance, value):
@@ -901,6 +894,3 @@ def pushgateway(run, app, push):
     a = run.start(app)
     eventually(lambda: run.shell(run.text(push), at=a))
     eventually(lambda: sum("some_metric" in http(each.port, "/metrics") for each in gateways), 1)
-
-
-main(sys.argv[1:])

@@ -1,7 +1,12 @@
-"""The blocks that no entry of .ci/examples runs.
+"""The blocks that no entry runs.
 
 A new block fails the check until it has an entry, a reason, or another runner: a test, or a script that .ci/nightly calls.
 """
+import unittest
+from pathlib import Path
+
+from examples import all_tests
+from harness import App
 from pages import BLOCKS, block, check_blocks, check_runners
 
 BLOCKS_RUN_ELSEWHERE = {
@@ -37,9 +42,20 @@ BLOCKS_NOT_RUN = {
 }
 
 
-def check(used):
-    listed = {*BLOCKS_RUN_ELSEWHERE, *BLOCKS_NOT_RUN}
-    check_blocks(used, listed)
-    check_runners(BLOCKS_RUN_ELSEWHERE.values())
-    print(f"{len(BLOCKS)} blocks: {len(BLOCKS) - len(listed)} have an entry, {len(BLOCKS_RUN_ELSEWHERE)} run elsewhere, "
-          f"{len(BLOCKS_NOT_RUN)} do not run", flush=True)
+def contents(part):
+    if isinstance(part, App):
+        return part.files + part.blocks
+    return part.rglob("*") if isinstance(part, Path) and part.is_dir() else [part]
+
+
+class InventoryTests(unittest.TestCase):
+
+    def test_each_block_is_run_or_listed(self):
+        parts = [part for test in all_tests() if hasattr(test, "entry") for part in test.entry.parts]
+        listed = {*BLOCKS_RUN_ELSEWHERE, *BLOCKS_NOT_RUN}
+        check_blocks({each for part in parts for each in contents(part)}, listed)
+        print(f"{len(BLOCKS)} blocks: {len(BLOCKS) - len(listed)} have an entry, {len(BLOCKS_RUN_ELSEWHERE)} run elsewhere, "
+              f"{len(BLOCKS_NOT_RUN)} do not run", flush=True)
+
+    def test_the_other_runners_exist(self):
+        check_runners(BLOCKS_RUN_ELSEWHERE.values())

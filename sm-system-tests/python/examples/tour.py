@@ -1,6 +1,6 @@
 """Follows the four steps of the demo's panel in a browser, and presses each of its controls.
 
-".ci/examples demo" runs it. It leaves screenshots in both themes in the folder that SM_PICTURES names, if any.
+The entry "demo" runs it. It leaves screenshots in both themes in the folder that SM_PICTURES names, if any.
 docs/images/demo.png is its demo-migration-1300-light.png.
 """
 import json

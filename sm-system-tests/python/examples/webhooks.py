@@ -1,4 +1,4 @@
-"""Usage: python3 webhooks.py target/webhooks.jar [1|3] [--property=value ...]
+"""Usage: python3 -m examples.webhooks JAR [1|3] [--property=value ...]
 
 Publishes events to endpoints that are fast, slow, flaky, limited, dead, added and removed, and compares all that
 arrives with what was committed. With three instances, it also restarts each one, and then kills one."""
