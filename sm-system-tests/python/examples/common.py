@@ -1,0 +1,64 @@
+"""The dependencies, expressions and steps that the examples of several pages share."""
+import shutil
+
+from harness import App, equal, eventually
+from pages import ROOT
+
+SM = "dev.sm:sm-spring-boot-starter:0.1.0-SNAPSHOT"
+BOOTS = "4.0.10", App.BOOT, "4.2.0"
+DATABASE = "jdbc org.postgresql:postgresql"
+SHARED = "--sm.jdbc.initialize-schema=always"
+SCHEMA = ROOT / "sm-spring-boot-autoconfigure/src/main/resources/dev/sm/jdbc/postgresql/V1__sm.sql"
+CACHE = "getBean(T(dev.sm.cache.ShardedTemplate))"
+JOBS = "getBean(T(dev.sm.job.Jobs))"
+MANAGER = "getBean(T(dev.sm.manager.ShardManager))"
+KEYS = [f"key{i}" for i in range(20)]
+DEVICES = """create table device as select 'room/' || generate_series(1, 4) as id;
+    create table reading (device text, degrees float);"""
+TENANTS = "create table tenant (id, schedule) as values (1, null), (42, '0 0 8 * * * Europe/Berlin');"
+
+
+def held(service=None):
+    return MANAGER + (f".forService('{service}')" if service else "") + ".held()"
+
+
+def each_holds(count, *instances, service=None):
+    eventually(lambda: {each.ask(held(service) + ".size()") for each in instances}, {str(count)})
+
+
+def printed(text, *instances):
+    return sum(each.log().count(text) for each in instances)
+
+
+def sender(*instances):
+    """The one instance that runs the job of setup.md."""
+    def senders():
+        before = {each: printed("Sending mail", each) for each in instances}
+        eventually(lambda: printed("Sending mail", *instances) > sum(before.values()) + len(instances))
+        found = [each for each in instances if printed("Sending mail", each) > before[each]]
+        equal(len(found), 1)
+        return found[0]
+    return eventually(senders)
+
+
+def job_moves(*instances):
+    first = sender(*instances)
+    first.stop()
+    others = [each for each in instances if each is not first]
+    return sender(*others)
+
+
+def build_project(run, files, command):
+    shutil.copytree(files, run.folder / files.relative_to(ROOT), ignore=shutil.ignore_patterns("target"))
+    shutil.copytree(ROOT / ".mvn", run.folder / ".mvn")
+    shutil.copy(ROOT / "mvnw", run.folder)
+    run.call(*command.split(), timeout=1200)
+
+
+def write(instance, value):
+    """Tries again, because the first connection may outlast the pool's timeout on a slow machine."""
+    eventually(lambda: [instance.ask(f"{CACHE}.set('{key}', '{value}')") for key in KEYS])
+
+
+def reads(instance, *values):
+    eventually(lambda: {instance.ask(f"{CACHE}.get('{key}', T(String))") for key in KEYS}, set(values))

@@ -1,0 +1,112 @@
+"""The examples of docs/coordination-stores.md and docs/reference/stores.md."""
+import json
+import os
+import re
+import shutil
+
+from entries import example
+from examples.common import DATABASE, SCHEMA, SM, held, job_moves, printed, sender
+from harness import App, equal, eventually, fails, source
+from pages import block, code
+
+
+@example(App("coordination-stores reference/stores", "Outbox", f"{SM} {DATABASE}", own="flyway org.flywaydb:flyway-database-postgresql"),
+         App("coordination-stores reference/stores", "Outbox", f"{SM} {DATABASE}", own="liquibase", boot="4.0.10"))
+def own_tables(run, flyway, liquibase):
+    change = code("upgrading", "<sqlFile")
+    run.write(flyway.folder / "target/classes" / code("upgrading", "db/postgresql/"), SCHEMA.read_text())
+    run.write(liquibase.folder / "target/classes" / re.search('path="(.*?)"', change)[1], SCHEMA.read_text())
+    schema = "http://www.liquibase.org/xml/ns/dbchangelog"
+    run.write(liquibase.folder / "target/classes/changes.xml", f"""<databaseChangeLog xmlns="{schema}"
+        xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="{schema} {schema}/dbchangelog-latest.xsd">
+        <changeSet id="1" author="reader">{change}</changeSet></databaseChangeLog>""")
+    url, _ = run.database("create user limited; alter default privileges grant select, insert, update, delete on tables to limited")
+    for app in flyway, liquibase:
+        a = run.start(app, url, "--spring.datasource.username=limited", "--sm.coordination.type=jdbc", "--spring.flyway.user=sm",
+                      "--" + code("upgrading", "spring.flyway.locations="),
+                      "--spring.liquibase.user=sm", "--spring.liquibase.change-log=changes.xml", "--spring.liquibase.analytics-enabled=false")
+        eventually(lambda: printed("Sending mail", a))
+        a.stop()
+        run.sql("drop table sm_schema_version, sm_store, sm_key, sm_session")
+
+
+@example(App("coordination-stores reference/stores", "Outbox", f"{SM} data-redis"), block("reference/stores", "ACL SETUSER"))
+def store_redis(run, app, user):
+    redis = run.redis("store")
+    equal(redis(*run.text(user).split()), "OK")
+    job_moves(*run.two(app, "--sm.coordination.type=redis", f"--spring.data.redis.url=redis://sm:secret@127.0.0.1:{redis.port}"))
+
+
+def probes_pass(manifest, pod):
+    probes = dict(re.findall(r"(\w+)Probe:\s+httpGet:\s+path: (.*)", manifest.read_text()))
+    pod.ready()
+    for kind in "startup", "liveness", "readiness":
+        eventually(lambda: pod.http(probes[kind]))
+    return pod
+
+
+ETCD = "<bom> io.etcd:jetcd-core"
+
+
+@example(App("coordination-stores reference/stores", "Outbox", f"{SM} {ETCD}"), block("reference/stores", "etcdctl"),
+         App("coordination-stores reference/stores", "Outbox Echo", f"{SM} {ETCD}", own="webmvc"))
+def store_etcd(run, app, users, with_calls):
+    urls = f"http://127.0.0.1:{run.port('etcd')}"
+    etcd = run.serve("etcd", "etcd", "--listen-client-urls", urls, "--advertise-client-urls", urls,
+                     "--listen-peer-urls", f"http://127.0.0.1:{run.port('peer')}", client=("etcdctl", "--endpoints", urls, "--user=sm:secret"))
+    eventually(lambda: etcd.http("/health"))
+    run.shell(run.text(users), ETCDCTL_ENDPOINTS=urls)
+    fails(lambda: etcd("put", "/other", "1"), "permission denied")
+    store = f"--sm.coordination.etcd.endpoints={urls}", "--sm.coordination.etcd.username=sm", "--sm.coordination.etcd.password=secret"
+    a, b = run.start(with_calls, "--sm.participant.id=orders-0", *store), run.launch(app, *store)
+    eventually(lambda: "/orders-0" in etcd("get", "--prefix", "--keys-only", "/sm/"))
+    epoch = code("reference/stores", "{prefix}/{service}").format(prefix="/sm", service="orders")
+    job_moves(a, b.ready()).stop()
+
+    etcd("put", epoch, f"v1\t{2 ** 52}")
+    a = run.start(with_calls, "--sm.participant.id=orders-0", *store)
+    eventually(lambda: a.ask(f"{held()}.?[epoch > {2 ** 52}L].size()"), "64")
+
+
+@example(App("coordination-stores reference/stores", "Outbox", f"{SM} restclient <bom> org.springframework.cloud:spring-cloud-starter-consul-discovery"))
+def store_consul(run, app):
+    port = run.serve("consul", os.environ.get("SM_TEST_CONSUL", "consul"), "agent", "-dev", "-hcl",
+                     "ports { http = %d, server = %d, serf_lan = %d, serf_wan = -1, dns = -1, grpc = -1 }"
+                     % (run.port("consul"), run.port("server"), run.port("serf"))).port
+    job_moves(*run.two(app, "--sm.coordination.type=consul", f"--spring.cloud.consul.port={port}",
+                       "--spring.cloud.service-registry.auto-registration.enabled=false"))
+
+
+RATIS = "<bom> " + " ".join(f"org.apache.ratis:ratis-{part}" for part in ("server", "grpc", "metrics-default"))
+
+
+@example(App("coordination-stores reference/stores", "Outbox raft.yml", f"{SM} {RATIS}"),
+         App("services/keys-and-leases coordination-stores reference/stores", "Outbox raft.yml", f"{SM} {RATIS} webmvc"))
+def store_raft(run, app, with_keys):
+    run.certificate()
+    a = run.launch(with_keys, "--sm.coordination.raft.http.enabled=true")
+    others = [run.launch(app, f"--sm.coordination.raft.address=127.0.0.1:{run.port(f'10.0.0.{i}:7400')}",
+                         f"--sm.coordination.raft.data-dir=raft{i}") for i in (2, 3)]
+    members = [each.ready() for each in (a, *others)]
+    eventually(lambda: a.http("/sm/kv/color", "red", method="PUT") is not None)
+    eventually(lambda: a.http("/sm/kv/color"), "red")
+    job_moves(*members)
+
+
+@example(App("coordination-stores reference/stores production", "Outbox", f"{SM} {RATIS} actuator", own="webmvc"), source("raft-statefulset.yml"))
+def raft_pods(run, image, manifest):
+    service = re.search("serviceName: (.*)", manifest.read_text())[1]
+    run.hosts(*[f"orders-{i}.{service}" for i in range(4)])
+    certificate, _ = run.certificate("DNS:" + code("reference/stores", "*."))
+    def pod(i):
+        shutil.copytree(certificate.parent, run.folder / f"orders-{i}/tls")
+        return run.pod(image, manifest, f"orders-{i}", "--sm.coordination.raft.http.enabled=true", "--sm.coordination.raft.http.token=secret")
+    def members():
+        return len(json.loads(pods[0].http("/sm/raft", token="secret"))["members"])
+    pods = [probes_pass(manifest, each) for each in [pod(i) for i in range(3)]]
+    added = probes_pass(manifest, pod(3))
+    eventually(members, 4)
+    eventually(lambda: added.http(code("reference/stores", "POST /sm/raft").split()[1], {}, token="secret") is not None)
+    added.stop()
+    eventually(members, 3)
+    sender(*pods)
