@@ -1,5 +1,6 @@
 """The examples of docs/cache-nodes.md and docs/reference/cache.md."""
 import json
+import time
 
 from entries import example
 from examples.common import CACHE, DATABASE, KEYS, SHARED, SM, reads, write
@@ -44,6 +45,22 @@ def replicated_pool(run, app):
     reads(a, "new")
     nodes[1].kill()
     fails(lambda: a.ask(f"{CACHE}.set('key0', 'lost')"), "org.springframework.dao")
+
+
+@example(pool("replicated-pool.yml"))
+def hedged_reads(run, app):
+    near, *_ = run.nodes(1, 2, 3)
+    # Without hedging, a read waits for half the timeout. A busy machine could use up the page's budget before the pause.
+    a = run.start(app, "--sm.cache.pools.default.timeout=60s", "--sm.cache.pools.default.read.hedge-budget=100%")
+    write(a, "v")
+    for _ in range(5):  # the pool learns how long a read usually takes
+        near("config", "resetstat")
+        reads(a, "v")
+    assert "keyspace_hits:0" not in near("info", "stats"), "the node in the instance's zone gets no reads"
+    equal(near(*code("cache-nodes", "CLIENT PAUSE").split()), "OK")
+    began = time.monotonic()
+    equal(a.ask(f"{CACHE}.get('key0', T(String))"), "v")
+    assert time.monotonic() - began < 10, "the read has waited for the paused node"
 
 
 @example(pool("read-from.yml"))
