@@ -314,6 +314,21 @@ class Run:
     def nodes(self, *hosts):
         return [self.redis(f"10.0.0.{host}:6379") for host in hosts]
 
+    def etcd(self, name, *client_options):
+        url = f"http://127.0.0.1:{self.port(name)}"
+        server = self.serve(name, "etcd", "--listen-client-urls", url, "--advertise-client-urls", url,
+                            "--listen-peer-urls", f"http://127.0.0.1:{self.port('peer')}", client=("etcdctl", "--endpoints", url, *client_options))
+        eventually(lambda: server.http("/health"))
+        return server
+
+    def consul(self, name):
+        return self.serve(name, os.environ.get("SM_TEST_CONSUL", "consul"), "agent", "-dev", "-hcl",
+                          "ports { http = %d, server = %d, serf_lan = %d, serf_wan = -1, dns = -1, grpc = -1 }"
+                          % (self.port(name), self.port("server"), self.port("serf")))
+
+    def pushgateway(self, name):
+        return self.serve(name, "prometheus-pushgateway", f"--web.listen-address=127.0.0.1:{self.port(name)}", "--persistence.file=")
+
     def mariadb(self, name, certificate, key):
         data, port = self.folder / name, self.port(name)
         (data / "cache").mkdir(parents=True)

@@ -66,9 +66,7 @@ def on_postgresql(run, app):
 
 
 def on_etcd(run, app):
-    url = f"http://127.0.0.1:{run.port('etcd')}"
-    run.serve("etcd", "etcd", "--listen-client-urls", url, "--advertise-client-urls", url,
-              "--listen-peer-urls", f"http://127.0.0.1:{run.port('peer')}")
+    url = f"http://127.0.0.1:{run.etcd('etcd').port}"
     connections_move(run, app, f"--sm.coordination.etcd.endpoints={url}")
 
 

@@ -1,4 +1,6 @@
 """The dependencies, expressions and steps that the examples of several pages share."""
+import collections
+import json
 import shutil
 
 from harness import App, equal, eventually
@@ -46,6 +48,13 @@ def job_moves(*instances):
     first.stop()
     others = [each for each in instances if each is not first]
     return sender(*others)
+
+
+def shares(instance):
+    """How many shards each owner holds, in ascending order."""
+    parts = []
+    json.loads(instance.http("/actuator/shards"), object_hook=parts.append)
+    return sorted(collections.Counter(each["owner"] for each in parts if each.get("state") == "HELD").values())
 
 
 def build_project(run, files, command):

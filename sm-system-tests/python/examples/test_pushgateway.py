@@ -9,8 +9,7 @@ from pages import block
              f"{SM} actuator <bom> org.springframework.cloud:spring-cloud-starter-gateway-server-webmvc"),
          block("services/pushgateway", "curl"))
 def pushgateway(run, app, push):
-    gateways = [run.serve(name, "prometheus-pushgateway", f"--web.listen-address=127.0.0.1:{run.port(name)}", "--persistence.file=")
-                for name in (f"127.0.0.1:{port}" for port in range(9091, 9095))]
+    gateways = [run.pushgateway(f"127.0.0.1:{port}") for port in range(9091, 9095)]
     a = run.start(app)
     eventually(lambda: run.shell(run.text(push), at=a))
     eventually(lambda: sum("some_metric" in http(each.port, "/metrics") for each in gateways), 1)

@@ -1,6 +1,5 @@
 """The examples of docs/coordination-stores.md and docs/reference/stores.md."""
 import json
-import os
 import re
 import shutil
 
@@ -51,10 +50,8 @@ ETCD = "<bom> io.etcd:jetcd-core"
 @example(App("coordination-stores reference/stores", "Outbox", f"{SM} {ETCD}"), block("reference/stores", "etcdctl"),
          App("coordination-stores reference/stores", "Outbox Echo", f"{SM} {ETCD}", own="webmvc"))
 def store_etcd(run, app, users, with_calls):
-    urls = f"http://127.0.0.1:{run.port('etcd')}"
-    etcd = run.serve("etcd", "etcd", "--listen-client-urls", urls, "--advertise-client-urls", urls,
-                     "--listen-peer-urls", f"http://127.0.0.1:{run.port('peer')}", client=("etcdctl", "--endpoints", urls, "--user=sm:secret"))
-    eventually(lambda: etcd.http("/health"))
+    etcd = run.etcd("etcd", "--user=sm:secret")
+    urls = f"http://127.0.0.1:{etcd.port}"
     run.shell(run.text(users), ETCDCTL_ENDPOINTS=urls)
     fails(lambda: etcd("put", "/other", "1"), "permission denied")
     store = f"--sm.coordination.etcd.endpoints={urls}", "--sm.coordination.etcd.username=sm", "--sm.coordination.etcd.password=secret"
@@ -70,9 +67,7 @@ def store_etcd(run, app, users, with_calls):
 
 @example(App("coordination-stores reference/stores", "Outbox", f"{SM} restclient <bom> org.springframework.cloud:spring-cloud-starter-consul-discovery"))
 def store_consul(run, app):
-    port = run.serve("consul", os.environ.get("SM_TEST_CONSUL", "consul"), "agent", "-dev", "-hcl",
-                     "ports { http = %d, server = %d, serf_lan = %d, serf_wan = -1, dns = -1, grpc = -1 }"
-                     % (run.port("consul"), run.port("server"), run.port("serf"))).port
+    port = run.consul("consul").port
     job_moves(*run.two(app, "--sm.coordination.type=consul", f"--spring.cloud.consul.port={port}",
                        "--spring.cloud.service-registry.auto-registration.enabled=false"))
 

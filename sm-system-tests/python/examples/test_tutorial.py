@@ -1,25 +1,16 @@
 """The examples of docs/tutorial.md."""
-import collections
 import itertools
-import json
 import os
 import re
 
 from browser import Browser
 from entries import example
-from examples.common import build_project, printed
+from examples.common import build_project, printed, shares
 from harness import equal, eventually
 from pages import PAGES, ROOT, block, only
 
 TUTORIAL = ROOT / "docs/examples/tutorial"
 BUILD_AUCTION, START_AUCTION = block("tutorial", "tutorial package"), block("tutorial", "--instance=1")
-
-
-def shares(instance):
-    """How many shards each owner holds, in ascending order."""
-    parts = []
-    json.loads(instance.http("/actuator/shards"), object_hook=parts.append)
-    return sorted(collections.Counter(each["owner"] for each in parts if each.get("state") == "HELD").values())
 
 
 @example(TUTORIAL, BUILD_AUCTION, block("tutorial", "h2.tools.Server"), START_AUCTION)
