@@ -7,10 +7,11 @@ from harness import App, equal, eventually
 from pages import ROOT
 
 SM = "dev.sm:sm-spring-boot-starter:0.1.0-SNAPSHOT"
+CLOUD = "<bom> dev.sm:sm-spring-cloud"
 BOOTS = "4.0.10", App.BOOT, "4.2.0"
 DATABASE = "jdbc org.postgresql:postgresql"
 SHARED = "--sm.jdbc.initialize-schema=always"
-SCHEMA = ROOT / "sm-spring-boot-autoconfigure/src/main/resources/dev/sm/jdbc/postgresql/V1__sm.sql"
+SCHEMA = ROOT / "modules/sm-core/src/main/resources/dev/sm/jdbc/postgresql/V1__sm.sql"
 CACHE = "getBean(T(dev.sm.cache.ShardedTemplate))"
 JOBS = "getBean(T(dev.sm.job.Jobs))"
 MANAGER = "getBean(T(dev.sm.manager.ShardManager))"

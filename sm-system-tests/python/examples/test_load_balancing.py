@@ -2,11 +2,11 @@
 import sys
 
 from entries import example
-from examples.common import KEYS, SM
+from examples.common import CLOUD, KEYS, SM
 from harness import App, equal
 
 
-@example(App("load-balancing", "load-balancer.yml Balanced", "<bom> org.springframework.cloud:spring-cloud-starter-loadbalancer",
+@example(App("load-balancing", "load-balancer.yml Balanced", f"{CLOUD} org.springframework.cloud:spring-cloud-starter-loadbalancer",
              own=f"{SM} webmvc"))
 def load_balancing(run, app):
     settings = []

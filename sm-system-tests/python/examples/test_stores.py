@@ -4,7 +4,7 @@ import re
 import shutil
 
 from entries import example
-from examples.common import DATABASE, SCHEMA, SM, held, job_moves, printed, sender
+from examples.common import CLOUD, DATABASE, SCHEMA, SM, held, job_moves, printed, sender
 from harness import App, equal, eventually, fails, source
 from pages import block, code
 
@@ -44,7 +44,7 @@ def probes_pass(manifest, pod):
     return pod
 
 
-ETCD = "<bom> io.etcd:jetcd-core"
+ETCD = "<bom> dev.sm:sm-etcd"
 
 
 @example(App("coordination-stores reference/stores", "Outbox", f"{SM} {ETCD}"), block("reference/stores", "etcdctl"),
@@ -65,18 +65,18 @@ def store_etcd(run, app, users, with_calls):
     eventually(lambda: a.ask(f"{held()}.?[epoch > {2 ** 52}L].size()"), "64")
 
 
-@example(App("coordination-stores reference/stores", "Outbox", f"{SM} restclient <bom> org.springframework.cloud:spring-cloud-starter-consul-discovery"))
+@example(App("coordination-stores reference/stores", "Outbox", f"{SM} restclient {CLOUD} org.springframework.cloud:spring-cloud-starter-consul-discovery"))
 def store_consul(run, app):
     port = run.consul("consul").port
     job_moves(*run.two(app, "--sm.coordination.type=consul", f"--spring.cloud.consul.port={port}",
                        "--spring.cloud.service-registry.auto-registration.enabled=false"))
 
 
-RATIS = "<bom> " + " ".join(f"org.apache.ratis:ratis-{part}" for part in ("server", "grpc", "metrics-default"))
+RAFT = "<bom> dev.sm:sm-raft"
 
 
-@example(App("coordination-stores reference/stores", "Outbox raft.yml", f"{SM} {RATIS}"),
-         App("services/keys-and-leases coordination-stores reference/stores", "Outbox raft.yml", f"{SM} {RATIS} webmvc"))
+@example(App("coordination-stores reference/stores", "Outbox raft.yml", f"{SM} {RAFT}"),
+         App("services/keys-and-leases coordination-stores reference/stores", "Outbox raft.yml", f"{SM} {RAFT} webmvc"))
 def store_raft(run, app, with_keys):
     run.certificate()
     a = run.launch(with_keys, "--sm.coordination.raft.http.enabled=true")
@@ -88,7 +88,7 @@ def store_raft(run, app, with_keys):
     job_moves(*members)
 
 
-@example(App("coordination-stores reference/stores production", "Outbox", f"{SM} {RATIS} actuator", own="webmvc"), source("raft-statefulset.yml"))
+@example(App("coordination-stores reference/stores production", "Outbox", f"{SM} {RAFT} actuator", own="webmvc"), source("raft-statefulset.yml"))
 def raft_pods(run, image, manifest):
     service = re.search("serviceName: (.*)", manifest.read_text())[1]
     run.hosts(*[f"orders-{i}.{service}" for i in range(4)])
