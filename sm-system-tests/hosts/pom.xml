@@ -36,7 +36,7 @@
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
     </dependency>
-    <!-- The clients of the other stores. They are not in the jar: only the scenarios that need them add target/lib to the class path. -->
+    <!-- The modules and clients of the other stores. They are not in the jar: only the scenarios that need them add target/lib to the class path. -->
     <dependency>
       <groupId>org.mariadb.jdbc</groupId>
       <artifactId>mariadb-java-client</artifactId>
@@ -48,8 +48,13 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-core</artifactId>
+      <groupId>dev.sm</groupId>
+      <artifactId>sm-etcd</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>dev.sm</groupId>
+      <artifactId>sm-spring-cloud</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -63,18 +68,8 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-server</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-grpc</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
+      <groupId>dev.sm</groupId>
+      <artifactId>sm-raft</artifactId>
       <optional>true</optional>
     </dependency>
   </dependencies>
@@ -105,7 +100,7 @@
             </goals>
             <configuration>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
-              <excludeGroupIds>dev.sm</excludeGroupIds>
+              <excludeArtifactIds>sm-spring-boot-starter,sm-spring-boot-autoconfigure,sm-core,sm-keyed,sm-cache</excludeArtifactIds>
             </configuration>
           </execution>
         </executions>
