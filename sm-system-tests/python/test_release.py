@@ -1,13 +1,15 @@
 """Stages the last commit with a throwaway key, and checks the files. .ci/check-release starts this.
 
-A new project with an empty local repository then runs the README's first example from them, on PostgreSQL and on etcd.
+A new project with an empty local repository then runs the README's first example from them: alone, on PostgreSQL and on etcd.
 Needs gpg, and the servers that .ci/setup installs.
 """
+import collections
 import hashlib
 import os
 import re
 import tempfile
 import unittest
+import zipfile
 from pathlib import Path
 from unittest import mock
 from xml.etree import ElementTree
@@ -17,7 +19,12 @@ from harness import App, Run, equal, eventually
 from pages import ROOT
 
 JARS = {".pom", ".jar", "-sources.jar", "-javadoc.jar", "-cyclonedx.json"}
-PUBLISHED = {"sm-bom": {".pom"}, "sm-spring-boot-autoconfigure": JARS, "sm-spring-boot-starter": JARS, "sm-spring-boot-starter-test": JARS}
+MODULE_NAMES = {"sm-spring-boot-starter": "dev.sm.starter", "sm-spring-boot-starter-test": "dev.sm.testkit",
+                "sm-spring-boot-autoconfigure": "dev.sm.autoconfigure", "sm-core": "dev.sm.core", "sm-keyed": "dev.sm.keyed",
+                "sm-cache": "dev.sm.cache", "sm-etcd": "dev.sm.etcd", "sm-raft": "dev.sm.raft", "sm-spring-cloud": "dev.sm.cloud"}
+PUBLISHED = {"sm-bom": {".pom"}, **dict.fromkeys(MODULE_NAMES, JARS)}
+IN_STARTER = {"sm-spring-boot-starter", "sm-spring-boot-autoconfigure", "sm-core", "sm-keyed", "sm-cache"}
+OPTIONAL_STORES = re.compile(r"\b(raft|ratis|etcd|consul)\b")  # in the name of a package, be it sm's or a client's
 STARTER = "<bom> dev.sm:sm-spring-boot-starter"
 
 
@@ -35,6 +42,11 @@ def versions(pom):
     return {each.findtext("{*}artifactId"): each.findtext("{*}version") for each in ElementTree.parse(pom).iterfind(".//{*}dependency")}
 
 
+def packages(jar):
+    with zipfile.ZipFile(jar) as archive:
+        return {name.rpartition("/")[0] for name in archive.namelist() if name.endswith(".class")}
+
+
 def check_files(run, files):
     equal(set(files), {(module, kind) for module, kinds in PUBLISHED.items() for kind in kinds})
     for file in files.values():
@@ -46,9 +58,11 @@ def check_files(run, files):
         elements = {each.tag.partition("}")[2] for each in ElementTree.parse(pom).getroot()}
         assert {"name", "description", "url", "licenses", "developers", "scm"} <= elements, f"{module} has only {elements}"
         assert not re.search(r"<parent>|<scope>import|\$\{", pom.read_text()), f"{module} is not flattened"
-    built_with = versions(files["sm-spring-boot-autoconfigure", ".pom"])
-    for library, version in versions(files["sm-bom", ".pom"]).items():
-        equal((library, version), (library, built_with.get(library, version)))
+    managed = versions(files["sm-bom", ".pom"])
+    equal({library for library in managed if library.startswith("sm-")}, set(MODULE_NAMES))
+    for module in MODULE_NAMES:
+        for library, version in versions(files[module, ".pom"]).items():
+            equal((module, library, version), (module, library, managed.get(library, version)))
     print(f"ok {len(files)} files, each with its signature and checksums", flush=True)
 
 
@@ -70,8 +84,17 @@ def on_etcd(run, app):
     connections_move(run, app, f"--sm.coordination.etcd.endpoints={url}")
 
 
+def only_the_starter(run, app):
+    jars = [Path(each) for each in (app.folder / "classpath").read_text().split(":")]
+    equal({jar.parent.parent.name for jar in jars if jar.name.startswith("sm-")}, IN_STARTER)
+    equal([(jar.name, package) for jar in jars for package in packages(jar) if OPTIONAL_STORES.search(package)], [])
+    a = run.start(app)
+    eventually(lambda: a.log().count("Connected to"), 2)
+
+
 def staged_examples(staging):
-    for check, files, dependencies in (on_postgresql, "database.yml", "jdbc org.postgresql:postgresql"), (on_etcd, "", "io.etcd:jetcd-core"):
+    for check, files, dependencies in ((on_postgresql, "database.yml", "jdbc org.postgresql:postgresql"), (on_etcd, "", "dev.sm:sm-etcd"),
+                                       (only_the_starter, "", "")):
         app = App("setup README reference/stores", f"DeviceConnections Gateways {files}", f"{STARTER} {dependencies}")
         app.sections += f"""<repositories><repository><id>staging</id><url>{staging.as_uri()}</url></repository></repositories>
             <build><plugins><plugin><artifactId>maven-enforcer-plugin</artifactId><executions><execution><goals><goal>enforce</goal></goals>
@@ -92,6 +115,19 @@ class ReleaseTests(unittest.TestCase):
 
     def test_files_are_complete_and_signed(self):
         check_files(self.work, self.files)
+
+    def test_no_package_is_in_two_jars(self):
+        modules = collections.defaultdict(list)
+        for module in MODULE_NAMES:
+            for package in packages(self.files[module, ".jar"]):
+                modules[package].append(module)
+        equal(modules["dev/sm/shard"], ["sm-core"])
+        equal({package: found for package, found in modules.items() if len(found) > 1}, {})
+
+    def test_each_jar_has_its_module_name(self):
+        for module, name in MODULE_NAMES.items():
+            with zipfile.ZipFile(self.files[module, ".jar"]) as jar:
+                self.assertIn(f"Automatic-Module-Name: {name}", jar.read("META-INF/MANIFEST.MF").decode().splitlines())
 
     @unittest.skipUnless("SM_RELEASE_TWICE" in os.environ, "needs --twice")
     def test_two_builds_are_the_same(self):
