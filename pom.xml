@@ -661,7 +661,7 @@
               <excludedScopes>test</excludedScopes>
               <excludedGroups>dev\.sm</excludedGroups>
               <failOnMissing>true</failOnMissing>
-              <failIfWarning>true</failIfWarning>
+              <failOnBlacklist>true</failOnBlacklist>
               <licenseMerges>
                 <licenseMerge>Apache-2.0|Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache License, Version 2.0|Apache License 2.0|Apache 2.0|The Apache Software License, version 2.0</licenseMerge>
                 <licenseMerge>EPL-2.0|EPL 2.0</licenseMerge>

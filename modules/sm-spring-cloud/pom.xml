@@ -77,6 +77,13 @@
                     <include>**/StoreMirror.java</include>
                   </includes>
                 </resource>
+                <resource>
+                  <directory>../sm-cache/src/test/java</directory>
+                  <includes>
+                    <include>**/SimulatedCoordination.java</include>
+                    <include>**/SimulatedTime.java</include>
+                  </includes>
+                </resource>
               </resources>
             </configuration>
           </execution>
