@@ -1,5 +1,5 @@
 # Coordination through etcd on this machine.
-# Add the profile redis to keep the counts of a shard that moves to another instance.
+# Add the profile redis, because the instances must share their counts.
 sm:
   coordination:
     type: etcd

@@ -27,9 +27,11 @@ logging:
     # hide one line for each of the 64 shards
     dev.sm.internal.ownership.runtime.ShardingRuntime: warn
 ---
-# Without the profile redis, instances that share a store each keep their counts in memory.
-# A shard that moves to another instance then leaves its counts behind.
-spring.config.activate.on-profile: "(raft | etcd | consul) & !redis"
+# The profile raft also starts without Redis, to show ownership with only a JDK. Each instance then counts in its own
+# memory, and a shard that moves leaves its counts behind. So nothing is imported: the totals would be wrong at once.
+spring.config.activate.on-profile: "raft & !redis"
+sample:
+  import: none
 sm:
   cache:
     pools:
