@@ -1,8 +1,8 @@
 package dev.sm.event;
 
 /**
- * Phase of a migration, which moves keys between the nodes of a cache pool. All instances pass through the phases
- * together, so that they agree on where a key is.
+ * Phase of a migration, which moves keys between the nodes of a cache pool. All instances
+ * pass through the phases together, so that they agree on where a key is.
  */
 public enum MigrationPhase {
 

@@ -147,6 +147,15 @@ class LoadBalancerTests {
 	}
 
 	@Test
+	void anUnknownSourceOfKeysFailsTheStart() {
+		this.runner.withPropertyValues("sm.load-balancer.services.items.key=user")
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.isInstanceOf(StartFailureException.class)
+				.hasMessageStartingWith("'sm.load-balancer.services.items.key' "));
+	}
+
+	@Test
 	void anUnknownRuleFailsTheStart() {
 		this.runner.withPropertyValues("sm.load-balancer.services.items.canonical=nope")
 			.run((context) -> assertThat(context).getFailure()

@@ -127,8 +127,7 @@ class HotKeyTests {
 			TransactionTemplate transactions = new TransactionTemplate(manager);
 			inCall(transactions, () -> assertThat(CompletableFuture.supplyAsync(() -> {
 				tenant.set("other");
-				return CurrentShard.runFor(new HeldShard("1"),
-						() -> transactions.execute((status) -> "begun"));
+				return CurrentShard.runFor(new HeldShard("1"), () -> transactions.execute((status) -> "begun"));
 			}, (task) -> new Thread(task).start()).join()).isEqualTo("begun"));
 		}
 	}

@@ -181,7 +181,8 @@ class JpaFenceTests {
 		JsonMapper mapper = ValueMapper.builder().build();
 		assertThat(mapper.writeValueAsString(Hibernate.unproxy(proxy))).contains("10");
 		for (Object value : List.of(proxy, new Account[] { proxy }, Map.of("a", List.of(proxy)))) {
-			assertThatException().isThrownBy(() -> mapper.writeValueAsString(value)).withMessageContaining("is a proxy");
+			assertThatException().isThrownBy(() -> mapper.writeValueAsString(value))
+				.withMessageContaining("is a proxy");
 		}
 	}
 
