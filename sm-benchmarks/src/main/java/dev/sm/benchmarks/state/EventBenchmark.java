@@ -75,7 +75,7 @@ public final class EventBenchmark {
 	/** Adds the jars that the build puts into a folder beside the benchmarks' own. */
 	private static Jvm withModulith(Jvm jvm) {
 		Path own = Path.of(System.getProperty("java.class.path").split(File.pathSeparator, 2)[0]);
-		return jvm.replacing(own, Path.of(own + File.pathSeparator + own.resolveSibling("modulith/*")));
+		return jvm.replacing(List.of(own), List.of(own, own.resolveSibling("modulith/*")));
 	}
 
 	private void run(DistantDatabase database, Fleet sm, Fleet modulith) {
