@@ -181,7 +181,7 @@ final class CallHandler implements Peer {
 		long deadline = System.nanoTime() + this.settings.timeout().toNanos();
 		OpenCall call = null;
 		try {
-			call = (method.kind() != KeyedMethod.Kind.VALUE) ? OpenCall.open(method, key, permit, this.methods.context)
+			call = (method.kind() != KeyedMethod.Kind.VALUE) ? new OpenCall(method, key, permit, this.methods.context)
 					: null;
 			Object result = CurrentShard.runTimed(permit.shard(), key, () -> resultOf(method, arguments, observation));
 			if (call == null) {

@@ -8,20 +8,53 @@ import dev.sm.internal.ownership.Permits.Permit;
 
 /**
  * The owner's side of a call whose stream or future may outlast its method.
- *
- * @param context the caller's user and thread-local values
  */
-record OpenCall(KeyedMethod method, String key, Permit permit, OpenResult result, Map<String, String> context,
-		CallContext carried) {
+final class OpenCall {
+
+	private final KeyedMethod method;
+
+	private final String key;
+
+	private final Permit permit;
+
+	private final CallContext carried;
+
+	/** The caller's user and thread-local values. */
+	private final Map<String, String> context;
+
+	private final OpenResult result;
 
 	/**
 	 * Opens a call before its method runs. If that came afterwards, the live object that
 	 * the method has used could close in between, and nobody would end the result.
 	 */
-	static OpenCall open(KeyedMethod method, String key, Permit permit, CallContext carried) {
-		Map<String, String> context = carried.capture();
-		return new OpenCall(method, key, permit, ManagedShard.of(permit.shard()).openResults().open(key), context,
-				carried);
+	OpenCall(KeyedMethod method, String key, Permit permit, CallContext carried) {
+		this.method = method;
+		this.key = key;
+		this.permit = permit;
+		this.carried = carried;
+		this.context = carried.capture();
+		this.result = ManagedShard.of(permit.shard()).openResults().open(key);
+	}
+
+	KeyedMethod method() {
+		return this.method;
+	}
+
+	String key() {
+		return this.key;
+	}
+
+	Permit permit() {
+		return this.permit;
+	}
+
+	CallContext carried() {
+		return this.carried;
+	}
+
+	OpenResult result() {
+		return this.result;
 	}
 
 	/**
