@@ -21,7 +21,7 @@ def verbs(instance):
     equal(instance.ask(f"{CACHE}.get('state:leader', T(String))"), '{"name":"Grace"}')
 
 
-@example(App("cache", "CachedBooks CacheSnippets Leader", f"{SM} cache data-redis jackson {DATABASE}",
+@example(App("cache", "Books CacheSnippets Leader", f"{SM} cache data-redis jackson {DATABASE}",
              own="data-jpa com.github.ben-manes.caffeine:caffeine"))
 def cache_in_database(run, app):
     # with this, the database waits for JPA, and JPA for the cache manager
@@ -38,7 +38,7 @@ def cache_in_database(run, app):
     fails(lambda: a.ask("@cacheSnippets.verbs(#shard)"), "StaleEpochException")
 
 
-@example(*[App("cache", "CachedBooks", f"{sm} cache data-redis", idle=True) for sm in ("", SM)])
+@example(*[App("cache", "Books", f"{sm} cache data-redis", idle=True) for sm in ("", SM)])
 def from_redis_cache_manager(run, old, new):
     redis = f"--spring.data.redis.port={run.redis('cache').port}"
     a, b = run.start(old, redis), run.start(new, redis, CACHEABLE)
@@ -72,7 +72,7 @@ def with_jedis(run, app):
 
 # their versions of Lettuce and Jedis differ much
 for boot in BOOTS:
-    example(App("cache", "pools.yml Sessions CachedBooks CacheSnippets RedisOnAPool Leader", f"{SM} cache data-redis jackson", boot=boot),
+    example(App("cache", "pools.yml Sessions Books CacheSnippets RedisOnAPool Leader", f"{SM} cache data-redis jackson", boot=boot),
             name=f"pools_boot_{boot[:3].replace('.', '_')}")(pools)
     example(App("coordination-stores reference/stores", "Outbox", f"{SM} data-redis", own="redis.clients:jedis", boot=boot),
             name=f"jedis_boot_{boot[:3].replace('.', '_')}")(with_jedis)
