@@ -49,8 +49,10 @@
   <properties>
     <!-- a placeholder: whoever publishes sets it once, here (CONTRIBUTING.md) -->
     <sm.project.url>https://example.org/sm</sm.project.url>
-    <!-- test classes run in so many processes at once; most of their time is waiting for servers -->
-    <test.forks>4</test.forks>
+    <!-- Test classes run in so many processes at once. Each process warms up anew, so a small module sets fewer. -->
+    <test.forks>3</test.forks>
+    <!-- the short tests spend much of their time on loading classes; the profile 'full' verifies their bytecode -->
+    <test.verification>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verification>
     <!-- two lines for each test class would be most of the output; failed tests are listed anyway -->
     <surefire.printSummary>false</surefire.printSummary>
     <!-- tests with these JUnit tags run only in the profile 'full', and only in .ci/nightly -->
@@ -236,6 +238,7 @@
         <excludedGroups>nightly</excludedGroups>
         <!-- many of these work rather than wait -->
         <test.forks>2</test.forks>
+        <test.verification>-Xverify:remote</test.verification>
         <!-- a long build shows its progress -->
         <surefire.printSummary>true</surefire.printSummary>
         <!-- Two default checks are off. Keys and values are byte arrays in records, which nothing compares.
@@ -478,16 +481,18 @@
               <include>**/*Tests.java</include>
             </includes>
             <forkCount>${test.forks}</forkCount>
-            <!-- the longest classes come early, so that no process works alone at the end -->
+            <!-- the same order on each machine -->
             <runOrder>alphabetical</runOrder>
             <!-- an assertion in the HTTP client of Java 17 fails on an empty DATA frame, which HTTP/2 allows -->
-            <argLine>-Xshare:auto -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -XX:MetaspaceSize=256m -Xms512m -Xmx1g -da:jdk.internal.net.http...</argLine>
+            <argLine>${test.verification} -Xshare:auto -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -XX:MetaspaceSize=256m -Xms512m -Xmx1g -da:jdk.internal.net.http...</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- many tests provoke errors; their logs go to target/surefire-reports/*-output.txt -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <systemPropertyVariables>
               <!-- after a wrong password, H2 would delay the next login of any other test by up to 4 s -->
               <h2.delayWrongPasswordMin>0</h2.delayWrongPasswordMin>
+              <!-- Lettuce would initialize the flight recorder in each process -->
+              <io.lettuce.core.jfr>false</io.lettuce.core.jfr>
             </systemPropertyVariables>
           </configuration>
         </plugin>

@@ -11,6 +11,10 @@
   <name>sm etcd</name>
   <description>Coordination through etcd, with its client</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.sm</groupId>

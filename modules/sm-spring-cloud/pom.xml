@@ -11,6 +11,10 @@
   <name>sm Spring Cloud</name>
   <description>Coordination through Consul, load balancing by key, and a proxy for Prometheus Pushgateways</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.sm</groupId>
