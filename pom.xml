@@ -572,6 +572,8 @@
             <!-- a jar with a module name would make Javadoc use the module path, where some libraries share packages -->
             <legacyMode>true</legacyMode>
             <excludePackageNames>dev.sm.internal:dev.sm.internal.*</excludePackageNames>
+            <!-- links to the other modules would lead to a Maven site that does not exist -->
+            <detectOfflineLinks>false</detectOfflineLinks>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
             <bottom></bottom>

@@ -15,7 +15,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>
  * The method may take the {@link dev.sm.shard.Shard}, or the shard's id as a
  * {@code String}, {@code long} or {@code UUID}. It must not be private. It returns
- * nothing: keep what the next owner needs in a {@link dev.sm.state.KeyedState}.
+ * nothing: keep what the next owner needs in a {@code KeyedState}.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

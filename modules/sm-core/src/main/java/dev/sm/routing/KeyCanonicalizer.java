@@ -3,7 +3,7 @@ package dev.sm.routing;
 /**
  * Gives keys that mean the same one spelling, such as lower case, so that the load
  * balancer sends their requests to the same instance of another service. It does not
- * apply to {@link dev.sm.call.ShardKey}. Define a bean of this type, and set {@code
+ * apply to {@code @ShardKey}. Define a bean of this type, and set {@code
  * sm.load-balancer.services.NAME.canonical} to its name. Thread-safe.
  */
 public interface KeyCanonicalizer {

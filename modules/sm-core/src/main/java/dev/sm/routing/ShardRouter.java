@@ -6,7 +6,7 @@ import java.util.OptionalInt;
 /**
  * Tells which instance owns a key or a shard. Each key belongs to one of a fixed number
  * of shards, the <em>fixed shards</em>, and so to the owner of that shard. To run code
- * there, use {@link dev.sm.call.ShardKey} instead.
+ * there, use {@code @ShardKey} instead.
  * <p>
  * Answers come from what this instance has last heard, so a shard may just have moved.
  * Only the first call may wait, for one second at most. Thread-safe.
