@@ -3,7 +3,6 @@ package dev.sm.internal.coordination.raft;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
@@ -41,10 +40,6 @@ final class GroupCalls implements Closeable {
 		this.requests = requests;
 	}
 
-	void addPeers(Collection<MemberAddress> members) {
-		this.requests.rpc().addRaftPeers(members.stream().map(MemberAddress::peer).toList());
-	}
-
 	/**
 	 * Asks a member for its group.
 	 * @return its response; {@code null} if it does not respond
@@ -52,13 +47,13 @@ final class GroupCalls implements Closeable {
 	Formation.@Nullable MemberStatus ask(RaftPeer member) {
 		RaftPeerId id = member.getId();
 		try {
-			GroupListReply groups = (GroupListReply) this.requests
-				.send(new GroupListRequest(this.requests.clientId(), id, ANY, this.requests.nextCallId()));
+			GroupListReply groups = (GroupListReply) this.requests.send(member,
+					new GroupListRequest(this.requests.clientId(), id, ANY, this.requests.nextCallId()));
 			if (groups.getGroupIds().isEmpty()) {
 				return new Formation.MemberStatus(null, false);
 			}
 			RaftGroupId group = groups.getGroupIds().get(0);
-			return new Formation.MemberStatus(group.getUuid(), hasLog(info(id, group)));
+			return new Formation.MemberStatus(group.getUuid(), hasLog(info(member, group)));
 		}
 		catch (IOException | RuntimeException ex) {
 			logger.debug("Raft member {} does not respond", member, ex);
@@ -66,9 +61,9 @@ final class GroupCalls implements Closeable {
 		}
 	}
 
-	private GroupInfoReply info(RaftPeerId id, RaftGroupId group) throws IOException {
-		return (GroupInfoReply) this.requests
-			.send(new GroupInfoRequest(this.requests.clientId(), id, group, this.requests.nextCallId()));
+	private GroupInfoReply info(RaftPeer member, RaftGroupId group) throws IOException {
+		return (GroupInfoReply) this.requests.send(member,
+				new GroupInfoRequest(this.requests.clientId(), member.getId(), group, this.requests.nextCallId()));
 	}
 
 	private static boolean hasLog(GroupInfoReply info) {
@@ -122,7 +117,7 @@ final class GroupCalls implements Closeable {
 		IOException last = new IOException("no member is known");
 		for (RaftPeer peer : known) {
 			try {
-				GroupInfoReply info = info(peer.getId(), group);
+				GroupInfoReply info = info(peer, group);
 				if (info.getRoleInfoProto().hasLeaderInfo()) {
 					return List.copyOf(info.getGroup().getPeers());
 				}
@@ -142,12 +137,11 @@ final class GroupCalls implements Closeable {
 	 */
 	private void sendToLeader(List<RaftPeer> known, Function<RaftPeerId, RaftClientRequest> request)
 			throws IOException {
-		List<RaftPeerId> targets = known.stream().map(RaftPeer::getId).distinct().toList();
 		IOException last = new IOException("no member is known");
-		for (RaftPeerId target : targets) {
+		for (RaftPeer target : known) {
 			Throwable problem;
 			try {
-				RaftClientReply reply = this.requests.send(request.apply(target));
+				RaftClientReply reply = this.requests.send(target, request.apply(target.getId()));
 				if (reply.isSuccess()) {
 					return;
 				}
@@ -156,7 +150,7 @@ final class GroupCalls implements Closeable {
 			catch (IOException | RuntimeException ex) {
 				problem = ex;
 			}
-			last = new IOException("'" + target + "' returned: " + RaftCall.explain(problem), problem);
+			last = new IOException("'" + target.getId() + "' returned: " + RaftCall.explain(problem), problem);
 			if (isLeadersRefusal(problem)) {
 				throw last;
 			}

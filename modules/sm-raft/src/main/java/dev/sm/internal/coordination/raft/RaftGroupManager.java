@@ -102,8 +102,6 @@ final class RaftGroupManager {
 	/** Binds the address, and starts. */
 	void start() {
 		checkAddress();
-		this.groupCalls.addPeers(this.settings.members());
-		this.groupCalls.addPeers(List.of(this.self));
 		try {
 			openServer();
 		}
@@ -217,7 +215,6 @@ final class RaftGroupManager {
 			case JOIN -> {
 				RaftGroupId id = RaftGroupId.valueOf(decision.requiredGroup());
 				List<MemberAddress> members = this.groupCalls.remove(id, known(), this.self.id());
-				this.groupCalls.addPeers(members);
 				begin(new DataDirectory.Membership(decision.requiredGroup(), false, members));
 			}
 
@@ -264,7 +261,6 @@ final class RaftGroupManager {
 		}
 		if (now - this.askAt >= 0) {
 			this.askAt = now + RETRY_DELAY.toNanos();
-			this.groupCalls.addPeers(this.directory.peers());
 			this.groupCalls.add(id, known(), this.self);
 		}
 	}
@@ -276,10 +272,7 @@ final class RaftGroupManager {
 	}
 
 	CompletableFuture<Void> add(MemberAddress added) {
-		return change((id) -> {
-			this.groupCalls.addPeers(List.of(added));
-			this.groupCalls.add(id, known(), added);
-		});
+		return change((id) -> this.groupCalls.add(id, known(), added));
 	}
 
 	CompletableFuture<Void> remove(String removed) {

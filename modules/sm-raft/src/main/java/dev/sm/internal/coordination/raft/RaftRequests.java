@@ -31,10 +31,6 @@ final class RaftRequests implements Closeable {
 		this.callIds = callIds;
 	}
 
-	RaftClientRpc rpc() {
-		return this.rpc;
-	}
-
 	ClientId clientId() {
 		return this.clientId;
 	}
@@ -55,11 +51,12 @@ final class RaftRequests implements Closeable {
 	 * @throws IOException if there is none
 	 */
 	RaftClientReply send(RaftGroupId group, RaftPeer target, Message content) throws IOException {
-		this.rpc.addRaftPeers(List.of(target));
-		return send(of(group, target.getId(), content));
+		return send(target, of(group, target.getId(), content));
 	}
 
-	RaftClientReply send(RaftClientRequest request) throws IOException {
+	RaftClientReply send(RaftPeer target, RaftClientRequest request) throws IOException {
+		// A request names only the id. The client may lack the address of a new member.
+		this.rpc.addRaftPeers(List.of(target));
 		try {
 			return this.rpc.sendRequest(request);
 		}

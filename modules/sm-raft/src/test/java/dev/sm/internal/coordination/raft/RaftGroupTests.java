@@ -229,6 +229,26 @@ class RaftGroupTests {
 	}
 
 	@Test
+	void founderChangesTheGroupThroughALeaderThatJoinedLater() {
+		this.members = new RaftMembers(this.folder, 1).startAll();
+		try (RaftCoordinationStore second = join("second"); RaftCoordinationStore third = join("third")) {
+			this.members.stop(0);
+			eventually().until(() -> responds(second));
+			this.members.start(0);
+			eventually().until(() -> responds(0));
+			this.members.get(0).remove(this.members.get(0).memberId()).toCompletableFuture().join();
+			eventually().untilAsserted(() -> assertThat(third.members()).hasSize(2));
+		}
+	}
+
+	private RaftCoordinationStore join(String name) {
+		RaftCoordinationStore store = new RaftCoordinationStore(this.members.settings("127.0.0.1:" + Ports.free(),
+				this.members.addresses(), this.folder.resolve(name)));
+		eventually().until(() -> responds(store));
+		return store;
+	}
+
+	@Test
 	void minorityFailsItsCallsInTime() {
 		this.members = new RaftMembers(this.folder, 3).requestTimeout(Duration.ofMillis(300));
 		this.members.start(0);
