@@ -30,6 +30,13 @@ class SentinelUrlTests {
 	}
 
 	@Test
+	void primaryAndZoneArePercentEncoded() {
+		RedisUrl url = url("redis-sentinel://[fe80::1%25eth0]:7000#a%23b");
+		assertThat(url.addresses()).containsExactly(new Address("fe80::1%eth0", 7000));
+		assertThat(url.primary()).isEqualTo("a#b");
+	}
+
+	@Test
 	void anotherUrlHasNoPrimary() {
 		assertThat(url("redis://cache").primary()).isNull();
 	}
@@ -45,7 +52,8 @@ class SentinelUrlTests {
 			"redis-sentinel://:hidden@one,,two#main", "redis-sentinel://:hidden@one:70000#main",
 			"redis-sentinel://:hid@den@one/x#main", "redis-sentinel://:hidden@one:1;two:2#main",
 			"redis-sentinel://:hidden@one:0#main", "redis-sentinel://:hidden@one?timeout=1s#main",
-			"redis-sentinel://:hidden@one?sentinelMasterId=main&database=2", "redis-sentinel://me:hidden#main" })
+			"redis-sentinel://:hidden@one?sentinelMasterId=main&database=2", "redis-sentinel://me:hidden#main",
+			"redis-sentinel://:hidden@fd00::1:7000#main", "redis-sentinel://:hidden%40one#main" })
 	void badUrlIsRefusedWithoutShowingIt(String text) {
 		assertThatExceptionOfType(InvalidNodeException.class).isThrownBy(() -> url(text))
 			.withMessageContaining("node 'n1'")
