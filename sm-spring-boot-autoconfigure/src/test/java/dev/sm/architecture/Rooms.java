@@ -21,16 +21,19 @@ final class Rooms {
 			List.of("concurrent", "jdbc", "json", "start"));
 
 	/** Packages with one adapter each. Only the wiring uses them. */
-	static final List<String> ADAPTERS = List.of("internal.coordination.local", "internal.coordination.consul",
-			"internal.coordination.raft", "internal.coordination.jdbc", "internal.coordination.redis",
-			"internal.storage.memory", "internal.storage.redis", "internal.storage.jdbc", "internal.cache.json",
-			"internal.cache.near", "internal.cache.spring", "internal.loadbalancer");
+	static final List<String> ADAPTERS = List.of("internal.coordination.local", "internal.coordination.etcd",
+			"internal.coordination.consul", "internal.coordination.raft", "internal.coordination.jdbc",
+			"internal.coordination.redis", "internal.storage.memory", "internal.storage.redis", "internal.storage.jdbc",
+			"internal.cache.json", "internal.cache.near", "internal.cache.spring", "internal.loadbalancer");
 
 	/**
 	 * Libraries that an application may lack, and where they may be used besides the
 	 * wiring.
 	 */
 	static final Map<String, List<String>> OPTIONAL_LIBRARIES = Map.ofEntries(
+			entry("io.etcd..", List.of("internal.coordination.etcd")),
+			entry("org.apache.ratis..", List.of("internal.coordination.raft")),
+			entry("org.springframework.cloud..", List.of("internal.loadbalancer..", "internal.services..")),
 			entry("org.postgresql..", List.of("internal.jdbc", "internal.*.jdbc")),
 			entry("redis.clients..", List.of("internal.coordination.redis")),
 			entry("io.lettuce..", List.of("internal.*.redis")),
