@@ -154,7 +154,10 @@ final class FutureServer {
 	private synchronized void remove(Waiting entry) {
 		this.counts.merge(entry.call().method().id(), -1, Integer::sum);
 		this.waiting.computeIfPresent(entry.call().permit().shard(), (shard, byKey) -> {
-			byKey.computeIfPresent(entry.call().key(), (key, all) -> (all.remove(entry) && all.isEmpty()) ? null : all);
+			byKey.computeIfPresent(entry.call().key(), (key, all) -> {
+				all.remove(entry);
+				return all.isEmpty() ? null : all;
+			});
 			return byKey.isEmpty() ? null : byKey;
 		});
 	}
