@@ -114,6 +114,9 @@ class RedisConditionsTests {
 		String key = TestPools.keyOn(template, "n1");
 		template.set(key, "v");
 		template.set("other", "v");
+		// A majority does not wait for the victim. If it missed both keys, their repair
+		// would be one DEL, which a server in cluster mode refuses across slots.
+		eventually().until(() -> server.execute("GET", "other").equals("v"));
 		condition.begin(server);
 		try {
 			for (int i = 0; i < 20; i++) {
