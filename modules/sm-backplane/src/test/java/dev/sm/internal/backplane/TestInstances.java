@@ -1,21 +1,16 @@
 package dev.sm.internal.backplane;
 
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 
 import dev.sm.internal.concurrent.ThreadTicker;
 import dev.sm.internal.peer.Instance;
 import dev.sm.internal.peer.Instances;
 import dev.sm.internal.peer.Peer;
-import dev.sm.internal.peer.PortService;
 import dev.sm.internal.peer.Reply;
 
 /** Instances in one JVM, whose ports are method calls that a test can cut. */
@@ -53,9 +48,6 @@ public final class TestInstances implements AutoCloseable {
 
 		public final Backplane backplane = new Backplane(this.ticker);
 
-		/** A test may add services before the start. */
-		public final Deque<PortService> services = new ArrayDeque<>(List.of(this.backplane));
-
 		private final String name;
 
 		private volatile boolean reachable = true;
@@ -68,11 +60,9 @@ public final class TestInstances implements AutoCloseable {
 
 		private void start() {
 			this.started = true;
-			this.services.forEach((service) -> service.start(this::instances));
-			Set<String> features = this.services.stream()
-				.flatMap((service) -> service.features().stream())
-				.collect(Collectors.toSet());
-			TestInstances.this.listed.put(this.name, new Instance(this.name, this.name, features, this::connect));
+			this.backplane.start(this::instances);
+			TestInstances.this.listed.put(this.name,
+					new Instance(this.name, this.name, this.backplane.features(), this::connect));
 		}
 
 		private Instances instances() {
@@ -83,11 +73,7 @@ public final class TestInstances implements AutoCloseable {
 		private Peer.Connection connect() throws IOException {
 			checkReachable();
 			return (request) -> {
-				Reply reply = this.services.stream()
-					.filter((service) -> service.target().equals(request.target()))
-					.findFirst()
-					.orElseThrow()
-					.handle(request);
+				Reply reply = this.backplane.handle(request);
 				checkReachable();
 				return reply;
 			};
@@ -107,7 +93,7 @@ public final class TestInstances implements AutoCloseable {
 		public void stop() {
 			if (this.started) {
 				this.started = false;
-				this.services.forEach(PortService::stop);
+				this.backplane.stop();
 			}
 			crash();
 		}
