@@ -61,6 +61,9 @@ public final class BroadcastStateMachine {
 
 	private long registeredAt;
 
+	/** Whether the gap of a lost session is still to be reported. */
+	private boolean sessionGapPending;
+
 	/** Until when the list of instances counts as complete. */
 	private long listValidUntil = NEVER;
 
@@ -93,10 +96,7 @@ public final class BroadcastStateMachine {
 		this.self = self;
 		this.log.trim(now);
 		if (session != null && !session.equals(this.session)) {
-			if (hasJoined()) {
-				// a sender may have come and gone while this instance saw no list
-				this.listener.onGap(null, now, "this instance had lost its session");
-			}
+			this.sessionGapPending = hasJoined();
 			this.session = session;
 			this.registeredAt = now;
 			this.others.values().forEach((other) -> other.knowsThisInstance = false);
@@ -115,6 +115,24 @@ public final class BroadcastStateMachine {
 		this.others.values()
 			.removeIf((other) -> other.state == State.GONE
 					&& now - Math.max(other.listedAt, other.caughtUpAt) > RETENTION);
+		if (this.sessionGapPending) {
+			reportSessionGap(now);
+		}
+	}
+
+	/**
+	 * A lost session is a gap, because a sender may have come and gone while this
+	 * instance saw no list. The running senders' messages are fetched first. Listeners
+	 * would otherwise reload, and then get messages that are older than what they loaded.
+	 */
+	private void reportSessionGap(long now) {
+		boolean caughtUp = this.others.values()
+			.stream()
+			.allMatch((other) -> !other.isRunning() || (other.knowsThisInstance && other.leaseFromIt > now));
+		if (caughtUp || now > this.registeredAt + JOIN_TIMEOUT) {
+			this.sessionGapPending = false;
+			this.listener.onGap(null, this.registeredAt, "this instance had lost its session");
+		}
 	}
 
 	/**
@@ -198,7 +216,7 @@ public final class BroadcastStateMachine {
 
 	/** Returns the time until which this instance may answer from its caches. */
 	public long currentUntil() {
-		long until = (this.end == null) ? this.listValidUntil : NEVER;
+		long until = (this.end == null && !this.sessionGapPending) ? this.listValidUntil : NEVER;
 		for (Other other : this.others.values()) {
 			if (other.isRunning()) {
 				until = Math.min(until, other.leaseFromIt);

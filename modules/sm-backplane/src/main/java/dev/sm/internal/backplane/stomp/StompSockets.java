@@ -35,7 +35,10 @@ import org.springframework.web.socket.handler.WebSocketSessionDecorator;
  */
 public final class StompSockets implements WebSocketMessageBrokerConfigurer, Ordered {
 
-	private static final Duration SPREAD = Duration.ofSeconds(3);
+	/** Gives Spring's outbound threads time to write the messages from before a gap. */
+	private static final Duration CLOSE_DELAY = Duration.ofMillis(600);
+
+	private static final Duration SPREAD = Duration.ofMillis(2400);
 
 	private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -116,7 +119,7 @@ public final class StompSockets implements WebSocketMessageBrokerConfigurer, Ord
 		List<Socket> sockets = List.copyOf(this.open.values());
 		for (int i = 0; i < sockets.size(); i++) {
 			Socket socket = sockets.get(i);
-			this.ticker.later(SPREAD.toNanos() * i / sockets.size(),
+			this.ticker.later(CLOSE_DELAY.toNanos() + SPREAD.toNanos() * i / sockets.size(),
 					() -> this.closers.execute(socket::closeForRestart));
 		}
 	}

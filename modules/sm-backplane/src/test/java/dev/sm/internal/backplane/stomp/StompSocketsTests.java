@@ -57,7 +57,7 @@ class StompSocketsTests {
 		List<WebSocketSession> before = List.of(open("a"), open("b"), open("c"));
 		this.sockets.closeGradually();
 		WebSocketSession after = open("d");
-		assertThat(this.timers).containsOnlyKeys(0L, 1_000_000_000L, 2_000_000_000L);
+		assertThat(this.timers).containsOnlyKeys(600_000_000L, 1_400_000_000L, 2_200_000_000L);
 		this.timers.values().forEach(Runnable::run);
 		for (WebSocketSession session : before) {
 			awaitClose(session);
