@@ -10,6 +10,8 @@ from harness import App
 from pages import BLOCKS, block, check_blocks, check_runners
 
 BLOCKS_RUN_ELSEWHERE = {
+    block("choosing", "caches.enabled"): "BackplaneGuideTests#cachesAreInStepAndKeepTheirMeters",
+    block("choosing", "class Stock {"): "StockTests#anOrderTakesFromStock",
     block("messages", "class Stock {"): "StockTests#anOrderTakesFromStock",
     block("testing", "class StockTests"): "StockTests#anOrderTakesFromStock",
     block("from-async", "-@ApplicationModuleListener"): "StockTests#anOrderTakesFromStock",

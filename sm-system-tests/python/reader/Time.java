@@ -20,7 +20,11 @@ class Time {
 	}
 
 	void strikeThree() {
-		this.now = this.now.plusSeconds(3600);
+		advance(3600);
+	}
+
+	void advance(long seconds) {
+		this.now = this.now.plusSeconds(seconds);
 	}
 
 }
