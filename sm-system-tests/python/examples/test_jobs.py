@@ -61,6 +61,15 @@ def from_shedlock(run, old, new, without_lock):
     eventually(lambda: b.ask(f"{JOBS}.status('invoices').lastSuccess"), "2026-01-01T03:00:00Z")
 
 
+@example(App("jobs setup", "RegisteredBilling", DATABASE), App("jobs setup", "ConfiguredBilling Time", f"{SM} {DATABASE}"))
+def from_scheduling_configurer(run, old, new):
+    database = run.database()
+    before = run.start(old, "--billing.cron=* * * * * *", *database)
+    eventually(lambda: printed("Sending invoices", before))
+    before.stop()
+    invoices_go_out_once("invoices", *run.two(new, SHARED, "--billing.cron=0 0 3 * * *", *database))
+
+
 @example(*releases("DbSchedulerBilling", "Billing", "com.github.kagkarlsson:db-scheduler-spring-boot-4-starter:16.12.0"),
          App("jobs setup", "Billing Time", f"{SM} {DATABASE}", replace=('cron = "0 0 3 * * *"', code("reference/switching", 'cron = "-"')), idle=True))
 def from_db_scheduler(run, old, new, switched_off):

@@ -1,0 +1,17 @@
+package dev.sm.docs;
+
+import dev.sm.job.ShardScheduled;
+
+import org.springframework.stereotype.Service;
+
+@Service
+class ConfiguredBilling {
+
+	// tag::after[]
+	@ShardScheduled(name = "invoices", cron = "${billing.cron}")
+	void sendInvoices() {
+		System.out.println("Sending invoices");
+	}
+	// end::after[]
+
+}
