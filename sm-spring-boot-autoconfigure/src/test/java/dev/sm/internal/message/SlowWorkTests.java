@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import dev.sm.fixture.DatabaseBeans;
 import dev.sm.internal.call.Instances;
+import dev.sm.internal.concurrent.ThreadTicker;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.job.JobRun;
 import dev.sm.job.ShardScheduled;
@@ -28,6 +30,9 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -90,6 +95,29 @@ class SlowWorkTests {
 		IntStream.range(0, 12).forEach((key) -> this.owner.mails.send("key" + key, "hangs"));
 		await().until(() -> this.owner.hanging.get() >= 7);
 		assertOtherWorkGoesOn();
+	}
+
+	@Test
+	void callbacksAfterACommitKeepTheirPermitAndCanBeginATransaction(CapturedOutput output) {
+		IntStream.range(0, 16).forEach((key) -> this.owner.orders.send("key" + key, "is audited"));
+		await().until(() -> this.owner.hanging.get() >= 4 && output.getAll().contains("and goes on waiting"));
+		assertThat(this.owner.hanging).hasValue(4);
+		assertOtherWorkGoesOn();
+		this.owner.released.complete(true);
+		await().until(() -> this.owner.audits.get() == 16);
+	}
+
+	@Test
+	void listenerThatReturnsAfterTheInterruptOfAShutdownKeepsItsMessage() {
+		this.owner.letters.send("first", "is interrupted");
+		await().until(() -> this.owner.letterThread.isDone());
+		// the pool stays open until the listener's thread has ended
+		this.owner.context.stop();
+		this.owner.context.getBeansOfType(ThreadTicker.class).values().forEach(ThreadTicker::close);
+		await().until(() -> !this.owner.letterThread.join().isAlive());
+		Office next = start("b");
+		next.released.complete(true);
+		await().until(next.letterThread::isDone);
 	}
 
 	@Test
@@ -170,6 +198,14 @@ class SlowWorkTests {
 
 		final Inbox<String> pings;
 
+		final Inbox<String> orders;
+
+		final AtomicInteger audits = new AtomicInteger();
+
+		final Inbox<String> letters;
+
+		final CompletableFuture<Thread> letterThread = new CompletableFuture<>();
+
 		volatile boolean billingHangs;
 
 		Office(ConfigurableApplicationContext context, Inboxes inboxes, ShardManager shards,
@@ -183,6 +219,34 @@ class SlowWorkTests {
 						this.mailAttempts.add(mail.attempt());
 					}));
 			this.pings = inboxes.transactional("pings", String.class, (ping) -> this.pingAttempts.add(ping.attempt()));
+			this.orders = inboxes.atLeastOnce("orders", String.class, (order) -> auditAfterCommit(manager));
+			this.letters = inboxes.atLeastOnce("letters", String.class, (letter) -> workUntilInterrupted());
+		}
+
+		private void auditAfterCommit(PlatformTransactionManager manager) {
+			TransactionTemplate transaction = new TransactionTemplate(manager);
+			transaction.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+			TransactionSynchronization audit = new TransactionSynchronization() {
+
+				@Override
+				public void afterCompletion(int status) {
+					hang();
+					transaction.executeWithoutResult((inner) -> Office.this.audits.incrementAndGet());
+				}
+
+			};
+			transaction
+				.executeWithoutResult((status) -> TransactionSynchronizationManager.registerSynchronization(audit));
+		}
+
+		private void workUntilInterrupted() {
+			this.letterThread.complete(Thread.currentThread());
+			try {
+				this.released.get();
+			}
+			catch (InterruptedException | ExecutionException ex) {
+				Thread.currentThread().interrupt();
+			}
 		}
 
 		@ShardScheduled(name = "billing", fixedDelay = 100)

@@ -18,6 +18,8 @@ import org.slf4j.event.Level;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Limits the transactions that run for shards, before they take a connection from the
@@ -79,12 +81,9 @@ final class TransactionLimiter implements TransactionExecutionListener {
 			return;
 		}
 		ListenerScope listener = ListenerScope.current();
-		Runnable release = (listener != null) ? acquireForListener(listener, ManagedShard.of(shard))
-				: acquireWithTimeout(transaction);
-		CURRENT_PERMIT.set(new Permit(transaction, () -> {
-			CURRENT_PERMIT.remove();
-			release.run();
-		}));
+		CURRENT_PERMIT.set(
+				(listener != null) ? new Permit(transaction, null, acquireForListener(listener, ManagedShard.of(shard)))
+						: acquireWithTimeout(transaction));
 	}
 
 	/**
@@ -138,35 +137,25 @@ final class TransactionLimiter implements TransactionExecutionListener {
 		return true;
 	}
 
-	/**
-	 * Waits for the permits of a call, a job or a handler, and returns the action that
-	 * releases them.
-	 */
-	private Runnable acquireWithTimeout(TransactionExecution transaction) {
+	/** Waits for the permits of a call, a job or a handler. */
+	private Permit acquireWithTimeout(TransactionExecution transaction) {
 		long deadlineNanos = System.nanoTime() + this.timeout.toNanos();
-		Runnable releaseKeyPermit = acquireKeyPermit(transaction.isReadOnly() ? null : CurrentShard.key(),
-				deadlineNanos);
+		// a job or a handler's callback has no key
+		CurrentShard.Key key = transaction.isReadOnly() ? null : CurrentShard.key();
+		Runnable releaseKeyPermit = (key != null) ? acquireKeyPermit(key, deadlineNanos) : null;
 		if (!acquire(this.connectionPermits, deadlineNanos)) {
-			releaseKeyPermit.run();
+			if (releaseKeyPermit != null) {
+				releaseKeyPermit.run();
+			}
 			throw new CannotCreateTransactionException("A transaction did not get a connection within "
 					+ this.timeout.toMillis() + " ms, because those of other keys have them all. Keep them short, or "
 					+ "raise 'spring.datasource.hikari.maximum-pool-size'");
 		}
-		return () -> {
-			this.connectionPermits.release();
-			releaseKeyPermit.run();
-		};
+		return new Permit(transaction, releaseKeyPermit, this.connectionPermits::release);
 	}
 
-	/**
-	 * Waits for one of a key's permits, and returns the action that releases it. A job or
-	 * a handler's callback has no key, and does not wait here.
-	 */
-	private Runnable acquireKeyPermit(CurrentShard.@Nullable Key key, long deadlineNanos) {
-		if (key == null) {
-			return () -> {
-			};
-		}
+	/** Waits for one of a key's permits, and returns the action that releases it. */
+	private Runnable acquireKeyPermit(CurrentShard.Key key, long deadlineNanos) {
 		KeyLimit limit = this.keyLimits.merge(key, new KeyLimit(new Semaphore(MAX_PER_KEY, true), 1),
 				(old, first) -> old.plus(1));
 		if (!acquire(limit.permits(), deadlineNanos)) {
@@ -201,13 +190,72 @@ final class TransactionLimiter implements TransactionExecutionListener {
 	@Override
 	public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
 		Permit permit = CURRENT_PERMIT.get();
-		if (permit != null && permit.transaction() == transaction) {
-			TransactionListeners.afterCompletion(permit.release());
+		if (permit == null || permit.transaction != transaction) {
+			return;
+		}
+		if (TransactionSynchronizationManager.isSynchronizationActive()) {
+			TransactionSynchronizationManager.registerSynchronization(permit);
+		}
+		else {
+			permit.afterCompletion(TransactionSynchronization.STATUS_UNKNOWN);
 		}
 	}
 
-	/** The right of a transaction to be open, and the action that gives it back. */
-	private record Permit(TransactionExecution transaction, Runnable release) {
+	private static void releaseConnectionPermit(TransactionExecution transaction) {
+		Permit permit = CURRENT_PERMIT.get();
+		if (permit != null && permit.transaction == transaction) {
+			CURRENT_PERMIT.remove();
+			permit.releaseConnection.run();
+		}
+	}
+
+	/**
+	 * Releases the permit for a connection after the application's callbacks, which still
+	 * hold that connection. If they needed a new permit for a transaction of their own,
+	 * they would wait for threads that wait for their connections.
+	 */
+	static final class Releaser implements TransactionExecutionListener {
+
+		@Override
+		public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+			releaseConnectionPermit(transaction);
+		}
+
+		@Override
+		public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+			releaseConnectionPermit(transaction);
+		}
+
+	}
+
+	/** The right of a transaction to be open, and the actions that give it back. */
+	private static final class Permit implements TransactionSynchronization {
+
+		private final TransactionExecution transaction;
+
+		private final @Nullable Runnable releaseKey;
+
+		private final Runnable releaseConnection;
+
+		Permit(TransactionExecution transaction, @Nullable Runnable releaseKey, Runnable releaseConnection) {
+			this.transaction = transaction;
+			this.releaseKey = releaseKey;
+			this.releaseConnection = releaseConnection;
+		}
+
+		/** The key's rows are unlocked now, so its next transaction need not wait. */
+		@Override
+		public void afterCompletion(int status) {
+			if (this.releaseKey != null) {
+				this.releaseKey.run();
+			}
+			// Spring may not call the Releaser then, as when a callback has thrown a
+			// TransactionException before the commit.
+			if (status == STATUS_UNKNOWN) {
+				releaseConnectionPermit(this.transaction);
+			}
+		}
+
 	}
 
 	/** The permits of one key, and the number of transactions that hold or await one. */

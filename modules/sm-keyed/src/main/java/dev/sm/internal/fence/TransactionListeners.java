@@ -57,6 +57,8 @@ public final class TransactionListeners {
 			int poolSize = routes ? Integer.MAX_VALUE : ApplicationPool.size(dataSource).orElse(Integer.MAX_VALUE);
 			all.add(this.limiters.computeIfAbsent(dataSource,
 					(same) -> new TransactionLimiter(this.permitTimeout, poolSize)));
+			// first, so that another listener that throws cannot leak the permit
+			all.add(0, new TransactionLimiter.Releaser());
 			// The reaper runs a statement when a transaction begins, which would make a
 			// lazy connection choose its database too early. It also searches only one
 			// database, so it cannot serve a routing data source.

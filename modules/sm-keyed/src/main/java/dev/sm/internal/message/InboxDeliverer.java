@@ -213,6 +213,10 @@ public final class InboxDeliverer<M> {
 		ActiveDelivery delivery = new ActiveDelivery(message);
 		this.context.run(message.context(),
 				() -> runInScope(prepareCall(this.listeners.forRow(message), List.of(delivery))));
+		// A shutdown interrupts the listeners of the shards that it has given up. One
+		// that
+		// returns then may have done only a part of its work, so its message must stay.
+		shard.requireHeld();
 		NewMessage rescheduled = delivery.rescheduled();
 		if (rescheduled == null && this.table.remover().canRemoveUnlocked() && deleteInGroup.getAsBoolean()) {
 			store(() -> this.groupDelete.remove(message));
