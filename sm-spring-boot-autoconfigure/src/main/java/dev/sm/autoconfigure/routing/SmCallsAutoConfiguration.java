@@ -27,6 +27,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
@@ -126,6 +127,11 @@ public final class SmCallsAutoConfiguration {
 	@Bean
 	PortServicesLifecycle smPortServicesLifecycle(CallsLifecycle port) {
 		return new PortServicesLifecycle(port);
+	}
+
+	@Bean
+	LateExecutorsLifecycle smLateExecutorsLifecycle(ConfigurableApplicationContext context, CallsLifecycle port) {
+		return new LateExecutorsLifecycle(context, port);
 	}
 
 	record Declarations(List<KeyedDeclaration> all) {

@@ -141,8 +141,6 @@ public final class Backplane implements PortService {
 	/**
 	 * Runs work that ends with an eviction, and holds back what it {@linkplain #publish
 	 * publishes} until then. A listener would otherwise find the old value in its cache.
-	 * @throws IllegalStateException without running the work, if the others no longer
-	 * read from this instance
 	 */
 	public <T extends @Nullable Object> T holdingBack(Supplier<T> work) {
 		if (this.heldBack.get() != null) {
@@ -168,12 +166,16 @@ public final class Backplane implements PortService {
 	 * Sends a message now, also in a transaction, and does not wait.
 	 * @param body the message; an empty one tells the subscribers of a gap
 	 * @throws IllegalArgumentException if it is too large
-	 * @throws IllegalStateException if the others no longer read from this instance
 	 */
 	public Broadcast publishToOthers(String topic, byte[] body) {
 		checkSize(topic, body);
 		return getLocked(() -> {
-			checkNotStopped();
+			// Throwing would undo the writes of code that knows nothing of the backplane.
+			if (hasLeftOthers()) {
+				this.warnings.atLevel(Level.ERROR, topic)
+					.log("A message on the topic '{}' cannot reach the other instances, because this one has stopped. They keep their old values. Finish such work before beans are destroyed, for example in a ThreadPoolTaskExecutor bean",
+							topic);
+			}
 			this.published.signalAll();
 			return this.machine.publish(topic, body, now());
 		});
@@ -185,22 +187,18 @@ public final class Backplane implements PortService {
 						+ MAX_MESSAGE_BYTES + ". Send an id, and let its receivers load the content");
 	}
 
-	private void checkNotStopped() {
-		Assert.state(this.stage.compareTo(Stage.STOPPING) < 0 || this.machine.isAlone(),
-				"A broadcast or an eviction cannot reach the other instances, because this one has stopped. Finish such work before beans are destroyed, for example in a SmartLifecycle");
+	/** Whether this instance has stopped, while other instances run. */
+	boolean hasLeftOthers() {
+		return getLocked(() -> this.stage.compareTo(Stage.STOPPING) >= 0 && !this.machine.isAlone());
 	}
 
 	/**
 	 * Announces that a transaction or a method will publish when it ends. Until the
 	 * {@linkplain #release() release}, this instance does not promise the others that
 	 * they have all its messages.
-	 * @throws IllegalStateException if the others no longer read from this instance
 	 */
 	public void reserve() {
-		locked(() -> {
-			checkNotStopped();
-			this.reservations++;
-		});
+		locked(() -> this.reservations++);
 	}
 
 	public void release() {
@@ -213,7 +211,7 @@ public final class Backplane implements PortService {
 	public void awaitDelivery(Broadcast message) {
 		locked(() -> {
 			boolean canJoin = this.stage == Stage.RUNNING && Thread.currentThread() != this.starter;
-			if (canJoin || this.machine.hasJoined()) {
+			if (this.stage != Stage.STOPPED && (canJoin || this.machine.hasJoined())) {
 				await(this.progressed, BroadcastStateMachine.JOIN_TIMEOUT,
 						() -> this.machine.isDelivered(message, now()));
 			}

@@ -64,6 +64,8 @@ public final class DefaultBroadcasts implements Broadcasts {
 	}
 
 	private void publish(String topic, byte[] json) {
+		Assert.state(!this.backplane.hasLeftOthers(), () -> "A message on the topic '" + topic
+				+ "' cannot reach the other instances, because this one has stopped. Finish such work before beans are destroyed, for example in a ThreadPoolTaskExecutor bean");
 		if (TransactionSynchronizationManager.isSynchronizationActive()
 				&& TransactionSynchronizationManager.isActualTransactionActive()) {
 			Backplane.checkSize(topic, json);

@@ -52,7 +52,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 /** Two application contexts with Spring's caching and transactions. */
@@ -374,10 +373,12 @@ class CoherentCachesTests {
 	}
 
 	@Test
-	void afterTheStopAnEvictingMethodDoesNotRun() {
+	@ExtendWith(OutputCaptureExtension.class)
+	void afterTheStopAnEvictingMethodStillRunsAndAnErrorIsLogged(CapturedOutput output) {
 		start();
 		this.nodeA.stop();
-		assertThatIllegalStateException().isThrownBy(() -> this.a.prices.put("k", () -> fail("it has run")));
+		this.a.inTransaction(() -> assertThat(this.a.prices.put("k", () -> "late")).isEqualTo("late"));
+		assertThat(output).contains("'sm.caches' cannot reach the other instances");
 	}
 
 	@Test

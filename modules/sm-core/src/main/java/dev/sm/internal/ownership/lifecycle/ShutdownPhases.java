@@ -27,11 +27,14 @@ public final class ShutdownPhases {
 	 */
 	public static final int LONG_POLLS = OWNERSHIP - 256;
 
+	/** Follows the phase of Spring's executors, and waits for those that skip it. */
+	public static final int LATE_EXECUTORS = Integer.MAX_VALUE / 2 - 1;
+
 	/**
 	 * The backplane stops after the web server and Spring's executors, whose work may
 	 * still publish. It needs the session to pass on its last messages.
 	 */
-	public static final int BACKPLANE = Integer.MAX_VALUE / 2 - 1;
+	public static final int BACKPLANE = LATE_EXECUTORS - 1;
 
 	/**
 	 * The session ends after the web server and Spring's executors have stopped, because
