@@ -38,7 +38,9 @@ class DocsTests {
 	static Stream<Path> pages() throws IOException {
 		List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md"), ROOT.resolve("modules/README.md")));
 		try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
-			docs.filter((page) -> page.toString().endsWith(".md")).forEach(pages::add);
+			docs.filter((page) -> page.toString().endsWith(".md"))
+				.filter((page) -> !page.startsWith(ROOT.resolve("docs/node_modules")))
+				.forEach(pages::add);
 		}
 		return pages.stream();
 	}
