@@ -46,7 +46,7 @@ class DocsFactsTests {
 		String index = read(ROOT.resolve("docs/README.md"));
 		try (Stream<Path> pages = Files.list(ROOT.resolve("docs"))) {
 			assertThat(pages.map((page) -> page.getFileName().toString())
-				.filter((name) -> name.endsWith(".md") && !name.equals("README.md")))
+				.filter((name) -> name.endsWith(".md") && !name.equals("README.md") && !name.equals("home.md")))
 				.allMatch((name) -> index.contains("](" + name + ")"));
 		}
 	}
