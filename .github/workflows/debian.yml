@@ -48,6 +48,11 @@ jobs:
         run: |
           micromamba create -q -y -p /opt/jdk -c conda-forge openjdk=25
           echo JAVA_NEWEST_HOME=/opt/jdk/lib/jvm >> "$GITHUB_ENV"
+      - name: Install Node.js for the nightly part 'site'
+        if: inputs.script == '.ci/nightly'
+        uses: actions/setup-node@v5
+        with:
+          node-version: 22
       - name: Run ${{ inputs.script }}
         env:
           SCRIPT: ${{ inputs.script }}
