@@ -9,7 +9,6 @@ import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.boot.autoconfigure.task.TaskExecutionAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
@@ -49,7 +48,8 @@ final class LateExecutorsLifecycle implements SmartLifecycle {
 		this.running = false;
 		if (this.context.isClosed() && (this.port.hasKeyedWork() || !this.port.services().isEmpty())) {
 			awaitPools();
-			awaitVirtualThreads();
+			awaitVirtualThreads("taskScheduler", "spring.task.scheduling.shutdown.await-termination");
+			awaitVirtualThreads("applicationTaskExecutor", "spring.task.execution.shutdown.await-termination");
 		}
 	}
 
@@ -67,7 +67,7 @@ final class LateExecutorsLifecycle implements SmartLifecycle {
 			wasIdle = busy.isEmpty();
 			if (!wasIdle && System.nanoTime() - deadline > 0) {
 				logger.warn(
-						"The executors {} still have tasks after {} s of the shutdown, and these can no longer reach other instances. Raise 'spring.lifecycle.timeout-per-shutdown-phase' if they need to",
+						"The executors {} still have tasks after {} s of the shutdown, and these can no longer reach other instances. End loops on ContextClosedEvent, or raise 'spring.lifecycle.timeout-per-shutdown-phase'",
 						busy, budget.toSeconds());
 				return;
 			}
@@ -85,14 +85,12 @@ final class LateExecutorsLifecycle implements SmartLifecycle {
 	}
 
 	/**
-	 * Boot's executor for virtual threads does not show its tasks. Closing it waits for
-	 * them, for as long as the application has configured.
+	 * Boot's scheduler and executor for virtual threads do not show their tasks. Closing
+	 * one waits for them, for as long as the application has configured.
 	 */
-	private void awaitVirtualThreads() {
-		Object bean = this.context.getBeanFactory()
-			.getSingleton(TaskExecutionAutoConfiguration.APPLICATION_TASK_EXECUTOR_BEAN_NAME);
-		if (bean instanceof SimpleAsyncTaskExecutor executor && this.context.getEnvironment()
-			.getProperty("spring.task.execution.shutdown.await-termination", Boolean.class, false)) {
+	private void awaitVirtualThreads(String beanName, String property) {
+		if (this.context.getBeanFactory().getSingleton(beanName) instanceof SimpleAsyncTaskExecutor executor
+				&& this.context.getEnvironment().getProperty(property, Boolean.class, false)) {
 			executor.close();
 		}
 	}

@@ -21,7 +21,9 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.task.AsyncTaskExecutor;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -54,6 +56,14 @@ class LateExecutorsTests {
 				this.runner.withBean("applicationTaskExecutor", SimpleAsyncTaskExecutor.class, () -> executor));
 	}
 
+	@Test
+	void thePortOutlastsScheduledTasksThatHaveAThreadEach() {
+		SimpleAsyncTaskScheduler scheduler = new SimpleAsyncTaskScheduler();
+		scheduler.setTaskTerminationTimeout(30_000);
+		assertThatTasksEndFirst(this.runner.withPropertyValues("spring.task.scheduling.shutdown.await-termination=true")
+			.withBean("taskScheduler", SimpleAsyncTaskScheduler.class, () -> scheduler));
+	}
+
 	private void assertThatTasksEndFirst(ApplicationContextRunner runner) {
 		List<String> events = new CopyOnWriteArrayList<>();
 		doAnswer((call) -> events.add("stop")).when(this.service).stop();
@@ -82,7 +92,7 @@ class LateExecutorsTests {
 	}
 
 	private static Executor executor(ApplicationContext context) {
-		return context.getBean("applicationTaskExecutor", Executor.class);
+		return context.getBean(AsyncTaskExecutor.class);
 	}
 
 }
