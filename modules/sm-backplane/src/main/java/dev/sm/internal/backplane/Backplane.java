@@ -173,7 +173,7 @@ public final class Backplane implements PortService {
 			// Throwing would undo the writes of code that knows nothing of the backplane.
 			if (hasLeftOthers()) {
 				this.warnings.atLevel(Level.ERROR, topic)
-					.log("A message on the topic '{}' cannot reach the other instances, because this one has stopped. They keep their old values. Finish such work before beans are destroyed, for example in a ThreadPoolTaskExecutor bean",
+					.log("A message on the topic '{}' cannot reach the other instances, because this one has stopped. Finish such work before beans are destroyed, for example in a ThreadPoolTaskExecutor bean",
 							topic);
 			}
 			this.published.signalAll();

@@ -1,6 +1,7 @@
 package dev.sm.internal.backplane;
 
 import dev.sm.internal.backplane.protocol.Broadcast;
+import dev.sm.internal.backplane.protocol.BroadcastStateMachine;
 
 /**
  * Gets the messages of one topic. The {@link Backplane} calls it under its lock, so it
@@ -12,5 +13,9 @@ public interface Subscriber {
 
 	/** Is called after messages may have been missed. */
 	void onGap();
+
+	/** See {@link BroadcastStateMachine.Listener#onSenderExit}. */
+	default void onSenderExit() {
+	}
 
 }

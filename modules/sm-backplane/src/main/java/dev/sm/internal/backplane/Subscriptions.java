@@ -58,6 +58,11 @@ final class Subscriptions implements BroadcastStateMachine.Listener {
 		}
 	}
 
+	@Override
+	public void onSenderExit(String topic) {
+		this.byTopic.getOrDefault(topic, List.of()).forEach((subscription) -> subscription.subscriber.onSenderExit());
+	}
+
 	/**
 	 * Reports a gap after a pause, and lets all subscriptions begin again. The others'
 	 * logs are then read from their start, which would otherwise repeat messages.

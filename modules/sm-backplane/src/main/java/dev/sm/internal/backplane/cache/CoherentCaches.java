@@ -271,6 +271,15 @@ public final class CoherentCaches implements Subscriber {
 	}
 
 	/**
+	 * A background thread can write until its pool closes, which is after the backplane
+	 * has stopped. The old values of those keys would otherwise stay here.
+	 */
+	@Override
+	public void onSenderExit() {
+		onGap();
+	}
+
+	/**
 	 * Gives some evictions the next version, and lets loads see it only afterwards. So a
 	 * load that begins among them overlaps them all. It could otherwise fill one cache
 	 * again from another, which still has the old value.

@@ -48,6 +48,12 @@ public final class BroadcastStateMachine {
 	 */
 	private static final long RETENTION = Duration.ofHours(1).toNanos();
 
+	/** How long a process usually lives on, at most, after its orderly stop. */
+	private static final long EXIT_TIMEOUT = Duration.ofSeconds(5).toNanos();
+
+	/** A sender has finished with a topic if it has not used it for this long. */
+	private static final long IDLE_TIMEOUT = Duration.ofMinutes(1).toNanos();
+
 	private final BroadcastLog log;
 
 	private final Listener listener;
@@ -110,6 +116,12 @@ public final class BroadcastStateMachine {
 			}
 			else if (other.state != State.GONE) {
 				onUnlisted(other, now);
+			}
+			else if (other.end != null && !other.exited && now > other.listedAt + EXIT_TIMEOUT) {
+				other.exited = true;
+				other.end.stream()
+					.filter((last) -> last.publishedAt() > other.listedAt - IDLE_TIMEOUT)
+					.forEach((last) -> this.listener.onSenderExit(last.topic()));
 			}
 		});
 		this.others.values()
@@ -318,6 +330,13 @@ public final class BroadcastStateMachine {
 		 */
 		void onGap(@Nullable String topic, long until, String reason);
 
+		/**
+		 * Is called some seconds after a sender's orderly stop, for each topic that it
+		 * was still using. Threads that nobody has stopped may have worked on until then.
+		 */
+		default void onSenderExit(String topic) {
+		}
+
 	}
 
 	private enum State {
@@ -364,6 +383,9 @@ public final class BroadcastStateMachine {
 
 		/** Its last message on each topic, once it is known to have stopped in order. */
 		private @Nullable List<Broadcast> end;
+
+		/** Whether its process counts as ended, after an orderly stop. */
+		private boolean exited;
 
 		Other(String name, long now) {
 			this.name = name;

@@ -374,11 +374,16 @@ class CoherentCachesTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void afterTheStopAnEvictingMethodStillRunsAndAnErrorIsLogged(CapturedOutput output) {
+	void afterTheStopAnEvictingMethodStillRunsAndTheOthersClearTheirCaches(CapturedOutput output) {
 		start();
+		this.a.prices.evict("earlier");
+		this.b.prices.get("k", () -> "old");
+		assertThat(this.b.keys()).isNotEmpty();
 		this.nodeA.stop();
 		this.a.inTransaction(() -> assertThat(this.a.prices.put("k", () -> "late")).isEqualTo("late"));
 		assertThat(output).contains("'sm.caches' cannot reach the other instances");
+		await().atMost(Duration.ofSeconds(30)).until(() -> this.b.keys().isEmpty());
+		assertThat(this.b.backplane.status().gaps()).isEmpty();
 	}
 
 	@Test
