@@ -122,6 +122,14 @@ final class CallsLifecycle implements SmartLifecycle, Notifier, Peers {
 				|| !this.context.getBean(MessageRuntime.class).names().isEmpty();
 	}
 
+	/**
+	 * Whether the application's own threads use the port. Messages also arrive without
+	 * it.
+	 */
+	boolean isUsedByTheApplication() {
+		return !this.context.getBean(Declarations.class).all().isEmpty() || !services().isEmpty();
+	}
+
 	@Override
 	public void start() {
 		MessageRuntime messages = this.context.getBean(MessageRuntime.class);

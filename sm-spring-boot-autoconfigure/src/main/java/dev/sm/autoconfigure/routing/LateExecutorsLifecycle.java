@@ -46,7 +46,7 @@ final class LateExecutorsLifecycle implements SmartLifecycle {
 	@Override
 	public void stop() {
 		this.running = false;
-		if (this.context.isClosed() && (this.port.hasKeyedWork() || !this.port.services().isEmpty())) {
+		if (this.context.isClosed() && this.port.isUsedByTheApplication()) {
 			awaitPools();
 			awaitVirtualThreads("taskScheduler", "spring.task.scheduling.shutdown.await-termination");
 			awaitVirtualThreads("applicationTaskExecutor", "spring.task.execution.shutdown.await-termination");
