@@ -11,6 +11,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
+import javax.sql.DataSource;
+
 import dev.sm.fixture.DatabaseBeans;
 import dev.sm.internal.call.Instances;
 import dev.sm.internal.concurrent.ThreadTicker;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -95,6 +98,21 @@ class SlowWorkTests {
 		IntStream.range(0, 12).forEach((key) -> this.owner.mails.send("key" + key, "hangs"));
 		await().until(() -> this.owner.hanging.get() >= 7);
 		assertOtherWorkGoesOn();
+	}
+
+	@Test
+	void listenersThatHoldAConnectionLeaveSomeForTheirNestedQueries() {
+		IntStream.range(0, 16).forEach((key) -> this.owner.reports.send("key" + key, "hangs in a query"));
+		await().during(Duration.ofSeconds(1)).until(() -> this.owner.hanging.get() == 8);
+		assertOtherWorkGoesOn();
+		this.owner.released.complete(true);
+		await().until(() -> this.owner.hanging.get() == 16);
+	}
+
+	@Test
+	void listenersThatHoldNoConnectionGetAllWorkers() {
+		IntStream.range(0, 20).forEach((key) -> this.owner.letters.send("key" + key, "hangs"));
+		await().until(() -> this.owner.hanging.get() == 16);
 	}
 
 	@Test
@@ -202,6 +220,8 @@ class SlowWorkTests {
 
 		final AtomicInteger audits = new AtomicInteger();
 
+		final Inbox<String> reports;
+
 		final Inbox<String> letters;
 
 		final CompletableFuture<Thread> letterThread = new CompletableFuture<>();
@@ -209,7 +229,7 @@ class SlowWorkTests {
 		volatile boolean billingHangs;
 
 		Office(ConfigurableApplicationContext context, Inboxes inboxes, ShardManager shards,
-				PlatformTransactionManager manager) {
+				PlatformTransactionManager manager, DataSource pool) {
 			this.context = context;
 			this.shards = shards;
 			this.exports = inboxes.transactional("exports", String.class, (export) -> hang());
@@ -220,6 +240,12 @@ class SlowWorkTests {
 					}));
 			this.pings = inboxes.transactional("pings", String.class, (ping) -> this.pingAttempts.add(ping.attempt()));
 			this.orders = inboxes.atLeastOnce("orders", String.class, (order) -> auditAfterCommit(manager));
+			JdbcTemplate jdbc = new JdbcTemplate(pool);
+			this.reports = inboxes.atLeastOnce("reports", String.class,
+					(report) -> jdbc.query("select 1", (row, index) -> {
+						hang();
+						return jdbc.queryForObject("select 2", Integer.class);
+					}));
 			this.letters = inboxes.atLeastOnce("letters", String.class, (letter) -> workUntilInterrupted());
 		}
 
@@ -241,6 +267,7 @@ class SlowWorkTests {
 
 		private void workUntilInterrupted() {
 			this.letterThread.complete(Thread.currentThread());
+			this.hanging.incrementAndGet();
 			try {
 				this.released.get();
 			}

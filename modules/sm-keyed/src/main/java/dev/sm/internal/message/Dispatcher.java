@@ -83,6 +83,11 @@ final class Dispatcher {
 	/** Hikari's default, for a pool that does not tell its size. */
 	private static final int DEFAULT_POOL_SIZE = 10;
 
+	private static final int DEFAULT_CONCURRENCY = 16;
+
+	/** As many as Boot has threads for {@code @Async}, whatever the size of the pool. */
+	private static final int MIN_CONCURRENCY = 8;
+
 	/**
 	 * For how long after the takeover from a crashed owner the suspect messages are
 	 * delivered one at a time, so that another crash points to one message.
@@ -145,9 +150,12 @@ final class Dispatcher {
 		this.shards = shards;
 		this.ticker = ticker;
 		this.pollInterval = settings.pollInterval();
-		int transactions = Objects.requireNonNullElse(settings.transactions(),
-				Math.max(1, this.table.database().poolSize().orElse(DEFAULT_POOL_SIZE) * 7 / 10));
-		this.queue = new KeyTaskQueue(settings.concurrency(), transactions, this.pollInterval, ticker.nanoTime());
+		int poolSize = this.table.database().poolSize().orElse(DEFAULT_POOL_SIZE);
+		int transactions = Objects.requireNonNullElse(settings.transactions(), Math.max(1, poolSize * 7 / 10));
+		int concurrency = Objects.requireNonNullElse(settings.concurrency(), DEFAULT_CONCURRENCY);
+		int minConcurrency = Objects.requireNonNullElse(settings.concurrency(),
+				Math.min(Math.max(MIN_CONCURRENCY, poolSize - 2), concurrency));
+		this.queue = new KeyTaskQueue(minConcurrency, concurrency, transactions, this.pollInterval, ticker.nanoTime());
 	}
 
 	Map<String, DeclaredInbox<?>> inboxes() {
@@ -193,23 +201,24 @@ final class Dispatcher {
 	}
 
 	/**
-	 * Starts all tasks that may run now. Also starts the next poll if it is due, or else
-	 * schedules a wake-up for it.
+	 * Starts all tasks that may run now. Also starts the next poll if it is due, and
+	 * schedules a wake-up for the next poll or change of a limit.
 	 */
 	private synchronized void dispatch() {
+		long updateAt = this.queue.updateLimits(this.table.database()::isPoolBusy, this.ticker.nanoTime());
 		for (List<KeyTask> next = this.queue.begin(); !next.isEmpty(); next = this.queue.begin()) {
 			List<KeyTask> tasks = next;
 			this.ticker.execute(() -> run(tasks));
 		}
 		long now = this.ticker.nanoTime();
-		long pollAt = this.queue.nextPoll();
-		if (pollAt <= now) {
+		if (this.queue.nextPoll() <= now) {
 			List<String> inboxes = this.queue.beginPoll(now);
 			this.ticker.execute(() -> poll(inboxes));
 		}
-		else if (pollAt < this.wakeUpAt) {
-			this.wakeUpAt = pollAt;
-			this.ticker.later(pollAt - now, this::wakeUp);
+		long nextAt = Math.max(now, Math.min(this.queue.nextPoll(), updateAt));
+		if (nextAt < this.wakeUpAt) {
+			this.wakeUpAt = nextAt;
+			this.ticker.later(nextAt - now, this::wakeUp);
 		}
 	}
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -55,6 +56,8 @@ final class KeyTaskQueue {
 	 */
 	private final Map<String, InboxQueue> queues = new LinkedHashMap<>();
 
+	private final int minConcurrency;
+
 	private final int concurrency;
 
 	private final int maxTransactions;
@@ -74,10 +77,13 @@ final class KeyTaskQueue {
 
 	/**
 	 * Creates a queue without inboxes, whose first poll is due at once.
+	 * @param minConcurrency where the {@link WorkerLimit} of an at-least-once inbox
+	 * begins
 	 * @param concurrency the most workers of one inbox at a time
 	 * @param maxTransactions the most workers of all transactional inboxes together
 	 */
-	KeyTaskQueue(int concurrency, int maxTransactions, Duration pollInterval, long now) {
+	KeyTaskQueue(int minConcurrency, int concurrency, int maxTransactions, Duration pollInterval, long now) {
+		this.minConcurrency = minConcurrency;
 		this.concurrency = concurrency;
 		this.maxTransactions = maxTransactions;
 		this.pollInterval = pollInterval.toNanos();
@@ -91,7 +97,17 @@ final class KeyTaskQueue {
 	 * the inbox is not batched
 	 */
 	void addInbox(String inbox, boolean transactional, int maxBatchKeys) {
-		this.queues.put(inbox, new InboxQueue(transactional, maxBatchKeys));
+		WorkerLimit limit = new WorkerLimit(transactional ? this.concurrency : this.minConcurrency, this.concurrency);
+		this.queues.put(inbox, new InboxQueue(transactional, maxBatchKeys, limit));
+	}
+
+	/** Adapts each inbox's limit of workers, and returns when to do so again. */
+	long updateLimits(BooleanSupplier poolBusy, long now) {
+		long next = NEVER;
+		for (InboxQueue queue : this.queues.values()) {
+			next = Math.min(next, queue.limit.update(queue.workers + queue.waiting.size(), poolBusy, now));
+		}
+		return next;
 	}
 
 	/**
@@ -145,7 +161,7 @@ final class KeyTaskQueue {
 		long idle = this.queues.values().stream().filter((each) -> each.transactional && each.workers == 0).count();
 		long limit = (queue.workers == 0) ? this.maxTransactions
 				: Math.max(this.maxTransactions - idle, this.maxTransactions * 3L / 4);
-		return queue.workers < this.concurrency && (!queue.transactional || this.runningTransactions < limit);
+		return queue.workers < queue.limit.get() && (!queue.transactional || this.runningTransactions < limit);
 	}
 
 	/**
@@ -270,6 +286,8 @@ final class KeyTaskQueue {
 
 		private final int maxBatchKeys;
 
+		private final WorkerLimit limit;
+
 		/**
 		 * The queued tasks by the hash of their key, oldest first. A key can wait here
 		 * while it is running, because a message may have arrived after its worker read
@@ -292,9 +310,10 @@ final class KeyTaskQueue {
 		/** How many workers of this inbox are running. A batch counts as one. */
 		private int workers;
 
-		InboxQueue(boolean transactional, int maxBatchKeys) {
+		InboxQueue(boolean transactional, int maxBatchKeys, WorkerLimit limit) {
 			this.transactional = transactional;
 			this.maxBatchKeys = maxBatchKeys;
+			this.limit = limit;
 		}
 
 		long nextPoll() {

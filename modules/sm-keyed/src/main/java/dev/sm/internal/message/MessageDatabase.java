@@ -63,6 +63,10 @@ final class MessageDatabase {
 		return ApplicationPool.size(Objects.requireNonNull(this.jdbc.getDataSource()));
 	}
 
+	boolean isPoolBusy() {
+		return ApplicationPool.isBusy(Objects.requireNonNull(this.jdbc.getDataSource()));
+	}
+
 	boolean isInDatabaseOf(PlatformTransactionManager manager) {
 		return JdbcFencedTransactions.dataSource(manager) == this.jdbc.getDataSource();
 	}

@@ -21,7 +21,6 @@ import dev.sm.internal.message.MessageSearch.FailingRow;
 import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor;
-import dev.sm.internal.ownership.view.ServiceAction.Call;
 import dev.sm.json.ValueMapper;
 import dev.sm.message.Delivery;
 import dev.sm.message.Inbox;
@@ -298,11 +297,13 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 	 * Settings of all inboxes.
 	 *
 	 * @param service the service over whose fixed shards the keys are spread
-	 * @param concurrency the most listener calls of one inbox at a time
+	 * @param concurrency the most listener calls of one inbox at a time; {@code null} for
+	 * a limit that adapts to the connection pool
 	 * @param transactions the most listener calls of all transactional inboxes at a time;
 	 * {@code null} for 70% of the connection pool's size
 	 */
-	public record Settings(String service, Duration pollInterval, int concurrency, @Nullable Integer transactions) {
+	public record Settings(String service, Duration pollInterval, @Nullable Integer concurrency,
+			@Nullable Integer transactions) {
 	}
 
 	/**

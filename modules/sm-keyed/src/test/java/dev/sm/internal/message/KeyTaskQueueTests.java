@@ -18,7 +18,7 @@ class KeyTaskQueueTests {
 
 	private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
-	private final KeyTaskQueue queue = new KeyTaskQueue(2, 1, Duration.ofSeconds(1), 0);
+	private final KeyTaskQueue queue = new KeyTaskQueue(2, 2, 1, Duration.ofSeconds(1), 0);
 
 	@Test
 	void keyHasOneTaskAtATimeAndIsReadAgainIfItWasNoticedMeanwhile() {
@@ -92,7 +92,7 @@ class KeyTaskQueueTests {
 
 	@Test
 	void batchHasWaitingKeysOfOneShardThatAreNotRunning() {
-		KeyTaskQueue queue = new KeyTaskQueue(16, 7, Duration.ofSeconds(1), 0);
+		KeyTaskQueue queue = new KeyTaskQueue(16, 16, 7, Duration.ofSeconds(1), 0);
 		queue.addInbox("x", true, 3);
 		queue.offer(KeyTask.of("x", "key0", 0));
 		assertThat(queue.begin()).hasSize(1);
@@ -104,7 +104,7 @@ class KeyTaskQueueTests {
 	@ParameterizedTest
 	@CsvSource({ "0, 7", "1, 6", "2, 5", "9, 5" })
 	void busyInboxLeavesTransactionsOnlyToOthersThatAreDeclared(int others, int expected) {
-		KeyTaskQueue queue = new KeyTaskQueue(16, 7, Duration.ofSeconds(1), 0);
+		KeyTaskQueue queue = new KeyTaskQueue(16, 16, 7, Duration.ofSeconds(1), 0);
 		queue.addInbox("busy", true, 1);
 		queue.addInbox("mail", false, 1);
 		IntStream.range(0, others).forEach((other) -> queue.addInbox("other" + other, true, 1));
