@@ -39,7 +39,7 @@ class ConfigurationMetadataTests {
 			"sm.coordination.type", "sm.participant.address", "sm.participant.id", "sm.participant.max-shards",
 			"sm.participant.tags", "sm.pushgateway.gateways", "sm.calls.port", "sm.calls.address",
 			"sm.load-balancer.services", "sm.shards.services", "sm.shards.program.url", "sm.state.cache-size",
-			"sm.messages.max-transactions");
+			"sm.messages.concurrency", "sm.messages.max-transactions");
 
 	static List<JsonNode> properties() throws IOException {
 		try (InputStream in = ConfigurationMetadataTests.class
