@@ -6,6 +6,7 @@ import java.io.InterruptedIOException;
 import java.lang.ref.Reference;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.sql.Connection;
@@ -14,15 +15,19 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
+import dev.sm.internal.concurrent.Futures;
 import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
 import org.apache.hc.core5.io.Closer;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +88,9 @@ final class RemotePeer implements Peer {
 	/** When the peer has last answered a call. */
 	private volatile long lastCallAnsweredAt = System.nanoTime() - PROBE_TIMEOUT.toNanos();
 
+	/** Whether a ping was answered after its probe had timed out. */
+	private final AtomicBoolean answeredLate = new AtomicBoolean();
+
 	RemotePeer(PeerRegistration registration, Identity identity, Duration replyTimeout, ExecutorService threads) {
 		this.registration = registration;
 		this.tls = identity.socketFactory(registration.fingerprint()::equals);
@@ -142,14 +150,43 @@ final class RemotePeer implements Peer {
 	}
 
 	/**
-	 * Checks whether calls reach the peer. A recent answer to a call counts as success,
-	 * even if the ping fails, because a busy peer may be too slow for the ping.
+	 * Checks whether calls reach the peer. A recent answer to a call or to an earlier
+	 * ping counts as success, even if the ping fails, because a busy peer may be too slow
+	 * for the ping.
 	 * @return the failure, or {@code null} if the peer is reachable
 	 */
 	@Nullable Exception probe() {
 		long since = System.nanoTime() - Wire.VALIDATE_AFTER_INACTIVITY.toNanos();
-		Exception failure = (this.lastCallAnsweredAt - since > 0) ? null : ping();
-		return (this.lastCallAnsweredAt - since > 0) ? null : failure;
+		Exception failure = (this.lastCallAnsweredAt - since > 0) ? null : pingForProbe();
+		return (this.answeredLate.getAndSet(false) || this.lastCallAnsweredAt - since > 0) ? null : failure;
+	}
+
+	/**
+	 * Pings the peer, but waits only briefly on an open connection. The ping goes on
+	 * after that, and keeps its connection. A busy peer that answers it late would be
+	 * even slower with the handshake of a new one.
+	 */
+	private @Nullable Exception pingForProbe() {
+		if (this.idle.isEmpty()) {
+			return ping();
+		}
+		CompletableFuture<@Nullable Exception> outcome = new CompletableFuture<>();
+		try {
+			this.threads.execute(() -> {
+				Exception failure = ping();
+				if (!outcome.complete(failure) && failure == null) {
+					this.answeredLate.set(true);
+				}
+			});
+		}
+		catch (RejectedExecutionException ex) {
+			return ex;
+		}
+		if (!Futures.await(outcome, PROBE_TIMEOUT) && outcome.complete(new SocketTimeoutException("Read timed out"))) {
+			// so that the next probe tries a new connection
+			closeIdle();
+		}
+		return outcome.join();
 	}
 
 	/**
@@ -163,7 +200,7 @@ final class RemotePeer implements Peer {
 				pooled = open();
 			}
 			else {
-				pooled.ping(PROBE_TIMEOUT);
+				pooled.ping();
 			}
 			pooled.close();
 			return null;
@@ -228,7 +265,7 @@ final class RemotePeer implements Peer {
 			String known = this.host;
 			String host = (known != null) ? known : findHost();
 			PooledConnection opened = handshake(host);
-			opened.ping(Wire.CONNECT_TIMEOUT);
+			opened.ping();
 			this.host = host;
 			return opened;
 		}
@@ -339,7 +376,7 @@ final class RemotePeer implements Peer {
 				}
 				channel.configureBlocking(true);
 				if (System.nanoTime() - this.answeredAt >= Wire.VALIDATE_AFTER_INACTIVITY.toNanos()) {
-					ping(Wire.CONNECT_TIMEOUT);
+					ping();
 				}
 				return true;
 			}
@@ -349,8 +386,8 @@ final class RemotePeer implements Peer {
 			}
 		}
 
-		void ping(Duration timeout) throws IOException {
-			Reply reply = exchange(Wire.PING, timeout);
+		void ping() throws IOException {
+			Reply reply = exchange(Wire.PING, Wire.CONNECT_TIMEOUT);
 			if (reply.outcome() != Reply.Outcome.RETURNED) {
 				discard(this.socket);
 				throw new IOException(reply.reason());
