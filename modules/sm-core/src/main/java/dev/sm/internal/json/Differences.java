@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Finds the fields in which a copy differs from its original. What is equal is the same.
- * Anything else is compared by its content, because arrays and many classes have no
- * {@code equals}. Not thread-safe.
+ * Finds the fields in which a copy differs from its original. What is not equal is
+ * compared by its content, because arrays and many classes have no {@code equals}. Not
+ * thread-safe.
  */
 final class Differences {
 
@@ -29,15 +29,25 @@ final class Differences {
 	/** Ends the cycles that Jackson's annotations allow. */
 	private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
-	/** Returns paths such as {@code .lines[].price}, which have no keys of maps. */
-	static Set<String> between(Object original, Object copy) {
-		Differences differences = new Differences();
+	private final boolean deep;
+
+	private Differences(boolean deep) {
+		this.deep = deep;
+	}
+
+	/**
+	 * Returns paths such as {@code .lines[].price}, which have no keys of maps.
+	 * @param deep whether to compare the content of equal objects too. That is slower,
+	 * but finds what an {@code equals} by id hides
+	 */
+	static Set<String> between(Object original, Object copy, boolean deep) {
+		Differences differences = new Differences(deep);
 		differences.compare(original, copy, "");
 		return differences.paths;
 	}
 
 	private void compare(@Nullable Object original, @Nullable Object copy, String path) {
-		if (Objects.deepEquals(original, copy)) {
+		if (Objects.deepEquals(original, copy) && !(this.deep && haveComparableParts(original, copy))) {
 			return;
 		}
 		List<?> elements = elementsOf(original);
@@ -65,6 +75,19 @@ final class Differences {
 					(field) -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
 							&& field.trySetAccessible());
 		}
+	}
+
+	/**
+	 * Whether the parts of two equal objects can be paired. Those of sets cannot, because
+	 * their order may differ.
+	 */
+	private static boolean haveComparableParts(@Nullable Object original, @Nullable Object copy) {
+		if (original instanceof Collection) {
+			return original instanceof List;
+		}
+		return original instanceof Map || original instanceof Optional || original instanceof Object[]
+				|| (original != null && copy != null && original != copy && original.getClass() == copy.getClass()
+						&& !isOpaque(original));
 	}
 
 	/**

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 import dev.sm.json.ValueMapper;
@@ -38,6 +39,9 @@ public final class ValueCodec {
 
 	private static final int MAX_WARNINGS = 20;
 
+	/** How many values are compared with their copies field by field, even if equal. */
+	private static final int DEEP_COMPARISONS = 100;
+
 	private final ObjectWriter writer;
 
 	private final ObjectReader reader;
@@ -48,6 +52,8 @@ public final class ValueCodec {
 
 	/** The paths of the fields that the log has named. */
 	private final Set<String> warned = ConcurrentHashMap.newKeySet();
+
+	private final AtomicLong copies = new AtomicLong();
 
 	/**
 	 * @param description what has the values, to begin a sentence with, such as "The
@@ -89,7 +95,7 @@ public final class ValueCodec {
 	public Copy copy(Object value) {
 		byte[] json = write(value);
 		Object copy = read(json);
-		for (String path : Differences.between(value, copy)) {
+		for (String path : Differences.between(value, copy, this.copies.getAndIncrement() < DEEP_COMPARISONS)) {
 			if (isFirstWarning(path)) {
 				logger
 					.warn("{} is not equal to its copy from JSON at value{}, and sm uses the copy. Jackson ignores that "

@@ -29,8 +29,10 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import dev.sm.json.ValueMapper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.annotation.JsonPOJOBuilder;
+import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -46,7 +48,7 @@ class ValueCodecTests {
 	private static final ValueMapper MAPPER = new ValueMapper(ValueMapper.builder().build());
 
 	@Test
-	void everydayValuesComeBackEqual() {
+	void everydayValuesComeBackEqual(CapturedOutput output) {
 		record Order(UUID id, BigDecimal price, Instant placed, OffsetDateTime paid, ZonedDateTime due, Date seen,
 				Duration took, Optional<Size> size, Set<String> tags, Map<LocalDate, Double> rates,
 				Map<Size, Long> counts, Map<String, Object> extras, String note) {
@@ -59,6 +61,7 @@ class ValueCodecTests {
 		Order copy = copy(order);
 		assertThat(copy).isEqualTo(order).isNotSameAs(order);
 		assertThat(copy.tags()).containsExactly("z", "a", "m");
+		assertThat(output).doesNotContain("The state 'test'");
 		assertThat(json(order)).contains("\"size\":\"LARGE\"");
 	}
 
@@ -127,6 +130,30 @@ class ValueCodecTests {
 		assertThat(codec.copy(new Card("Ada", "secret")).value()).isEqualTo(new Card("Ada", null));
 		codec.copy(new Card("Ada", "secret"));
 		assertThat(output).containsOnlyOnce("The state 'test'").doesNotContain("secret");
+	}
+
+	@Test
+	void equalityByIdDoesNotHideALostField(CapturedOutput output) {
+		record User(int id, @JsonIgnore String password) {
+
+			@Override
+			public boolean equals(Object other) {
+				return other instanceof User user && user.id == this.id;
+			}
+
+			@Override
+			public int hashCode() {
+				return this.id;
+			}
+
+		}
+		record Team(List<User> users, JsonNode settings) {
+		}
+		JsonNode settings = JsonMapper.shared().readTree("{\"a\":[1,true,null,\"b\"]}");
+		copy(new Team(List.of(new User(1, null)), settings));
+		assertThat(output).doesNotContain("The state 'test'");
+		copy(new Team(List.of(new User(1, "secret")), settings));
+		assertThat(output).containsOnlyOnce("at value.users[].password,");
 	}
 
 	@Test
