@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -39,6 +40,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -351,7 +353,14 @@ public final class JdbcFencedTransactions implements FencedTransactions {
 	 */
 	public <T> T inIdleSession(Supplier<T> statements) {
 		AtomicReference<T> result = new AtomicReference<>();
-		commitWithoutFlush(Objects.requireNonNull(this.transactions), () -> result.set(statements.get()));
+		try {
+			commitWithoutFlush(Objects.requireNonNull(this.transactions), () -> result.set(statements.get()));
+		}
+		catch (TransactionException ex) {
+			// Spring MVC takes a closed connection for a client that has left, and
+			// answers 200, unless a DataAccessException is among the causes.
+			throw new DataAccessResourceFailureException(ex.getMessage(), ex);
+		}
 		return Objects.requireNonNull(result.get());
 	}
 

@@ -1,5 +1,6 @@
 package dev.sm.internal.fence;
 
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -38,6 +40,7 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
@@ -117,6 +120,13 @@ class JpaFenceTests {
 			write();
 			takeOver();
 		});
+	}
+
+	@Test
+	void idleSessionThatHasLostItsConnectionFailsAsAStatementWould() {
+		openView().doWork(Connection::close);
+		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> this.fenced.inIdleSession(() -> true))
+			.withCauseInstanceOf(CannotCreateTransactionException.class);
 	}
 
 	/**

@@ -22,7 +22,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import org.springframework.test.web.servlet.assertj.MockMvcTester;
+import org.springframework.test.web.servlet.setup.MockMvcBuilders;
 import org.springframework.util.function.ThrowingConsumer;
+import org.springframework.web.servlet.function.RouterFunction;
+import org.springframework.web.servlet.function.RouterFunctions;
+import org.springframework.web.servlet.function.ServerResponse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -302,6 +307,18 @@ class ClientConnectionsTests {
 		assertUnknown(sent, "'b' has left");
 		assertNotWritten(unsent, "not connected");
 		assertThat(this.a.connections.keys()).isEmpty();
+	}
+
+	@Test
+	void aFailedWriteFailsTheWebRequestThatGaveTheCommand() throws Exception {
+		this.b.connections.open("broken", (text) -> {
+			throw new IOException("Broken pipe");
+		});
+		RouterFunction<ServerResponse> route = RouterFunctions.route().POST("/", (request) -> {
+			this.a.connections.send("broken", "text").join();
+			return ServerResponse.ok().build();
+		}).build();
+		assertThat(MockMvcTester.create(MockMvcBuilders.routerFunctions(route).build()).post().uri("/")).hasStatus(502);
 	}
 
 	@Test

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.dao.DataAccessResourceFailureException;
+
 /**
  * Blocking view of the coordination store for one operation. All its requests share one
  * deadline, which counts from its creation. Never use it on an event loop.
@@ -108,7 +110,10 @@ public final class BlockingStore {
 				lastError = Futures.unwrap(ex);
 			}
 			if (!this.retries) {
-				throw this.failure.apply(Futures.reason(lastError), lastError);
+				// Spring MVC takes a closed connection for a client that has left, and
+				// answers 200, unless a DataAccessException is among the causes.
+				String reason = Futures.reason(lastError);
+				throw this.failure.apply(reason, new DataAccessResourceFailureException(reason, lastError));
 			}
 			if (lastError instanceof StoreAccessException refusal) {
 				throw refusal;

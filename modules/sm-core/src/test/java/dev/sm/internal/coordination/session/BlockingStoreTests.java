@@ -1,5 +1,6 @@
 package dev.sm.internal.coordination.session;
 
+import java.io.EOFException;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,8 @@ import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+
+import org.springframework.web.util.DisconnectedClientHelper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
@@ -37,7 +40,15 @@ class BlockingStoreTests {
 		BlockingStore once = BlockingStore.of(this.store, LONG, IllegalStateException::new);
 		assertThatIllegalStateException().isThrownBy(() -> once.await(() -> failTimes(1)))
 			.withMessage("refused")
-			.withCauseInstanceOf(CoordinationException.class);
+			.withRootCauseInstanceOf(CoordinationException.class);
+	}
+
+	@Test
+	void closedConnectionIsNotTakenForAClientThatHasLeft() {
+		BlockingStore once = BlockingStore.of(this.store, LONG, IllegalStateException::new);
+		CoordinationException failure = new CoordinationException("Broken pipe", new EOFException());
+		assertThatIllegalStateException().isThrownBy(() -> once.await(() -> CompletableFuture.failedFuture(failure)))
+			.matches((thrown) -> !DisconnectedClientHelper.isClientDisconnectedException(thrown));
 	}
 
 	@Test
