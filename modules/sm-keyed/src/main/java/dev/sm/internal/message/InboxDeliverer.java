@@ -214,8 +214,7 @@ public final class InboxDeliverer<M> {
 		this.context.run(message.context(),
 				() -> runInScope(prepareCall(this.listeners.forRow(message), List.of(delivery))));
 		// A shutdown interrupts the listeners of the shards that it has given up. One
-		// that
-		// returns then may have done only a part of its work, so its message must stay.
+		// that returns then may have done only part of its work, so its message stays.
 		shard.requireHeld();
 		NewMessage rescheduled = delivery.rescheduled();
 		if (rescheduled == null && this.table.remover().canRemoveUnlocked() && deleteInGroup.getAsBoolean()) {
