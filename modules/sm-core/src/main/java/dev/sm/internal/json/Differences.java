@@ -1,5 +1,6 @@
 package dev.sm.internal.json;
 
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import java.util.TreeSet;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -23,6 +25,12 @@ import org.springframework.util.ReflectionUtils;
  * thread-safe.
  */
 final class Differences {
+
+	/** Hibernate's test for lazy values, or {@code null} without Hibernate. */
+	private static final @Nullable Method IS_INITIALIZED = ClassUtils.isPresent("org.hibernate.Hibernate", null)
+			? ClassUtils.getStaticMethod(ClassUtils.resolveClassName("org.hibernate.Hibernate", null), "isInitialized",
+					Object.class)
+			: null;
 
 	private final Set<String> paths = new TreeSet<>();
 
@@ -46,7 +54,30 @@ final class Differences {
 		return differences.paths;
 	}
 
+	/**
+	 * A field that Jackson ignores may be lazy. Reading it would run a query, or throw
+	 * and so fail a call that has committed. What cannot be read counts as different.
+	 */
 	private void compare(@Nullable Object original, @Nullable Object copy, String path) {
+		try {
+			if (isLoaded(original)) {
+				compareLoaded(original, copy, path);
+			}
+			else {
+				this.paths.add(path);
+			}
+		}
+		catch (RuntimeException ex) {
+			this.paths.add(path);
+		}
+	}
+
+	private static boolean isLoaded(@Nullable Object value) {
+		return IS_INITIALIZED == null || value == null
+				|| Boolean.TRUE.equals(ReflectionUtils.invokeMethod(IS_INITIALIZED, null, value));
+	}
+
+	private void compareLoaded(@Nullable Object original, @Nullable Object copy, String path) {
 		if (Objects.deepEquals(original, copy) && !(this.deep && haveComparableParts(original, copy))) {
 			return;
 		}
