@@ -194,6 +194,7 @@ final class StorePoller {
 		boolean reached = true;
 		// False until a read has worked: the first connection may just be slow to open,
 		// and the application's start reports a store that stays away.
+		boolean hasRead = false;
 		boolean mayWarn = false;
 		long failingSince = pollAt;
 		while (!this.closed) {
@@ -201,6 +202,7 @@ final class StorePoller {
 				if (this.sessionsWanted.getAndSet(false) || this.backend.expectsConfirmations()
 						|| System.nanoTime() - nextSessionsRead(idle) >= 0) {
 					expireSessions();
+					hasRead = true;
 					idle = true;
 				}
 				if (woken || System.nanoTime() - pollAt >= 0) {
@@ -209,7 +211,7 @@ final class StorePoller {
 				}
 				idle &= !woken && interval == NOTIFIED_POLL_INTERVAL.toNanos();
 				reached = true;
-				mayWarn = true;
+				mayWarn = hasRead;
 				long now = System.nanoTime();
 				long wait = Math.min(nextSessionsRead(idle) - now, pollAt - now);
 				woken = awaitWakeUp(this.backend.expectsConfirmations() ? Math.min(wait, RETRY_DELAY.toNanos()) : wait);

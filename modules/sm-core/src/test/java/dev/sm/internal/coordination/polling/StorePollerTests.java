@@ -1,0 +1,46 @@
+package dev.sm.internal.coordination.polling;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import dev.sm.coordination.CoordinationException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
+
+@ExtendWith(OutputCaptureExtension.class)
+class StorePollerTests {
+
+	/** The reads before this one fail for at least three seconds. */
+	private static final int ONLY_GOOD_READ = 31;
+
+	@Test
+	void itWarnsOfAnOutageButNotOfASlowFirstConnection(CapturedOutput output) {
+		AtomicInteger reads = new AtomicInteger();
+		PollingBackend backend = mock();
+		given(backend.sessions(any())).willAnswer((call) -> {
+			if (reads.incrementAndGet() == ONLY_GOOD_READ) {
+				return List.of();
+			}
+			throw new CoordinationException((reads.get() < ONLY_GOOD_READ) ? "still connecting" : "gone away", null);
+		});
+		StorePoller poller = new StorePoller("the store", backend, Duration.ofSeconds(1), null);
+		try {
+			await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(output).contains("gone away"));
+			assertThat(output).doesNotContain("still connecting");
+		}
+		finally {
+			poller.close();
+		}
+	}
+
+}
