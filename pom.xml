@@ -37,12 +37,12 @@
     <module>modules/sm-keyed</module>
     <module>modules/sm-cache</module>
     <module>modules/sm-backplane</module>
+    <module>modules/sm-spring-boot-starter-test</module>
     <module>modules/sm-etcd</module>
     <module>modules/sm-raft</module>
     <module>modules/sm-spring-cloud</module>
     <module>sm-spring-boot-autoconfigure</module>
     <module>sm-spring-boot-starter</module>
-    <module>modules/sm-spring-boot-starter-test</module>
     <module>sample-app</module>
     <module>docs/examples/secured</module>
   </modules>
@@ -233,6 +233,11 @@
         <artifactId>sm-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>dev.sm</groupId>
+        <artifactId>sm-spring-boot-starter-test</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -402,8 +407,7 @@
           <artifactId>maven-clean-plugin</artifactId>
           <version>3.5.0</version>
         </plugin>
-        <!-- A module's tests use classes of the test kit, and a few from the tests of other modules. It cannot depend on
-             the kit, which depends on it, and test jars would be published. So it lists the source files that it needs.
+        <!-- sm-core and sm-cache cannot depend on the test kit, so each lists the kit's sources that its tests need.
              This plugin copies them, and the next one has them compiled with the module's tests. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -411,12 +415,12 @@
           <version>3.5.0</version>
           <executions>
             <execution>
-              <id>shared-test-code</id>
+              <id>test-kit-sources</id>
               <goals>
                 <goal>copy-resources</goal>
               </goals>
               <configuration>
-                <outputDirectory>${project.build.directory}/generated-test-sources/shared</outputDirectory>
+                <outputDirectory>${project.build.directory}/generated-test-sources/test-kit</outputDirectory>
               </configuration>
             </execution>
           </executions>
@@ -427,13 +431,13 @@
           <version>3.6.1</version>
           <executions>
             <execution>
-              <id>shared-test-code</id>
+              <id>test-kit-sources</id>
               <goals>
                 <goal>add-test-source</goal>
               </goals>
               <configuration>
                 <sources>
-                  <source>${project.build.directory}/generated-test-sources/shared</source>
+                  <source>${project.build.directory}/generated-test-sources/test-kit</source>
                 </sources>
               </configuration>
             </execution>

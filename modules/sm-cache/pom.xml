@@ -85,13 +85,14 @@
 
   <build>
     <plugins>
-      <!-- the test code of other modules that the tests here use (see the parent) -->
+      <!-- The tests here use the contract tests for nodes of the test kit. The kit depends on this module,
+           and Maven refuses a cycle even in the test scope. So these sources are compiled here too. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
         <executions>
           <execution>
-            <id>shared-test-code</id>
+            <id>test-kit-sources</id>
             <phase>generate-test-sources</phase>
             <configuration>
               <resources>
@@ -120,6 +121,24 @@
             </manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <!-- the fixtures that the tests of sm-spring-boot-autoconfigure use too -->
+          <execution>
+            <id>fixtures</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>**/cache/*Builder*.class</include>
+                <include>**/RedisServers*.class</include>
+                <include>**/ScriptedNodes*.class</include>
+                <include>**/SwitchedNodes*.class</include>
+                <include>**/TestPools*.class</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

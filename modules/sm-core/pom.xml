@@ -129,13 +129,14 @@
 
   <build>
     <plugins>
-      <!-- the test code of other modules that the tests here use (see the parent) -->
+      <!-- The tests here use the simulation and the contract tests of the test kit. The kit depends on this module,
+           and Maven refuses a cycle even in the test scope. So these sources are compiled here too. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
         <executions>
           <execution>
-            <id>shared-test-code</id>
+            <id>test-kit-sources</id>
             <phase>generate-test-sources</phase>
             <configuration>
               <resources>
@@ -168,6 +169,21 @@
             </manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <!-- the fixtures that the tests of sm-spring-boot-autoconfigure use too -->
+          <execution>
+            <id>fixtures</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>**/SwitchableStore*.class</include>
+                <include>**/TestShard.class</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

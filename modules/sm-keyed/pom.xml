@@ -76,31 +76,6 @@
 
   <build>
     <plugins>
-      <!-- the test code of other modules that the tests here use (see the parent) -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-resources-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>shared-test-code</id>
-            <phase>generate-test-sources</phase>
-            <configuration>
-              <resources>
-                <resource>
-                  <directory>../sm-core/src/test/java</directory>
-                  <includes>
-                    <include>**/TestShard.java</include>
-                  </includes>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

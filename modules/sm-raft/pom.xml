@@ -56,6 +56,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>dev.sm</groupId>
+      <artifactId>sm-spring-boot-starter-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-tomcat</artifactId>
       <scope>test</scope>
@@ -64,33 +69,6 @@
 
   <build>
     <plugins>
-      <!-- the test code of other modules that the tests here use (see the parent) -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-resources-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>shared-test-code</id>
-            <phase>generate-test-sources</phase>
-            <configuration>
-              <resources>
-                <resource>
-                  <directory>../sm-spring-boot-starter-test/src/main/java</directory>
-                  <includes>
-                    <include>**/Coordination*.java</include>
-                    <include>**/RecordingListener.java</include>
-                    <include>**/StoreMirror.java</include>
-                  </includes>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -11,11 +11,16 @@
   <name>sm Spring Boot starter for tests</name>
   <description>Runs a sharded application in a simulated cluster, and tests your own stores, nodes and algorithms</description>
 
-  <!-- The tests of this code are in sm-spring-boot-autoconfigure. The other modules also use parts of it in theirs. -->
+  <!-- The application brings sm's starter. Do not depend on it here: sm-spring-boot-autoconfigure, which has the tests
+       of this code, depends on this module. -->
   <dependencies>
     <dependency>
       <groupId>dev.sm</groupId>
-      <artifactId>sm-spring-boot-starter</artifactId>
+      <artifactId>sm-keyed</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.sm</groupId>
+      <artifactId>sm-cache</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

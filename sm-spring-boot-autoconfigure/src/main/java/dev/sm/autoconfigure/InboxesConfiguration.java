@@ -33,14 +33,16 @@ import org.springframework.util.function.SingletonSupplier;
 class InboxesConfiguration {
 
 	@Bean
-	MessageRuntime smMessageRuntime(SmProperties properties, Environment environment, ShardingRuntime runtime,
-			Ticker ticker, ObjectProvider<Notifier> notifier) {
-		String service = properties.determineService(environment);
+	MessageRuntime.Settings smMessageSettings(SmProperties properties, Environment environment) {
 		MessagesProperties messages = properties.messages();
-		return new MessageRuntime(
-				new MessageRuntime.Settings(service, messages.pollInterval(), messages.concurrency(),
-						messages.determineOwnWorkers()),
-				ticker, new RunningCluster(runtime, service, SingletonSupplier.ofNullable(notifier::getIfAvailable)),
+		return new MessageRuntime.Settings(properties.determineService(environment), messages.pollInterval(),
+				messages.concurrency(), messages.determineOwnWorkers());
+	}
+
+	@Bean
+	MessageRuntime smMessageRuntime(MessageRuntime.Settings settings, ShardingRuntime runtime, Ticker ticker,
+			ObjectProvider<Notifier> notifier) {
+		return new MessageRuntime(settings, ticker, new RunningCluster(runtime, settings.service(), SingletonSupplier.ofNullable(notifier::getIfAvailable)),
 				new ListeningShards());
 	}
 

@@ -1,5 +1,6 @@
 package dev.sm.architecture;
 
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -15,9 +16,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class ArchitectureTests {
 
+	private static final Pattern TEST_CODE = Pattern.compile(".*(sm-test-support|sm-spring-boot-starter-test|-tests\\.jar).*");
+
 	private static final JavaClasses CLASSES = new ClassFileImporter()
 		.withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-		.withImportOption((location) -> !location.contains("sm-test-support"))
+		.withImportOption((location) -> !location.matches(TEST_CODE))
 		.importPackages("dev.sm");
 
 	static Stream<Arguments> rules() {

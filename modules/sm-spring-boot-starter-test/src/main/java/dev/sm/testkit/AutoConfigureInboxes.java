@@ -7,9 +7,6 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-import dev.sm.autoconfigure.SmAutoConfiguration;
-import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
-
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Import;
 
@@ -32,7 +29,7 @@ import org.springframework.context.annotation.Import;
 @Inherited
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
-@ImportAutoConfiguration({ SmAutoConfiguration.class, SmTransactionAutoConfiguration.class })
+@ImportAutoConfiguration
 @Import(TestInboxesConfiguration.class)
 public @interface AutoConfigureInboxes {
 

@@ -18,7 +18,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.ownership.Application;
@@ -51,6 +50,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 
 /**
  * Several instances of your application, called <em>participants</em>, inside one test.
@@ -60,6 +60,9 @@ import org.springframework.util.Assert;
  * from one thread.
  */
 public final class SimulatedCluster implements AutoCloseable {
+
+	/** Comes with the application's starter, on which the test kit does not depend. */
+	private static final String AUTO_CONFIGURATION = "dev.sm.autoconfigure.SmAutoConfiguration";
 
 	private static final String PREFIX = "/sm";
 
@@ -589,7 +592,7 @@ public final class SimulatedCluster implements AutoCloseable {
 			this.cache.setEnvironment(new MockEnvironment().withProperty("sm.coordination.type", "local")
 				.withProperty("sm.coordination.prefix", PREFIX + this.fenceSuffix));
 			this.cache.registerBean(MemoryNodeFactory.class, () -> new MemoryNodeFactory(this.clock::millis));
-			this.cache.register(SmAutoConfiguration.class);
+			this.cache.register(ClassUtils.resolveClassName(AUTO_CONFIGURATION, null));
 			this.cache.refresh();
 		}
 		return this.cache.getBean(ShardedTemplate.class);

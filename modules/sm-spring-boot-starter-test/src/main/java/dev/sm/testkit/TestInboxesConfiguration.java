@@ -2,8 +2,6 @@ package dev.sm.testkit;
 
 import java.time.Clock;
 
-import dev.sm.autoconfigure.properties.MessagesProperties;
-import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.ownership.KeyTraffic;
@@ -19,7 +17,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
-import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -35,11 +32,8 @@ class TestInboxesConfiguration {
 	}
 
 	@Bean
-	TestDeliveries smTestDeliveries(SmProperties properties, Environment environment, ShardingRuntime sharding,
+	TestDeliveries smTestDeliveries(MessageRuntime.Settings settings, ShardingRuntime sharding,
 			Ticker ticker, ObjectProvider<Clock> clock, BeanFactory beans) {
-		MessagesProperties messages = properties.messages();
-		MessageRuntime.Settings settings = new MessageRuntime.Settings(properties.determineService(environment),
-				messages.pollInterval(), messages.concurrency(), messages.determineOwnWorkers());
 		return new TestDeliveries(settings, sharding, new PausableTicker(ticker),
 				SingletonSupplier.of(() -> TestRows.of(beans)),
 				SingletonSupplier.of(() -> clock.getIfUnique(Clock::systemUTC)));

@@ -16,7 +16,11 @@ public final class OwnedShard extends ManagedShard {
 	}
 
 	public OwnedShard(String id, long epoch, RetiredShards retired) {
-		super("orders", id, epoch);
+		this("orders", id, epoch, retired);
+	}
+
+	OwnedShard(String service, String id, long epoch, RetiredShards retired) {
+		super(service, id, epoch);
 		this.retired = retired;
 	}
 

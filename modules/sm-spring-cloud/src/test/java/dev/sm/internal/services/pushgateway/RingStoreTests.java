@@ -1,18 +1,19 @@
 package dev.sm.internal.services.pushgateway;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumSpec;
+import dev.sm.coordination.CommitResult;
+import dev.sm.coordination.Compare;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
+import dev.sm.coordination.Operation;
 import dev.sm.coordination.Transaction;
-import dev.sm.internal.cache.SimulatedCoordination;
-import dev.sm.internal.cache.SimulatedTime;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,10 @@ class RingStoreTests {
 
 	private static final String KEY = "/sm/pushgateways/g";
 
-	private final SimulatedCoordination data = new SimulatedCoordination(new SimulatedTime(1, false));
+	/** What the store has under the key. A test sets it to restore a backup. */
+	private volatile @Nullable Entry stored;
+
+	private long revision = 10;
 
 	private final PushgatewayRouter router = new PushgatewayRouter(
 			(weights) -> Continuum.of(new ContinuumSpec("weighted", weights, null, null)));
@@ -50,7 +54,7 @@ class RingStoreTests {
 
 	@Test
 	void aLostRingStaysInUseAndCanBeReplaced() {
-		this.data.restore(List.of());
+		this.stored = null;
 		this.rings.refresh();
 		await().until(() -> this.router.revision() == 0);
 		assertThat(this.rings.isLost()).isTrue();
@@ -63,8 +67,7 @@ class RingStoreTests {
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1 })
 	void anotherRingIsFollowedAtTheSameOrALowerRevision(int revisionsBack) {
-		this.data
-			.restore(List.of(new Entry(KEY, ring("other").encode(), this.router.revision() - revisionsBack, null)));
+		this.stored = new Entry(KEY, ring("other").encode(), this.router.revision() - revisionsBack, null);
 		this.rings.refresh();
 		await().until(() -> this.router.ring().equals(ring("other")));
 		this.rings.replace(ring("next"));
@@ -78,10 +81,20 @@ class RingStoreTests {
 	private CoordinationStore storeThatAnswersAtOnce() {
 		return ProxyFactory.getProxy(CoordinationStore.class, (MethodInterceptor) (call) -> {
 			if (call.getArguments()[0] instanceof Transaction transaction) {
-				return CompletableFuture.completedFuture(this.data.commit(transaction));
+				return CompletableFuture.completedFuture(commit(transaction));
 			}
-			return CompletableFuture.completedFuture(this.data.get(KEY));
+			return CompletableFuture.completedFuture(this.stored);
 		});
+	}
+
+	private CommitResult commit(Transaction transaction) {
+		Compare current = new Compare(KEY, (this.stored != null) ? this.stored.revision() : 0);
+		if (!transaction.compares().stream().allMatch(current::equals)) {
+			return new CommitResult(false, this.revision);
+		}
+		Operation.Put put = (Operation.Put) transaction.operations().get(0);
+		this.stored = new Entry(KEY, put.value(), ++this.revision, null);
+		return new CommitResult(true, this.revision);
 	}
 
 }
