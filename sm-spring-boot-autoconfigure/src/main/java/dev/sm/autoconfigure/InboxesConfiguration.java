@@ -42,7 +42,8 @@ class InboxesConfiguration {
 	@Bean
 	MessageRuntime smMessageRuntime(MessageRuntime.Settings settings, ShardingRuntime runtime, Ticker ticker,
 			ObjectProvider<Notifier> notifier) {
-		return new MessageRuntime(settings, ticker, new RunningCluster(runtime, settings.service(), SingletonSupplier.ofNullable(notifier::getIfAvailable)),
+		return new MessageRuntime(settings, ticker,
+				new RunningCluster(runtime, settings.service(), SingletonSupplier.ofNullable(notifier::getIfAvailable)),
 				new ListeningShards());
 	}
 

@@ -7,6 +7,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -14,9 +15,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Holds the rooms of {@code docs/architecture.md}.
  */
+@Tag("full")
 class ArchitectureTests {
 
-	private static final Pattern TEST_CODE = Pattern.compile(".*(sm-test-support|sm-spring-boot-starter-test|-tests\\.jar).*");
+	private static final Pattern TEST_CODE = Pattern
+		.compile(".*(sm-test-support|sm-spring-boot-starter-test|-tests\\.jar).*");
 
 	private static final JavaClasses CLASSES = new ClassFileImporter()
 		.withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)

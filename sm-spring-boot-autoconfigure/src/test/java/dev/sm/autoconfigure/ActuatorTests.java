@@ -13,6 +13,7 @@ import dev.sm.internal.operations.health.SmHealthIndicator;
 import dev.sm.internal.operations.metrics.OwnershipMetrics;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -76,6 +77,7 @@ class ActuatorTests {
 	}
 
 	@Test
+	@Tag("full")
 	void asksNoRedisThatNobodyConfigured() {
 		ApplicationContextRunner redis = this.runner
 			.withConfiguration(AutoConfigurations.of(SmRedisHealthAutoConfiguration.class,

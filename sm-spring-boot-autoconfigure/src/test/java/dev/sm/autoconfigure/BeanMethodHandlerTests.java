@@ -13,6 +13,7 @@ import dev.sm.shard.Shard;
 import dev.sm.testkit.SimulatedCluster;
 import dev.sm.testkit.SmTest;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** {@link ShardHandler} on a {@link Bean} method. */
+@Tag("full")
 class BeanMethodHandlerTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()

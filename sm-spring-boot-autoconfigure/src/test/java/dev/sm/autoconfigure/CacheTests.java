@@ -22,6 +22,7 @@ import dev.sm.json.ValueMapper;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeFactory;
 import dev.sm.storage.NodeStorage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,6 +187,7 @@ class CacheTests {
 	}
 
 	@Test
+	@Tag("full")
 	void severalConnectionFactoriesDoNotStopTheApplication() {
 		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
 			.withBean("first", RedisConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", 1))
@@ -203,6 +205,7 @@ class CacheTests {
 	}
 
 	@Test
+	@Tag("full")
 	void keepsTheTimeoutOfTheApplicationsRedis() {
 		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
 			.withPropertyValues("spring.data.redis.port=1", "spring.data.redis.timeout=500ms")
@@ -212,6 +215,7 @@ class CacheTests {
 	}
 
 	@Test
+	@Tag("full")
 	void usesTheRedisOfConnectionDetails() {
 		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
 			.withBean(DataRedisConnectionDetails.class, () -> new DataRedisConnectionDetails() {
@@ -224,6 +228,7 @@ class CacheTests {
 	}
 
 	@Test
+	@Tag("full")
 	void usesTheConnectionFactoryOfTheUser() {
 		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
 			.withBean(RedisConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", 1))

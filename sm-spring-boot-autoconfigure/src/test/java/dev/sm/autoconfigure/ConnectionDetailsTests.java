@@ -16,6 +16,7 @@ import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -35,6 +36,7 @@ import static org.assertj.core.api.Assertions.tuple;
  */
 @Timeout(60)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("full")
 class ConnectionDetailsTests {
 
 	private static final String NODES = "sm.cache.pools.orders.nodes.";

@@ -89,6 +89,7 @@ class JdbcCoordinationTests {
 
 	// https://github.com/lukas-krecan/ShedLock/issues/1642
 	@Test
+	@Tag("full")
 	void fenceWithoutItsTableOrOnAReadOnlyPoolIsRefused() throws Exception {
 		ApplicationContextRunner fenced = this.plain
 			.withConfiguration(AutoConfigurations.of(SmTransactionAutoConfiguration.class))
@@ -183,6 +184,7 @@ class JdbcCoordinationTests {
 	// https://github.com/flyway/flyway/issues/3028
 	// https://github.com/brettwooldridge/HikariCP/issues/639
 	@Test
+	@Tag("full")
 	void valuesAreInTheDatabaseIfItsPoolHasAnotherKindOfUrlOrNone() {
 		for (String url : new String[] { "jdbc:p6spy:h2:mem:spied", null }) {
 			this.plain.withBean(DataSource.class, () -> {

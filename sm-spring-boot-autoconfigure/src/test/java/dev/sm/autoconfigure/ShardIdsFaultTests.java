@@ -14,6 +14,7 @@ import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -26,6 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests of a {@link ShardIds} method that fails, hangs, and returns bad ids. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("full")
 class ShardIdsFaultTests {
 
 	private final Rows rows = new Rows();

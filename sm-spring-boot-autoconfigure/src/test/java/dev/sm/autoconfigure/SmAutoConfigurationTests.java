@@ -11,6 +11,7 @@ import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -103,6 +104,7 @@ class SmAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("full")
 	void backsOffForAShardManagerAndAShardRouter() {
 		this.runner.withUserConfiguration(OwnershipBeans.class).run((context) -> {
 			assertThat(context.getBean(ShardManager.class)).isSameAs(context.getBean("myManager"));

@@ -22,6 +22,7 @@ import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
 import dev.sm.job.ShardScheduled;
 import dev.sm.manager.ShardManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -55,6 +56,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
 /** The start fails for what is unsafe, and not for what is unused. */
 @Timeout(60)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("full")
 class StartChecksTests {
 
 	private static final String POOL = "sm.cache.pools.My_Pool.";

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 import org.apache.catalina.webresources.TomcatURLStreamHandlerFactory;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,6 +43,10 @@ class StartTests {
 
 	private static final List<String> POOLS = List.of("dev.sm.internal.cache.bootstrap.PoolNodeFactory",
 			"dev.sm.continuum.WeightedContinuum");
+
+	/** Shared by the starts that fail, because loading Spring anew takes seconds. */
+	@AutoClose
+	private static final Classes withoutOptionalModules = Classes.withoutOptionalModules();
 
 	@Test
 	void embeddedDefaultsLoadNoClientAndNoPartThatNobodyUses() throws Exception {
@@ -102,14 +107,12 @@ class StartTests {
 			"sm.coordination.type=consul, sm-spring-cloud", "sm.pushgateway.enabled=true, sm-spring-cloud",
 			"sm.load-balancer.services.items.key=path, sm-spring-cloud",
 			"sm.backplane.caches.names=prices, sm-backplane", "sm.backplane.stomp.enabled=true, sm-backplane" })
-	void aMissingModuleIsTheOneDependencyThatTheFailureNames(String property, String module) throws Exception {
-		try (Classes classes = Classes.withoutOptionalModules()) {
-			assertThatException().isThrownBy(() -> classes.start("--" + property))
-				.havingRootCause()
-				.extracting("action")
-				.asString()
-				.matches("Add dev.sm:" + module + ":\\S+ to the dependencies, .*");
-		}
+	void aMissingModuleIsTheOneDependencyThatTheFailureNames(String property, String module) {
+		assertThatException().isThrownBy(() -> withoutOptionalModules.start("--" + property))
+			.havingRootCause()
+			.extracting("action")
+			.asString()
+			.matches("Add dev.sm:" + module + ":\\S+ to the dependencies, .*");
 	}
 
 	/** Starts an application and ends it. */

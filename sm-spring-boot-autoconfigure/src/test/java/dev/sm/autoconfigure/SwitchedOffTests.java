@@ -6,6 +6,7 @@ import java.util.Map;
 
 import dev.sm.autoconfigure.operations.SmEventAutoConfiguration;
 import dev.sm.autoconfigure.properties.SmProperties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class SwitchedOffTests {
 
 	@Test
+	@Tag("full")
 	void noAutoConfigurationTakesEffectAndTheReportSaysWhy() {
 		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
 			.web(WebApplicationType.NONE)

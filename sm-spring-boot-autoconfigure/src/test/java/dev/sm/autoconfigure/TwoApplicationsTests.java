@@ -6,6 +6,7 @@ import java.util.UUID;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
 import dev.sm.internal.start.StartFailureException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.SpringBootConfiguration;
@@ -17,6 +18,7 @@ import org.springframework.boot.test.context.runner.ContextConsumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A service belongs to the first application that can own its shards. */
+@Tag("full")
 class TwoApplicationsTests {
 
 	private static final ContextConsumer<AssertableApplicationContext> STARTS = (context) -> assertThat(context)

@@ -15,6 +15,7 @@ import dev.sm.internal.operations.health.SmCacheHealthIndicator;
 import dev.sm.storage.NodeCommand;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -32,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The default pool is created when the application uses it.
  */
 @Timeout(60)
+@Tag("full")
 class UnusedPoolTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()

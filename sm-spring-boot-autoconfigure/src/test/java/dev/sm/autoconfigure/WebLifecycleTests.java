@@ -17,6 +17,7 @@ import dev.sm.routing.ShardRouter;
 import dev.sm.shard.Shard;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -35,6 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Ownership beside a real web server.
  */
 @Timeout(60)
+@Tag("full")
 public class WebLifecycleTests {
 
 	private static final int SHARDS = 4;

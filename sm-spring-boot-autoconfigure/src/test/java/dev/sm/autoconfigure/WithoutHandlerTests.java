@@ -73,18 +73,20 @@ class WithoutHandlerTests {
 
 	@Test
 	void startWaitsForAStopThatOutlastsItsPhase() {
-		this.runner.withBean(SlowDrop.class).withPropertyValues("sm.shards.count=1").run((context) -> {
-			ShardManager manager = context.getBean(ShardManager.class);
-			await().until(() -> context.getBean(SlowDrop.class).added);
-			Shard before = manager.held("0").orElseThrow();
-			DefaultLifecycleProcessor phases = context.getBean(DefaultLifecycleProcessor.class);
-			phases.setTimeoutForShutdownPhase(ShutdownPhases.OWNERSHIP, 1);
-			context.stop();
-			phases.setTimeoutForShutdownPhase(ShutdownPhases.OWNERSHIP, 30_000);
-			context.getBean(SlowDrop.class).mayEnd.countDown();
-			context.start();
-			await().until(() -> manager.held().stream().anyMatch((shard) -> shard.epoch() > before.epoch()));
-		});
+		this.runner.withBean(SlowDrop.class)
+			.withPropertyValues("sm.shards.count=1", "spring.lifecycle.timeout-per-shutdown-phase=5s")
+			.run((context) -> {
+				ShardManager manager = context.getBean(ShardManager.class);
+				await().until(() -> context.getBean(SlowDrop.class).added);
+				Shard before = manager.held("0").orElseThrow();
+				DefaultLifecycleProcessor phases = context.getBean(DefaultLifecycleProcessor.class);
+				phases.setTimeoutForShutdownPhase(ShutdownPhases.OWNERSHIP, 1);
+				context.stop();
+				phases.setTimeoutForShutdownPhase(ShutdownPhases.OWNERSHIP, 30_000);
+				context.getBean(SlowDrop.class).mayEnd.countDown();
+				context.start();
+				await().until(() -> manager.held().stream().anyMatch((shard) -> shard.epoch() > before.epoch()));
+			});
 	}
 
 	@Test

@@ -15,6 +15,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.servlet.Filter;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import static org.mockito.Mockito.mock;
 
 /** The examples of the guide, on two Boot applications that share a database. */
 @Timeout(60)
+@Tag("full")
 class BackplaneGuideTests {
 
 	private static ConfigurableApplicationContext a;

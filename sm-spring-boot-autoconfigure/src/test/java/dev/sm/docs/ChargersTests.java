@@ -41,6 +41,7 @@ import static org.awaitility.Awaitility.await;
 
 /** The examples of {@code docs/devices.md}, and the wiring of client connections. */
 @Timeout(90)
+@Tag("full")
 class ChargersTests {
 
 	private final Instances instances = new Instances();
@@ -51,7 +52,6 @@ class ChargersTests {
 	}
 
 	@Test
-	@Tag("full")
 	void aChargerAnswersThroughAnotherInstance() throws Exception {
 		ConfigurableApplicationContext a = start("a", "none");
 		ConfigurableApplicationContext b = start("b", "servlet", Web.class, ChargerSockets.class);

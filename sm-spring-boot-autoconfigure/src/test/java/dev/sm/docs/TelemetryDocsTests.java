@@ -40,12 +40,12 @@ import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -65,6 +65,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * {@code docs/reference/monitoring.md} says.
  */
 @Timeout(60)
+@Tag("full")
 class TelemetryDocsTests {
 
 	private static RedisServerFixture redis;
@@ -135,7 +136,7 @@ class TelemetryDocsTests {
 		for (Meter meter : registry.getMeters()) {
 			Meter.Id id = meter.getId();
 			if (id.getName().startsWith("sm.") && !observed.contains(id.getName().replace(".active", ""))) {
-				Set<String> tags = new TreeSet<>(id.getTags().stream().map(Tag::getKey).toList());
+				Set<String> tags = new TreeSet<>(id.getTags().stream().map((tag) -> tag.getKey()).toList());
 				String unit = (id.getType() == Meter.Type.TIMER) ? "seconds"
 						: (id.getBaseUnit() != null) ? id.getBaseUnit() : "";
 				found.put(id.getName(),

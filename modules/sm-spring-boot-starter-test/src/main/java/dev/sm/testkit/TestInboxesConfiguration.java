@@ -32,8 +32,8 @@ class TestInboxesConfiguration {
 	}
 
 	@Bean
-	TestDeliveries smTestDeliveries(MessageRuntime.Settings settings, ShardingRuntime sharding,
-			Ticker ticker, ObjectProvider<Clock> clock, BeanFactory beans) {
+	TestDeliveries smTestDeliveries(MessageRuntime.Settings settings, ShardingRuntime sharding, Ticker ticker,
+			ObjectProvider<Clock> clock, BeanFactory beans) {
 		return new TestDeliveries(settings, sharding, new PausableTicker(ticker),
 				SingletonSupplier.of(() -> TestRows.of(beans)),
 				SingletonSupplier.of(() -> clock.getIfUnique(Clock::systemUTC)));

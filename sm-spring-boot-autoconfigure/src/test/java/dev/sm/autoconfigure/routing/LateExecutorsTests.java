@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.internal.peer.PortService;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -32,6 +33,7 @@ import static org.mockito.Mockito.mock;
 
 @Timeout(60)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("full")
 class LateExecutorsTests {
 
 	private final PortService service = mock();

@@ -85,6 +85,7 @@ class SmContextCustomizerFactoryTests {
 	}
 
 	@Test
+	@Tag("full")
 	void contextsHoldAllShardsAtOnceAndDoNotFenceEachOther() {
 		ApplicationContext first = contextOf(First.class);
 		assertThat(write(first, "shared")).isEqualTo(1);
@@ -100,6 +101,7 @@ class SmContextCustomizerFactoryTests {
 	}
 
 	@Test
+	@Tag("full")
 	void pausedContextHoldsNothingAndGoesOnWithItsState() {
 		ConfigurableApplicationContext context = contextOf(First.class);
 		Notes notes = context.getBean(Notes.class);

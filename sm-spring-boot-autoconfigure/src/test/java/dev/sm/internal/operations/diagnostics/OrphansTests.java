@@ -24,6 +24,7 @@ import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import dev.sm.transaction.FencedTransactions;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -39,6 +40,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Two releases with different names for a state and an inbox, on one database. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("full")
 class OrphansTests {
 
 	private final Instances instances = new Instances();

@@ -9,6 +9,7 @@ import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.SwitchedNodes;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.ownership.RecordingShardManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Nothing can be written through the endpoints unless their access is opened.
  */
+@Tag("full")
 class EndpointAccessTests {
 
 	@Test

@@ -38,6 +38,7 @@ import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,7 @@ import static org.mockito.Mockito.mock;
 
 /** An operator asks the instance "a" over HTTP about keys that "b" owns. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("full")
 class KeysEndpointTests {
 
 	private static final Instances instances = new Instances();

@@ -11,6 +11,7 @@ import dev.sm.event.OperatorAction.Outcome;
 import dev.sm.event.OperatorLog;
 import dev.sm.internal.operations.event.OperatorAudit;
 import dev.sm.internal.ownership.RecordingShardManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.actuate.audit.AuditEvent;
@@ -24,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * What operators do is kept, done or not.
  */
+@Tag("full")
 class OperatorLogTests {
 
 	@Test

@@ -13,6 +13,7 @@ import dev.sm.internal.operations.endpoint.EndpointServer.Response;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,7 @@ import static org.assertj.core.api.Assertions.within;
 /**
  * Tests for {@link ContinuumEndpoint} and {@link MigrationEndpoint}, by HTTP.
  */
+@Tag("full")
 class PoolEndpointsTests {
 
 	private static final SwitchedNodes nodes = new SwitchedNodes();

@@ -13,6 +13,7 @@ import dev.sm.shard.ShardSpec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests for {@link ShardsEndpoint}, by HTTP.
  */
+@Tag("full")
 class ShardsEndpointTests {
 
 	private static final String PARTICIPANTS = "\"participants\":["

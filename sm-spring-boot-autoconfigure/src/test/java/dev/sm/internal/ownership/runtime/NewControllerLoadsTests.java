@@ -10,6 +10,7 @@ import dev.sm.handler.OnShardLoad;
 import dev.sm.handler.ShardHandler;
 import dev.sm.shard.Shard;
 import dev.sm.testkit.SimulatedCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * A new controller, whose predecessor has stopped, does not know yet what the shards
  * weigh that have just moved.
  */
+@Tag("full")
 class NewControllerLoadsTests {
 
 	private static final List<String> IDS = List.of("p1", "p2", "p3");

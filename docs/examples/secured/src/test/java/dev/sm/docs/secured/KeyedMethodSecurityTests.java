@@ -7,6 +7,7 @@ import dev.sm.call.ShardKey;
 import dev.sm.routing.ShardRouter;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** The real method security on a keyed method, with two instances. */
 @Timeout(300)
+@Tag("full")
 class KeyedMethodSecurityTests {
 
 	@AfterEach
