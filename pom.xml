@@ -51,7 +51,7 @@
     <!-- a placeholder: whoever publishes sets it once, here (CONTRIBUTING.md) -->
     <sm.project.url>https://example.org/sm</sm.project.url>
     <!-- Test classes run in so many processes at once. Each process warms up anew, so a small module sets fewer. -->
-    <test.forks>3</test.forks>
+    <test.forks>2</test.forks>
     <!-- the short tests spend much of their time on loading classes; the profile 'full' verifies their bytecode -->
     <test.verification>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verification>
     <!-- two lines for each test class would be most of the output; failed tests are listed anyway -->
@@ -247,8 +247,6 @@
       <id>full</id>
       <properties>
         <excludedGroups>nightly</excludedGroups>
-        <!-- many of these work rather than wait -->
-        <test.forks>2</test.forks>
         <test.verification>-Xverify:remote</test.verification>
         <!-- a long build shows its progress -->
         <surefire.printSummary>true</surefire.printSummary>
@@ -271,6 +269,52 @@
                   <test.loads.seeds>60</test.loads.seeds>
                 </systemPropertyVariables>
               </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <!-- PIT breaks the classes that hold the safety checks in many small ways, and the fast tests must notice.
+         A module that takes part lists its classes and tests in a profile of the same name. -->
+    <profile>
+      <id>mutation</id>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.pitest</groupId>
+              <artifactId>pitest-maven</artifactId>
+              <version>1.30.2</version>
+              <dependencies>
+                <dependency>
+                  <groupId>org.pitest</groupId>
+                  <artifactId>pitest-junit5-plugin</artifactId>
+                  <version>1.2.3</version>
+                </dependency>
+              </dependencies>
+              <configuration>
+                <mutationThreshold>85</mutationThreshold>
+                <!-- logging and meters -->
+                <avoidCallsTo>
+                  <prefix>org.slf4j</prefix>
+                  <prefix>io.micrometer.observation</prefix>
+                  <prefix>java.util.concurrent.atomic.LongAdder</prefix>
+                </avoidCallsTo>
+                <excludedMethods>toString</excludedMethods>
+                <!-- In milliseconds. A timeout counts as a kill, so it must outlast the first test in a new JVM. -->
+                <timeoutConstant>8000</timeoutConstant>
+                <threads>3</threads>
+                <outputFormats>HTML,XML</outputFormats>
+              </configuration>
+              <executions>
+                <execution>
+                  <id>mutants</id>
+                  <phase>process-test-classes</phase>
+                  <goals>
+                    <goal>mutationCoverage</goal>
+                  </goals>
+                </execution>
+              </executions>
             </plugin>
           </plugins>
         </pluginManagement>
@@ -504,6 +548,10 @@
               <h2.delayWrongPasswordMin>0</h2.delayWrongPasswordMin>
               <!-- Lettuce would initialize the flight recorder in each process -->
               <io.lettuce.core.jfr>false</io.lettuce.core.jfr>
+              <!-- each response of the JDK's HTTP server would wait 40 ms for an acknowledgement -->
+              <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
+              <!-- Reactor Netty would wait for two seconds whenever an application closes -->
+              <reactor.netty.ioShutdownQuietPeriod>0</reactor.netty.ioShutdownQuietPeriod>
             </systemPropertyVariables>
           </configuration>
         </plugin>

@@ -11,10 +11,6 @@
   <name>sm etcd</name>
   <description>Coordination through etcd, with its client</description>
 
-  <properties>
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.sm</groupId>

@@ -11,10 +11,6 @@
   <name>sm keyed</name>
   <description>Calls, state, messages and timers that meet at the owner of their key, and fenced transactions</description>
 
-  <properties>
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.sm</groupId>

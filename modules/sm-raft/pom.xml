@@ -11,10 +11,6 @@
   <name>sm Raft</name>
   <description>Coordination through an embedded Raft group, which can also serve keys and leases over HTTP</description>
 
-  <properties>
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.sm</groupId>

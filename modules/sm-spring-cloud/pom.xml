@@ -11,10 +11,6 @@
   <name>sm Spring Cloud</name>
   <description>Coordination through Consul, load balancing by key, and a proxy for Prometheus Pushgateways</description>
 
-  <properties>
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.sm</groupId>
