@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.random.RandomGenerator;
 
 /**
  * The clock of a simulated world. Everything random comes from its one seed.
@@ -16,7 +17,7 @@ public final class SimulatedTime {
 
 	private final List<String> trace = new ArrayList<>();
 
-	private final Random random;
+	private final RandomGenerator random;
 
 	private final boolean traced;
 
@@ -25,8 +26,21 @@ public final class SimulatedTime {
 	private long sequence;
 
 	public SimulatedTime(long seed, boolean traced) {
-		this.random = new Random(seed);
+		this(new Random(seed), traced);
+	}
+
+	private SimulatedTime(RandomGenerator random, boolean traced) {
+		this.random = random;
 		this.traced = traced;
+	}
+
+	/**
+	 * Returns a time in which every random fraction is one half. So
+	 * nothing unlikely happens, and each delay is about a millisecond.
+	 */
+	public static SimulatedTime steady() {
+		long onlyHighestBit = Long.MIN_VALUE;
+		return new SimulatedTime(() -> onlyHighestBit, false);
 	}
 
 	public long now() {

@@ -1,0 +1,294 @@
+package dev.sm.internal.cache.topology;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+
+import dev.sm.internal.cache.ManualNode;
+import dev.sm.internal.cache.ManualPool;
+import dev.sm.internal.cache.SimulatedTime;
+import dev.sm.internal.cache.migration.Phase;
+import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.storage.Utf8;
+import dev.sm.storage.Fence;
+import dev.sm.storage.MigrationCommand;
+import dev.sm.storage.MigrationCommand.Mark;
+import dev.sm.storage.MigrationCommand.Place;
+import dev.sm.storage.MigrationCommand.Promote;
+import dev.sm.storage.MigrationCommand.Step;
+import dev.sm.storage.NodeCommand;
+import dev.sm.storage.NodeCommandException;
+import dev.sm.storage.NodeRecord.Stage;
+import dev.sm.storage.NodeUnavailableException;
+import dev.sm.storage.PhaseMismatchException;
+import dev.sm.storage.StepResult;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+
+/** Requests for a counter that is on its way from the first node to the second. */
+class MigratingRequestTests {
+
+	private static final long MIGRATION = 2;
+
+	private static final Phase.View MOVING = new Phase.View(MIGRATION, true, ManualPool.ON_FIRST, ManualPool.ON_SECOND);
+
+	private static final Phase.View MOVED = new Phase.View(MIGRATION + 1, false, ManualPool.ON_SECOND,
+			ManualPool.ON_SECOND);
+
+	private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+	private static final String KEY = "visits";
+
+	private static final NodeCommand<Long> INCREMENT = new NodeCommand.Increment(Utf8.bytes(KEY), 1, null, null);
+
+	/** Memory nodes cannot execute this command, so the tests supply its reply. */
+	private static final NodeCommand.Resp RAW_COMMAND = new NodeCommand.Resp(
+			List.of(List.of(Utf8.bytes("INCR"), Utf8.bytes(KEY))), false, List.of(Utf8.bytes(KEY)), true);
+
+	private static final NodeCommand.Resp.Replies RAW_REPLY = new NodeCommand.Resp.Replies("node", List.of());
+
+	private static final Fence FENCE = new Fence("orders/1", 7);
+
+	private final ManualPool pool = new ManualPool();
+
+	private final ManualNode oldNode = this.pool.first();
+
+	private final ManualNode newNode = this.pool.second();
+
+	private final Hooks hooks = new Hooks();
+
+	private TopologyHistory topologies = new TopologyHistory(this.pool.topology(MOVING), false);
+
+	@BeforeEach
+	void storeCounter() {
+		this.oldNode.put(KEY, "10");
+	}
+
+	@AfterEach
+	void close() {
+		this.pool.close();
+	}
+
+	@Test
+	void oldNodeServesAKeyThatItStillHas() {
+		letKeysMove();
+		assertThat(send(INCREMENT)).isCompletedWithValue(11L);
+		assertThat(this.oldNode.get(KEY)).isEqualTo("11");
+		assertThat(this.hooks.usedOnOldNode).containsExactly(KEY);
+	}
+
+	@Test
+	void newNodeServesAHalfMovedKeyWithItsValue() {
+		letKeysMove();
+		this.pool.moveHalfway(MIGRATION, KEY);
+		assertThat(send(INCREMENT)).isCompletedWithValue(11L);
+		assertThat(this.newNode.get(KEY)).isEqualTo("11");
+	}
+
+	@Test
+	void errorOfTheCommandReachesTheCaller() {
+		letKeysMove();
+		this.oldNode.put(KEY, "not a number");
+		assertFailed(send(INCREMENT), NumberFormatException.class);
+	}
+
+	@Test
+	void commandWithoutAResponseIsNotSentAgain() {
+		letKeysMove();
+		this.oldNode.loseNextResponse(Step.class);
+		CompletableFuture<Long> request = send(INCREMENT);
+		this.pool.pass(TIMEOUT);
+		assertFailed(request, NodeUnavailableException.class);
+		assertThat(this.oldNode.get(KEY)).isEqualTo("11");
+	}
+
+	@Test
+	void rejectedRequestIsRetriedInTheViewThatTheInstanceHasByThen() {
+		this.pool.enter(MOVED.migrationId(), Stage.PREP);
+		this.newNode.put(KEY, "20");
+		CompletableFuture<Long> request = send(INCREMENT);
+		assertThat(this.hooks.mismatches).isOne();
+		this.topologies.adopt(this.pool.topology(MOVED));
+		this.pool.pass(TIMEOUT);
+		assertThat(request).isCompletedWithValue(21L);
+	}
+
+	@Test
+	void rejectedRequestBacksOffUntilItsDeadline() {
+		this.pool.enter(MIGRATION, Stage.SETTLE);
+		CompletableFuture<Long> request = send(INCREMENT);
+		this.pool.pass(TIMEOUT.multipliedBy(2));
+		assertFailed(request, TimeoutException.class);
+		assertThat(this.oldNode.received(Step.class)).hasSizeBetween(10, 50);
+	}
+
+	/** Its caller has given up, and may have written a newer value since. */
+	@Test
+	void requestIsNotRetriedAfterItsDeadline() {
+		this.pool.enter(MIGRATION, Stage.SETTLE);
+		CompletableFuture<Long> request = send(INCREMENT);
+		this.pool.pass(TIMEOUT);
+		letKeysMove();
+		this.pool.pass(TIMEOUT);
+		assertFailed(request, TimeoutException.class);
+		assertThat(this.oldNode.get(KEY)).isEqualTo("10");
+	}
+
+	@Test
+	void cancelledRequestIsNotRetried() {
+		this.pool.enter(MIGRATION, Stage.SETTLE);
+		send(INCREMENT).cancel(false);
+		letKeysMove();
+		this.pool.pass(TIMEOUT);
+		assertThat(this.oldNode.get(KEY)).isEqualTo("10");
+	}
+
+	@Test
+	void rejectionAtTheDeadlineIsReportedAsTheCause() {
+		this.pool.enter(MIGRATION, Stage.SETTLE);
+		this.oldNode.beforeNext(Step.class, () -> this.pool.pass(TIMEOUT));
+		assertFailed(send(INCREMENT), PhaseMismatchException.class);
+	}
+
+	@Test
+	void redirectIsNotFollowedAfterTheDeadline() {
+		this.pool.enter(MIGRATION, Stage.CLOSED);
+		this.oldNode.beforeNext(Step.class, () -> this.pool.pass(TIMEOUT));
+		assertFailed(send(INCREMENT), TimeoutException.class);
+		assertThat(this.newNode.get(KEY)).isNull();
+	}
+
+	@Test
+	void viewDoesNotDrainWhileItsRequestIsInFlight() {
+		letKeysMove();
+		ManualNode.DelayedCommand step = this.oldNode.delayNext(Step.class);
+		send(INCREMENT);
+		this.topologies.adopt(this.pool.topology(MOVED));
+		assertThat(this.topologies.drained()).isFalse();
+		step.deliver();
+		assertThat(this.topologies.drained()).isTrue();
+	}
+
+	@Test
+	void readOfAnOwnerFencesOffFormerOwnersOnBothNodes() {
+		letKeysMove();
+		assertThat(send(NodeCommand.Get.of(Utf8.bytes(KEY)), FENCE)).isCompleted();
+		assertThat(this.oldNode.fences()).containsExactly(FENCE);
+		assertThat(this.newNode.fences()).containsExactly(FENCE);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void readOfAnOwnerFencesOffFormerOwnersAfterTheMigration(boolean scriptFence) {
+		this.topologies = new TopologyHistory(this.pool.topology(MOVED), scriptFence);
+		this.pool.enter(MOVED.migrationId(), Stage.PREP);
+		assertThat(send(NodeCommand.Get.of(Utf8.bytes(KEY)), FENCE)).isCompleted();
+		assertThat(this.newNode.fences()).containsExactly(FENCE);
+	}
+
+	@Test
+	void scriptFenceStopsTheWriteOfAnInstanceThatHasMissedAMigration() {
+		Pool behind = this.pool.open(new TopologyHistory(this.pool.topology(MOVED), true), this.hooks);
+		this.pool.enter(MOVED.migrationId() + 1, Stage.RUN);
+		assertThat(behind.dispatcher().async(behind.requests().set(KEY, "late"))).isNotDone();
+		assertThat(this.newNode.get(KEY)).isNull();
+	}
+
+	@Test
+	void rawCommandRunsOnTheOldNodeBeforeKeysMove() {
+		this.pool.enter(MIGRATION, Stage.PREP);
+		this.oldNode.answerNext(Step.class, List.of(StepResult.done(RAW_REPLY)));
+		assertThat(send(RAW_COMMAND)).isCompletedWithValue(RAW_REPLY);
+		assertThat(this.oldNode.received(Step.class)).map(Step::place).containsExactly(Place.SOURCE);
+	}
+
+	@Test
+	void rawCommandRunsOnTheNewNodeOnceTheLatestValueIsThere() {
+		letKeysMove();
+		this.oldNode.beforeNext(Mark.class, () -> this.oldNode.put(KEY, "11"));
+		this.newNode.answerNext(Step.class, List.of(StepResult.done(RAW_REPLY)));
+		assertThat(send(RAW_COMMAND)).isCompletedWithValue(RAW_REPLY);
+		assertThat(this.newNode.get(KEY)).isEqualTo("11");
+	}
+
+	@Test
+	void rawCommandIsNotSentIfTheNewNodeRejectsItsKey() {
+		letKeysMove();
+		this.newNode.failNext(MigrationCommand.Stage.class, new NodeCommandException("too large", null));
+		assertRawCommandFailsUnsent(NodeCommandException.class);
+	}
+
+	@Test
+	void rawCommandIsNotSentIfItsMoveFails() {
+		letKeysMove();
+		this.newNode.loseNext(Promote.class);
+		assertRawCommandFailsUnsent(NodeUnavailableException.class);
+	}
+
+	@Test
+	void rawCommandIsNotSentIfItsMoveTakesUntilTheDeadline() {
+		letKeysMove();
+		this.newNode.beforeNext(Promote.class, () -> this.pool.pass(TIMEOUT));
+		assertRawCommandFailsUnsent(TimeoutException.class);
+	}
+
+	private void letKeysMove() {
+		this.pool.enter(MIGRATION, Stage.RUN);
+	}
+
+	private <R> CompletableFuture<R> send(NodeCommand<R> command) {
+		return send(command, null);
+	}
+
+	private <R> CompletableFuture<R> send(NodeCommand<R> command, Fence fence) {
+		SimulatedTime time = this.pool.time();
+		var context = new MigratingRequest.Context(ManualPool.NAME, this.topologies, this.hooks, time::after, time::now);
+		return new MigratingRequest<>(context, Utf8.bytes(KEY), command, fence, time.now() + TIMEOUT.toNanos()).start();
+	}
+
+	private void assertRawCommandFailsUnsent(Class<? extends Throwable> rootCause) {
+		assertFailed(send(RAW_COMMAND), rootCause);
+		assertThat(this.oldNode.received(Step.class)).isEmpty();
+		assertThat(this.newNode.received(Step.class)).isEmpty();
+	}
+
+	private static void assertFailed(CompletableFuture<?> request, Class<? extends Throwable> rootCause) {
+		assertThatException().isThrownBy(() -> request.getNow(null)).withRootCauseInstanceOf(rootCause);
+	}
+
+	private static final class Hooks implements MigrationHooks {
+
+		private final KeyMover mover = new KeyMover(ManualPool.NAME, "mover");
+
+		private final List<String> usedOnOldNode = new ArrayList<>();
+
+		private int mismatches;
+
+		@Override
+		public void onPhaseMismatch() {
+			this.mismatches++;
+		}
+
+		@Override
+		public void onUsedOnOldNode(byte[] key, PoolNode source, PoolNode target, long migrationId) {
+			this.usedOnOldNode.add(Utf8.text(key));
+		}
+
+		@Override
+		public CompletableFuture<KeyMover.Result> move(List<byte[]> keys, PoolNode source, PoolNode target,
+				long migrationId) {
+			return this.mover.move(migrationId, source, target, keys);
+		}
+
+	}
+
+}
