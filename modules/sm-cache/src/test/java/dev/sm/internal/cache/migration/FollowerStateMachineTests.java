@@ -1,47 +1,123 @@
 package dev.sm.internal.cache.migration;
 
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 
-import org.junit.jupiter.api.BeforeEach;
+import dev.sm.event.MigrationPhase;
+import dev.sm.internal.cache.migration.FollowerAction.Adopt;
+import dev.sm.internal.cache.migration.FollowerAction.Confirm;
+import dev.sm.internal.cache.migration.FollowerAction.Drain;
 import org.junit.jupiter.api.Test;
 
+import static dev.sm.internal.cache.migration.TestPhases.BEFORE;
+import static dev.sm.internal.cache.migration.TestPhases.active;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * A session ends while its confirmation is being written.
- */
+/** When an instance adopts a view, and when it confirms one. */
 class FollowerStateMachineTests {
 
-	private static final Layout LAYOUT = new Layout(Map.of("n1", 100));
+	private static final Phase AWARE = active(MigrationPhase.AWARE);
 
-	private static final Phase.View VIEW = Phase.stable(1, LAYOUT).view();
+	private static final Phase NEW = active(MigrationPhase.NEW);
 
-	private final FollowerStateMachine follower = new FollowerStateMachine(VIEW, 1);
+	private final FollowerStateMachine follower = new FollowerStateMachine(BEFORE.view(), 1);
 
-	@BeforeEach
-	void changeTheSession() {
-		this.follower.on(new FollowerEvent.Began("first"), 0);
-		this.follower.on(new FollowerEvent.Ended(), 0);
-		this.follower.on(new FollowerEvent.Began("second"), 0);
+	private long now = Duration.ofHours(1).toNanos();
+
+	@Test
+	void viewIsConfirmedOnlyAfterEarlierOperationsHaveEnded() {
+		join();
+		assertThat(see(AWARE, 2)).containsExactly(new Adopt(AWARE.view()), new Drain(AWARE.view()));
+		assertThat(on(new FollowerEvent.Tick())).isEmpty();
+		assertThat(on(new FollowerEvent.Drained(AWARE.view()))).containsExactly(new Confirm("first", AWARE.view(), 2));
+	}
+
+	@Test
+	void viewThatIsAdoptedDuringADrainNeedsADrainOfItsOwn() {
+		join();
+		see(AWARE, 2);
+		assertThat(see(NEW, 3)).containsExactly(new Adopt(NEW.view()));
+		assertThat(on(new FollowerEvent.Drained(AWARE.view()))).containsExactly(new Drain(NEW.view()),
+				new Confirm("first", AWARE.view(), 3));
+	}
+
+	@Test
+	void earlierViewIsNeverAdopted() {
+		see(NEW, 3);
+		assertThat(see(AWARE, 2)).isEmpty();
+		assertThat(see(BEFORE, 1)).isEmpty();
+		assertThat(this.follower.adopted()).isEqualTo(NEW.view());
+	}
+
+	@Test
+	void instanceWithoutASessionFollowsButConfirmsNothing() {
+		join();
+		on(new FollowerEvent.Ended());
+		assertThat(see(AWARE, 2)).contains(new Adopt(AWARE.view()));
+		assertThat(on(new FollowerEvent.Drained(AWARE.view()))).isEmpty();
+	}
+
+	@Test
+	void failedDrainIsRepeatedAfterADelayAndConfirmsNothing() {
+		join();
+		see(AWARE, 2);
+		assertThat(on(new FollowerEvent.DrainFailed())).isEmpty();
+		assertThat(wakeUp()).containsExactly(new Drain(AWARE.view()));
+	}
+
+	@Test
+	void failedConfirmationIsRepeatedAfterADelay() {
+		on(new FollowerEvent.Began("first"));
+		assertThat(on(new FollowerEvent.Failed())).isEmpty();
+		assertThat(wakeUp()).containsExactly(new Confirm("first", BEFORE.view(), 1));
+		assertThat(this.follower.wakeUpAt()).isEmpty();
+	}
+
+	@Test
+	void rejectedConfirmationIsRepeatedAsSoonAsTheNewPhaseIsKnown() {
+		on(new FollowerEvent.Began("first"));
+		assertThat(on(new FollowerEvent.Written(false))).isEmpty();
+		assertThat(see(BEFORE, 1)).isEmpty();
+		assertThat(see(active(MigrationPhase.PURGE), 2)).containsExactly(new Confirm("first", BEFORE.view(), 2));
 	}
 
 	@Test
 	void theNextSessionConfirmsAgain() {
-		assertThat(this.follower.on(new FollowerEvent.Written(true), 0))
-			.containsExactly(new FollowerAction.Confirm("second", VIEW, 1));
+		changeSessionDuringAConfirmation();
+		assertThat(on(new FollowerEvent.Written(true))).containsExactly(new Confirm("second", BEFORE.view(), 1));
 	}
 
 	@Test
 	void aFailedDrainIsNotTakenForTheAnswerToTheWrite() {
-		Phase next = Phase.stable(2, LAYOUT);
-		long later = Duration.ofSeconds(1).toNanos();
-		this.follower.on(new FollowerEvent.Seen(next, 2), 0);
-		this.follower.on(new FollowerEvent.DrainFailed(), 0);
-		assertThat(this.follower.on(new FollowerEvent.Tick(), later))
-			.containsExactly(new FollowerAction.Drain(next.view()));
-		assertThat(this.follower.on(new FollowerEvent.Written(true), later))
-			.containsExactly(new FollowerAction.Confirm("second", VIEW, 2));
+		changeSessionDuringAConfirmation();
+		see(AWARE, 2);
+		on(new FollowerEvent.DrainFailed());
+		assertThat(wakeUp()).containsExactly(new Drain(AWARE.view()));
+		assertThat(on(new FollowerEvent.Written(true))).containsExactly(new Confirm("second", BEFORE.view(), 2));
+	}
+
+	private void join() {
+		assertThat(on(new FollowerEvent.Began("first"))).containsExactly(new Confirm("first", BEFORE.view(), 1));
+		assertThat(on(new FollowerEvent.Written(true))).isEmpty();
+	}
+
+	private void changeSessionDuringAConfirmation() {
+		on(new FollowerEvent.Began("first"));
+		on(new FollowerEvent.Ended());
+		on(new FollowerEvent.Began("second"));
+	}
+
+	private List<FollowerAction> see(Phase phase, long revision) {
+		return on(new FollowerEvent.Seen(phase, revision));
+	}
+
+	private List<FollowerAction> wakeUp() {
+		this.now = this.follower.wakeUpAt().orElseThrow();
+		return on(new FollowerEvent.Tick());
+	}
+
+	private List<FollowerAction> on(FollowerEvent event) {
+		return this.follower.on(event, this.now);
 	}
 
 }
