@@ -20,12 +20,9 @@ import dev.sm.internal.cache.RedisServers;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.ReplicaSettings.Write;
 import dev.sm.internal.cache.TestPools;
-import dev.sm.internal.cache.node.PoolNode;
-import dev.sm.internal.cache.template.DefaultShardedTemplate;
 import dev.sm.internal.cache.template.FencedOperationsTests;
-import dev.sm.storage.MigrationCommand;
-import dev.sm.storage.NodeRecord;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -41,6 +38,7 @@ import static org.awaitility.Awaitility.await;
  * Real servers that answer, and say no: what that costs, what a user is told, and that it
  * is over when it is.
  */
+@Tag("full")
 class RedisRefusalsTests {
 
 	@RegisterExtension
@@ -100,19 +98,6 @@ class RedisRefusalsTests {
 		}
 		this.template.set("k", "again");
 		assertThat(this.template.get("k", String.class)).isEqualTo("again");
-	}
-
-	@Test
-	void serverWithoutMemoryTakesTheRecordOfAMigration() {
-		PoolNode node = ((DefaultShardedTemplate) this.template).pool().topology().named("n1");
-		NodeRecord record = NodeRecord.parse("7 PREP placement");
-		servers.get(0).execute("CONFIG", "SET", "maxmemory", "1");
-		try {
-			assertThat(node.send(new MigrationCommand.RaiseRecord("other", record), null).join()).isEqualTo(record);
-		}
-		finally {
-			servers.get(0).execute("CONFIG", "SET", "maxmemory", "0");
-		}
 	}
 
 	/** What nobody has is no missed write, to be made up for by removing the key. */

@@ -3,23 +3,41 @@ package dev.sm.internal.storage.redis;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 import dev.sm.fixture.RedisServerFixture;
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.storage.Utf8;
+import dev.sm.storage.ConnectionGuard;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyMove;
 import dev.sm.storage.MigrationCommand;
+import dev.sm.storage.MigrationCommand.CloseConnections;
 import dev.sm.storage.MigrationCommand.Guard;
+import dev.sm.storage.MigrationCommand.Place;
+import dev.sm.storage.MigrationCommand.Step;
+import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
+import dev.sm.storage.NodeRecord;
 import dev.sm.storage.NodeRecord.Stage;
 import dev.sm.storage.NodeStorage;
+import dev.sm.storage.NodeUnavailableException;
+import dev.sm.storage.PhaseMismatchException;
 import dev.sm.testkit.NodeMigrationContractTests;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static dev.sm.internal.storage.TestCommands.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 class RedisNodeMigrationTests extends NodeMigrationContractTests {
 
@@ -73,6 +91,60 @@ class RedisNodeMigrationTests extends NodeMigrationContractTests {
 		server.execute("RPUSH", "k", "b");
 		assertThat(mark("k", copy, "p:7:1")).isFalse();
 		assertThat(server.execute("LLEN", "k")).isEqualTo(":2");
+	}
+
+	@Test
+	void serverWithoutMemoryTakesTheRecordOfAMigration() {
+		server.execute("CONFIG", "SET", "maxmemory", "1");
+		try {
+			assertThat(record(7, Stage.PREP).migrationId()).isEqualTo(7);
+		}
+		finally {
+			server.execute("CONFIG", "SET", "maxmemory", "0");
+		}
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "7, RUN, SOURCE", "7, SETTLE, TARGET", "8, PREP, SOURCE", "8, RUN, TARGET" })
+	void rawCommandHasNoEffectOnANodeInAnotherPhase(long migrationId, Stage stage, Place place) {
+		record(migrationId, stage);
+		byte[] key = Utf8.bytes("k");
+		var increment = new NodeCommand.Resp(List.of(List.of(Utf8.bytes("INCR"), key)), false, List.of(key), true);
+		Step step = new Step(new Guard("p", 7), place, List.of(new MigrationCommand.Operation(increment, null)));
+		assertThatExceptionOfType(PhaseMismatchException.class).isThrownBy(() -> run(step));
+		assertThat(server.execute("EXISTS", "k")).isEqualTo(":0");
+	}
+
+	@Test
+	void instanceWhoseConnectionWasClosedCannotWriteWhileItIsBehind() {
+		try (NodeStorage paused = connectBeforeAnyMigration("sm:p:paused");
+				NodeStorage confirmed = connectBeforeAnyMigration("sm:p:confirmed")) {
+			record(7, Stage.PREP);
+			assertThat(run(new CloseConnections("sm:p:", Set.of("sm:p:confirmed")))).isOne();
+			Futures.join(confirmed.execute(putOf(Utf8.bytes("k"), Utf8.bytes("current"))));
+			await().untilAsserted(() -> assertThatExceptionOfType(NodeUnavailableException.class)
+				.isThrownBy(() -> Futures.join(paused.execute(putOf(Utf8.bytes("k"), Utf8.bytes("late")))))
+				.withMessageContaining("is behind"));
+			assertThat(server.execute("GET", "k")).isEqualTo("current");
+		}
+	}
+
+	private static NodeStorage connectBeforeAnyMigration(String name) {
+		NodeStorage node = new RedisNodeFactory().create(
+				new NodeConfig("n1", server.url(), null, null, Duration.ofSeconds(10), null, new UnawareGuard("p", name)));
+		Futures.join(node.execute(new NodeCommand.Ping()));
+		return node;
+	}
+
+	/** Admits connections only as long as the node has no record. */
+	private record UnawareGuard(String pool, String connectionName) implements ConnectionGuard {
+
+		@Override
+		public CompletionStage<Void> admit(Optional<NodeRecord> record) {
+			return record.isEmpty() ? CompletableFuture.completedFuture(null)
+					: CompletableFuture.failedFuture(new IllegalStateException("this instance is behind"));
+		}
+
 	}
 
 }
