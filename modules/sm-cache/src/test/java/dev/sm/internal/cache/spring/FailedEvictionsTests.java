@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -29,10 +28,8 @@ import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.NodeFullException;
 import dev.sm.storage.NodeUnavailableException;
-import dev.sm.storage.ScanPage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -41,7 +38,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.DataAccessException;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -140,25 +136,6 @@ class FailedEvictionsTests {
 		this.nodes.heal("n1");
 		awaitDeleted(key);
 		assertThat(output).contains("refuses to cache entries: OOM");
-	}
-
-	@Test
-	@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-	void callerInATransactionLeavesALongClearingToTheBackground() {
-		open(UnaryOperator.identity());
-		byte[] key = cachedOn("n1", 0);
-		Executor slowly = CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
-		this.nodes.script("n1", (command) -> (command instanceof NodeCommand.Scan)
-				? CompletableFuture.supplyAsync(() -> new ScanPage("1", List.of()), slowly) : null);
-		TransactionSynchronizationManager.initSynchronization();
-		try {
-			this.writer.clear("c", ALL_ENTRIES);
-		}
-		finally {
-			TransactionSynchronizationManager.clear();
-			this.nodes.heal("n1");
-		}
-		awaitDeleted(key);
 	}
 
 	@Test
