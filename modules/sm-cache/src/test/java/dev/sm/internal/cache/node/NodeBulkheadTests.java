@@ -5,17 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import dev.sm.cache.PartialResultException;
 import dev.sm.cache.PoolDescription;
 import dev.sm.cache.PoolDescription.NodeState;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.HealthSettings;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.ScriptedNodes;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
@@ -26,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.dao.QueryTimeoutException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -35,6 +34,8 @@ import static org.awaitility.Awaitility.await;
  * What pools do about nodes that do not answer.
  */
 class NodeBulkheadTests {
+
+	private static final int MAX_IN_FLIGHT = 32;
 
 	private final ScriptedNodes nodes = new ScriptedNodes();
 
@@ -53,8 +54,8 @@ class NodeBulkheadTests {
 
 	})
 		.pools(List.of(TestPools.settings(List.of("scripted:", "scripted:", "scripted:"),
-				(pool) -> pool.timeout(Duration.ofMillis(200))
-					.health(new HealthSettings(3, Duration.ofMillis(20), Duration.ofMillis(100), 32)))))
+				(pool) -> pool.timeout(Duration.ofSeconds(20))
+					.health(new HealthSettings(3, Duration.ofMillis(20), Duration.ofMillis(100), MAX_IN_FLIGHT)))))
 		.build();
 
 	private final ShardedTemplate template = this.pools.get("p");
@@ -86,17 +87,22 @@ class NodeBulkheadTests {
 	}
 
 	@Test
-	void otherNodesServeMeanwhile() {
+	void slowOrDeadNodeAffectsOnlyItsOwnKeys() {
 		this.nodes.down("n2");
 		fail(3);
-		String other = TestPools.keyOn(this.template, "n1");
-		this.template.set(other, "v");
-		assertThat(this.template.multiGet(List.of(other), String.class)).hasSize(1);
+		this.nodes.hang("n3");
+		String slow = TestPools.keyOn(this.template, "n3");
+		useAllPermits(slow);
+		String healthy = TestPools.keyOn(this.template, "n1");
+		assertThat(this.template.async().set(healthy, "v")).isCompleted();
+		assertThatExceptionOfType(PartialResultException.class)
+			.isThrownBy(() -> this.template.multiGet(List.of(this.key, slow, healthy), String.class))
+			.satisfies((ex) -> assertThat(ex.getResults()).containsOnlyKeys(healthy));
 	}
 
 	@Test
 	void probeByHandClosesToo() {
-		this.nodes.hang("n2");
+		this.nodes.down("n2");
 		fail(3);
 		this.nodes.heal("n2");
 		assertThat(this.template.probe().join().nodes()).allMatch(PoolDescription.NodeInfo::up);
@@ -113,27 +119,56 @@ class NodeBulkheadTests {
 	}
 
 	@Test
-	void silentNodeGetsNoMoreThanTheLimit() throws Exception {
-		List<CompletableFuture<Object>> held = new ArrayList<>();
-		this.nodes.script("n2", (command) -> {
-			CompletableFuture<Object> answer = new CompletableFuture<>();
-			synchronized (held) {
-				held.add(answer);
+	void silentNodeGetsNoMoreThanTheLimit() {
+		this.nodes.hang("n2");
+		useAllPermits(this.key);
+		assertThat(this.nodes.sent(NodeCommand.Put.class)).hasSize(MAX_IN_FLIGHT);
+	}
+
+	@Test
+	void slowNodeHasAllItsPermitsAgainOnceItHasResponded() {
+		CompletableFuture<Boolean> response = new CompletableFuture<>();
+		this.nodes.script("n2", (command) -> response);
+		useAllPermits(this.key);
+		response.complete(true);
+		this.nodes.hang("n2");
+		useAllPermits(this.key);
+		assertThat(this.nodes.sent(NodeCommand.Put.class)).hasSize(2 * MAX_IN_FLIGHT);
+	}
+
+	@Test
+	void failuresWithASuccessBetweenThemDoNotOpen() {
+		this.nodes.down("n2");
+		fail(2);
+		this.nodes.heal("n2");
+		this.template.set(this.key, "v");
+		this.nodes.down("n2");
+		fail(2);
+		assertThat(state()).isEqualTo(NodeState.SERVING);
+	}
+
+	@Test
+	void timeoutsOpen() {
+		this.nodes.hang("n2");
+		try (Pools impatient = TestPools.open(ScriptedNodes.settings(3, 1), this.nodes)) {
+			for (int i = 0; i < PoolSettingsBuilder.HEALTH.failures(); i++) {
+				assertThatExceptionOfType(QueryTimeoutException.class)
+					.isThrownBy(() -> impatient.get("p").set(this.key, "v"));
 			}
-			return answer;
-		});
-		ExecutorService threads = Executors.newCachedThreadPool();
-		CountDownLatch ended = new CountDownLatch(200);
-		for (int i = 0; i < 200; i++) {
-			threads.execute(() -> {
-				assertThatExceptionOfType(DataAccessException.class)
-					.isThrownBy(() -> this.template.get(this.key, String.class));
-				ended.countDown();
-			});
+			assertThat(impatient.get("p").describe().nodes().get(1).state()).isEqualTo(NodeState.CIRCUIT_OPEN);
 		}
-		assertThat(ended.await(20, TimeUnit.SECONDS)).isTrue();
-		assertThat(this.nodes.sent(NodeCommand.Get.class)).as("asked at once, at most").hasSizeLessThanOrEqualTo(32);
-		threads.shutdown();
+	}
+
+	@Test
+	void probeThatTakesMoreThanHalfTheTimeoutDoesNotClose() {
+		Duration second = Duration.ofSeconds(1);
+		long timeout = second.toNanos();
+		NodeBulkhead bulkhead = new NodeBulkhead(new HealthSettings(1, second, second, 1), timeout, () -> 0);
+		bulkhead.onError("down", 0);
+		bulkhead.probed(true, timeout / 2 + 1, bulkhead.wakeUpAt());
+		assertThat(bulkhead.tryAcquirePermission()).isFalse();
+		bulkhead.probed(true, timeout / 2, bulkhead.wakeUpAt());
+		assertThat(bulkhead.tryAcquirePermission()).isTrue();
 	}
 
 	@Test
@@ -157,6 +192,14 @@ class NodeBulkheadTests {
 					(late) -> late.completeExceptionally(new NodeUnavailableException("late", new TimeoutException())));
 			assertThat(burst.describe().nodes()).allMatch((node) -> node.state() == NodeState.SERVING && node.up());
 		}
+	}
+
+	/** Writes a key of a silent node until the node's bulkhead refuses that. */
+	private void useAllPermits(String key) {
+		for (int i = 0; i < MAX_IN_FLIGHT; i++) {
+			assertThat(this.template.async().set(key, "v")).isNotDone();
+		}
+		assertThat(this.template.async().set(key, "v")).isCompletedExceptionally();
 	}
 
 	private void fail(int times) {
