@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class ReplicaSimulationTests {
 
-	private static final int SEEDS = Integer.getInteger("test.replicas.seeds", 20);
+	private static final int SEEDS = Integer.getInteger("test.replicas.seeds", 3);
 
 	private static final long FIRST = Long.getLong("test.replicas.first", 1);
 

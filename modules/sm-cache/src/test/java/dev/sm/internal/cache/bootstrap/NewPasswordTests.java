@@ -62,6 +62,8 @@ class NewPasswordTests {
 		String host = "127.0.0.1:" + server.port();
 		return PoolSettingsBuilder.named("p")
 			.type(type)
+			// A command may wait this long for a new connection before it fails.
+			.timeout(Duration.ofSeconds(5))
 			.node(NodeSettingsBuilder.of("n1", "redis://app:" + password + "@" + host + "/1", 100))
 			.node(new NodeSettings("n2", "redis://" + host + "/2", 100, null, null, "app", password, null, null,
 					List.of()))

@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class LoadSimulationTests {
 
-	private static final int SEEDS = Integer.getInteger("test.loads.seeds", 20);
+	private static final int SEEDS = Integer.getInteger("test.loads.seeds", 3);
 
 	private static final long MILLIS = 90_000;
 

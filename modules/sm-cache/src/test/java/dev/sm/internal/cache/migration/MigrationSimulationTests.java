@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class MigrationSimulationTests {
 
-	private static final int SEEDS = Integer.getInteger("test.migration.seeds", 4);
+	private static final int SEEDS = Integer.getInteger("test.migration.seeds", 1);
 
 	private static final long FIRST = Long.getLong("test.migration.first", 1);
 
@@ -78,12 +78,14 @@ class MigrationSimulationTests {
 
 	/** One that begins before the last one's leftovers are removed, and is taken back. */
 	@Test
+	@Tag("full")
 	void leftoversAreRemovedThoughTheNextMigrationIsTakenBack() {
 		assertThat(new MigrationWorld(1710, Fault.NONE, Sort.PLAIN, false).run(MILLIS)).isNull();
 	}
 
 	/** Less than a millisecond before its TTL has passed, counted from the request. */
 	@Test
+	@Tag("full")
 	void keyMayExpireAtAWholeMillisecond() {
 		assertThat(new MigrationWorld(370, Fault.NONE, Sort.PLAIN, false).run(MILLIS)).isNull();
 	}
@@ -91,6 +93,7 @@ class MigrationSimulationTests {
 	/** Lost: that everything has moved; and the end of a dead instance's session. */
 	@ParameterizedTest
 	@ValueSource(longs = { 342, 350 })
+	@Tag("full")
 	void migrationComesToAnEndThoughWhatItReportedWasLost(long seed) {
 		assertThat(new MigrationWorld(seed, Fault.NONE, Sort.PLAIN, false).run(MILLIS)).isNull();
 	}

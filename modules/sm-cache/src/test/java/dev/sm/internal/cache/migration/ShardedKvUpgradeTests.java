@@ -24,6 +24,7 @@ import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,6 +35,7 @@ import static org.awaitility.Awaitility.await;
  * ShardedKV places keys (told by its own continuum, not by ours) are read where they are,
  * written so that ShardedKV finds it, and then given another node.
  */
+@Tag("full")
 class ShardedKvUpgradeTests {
 
 	private static final Map<String, Integer> DATABASES = Map.of("localhost:1001", 1, "localhost:1002", 2,

@@ -24,6 +24,7 @@ import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -38,6 +39,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Pools that keep values of real Redis servers inside the instance.
  */
+@Tag("full")
 class NearCacheTests {
 
 	private static final NearSettings NEAR = new NearSettings(1000, Duration.ofSeconds(30));

@@ -18,6 +18,7 @@ import dev.sm.internal.cache.RedisCondition;
 import dev.sm.internal.cache.RedisServers;
 import dev.sm.internal.cache.TestPools;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -31,6 +32,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * A real Redis is killed while another one stands in for it.
  */
+@Tag("full")
 class RedisFailoverPoolTests {
 
 	private static final int KEYS = 20;

@@ -8,10 +8,12 @@ import dev.sm.storage.NodeFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Loads of several instances that share a Redis server.
  */
+@Tag("full")
 class RedisLoadTests extends LoadContractTests {
 
 	private static RedisServerFixture server;

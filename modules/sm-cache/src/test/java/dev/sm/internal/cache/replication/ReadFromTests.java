@@ -18,6 +18,7 @@ import dev.sm.internal.cache.template.FencedOperationsTests;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.dao.DataAccessException;
@@ -30,6 +31,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Reads from a replica of a Redis server, both real.
  */
+@Tag("full")
 class ReadFromTests {
 
 	/** Some tests wait for it. Half of it must be enough for a read on a slow machine. */
@@ -41,9 +43,9 @@ class ReadFromTests {
 
 	@BeforeAll
 	static void start() {
-		primary = RedisServerFixture.start();
-		replica = RedisServerFixture.start("--replicaof", "127.0.0.1", "" + primary.port(),
-				"--repl-diskless-sync-delay", "0");
+		// By default, a primary waits five seconds for more replicas before it syncs one.
+		primary = RedisServerFixture.start("--repl-diskless-sync-delay", "0");
+		replica = RedisServerFixture.start("--replicaof", "127.0.0.1", "" + primary.port());
 		await().atMost(Duration.ofSeconds(30))
 			.until(() -> replica.execute("INFO", "replication").contains("master_link_status:up"));
 	}

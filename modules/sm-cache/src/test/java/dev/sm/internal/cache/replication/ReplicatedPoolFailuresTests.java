@@ -187,10 +187,15 @@ class ReplicatedPoolFailuresTests {
 	void slowNodeIsHedgedAsFarAsTheBudgetGoes() {
 		ShardedTemplate template = open(Write.ALL, 1);
 		template.set("k", "v");
+		// The pool learns from these reads how fast its nodes usually are.
+		int fastReads = 100;
+		for (int i = 0; i < fastReads; i++) {
+			template.get("k", String.class);
+		}
 		String first = first(template);
 		this.nodes.script(first, (command) -> (command instanceof NodeCommand.Get) ? new CompletableFuture<>() : null);
 		assertThat(template.get("k", String.class)).isEqualTo("v");
-		assertThat(this.nodes.sent(NodeCommand.Get.class)).hasSizeBetween(2, 3);
+		assertThat(this.nodes.sent(NodeCommand.Get.class)).hasSizeBetween(fastReads + 2, fastReads + 3);
 	}
 
 	@Test

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
@@ -37,9 +38,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.times;
-import static org.mockito.Mockito.verify;
 
 /**
  * Reading through.
@@ -50,7 +48,20 @@ class GetOrLoadTests {
 
 	private final ExecutorService executor = Executors.newCachedThreadPool();
 
-	private final CacheListener listener = mock(CacheListener.class);
+	private final List<String> events = new CopyOnWriteArrayList<>();
+
+	private final CacheListener listener = new CacheListener() {
+
+		@Override
+		public void onCommand(String pool, String node, String operation, Outcome outcome, long nanos) {
+		}
+
+		@Override
+		public void onEvent(String pool, String node, Event event) {
+			GetOrLoadTests.this.events.add(pool + " " + node + " " + event);
+		}
+
+	};
 
 	private final Pools pools = open(Duration.ofMinutes(1));
 
@@ -259,7 +270,7 @@ class GetOrLoadTests {
 			return "first";
 		}));
 		assertThat(this.template.get("k", String.class)).isEqualTo("first");
-		verify(this.listener, times(3)).onEvent("p", this.template.nodeFor("k"), CacheListener.Event.UNSHARED);
+		assertThat(this.events).hasSize(3).containsOnly("p " + this.template.nodeFor("k") + " UNSHARED");
 	}
 
 	private <T> T asAnotherCaller(Callable<T> call) throws Exception {
@@ -279,7 +290,7 @@ class GetOrLoadTests {
 	void loadersThatNeedEachOthersKeysEnd() throws Exception {
 		CyclicBarrier both = new CyclicBarrier(2);
 		List<Future<String>> callers = new ArrayList<>();
-		try (Pools impatient = open(Duration.ofMillis(1500))) {
+		try (Pools impatient = open(Duration.ofMillis(150))) {
 			ShardedTemplate template = impatient.get("p");
 			for (List<String> keys : List.of(List.of("a", "b"), List.of("b", "a"))) {
 				callers.add(this.executor.submit(() -> template.getOrLoad(keys.get(0), String.class, TTL, () -> {

@@ -13,10 +13,12 @@ import dev.sm.internal.cache.near.CaffeineNearCaching;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /**
  * A pool of three Redis servers whose values are kept inside the instance.
  */
+@Tag("full")
 class NearShardedTemplateTests extends ShardedTemplateContractTests {
 
 	private static List<RedisServerFixture> servers = List.of();

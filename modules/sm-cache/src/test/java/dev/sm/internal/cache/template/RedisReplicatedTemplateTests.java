@@ -14,6 +14,7 @@ import dev.sm.internal.cache.ReplicatedTemplateContractTests;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * A replicated pool of three Redis servers.
  */
+@Tag("full")
 class RedisReplicatedTemplateTests extends ReplicatedTemplateContractTests {
 
 	@RegisterExtension

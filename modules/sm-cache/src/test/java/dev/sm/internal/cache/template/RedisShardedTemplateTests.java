@@ -12,6 +12,7 @@ import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * A pool of three Redis servers.
  */
+@Tag("full")
 class RedisShardedTemplateTests extends ShardedTemplateContractTests {
 
 	private static List<RedisServerFixture> servers = List.of();

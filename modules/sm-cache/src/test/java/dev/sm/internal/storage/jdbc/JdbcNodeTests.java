@@ -23,6 +23,7 @@ import dev.sm.storage.NodeRecord;
 import dev.sm.storage.NodeStorage;
 import dev.sm.storage.NodeUnavailableException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -146,6 +147,7 @@ class JdbcNodeTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "jdbc:mariadb://127.0.0.1:1/x?user=u&password=s3cret",
 			"jdbc:mysql://127.0.0.1:1/x?password=s3cret", "jdbc:postgresql://127.0.0.1:1/x?user=u&password=s3cret" })
+	@Tag("full")
 	void failureToConnectContainsNoSecret(String url) {
 		this.node.close();
 		this.node = JdbcNodes.DEFAULT.create(new NodeConfig("n1", url, null, "s3cret", Duration.ofSeconds(2), null));

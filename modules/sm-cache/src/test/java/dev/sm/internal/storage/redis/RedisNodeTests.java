@@ -29,8 +29,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.target.EmptyTargetSource;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
@@ -40,7 +43,6 @@ import static dev.sm.internal.storage.TestCommands.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
-import static org.mockito.Mockito.mock;
 
 class RedisNodeTests {
 
@@ -235,6 +237,7 @@ class RedisNodeTests {
 	}
 
 	@Test
+	@Tag("full")
 	void serverThatDoesNotRespondCostsTheTimeoutAndANewConnection() {
 		NodeStorage node = node(server.url(), Duration.ofMillis(500));
 		await().ignoreExceptions().untilAsserted(() -> put(node, "k", "v"));
@@ -318,8 +321,9 @@ class RedisNodeTests {
 
 	@Test
 	void connectionFactoryMustBeLettuces() {
+		RedisConnectionFactory another = ProxyFactory.getProxy(RedisConnectionFactory.class, EmptyTargetSource.INSTANCE);
 		assertThatExceptionOfType(InvalidNodeException.class)
-			.isThrownBy(() -> RedisNodes.ofConnectionFactory(mock(RedisConnectionFactory.class), Duration.ofSeconds(1)))
+			.isThrownBy(() -> RedisNodes.ofConnectionFactory(another, Duration.ofSeconds(1)))
 			.withMessageContaining("LettuceConnectionFactory");
 	}
 

@@ -30,7 +30,7 @@ class RedisSentinelTests {
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
 	void nodeFollowsTheSentinelsToTheNewPrimary(boolean byUrl, @TempDir Path directory) throws Exception {
-		try (RedisServerFixture primary = RedisServerFixture.start();
+		try (RedisServerFixture primary = RedisServerFixture.start("--repl-diskless-sync-delay", "0");
 				RedisServerFixture replica = RedisServerFixture.start("--replicaof", "127.0.0.1",
 						Integer.toString(primary.port()));
 				RedisServerFixture sentinel = RedisServerFixture.start(configuration(directory, primary.port()),

@@ -15,11 +15,13 @@ import dev.sm.storage.NodeStorage;
 import dev.sm.storage.NodeUnavailableException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("full")
 class RedisTlsTests {
 
 	@TempDir
