@@ -2,13 +2,20 @@ package dev.sm.internal.cache.loading;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
+import dev.sm.internal.cache.CacheListener;
+import dev.sm.internal.cache.HealthSettings;
 import dev.sm.internal.cache.LoadSettings;
 import dev.sm.internal.cache.ManualNode;
 import dev.sm.internal.cache.ManualNode.DelayedCommand;
 import dev.sm.internal.cache.ManualPool;
+import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.SwitchedNodes;
+import dev.sm.internal.cache.TestPools;
+import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.loading.Lease.Claim;
 import dev.sm.internal.cache.loading.Waiters.Turn;
 import dev.sm.internal.cache.pool.Pool;
@@ -237,6 +244,23 @@ class LeaseTests {
 		this.node.beforeNext(NodeCommand.PutIfAbsent.class, () -> this.pool.pass(DEADLINE));
 		assertThat(store(lease)).isCompletedWithValue(false);
 		assertThat(this.node.get(KEY)).isNull();
+	}
+
+	/** An eviction may have looked for its lease on another node. */
+	@Test
+	void loadDoesNotCountIfReplicasHaveTakenOverFromANodeMeanwhile() {
+		SwitchedNodes nodes = new SwitchedNodes();
+		HealthSettings opensAtOnce = new HealthSettings(1, Duration.ofDays(1), Duration.ofDays(1), 100);
+		PoolSettings settings = TestPools.settings(List.of("switched:", "switched:"),
+				(pool) -> pool.type(PoolSettings.Type.REPLICATED).health(opensAtOnce));
+		try (Pools pools = nodes.open(CacheListener.NONE, settings)) {
+			Pool replicated = ((DefaultShardedTemplate) pools.get("p")).pool();
+			Lease lease = new Lease(replicated, Utf8.bytes(KEY), null);
+			assertThat(lease.claim()).isCompletedWithValue(Claim.ACQUIRED);
+			nodes.down.add("n2");
+			replicated.probe().join();
+			assertThat(store(lease)).isCompletedWithValue(false);
+		}
 	}
 
 	private Lease newLease() {

@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.migration;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +89,24 @@ class MigrationParticipantTests {
 		assertThat(connectToNodeIn(RUNNING, instance)).isCompletedExceptionally();
 		write.deliver();
 		assertThat(connectToNodeIn(RUNNING, instance)).isCompleted();
+	}
+
+	@Test
+	void connectionWaitsBrieflyForAWriteFromBeforeTheMigration() {
+		Instance instance = startUnawareIn(BEFORE);
+		DelayedCommand write = this.pool.first().delayNext(NodeCommand.Put.class);
+		instance.cache().set("key", "value");
+		this.pool.time().after(Duration.ofMillis(100).toNanos(), write::deliver);
+		assertThat(connectToNodeIn(RUNNING, instance)).isCompleted();
+	}
+
+	@Test
+	void controllerReportsANodeThatWasFilledWithOtherWeights() {
+		NodeRecord other = this.migration.recordOf(Phase.stable(BEFORE.migrationId(), ManualPool.ON_BOTH));
+		this.pool.first().run(new RaiseRecord(ManualPool.NAME, other));
+		assertThat(this.migration.start("a").participant().mismatches()).singleElement()
+			.asString()
+			.contains("node 'n1'");
 	}
 
 	@Test

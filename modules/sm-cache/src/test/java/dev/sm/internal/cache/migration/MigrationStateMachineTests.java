@@ -184,6 +184,7 @@ class MigrationStateMachineTests {
 		Job open = jobIn(store(AWARE));
 		finish(open);
 		assertThat(pass(CONFIRMATION_TIMEOUT)).isEmpty();
+		assertThat(this.machine.wakeUpAt()).isEmpty();
 		assertThat(on(new ControllerEvent.CommitEnded())).isEmpty();
 		assertThat(wakeUp()).containsExactly(open);
 	}

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.dao.DataAccessException;
 
@@ -148,11 +149,65 @@ class MigrationTests {
 
 	@Test
 	void passiveMigrationKeepsOnlyTheKeysThatAreUsed() {
+		this.oldNode.put("unused", "old");
 		this.migration.enter(passive(MigrationPhase.PURGE));
-		assertThat(this.follower.cache().get("kept", String.class)).isCompletedWithValue("old");
+		assertReads(this.follower, INITIAL);
 		this.migration.proceed();
 		this.migration.enter(passive(MigrationPhase.CLOSED));
-		assertEndedOn(ManualPool.ON_SECOND, Map.of("kept", "old"));
+		assertEndedOn(ManualPool.ON_SECOND, INITIAL);
+	}
+
+	@Test
+	void halfMovedKeyOfAPassiveMigrationLeavesNothingBehind() {
+		this.migration.enter(passive(MigrationPhase.PURGE));
+		this.pool.moveHalfway(this.migration.phase().migrationId(), "written");
+		this.migration.enter(passive(MigrationPhase.CLOSED));
+		assertEndedOn(ManualPool.ON_SECOND, Map.of());
+	}
+
+	@Test
+	void halfMovedKeySurvivesTwoAbortsInARow() {
+		DelayedCommand delayed = migrateUntil(MoveStep.PROMOTE);
+		this.migration.enter(this.migration.phase().reverse().reverse());
+		deliver(delayed);
+		assertEndedOn(ManualPool.ON_SECOND, INITIAL);
+	}
+
+	@Test
+	void migrationThatFollowsAnEarlyAbortMovesTheKeys() {
+		this.migration.enter(active(MigrationPhase.PURGE).cancel());
+		Phase stable = this.migration.phase();
+		this.migration.enter(stable.begin(ManualPool.ON_FIRST, ManualPool.ON_SECOND, MigrationMode.ACTIVE, true, 0));
+		assertEndedOn(ManualPool.ON_SECOND, INITIAL);
+	}
+
+	@Test
+	void controllerThatLosesItsSessionStopsCopying() {
+		DelayedCommand delayed = migrateUntil(MoveStep.MARK);
+		changeKeys();
+		this.controller.participant().ended();
+		deliver(delayed);
+		assertThat(this.oldNode.get("written")).isEqualTo("new");
+	}
+
+	/** The store fails while the instances confirm, or while the controller advances. */
+	@ParameterizedTest
+	@ValueSource(classes = { MigrationCommand.Drain.class, CloseConnections.class })
+	void migrationGoesOnAfterAnOutageOfTheStore(Class<?> lastCommand) {
+		this.oldNode.beforeNext(lastCommand, () -> this.migration.store().away(true));
+		migrate();
+		assertThat(this.migration.phase().step()).isEqualTo(MigrationPhase.AWARE);
+		this.migration.store().away(false);
+		this.migration.proceed();
+		assertEndedOn(ManualPool.ON_SECOND, INITIAL);
+	}
+
+	@Test
+	void leftoversAreRemovedIfTheControllerCrashesWhileItWritesTheLastRecords() {
+		this.migration.enter(passive(MigrationPhase.PURGE));
+		this.newNode.beforeNext(RaiseRecord.class, () -> this.migration.crash(this.controller));
+		this.migration.enter(passive(MigrationPhase.CLOSED));
+		assertEndedOn(ManualPool.ON_SECOND, Map.of());
 	}
 
 	@Test
