@@ -1,6 +1,5 @@
 package dev.sm.internal.message;
 
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -13,16 +12,13 @@ import javax.sql.DataSource;
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
 import dev.sm.fixture.DatabaseBeans;
-import dev.sm.message.Delivery;
 import dev.sm.message.InboxListener;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Lazy;
@@ -33,57 +29,15 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
-import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
-import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ReflectionUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** The methods and keys that {@link InboxListener} accepts. */
+/** How {@link InboxListener} methods work with the beans and proxies of an application. */
 class InboxListenerFactoryTests {
-
-	@ParameterizedTest
-	@CsvSource({ "noEvent, wrong signature", "twoEvents, wrong signature", "result, wrong signature",
-			"generic, type parameters", "otherDelivery, Delivery<Sale>", "async, Remove @Async",
-			"twice, second listener annotation", "bare, Keep what the method had", "supports, PROPAGATION_SUPPORTS",
-			"readOnly, begins no transaction", "unadvised, is final" })
-	void mistakeFailsTheStart(String name, String message) {
-		DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
-		beans.registerSingleton("bean", new Mistakes());
-		assertThatIllegalStateException().isThrownBy(
-				() -> new InboxListenerFactory(beans).createApplicationListener("bean", Mistakes.class, method(name)))
-			.withMessageContainingAll("Mistakes." + name, message);
-	}
-
-	@ParameterizedTest
-	@ValueSource(strings = { "#sale.(", "#event.id", "#sale.di", "#sale.getId()", "id", "#sale.date.yaer",
-			"#sale.id + ':' + #sale.di", "#sale.id + id", "@keys.of(#sale)" })
-	void wrongKeyFailsTheStart(String key) {
-		assertThatIllegalStateException().isThrownBy(() -> key(key)).withMessageContainingAll(key, "Mistakes.async");
-	}
-
-	@ParameterizedTest
-	@CsvSource(delimiter = '|', quoteCharacter = '"',
-			value = { "#sale.id|7", "#p0.id()|7", "#a0.id.toString()|7", "'all'|all",
-					"#sale.date?.year + ':' + #sale.id|1970:7", "#sale.items[0].length()|3",
-					"T(Math).max(#sale.id, 8)|8" })
-	void keyIsTheTextOfTheResult(String key, String text) {
-		assertThat(key(key).keyOf(new Sale(7, LocalDate.EPOCH, List.of("tea")))).isEqualTo(text);
-	}
-
-	@Test
-	void keyWithoutATextOfItsOwnIsRefused() {
-		assertThatIllegalArgumentException()
-			.isThrownBy(() -> key("#sale.items[0]").keyOf(new Sale(7, LocalDate.EPOCH, List.of(new Object()))))
-			.withMessageContaining("toString()");
-	}
 
 	@Test
 	void eventIsStoredByItsPublisherAndReachesALazyBeanThroughItsAdvice() {
@@ -143,14 +97,6 @@ class InboxListenerFactoryTests {
 		return new ApplicationContextRunner().withUserConfiguration(DatabaseBeans.class, listener)
 			.withPropertyValues("spring.application.name=shop", "sm.coordination.type=local", "sm.shards.count=2",
 					"database=jdbc:h2:mem:" + UUID.randomUUID());
-	}
-
-	private static KeyExpression key(String text) {
-		return new KeyExpression(text, method("async"), Sale.class);
-	}
-
-	private static Method method(String name) {
-		return ReflectionUtils.findMethod(Mistakes.class, name, (Class<?>[]) null);
 	}
 
 	record Sale(int id, LocalDate date, List<Object> items) {
@@ -220,60 +166,6 @@ class InboxListenerFactoryTests {
 		@Override
 		public void beforeCommit(boolean readOnly) {
 			eventsAtCommit.complete(this.jdbc.sql("select count(*) from sm_message").query(Integer.class).single());
-		}
-
-	}
-
-	static class Mistakes {
-
-		@InboxListener(name = "a")
-		void noEvent() {
-		}
-
-		@InboxListener(name = "a")
-		void twoEvents(Sale one, Sale two) {
-		}
-
-		@InboxListener(name = "a")
-		Sale result(Sale sale) {
-			return sale;
-		}
-
-		@InboxListener(name = "a")
-		void generic(List<Sale> sales) {
-		}
-
-		@InboxListener(name = "a")
-		void otherDelivery(Sale sale, Delivery<String> delivery) {
-		}
-
-		@Async
-		@InboxListener(name = "a")
-		void async(Sale sale) {
-		}
-
-		@TransactionalEventListener
-		@InboxListener(name = "a")
-		void twice(Sale sale) {
-		}
-
-		@Transactional(propagation = Propagation.SUPPORTS)
-		@InboxListener(name = "a")
-		void supports(Sale sale) {
-		}
-
-		@Transactional(readOnly = true)
-		@InboxListener(name = "a")
-		void readOnly(Sale sale) {
-		}
-
-		@InboxListener(name = "a")
-		void bare(Sale sale) {
-		}
-
-		@Transactional
-		@InboxListener(name = "a")
-		final void unadvised(Sale sale) {
 		}
 
 	}

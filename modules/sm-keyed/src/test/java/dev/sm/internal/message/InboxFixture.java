@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -18,77 +19,196 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.fence.DatabaseMonitor;
 import dev.sm.internal.fence.JdbcFencedTransactions;
-import dev.sm.internal.fence.OwnedShard;
 import dev.sm.internal.fence.ShortLimit;
 import dev.sm.internal.ownership.KeyTraffic;
+import dev.sm.internal.ownership.ManagedShard;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
 import dev.sm.internal.schema.Schema;
 import dev.sm.json.ValueMapper;
 import dev.sm.message.Inboxes;
 import io.micrometer.observation.ObservationRegistry;
 
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.Assert;
+import org.springframework.util.ReflectionUtils;
+
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 /**
- * The inboxes of an instance that owns the only shard, on H2 with a pool of two.
- * Listeners run on the test's thread, when it calls {@link #runFor}.
+ * The inboxes of an instance that owns the only shard, on H2. Listeners run on the test's
+ * thread, when it calls {@link #runFor}. A listener that calls that method itself stands
+ * for a slow one, beside which other work goes on.
  */
 final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseable {
 
+	static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+	/** More tasks than this in one run are taken for a busy loop. */
+	private static final int MAX_TASKS = 500;
+
+	private static final ValueMapper MAPPER = new ValueMapper(ValueMapper.builder().build());
+
 	final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
 
-	final OwnedShard shard = new OwnedShard("0", 1);
+	final KeyTraffic traffic = new KeyTraffic(this::nanoTime);
+
+	final List<String> notices = new ArrayList<>();
 
 	final TransactionTemplate transactions;
 
-	final MessageRuntime runtime;
+	final DatabaseMonitor monitor;
 
-	final Inboxes inboxes;
+	final MessageTable table;
 
-	final HikariDataSource pool = new HikariDataSource();
+	/** {@code null} if the test has brought its own database. */
+	final HikariDataSource pool;
 
-	private final Queue<Task> tasks = new PriorityQueue<>(Comparator.comparingLong(Task::at));
+	MessageRuntime runtime;
+
+	Inboxes inboxes;
+
+	/** The shard that was added last. */
+	InboxShard shard;
+
+	boolean losesNotices;
+
+	private final Map<String, Integer> ownWorkers;
+
+	private final Queue<Task> tasks = new PriorityQueue<>(
+			Comparator.comparingLong(Task::at).thenComparingLong(Task::number));
+
+	private long taskCount;
+
+	private long lastEpoch;
 
 	private long now;
 
+	/** Uses a pool of two connections. */
 	InboxFixture(Map<String, Integer> ownWorkers) {
 		this(ownWorkers, JdbcTransactionManager::new);
 	}
 
 	InboxFixture(Map<String, Integer> ownWorkers, Function<DataSource, PlatformTransactionManager> managers) {
-		this.pool.setJdbcUrl("jdbc:h2:mem:" + UUID.randomUUID());
-		this.pool.setMaximumPoolSize(2);
-		PlatformTransactionManager manager = managers.apply(this.pool);
-		ShortLimit.addTo(manager, this.pool);
+		this(poolOfTwo(), ownWorkers, managers);
+	}
+
+	InboxFixture(InterceptedDatabase database) {
+		this(database, Map.of(), JdbcTransactionManager::new);
+	}
+
+	private InboxFixture(DataSource database, Map<String, Integer> ownWorkers,
+			Function<DataSource, PlatformTransactionManager> managers) {
+		this.ownWorkers = ownWorkers;
+		this.pool = (database instanceof HikariDataSource hikari) ? hikari : null;
+		PlatformTransactionManager manager = managers.apply(database);
+		if (this.pool != null) {
+			ShortLimit.addTo(manager, this.pool);
+		}
 		this.transactions = new TransactionTemplate(manager);
 		Schema schema = new Schema("sm_", true);
 		JdbcFencedTransactions fence = new JdbcFencedTransactions(List.of(manager), null, schema,
 				Duration.ofSeconds(5));
-		MessageTable table = new MessageTable(fence, new DatabaseMonitor(fence, schema, this::nanoTime), schema,
-				"orders");
-		ListeningShards shards = new ListeningShards();
-		shards.add(this.shard);
-		this.runtime = new MessageRuntime(
-				new MessageRuntime.Settings("orders", Duration.ofSeconds(1), null, ownWorkers), this, this, shards);
-		InstantSource time = () -> Instant.EPOCH.plusNanos(this.now);
-		MessageRuntime.Resources resources = new MessageRuntime.Resources(table, new KeyTraffic(this::nanoTime),
-				new ValueMapper(ValueMapper.builder().build()), time.withZone(ZoneOffset.UTC), ObservationRegistry.NOOP,
+		this.monitor = new DatabaseMonitor(fence, schema, this::nanoTime);
+		this.table = new MessageTable(fence, this.monitor, schema, "orders");
+		start();
+	}
+
+	private static HikariDataSource poolOfTwo() {
+		HikariDataSource pool = new HikariDataSource();
+		pool.setJdbcUrl("jdbc:h2:mem:" + UUID.randomUUID());
+		pool.setMaximumPoolSize(2);
+		return pool;
+	}
+
+	private void start() {
+		this.runtime = new MessageRuntime(new MessageRuntime.Settings("orders", POLL_INTERVAL, null, this.ownWorkers),
+				this, this, new ListeningShards());
+		InstantSource time = this::now;
+		MessageRuntime.Resources resources = new MessageRuntime.Resources(this.table, this.traffic,
+				MAPPER, time.withZone(ZoneOffset.UTC), ObservationRegistry.NOOP,
 				this.beans);
 		this.inboxes = this.runtime.inboxes(() -> resources);
 		this.beans.registerSingleton("inboxes", this.inboxes);
+		addShard();
+	}
+
+	/** Replaces the instance by one that has declared no inbox yet. */
+	void restart() {
+		dropShard();
+		this.tasks.clear();
+		this.beans.destroySingletons();
+		start();
+	}
+
+	void addShard() {
+		addShard(0, 1);
+	}
+
+	void addShard(int id, int count) {
+		this.shard = new InboxShard(id, count, ++this.lastEpoch, this);
+		tell(Event.ADD);
+	}
+
+	/** Drops the shard as planned, unless it was lost before. */
+	void dropShard() {
+		beginDrop();
+		this.shard.lose();
+	}
+
+	/** Tells the inboxes of a drop, but keeps the shard valid. */
+	void beginDrop() {
+		tell(Event.DROP);
+	}
+
+	private void tell(Event event) {
+		ShardLifecycleInterceptor.Call handler = () -> {
+		};
+		assertThatNoException().isThrownBy(() -> this.runtime.intercept(event, this.shard, handler));
+	}
+
+	/** Declares a bean's {@code @InboxListener} method, and returns its publisher. */
+	@SuppressWarnings("unchecked")
+	ApplicationEventPublisher declareMethod(Object bean, String name) {
+		Class<?> type = AopUtils.getTargetClass(bean);
+		this.beans.registerSingleton(name, bean);
+		ApplicationListener<?> sender = new InboxListenerFactory(this.beans).createApplicationListener(name, type,
+				ReflectionUtils.findMethod(type, name, (Class<?>[]) null));
+		return (event) -> ((ApplicationListener<ApplicationEvent>) sender)
+			.onApplicationEvent(new PayloadApplicationEvent<>(this, event));
+	}
+
+	void runDueTasks() {
+		runFor(Duration.ZERO);
 	}
 
 	/** Lets virtual time pass, and runs the polls and deliveries that come due. */
 	void runFor(Duration duration) {
 		long end = this.now + duration.toNanos();
-		while (!this.tasks.isEmpty() && this.tasks.peek().at() <= end) {
+		for (int count = 0; !this.tasks.isEmpty() && this.tasks.peek().at() <= Math.max(end, this.now); count++) {
+			Assert.state(count < MAX_TASKS, "The dispatcher is in a busy loop");
 			Task task = this.tasks.remove();
-			this.now = task.at();
+			this.now = Math.max(this.now, task.at());
 			task.action().run();
 		}
-		this.now = end;
+		this.now = Math.max(this.now, end);
+	}
+
+	/** Lets virtual time pass while nothing runs. */
+	void pauseFor(Duration duration) {
+		this.now += duration.toNanos();
+	}
+
+	Instant now() {
+		return Instant.EPOCH.plusNanos(this.now);
 	}
 
 	@Override
@@ -103,7 +223,7 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 
 	@Override
 	public void later(long nanos, Runnable task) {
-		this.tasks.add(new Task(this.now + nanos, task));
+		this.tasks.add(new Task(this.now + nanos, this.taskCount++, task));
 	}
 
 	@Override
@@ -113,7 +233,7 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 
 	@Override
 	public int shardCount() {
-		return 1;
+		return this.shard.count();
 	}
 
 	@Override
@@ -122,15 +242,54 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 
 	@Override
 	public void notifyOwner(String shardId, String notice) {
-		this.runtime.noticed(notice);
+		this.notices.add(notice);
+		if (!this.losesNotices) {
+			this.runtime.noticed(notice);
+		}
 	}
 
 	@Override
 	public void close() {
-		this.pool.close();
+		if (this.pool != null) {
+			this.pool.close();
+		}
 	}
 
-	private record Task(long at, Runnable action) {
+	private record Task(long at, long number, Runnable action) {
+	}
+
+	/** A fixed shard that measures its background work in virtual time. */
+	static final class InboxShard extends ManagedShard {
+
+		private final int count;
+
+		private volatile boolean valid = true;
+
+		InboxShard(int id, int count, long epoch, Ticker ticker) {
+			super("orders", Integer.toString(id), epoch, ticker::nanoTime);
+			this.count = count;
+		}
+
+		void lose() {
+			this.valid = false;
+			signalLoss();
+		}
+
+		@Override
+		public boolean isValid() {
+			return this.valid;
+		}
+
+		@Override
+		public int count() {
+			return this.count;
+		}
+
+		@Override
+		public String task() {
+			return null;
+		}
+
 	}
 
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationEvent;
@@ -39,7 +40,6 @@ import org.springframework.util.ReflectionUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.mockito.Mockito.mock;
 
 /** What becomes of a message whose sender or listener lacks a usable transaction. */
 class ListenerTransactionTests {
@@ -93,7 +93,7 @@ class ListenerTransactionTests {
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
 	void applicationWithReactiveTransactionsIsWarned(CapturedOutput log) {
-		this.instance.beans.registerSingleton("reactive", mock(ReactiveTransactionManager.class));
+		this.instance.beans.registerBeanDefinition("reactive", new RootBeanDefinition(ReactiveTransactionManager.class));
 		declareMethodWithFallback();
 		assertThat(log).contains("The application has reactive transactions");
 	}
@@ -112,15 +112,14 @@ class ListenerTransactionTests {
 	/** One thread runs all deliveries, so that what a refusal leaves on it would show. */
 	private void assertThatTheMessageOutlastsAFullPool() {
 		ExecutorService worker = Executors.newSingleThreadExecutor();
-		Runnable deliver = () -> CompletableFuture.runAsync(() -> this.instance.runFor(A_WHILE), worker).join();
 		try {
 			CurrentShard.runFor(this.instance.shard, () -> {
-				this.instance.transactions.executeWithoutResult((status) -> deliver.run());
+				this.instance.transactions.executeWithoutResult((status) -> CompletableFuture.runAsync(this.instance::runDueTasks, worker).join());
 				return null;
 			});
 			assertThat(this.attempts).isEmpty();
 			assertThat(this.instance.runtime.backlog("mails").due()).isOne();
-			deliver.run();
+			CompletableFuture.runAsync(() -> this.instance.runFor(A_WHILE), worker).join();
 			assertThat(this.attempts).containsExactly(1);
 		}
 		finally {

@@ -1,0 +1,101 @@
+package dev.sm.internal.message;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+import dev.sm.internal.jdbc.Statements;
+import dev.sm.internal.message.DeclaredInbox.Kind;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** On PostgreSQL, one statement deletes the rows of several deliveries. */
+class BulkDeleteTests extends InboxTestSupport {
+
+	/** More keys than an inbox has workers, so that some wait. */
+	private static final String[] KEYS = numbers(10);
+
+	BulkDeleteTests() {
+		super(new EmulatedPostgreSql());
+	}
+
+	@Test
+	void batchDoesNotCommitIfAnotherOwnerHasHandledOneOfItsMessages() {
+		declare(Kind.BATCHED);
+		duringFirstDeliveryOf("a", () -> deleteRowOf("a"));
+		send("a", "b", "c");
+		this.instance.runDueTasks();
+		assertThat(committed()).containsExactly("b", "c");
+	}
+
+	@Test
+	void timerThatIsReplacedWhileItRunsDoesNotCommit() {
+		declare(Kind.TRANSACTIONAL);
+		duringFirstDeliveryOf("old", () -> onAnotherThread(() -> this.inbox.schedule(KEY, "new", Instant.EPOCH)));
+		this.inbox.schedule(KEY, "old", Instant.EPOCH);
+		this.instance.runDueTasks();
+		assertThat(committed()).containsExactly("new");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void onlyTheLastRowOfAKeyIsDeletedInAGroup(boolean timer) {
+		declare(Kind.AT_LEAST_ONCE);
+		if (timer) {
+			scheduleOverdue("last");
+		}
+		else {
+			send("first", "last");
+		}
+		Stream.of(KEYS).forEach((key) -> this.inbox.send(key, key));
+		List<String> deliveredBeforeDelete = new ArrayList<>();
+		this.database.beforeNext("ctid", (sql) -> deliveredBeforeDelete.addAll(delivered()));
+		this.instance.runDueTasks();
+		assertThat(deliveredBeforeDelete).endsWith("last");
+		assertThat(delivered()).containsOnlyOnce(KEYS);
+		assertThat(stored()).isEmpty();
+	}
+
+	@Test
+	void listenerIsNotRepeatedIfTheDeleteOfItsGroupFails() {
+		declare(Kind.AT_LEAST_ONCE);
+		Stream.of(KEYS).forEach((key) -> this.inbox.send(key, key));
+		this.database.beforeNext("ctid", (sql) -> {
+			throw new SQLException("the disk is full");
+		});
+		this.instance.runFor(InboxFixture.POLL_INTERVAL);
+		assertThat(delivered()).containsExactly(KEYS);
+		assertThat(stored()).isEmpty();
+	}
+
+	@Test
+	void timerThatItsListenerSetsAgainSurvivesWhileOtherKeysWait() {
+		declare(Kind.AT_LEAST_ONCE);
+		duringFirstDeliveryOf("a", () -> this.inbox.schedule(KEY, "a", "next", TOMORROW));
+		scheduleOverdue("a");
+		Stream.of(KEYS).forEach((key) -> this.inbox.send(key, key));
+		this.instance.runDueTasks();
+		assertThat(stored()).containsExactly("next");
+	}
+
+	@Test
+	void lockedRowThatItsGroupSkipsIsDeletedAlone() throws SQLException {
+		declare(Kind.AT_LEAST_ONCE);
+		send("a");
+		StoredMessage row = firstRow();
+		try (Connection locker = this.database.getConnection()) {
+			locker.setAutoCommit(false);
+			Statements.execute(locker, 0, "update sm_message set wake_ups = 1", List.of());
+			this.database.beforeNext("seq = ? and id = ?", (singleDelete) -> locker.commit());
+			new GroupDelete(this.instance.table.remover()).remove(row);
+		}
+		assertThat(stored()).isEmpty();
+	}
+
+}
