@@ -1,10 +1,12 @@
 package dev.sm.internal.message;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The delivery of one message or timer whose listener is running now. */
@@ -87,7 +89,12 @@ final class ActiveDelivery {
 	 * again, because a rollback to a savepoint may have restored the row.
 	 */
 	void remove(MessageRemover remover) {
-		this.removed |= remover.removeInListener(List.of(this.message));
+		if (remover.removeInListener(List.of(this.message))) {
+			this.removed = true;
+			if (TransactionSynchronizationManager.isSynchronizationActive()) {
+				TransactionSynchronizationManager.registerSynchronization(new RollbackWatcher());
+			}
+		}
 		if (!this.removed) {
 			throw new SupersededException();
 		}
@@ -95,6 +102,35 @@ final class ActiveDelivery {
 
 	void removeIfPresent(MessageRemover remover) {
 		this.removed |= remover.remove(this.message);
+	}
+
+	/**
+	 * Notes that a rollback has restored the row. Someone else may delete it from then
+	 * on, and the listener would commit if it took that delete for its own.
+	 */
+	private final class RollbackWatcher implements TransactionSynchronization {
+
+		private final List<Object> savepointsAfterDelete = new ArrayList<>();
+
+		@Override
+		public void savepoint(Object savepoint) {
+			this.savepointsAfterDelete.add(savepoint);
+		}
+
+		@Override
+		public void savepointRollback(Object savepoint) {
+			if (!this.savepointsAfterDelete.contains(savepoint)) {
+				ActiveDelivery.this.removed = false;
+			}
+		}
+
+		@Override
+		public void afterCompletion(int status) {
+			if (status == STATUS_ROLLED_BACK) {
+				ActiveDelivery.this.removed = false;
+			}
+		}
+
 	}
 
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.sm.internal.message.DeclaredInbox.Kind;
 import dev.sm.message.Delivery;
@@ -14,6 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -312,6 +315,36 @@ class TimerTests extends InboxTestSupport {
 		this.instance.runFor(A_WHILE);
 		assertThat(committed()).containsExactly("a");
 		assertThat(stored()).isEmpty();
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "NESTED", "REQUIRES_NEW" })
+	void timerThatIsCancelledAfterItsListenersChangeWasRolledBackDoesNotCommit(Propagation propagation) {
+		declare(Kind.TRANSACTIONAL);
+		this.instance.transactions.setPropagationBehavior(propagation.value());
+		AtomicBoolean cancelled = new AtomicBoolean();
+		duringEachDelivery((timer) -> {
+			rollBackAfter(() -> setAgain(timer));
+			onAnotherThread(() -> cancelled.set(this.inbox.cancel(KEY, "a")));
+		});
+		scheduleOverdue("a");
+		this.instance.runDueTasks();
+		assertThat(cancelled).isTrue();
+		assertThat(committed()).isEmpty();
+	}
+
+	@Test
+	void rollbackToALaterSavepointKeepsTheListenersChangeOfItsTimer() {
+		declare(Kind.TRANSACTIONAL);
+		this.instance.transactions.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+		duringEachDelivery((timer) -> {
+			setAgain(timer);
+			rollBackAfter(() -> this.inbox.cancel(KEY, "a"));
+		});
+		scheduleOverdue("a");
+		this.instance.runDueTasks();
+		assertThat(committed()).containsExactly("a");
+		assertThat(stored()).containsExactly("next");
 	}
 
 	private void setAgain(Delivery<String> timer) {
