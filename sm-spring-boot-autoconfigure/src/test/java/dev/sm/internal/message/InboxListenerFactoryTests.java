@@ -13,6 +13,7 @@ import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
 import dev.sm.fixture.DatabaseBeans;
 import dev.sm.message.InboxListener;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** How {@link InboxListener} methods work with the beans and proxies of an application. */
+@Tag("full")
 class InboxListenerFactoryTests {
 
 	@Test

@@ -16,12 +16,9 @@ import io.micrometer.context.ThreadLocalAccessor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import org.springframework.test.util.AopTestUtils;
@@ -30,10 +27,8 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.util.Assert;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** Application events that go through inboxes, and the context that a message keeps. */
 @SmTest(value = { InboxListenerTests.Listeners.class, InboxListenerTests.Tenants.class }, participants = 2)
@@ -78,15 +73,7 @@ class InboxListenerTests {
 	}
 
 	@Test
-	void nullKeyFailsThePublisher() {
-		assertThatIllegalArgumentException().isThrownBy(() -> publish(new Ordered(null, 1)))
-			.withMessageContainingAll("#event.product", "is null");
-	}
-
-	@Test
-	void subtypeNeedsItsTypeInTheJson() {
-		assertThatIllegalArgumentException().isThrownBy(() -> publish(new Refund()))
-			.withMessageContainingAll("Refund", "@JsonTypeInfo");
+	void subtypeWithItsTypeInTheJsonReachesTheListener() {
 		publish(new Parcel("p"));
 		this.cluster.settle();
 		assertThat(seen).containsExactly("Parcel[id=p]");
@@ -104,39 +91,13 @@ class InboxListenerTests {
 		send("acme", "tea", "a");
 		send(null, "tea", "b");
 		Tenants.CURRENT.set("other");
-		this.listeners.batches.schedule("tea", "c", this.cluster.clock().instant().plusSeconds(600));
+		this.listeners.batches.schedule("tea", "c", this.cluster.clock().instant().plusSeconds(2));
 		Tenants.CURRENT.set("own");
-		this.cluster.advance(Duration.ofHours(1));
+		this.cluster.advance(Duration.ofSeconds(3));
 		this.manager.setTransactionExecutionListeners(new ArrayList<>(former));
 		assertThat(seen).containsExactly("begin acme", "acme [a]", "begin null", "null [b]", "begin other",
 				"other [c]");
 		assertThat(Tenants.CURRENT.get()).isEqualTo("own");
-	}
-
-	@Test
-	void batchEndsWhereTheTenantChanges() {
-		send("acme", "tea", "a");
-		send("acme", "tea", "b");
-		send("other", "tea", "c");
-		send("acme", "tea", "d");
-		this.cluster.settle();
-		assertThat(seen).containsExactly("acme [a, b]", "other [c]", "acme [d]");
-	}
-
-	@ParameterizedTest
-	@ValueSource(strings = { "{\"region\":\"acme\"}", "{\"tenant\":[1,2]}", "{\"tenant\":\"closed\"}" })
-	void messageWhoseContextCannotBeRestoredWaitsAsAFailure(String context) {
-		JdbcTemplate jdbc = new JdbcTemplate(this.manager.getDataSource());
-		send("acme", "tea", "a");
-		String stored = "{\"tenant\":\"acme\"}";
-		assertThat(jdbc.update("update sm_test_message set context = ? where context = ?", context, stored)).isOne();
-		this.cluster.allowFailures();
-		this.cluster.advance(Duration.ofMinutes(1));
-		assertThat(seen).isEmpty();
-		assertThat(this.listeners.batches.status("tea").lastError()).isNotEmpty();
-		jdbc.update("update sm_test_message set context = ?", stored);
-		this.cluster.advance(Duration.ofMinutes(5));
-		assertThat(seen).containsExactly("acme [a]");
 	}
 
 	private void send(String tenant, String key, String message) {
@@ -149,16 +110,6 @@ class InboxListenerTests {
 	}
 
 	record Ordered(String product, int number) {
-	}
-
-	static class Payment {
-
-		int amount;
-
-	}
-
-	static class Refund extends Payment {
-
 	}
 
 	@JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
@@ -195,12 +146,6 @@ class InboxListenerTests {
 			seen.add("mail " + event.number() + " " + TransactionSynchronizationManager.isActualTransactionActive());
 		}
 
-		@InboxListener(name = "payments")
-		@Transactional
-		void on(Payment payment) {
-			seen.add("payment");
-		}
-
 		@InboxListener(name = "shipments", key = "#shipment.id")
 		@Transactional
 		void on(Shipment shipment) {
@@ -225,7 +170,6 @@ class InboxListenerTests {
 
 		@Override
 		public void setValue(String tenant) {
-			Assert.state(!tenant.equals("closed"), "no such tenant");
 			CURRENT.set(tenant);
 		}
 

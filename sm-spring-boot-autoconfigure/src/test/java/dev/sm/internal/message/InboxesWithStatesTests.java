@@ -18,6 +18,7 @@ import dev.sm.message.Inboxes;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -41,6 +42,7 @@ import static org.awaitility.Awaitility.await;
  * Where inboxes, states and calls meet, with real threads and with the cache of states
  * on.
  */
+@Tag("full")
 class InboxesWithStatesTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);

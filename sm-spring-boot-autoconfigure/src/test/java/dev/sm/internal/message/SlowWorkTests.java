@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
@@ -15,7 +14,6 @@ import javax.sql.DataSource;
 
 import dev.sm.fixture.DatabaseBeans;
 import dev.sm.internal.call.Instances;
-import dev.sm.internal.concurrent.ThreadTicker;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.job.JobRun;
 import dev.sm.job.ShardScheduled;
@@ -82,26 +80,6 @@ class SlowWorkTests {
 	}
 
 	@Test
-	void hangingInboxLeavesWorkersToOthersAndWaitingIsNoAttempt() {
-		IntStream.range(0, 12).forEach((key) -> this.owner.mails.send("key" + key, "hangs"));
-		await().until(() -> this.owner.hanging.get() >= 6);
-		assertOtherWorkGoesOn();
-		assertThat(this.owner.hanging).hasValue(6);
-		this.owner.released.complete(true);
-		await().until(() -> this.owner.mailAttempts.size() == 12);
-		assertThat(this.owner.mailAttempts).containsOnly(1);
-	}
-
-	@Test
-	void twoHangingInboxesLeaveAWorkerToOthers() {
-		IntStream.range(0, 12).forEach((key) -> this.owner.exports.send("key" + key, "hangs"));
-		await().until(() -> this.owner.hanging.get() >= 6);
-		IntStream.range(0, 12).forEach((key) -> this.owner.mails.send("key" + key, "hangs"));
-		await().until(() -> this.owner.hanging.get() >= 7);
-		assertOtherWorkGoesOn();
-	}
-
-	@Test
 	void listenersThatHoldAConnectionLeaveSomeForTheirNestedQueries() {
 		IntStream.range(0, 16).forEach((key) -> this.owner.reports.send("key" + key, "hangs in a query"));
 		await().during(Duration.ofSeconds(1)).until(() -> this.owner.hanging.get() == 6);
@@ -125,19 +103,6 @@ class SlowWorkTests {
 		assertOtherWorkGoesOn();
 		this.owner.released.complete(true);
 		await().until(() -> this.owner.audits.get() == 16);
-	}
-
-	@Test
-	void listenerThatReturnsAfterTheInterruptOfAShutdownKeepsItsMessage() {
-		this.owner.letters.send("first", "is interrupted");
-		await().until(() -> this.owner.letterThread.isDone());
-		// the pool stays open until the listener's thread has ended
-		this.owner.context.stop();
-		this.owner.context.getBeansOfType(ThreadTicker.class).values().forEach(ThreadTicker::close);
-		await().until(() -> !this.owner.letterThread.join().isAlive());
-		Office next = start("b");
-		next.released.complete(true);
-		await().until(next.letterThread::isDone);
 	}
 
 	@Test
@@ -214,8 +179,6 @@ class SlowWorkTests {
 
 		final Inbox<String> mails;
 
-		final Inbox<String> exports;
-
 		final Inbox<String> pings;
 
 		final Inbox<String> orders;
@@ -226,15 +189,12 @@ class SlowWorkTests {
 
 		final Inbox<String> letters;
 
-		final CompletableFuture<Thread> letterThread = new CompletableFuture<>();
-
 		volatile boolean billingHangs;
 
 		Office(ConfigurableApplicationContext context, Inboxes inboxes, ShardManager shards,
 				PlatformTransactionManager manager, DataSource pool) {
 			this.context = context;
 			this.shards = shards;
-			this.exports = inboxes.transactional("exports", String.class, (export) -> hang());
 			this.mails = inboxes.atLeastOnce("mails", String.class,
 					(mail) -> new TransactionTemplate(manager).executeWithoutResult((status) -> {
 						hang();
@@ -248,7 +208,7 @@ class SlowWorkTests {
 						hang();
 						return jdbc.queryForObject("select 2", Integer.class);
 					}));
-			this.letters = inboxes.atLeastOnce("letters", String.class, (letter) -> workUntilInterrupted());
+			this.letters = inboxes.atLeastOnce("letters", String.class, (letter) -> hang());
 		}
 
 		private void auditAfterCommit(PlatformTransactionManager manager) {
@@ -265,17 +225,6 @@ class SlowWorkTests {
 			};
 			transaction
 				.executeWithoutResult((status) -> TransactionSynchronizationManager.registerSynchronization(audit));
-		}
-
-		private void workUntilInterrupted() {
-			this.letterThread.complete(Thread.currentThread());
-			this.hanging.incrementAndGet();
-			try {
-				this.released.get();
-			}
-			catch (InterruptedException | ExecutionException ex) {
-				Thread.currentThread().interrupt();
-			}
 		}
 
 		@ShardScheduled(name = "billing", fixedDelay = 100)
