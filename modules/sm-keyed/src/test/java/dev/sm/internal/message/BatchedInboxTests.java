@@ -27,9 +27,12 @@ class BatchedInboxTests extends InboxTestSupport {
 
 	@Test
 	void timersFillAtMostHalfOfABatch() {
+		this.instance.losesNotices = true;
+		send(numbers(51));
 		scheduleOverdue(numbers(52));
 		this.instance.runDueTasks();
-		assertThat(this.calls).extracting(List::size).containsExactly(50, 2);
+		assertThat(this.calls).extracting(List::size).containsExactly(100, 3);
+		assertThat(this.deliveries.subList(0, 100)).filteredOn((delivery) -> delivery.timer() != null).hasSize(50);
 	}
 
 	@Test

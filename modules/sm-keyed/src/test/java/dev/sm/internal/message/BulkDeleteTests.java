@@ -5,13 +5,15 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 import dev.sm.internal.jdbc.Statements;
 import dev.sm.internal.message.DeclaredInbox.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +22,9 @@ class BulkDeleteTests extends InboxTestSupport {
 
 	/** More keys than an inbox has workers, so that some wait. */
 	private static final String[] KEYS = numbers(10);
+
+	/** A word that only that statement has. */
+	private static final String BULK_DELETE = "ctid";
 
 	BulkDeleteTests() {
 		super(new EmulatedPostgreSql());
@@ -44,21 +49,32 @@ class BulkDeleteTests extends InboxTestSupport {
 	}
 
 	@ParameterizedTest
-	@ValueSource(booleans = { false, true })
-	void onlyTheLastRowOfAKeyIsDeletedInAGroup(boolean timer) {
+	@CsvSource({ "1, 0", "1, 1", "0, 2" })
+	void waitingKeysBeginWhileAWorkerDeletesItsLastRow(int timers, int messages) {
 		declare(Kind.AT_LEAST_ONCE);
-		if (timer) {
-			scheduleOverdue("last");
-		}
-		else {
-			send("first", "last");
-		}
-		Stream.of(KEYS).forEach((key) -> this.inbox.send(key, key));
+		scheduleOverdue(numbers(timers));
+		send(numbers(messages));
+		Stream.of(KEYS).forEach((key) -> this.inbox.send(key, "other"));
 		List<String> deliveredBeforeDelete = new ArrayList<>();
-		this.database.beforeNext("ctid", (sql) -> deliveredBeforeDelete.addAll(delivered()));
+		AtomicReference<InboxWorkers> workers = new AtomicReference<>();
+		this.database.beforeNext(BULK_DELETE, (sql) -> {
+			deliveredBeforeDelete.addAll(delivered());
+			workers.set(this.instance.runtime.workers(INBOX));
+		});
 		this.instance.runDueTasks();
-		assertThat(deliveredBeforeDelete).endsWith("last");
-		assertThat(delivered()).containsOnlyOnce(KEYS);
+		assertThat(deliveredBeforeDelete).hasSize(timers + messages).doesNotContain("other");
+		assertThat(workers.get().busy()).isEqualTo(workers.get().total());
+		assertThat(stored()).isEmpty();
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void singleMessageWaitsForALockInsteadOfBeingSkipped(Kind kind) {
+		declare(kind);
+		send("a");
+		List<String> statements = this.database.recordStatements();
+		this.instance.runDueTasks();
+		assertThat(statements).noneMatch((sql) -> sql.contains("skip locked"));
 		assertThat(stored()).isEmpty();
 	}
 
@@ -66,7 +82,7 @@ class BulkDeleteTests extends InboxTestSupport {
 	void listenerIsNotRepeatedIfTheDeleteOfItsGroupFails() {
 		declare(Kind.AT_LEAST_ONCE);
 		Stream.of(KEYS).forEach((key) -> this.inbox.send(key, key));
-		this.database.beforeNext("ctid", (sql) -> {
+		this.database.beforeNext(BULK_DELETE, (sql) -> {
 			throw new SQLException("the disk is full");
 		});
 		this.instance.runFor(InboxFixture.POLL_INTERVAL);

@@ -1,5 +1,6 @@
 package dev.sm.internal.message;
 
+import java.util.List;
 import java.util.stream.Stream;
 
 import dev.sm.internal.message.DeclaredInbox.Kind;
@@ -127,6 +128,17 @@ class DispatcherTests extends InboxTestSupport {
 		declare(Kind.TRANSACTIONAL);
 		assertThatIllegalArgumentException().isThrownBy(() -> declare(Kind.BATCHED))
 			.withMessageContaining("declared twice");
+	}
+
+	@Test
+	void manyWaitingKeysShareAQuery() {
+		declare(Kind.AT_LEAST_ONCE);
+		String[] keys = numbers(60);
+		Stream.of(keys).forEach((key) -> this.inbox.send(key, key));
+		List<String> statements = this.database.recordStatements();
+		this.instance.runDueTasks();
+		assertThat(delivered()).containsExactly(keys);
+		assertThat(statements).filteredOn((sql) -> sql.contains("select")).hasSizeLessThan(keys.length / 2);
 	}
 
 	@Test

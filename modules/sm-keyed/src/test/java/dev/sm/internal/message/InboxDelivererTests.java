@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -75,6 +76,16 @@ class InboxDelivererTests extends InboxTestSupport {
 	}
 
 	@Test
+	void earlierMessageOfAnOverlappingTransactionRollsNoListenerBack() {
+		declare(Kind.TRANSACTIONAL);
+		inTransaction(() -> {
+			send("began first");
+			onAnotherThread(() -> send("committed first"));
+		});
+		assertThat(deliver(stale(lastRow()))).isTrue();
+	}
+
+	@Test
 	void largeMessageIsReadJustBeforeItsDelivery() {
 		declare(Kind.AT_LEAST_ONCE);
 		send(LARGE);
@@ -104,6 +115,19 @@ class InboxDelivererTests extends InboxTestSupport {
 		deliver(firstRow());
 		assertThat(Thread.interrupted()).isFalse();
 		assertThat(this.inbox.status(KEY).lastError()).isEqualTo("java.lang.StackOverflowError");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "succeeds", "fails", "is superseded" })
+	void keysTrafficCountsTheTimeOfADeliveryHoweverItEnds(String ending) {
+		declare(Kind.TRANSACTIONAL);
+		failAlways("fails");
+		duringFirstDeliveryOf("is superseded", () -> deleteRowOf(ending));
+		send(ending);
+		long start = System.nanoTime();
+		deliver(firstRow());
+		double elapsedMillis = (System.nanoTime() - start) / 1e6;
+		assertThat(this.instance.traffic.report().keys().get(0).runSum()).isBetween(0.0, elapsedMillis);
 	}
 
 	@Test

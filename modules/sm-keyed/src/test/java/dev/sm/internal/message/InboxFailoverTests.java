@@ -1,6 +1,6 @@
 package dev.sm.internal.message;
 
-import java.time.Duration;
+import java.util.List;
 
 import dev.sm.internal.message.DeclaredInbox.Kind;
 import dev.sm.internal.schema.RowHash;
@@ -14,9 +14,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** The order of messages after the database has failed over, or was imported. */
 class InboxFailoverTests extends InboxTestSupport {
-
-	/** Rows that were read so long ago may come from another server. */
-	private static final Duration STALE = Duration.ofMillis(200);
 
 	private final EmulatedPostgreSql server = (EmulatedPostgreSql) this.database;
 
@@ -34,7 +31,7 @@ class InboxFailoverTests extends InboxTestSupport {
 	@Test
 	void messageThatAFailoverBringsBackIsNotOvertaken() {
 		send("second");
-		StoredMessage second = this.instance.table.reader().findFirstOrLast(INBOX, RowHash.of(KEY), true).get(0);
+		StoredMessage second = lastRow();
 		// the new server has missed the commit that deleted the first message
 		this.server.failOver();
 		assertThat(deliver(stale(second))).isFalse();
@@ -63,6 +60,16 @@ class InboxFailoverTests extends InboxTestSupport {
 			this.instance.monitor.tick();
 		}
 		assertThat(reader.mayHaveFailedOverSince(row)).isTrue();
+	}
+
+	@Test
+	void timerNeedNotWaitForMessagesAfterAFailover() {
+		scheduleOverdue("timer");
+		String hash = RowHash.of(KEY);
+		StoredMessage timer = this.instance.table.reader().read(INBOX, List.of(hash), 1, 1, 0).get(hash).get(0);
+		this.server.failOver();
+		deliver(stale(timer));
+		assertThat(committed()).containsExactly("timer");
 	}
 
 	@Test
@@ -108,12 +115,6 @@ class InboxFailoverTests extends InboxTestSupport {
 		assertThatIllegalStateException().isThrownBy(() -> send("refused")).withMessageContaining("Send it again");
 		send("second");
 		assertThat(stored()).containsExactly("first", "second");
-	}
-
-	private static StoredMessage stale(StoredMessage row) {
-		return new StoredMessage(row.inbox(), row.hash(), row.seq(), row.id(), row.key(), row.timer(), row.dueAt(),
-				row.nextAt(), row.attempts(), row.postponed(), row.wakeUps(), row.payload(), row.headers(), row.context(),
-				row.error(), row.readAtNanos() - STALE.toNanos());
 	}
 
 }

@@ -67,8 +67,7 @@ class InboxOwnershipTests extends InboxTestSupport {
 		declare(Kind.AT_LEAST_ONCE);
 		send("a");
 		this.instance.dropShard();
-		List<String> statements = new ArrayList<>();
-		this.database.beforeStatement = statements::add;
+		List<String> statements = this.database.recordStatements();
 		this.instance.runFor(A_WHILE);
 		assertThat(statements).isEmpty();
 	}
@@ -164,12 +163,27 @@ class InboxOwnershipTests extends InboxTestSupport {
 	}
 
 	@Test
-	void suspectThatIsGoneIsNotDelivered() {
+	void keyIsReadAgainIfAnotherOwnerHasHandledItsSuspect() {
 		declare(Kind.AT_LEAST_ONCE);
-		send("a");
-		this.database.beforeNext("set attempts", (sql) -> deleteRowOf("a"));
+		send("a", "b", "c");
+		this.database.beforeNext("set attempts", (sql) -> Stream.of("a", "b").forEach(this::deleteRowOf));
 		takeOverAfterCrash();
-		assertThat(delivered()).isEmpty();
+		assertThat(delivered()).containsExactly("c");
+	}
+
+	@Test
+	void interruptedWorkerLeavesASuspectAndItsSuccessorToTheNext() {
+		declare(Kind.AT_LEAST_ONCE);
+		this.instance.losesNotices = true;
+		send("a", "b");
+		AtomicBoolean keptInterrupt = new AtomicBoolean();
+		this.database.beforeNext("payload", (firstRead) -> {
+			Thread.currentThread().interrupt();
+			this.database.beforeNext("payload", (secondRead) -> keptInterrupt.set(Thread.interrupted()));
+		});
+		onAnotherThread(this::takeOverAfterCrash);
+		assertThat(keptInterrupt).isTrue();
+		assertThat(delivered()).containsExactly("a", "b");
 	}
 
 	@Test

@@ -42,6 +42,9 @@ abstract class InboxTestSupport {
 
 	static final Instant TOMORROW = Instant.EPOCH.plus(Duration.ofDays(1));
 
+	/** Rows that were read so long ago may come from another server. */
+	private static final Duration STALE = Duration.ofMillis(200);
+
 	final InterceptedDatabase database;
 
 	final InboxFixture instance;
@@ -173,6 +176,12 @@ abstract class InboxTestSupport {
 		CompletableFuture.runAsync(work, (task) -> new Thread(task).start()).orTimeout(30, TimeUnit.SECONDS).join();
 	}
 
+	static StoredMessage stale(StoredMessage row) {
+		return new StoredMessage(row.inbox(), row.hash(), row.seq(), row.id(), row.key(), row.timer(), row.dueAt(),
+				row.nextAt(), row.attempts(), row.postponed(), row.wakeUps(), row.payload(), row.headers(), row.context(),
+				row.error(), row.readAtNanos() - STALE.toNanos());
+	}
+
 	/** Deletes a row, as another owner does that has handled it. */
 	void deleteRowOf(String message) {
 		this.database.direct.update("delete from sm_message where utf8tostring(payload) = ?", '"' + message + '"');
@@ -180,6 +189,10 @@ abstract class InboxTestSupport {
 
 	StoredMessage firstRow() {
 		return this.instance.table.reader().findFirstOrLast(INBOX, RowHash.of(KEY), false).get(0);
+	}
+
+	StoredMessage lastRow() {
+		return this.instance.table.reader().findFirstOrLast(INBOX, RowHash.of(KEY), true).get(0);
 	}
 
 	/** Delivers a row without the dispatcher, and returns whether it was handled. */

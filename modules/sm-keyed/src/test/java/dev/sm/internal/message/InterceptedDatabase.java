@@ -5,6 +5,8 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -33,6 +35,13 @@ class InterceptedDatabase extends AbstractDataSource implements AutoCloseable {
 	final void acceptAll() {
 		this.beforeStatement = (sql) -> {
 		};
+	}
+
+	/** Returns a list that gets the SQL of each further statement. */
+	List<String> recordStatements() {
+		List<String> statements = new ArrayList<>();
+		this.beforeStatement = statements::add;
+		return statements;
 	}
 
 	/** Fails each statement that begins with one of some verbs. */

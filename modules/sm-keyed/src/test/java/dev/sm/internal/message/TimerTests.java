@@ -144,6 +144,31 @@ class TimerTests extends InboxTestSupport {
 	}
 
 	@Test
+	void rolledBackTimerDelaysNoMessageOfAnotherKey() {
+		declare(Kind.TRANSACTIONAL);
+		replaceDuringItsDelivery("a");
+		scheduleOverdue("a");
+		this.inbox.send(OTHER_KEY, "other");
+		this.instance.runDueTasks();
+		assertThat(committed()).containsExactly("other");
+	}
+
+	@Test
+	void lockedTimerIsNotPolledForInALoop() {
+		declare(Kind.TRANSACTIONAL);
+		schedule("locked", 0);
+		// its notice makes a second task, which meets the lock before the listener
+		send("message");
+		rollBackAfter(() -> {
+			this.inbox.cancel(KEY, "locked");
+			onAnotherThread(this.instance::runDueTasks);
+			List<String> statements = this.database.recordStatements();
+			onAnotherThread(() -> this.instance.runFor(A_MOMENT));
+			assertThat(statements).isEmpty();
+		});
+	}
+
+	@Test
 	void failureOfAReplacedTimerDoesNotMoveItsReplacement() {
 		declare(Kind.TRANSACTIONAL);
 		replaceDuringItsDelivery("a");

@@ -63,6 +63,13 @@ class TransactionAdviceTests extends InboxTestSupport {
 	}
 
 	@Test
+	void committedEventNeedsNoSecondDelete() {
+		List<String> statements = this.database.recordStatements();
+		publish("a", MethodInvocation::proceed);
+		assertThat(statements).filteredOn((sql) -> sql.startsWith("delete")).hasSize(1);
+	}
+
+	@Test
 	void checkedExceptionRollsBackAndKeepsTheEvent() {
 		publish("unreadable", MethodInvocation::proceed);
 		assertThat(committed()).isEmpty();
