@@ -244,11 +244,7 @@ final class LocalShard {
 	/** Processes the response that the shard is busy, and was not dropped. */
 	void deferred() {
 		this.running = null;
-		// A late response must not undo the timeout, after which the shard may have been
-		// reported as dropped.
-		if (this.drop != DropState.TIMED_OUT) {
-			this.drop = DropState.DEFERRED;
-		}
+		this.drop = DropState.DEFERRED;
 		updateWaitsFor();
 	}
 
