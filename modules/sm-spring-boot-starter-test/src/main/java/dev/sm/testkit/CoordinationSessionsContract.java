@@ -11,6 +11,7 @@ import dev.sm.coordination.SessionLostException;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.coordination.Election;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,6 +56,7 @@ abstract class CoordinationSessionsContract extends CoordinationKeysContract {
 	}
 
 	@Test
+	@Tag("full")
 	void sessionThatIsNotRenewedEndsWithItsKeysAndNotBefore() {
 		long start = System.nanoTime();
 		Session session = openSession();
@@ -66,6 +68,7 @@ abstract class CoordinationSessionsContract extends CoordinationKeysContract {
 	}
 
 	@Test
+	@Tag("full")
 	void renewedSessionOutlivesItsTimeToLive() {
 		Session session = openSession();
 		put("/bound", "v", session.id());
@@ -82,6 +85,7 @@ abstract class CoordinationSessionsContract extends CoordinationKeysContract {
 	}
 
 	@Test
+	@Tag("full")
 	void renewalAfterTheEndIsRefused() {
 		Session session = openSession();
 		put("/bound", "v", session.id());

@@ -14,6 +14,7 @@ import dev.sm.coordination.Session;
 import dev.sm.coordination.Snapshot;
 import dev.sm.coordination.Transaction;
 import dev.sm.coordination.WatchEvent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests that every {@link CoordinationStore} must pass. A subclass says how to
  * {@link #open()} a client of one store, and which {@link #ttl() time to live} is short
- * there.
+ * there. The tests that wait for that time have the tag {@code full}.
  * <p>
  * <b>Unstable:</b> any release may change this type, like all of
  * {@code dev.sm.coordination}.
@@ -69,6 +70,7 @@ public abstract class CoordinationStoreContractTests extends CoordinationSession
 	}
 
 	@Test
+	@Tag("full")
 	void watchTellsOfAnEndedSession() {
 		Session session = openSession();
 		put("/k", "v", session.id());

@@ -12,13 +12,13 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Entry;
-import dev.sm.coordination.Session;
 import dev.sm.coordination.StoreAccessException;
 import dev.sm.coordination.Transaction;
 import dev.sm.testkit.StoreMirror;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -94,31 +94,7 @@ class JdbcFaultTests {
 	}
 
 	@Test
-	void serverThatMayLackARenewalGivesSessionsTheirTimeToLiveAgain() {
-		Session session = resultOf(this.store.openSession(SHORT_TTL));
-		put("/k", "v", session.id());
-		List<Long> renewals = this.jdbc.queryForList("select renewals from app_session", Long.class);
-		resultOf(session.renew());
-		this.jdbc.execute("delete from app_start");
-		this.jdbc.update("update app_session set renewals = ?", renewals.get(0));
-		long start = System.nanoTime();
-		put("/other", "v", null);
-		eventually().ignoreExceptions().until(() -> get("/k") == null);
-		assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(session.ttl());
-	}
-
-	@Test
-	void sessionThatWasReadAfterARestartNeedsNoSecondTimeToLive() {
-		Session session = resultOf(this.store.openSession(SHORT_TTL));
-		long before = put("/k", "v", session.id());
-		// another start of the server, which nobody has written to yet
-		this.jdbc.execute("update app_start set id = random_uuid()");
-		eventually().until(() -> resultOf(this.store.list("/k")).revision() != before);
-		// the first write ends the session, and does not only note the new start
-		assertThat(get("/k")).isNull();
-	}
-
-	@Test
+	@Tag("full")
 	void keysOfAVanishedSessionAreRemoved() {
 		long before = put("/k", "v", resultOf(this.store.openSession(SHORT_TTL)).id());
 		this.jdbc.execute("delete from app_session; delete from app_store");

@@ -13,6 +13,7 @@ import dev.sm.coordination.Transaction;
 import dev.sm.coordination.WatchEvent;
 import dev.sm.coordination.WatchListener;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -49,6 +50,7 @@ class LocalCoordinationStoreTests {
 	}
 
 	@Test
+	@Tag("full")
 	void storeIsKeptUntilItsSessionsHaveEnded() {
 		Session session;
 		try (var store = LocalCoordinationStore.shared(this.name)) {

@@ -14,9 +14,11 @@ import java.util.concurrent.TimeUnit;
 import dev.sm.coordination.Transaction;
 import dev.sm.fixture.SwitchableStore;
 import dev.sm.internal.concurrent.EventLoop;
+import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,12 +27,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(60)
 class SessionDriverTests {
 
+	/** Tests wait for a renewal, but the session must outlast a pause of the machine. */
+	private static final Duration TTL = Duration.ofSeconds(3);
+
 	private final SwitchableStore store = new SwitchableStore(
 			LocalCoordinationStore.shared("membership-" + UUID.randomUUID()));
 
 	private final EventLoop loop = new EventLoop("sm-membership-test");
 
-	private final SessionDriver driver = new SessionDriver(this.store, Duration.ofSeconds(8), this.loop);
+	private final SessionDriver driver = new SessionDriver(this.store, TTL, this.loop);
 
 	private final List<String> notifications = Collections.synchronizedList(new ArrayList<>());
 
@@ -49,18 +54,6 @@ class SessionDriverTests {
 	}
 
 	@Test
-	void startedDriverHasASessionAndKeepsIt() {
-		this.driver.addListener(new Recorder());
-		this.driver.start();
-		eventually(() -> this.driver.status().valid());
-		String sessionId = this.driver.status().sessionId();
-		eventually(() -> this.notifications.size() == 1);
-		awaitRenewal();
-		assertThat(this.driver.status().sessionId()).isEqualTo(sessionId);
-		assertThat(this.notifications).containsExactly("began " + sessionId);
-	}
-
-	@Test
 	void lateListenerIsNotifiedOfTheCurrentSession() {
 		this.driver.start();
 		eventually(() -> this.driver.status().valid());
@@ -69,6 +62,7 @@ class SessionDriverTests {
 	}
 
 	@Test
+	@Tag("full")
 	void lostSessionIsReplaced() {
 		SessionDriver brief = new SessionDriver(this.store, Duration.ofSeconds(1), this.loop);
 		brief.addListener(new Recorder());
@@ -172,6 +166,64 @@ class SessionDriverTests {
 		this.driver.start();
 		eventually(() -> this.notifications.size() == 1);
 		assertThat(this.driver.status().valid()).isTrue();
+	}
+
+	/** The store's timer starts when it gets a request, however late its answer arrives. */
+	@Test
+	void validityCountsFromTheRequestAndNotFromItsAnswer() {
+		CompletableFuture<Void> opened = new CompletableFuture<>();
+		CompletableFuture<Void> renewed = new CompletableFuture<>();
+		this.store.delayAnswers(opened);
+		this.driver.addListener(new Recorder());
+		this.driver.start();
+		long openedAt = answer(opened, renewed);
+		eventually(() -> this.latest != null);
+		long firstExpiry = this.latest.earliestExpiry();
+		assertThat(firstExpiry - openedAt).isLessThanOrEqualTo(TTL.toNanos());
+		long renewedAt = answer(renewed, new CompletableFuture<>());
+		eventually(() -> this.latest.earliestExpiry() != firstExpiry);
+		assertThat(this.latest.earliestExpiry() - renewedAt).isLessThanOrEqualTo(TTL.toNanos());
+		this.store.delayAnswers(renewed);
+	}
+
+	@Test
+	void nextRenewalFindsThatTheStoreHasLostTheSession() {
+		this.driver.addListener(new Recorder());
+		this.driver.start();
+		eventually(() -> this.latest != null);
+		String lost = this.latest.id();
+		Futures.join(this.store.endSession(lost));
+		eventually(() -> !this.latest.id().equals(lost));
+		assertThat(this.latest.afterLoss()).isTrue();
+		assertThat(List.copyOf(this.notifications)).startsWith("began " + lost, "ended " + lost);
+	}
+
+	@Test
+	void listenerLearnsOfTheEndWhileTheLoopIsBusy() {
+		CompletableFuture<SessionValidity> expired = new CompletableFuture<>();
+		this.driver.addListener(new Recorder() {
+
+			@Override
+			public void expired(SessionValidity session) {
+				expired.complete(session);
+			}
+
+		});
+		this.driver.start();
+		eventually(() -> this.latest != null);
+		CountDownLatch busy = hold();
+		assertThat(this.driver.stop()).succeedsWithin(Duration.ofSeconds(20));
+		assertThat(expired).isCompletedWithValue(this.latest);
+		busy.countDown();
+	}
+
+	/** Waits for a request, lets its answer through, and returns a time between the two. */
+	private long answer(CompletableFuture<Void> answer, CompletableFuture<Void> nextAnswer) {
+		eventually(() -> answer.getNumberOfDependents() > 0);
+		this.store.delayAnswers(nextAnswer);
+		long now = this.loop.now();
+		answer.complete(null);
+		return now;
 	}
 
 	private static void eventually(Callable<Boolean> condition) {

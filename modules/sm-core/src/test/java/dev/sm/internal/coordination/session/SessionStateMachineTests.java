@@ -147,6 +147,55 @@ class SessionStateMachineTests {
 		assertThat(this.machine.wakeUpAt()).isEmpty();
 	}
 
+	@Test
+	void sessionThatTheStoreHasLostIsInvalidAtOnce() {
+		open();
+		SessionValidity validity = this.machine.session().orElseThrow();
+		this.machine.on(new SessionEvent.Lost("s1"), START + SECOND);
+		assertThat(validity.validAt(START + SECOND)).isFalse();
+	}
+
+	@Test
+	void renewalOfAnEarlierSessionExtendsNothing() {
+		open();
+		this.machine.on(new SessionEvent.Renewed("s0", START + SECOND), START + SECOND);
+		assertThat(this.machine.session().orElseThrow().validUntil()).isEqualTo(START + 9 * SECOND);
+	}
+
+	@Test
+	void sessionThatWasSeenExpiredIsNotRevivedByARenewalInProgress() {
+		open();
+		SessionValidity validity = this.machine.session().orElseThrow();
+		assertThat(validity.validAt(START + 9 * SECOND)).isFalse();
+		this.machine.on(new SessionEvent.Renewed("s1", START + 8 * SECOND), START + 8 * SECOND);
+		assertThat(validity.validAt(START + 9 * SECOND)).isFalse();
+	}
+
+	@Test
+	void wakesUpAtTheEndOfTheSessionIfThatComesBeforeTheNextRenewal() {
+		open();
+		tick(START + 8 * SECOND);
+		assertThat(this.machine.wakeUpAt()).hasValue(START + 9 * SECOND);
+	}
+
+	@Test
+	void suspendedInstanceHasNoSessionUntilItIsStartedAgain() {
+		open();
+		SessionValidity validity = this.machine.session().orElseThrow();
+		assertThat(this.machine.on(new SessionEvent.Suspend("stuck"), START + SECOND))
+			.containsExactly(new SessionAction.Ended(validity, "stuck"), new SessionAction.Close("s1"));
+		assertThat(this.machine.on(new SessionEvent.Start(), START + SECOND))
+			.containsExactly(new SessionAction.Open(TTL));
+	}
+
+	@Test
+	void sessionThatOpensAfterTheStopIsClosedAgain() {
+		this.machine.on(new SessionEvent.Start(), START);
+		this.machine.on(new SessionEvent.Stop(), START);
+		assertThat(this.machine.on(new SessionEvent.Opened("s1", TTL, START), START))
+			.containsExactly(new SessionAction.Close("s1"));
+	}
+
 	private void open() {
 		this.machine.on(new SessionEvent.Start(), START);
 		this.machine.on(new SessionEvent.Opened("s1", TTL, START), START + SECOND);
