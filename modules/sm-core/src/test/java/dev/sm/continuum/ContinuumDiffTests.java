@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,6 +54,7 @@ class ContinuumDiffTests {
 			"twemproxy-ketama;a=1,b=2;spymemcached-ketama;a=2,b=1", "redis-cluster;a=1,b=1,c=1;redis-cluster;a=1,b=1",
 			"dynamic-sharding;a=1,b=1;dynamic-sharding;a=1,c=1", "redis-cluster;a=1,b=1;libketama;a=1,b=1",
 			"static;a=1;weighted;a=1,b=1" })
+	@Tag("full")
 	void movesAreWhatKeysDo(String fromAlgorithm, String from, String toAlgorithm, String to) {
 		Continuum before = Continuum.of(spec(fromAlgorithm, from));
 		Continuum after = Continuum.of(spec(toAlgorithm, to));

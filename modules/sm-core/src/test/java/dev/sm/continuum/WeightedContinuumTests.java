@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ class WeightedContinuumTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5, 6, 7, 8, 9, 10 })
+	@Tag("full")
 	void nodeOfHalfAPercentOrMoreIsWithinThreePercentOfItsShare(long seed) {
 		Random random = new Random(seed);
 		ContinuumSpec spec = random(random, 2 + random.nextInt(200), 1 + random.nextInt(1000));

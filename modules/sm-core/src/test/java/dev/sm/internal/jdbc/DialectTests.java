@@ -1,6 +1,8 @@
 package dev.sm.internal.jdbc;
 
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 
 import org.junit.jupiter.api.Test;
@@ -9,9 +11,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.mockito.BDDMockito.given;
-import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
-import static org.mockito.Mockito.mock;
 
 class DialectTests {
 
@@ -38,10 +37,13 @@ class DialectTests {
 			.isEqualTo(insert + " on duplicate key update a = values(a), b = values(b)");
 	}
 
-	private static Connection connectionTo(String product) throws SQLException {
-		Connection connection = mock(Connection.class, RETURNS_DEEP_STUBS);
-		given(connection.getMetaData().getDatabaseProductName()).willReturn(product);
-		return connection;
+	private static Connection connectionTo(String product) {
+		return alwaysAnswering(Connection.class, alwaysAnswering(DatabaseMetaData.class, product));
+	}
+
+	private static <T> T alwaysAnswering(Class<T> type, Object answer) {
+		return type.cast(Proxy.newProxyInstance(DialectTests.class.getClassLoader(), new Class<?>[] { type },
+				(proxy, method, arguments) -> answer));
 	}
 
 }

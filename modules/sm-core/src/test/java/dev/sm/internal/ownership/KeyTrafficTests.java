@@ -7,6 +7,7 @@ import dev.sm.internal.ownership.KeyTraffic.BusyKey;
 import dev.sm.internal.ownership.KeyTraffic.CallTotals;
 import dev.sm.internal.ownership.KeyTraffic.Report;
 import dev.sm.internal.ownership.KeyTraffic.Summary;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +47,7 @@ class KeyTrafficTests {
 	}
 
 	@Test
+	@Tag("full")
 	void findsHotSlowAndRefusedKeysAmongAMillion() {
 		this.traffic.called(key("slow"), "m", 400, 600, true, false);
 		this.traffic.called(key("refused"), "m", 0, 0, false, true);

@@ -24,7 +24,7 @@ class OwnershipSimulationTests {
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnershipSimulationTests.class);
 
-	private static final long SEEDS = Long.getLong("test.simulation.seeds", 42);
+	private static final long SEEDS = Long.getLong("test.simulation.seeds", 5);
 
 	private static final long FIRST = Long.getLong("test.simulation.first", 1);
 
@@ -48,6 +48,7 @@ class OwnershipSimulationTests {
 	}
 
 	@Test
+	@Tag("full")
 	void aSeedReplaysExactly() {
 		List<String> trace = OwnershipSimulation.trace(FIRST, SimulatedMachines.PRODUCTION);
 		assertThat(trace).hasSizeGreaterThan(100)

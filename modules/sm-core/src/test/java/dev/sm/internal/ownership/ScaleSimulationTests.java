@@ -4,6 +4,7 @@ import java.time.Duration;
 
 import dev.sm.internal.ownership.simulation.ScaleSimulation;
 import dev.sm.internal.ownership.simulation.ScaleSimulation.Result;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,7 @@ class ScaleSimulationTests {
 	private static final int SHARDS = Integer.getInteger("sm.simulation.shards", 500);
 
 	@Test
+	@Tag("full")
 	void trafficGrowsWithParticipantsAndNotWithShards() {
 		Result few = run(PARTICIPANTS, SHARDS / 10);
 		Result many = run(PARTICIPANTS, SHARDS);

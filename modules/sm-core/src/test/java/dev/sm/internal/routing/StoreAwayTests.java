@@ -14,6 +14,7 @@ import dev.sm.internal.simulation.TestSettings;
 import dev.sm.routing.ShardOwner;
 import dev.sm.routing.ShardRouter;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class StoreAwayTests {
 
 	@Test
+	@Tag("full")
 	void theRouterAnswersFromTheLastKnownAssignmentWhileTheStoreIsAway() {
 		SwitchableStore store = new SwitchableStore(LocalCoordinationStore.shared("away-" + System.nanoTime()));
 		OwnershipSettings settings = reachableParticipantWithAShortSession();

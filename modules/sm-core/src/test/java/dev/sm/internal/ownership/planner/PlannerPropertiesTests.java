@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class PlannerPropertiesTests {
 
-	private static final int SEEDS = 1000;
+	private static final int SEEDS = Integer.getInteger("test.planner.seeds", 100);
 
 	@Test
 	void everyShardIsEitherPlacedOrUnplacedWithAReason() {

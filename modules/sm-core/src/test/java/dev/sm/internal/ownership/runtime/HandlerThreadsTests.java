@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,6 +33,7 @@ class HandlerThreadsTests {
 	}
 
 	@Test
+	@Tag("full")
 	void callsThatWaitGetMoreThreads() {
 		Semaphore end = new Semaphore(0);
 		HandlerThreads real = new HandlerThreads((work) -> new Thread(work).start(), Duration.ofMillis(100));

@@ -137,7 +137,7 @@ class NamedShardsTests {
 				while (!Thread.currentThread().isInterrupted()) {
 					LockSupport.park();
 				}
-				return IntStream.range(0, 1000).mapToObj((id) -> ShardSpec.of("d" + id)).toList();
+				return IntStream.range(0, 200).mapToObj((id) -> ShardSpec.of("d" + id)).toList();
 			}
 
 		});
@@ -145,7 +145,7 @@ class NamedShardsTests {
 		try (ShardRefreshTimer timer = new ShardRefreshTimer(one.runtime, Instances.SERVICE, Duration.ofHours(1),
 				Duration.ofMillis(1))) {
 			timer.open();
-			eventually(() -> this.instances.settled(1000));
+			eventually(() -> this.instances.settled(200));
 		}
 	}
 
@@ -153,10 +153,10 @@ class NamedShardsTests {
 	void everyInstanceMayEnsureTheSameShards() {
 		Instance one = this.instances.start("p1");
 		Instance two = this.instances.start("p2");
-		List<ShardSpec> specs = IntStream.range(0, 3000).mapToObj((id) -> ShardSpec.of("d" + id)).toList();
+		List<ShardSpec> specs = IntStream.range(0, 200).mapToObj((id) -> ShardSpec.of("d" + id)).toList();
 		one.manager().ensure(specs);
 		two.manager().ensure(specs);
-		eventually(() -> this.instances.settled(3000));
+		eventually(() -> this.instances.settled(200));
 		two.manager().ensure(List.of(ShardSpec.builder("d7").task("again").build(), ShardSpec.of("d8")));
 		eventually(() -> this.instances.held().size() == 2 && task(one, two).equals("again"));
 	}

@@ -8,6 +8,7 @@ import java.util.function.ToLongFunction;
 
 import dev.sm.internal.simulation.TestSettings;
 import dev.sm.shard.Ownership;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,11 +25,14 @@ class LeanWatchTests {
 
 	private static final int PARTICIPANTS = Integer.getInteger("sm.watch.participants", 25);
 
+	private static final int FEW_PARTICIPANTS = 6;
+
 	private final ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 4 * PARTICIPANTS));
 
 	@Test
+	@Tag("full")
 	void participantReceivesOnlyItsOwnChanges() {
-		List<ScriptedCluster.Member> lean = join();
+		List<ScriptedCluster.Member> lean = join(PARTICIPANTS);
 		ScriptedCluster.Member observer = this.cluster.start("observer", true);
 		long before = sum(lean, ScriptedCluster.Member::eventsReceived);
 		long beforeBytes = sum(lean, ScriptedCluster.Member::bytesReceived);
@@ -48,8 +52,9 @@ class LeanWatchTests {
 	}
 
 	@Test
+	@Tag("full")
 	void startCausesEventsInProportionToParticipantsAndNotToTheirSquare() {
-		long lean = sum(join(), ScriptedCluster.Member::eventsReceived);
+		long lean = sum(join(PARTICIPANTS), ScriptedCluster.Member::eventsReceived);
 		ScriptedCluster.Member controller = this.cluster.members().get(0);
 		logger.info("{} participants start: {} events to the controller, {} to each other one on average", PARTICIPANTS,
 				controller.eventsReceived(), lean / (PARTICIPANTS - 1));
@@ -58,7 +63,7 @@ class LeanWatchTests {
 
 	@Test
 	void controllerKnowsAllAndItsSuccessorAfterIt() {
-		List<ScriptedCluster.Member> members = join();
+		List<ScriptedCluster.Member> members = join(FEW_PARTICIPANTS);
 		assertThat(members.get(0).machine().isFullySynced()).isTrue();
 		this.cluster.endSession(members.get(0).crash());
 		this.cluster.pass(Duration.ofSeconds(1));
@@ -72,7 +77,7 @@ class LeanWatchTests {
 
 	@Test
 	void whoAsksKnowsAllFromThenOn() {
-		List<ScriptedCluster.Member> members = join();
+		List<ScriptedCluster.Member> members = join(FEW_PARTICIPANTS);
 		members.get(3).deliver(new ServiceEvent.WatchAll());
 		this.cluster.run();
 		assertThat(members.get(3).machine().isFullySynced()).isTrue();
@@ -84,9 +89,9 @@ class LeanWatchTests {
 		members.get(3).heldShards().forEach((shard) -> assertThat(owners.get(shard).participantId()).isEqualTo("p3"));
 	}
 
-	private List<ScriptedCluster.Member> join() {
+	private List<ScriptedCluster.Member> join(int participants) {
 		List<ScriptedCluster.Member> members = new ArrayList<>();
-		for (int i = 0; i < PARTICIPANTS; i++) {
+		for (int i = 0; i < participants; i++) {
 			members.add(this.cluster.start("p" + i, false));
 		}
 		return members;

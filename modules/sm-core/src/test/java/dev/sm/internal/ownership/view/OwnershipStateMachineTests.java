@@ -13,6 +13,7 @@ import dev.sm.manager.OwnershipMode;
 import dev.sm.manager.ShardState;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -124,6 +125,7 @@ class OwnershipStateMachineTests {
 	}
 
 	@Test
+	@Tag("full")
 	void callsThatHangAreInterruptedHoweverManyTheyAre() {
 		this.cluster = new ScriptedCluster(settings(1100, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.FENCE));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
@@ -337,6 +339,7 @@ class OwnershipStateMachineTests {
 	}
 
 	@Test
+	@Tag("full")
 	void instancesThatStartTogetherShareManyShardsWithoutMoves() {
 		this.cluster = new ScriptedCluster(settings(8000, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.FENCE));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
@@ -364,6 +367,7 @@ class OwnershipStateMachineTests {
 	}
 
 	@Test
+	@Tag("full")
 	void documentsGrowBeyondOneKey() {
 		this.cluster = new ScriptedCluster(settings(20_000, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.FENCE));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
