@@ -2,6 +2,8 @@ package dev.sm.internal.ownership;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.Test;
@@ -42,6 +44,28 @@ class InterceptedCallbackTests {
 		assertThatIllegalStateException().isThrownBy(() -> callback.add(this.shard));
 		callback.drop(this.shard);
 		assertThat(this.calls).isEmpty();
+	}
+
+	@Test
+	void plannedDropWaitsForTheWorkOfAnInterceptor() {
+		CompletableFuture<Void> work = new CompletableFuture<>();
+		ShardLifecycleInterceptor busy = new ShardLifecycleInterceptor() {
+
+			@Override
+			public void intercept(Event event, Shard shard, Call call) throws Exception {
+				call.proceed();
+			}
+
+			@Override
+			public CompletionStage<?> quiesce(Shard shard) {
+				return work;
+			}
+
+		};
+		CompletionStage<?> quiesced = new InterceptedCallback(new Handler(), List.of(busy)).quiesce(this.shard);
+		assertThat(quiesced.toCompletableFuture()).isNotDone();
+		work.complete(null);
+		assertThat(quiesced.toCompletableFuture()).isDone();
 	}
 
 	private ShardLifecycleInterceptor interceptor(String name) {

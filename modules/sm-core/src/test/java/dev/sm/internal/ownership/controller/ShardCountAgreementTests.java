@@ -71,6 +71,18 @@ class ShardCountAgreementTests {
 		assertThat(this.cluster.trace()).noneMatch((line) -> line.contains("s9"));
 	}
 
+	/** Under the new number, another shard has some of its keys. */
+	@Test
+	void numberDoesNotChangeWhileAShardOfTheOldOneIsHeld() {
+		String slow = this.fresh.heldShards().get(0);
+		this.fresh.holdBack("DROP " + slow);
+		this.cluster.endSession(this.old.crash());
+		this.cluster.pass(Duration.ofSeconds(1));
+		assertThat(this.fresh.heldShards()).containsExactly(slow);
+		this.fresh.letReturn("DROP " + slow);
+		assertThat(this.fresh.heldShards()).hasSize(8);
+	}
+
 	private static List<String> ids(int count) {
 		return IntStream.range(0, count).mapToObj(Integer::toString).toList();
 	}

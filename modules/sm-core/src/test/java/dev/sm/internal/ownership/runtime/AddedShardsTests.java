@@ -7,6 +7,7 @@ import java.util.List;
 import dev.sm.internal.coordination.session.SessionEvent;
 import dev.sm.internal.coordination.session.SessionStateMachine;
 import dev.sm.internal.coordination.session.SessionValidity;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +75,15 @@ class AddedShardsTests {
 		this.shards.add(this.seven);
 		assertThat(this.drops).isEmpty();
 		assertThat(this.calls).containsExactly("add", "drop");
+	}
+
+	@Test
+	void endOfTheSessionSignalsTheLossBeforeTheDropHasAThread() throws Exception {
+		ManagedShard shard = ManagedShard.of(this.seven);
+		this.shards.add(shard);
+		this.seven.held = false;
+		this.shards.expire(this.session);
+		assertThat(shard.lost().toCompletableFuture()).isDone();
 	}
 
 	private static SessionValidity validity() {

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.ownership.view.ServiceAction;
@@ -91,6 +92,23 @@ class HandlerActionsTests {
 	@Test
 	void otherActionsAreLeftToOthers() {
 		assertThat(handler(Runnable::run).perform(new ServiceAction.Ready())).isFalse();
+	}
+
+	@Test
+	void dropOfALostShardDoesNotWaitForItsWork() {
+		handler(Runnable::run)
+			.perform(new ServiceAction.Invoke(42, ServiceAction.Call.DROP, TestShard.lost("7"), true, false));
+		assertThat(this.posted).endsWith(new ServiceEvent.InvocationDone(42, null));
+	}
+
+	@Test
+	void stateMachineLearnsWhenAnAddedShardIsFencedOffOrRestarted() {
+		ManagedShard shard = ManagedShard.of(TestShard.held("7"));
+		handler(Runnable::run).perform(new ServiceAction.Invoke(42, ServiceAction.Call.ADD, shard, false, false));
+		shard.fencedOff();
+		shard.restart();
+		assertThat(this.posted).endsWith(new ServiceEvent.FencedOff("7", shard.epoch()),
+				new ServiceEvent.RestartRequested("7", shard.epoch()));
 	}
 
 	private HandlerActions handler(Executor executor) {

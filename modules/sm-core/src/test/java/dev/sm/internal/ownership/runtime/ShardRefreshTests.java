@@ -134,6 +134,37 @@ class ShardRefreshTests {
 		Instances.eventually().until(() -> stored().equals(this.rows));
 	}
 
+	/** Many of them would empty the pool, from which the refresh needs a connection. */
+	@Test
+	void onlyOneCallerWithAConnectionWaitsAtATime() {
+		CountDownLatch connection = new CountDownLatch(1);
+		RefreshRequests requests = requests(() -> {
+			connection.await();
+			return query();
+		});
+		try {
+			Thread first = requestInTransaction(requests);
+			Thread second = requestInTransaction(requests);
+			assertThat(List.of(second, first)).anyMatch((caller) -> !isWaiting(caller));
+		}
+		finally {
+			connection.countDown();
+		}
+		Instances.eventually().until(() -> !requests.isPending());
+	}
+
+	/** Starts a caller, and returns when it waits or has ended. */
+	private Thread requestInTransaction(RefreshRequests requests) {
+		Thread caller = new Thread(() -> this.transactions.executeWithoutResult((status) -> requests.request()));
+		caller.start();
+		Instances.eventually().until(() -> isWaiting(caller) || !caller.isAlive());
+		return caller;
+	}
+
+	private static boolean isWaiting(Thread thread) {
+		return thread.getState() == Thread.State.TIMED_WAITING;
+	}
+
 	private RefreshRequests requests(Callable<Collection<ShardSpec>> method) {
 		return new RefreshRequests("orders", new ShardRefresh("orders", method, this.writer), Duration.ofHours(1));
 	}

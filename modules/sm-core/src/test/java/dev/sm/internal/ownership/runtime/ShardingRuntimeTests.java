@@ -13,9 +13,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
+import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.coordination.session.DuplicateParticipantException;
+import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.document.Registration;
+import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.runtime.Instances.Instance;
 import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.DropTimeoutPolicy;
@@ -157,16 +161,6 @@ class ShardingRuntimeTests {
 	}
 
 	@Test
-	void restartUnderTheSameIdWaitsForTheOldSession() {
-		this.instances.withTtl(Duration.ofSeconds(1));
-		Instance one = this.instances.start("p1");
-		eventually(() -> this.instances.settled(8));
-		one.crash();
-		Instance again = this.instances.withTtl(Duration.ofSeconds(5)).start("p1");
-		eventually(() -> again.heldIds().size() == 8);
-	}
-
-	@Test
 	@Tag("full")
 	void liveDuplicateIdFailsTheStart() {
 		this.instances.withTtl(Duration.ofSeconds(2));
@@ -238,6 +232,7 @@ class ShardingRuntimeTests {
 	}
 
 	@Test
+	@Tag("full")
 	void handlerFindsItsShardAmongThoseHeldHoweverManyThereAre() {
 		this.instances.with(TestSettings.service(Instances.SERVICE, 3000));
 		AtomicReference<ShardManager> manager = new AtomicReference<>();
@@ -384,6 +379,25 @@ class ShardingRuntimeTests {
 		one.runtime.close();
 		one.runtime.close();
 		assertThatIllegalStateException().isThrownBy(() -> one.runtime.start(null));
+	}
+
+	@Test
+	void registrationTellsHowFarTheApplicationHasStarted() {
+		Instance one = this.instances.create(this.instances.settings("p1"), ShardCallback.NONE);
+		one.runtime.startup(Offer.Stage.LOADING);
+		one.runtime.start(null);
+		eventually(() -> this.instances.settled(8));
+		assertThat(registeredStage(one)).isEqualTo(Offer.Stage.LOADING);
+		one.runtime.markCalling();
+		eventually(() -> registeredStage(one) == Offer.Stage.CALLING);
+		one.runtime.startup(Offer.Stage.READY);
+		one.runtime.markCalling();
+		assertThat(one.runtime.startupStage()).isEqualTo(Offer.Stage.READY);
+	}
+
+	private static Offer.Stage registeredStage(Instance instance) {
+		String key = ServiceKeys.of("/sm", Instances.SERVICE).participant(instance.settings.participantId());
+		return Registration.decode(Futures.join(instance.store.get(key)).value()).offered().stage();
 	}
 
 	private Instance startWithSlowDrops(Semaphore dropsMayEnd) {

@@ -116,6 +116,19 @@ class ForeignWriteTests {
 		assertThat(this.p1.machine().snapshot().assignment().owners().get("0").epoch()).isGreaterThan(HIGH);
 	}
 
+	@Test
+	void instanceThatHasSeenNoEpochKnowsTheLossFromTheEmptyStore() {
+		ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 2));
+		cluster.electAnotherController();
+		ScriptedCluster.Member idle = cluster.start("p3");
+		cluster.wipe();
+		idle.openSession();
+		cluster.pass(idle.session().ttl());
+		assertThat(idle.heldShards()).isEmpty();
+		cluster.pass(Duration.ofSeconds(1));
+		assertThat(idle.heldShards()).containsExactly("0", "1");
+	}
+
 	private long add(String shard) {
 		this.cluster.write("specs/" + shard, UserRequests.spec(ShardSpec.of(shard)));
 		this.cluster.pass(Duration.ofSeconds(3));

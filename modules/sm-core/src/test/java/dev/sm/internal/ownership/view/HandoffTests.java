@@ -12,6 +12,8 @@ import dev.sm.internal.simulation.TestSettings;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -73,6 +75,21 @@ class HandoffTests {
 				Map.of("a", new Item(Mark.DROP, 7, new NextOwner("p2", "s2", 9)), "b", new Item(Mark.OWN, 8)));
 		assertThat(document.encode()).isEqualTo("v1\ts1\nD\ta\t7\tp2\ts2\t9\nO\tb\t8");
 		assertThat(AssignmentDocument.decode(document.encode())).isEqualTo(document);
+	}
+
+	@ParameterizedTest
+	@CsvSource(nullValues = "default", value = { "3, 3", "default, 8" })
+	void onlyTheSurplusMovesAndOnlyALimitedNumberAtATime(Integer configured, int limit) {
+		ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 20, OwnershipMode.EXCLUSIVE,
+				TIMEOUT, DropTimeoutPolicy.FENCE, configured, 0.1, Duration.ZERO, true));
+		ScriptedCluster.Member owner = cluster.start("p1");
+		owner.heldShards().forEach((shard) -> owner.holdBack("DROP " + shard));
+		ScriptedCluster.Member next = cluster.start("p2");
+		cluster.pass(TIMEOUT.dividedBy(2));
+		assertThat(cluster.assignment("p2")).hasSize(limit);
+		cluster.pass(Duration.ofMinutes(1));
+		assertThat(next.heldShards()).hasSize(10);
+		assertThat(cluster.trace()).filteredOn((line) -> line.contains("DROP")).hasSize(10);
 	}
 
 	private String dropping() {

@@ -24,6 +24,10 @@ import dev.sm.internal.coordination.session.SessionValidity;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.document.AssignmentDocument;
+import dev.sm.internal.ownership.document.AssignmentDocument.Item;
+import dev.sm.internal.ownership.document.DocumentCodec;
+import dev.sm.internal.ownership.document.Registration;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.runtime.OwnershipStateMachine;
 import dev.sm.internal.simulation.TestSettings;
@@ -37,6 +41,11 @@ import org.slf4j.event.Level;
 public final class ScriptedCluster {
 
 	public static final String ROOT = "/sm/orders";
+
+	/** More steps at one instant mean that the instances are in an endless loop. */
+	private static final int MAX_STEPS = 2000;
+
+	private static final int MAX_STEPS_PER_SHARD = 20;
 
 	private final ServiceSettings settings;
 
@@ -69,7 +78,11 @@ public final class ScriptedCluster {
 
 	/** Starts an instance that offers shards. */
 	Member startOffering(String id, String... shards) {
-		return start(new Member(id, this.settings, new Offer(Set.of(shards), Set.of(), Offer.Stage.READY)), true);
+		return start(id, new Offer(Set.of(shards), Set.of(), Offer.Stage.READY));
+	}
+
+	Member start(String id, Offer offer) {
+		return start(new Member(id, this.settings, offer), true);
 	}
 
 	Member start(String id, boolean looking) {
@@ -112,7 +125,7 @@ public final class ScriptedCluster {
 	/** Lets everything happen that needs no time. */
 	public void run() {
 		for (int i = 0; !this.todo.isEmpty(); i++) {
-			if (i > 100_000) {
+			if (i > MAX_STEPS + MAX_STEPS_PER_SHARD * this.settings.count()) {
 				throw new IllegalStateException("does not come to rest");
 			}
 			this.todo.poll().run();
@@ -124,9 +137,14 @@ public final class ScriptedCluster {
 		while (this.now < until) {
 			this.now = Math.min(until, this.now + 50_000_000L);
 			this.members.values().forEach(Member::keepAlive);
-			this.members.values().forEach((member) -> member.deliver(new ServiceEvent.Tick()));
+			this.members.values().forEach(Member::tickIfDue);
 			run();
 		}
+	}
+
+	/** Lets time pass in which no instance runs, as in a long garbage collection. */
+	void freeze(Duration time) {
+		this.now += time.toNanos();
 	}
 
 	public List<String> trace() {
@@ -136,8 +154,37 @@ public final class ScriptedCluster {
 	}
 
 	public void write(String key, String value) {
-		commit(Transaction.builder().put(ROOT + "/" + key, value).build());
+		write(key, value, null);
+	}
+
+	void write(String key, String value, String session) {
+		commit(Transaction.builder().put(ROOT + "/" + key, value, session).build());
 		run();
+	}
+
+	/** Registers a participant that does not run, so that a test can play its part. */
+	void register(String id, String session) {
+		Registration registration = Registration.of(TestSettings.participant("/sm", id), session, false, 0,
+				this.settings.count(), true, Offer.NONE, Set.of(), false);
+		write("participants/" + id, registration.encode(), session);
+	}
+
+	/** Elects a controller that does not run, so that a test can play its part. */
+	void electAnotherController() {
+		write("controller", DocumentCodec.controller("controller-session", "another"), "controller-session");
+	}
+
+	void assign(String participant, String session, Map<String, Item> entries) {
+		write("assignments/" + participant, new AssignmentDocument(session, entries).encode());
+	}
+
+	Map<String, Item> assignment(String participant) {
+		String text = read("assignments/" + participant);
+		return text.isEmpty() ? Map.of() : AssignmentDocument.decode(text).entries();
+	}
+
+	long revision(String key) {
+		return this.store.get(ROOT + "/" + key).revision();
 	}
 
 	public void delete(String key) {
@@ -324,6 +371,21 @@ public final class ScriptedCluster {
 					}
 				}
 			}
+		}
+
+		/** Like the real driver, sends only the ticks that the machine has asked for. */
+		private void tickIfDue() {
+			if (this.machine.wakeUpAt().orElse(Long.MAX_VALUE) <= now()) {
+				deliver(new ServiceEvent.Tick());
+			}
+		}
+
+		/** Its watches break, and the changes that were late never arrive. */
+		void loseWatches() {
+			this.late.clear();
+			this.watches.keySet().forEach((watch) -> deliver(new ServiceEvent.Gap(watch, "connection lost")));
+			this.watches.clear();
+			arrive();
 		}
 
 		private void count(List<WatchEvent> events) {
