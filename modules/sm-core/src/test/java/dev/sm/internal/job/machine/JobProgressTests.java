@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import dev.sm.coordination.Compare;
 import dev.sm.coordination.Entry;
 import dev.sm.internal.job.machine.Progress.ActiveRun;
 import dev.sm.internal.job.machine.Progress.Attempts;
@@ -56,6 +57,27 @@ class JobProgressTests {
 		log.update(List.of(new Entry("/jobs/log/p1-1", "progress 1\n" + LINE + " two more", 1, null)));
 		Progress next = Progress.none(PROGRESS.key());
 		assertThat(log.encode(next)).isEqualTo(next.encode() + " two more");
+	}
+
+	/** Otherwise it could bring back progress that another instance has deleted. */
+	@Test
+	void compactionDeletesOnlySegmentsThatAreUnchanged() {
+		List<Entry> segments = IntStream.rangeClosed(1, 16)
+			.mapToObj((n) -> new Entry("/jobs/log/p1-" + n, "progress 1\n" + LINE, n, null))
+			.toList();
+		ProgressLog log = new ProgressLog("/jobs", "me");
+		log.update(segments);
+		assertThat(log.compact().compares()).containsExactlyInAnyOrderElementsOf(
+				segments.stream().map((segment) -> new Compare(segment.key(), segment.revision())).toList());
+	}
+
+	@Test
+	void segmentsInTheFormatOfALaterReleaseAreNotCompacted() {
+		ProgressLog log = new ProgressLog("/jobs", "me");
+		log.update(IntStream.rangeClosed(1, 16)
+			.mapToObj((n) -> new Entry("/jobs/log/p1-" + n, "progress 2", n, null))
+			.toList());
+		assertThat(log.compact()).isNull();
 	}
 
 	private static Instant at(long epochMilli) {

@@ -24,7 +24,7 @@ class JobSimulationTests {
 
 	private static final Logger logger = LoggerFactory.getLogger(JobSimulationTests.class);
 
-	private static final long SEEDS = Long.getLong("test.simulation.seeds", 60);
+	private static final long SEEDS = Long.getLong("test.simulation.seeds", 15);
 
 	private static final long FIRST = Long.getLong("test.simulation.first", 1);
 

@@ -1,0 +1,271 @@
+package dev.sm.internal.job.machine;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+
+import dev.sm.internal.job.machine.Schedule.Cron;
+import dev.sm.internal.job.machine.Schedule.Off;
+import dev.sm.internal.job.machine.Schedule.Periodic;
+import org.junit.jupiter.api.Test;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** When schedules and the commands of users start a run, and when they do not. */
+class DueRunTests extends ScriptedJobs {
+
+	private static final JobKey ALL_SHARDS = JobKey.allShards(KEY.job());
+
+	@Test
+	void jobRunsOnlyAtTheTimesOfItsCurrentScheduleAndOnceForEachRequest() {
+		this.schedule = EVERY_MINUTE;
+		Ownership shard = newOwner();
+		complete(expectRunAt(MIDNIGHT.plus(ofMinutes(1))));
+		shard.reschedule(new Cron("0 5 * * * *", ZoneOffset.UTC));
+		expectNoRunFor(ofMinutes(2));
+		Command request = command(Command.Kind.RUN, KEY);
+		Run requested = expectRun();
+		assertThat(requested.due()).isEqualTo(request.issued());
+		complete(requested);
+		expectRunAt(MIDNIGHT.plus(ofMinutes(5)));
+	}
+
+	@Test
+	void fixedRateKeepsItsRhythmAndCatchesUpOnceAfterASlowRun() {
+		this.schedule = fixedRate(PERIOD);
+		this.concurrency = 2;
+		newOwner();
+		Run slow = expectRun();
+		expectNoRunFor(PERIOD.multipliedBy(2).plusMinutes(1));
+		assertThat(storedProgress().nextRun()).isEqualTo(slow.due().plus(PERIOD));
+		complete(slow);
+		complete(expectRun());
+		expectRunAt(slow.due().plus(PERIOD.multipliedBy(3)));
+	}
+
+	@Test
+	void jobWithOnlyAnInitialDelayRunsOnceAmongAllItsOwners() {
+		this.schedule = new Periodic(Periodic.Kind.ONCE, Duration.ZERO, ofMinutes(1));
+		Ownership shard = newOwner();
+		complete(expectRunAfter(ofMinutes(1)));
+		shard.handOff();
+		newOwner();
+		expectNoRunFor(PERIOD);
+	}
+
+	@Test
+	void newPeriodCountsFromTheEndOfTheLastRun() {
+		Ownership shard = newOwner();
+		complete(expectRun());
+		pass(ofMinutes(1));
+		shard.reschedule(fixedDelay(ofMinutes(3)));
+		expectRunAfter(ofMinutes(2));
+	}
+
+	@Test
+	void newScheduleDiscardsTheRetriesOfTheFormerOne() {
+		this.retries = 1;
+		Ownership shard = newOwner();
+		throwFrom(expectRun());
+		shard.reschedule(fixedDelay(ofMillis(300)));
+		assertThat(expectRunAfter(ofMillis(300)).attempt()).isOne();
+	}
+
+	@Test
+	void overdueRunIsDiscardedIfTheNewScheduleLacksItsTime() {
+		missTheFirstMinute();
+		this.schedule = new Cron("0 5 * * * *", ZoneOffset.UTC);
+		newOwner();
+		expectRunAt(MIDNIGHT.plus(ofMinutes(5)));
+	}
+
+	@Test
+	void overdueRunStaysDueIfTheNewScheduleHasItsTimeToo() {
+		missTheFirstMinute();
+		this.schedule = new Cron("0 1 * * * *", ZoneOffset.UTC);
+		newOwner();
+		expectRun();
+	}
+
+	@Test
+	void jobWithAnInvalidScheduleIsFailingAndKeepsItsDueTime() {
+		Ownership shard = newOwner();
+		complete(expectRun());
+		shard.reschedule(Off.INVALID);
+		expectNoRunFor(PERIOD.multipliedBy(2));
+		assertThat(storedProgress().lastResult().failing()).isTrue();
+		assertThat(storedProgress().nextRun()).isEqualTo(Time.WALL_NEVER);
+		shard.reschedule(this.schedule);
+		expectRun();
+		assertThat(storedProgress().lastResult().failing()).isFalse();
+	}
+
+	@Test
+	void instanceWhoseJobsAreDisabledLeavesADueRunToTheNextOwner() {
+		this.enabled = false;
+		Ownership shard = newOwner();
+		expectNoRunFor(PERIOD);
+		shard.handOff();
+		this.enabled = true;
+		newOwner();
+		assertThat(expectRun().due()).isBefore(MIDNIGHT.plus(MOMENT));
+	}
+
+	@Test
+	void applicationThatIsStartingRunsOnlyWhatIsRequestedDuringItsStart() {
+		command(Command.Kind.RUN, KEY);
+		pass(MOMENT);
+		Instance owner = newOwner().instance;
+		owner.tell((machine) -> machine.starting(true));
+		expectNoRunFor(PERIOD);
+		command(Command.Kind.RUN, KEY);
+		complete(expectRun());
+		expectNoRunFor(PERIOD.multipliedBy(2));
+		owner.tell((machine) -> machine.starting(false));
+		expectRun();
+	}
+
+	@Test
+	void requestDuringARunWaitsForItsEnd() {
+		this.concurrency = 2;
+		newOwner();
+		Run run = expectRun();
+		command(Command.Kind.RUN, KEY);
+		expectNoRunFor(PERIOD);
+		complete(run);
+		expectRun();
+	}
+
+	@Test
+	void requestStaysInTheStoreUntilEachShardHasCarriedItOut() {
+		this.schedule = Off.DISABLED;
+		this.shards.put("b", 0L);
+		newOwner();
+		command(Command.Kind.RUN, ALL_SHARDS);
+		complete(expectRun());
+		expectNoRunFor(PERIOD);
+		new Instance().own("b");
+		complete(expectRun());
+		pass(ofSeconds(1));
+		assertThat(stored("commands")).isEmpty();
+	}
+
+	@Test
+	void instanceAppliesItsOwnCommandWithoutWaitingForTheWatch() {
+		this.schedule = Off.DISABLED;
+		Instance owner = newOwner().instance;
+		pass(MOMENT);
+		owner.seesChanges = false;
+		Command request = command(Command.Kind.RUN, KEY);
+		owner.tell((machine) -> machine.onCommandStored(request));
+		expectRun();
+	}
+
+	@Test
+	void pausedJobDoesNotMakeUpForTheTimesInItsPause() {
+		this.schedule = EVERY_MINUTE;
+		Instance owner = newOwner().instance;
+		command(Command.Kind.PAUSE, KEY);
+		expectNoRunFor(ofSeconds(150));
+		assertThat(owner.machine.isPaused(KEY)).isTrue();
+		command(Command.Kind.RESUME, ALL_SHARDS);
+		expectRunAt(MIDNIGHT.plus(ofMinutes(3)));
+		assertThat(owner.machine.isPaused(KEY)).isFalse();
+	}
+
+	@Test
+	void pauseWithinARequestedRunSkipsItsTimes() {
+		this.schedule = EVERY_MINUTE;
+		newOwner();
+		command(Command.Kind.RUN, KEY);
+		Run run = expectRun();
+		command(Command.Kind.PAUSE, KEY);
+		pass(ofSeconds(90));
+		command(Command.Kind.RESUME, KEY);
+		complete(run);
+		expectRunAt(MIDNIGHT.plus(ofMinutes(2)));
+	}
+
+	@Test
+	void pauseOutlastsACrashEvenWithoutItsCommand() {
+		Ownership shard = newOwner();
+		complete(expectRun());
+		pass(MOMENT);
+		command(Command.Kind.PAUSE, KEY);
+		pass(ofSeconds(1));
+		shard.instance.crash();
+		deleteStored("commands");
+		Instance next = newOwner().instance;
+		expectNoRunFor(PERIOD.multipliedBy(2));
+		assertThat(next.machine.isPaused(KEY)).isTrue();
+	}
+
+	@Test
+	void cronJobFollowsAClockThatIsSetFarBack() {
+		this.schedule = EVERY_MINUTE;
+		this.wallClockError = ofHours(24);
+		Instance owner = newOwner().instance;
+		pass(ofSeconds(10));
+		this.wallClockError = Duration.ZERO;
+		owner.tell(JobStateMachine::checkRuns);
+		pass(ofSeconds(10));
+		assertThat(storedProgress().nextRun()).isEqualTo(MIDNIGHT.plus(ofMinutes(1)));
+		expectRunAt(MIDNIGHT.plus(ofMinutes(1)));
+	}
+
+	@Test
+	void ownerReportsARunBeforeTheStoreHasIt() {
+		Instance owner = newOwner().instance;
+		assertThat(owner.machine.hasRuns()).isFalse();
+		Run run = expectRun();
+		assertThat(owner.machine.hasRuns()).isTrue();
+		assertThat(owner.machine.progress(KEY).run().started()).isEqualTo(run.started);
+	}
+
+	@Test
+	void requestForAllShardsWakesAnIdleJob() {
+		newOwner();
+		complete(expectRun());
+		pass(MOMENT);
+		assertThat(storedProgress().lastResult().failing()).isFalse();
+		command(Command.Kind.RUN, ALL_SHARDS);
+		expectRun();
+	}
+
+	@Test
+	void resumeOutlastsACrashEvenWithoutItsCommand() {
+		Ownership shard = newOwner();
+		complete(expectRun());
+		Instant due = now().plus(PERIOD);
+		command(Command.Kind.PAUSE, KEY);
+		pass(ofSeconds(2));
+		command(Command.Kind.RESUME, KEY);
+		pass(ofSeconds(2));
+		shard.instance.crash();
+		deleteStored("commands");
+		newOwner();
+		expectRunAt(due);
+	}
+
+	@Test
+	void singleJobRunsOnlyForTheShardOfItsName() {
+		this.single = true;
+		Instance owner = newOwner().instance;
+		expectNoRunFor(PERIOD);
+		owner.own(KEY.job());
+		expectRun();
+	}
+
+	private void missTheFirstMinute() {
+		this.schedule = EVERY_MINUTE;
+		Ownership shard = newOwner();
+		pass(MOMENT);
+		shard.handOff();
+		pass(ofSeconds(90));
+	}
+
+}
