@@ -1,6 +1,9 @@
 package dev.sm.internal.schema;
 
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -28,8 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.aop.support.AopUtils;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -238,6 +243,50 @@ class SchemaTests {
 					.containsExactlyInAnyOrder(columnsOf("select * from " + tables)));
 		}
 
+		@Test
+		void tablesWhoseVersionCannotBeReadAreRefused() throws SQLException {
+			ALWAYS.prepare(this.connection, Script.STATE);
+			this.jdbc.execute("drop table upgrade_schema_version");
+			assertThatExceptionOfType(SchemaException.class)
+				.isThrownBy(() -> NEVER.prepare(this.connection, Script.STATE))
+				.withMessageContaining("'upgrade_schema_version' is missing");
+		}
+
+		@Test
+		void scriptsRunByDefaultOnlyInAnEmbeddedDatabase() throws SQLException {
+			Schema byDefault = new Schema("upgrade_", null);
+			Connection remote = withMetaData("getURL", "jdbc:h2:tcp://database/shop");
+			assertThatExceptionOfType(SchemaException.class).isThrownBy(() -> byDefault.prepare(remote, Script.STATE));
+			byDefault.prepare(this.connection, Script.STATE);
+			assertThat(versions()).hasSize(Schema.VERSION);
+		}
+
+		@ParameterizedTest
+		@CsvSource({ "PostgreSQL, PostgreSQL 11.2-YB-2.20.1.0-b0", "PostgreSQL, CockroachDB CCL v23.2.4",
+				"MySQL, 8.0.11-TiDB-v7.5.1", "MySQL, 8.0.30-Vitess" })
+		void imitationIsRefused(String product, String version) throws SQLException {
+			try (Statement statement = this.connection.createStatement()) {
+				ResultSet row = statement.executeQuery("select '" + version + "'");
+				Connection imitation = answering(Connection.class, withMetaData("getDatabaseProductName", product),
+						"createStatement", answering(Statement.class, statement, "executeQuery", row));
+				assertThatExceptionOfType(SchemaException.class)
+					.isThrownBy(() -> NEVER.prepare(imitation, Script.FENCE))
+					.withMessageContaining(version);
+			}
+		}
+
+		private Connection withMetaData(String getter, String value) throws SQLException {
+			return answering(Connection.class, this.connection, "getMetaData",
+					answering(DatabaseMetaData.class, this.connection.getMetaData(), getter, value));
+		}
+
+		/** Returns a proxy that replaces the result of one method. */
+		private static <T> T answering(Class<T> type, T target, String name, Object result) {
+			return type.cast(Proxy.newProxyInstance(SchemaTests.class.getClassLoader(), new Class<?>[] { type },
+					(proxy, method, arguments) -> method.getName().equals(name) ? result
+							: AopUtils.invokeJoinpointUsingReflection(target, method, arguments)));
+		}
+
 		private String[] columnsOf(String query) {
 			return this.jdbc.queryForRowSet(query).getMetaData().getColumnNames();
 		}
@@ -252,14 +301,12 @@ class SchemaTests {
 			return dataSourceOf(DatabaseServerFixture.postgreSql());
 		}
 
-		@ParameterizedTest
-		@ValueSource(strings = { "PostgreSQL 11.2-YB-2.20.1.0-b0 on x86_64-pc-linux-gnu", "8.0.11-TiDB-v7.5.1",
-				"CockroachDB CCL v23.2.4", "8.0.30-Vitess" })
-		void imitationIsRefused(String version) {
-			answerAs(version);
+		@Test
+		void imitationIsFoundByTheVersionThatItsServerReports() {
+			answerAs("CockroachDB CCL v23.2.4");
 			assertThatExceptionOfType(SchemaException.class)
 				.isThrownBy(() -> ALWAYS.prepare(this.connection, Script.FENCE))
-				.withMessageContaining(version);
+				.withMessageContaining("CockroachDB");
 		}
 
 		/** Citus and Aurora answer as the product from which they are made. */
