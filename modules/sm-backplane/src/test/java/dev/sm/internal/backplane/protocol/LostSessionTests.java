@@ -5,28 +5,19 @@ import java.util.Map;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.mockito.InOrder;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.ArgumentMatchers.anyLong;
-import static org.mockito.ArgumentMatchers.eq;
-import static org.mockito.ArgumentMatchers.isNull;
-import static org.mockito.Mockito.inOrder;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.never;
-import static org.mockito.Mockito.verify;
 
 /** An instance wakes up with a new session, and another one has published meanwhile. */
 class LostSessionTests {
 
 	private static final long WOKEN = Duration.ofSeconds(15).toNanos();
 
-	private final BroadcastStateMachine.Listener listener = mock();
+	private final RecordingListener listener = new RecordingListener();
 
 	private final BroadcastStateMachine reader = new BroadcastStateMachine(1000, this.listener);
 
-	private final BroadcastStateMachine sender = new BroadcastStateMachine(1000, mock());
+	private final BroadcastStateMachine sender = new BroadcastStateMachine(1000, new RecordingListener());
 
 	@BeforeEach
 	void wakeUp() {
@@ -41,18 +32,31 @@ class LostSessionTests {
 		fetch(WOKEN);
 		assertThat(this.reader.currentUntil()).isLessThan(WOKEN);
 		tick("second", WOKEN + 1);
-		InOrder order = inOrder(this.listener);
-		order.verify(this.listener).onMessage(any());
-		order.verify(this.listener).onGap(isNull(), eq(WOKEN), any());
+		assertThat(this.listener.events).containsExactly("news 1", "gap");
+		assertThat(this.listener.lastGapUntil).isEqualTo(WOKEN);
 		assertThat(this.reader.currentUntil()).isGreaterThan(WOKEN + 1);
 	}
 
 	@Test
 	void aSenderThatDoesNotAnswerDelaysTheGapOnlyUntilTheTimeout() {
 		tick("second", WOKEN + BroadcastStateMachine.JOIN_TIMEOUT);
-		verify(this.listener, never()).onGap(any(), anyLong(), any());
+		assertThat(this.listener.events).isEmpty();
 		tick("second", WOKEN + BroadcastStateMachine.JOIN_TIMEOUT + 1);
-		verify(this.listener).onGap(isNull(), eq(WOKEN), any());
+		assertThat(this.listener.events).containsExactly("gap");
+	}
+
+	@Test
+	void theAnswerToAPollOfTheFormerSessionDoesNotCountAsTheBacklog() {
+		fetch(WOKEN - 1);
+		tick("second", WOKEN + 1);
+		assertThat(this.listener.events).containsExactly("news 1");
+	}
+
+	@Test
+	void cachesAreNotCurrentWithoutASession() {
+		fetch(WOKEN);
+		tick(null, WOKEN + 1);
+		assertThat(this.reader.currentUntil()).isLessThan(WOKEN);
 	}
 
 	private void tick(String session, long now) {
