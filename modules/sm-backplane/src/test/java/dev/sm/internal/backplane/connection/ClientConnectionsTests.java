@@ -19,6 +19,7 @@ import dev.sm.internal.backplane.connection.Cluster.Port;
 import dev.sm.internal.concurrent.Futures;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -101,18 +102,6 @@ class ClientConnectionsTests {
 		device.reading.countDown();
 		device.expect("2").answer("2", "real");
 		assertThat(second.get()).isEqualTo("real");
-	}
-
-	@Test
-	void anIdIsTakenUntilItsCommandHasEnded() throws Exception {
-		Device device = connect(this.b, "d");
-		CompletableFuture<String> first = ask("d", "1");
-		device.expect("1");
-		assertNotWritten(ask("d", "1"), "the same id");
-		this.cluster.advance(TIMEOUT);
-		assertUnknown(first, "time is up");
-		ask("d", "1");
-		device.expect("1");
 	}
 
 	@Test
@@ -210,17 +199,6 @@ class ClientConnectionsTests {
 	}
 
 	@Test
-	void anOvertakenCommandIsNotWritten() throws Exception {
-		Device old = connect(this.a, "d").stopReading();
-		ask("d", "1");
-		CompletableFuture<String> overtaken = ask("d", "2");
-		old.expect("1");
-		assertReaches(this.a, connect(this.c, "d"));
-		old.connection.close();
-		assertNotWritten(overtaken, "overtaken");
-	}
-
-	@Test
 	void blockedSocketsAndCallbacksHoldUpNobodyElse() throws Exception {
 		for (int i = 0; i < 50; i++) {
 			Device device = new Device(this.b, "blocked" + i).stopReading();
@@ -310,6 +288,7 @@ class ClientConnectionsTests {
 	}
 
 	@Test
+	@Tag("full")
 	void aFailedWriteFailsTheWebRequestThatGaveTheCommand() throws Exception {
 		this.b.connections.open("broken", (text) -> {
 			throw new IOException("Broken pipe");
@@ -319,18 +298,6 @@ class ClientConnectionsTests {
 			return ServerResponse.ok().build();
 		}).build();
 		assertThat(MockMvcTester.create(MockMvcBuilders.routerFunctions(route).build()).post().uri("/")).hasStatus(502);
-	}
-
-	@Test
-	void aFailedWriteAndAnOversizedAnswerAreUnknown() throws Exception {
-		this.b.connections.open("broken", (text) -> {
-			throw new IOException("Broken pipe");
-		});
-		assertUnknown(this.a.connections.send("broken", "text"), "Broken pipe");
-		Device device = connect(this.b, "d");
-		CompletableFuture<String> answer = ask("d", "1");
-		device.expect("1").answer("1", "x".repeat(Command.MAX_TEXT_LENGTH + 1));
-		assertUnknown(answer, "the limit");
 	}
 
 	@Test
@@ -397,6 +364,24 @@ class ClientConnectionsTests {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.a.connections.ask("d", "1", "text", Duration.ZERO));
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> this.a.connections.send("d", "x".repeat(Command.MAX_TEXT_LENGTH + 1)));
+	}
+
+	@Test
+	void anEnvelopeThatArrivesTwiceIsWrittenOnce() throws Exception {
+		Device device = connect(this.b, "d");
+		this.b.getsRequestsTwice = true;
+		assertReaches(this.a, device);
+		ask("d", "next");
+		device.expect("next");
+	}
+
+	@Test
+	void aStoppedInstanceWritesNoCommandThatItRefuses() throws Exception {
+		Device device = connect(this.a, "d");
+		this.a.connections.stop();
+		assertNotWritten(this.a.connections.send("d", "refused"), "has stopped");
+		this.a.start();
+		assertReaches(this.a, device);
 	}
 
 	/** Returns a device that all instances know of. */

@@ -84,6 +84,8 @@ final class Cluster implements AutoCloseable {
 		/** Selects envelopes whose reply is lost. */
 		volatile Predicate<Envelope> losesReply = (envelope) -> false;
 
+		volatile boolean getsRequestsTwice;
+
 		final AtomicInteger refusals = new AtomicInteger();
 
 		private final String name;
@@ -141,6 +143,9 @@ final class Cluster implements AutoCloseable {
 					this.thawed.join();
 				}
 				Reply reply = this.connections.handle(request);
+				if (this.getsRequestsTwice) {
+					this.connections.handle(request);
+				}
 				if (this.losesReply.test(envelope)) {
 					throw new IOException("the reply is lost");
 				}
