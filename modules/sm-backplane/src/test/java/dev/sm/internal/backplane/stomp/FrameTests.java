@@ -1,6 +1,7 @@
 package dev.sm.internal.backplane.stomp;
 
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
@@ -9,7 +10,10 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.messaging.handler.annotation.support.DestinationVariableMethodArgumentResolver;
+import org.springframework.messaging.simp.SimpMessageHeaderAccessor;
 import org.springframework.messaging.support.GenericMessage;
+import org.springframework.messaging.support.MessageBuilder;
+import org.springframework.security.authentication.TestingAuthenticationToken;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -33,6 +37,17 @@ class FrameTests {
 	void theVariablesOfAForwardedDestinationStayBehind() {
 		String name = DestinationVariableMethodArgumentResolver.DESTINATION_TEMPLATE_VARIABLES_HEADER;
 		assertThat(copy(Map.of(name, Map.of("id", "7")))).doesNotContainKey(name);
+	}
+
+	@Test
+	void theSendersSessionAndUserStayBehind() {
+		SimpMessageHeaderAccessor headers = SimpMessageHeaderAccessor.create();
+		headers.setSessionId("secret");
+		headers.setSessionAttributes(Map.of("token", "secret"));
+		headers.setUser(new TestingAuthenticationToken("secret", ""));
+		Frame frame = Frame.of(Frame.Target.BROKER, "/topic/news", null,
+				MessageBuilder.createMessage("", headers.getMessageHeaders()));
+		assertThat(frame.encode(new byte[0])).asString(StandardCharsets.UTF_8).contains("/topic/news").doesNotContain("secret");
 	}
 
 	private static Map<String, Object> copy(Map<String, Object> headers) {

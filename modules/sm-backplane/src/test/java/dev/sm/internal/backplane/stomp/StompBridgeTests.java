@@ -13,6 +13,7 @@ import dev.sm.internal.backplane.TestInstances;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -30,7 +31,6 @@ import org.springframework.messaging.support.ExecutorChannelInterceptor;
 import org.springframework.messaging.support.InterceptableChannel;
 import org.springframework.messaging.support.MessageBuilder;
 import org.springframework.security.access.AccessDeniedException;
-import org.springframework.security.authentication.TestingAuthenticationToken;
 import org.springframework.util.AntPathMatcher;
 import org.springframework.util.MimeTypeUtils;
 import org.springframework.web.socket.config.annotation.StompEndpointRegistry;
@@ -44,6 +44,7 @@ import static org.awaitility.Awaitility.await;
  * Two instances with real servers and clients. A sender's order is kept, so what has not
  * come before its text "end" never comes.
  */
+@Tag("full")
 class StompBridgeTests {
 
 	private static final String NEWS = "/topic/news";
@@ -236,16 +237,6 @@ class StompBridgeTests {
 			assertGot(clients);
 		}
 
-	}
-
-	@Test
-	void theSendersSessionAndUserStayBehind() {
-		SimpMessageHeaderAccessor headers = session("secret");
-		headers.setSessionAttributes(Map.of("token", "secret"));
-		headers.setUser(new TestingAuthenticationToken("secret", ""));
-		Frame frame = Frame.of(Frame.Target.BROKER, NEWS, null,
-				MessageBuilder.createMessage("", headers.getMessageHeaders()));
-		assertThat(frame.encode(new byte[0])).asString(StandardCharsets.UTF_8).contains(NEWS).doesNotContain("secret");
 	}
 
 	@Test

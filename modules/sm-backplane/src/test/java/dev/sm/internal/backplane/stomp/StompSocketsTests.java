@@ -1,6 +1,6 @@
 package dev.sm.internal.backplane.stomp;
 
-import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,26 +14,19 @@ import org.junit.jupiter.api.Test;
 import org.springframework.web.socket.CloseStatus;
 import org.springframework.web.socket.TextMessage;
 import org.springframework.web.socket.WebSocketHandler;
+import org.springframework.web.socket.WebSocketMessage;
 import org.springframework.web.socket.WebSocketSession;
+import org.springframework.web.socket.adapter.standard.StandardWebSocketSession;
 import org.springframework.web.socket.handler.TextWebSocketHandler;
+import org.springframework.web.socket.handler.WebSocketSessionDecorator;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.ArgumentMatchers.anyLong;
-import static org.mockito.Mockito.doAnswer;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.never;
-import static org.mockito.Mockito.timeout;
-import static org.mockito.Mockito.verify;
-import static org.mockito.Mockito.when;
 
 class StompSocketsTests {
 
 	private final Map<Long, Runnable> timers = new TreeMap<>();
 
-	private final Ticker ticker = mock();
-
-	private final StompSockets sockets = new StompSockets(this.ticker);
+	private final StompSockets sockets = new StompSockets(new RecordingTicker(this.timers));
 
 	/** The sessions as Spring gets them. */
 	private final List<WebSocketSession> tracked = new ArrayList<>();
@@ -47,34 +40,32 @@ class StompSocketsTests {
 
 	@BeforeEach
 	void start() {
-		doAnswer((call) -> this.timers.put(call.getArgument(0), call.getArgument(1))).when(this.ticker)
-			.later(anyLong(), any());
 		this.sockets.accept();
 	}
 
 	@Test
 	void aGapSpreadsTheClosesOfTheSocketsThatWereOpen() throws Exception {
-		List<WebSocketSession> before = List.of(open("a"), open("b"), open("c"));
+		List<Socket> before = List.of(open("a"), open("b"), open("c"));
 		this.sockets.closeGradually();
-		WebSocketSession after = open("d");
+		Socket after = open("d");
 		assertThat(this.timers).containsOnlyKeys(600_000_000L, 1_400_000_000L, 2_200_000_000L);
 		this.timers.values().forEach(Runnable::run);
-		for (WebSocketSession session : before) {
+		for (Socket session : before) {
 			awaitClose(session);
 		}
-		verify(after, never()).close(any());
+		assertThat(after.closed).isNotDone();
 	}
 
 	@Test
 	void stuckSocketsDoNotHoldUpEachOther() throws Exception {
 		CompletableFuture<String> unstuck = new CompletableFuture<>();
-		List<WebSocketSession> sessions = List.of(open("a"), open("b"));
-		for (WebSocketSession session : sessions) {
-			doAnswer((call) -> unstuck.join()).when(session).close(any());
+		List<Socket> sessions = List.of(open("a"), open("b"));
+		for (Socket session : sessions) {
+			session.unstuck = unstuck;
 		}
 		this.sockets.closeGradually();
 		this.timers.values().forEach(Runnable::run);
-		for (WebSocketSession session : sessions) {
+		for (Socket session : sessions) {
 			awaitClose(session);
 		}
 		unstuck.complete("");
@@ -82,10 +73,10 @@ class StompSocketsTests {
 
 	@Test
 	void nothingIsWrittenOnceTheCloseHasBegun() throws Exception {
-		WebSocketSession session = open("a");
+		Socket session = open("a");
 		this.sockets.closeAll();
 		this.tracked.get(0).sendMessage(new TextMessage("late"));
-		verify(session, never()).sendMessage(any());
+		assertThat(session.written).isEmpty();
 	}
 
 	@Test
@@ -96,7 +87,7 @@ class StompSocketsTests {
 
 	@Test
 	void closedSocketsAreForgotten() throws Exception {
-		WebSocketSession session = open("a");
+		Socket session = open("a");
 		assertThat(this.sockets.contains("a")).isTrue();
 		this.handler.afterConnectionClosed(session, CloseStatus.NORMAL);
 		assertThat(this.sockets.contains("a")).isFalse();
@@ -104,22 +95,83 @@ class StompSocketsTests {
 
 	@Test
 	void aSocketThatTheApplicationHasClosedAtOnceIsNotKept() throws Exception {
-		WebSocketSession session = mock();
-		when(session.getId()).thenReturn("a");
+		Socket session = new Socket("a");
+		session.close(CloseStatus.NORMAL);
 		this.handler.afterConnectionEstablished(session);
 		assertThat(this.sockets.contains("a")).isFalse();
 	}
 
-	private WebSocketSession open(String id) throws Exception {
-		WebSocketSession session = mock();
-		when(session.getId()).thenReturn(id);
-		when(session.isOpen()).thenReturn(true);
+	private Socket open(String id) throws Exception {
+		Socket session = new Socket(id);
 		this.handler.afterConnectionEstablished(session);
 		return session;
 	}
 
-	private static void awaitClose(WebSocketSession session) throws IOException {
-		verify(session, timeout(30_000)).close(CloseStatus.SERVICE_RESTARTED);
+	private static void awaitClose(Socket session) {
+		assertThat(session.closed).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(CloseStatus.SERVICE_RESTARTED);
+	}
+
+	/** Has only what sm uses of a session. The session that it wraps is never opened. */
+	private static final class Socket extends WebSocketSessionDecorator {
+
+		private final String id;
+
+		private final List<WebSocketMessage<?>> written = new ArrayList<>();
+
+		private final CompletableFuture<CloseStatus> closed = new CompletableFuture<>();
+
+		private CompletableFuture<?> unstuck = CompletableFuture.completedFuture(null);
+
+		Socket(String id) {
+			super(new StandardWebSocketSession(null, null, null, null));
+			this.id = id;
+		}
+
+		@Override
+		public String getId() {
+			return this.id;
+		}
+
+		@Override
+		public boolean isOpen() {
+			return !this.closed.isDone();
+		}
+
+		@Override
+		public void sendMessage(WebSocketMessage<?> message) {
+			this.written.add(message);
+		}
+
+		@Override
+		public void close(CloseStatus status) {
+			this.closed.complete(status);
+			this.unstuck.join();
+		}
+
+	}
+
+	private record RecordingTicker(Map<Long, Runnable> timers) implements Ticker {
+
+		@Override
+		public void later(long nanos, Runnable task) {
+			this.timers.put(nanos, task);
+		}
+
+		@Override
+		public long nanoTime() {
+			return 0;
+		}
+
+		@Override
+		public void repeat(Duration interval, Runnable task) {
+			throw new UnsupportedOperationException();
+		}
+
+		@Override
+		public void execute(Runnable task) {
+			throw new UnsupportedOperationException();
+		}
+
 	}
 
 }
