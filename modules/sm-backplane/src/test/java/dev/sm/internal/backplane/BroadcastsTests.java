@@ -1,9 +1,11 @@
 package dev.sm.internal.backplane;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
@@ -33,8 +35,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
-@Timeout(60)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BroadcastsTests {
+
+	private static final ValueMapper MAPPER = new ValueMapper(ValueMapper.builder().build());
+
+	private static final byte[] GAP = {};
 
 	private final TestInstances instances = new TestInstances();
 
@@ -53,8 +59,7 @@ class BroadcastsTests {
 	private final TransactionTemplate transactions = new TransactionTemplate(new JdbcTransactionManager(this.database));
 
 	private static Broadcasts broadcasts(TestInstances.Node node) {
-		return new DefaultBroadcasts(node.backplane, new ValueMapper(ValueMapper.builder().build()),
-				() -> CompletableFuture.completedFuture(Map.of()));
+		return new DefaultBroadcasts(node.backplane, MAPPER, () -> CompletableFuture.completedFuture(Map.of()));
 	}
 
 	private static Topic<String> subscribe(TestInstances.Node node, List<String> got) {
@@ -65,8 +70,16 @@ class BroadcastsTests {
 		await().untilAsserted(() -> assertThat(got).containsExactly(expected));
 	}
 
+	private void advanceClockUntil(BooleanSupplier done) {
+		await().until(() -> {
+			this.instances.advanceClock(Duration.ofSeconds(3));
+			return done.getAsBoolean();
+		});
+	}
+
 	@BeforeEach
 	void start() {
+		this.instances.stopClock();
 		subscribe(this.b, this.atB);
 		this.instances.start();
 	}
@@ -103,12 +116,48 @@ class BroadcastsTests {
 	}
 
 	@Test
-	void aPausedInstanceIsToldOfAGapAndGoesOn() {
+	void aPausedInstanceIsToldOfAGapAndGetsNoMessageTwice() {
+		this.news.publish("before");
+		awaitExactly(this.atB, "before");
 		this.b.stop();
+		this.instances.advanceClock(Duration.ofMillis(1));
 		this.b.setReachable(true);
 		this.instances.start();
 		this.news.publish("after");
-		awaitExactly(this.atB, "gap", "after");
+		awaitExactly(this.atB, "before", "gap", "after");
+	}
+
+	@Test
+	void aNewInstanceGetsNeitherMessagesNorGapsFromBeforeItSubscribed() {
+		this.news.publish("before");
+		this.a.backplane.publish("news", GAP);
+		this.instances.advanceClock(Duration.ofMillis(1));
+		List<String> got = new CopyOnWriteArrayList<>();
+		subscribe(this.instances.add("c"), got);
+		this.instances.start();
+		this.news.publish("after");
+		awaitExactly(got, "after");
+	}
+
+	@Test
+	void aSenderThatHasCrashedBetweenTheSubscriptionAndTheJoinIsAGap() {
+		List<String> got = new CopyOnWriteArrayList<>();
+		new DefaultBroadcasts(this.instances.add("c").backplane, MAPPER,
+				() -> CompletableFuture.completedFuture(Map.of("crashed", "crashed")))
+			.topic("news", String.class, got::add, () -> got.add("gap"));
+		CompletableFuture<Void> start = CompletableFuture.runAsync(this.instances::start);
+		advanceClockUntil(() -> start.isDone() && !got.isEmpty());
+		assertThat(got).containsExactly("gap");
+	}
+
+	@Test
+	void aStopThatATransactionOutlastsIsAGap() {
+		this.transactions.executeWithoutResult((status) -> {
+			this.news.publish("too late");
+			advanceClockUntil(CompletableFuture.runAsync(this.a::stop)::isDone);
+		});
+		advanceClockUntil(() -> !this.atB.isEmpty());
+		assertThat(this.atB).containsExactly("gap");
 	}
 
 	@Test
@@ -205,6 +254,7 @@ class BroadcastsTests {
 		this.news.publish("other topic");
 		awaitExactly(this.atA, "other topic");
 		awaitExactly(this.atB, "other topic");
+		this.instances.advanceClock(Duration.ofMillis(1));
 		assertThat(this.a.backplane.status().listenerLag()).containsKey("slow");
 		assertThat(this.a.backplane.status().gaps()).isEqualTo(Map.of("slow", 1L));
 		release.complete(null);

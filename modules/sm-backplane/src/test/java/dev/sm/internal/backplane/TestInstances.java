@@ -19,6 +19,9 @@ import dev.sm.internal.peer.Reply;
 /** Instances in one JVM, whose ports are method calls that a test can cut. */
 public final class TestInstances implements AutoCloseable {
 
+	/** Replaces the backplane's own interval, for which each join would wait. */
+	private static final Duration TICK = Duration.ofMillis(5);
+
 	private final Map<String, Instance> listed = new ConcurrentHashMap<>();
 
 	private final List<Node> nodes = new ArrayList<>();
@@ -84,7 +87,7 @@ public final class TestInstances implements AutoCloseable {
 
 		@Override
 		public void repeat(Duration interval, Runnable task) {
-			this.threads.repeat(interval, task);
+			this.threads.repeat(TICK, task);
 		}
 
 		@Override

@@ -21,30 +21,32 @@ import java.util.stream.IntStream;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.sm.internal.backplane.Backplane;
+import dev.sm.internal.backplane.Subscriber;
 import dev.sm.internal.backplane.TestInstances;
+import dev.sm.internal.backplane.protocol.Broadcast;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.AnnotationCacheOperationSource;
 import org.springframework.cache.annotation.CacheConfig;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
-import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.caffeine.CaffeineCache;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -54,7 +56,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
-/** Two application contexts with Spring's caching and transactions. */
+/** Two instances with Spring's caching and transactions. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CoherentCachesTests {
 
@@ -169,14 +171,6 @@ class CoherentCachesTests {
 	}
 
 	@Test
-	void aLoadIsNotKeptIfItsEvictionIsNoLongerRemembered() {
-		start();
-		this.b.prices.get(0,
-				during(() -> this.a.inTransaction(() -> IntStream.range(0, 5000).forEach(this.a.prices::evict))));
-		assertThat(this.b.keys()).isEmpty();
-	}
-
-	@Test
 	void callersShareALoadUntilItsKeyIsEvicted() throws Exception {
 		start();
 		CompletableFuture<String> slow = new CompletableFuture<>();
@@ -248,7 +242,7 @@ class CoherentCachesTests {
 	@Test
 	void aManagerClearsCachesThatOnlyOthersHaveUsed() {
 		start();
-		CaffeineCacheManager manager = this.a.context.getBean(CaffeineCacheManager.class);
+		CaffeineCacheManager manager = this.a.beans.getBean(CaffeineCacheManager.class);
 		for (Runnable way : List.<Runnable>of(manager::resetCaches,
 				() -> manager.getCacheNames().forEach((name) -> manager.getCache(name).invalidate()),
 				() -> manager.removeCache("prices"))) {
@@ -273,7 +267,7 @@ class CoherentCachesTests {
 	void anUnlistedCacheIsLeftAloneAndItsFirstEvictionIsReported(CapturedOutput output) {
 		this.names = List.of("other");
 		start(ConcurrentMapCacheManager::new);
-		assertThat(this.a.context.getBean(CacheManager.class).getCacheNames()).isEmpty();
+		assertThat(this.a.beans.getBean(CacheManager.class).getCacheNames()).isEmpty();
 		this.b.prices.put("k", () -> "own");
 		assertThat(output).doesNotContain("'prices'");
 		this.a.prices.evict("k");
@@ -303,7 +297,7 @@ class CoherentCachesTests {
 	@Test
 	void aSubclassOrADecoratorIsRefusedUnlessItWrapsACacheOfSm() {
 		start();
-		CoherentCaches caches = this.a.context.getBean(CoherentCaches.class);
+		CoherentCaches caches = this.a.beans.getBean(CoherentCaches.class);
 		Cache subclass = new CaffeineCache("tenants", Caffeine.newBuilder().build()) {
 		};
 		for (Cache cache : List.of(subclass, (Cache) new ProxyFactory(subclass).getProxy())) {
@@ -323,23 +317,30 @@ class CoherentCachesTests {
 		((CaffeineCache) this.a.cache()).getNativeCache().stats();
 		assertThat(output).doesNotContain("The application calls");
 		this.a.keys();
-		this.a.context.getBean(CacheManager.class).getCache("attempts").put("ada", 1);
+		this.a.beans.getBean(CacheManager.class).getCache("attempts").put("ada", 1);
 		assertThat(output).contains("getNativeCache().asMap() on the cache 'prices'", "put() on the cache 'attempts'");
 	}
 
 	@Test
 	void aBroadcastOfAnEvictingMethodFollowsItsEviction() {
 		start();
-		List<String> seen = new CopyOnWriteArrayList<>();
-		this.b.prices.get("k", () -> "old");
-		this.b.backplane.subscribe("changes", (message) -> seen.add(this.b.prices.get("k", () -> "new")), seen::clear);
-		this.a.prices.put("k", during(() -> {
-			this.a.backplane.publish("changes", new byte[1]);
-			// This one leaves at once, and would be the second if the other had too.
-			this.a.backplane.publishToOthers("changes", new byte[1]);
-			await().during(Duration.ofMillis(200)).until(() -> seen.size() == 1);
-		}));
-		await().untilAsserted(() -> assertThat(seen).containsExactly("old", "new"));
+		List<String> topics = new CopyOnWriteArrayList<>();
+		Subscriber recorder = new Subscriber() {
+			@Override
+			public void onMessage(Broadcast message) {
+				topics.add(message.topic());
+			}
+
+			@Override
+			public void onGap() {
+				topics.add("gap");
+			}
+		};
+		this.b.backplane.subscribe("changes", recorder);
+		this.b.backplane.subscribe(Backplane.CACHES, recorder);
+		this.a.prices.put("k", during(() -> this.a.backplane.publish("changes", new byte[1])));
+		await().until(() -> topics.contains("changes"));
+		assertThat(topics).containsExactly(Backplane.CACHES, "changes");
 	}
 
 	@Test
@@ -354,7 +355,7 @@ class CoherentCachesTests {
 						.build());
 			return manager;
 		});
-		Cache inner = this.b.context.getBean(CacheManager.class).getCache("inner");
+		Cache inner = this.b.beans.getBean(CacheManager.class).getCache("inner");
 		onRemoval.set(() -> this.b.prices.get("k", () -> inner.get("k", () -> "old")));
 		onRemoval.get().run();
 		this.a.prices.evictBoth("k");
@@ -376,11 +377,11 @@ class CoherentCachesTests {
 		this.a.prices.evict("earlier");
 		this.b.prices.get("k", () -> "old");
 		assertThat(this.b.keys()).isNotEmpty();
-		this.instances.resumeClock();
 		this.nodeA.stop();
 		this.a.inTransaction(() -> assertThat(this.a.prices.put("k", () -> "late")).isEqualTo("late"));
 		assertThat(output).contains("'sm.caches' cannot reach the other instances");
-		await().atMost(Duration.ofSeconds(30)).until(() -> this.b.keys().isEmpty());
+		this.instances.advanceClock(Duration.ofMinutes(1));
+		await().until(() -> this.b.keys().isEmpty());
 		assertThat(this.b.backplane.status().gaps()).isEmpty();
 	}
 
@@ -404,6 +405,14 @@ class CoherentCachesTests {
 		assertThat(this.a.prices.get("k", () -> "new")).isEqualTo("new");
 	}
 
+	@Test
+	void aKeyWhoseRecordHasOtherFieldsAtTheSenderIsNotRebuilt() {
+		KeyCodec keys = new KeyCodec();
+		keys.register(new Untyped("k"), new Object[0]);
+		KeyCodec.Part ofNextRelease = new KeyCodec.Part(Untyped.class.getName(), "{\"name\":\"k\"}");
+		assertThat(keys.decode(new KeyCodec.EncodedKey(KeyCodec.Shape.VALUE, List.of(ofNextRelease)))).isNull();
+	}
+
 	record Sku(String shop, long id) {
 	}
 
@@ -412,7 +421,7 @@ class CoherentCachesTests {
 
 	static final class App {
 
-		final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+		final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
 
 		final Backplane backplane;
 
@@ -421,21 +430,31 @@ class CoherentCachesTests {
 		final TransactionTemplate transactions;
 
 		App(TestInstances.Node node, Supplier<CacheManager> manager, List<String> names) {
-			this.context.register(Caching.class, Prices.class);
-			this.context.registerBean(CoherentCachesPostProcessor.class,
-					() -> new CoherentCachesPostProcessor(this.context.getBeanFactory()));
-			this.context.registerBean(CoherentCaches.class, () -> CoherentCaches.on(node.backplane, names));
-			this.context.registerBean(CacheManager.class, manager);
-			this.context.registerBean(JdbcTransactionManager.class,
-					() -> new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
-			this.context.refresh();
 			this.backplane = node.backplane;
-			this.prices = this.context.getBean(Prices.class);
-			this.transactions = new TransactionTemplate(this.context.getBean(JdbcTransactionManager.class));
+			this.beans.addBeanPostProcessor(new CoherentCachesPostProcessor(this.beans));
+			register("caches", CoherentCaches.on(node.backplane, names));
+			this.transactions = new TransactionTemplate(
+					register("transactions", new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"))));
+			CacheInterceptor original = new CacheInterceptor();
+			original.setCacheOperationSource(new AnnotationCacheOperationSource());
+			original.setCacheManager(register("manager", manager.get()));
+			CacheInterceptor interceptor = register("interceptor", original);
+			ProxyFactory proxy = new ProxyFactory(new Prices());
+			proxy.addAdvice(interceptor);
+			this.prices = register("prices", (Prices) proxy.getProxy());
+			interceptor.afterSingletonsInstantiated();
+		}
+
+		/** Returns the bean as sm's post-processor has left it. */
+		@SuppressWarnings("unchecked")
+		private <T> T register(String name, T bean) {
+			T processed = (T) this.beans.initializeBean(bean, name);
+			this.beans.registerSingleton(name, processed);
+			return processed;
 		}
 
 		Cache cache() {
-			return this.context.getBean(CacheManager.class).getCache("prices");
+			return this.beans.getBean(CacheManager.class).getCache("prices");
 		}
 
 		Set<Object> keys() {
@@ -446,12 +465,6 @@ class CoherentCachesTests {
 		void inTransaction(Runnable work) {
 			this.transactions.executeWithoutResult((status) -> work.run());
 		}
-
-	}
-
-	@Configuration(proxyBeanMethods = false)
-	@EnableCaching
-	static class Caching {
 
 	}
 

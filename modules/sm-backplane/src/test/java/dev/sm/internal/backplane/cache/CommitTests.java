@@ -3,6 +3,7 @@ package dev.sm.internal.backplane.cache;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -21,20 +22,27 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** What two instances answer while a transaction that has changed a key commits. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CommitTests {
+
+	private static final Duration PATIENCE = Duration.ofSeconds(20);
 
 	private static final Runnable NOTHING = () -> {
 	};
 
 	private final TestInstances instances = new TestInstances();
 
-	private final Backplane sender = this.instances.add("a").backplane;
+	private final TestInstances.Node nodeA = this.instances.add("a");
+
+	private final Backplane sender = this.nodeA.backplane;
 
 	private final CoherentCaches cachesOfA = CoherentCaches.on(this.sender, List.of("prices"));
 
@@ -105,6 +113,96 @@ class CommitTests {
 	void aThousandEvictionsTakeTwoMessages() {
 		commit(() -> IntStream.range(0, 1000).forEach(this.a::evict), NOTHING);
 		assertThat(this.sender.publishToOthers("next", new byte[1]).sequence()).isEqualTo(3);
+	}
+
+	@Test
+	void aReadOnlyTransactionUsesTheCacheDuringACommit() {
+		TransactionTemplate readOnly = transactions(NOTHING);
+		readOnly.setReadOnly(true);
+		commit(() -> this.a.evict("k"), () -> {
+			elsewhere(() -> loadOnBoth("reloaded"));
+			List<String> values = elsewhere(() -> readOnly.execute((status) -> loadOnBoth("again")));
+			assertThat(values).containsOnly("reloaded");
+		});
+	}
+
+	@Test
+	void aCallbackAfterTheCommitFindsNoOldValue() {
+		commit(() -> {
+			this.a.evict("k");
+			afterCommit(() -> assertThat(elsewhere(() -> loadOnBoth("new"))).containsOnly("new"));
+		}, () -> elsewhere(() -> loadOnBoth("reloaded")));
+	}
+
+	@Test
+	void anEvictionInACallbackAfterTheCommitReachesAll() {
+		commit(() -> afterCommit(() -> this.a.evict("k")), NOTHING);
+		assertThat(loadOnBoth("new")).containsOnly("new");
+	}
+
+	@Test
+	void aTransactionAwareCacheChangesAtOnceOutsideATransaction() {
+		this.cachesOfA.decorate(new TransactionAwareCacheDecorator(this.a), null).clear();
+		assertThat(loadOnBoth("new")).containsOnly("new");
+	}
+
+	@Test
+	void anEvictionWaitsForTheOthersEvenOnAnInterruptedThread() {
+		this.nodeA.setReachable(false);
+		FutureTask<Boolean> stillInterrupted = new FutureTask<>(() -> {
+			Thread.currentThread().interrupt();
+			this.a.evict("k");
+			return Thread.interrupted();
+		});
+		startAndExpectAWait(stillInterrupted);
+		this.nodeA.setReachable(true);
+		assertThat(stillInterrupted).succeedsWithin(PATIENCE).isEqualTo(true);
+		assertThat(this.b.get("k")).isNull();
+	}
+
+	@Test
+	void aStopWaitsForATransactionThatHasEvicted() {
+		FutureTask<Void> stop = new FutureTask<>(this.nodeA::stop, null);
+		commit(() -> {
+			this.a.evict("k");
+			startAndExpectAWait(stop);
+		}, NOTHING);
+		assertThat(stop).succeedsWithin(PATIENCE);
+		assertThat(this.b.get("k")).isNull();
+	}
+
+	@Test
+	void anEvictionReachesAllFromATransactionWhoseManagerIsNoBean() {
+		transactions(NOTHING).executeWithoutResult((status) -> this.a.evict("k"));
+		assertThat(loadOnBoth("new")).containsOnly("new");
+	}
+
+	@Test
+	void anEvictionReachesAllFromATransactionThatAnotherApplicationHasBegun() {
+		commit(() -> this.b.evict("k"), NOTHING);
+		assertThat(loadOnBoth("new")).containsOnly("new");
+	}
+
+	private static void startAndExpectAWait(FutureTask<?> task) {
+		Thread thread = new Thread(task);
+		thread.start();
+		await().until(() -> task.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+		assertThat(task).isNotDone();
+	}
+
+	/** Registers a callback with the order of a broadcast, ahead of most others. */
+	private static void afterCommit(Runnable callback) {
+		TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+			@Override
+			public int getOrder() {
+				return HIGHEST_PRECEDENCE + 1;
+			}
+
+			@Override
+			public void afterCommit() {
+				callback.run();
+			}
+		});
 	}
 
 	private void commit(Runnable work, Runnable insideCommit) {
