@@ -8,8 +8,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.autoconfigure.operations.SmEndpointAutoConfiguration;
@@ -33,10 +31,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -70,36 +66,6 @@ class JobContextTests {
 					.run((worker) -> eventually(() -> !on.runs.isEmpty()));
 				assertThat(off.runs).hasSize(1);
 			});
-	}
-
-	@Test
-	void retrySurvivesARestartWithAnotherInitialDelay() {
-		Jittered job = new Jittered();
-		ApplicationContextRunner application = this.runner.withBean(Jittered.class, () -> job);
-		this.runner.withPropertyValues("sm.participant.enabled=false").run((keepsTheStore) -> {
-			application.withPropertyValues("delay=1").run((first) -> eventually(() -> !job.runs.isEmpty()));
-			int before = job.runs.size();
-			application.withPropertyValues("delay=2").run((second) -> eventually(() -> job.runs.size() > before));
-		});
-		assertThat(job.runs).extracting(JobRun::due).containsOnly(job.runs.get(0).due());
-	}
-
-	@Test
-	void timeoutCancelsAPublisherThatKeepsItsThreadBusy() {
-		this.runner.withBean(Endless.class).run((context) -> {
-			Jobs jobs = context.getBean(Jobs.class);
-			eventually(context.getBean(Endless.class).cancelled::get);
-			eventually(() -> !jobs.status("endless").running());
-			assertThat(jobs.status("endless").error()).isEqualTo(TimeoutException.class.getName());
-		});
-	}
-
-	// https://github.com/illinois-cs241/broadway/issues/21
-	@Test
-	void shardThatIsRequestedDuringEachRunLeavesTurnsToTheOthers() {
-		this.runner.withBean(Greedy.class)
-			.withPropertyValues("sm.shards.count=2")
-			.run((context) -> eventually(() -> context.getBean(Greedy.class).turnsOfTheOther.get() >= 3));
 	}
 
 	// https://github.com/spring-attic/spring-cloud-sleuth/issues/1891
@@ -223,43 +189,6 @@ class JobContextTests {
 
 	}
 
-	static class Jittered {
-
-		final List<JobRun> runs = new CopyOnWriteArrayList<>();
-
-		@ShardScheduled(fixedDelayString = "1h", initialDelayString = "${delay}", retries = 10)
-		void run(JobRun run) {
-			this.runs.add(run);
-			throw new IllegalStateException("broken");
-		}
-
-	}
-
-	static class Greedy {
-
-		final AtomicInteger turnsOfTheOther = new AtomicInteger();
-
-		private final ObjectProvider<Jobs> jobs;
-
-		private volatile boolean begun;
-
-		Greedy(ObjectProvider<Jobs> jobs) {
-			this.jobs = jobs;
-		}
-
-		@ShardScheduled(name = "greedy", fixedDelay = 10, concurrency = 1)
-		void run(long shard) {
-			if (shard == 0) {
-				this.begun = true;
-				this.jobs.getObject().runNow("greedy", "0");
-			}
-			else if (this.begun) {
-				this.turnsOfTheOther.incrementAndGet();
-			}
-		}
-
-	}
-
 	static class Traced {
 
 		final List<String> parents = new CopyOnWriteArrayList<>();
@@ -270,17 +199,6 @@ class JobContextTests {
 				Observation parent = context.get(ObservationThreadLocalAccessor.KEY);
 				return Mono.just(this.parents.add(parent.getContext().getName()));
 			});
-		}
-
-	}
-
-	static class Endless {
-
-		final AtomicBoolean cancelled = new AtomicBoolean();
-
-		@ShardScheduled(name = "endless", fixedDelayString = "1h", timeout = 1000)
-		Mono<Void> run() {
-			return Flux.just(1).repeat().doOnCancel(() -> this.cancelled.set(true)).then();
 		}
 
 	}

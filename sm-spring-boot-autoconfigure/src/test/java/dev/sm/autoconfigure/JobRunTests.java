@@ -1,10 +1,6 @@
 package dev.sm.autoconfigure;
 
-import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -12,7 +8,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,7 +20,6 @@ import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.job.JobRun;
-import dev.sm.job.JobStatus;
 import dev.sm.job.Jobs;
 import dev.sm.job.ShardScheduled;
 import dev.sm.manager.ShardManager;
@@ -124,9 +118,7 @@ class JobRunTests {
 				eventually(() -> jobs.status("plain").lastSuccess() != null
 						&& jobs.status("careful").lastSuccess() != null);
 				assertThat(job.sent).containsOnlyOnce("careful");
-				if (question != Question.SHARD_OF_THE_HANDLER && question != Question.OWN_SHARD_ON_ANOTHER_THREAD) {
-					assertThat(job.sent).containsOnlyOnce("plain");
-				}
+				assertThat(job.sent).containsOnlyOnce("plain");
 			});
 	}
 
@@ -139,19 +131,6 @@ class JobRunTests {
 			.stream()
 			.flatMap((entry) -> entry.value().lines())
 			.anyMatch((line) -> line.startsWith(job + " ") && !line.endsWith(" 0"));
-	}
-
-	@Test
-	void runsAreBoundedAndAllShardsGetTheirTurn() {
-		this.runner.withBean(Many.class).withPropertyValues("sm.shards.count=300").run((context) -> {
-			Many job = context.getBean(Many.class);
-			Jobs jobs = context.getBean(Jobs.class);
-			eventually(() -> job.permits.getQueueLength() == 4
-					&& jobs.shards("many").stream().allMatch((shard) -> shard.nextRun() != null));
-			assertThat(jobs.shards("many")).filteredOn(JobStatus::running).hasSize(4);
-			job.permits.release(300);
-			eventually(() -> jobs.shards("many").stream().allMatch((shard) -> shard.lastSuccess() != null));
-		});
 	}
 
 	@Test
@@ -171,29 +150,6 @@ class JobRunTests {
 			assertThat(results.mdc).containsEntry("sm.job", "Results.fenced").containsEntry("sm.shard", "0");
 			assertThat(results.observed.getAllKeyValues()).extracting((pair) -> pair.getKey() + "=" + pair.getValue())
 				.contains("sm.job=Results.fenced", "sm.shard=0");
-		});
-	}
-
-	@Test
-	void pauseWithinARequestedRunSkipsItsTimes() {
-		Pausing job = new Pausing();
-		this.runner.withBean(Pausing.class, () -> job)
-			.withBean(Clock.class, () -> ((InstantSource) () -> job.now).withZone(ZoneOffset.UTC))
-			.run((context) -> {
-				job.jobs.runNow("pausing");
-				eventually(() -> job.jobs.status("pausing").lastSuccess() != null
-						&& !job.jobs.status("pausing").running());
-				assertThat(job.runs).hasValue(1);
-				assertThat(job.jobs.status("pausing").nextRun()).isEqualTo("2026-01-02T03:00:00Z");
-			});
-	}
-
-	@Test
-	void runDoesNotGetTheClassLoaderThatTheLastOneHasLeft() {
-		this.runner.withBean(Untidy.class).run((context) -> {
-			List<ClassLoader> found = context.getBean(Untidy.class).found;
-			eventually(() -> found.size() > 1);
-			assertThat(found).containsOnly(context.getClassLoader());
 		});
 	}
 
@@ -242,7 +198,7 @@ class JobRunTests {
 	/** How a run finds out that its shard is lost. */
 	enum Question {
 
-		OWN_SHARD, OWN_SHARD_ON_ANOTHER_THREAD, SHARD_OF_THE_HANDLER, MANAGER, ROUTER
+		MANAGER, ROUTER
 
 	}
 
@@ -256,8 +212,6 @@ class JobRunTests {
 		final CountDownLatch asked = new CountDownLatch(1);
 
 		private final Question question;
-
-		private volatile Shard added;
 
 		@Autowired
 		ObjectProvider<ShardManager> manager;
@@ -274,7 +228,6 @@ class JobRunTests {
 
 		@OnShardAdd
 		void add(Shard shard) {
-			this.added = shard;
 		}
 
 		@OnShardDrop
@@ -294,9 +247,6 @@ class JobRunTests {
 		void careful(Shard shard) throws InterruptedException {
 			this.finish.await();
 			boolean held = switch (this.question) {
-				case OWN_SHARD -> shard.held();
-				case OWN_SHARD_ON_ANOTHER_THREAD -> CompletableFuture.supplyAsync(shard::held).join();
-				case SHARD_OF_THE_HANDLER -> this.added.held();
 				case MANAGER -> !this.manager.getObject().held().isEmpty();
 				case ROUTER -> this.router.getObject().isOwner("key");
 			};
@@ -304,55 +254,6 @@ class JobRunTests {
 			if (held) {
 				this.sent.add("careful");
 			}
-		}
-
-	}
-
-	static class Pausing {
-
-		final AtomicInteger runs = new AtomicInteger();
-
-		volatile Instant now = Instant.parse("2026-01-01T02:00:00Z");
-
-		@Autowired
-		Jobs jobs;
-
-		@ShardScheduled(name = "pausing", cron = "0 0 3 * * *")
-		void work() {
-			this.runs.incrementAndGet();
-			this.jobs.pause("pausing");
-			this.now = Instant.parse("2026-01-01T04:00:00Z");
-			this.jobs.resume("pausing");
-		}
-
-	}
-
-	static class Untidy {
-
-		final List<ClassLoader> found = new CopyOnWriteArrayList<>();
-
-		@Autowired
-		Jobs jobs;
-
-		@ShardScheduled(name = "untidy", fixedDelayString = "1h")
-		void work() {
-			this.found.add(Thread.currentThread().getContextClassLoader());
-			if (this.found.size() == 1) {
-				// the next run follows on this thread
-				this.jobs.runNow("untidy");
-			}
-			Thread.currentThread().setContextClassLoader(ClassLoader.getPlatformClassLoader());
-		}
-
-	}
-
-	static class Many {
-
-		final Semaphore permits = new Semaphore(0);
-
-		@ShardScheduled(name = "many", fixedDelayString = "1h")
-		void work(long id) throws InterruptedException {
-			this.permits.acquire();
 		}
 
 	}

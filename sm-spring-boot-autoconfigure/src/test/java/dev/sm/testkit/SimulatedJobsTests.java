@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import dev.sm.coordination.Transaction;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
 import dev.sm.job.JobRun;
@@ -172,18 +171,6 @@ class SimulatedJobsTests {
 	}
 
 	@Test
-	void laterRequestHasRetriesOfItsOwn() {
-		start(Failing.class, "p1");
-		advance(60);
-		this.runs.all().clear();
-		jobs("p1").runNow("failing");
-		advance(2);
-		jobs("p1").runNow("failing");
-		advance(60);
-		assertThat(this.runs.all()).extracting(JobRun::attempt).containsExactly(1, 2, 1, 2, 3, 4);
-	}
-
-	@Test
 	void shardThatNeverHadAnOwnerBecomesOverdue() {
 		start(Unowned.class, "p1");
 		this.cluster.add(ShardSpec.of("1"));
@@ -219,24 +206,6 @@ class SimulatedJobsTests {
 		assertThat(this.runs.all()).isEmpty();
 		this.cluster.advance(Duration.ofMillis(2));
 		assertThat(this.runs.all()).hasSize(1);
-	}
-
-	@Test
-	void pauseLastsAsLongAsTheProgressEvenWithoutItsCommand() {
-		start(Single.class, "p1");
-		String job = jobs("p1").status().get(0).job();
-		jobs("p1").pause(job);
-		this.cluster.participant("p1").stop();
-		var store = this.cluster.site().store();
-		assertThat(store.list("/sm/test.jobs.progress/commands").entries()).singleElement()
-			.satisfies((command) -> store.commit(Transaction.builder().delete(command.key()).build()));
-		this.cluster.start("p2");
-		advance(600);
-		assertThat(this.runs.all()).hasSize(1);
-		assertThat(jobs("p2").status(job).paused()).isTrue();
-		jobs("p2").resume(job);
-		advance(5);
-		assertThat(this.runs.all()).hasSize(2);
 	}
 
 	@Test

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import dev.sm.internal.backplane.stomp.StompBridge;
 import dev.sm.internal.call.Instances;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.LazyInitializationExcludeFilter;
@@ -48,6 +49,7 @@ class StompConfigurationTests {
 	private final Instances instances = new Instances();
 
 	@Test
+	@Tag("full")
 	void lazyInstancesWorkAfterAPauseAndThroughAStop() throws Exception {
 		ConfigurableApplicationContext a = start("a", Chat.class, ENABLED, "spring.main.lazy-initialization=true");
 		ConfigurableApplicationContext b = start("b", Chat.class, ENABLED, "spring.main.lazy-initialization=true");
@@ -70,11 +72,13 @@ class StompConfigurationTests {
 	}
 
 	@Test
+	@Tag("full")
 	void theBrokerStaysLocalWithoutTheProperty() {
 		assertThat(start("a", Chat.class).getBeansOfType(StompBridge.class)).isEmpty();
 	}
 
 	@Test
+	@Tag("full")
 	void theStartFailsWithoutABroker() {
 		assertThatException().isThrownBy(() -> start("a", Web.class, ENABLED))
 			.havingRootCause()
@@ -82,10 +86,16 @@ class StompConfigurationTests {
 	}
 
 	@Test
+	@Tag("full")
 	void theStartFailsWithARelay() {
 		assertThatException().isThrownBy(() -> start("a", Relay.class, ENABLED))
 			.havingRootCause()
 			.withMessageContaining("has a broker relay");
+	}
+
+	@Test
+	void thePropertyStartsTheBridge() {
+		assertThat(start("a", Chat.class, ENABLED).getBean(StompBridge.class).isRunning()).isTrue();
 	}
 
 	private ConfigurableApplicationContext start(String id, Class<?> application, String... properties) {

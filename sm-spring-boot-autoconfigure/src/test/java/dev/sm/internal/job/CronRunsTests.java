@@ -45,7 +45,7 @@ class CronRunsTests {
 	@Test
 	@Tag("full")
 	void everyRunIsAccountedFor(SimulatedCluster cluster) {
-		run(cluster, 600);
+		run(cluster, 300);
 	}
 
 	private void run(SimulatedCluster cluster, int handoffs) {

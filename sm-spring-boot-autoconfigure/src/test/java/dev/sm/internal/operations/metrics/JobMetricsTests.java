@@ -15,6 +15,7 @@ import dev.sm.shard.ShardSpec;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -25,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests for {@link JobMetrics}.
  */
+@Tag("full")
 class JobMetricsTests {
 
 	private final MeterRegistry registry = new SimpleMeterRegistry();
