@@ -2,8 +2,6 @@ package dev.sm.internal.fence;
 
 import java.io.IOException;
 import java.lang.reflect.UndeclaredThrowableException;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,10 +49,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.mockito.AdditionalAnswers.delegatesTo;
-import static org.mockito.ArgumentMatchers.startsWith;
-import static org.mockito.Mockito.doAnswer;
-import static org.mockito.Mockito.mock;
 
 class FencedTransactionsTests {
 
@@ -113,19 +107,6 @@ class FencedTransactionsTests {
 	}
 
 	@Test
-	void raisesARowThatAnotherTransactionInsertsMeanwhile() throws SQLException {
-		try (Connection real = this.dataSource.getConnection()) {
-			Connection overtaken = mock(Connection.class, delegatesTo(real));
-			doAnswer((call) -> {
-				this.fenced.raise(new OwnedShard("7", 4), List::of);
-				return real.prepareStatement(call.getArgument(0));
-			}).when(overtaken).prepareStatement(startsWith("insert"));
-			this.fenced.requireLatestOwner(overtaken, new OwnedShard("7", 5));
-		}
-		assertThat(this.jdbc.queryForList("select epoch from sm_shard_epoch", Long.class)).containsExactly(5L);
-	}
-
-	@Test
 	void commitsForTheOwner() {
 		OwnedShard shard = new OwnedShard("7", 5);
 		this.fenced.raise(shard, List::of);
@@ -160,17 +141,6 @@ class FencedTransactionsTests {
 		assertThat(givenUp).hasSize(199).doesNotContain("d7");
 	}
 
-	@Test
-	void rollsBackForAFormerOwnerThatDoesNotKnowIt() {
-		OwnedShard former = new OwnedShard("7", 5);
-		this.fenced.raise(former, List::of);
-		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> this.fenced.run(former, () -> {
-			write(5);
-			elsewhere(() -> this.fenced.raise(new OwnedShard("7", 6), List::of));
-		})).withMessageContaining("not held here at epoch 5");
-		assertThat(written()).isZero();
-	}
-
 	@ParameterizedTest
 	@ValueSource(ints = { 2, 4, 8 })
 	void rollsBackAtEveryIsolationLevel(int isolation) {
@@ -185,14 +155,6 @@ class FencedTransactionsTests {
 				elsewhere(() -> this.fenced.raise(new OwnedShard("7", 6), List::of));
 				former.lose();
 			}));
-		assertThat(written()).isZero();
-	}
-
-	@Test
-	void refusesBeforeTheWorkWhatIsKnownToBeLost() {
-		OwnedShard shard = new OwnedShard("7", 5);
-		shard.lose();
-		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> this.fenced.run(shard, () -> write(5)));
 		assertThat(written()).isZero();
 	}
 

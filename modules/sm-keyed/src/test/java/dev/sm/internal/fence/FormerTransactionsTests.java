@@ -105,7 +105,10 @@ class FormerTransactionsTests {
 
 		@Test
 		void aJobThatBlocksNobodyMayFinish() throws Exception {
-			assertSurvivesTakeover("moved", this.former.hang(0, (work) -> runJob("moved", work)));
+			Future<?> job = this.former.hang(0, (work) -> runJob("moved", work));
+			// Ending another job takes as long as a blocked owner waits, so the first one
+			// has outlived that time.
+			assertSurvivesTakeover("moved", job, (work) -> runJob("later", work));
 		}
 
 		@Test
@@ -138,10 +141,15 @@ class FormerTransactionsTests {
 		}
 
 		private void assertSurvivesTakeover(String shard, Future<?> transaction) throws Exception {
+			assertSurvivesTakeover(shard, transaction, (work) -> runFor("later", work));
+		}
+
+		private void assertSurvivesTakeover(String shard, Future<?> transaction, Consumer<Runnable> laterWork)
+				throws Exception {
 			this.next.listeners.shardReceived(new HeldShard(shard));
-			// Once the next owner has ended a job of a shard that it received later, it
+			// Once the next owner has ended work of a shard that it received later, it
 			// has also searched for the transactions of the first shard.
-			this.former.hang(1, (work) -> runJob("later", work));
+			this.former.hang(1, laterWork);
 			takeOver("later", () -> runJob("later", () -> this.next.add(1)));
 			FormerTransactionsTests.this.resume.complete(true);
 			transaction.get();

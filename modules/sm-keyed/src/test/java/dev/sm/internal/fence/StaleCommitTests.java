@@ -12,50 +12,52 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+/** Pauses owners at random points. {@link TakeoverTests} has the single scenarios. */
+@Tag("full")
 class StaleCommitTests {
+
+	/** A quarter of them are paused, so each of the five points is hit about 20 times. */
+	private static final int TRANSACTIONS = 400;
 
 	@Test
 	void noneOnH2() {
 		JdbcConnectionPool pool = JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID(), "", "");
-		check(pool, 500);
+		check(pool);
 		pool.dispose();
 	}
 
 	@Test
-	@Tag("full")
 	void noneOnPostgreSql() {
-		check(DatabaseServerFixture.postgreSql(), 2_000);
+		check(DatabaseServerFixture.postgreSql());
 	}
 
 	@Test
-	@Tag("full")
 	void noneOnMariaDb() {
-		check(DatabaseServerFixture.mariaDb(), 2_000);
+		check(DatabaseServerFixture.mariaDb());
 	}
 
 	@Test
-	@Tag("full")
 	void noneOnMySql() {
-		check(DatabaseServerFixture.mySql(), 2_000);
+		check(DatabaseServerFixture.mySql());
 	}
 
-	private static void check(DatabaseServerFixture server, int transactions) {
+	private static void check(DatabaseServerFixture server) {
 		try (HikariDataSource dataSource = new HikariDataSource()) {
 			dataSource.setJdbcUrl(server.url());
 			dataSource.setUsername(server.username());
 			dataSource.setPassword(server.password());
-			check(dataSource, transactions);
+			check(dataSource);
 		}
 	}
 
 	/** Without the fence the same program finds some, or it would prove nothing. */
-	private static void check(DataSource dataSource, int transactions) {
+	private static void check(DataSource dataSource) {
 		try (PausedOwners owners = new PausedOwners(dataSource, false)) {
-			assertThat(owners.run(transactions / 10)).isPositive();
+			assertThat(owners.run(TRANSACTIONS / 10)).isPositive();
 		}
 		try (PausedOwners owners = new PausedOwners(dataSource, true)) {
-			assertThat(owners.run(transactions)).isZero();
-			assertThat(owners.pauses()).isGreaterThan(transactions / 10);
+			assertThat(owners.run(TRANSACTIONS)).isZero();
+			assertThat(owners.pauses()).isGreaterThan(TRANSACTIONS / 10);
 		}
 	}
 

@@ -14,6 +14,7 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -21,6 +22,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 class TransactionLimiterTests {
 
@@ -63,6 +66,49 @@ class TransactionLimiterTests {
 				})))
 			.withMessageContaining("too late");
 		inCall(writes, NOTHING);
+	}
+
+	@Test
+	void transactionThatCommitsGivesItsPermitBack() {
+		TransactionTemplate writes = onPoolOf(2);
+		inCall(writes, NOTHING);
+		inCall(writes, NOTHING);
+	}
+
+	@Test
+	void transactionForNoShardNeedsNoPermit() {
+		TransactionTemplate writes = onPoolOf(2);
+		inCall(writes, () -> OtherThread.run(() -> writes.executeWithoutResult(TransactionStatus::flush)));
+	}
+
+	@Test
+	void endOfANestedTransactionDoesNotFreeThePermitOfTheOuterOne() {
+		TransactionTemplate writes = onPoolOf(2);
+		inCall(writes, () -> {
+			writes.executeWithoutResult(TransactionStatus::flush);
+			OtherThread.run(() -> assertNoPermitIsFree(writes));
+		});
+	}
+
+	@Test
+	void refusalThatTheApplicationHasCaughtIsThrownAgainUntilItIsForgotten() {
+		TransactionTemplate writes = onPoolOf(2);
+		inCall(writes, () -> OtherThread.run(() -> {
+			assertNoPermitIsFree(writes);
+			assertThatExceptionOfType(CannotCreateTransactionException.class)
+				.isThrownBy(TransactionLimiter::rethrowRefusal);
+			TransactionLimiter.forgetRefusal();
+			assertThatNoException().isThrownBy(TransactionLimiter::rethrowRefusal);
+		}));
+	}
+
+	private static void assertNoPermitIsFree(TransactionTemplate writes) {
+		// An interrupted thread takes a free permit, but does not wait for one.
+		Thread.currentThread().interrupt();
+		assertThatExceptionOfType(CannotCreateTransactionException.class)
+			.isThrownBy(() -> CurrentShard.runFor(new HeldShard("0"), () -> writes.execute((status) -> "begun")))
+			.withMessageContaining("have them all");
+		assertThat(Thread.interrupted()).isTrue();
 	}
 
 	@Test
