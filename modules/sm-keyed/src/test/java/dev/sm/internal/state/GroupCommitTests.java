@@ -3,12 +3,11 @@ package dev.sm.internal.state;
 import java.io.EOFException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -20,6 +19,9 @@ import java.util.stream.Stream;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.internal.concurrent.InterruptScope;
+import dev.sm.internal.fence.OtherThread;
+import dev.sm.internal.fence.OwnedShard;
+import dev.sm.message.Inbox;
 import dev.sm.state.KeyedState;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -37,15 +40,12 @@ import org.springframework.web.util.DisconnectedClientHelper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 /**
  * Durable updates that share a write. The test takes all connections of the pool, so the
  * first write waits and later updates gather behind it.
  */
 class GroupCommitTests {
-
-	private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
 	private final HikariDataSource pool = new HikariDataSource();
 
@@ -112,6 +112,53 @@ class GroupCommitTests {
 	}
 
 	@Test
+	void messagesOfAllUpdatesInAGroupCommitWithIt() {
+		Inbox<String> mails = UndeliveredInbox.of(this.owner);
+		Function<Map.Entry<String, String>, String> appendAndSend = (entry) -> {
+			mails.send("key", "appended");
+			return append("b").apply(entry);
+		};
+		takeConnections();
+		List<Update> updates = List.of(begin(append("a")), begin(appendAndSend), begin(appendAndSend));
+		returnConnections();
+		assertThat(updates).extracting(Update::outcome).containsExactly("a", "ab", "abb");
+		assertThat(mails.status("key").waiting()).isEqualTo(2);
+	}
+
+	@Test
+	void laterOwnershipDoesNotBuildOnAnUncommittedGroup() {
+		OwnedShard later = new OwnedShard("0", 3);
+		this.owner.fence.raise(later, List::of);
+		takeConnections();
+		Update stale = begin(append("a"));
+		this.owner.shard = later;
+		Future<String> fresh = OtherThread.startWaiting(() -> this.texts.invoke("key", append("b")));
+		returnConnections();
+		assertThat(stale.outcome()).contains("not held");
+		assertThat(fresh).succeedsWithin(OtherThread.TIMEOUT).isEqualTo("b");
+	}
+
+	@Test
+	void transactionDoesNotWaitForAGroupThatNeedsItsTimer() {
+		Inbox<String> reminders = UndeliveredInbox.of(this.owner);
+		Update last = this.owner.transactions.execute((status) -> {
+			reminders.cancel("key");
+			takeConnections();
+			begin((entry) -> {
+				reminders.schedule("key", "due", Instant.EPOCH);
+				return "scheduled";
+			});
+			Update behindIt = begin(append("a"));
+			assertThatExceptionOfType(CannotAcquireLockException.class)
+				.isThrownBy(() -> this.texts.invoke("key", append("b")))
+				.withMessageContaining("has changed a timer");
+			return behindIt;
+		});
+		returnConnections();
+		assertThat(last.outcome()).isEqualTo("a");
+	}
+
+	@Test
 	void changeThatReadsItsOwnKeySeesTheEarlierChangesOfItsGroup() {
 		takeConnections();
 		begin(append("a"));
@@ -152,7 +199,7 @@ class GroupCommitTests {
 			call.complete(InterruptScope.open());
 			return this.texts.invoke("key", append("a"));
 		});
-		await().atMost(TIMEOUT).until(() -> this.pool.getHikariPoolMXBean().getThreadsAwaitingConnection() == 1);
+		OtherThread.waitUntil(() -> this.pool.getHikariPoolMXBean().getThreadsAwaitingConnection() == 1);
 		call.join().interrupt();
 		Update follower = begin(append("b"));
 		returnConnections();
@@ -168,8 +215,7 @@ class GroupCommitTests {
 			Update second = begin(append("b"));
 			Thread self = Thread.currentThread();
 			Update helper = start(() -> {
-				await().atMost(TIMEOUT)
-					.until(() -> Stream.of(self.getStackTrace())
+				OtherThread.waitUntil(() -> Stream.of(self.getStackTrace())
 						.anyMatch((frame) -> frame.getMethodName().equals("awaitGroups")));
 				returnConnections();
 				return "returned";
@@ -196,8 +242,7 @@ class GroupCommitTests {
 					return old + "b";
 				})));
 			}
-			await().atMost(TIMEOUT)
-				.until(() -> updates.stream()
+			OtherThread.waitUntil(() -> updates.stream()
 					.allMatch((update) -> update.thread().getState() == Thread.State.TIMED_WAITING)
 						&& this.pool.getHikariPoolMXBean().getActiveConnections() > 1);
 		});
@@ -218,7 +263,7 @@ class GroupCommitTests {
 		Update other = this.owner.transactions.execute((status) -> {
 			this.texts.invoke("key", Map.Entry::getValue);
 			Update waiting = start(() -> this.texts.invoke("key", append("b")));
-			await().atMost(TIMEOUT).until(() -> this.pool.getHikariPoolMXBean().getActiveConnections() == 2);
+			OtherThread.waitUntil(() -> this.pool.getHikariPoolMXBean().getActiveConnections() == 2);
 			this.texts.invoke("key", append("a"));
 			return waiting;
 		});
@@ -245,7 +290,9 @@ class GroupCommitTests {
 			changed.set(true);
 			return change.apply(entry);
 		}));
-		await().atMost(TIMEOUT).until(() -> changed.get() && update.thread().getState() != Thread.State.RUNNABLE);
+		OtherThread.waitUntil(() -> update.answer().isDone()
+				|| (changed.get() && update.thread().getState() == Thread.State.TIMED_WAITING));
+		assertThat(update.answer()).isNotDone();
 		return update;
 	}
 
@@ -292,7 +339,7 @@ class GroupCommitTests {
 
 		/** Waits for the answer of the change, or for the message of its exception. */
 		String outcome() {
-			return assertThat(this.answer).succeedsWithin(TIMEOUT).actual();
+			return assertThat(this.answer).succeedsWithin(OtherThread.TIMEOUT).actual();
 		}
 
 	}

@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.internal.fence.OtherThread;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedState;
@@ -116,6 +118,35 @@ class KeyedStateContractTests {
 				.isThrownBy(() -> counts(paused).update("a", (two) -> 3));
 			assertThat(List.of(counts(next).get("a"), counts(next).get("b"))).containsOnly(1);
 			next.on(Event.DROP);
+		}
+
+		@Test
+		void durableValueSurvivesACrashAndALateUpdateOfItsFormerOwner() throws Exception {
+			KeyedState<Integer> paused = nextOwner(CACHE).durable("seats", Integer.class);
+			paused.update("key", (none) -> 1);
+			KeyedState<Integer> next = nextOwner(CACHE).durable("seats", Integer.class);
+			assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> paused.update("key", (one) -> 2));
+			assertThat(next.get("key")).isOne();
+		}
+
+		@Test
+		void lateDropOfAFormerOwnerDoesNotHideTheCrashOfTheNextOne() throws Exception {
+			Owner paused = nextOwner(CACHE);
+			counts(nextOwner(CACHE)).update("key", (none) -> 1);
+			paused.on(Event.DROP);
+			assertThat(nextOwner(CACHE).runtime.losses().count()).isOne();
+		}
+
+		@Test
+		void updateWaitsForTheRunningChangeOfItsKey() throws Exception {
+			Owner owner = nextOwner(CACHE);
+			for (KeyedState<Integer> state : List.of(owner.durable("seats", Integer.class), counts(owner))) {
+				Future<Integer> second = state.invoke("key", (entry) -> {
+					entry.setValue(1);
+					return OtherThread.startWaiting(() -> state.update("key", (one) -> one + 1));
+				});
+				assertThat(second).succeedsWithin(OtherThread.TIMEOUT).isEqualTo(2);
+			}
 		}
 
 		@Test

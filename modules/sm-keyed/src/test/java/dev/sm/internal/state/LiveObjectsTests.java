@@ -10,12 +10,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
+import dev.sm.internal.fence.OtherThread;
 import dev.sm.internal.fence.OwnedShard;
+import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.OpenResults.OpenResult;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
 import dev.sm.shard.ShardNotHeldException;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.util.Assert;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -129,6 +131,105 @@ class LiveObjectsTests {
 	}
 
 	@Test
+	void aDropClosesAfterTheRunningActionAndRefusesTheWaitingOne() {
+		List<Future<?>> playAndDrop = this.games.invoke("a", (game) -> {
+			Future<?> play = playAndBlock("a");
+			Future<?> drop = startDrop();
+			assertThat(this.closed).isEmpty();
+			return List.of(play, drop);
+		});
+		assertThat(playAndDrop.get(0)).failsWithin(OtherThread.TIMEOUT)
+			.withThrowableThat()
+			.withCauseInstanceOf(ShardNotHeldException.class);
+		assertThat(playAndDrop.get(1)).succeedsWithin(OtherThread.TIMEOUT);
+		assertThat(this.closed).containsExactly("a");
+	}
+
+	@Test
+	void aWaitingActionDoesNotRunOnceTheShardIsLost() {
+		Future<Integer> waiting = this.games.invoke("a", (game) -> {
+			Future<Integer> next = playAndBlock("a");
+			this.owner.shard.lose();
+			return next;
+		});
+		assertThat(waiting).failsWithin(OtherThread.TIMEOUT)
+			.withThrowableThat()
+			.withCauseInstanceOf(ShardNotHeldException.class);
+	}
+
+	@Test
+	void anObjectWhoseShardIsLostDuringItsFactoryIsClosedWithoutAnAction() {
+		KeyedObjects<Game> slow = this.owner.live("slow", (key) -> {
+			this.owner.shard.lose();
+			return new Game(key);
+		}, IDLE);
+		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> slow.invoke("a", Object::toString));
+		pass(Duration.ZERO);
+		assertThat(this.closed).containsExactly("a");
+	}
+
+	@Test
+	void aShardThatReturnsMakesNoObjectWhileTheFormerOneCloses() {
+		this.onClose = (game) -> this.gate.join();
+		play("a");
+		Future<?> drop = startDrop();
+		OtherThread.waitUntil(() -> this.gate.getNumberOfDependents() > 0);
+		this.owner.shard = new OwnedShard("0", 2);
+		Future<Integer> next = playAndBlock("a");
+		this.gate.complete(true);
+		assertThat(next).succeedsWithin(OtherThread.TIMEOUT).isEqualTo(1);
+		assertThat(drop).succeedsWithin(OtherThread.TIMEOUT);
+	}
+
+	@Test
+	void closesThatHangDoNotDelayTheOthers() {
+		int moreThanTheInitialThreads = 6;
+		this.onClose = (game) -> this.gate.join();
+		IntStream.range(0, moreThanTheInitialThreads).forEach((key) -> play("hangs" + key));
+		Future<?> drop = startDrop();
+		OtherThread.waitUntil(() -> this.gate.getNumberOfDependents() == moreThanTheInitialThreads);
+		this.gate.complete(true);
+		assertThat(drop).succeedsWithin(OtherThread.TIMEOUT);
+	}
+
+	@Test
+	void aShardThatIsAddedAgainAfterAFailedAddHasObjects() throws Exception {
+		this.owner.on(Event.DROP);
+		this.owner.on(Event.ADD);
+		assertThat(play("a")).isOne();
+	}
+
+	@Test
+	void aStreamOfADiscardedObjectIsCutOffAndDoesNotReachTheNextOne() {
+		play("a");
+		OpenResult stream = this.owner.shard.openResults().open("a");
+		this.owner.runtime.reload("orders", "scores");
+		assertThat(stream.cutOff()).isDone();
+		stream.close();
+		stream.runFor(this.owner.shard, () -> play("a"));
+		assertThat(play("a")).isOne();
+	}
+
+	@Test
+	void aRepairWaitsForTheRunningActionAndDiscardsItsObject() {
+		Future<?> repair = this.games.invoke("a", (game) -> {
+			game.score++;
+			return OtherThread.startWaiting(() -> repairMissingScore("a", 7));
+		});
+		assertThat(repair).succeedsWithin(OtherThread.TIMEOUT).isEqualTo(7);
+		assertThat(play("a")).isOne();
+	}
+
+	@Test
+	void aRepairOfAValueThatHasChangedSinceIsRefusedAndKeepsTheObject() {
+		play("a");
+		this.scores.update("a", (none) -> 1);
+		assertThatExceptionOfType(OptimisticLockingFailureException.class).isThrownBy(() -> repairMissingScore("a", 7));
+		assertThat(play("a")).isEqualTo(2);
+	}
+
+	@Test
+	@Tag("full")
 	void closesThatHangOrThrowHarmOnlyTheirKeys(CapturedOutput log) throws Exception {
 		this.onClose = (game) -> {
 			if (game.key.startsWith("hangs")) {
@@ -216,11 +317,23 @@ class LiveObjectsTests {
 
 	/** Plays on another thread, and returns when that waits for the object. */
 	private Future<Integer> playAndBlock(String key) {
-		FutureTask<Integer> task = new FutureTask<>(() -> play(key));
-		Thread thread = new Thread(task);
-		thread.start();
-		await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
-		return task;
+		return OtherThread.startWaiting(() -> play(key));
+	}
+
+	/** Drops the shard on another thread, and returns when that waits for a close. */
+	private Future<?> startDrop() {
+		return OtherThread.startWaiting(() -> {
+			this.owner.on(Event.DROP);
+			return null;
+		});
+	}
+
+	/** Sets a score as an operator does who has seen none, and reads it back. */
+	private Integer repairMissingScore(String key, int score) {
+		return CurrentShard.runFor(this.owner.shard, () -> {
+			this.owner.runtime.repair("orders", "scores", key, Integer.toString(score), 0);
+			return this.scores.get(key);
+		});
 	}
 
 	private void pass(Duration time) {

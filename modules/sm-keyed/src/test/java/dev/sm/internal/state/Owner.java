@@ -10,6 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -36,12 +37,25 @@ final class Owner implements Ticker {
 
 	static final Schema SCHEMA = new Schema("DURABLE_", true);
 
+	static final ValueMapper MAPPER = new ValueMapper(ValueMapper.builder().build());
+
+	static final Duration FLUSH_INTERVAL = Duration.ofSeconds(1);
+
+	/** The size of a cache that evicts nothing in a test. */
+	static final long LARGE_CACHE = 1 << 24;
+
+	/** The shards of the second service have names. */
+	private static final Map<String, Integer> SHARD_COUNTS = Map.of("orders", 1, "devices", 0);
+
 	final StateRuntime runtime;
 
 	final KeyedStates states;
 
 	/** Null without a database. */
 	final TransactionTemplate transactions;
+
+	/** Null without a database. */
+	JdbcFencedTransactions fence;
 
 	/** Null without a database. */
 	DatabaseMonitor monitor;
@@ -61,18 +75,23 @@ final class Owner implements Ticker {
 		this.shard = new OwnedShard("0", epoch);
 		this.transactions = (manager != null) ? new TransactionTemplate(manager) : null;
 		this.runtime = new StateRuntime(
-				new StateRuntime.Settings(Map.of("orders", 1), cacheBytes, Duration.ofSeconds(1)), this);
+				new StateRuntime.Settings(SHARD_COUNTS, cacheBytes, FLUSH_INTERVAL), this);
 		InstantSource time = () -> Instant.ofEpochMilli(this.millis.get());
-		this.states = this.runtime.states("orders", (service) -> table, new ValueMapper(ValueMapper.builder().build()),
+		this.states = this.runtime.states("orders", (service) -> table, MAPPER,
 				time.withZone(ZoneOffset.UTC));
 	}
 
 	private StateTable jdbcTable(PlatformTransactionManager manager) {
-		JdbcFencedTransactions fence = new JdbcFencedTransactions(List.of(manager), null, SCHEMA,
+		this.fence = new JdbcFencedTransactions(List.of(manager), null, SCHEMA,
 				Duration.ofSeconds(30));
-		this.monitor = new DatabaseMonitor(fence, SCHEMA, this::nanoTime);
+		this.monitor = new DatabaseMonitor(this.fence, SCHEMA, this::nanoTime);
 		repeat(DatabaseMonitor.TICK_INTERVAL, this.monitor::tick);
-		return new JdbcStateTable(fence, this.monitor, SCHEMA);
+		return new JdbcStateTable(this.fence, this.monitor, SCHEMA);
+	}
+
+	/** Returns some key that belongs to a shard. */
+	static String keyOf(OwnedShard shard) {
+		return Stream.iterate("k", (key) -> key + "k").filter(shard::contains).findFirst().orElseThrow();
 	}
 
 	<V> KeyedState<V> durable(String name, Class<V> type) {

@@ -19,6 +19,8 @@ final class StateDatabases {
 	static HikariDataSource h2() {
 		HikariDataSource pool = new HikariDataSource();
 		pool.setJdbcUrl("jdbc:h2:mem:keyed-states;LOCK_TIMEOUT=30000;IGNORECASE=TRUE;DB_CLOSE_DELAY=-1");
+		// Filling the pool takes longer than most tests, and its close waits for that.
+		pool.setMinimumIdle(1);
 		return pool;
 	}
 

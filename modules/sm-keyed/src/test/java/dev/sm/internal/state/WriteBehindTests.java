@@ -1,49 +1,209 @@
 package dev.sm.internal.state;
 
-import java.time.Clock;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 
+import dev.sm.internal.fence.OtherThread;
 import dev.sm.internal.fence.OwnedShard;
-import dev.sm.internal.ownership.RunningChange;
+import dev.sm.internal.fence.TestDatabase;
+import dev.sm.internal.fence.TestDatabase.Step;
+import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.ownership.RetiredShards;
+import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
+import dev.sm.message.Inbox;
+import dev.sm.state.KeyedState;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.dao.TransientDataAccessResourceException;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.BDDMockito.willAnswer;
-import static org.mockito.Mockito.spy;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+/** Write-behind updates that meet a slow, failed or refused flush. */
 class WriteBehindTests {
 
-	private final InMemoryStateTable table = spy(new InMemoryStateTable());
+	private final TestDatabase database = new TestDatabase(Dialect.H2, Owner.SCHEMA);
 
-	private final WriteBehind writeBehind = new WriteBehind(this.table, new StateCache(10_000, () -> true),
-			new StateLosses(), () -> 0, Duration.ofSeconds(1), 10_000);
+	/** Has no cache, so each read goes to the buffer or the table. */
+	private final Owner owner = new Owner(this.database, 1, 0);
 
-	private final OwnedShard shard = new OwnedShard("0", 1);
+	private final KeyedState<Integer> likes = this.owner.writeBehind("likes", Integer.class);
 
-	@Test
-	void changeThatArrivesDuringTheFlushInWhichTheShardIsLostIsStillWritten() {
-		update("early");
-		willAnswer((write) -> {
-			update("late");
-			this.shard.lose();
-			return write.callRealMethod();
-		}).willCallRealMethod().given(this.table).write(any());
-
-		this.writeBehind.flushAll();
-		this.writeBehind.flushAll();
-
-		assertThat(this.table.scan("orders", "likes")).map(Map.Entry::getKey)
-			.containsExactlyInAnyOrder("early", "late");
-		assertThat(this.table.markDirty(new OwnedShard("0", 2))).as("whether a loss is reported").isFalse();
+	@AfterEach
+	void close() throws SQLException {
+		this.database.close();
 	}
 
-	private void update(String key) {
-		RunningChange.run("likes",
-				() -> this.writeBehind.update(new StateKey("orders", "likes", key), this.shard,
-						new Expiry(null, Clock.systemUTC()),
-						(current) -> new StateRow(StateRow.nextVersion(), new byte[] { '1' }, 0)));
+	@Test
+	void noUpdateIsConfirmedWhileAnUnwrittenOneIsTwoIntervalsOld() {
+		like("first");
+		failAFlush();
+		this.owner.advance(Owner.FLUSH_INTERVAL.multipliedBy(2).minusMillis(1));
+		like("in time");
+		this.owner.advance(Duration.ofMillis(1));
+		assertRefused(() -> like("late"));
+		this.owner.runPeriodicTasks();
+		assertThat(stored()).containsOnlyKeys("first", "in time");
+	}
+
+	@Test
+	void slowChangeIsRefusedIfTheBufferHasBecomeTooOldMeanwhile() {
+		Owner caching = new Owner(this.database, 1, Owner.LARGE_CACHE);
+		KeyedState<Integer> cached = caching.writeBehind("likes", Integer.class);
+		cached.update("key", (none) -> 1);
+		this.database.failNext(Step.WRITE);
+		caching.runPeriodicTasks();
+		assertRefused(() -> cached.update("key", (one) -> {
+			caching.advance(Owner.FLUSH_INTERVAL.multipliedBy(2));
+			return 2;
+		}));
+		assertThat(cached.get("key")).isOne();
+	}
+
+	@Test
+	void changeThatArrivesDuringAFlushAgesFromItsArrival() {
+		like("key");
+		this.owner.advance(Owner.FLUSH_INTERVAL);
+		this.database.beforeNext(Step.WRITE, () -> like("key"));
+		this.owner.runPeriodicTasks();
+		failAFlush();
+		this.owner.advance(Owner.FLUSH_INTERVAL);
+		assertThat(like("key")).isEqualTo(3);
+		this.owner.advance(Owner.FLUSH_INTERVAL);
+		assertRefused(() -> like("key"));
+	}
+
+	@Test
+	void changeThatArrivesDuringTheFlushInWhichTheShardIsLostIsStillWritten() throws Exception {
+		like("early");
+		this.database.beforeNext(Step.WRITE, () -> {
+			like("late");
+			this.owner.shard.lose();
+		});
+		this.owner.runPeriodicTasks();
+		this.owner.runPeriodicTasks();
+		assertThat(stored()).containsOnlyKeys("early", "late");
+		assertThat(lossesOfTheNextOwner()).isZero();
+	}
+
+	@Test
+	void changeThatTheLastFlushOfALostShardHasMissedIsReported() throws Exception {
+		like("early");
+		this.database.beforeNext(Step.WRITE, () -> {
+			like("late");
+			this.owner.shard.lose();
+		});
+		this.owner.runPeriodicTasks();
+		assertThat(lossesOfTheNextOwner()).isOne();
+	}
+
+	@Test
+	void dropRepeatsAFlushThatMeetsABrokenConnection() throws Exception {
+		like("key");
+		this.database.failNext(Step.WRITE);
+		this.owner.on(Event.DROP);
+		assertThat(stored()).containsEntry("key", 1);
+		assertThat(lossesOfTheNextOwner()).isZero();
+	}
+
+	@Test
+	void dropWritesTheUpdatesOfAHandlerThatThrows() {
+		assertThatIllegalStateException()
+			.isThrownBy(() -> this.owner.runtime.intercept(Event.DROP, this.owner.shard, () -> {
+				like("key");
+				throw new IllegalStateException("the handler fails");
+			}));
+		assertThat(stored()).containsEntry("key", 1);
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void dropThatCannotWriteIsReportedAndLoggedByTheNextOwner(CapturedOutput log) throws Exception {
+		like("key");
+		this.database.admin.execute("alter table durable_keyed_state add check version < 0");
+		this.owner.on(Event.DROP);
+		assertThat(lossesOfTheNextOwner()).isOne();
+		assertThat(log).contains("may have lost their last updates");
+	}
+
+	@Test
+	void shardWithALaterOwnerDoesNotCostTheOthersOfItsBatchTheirChanges() {
+		like("taken");
+		this.owner.fence.raise(new OwnedShard("0", 2), List::of);
+		this.owner.shard = new OwnedShard("1", 3, new RetiredShards(1, 1));
+		String kept = Owner.keyOf(this.owner.shard);
+		like(kept);
+		this.owner.runPeriodicTasks();
+		assertThat(stored()).containsOnlyKeys(kept);
+	}
+
+	@Test
+	void transactionWithAnOlderSnapshotReadsTheFlushedValue() {
+		like("key");
+		this.owner.transactions.setIsolationLevel(Connection.TRANSACTION_REPEATABLE_READ);
+		this.owner.transactions.executeWithoutResult((status) -> {
+			assertThat(stored()).isEmpty();
+			OtherThread.run(this.owner::runPeriodicTasks);
+			assertThat(this.likes.get("key")).isOne();
+		});
+	}
+
+	@Test
+	void listenerWaitsForTheChangeThatHasSentItsMessage() {
+		Inbox<String> mails = UndeliveredInbox.of(this.owner);
+		Future<Integer> listener = this.likes.invoke("key", (entry) -> {
+			entry.setValue(1);
+			mails.send("key", "liked");
+			return OtherThread.startWaiting(() -> this.likes.get("key"));
+		});
+		assertThat(listener).succeedsWithin(OtherThread.TIMEOUT).isEqualTo(1);
+	}
+
+	@Test
+	void changesThatWaitForEachOthersKeysDoNotHang() {
+		Future<Integer> other = this.likes.invoke("a", (entry) -> {
+			Future<Integer> waiting = OtherThread.startWaiting(() -> this.likes.update("b", (none) -> like("a")));
+			assertThatIllegalStateException().isThrownBy(() -> like("b")).withMessageContaining("each other's keys");
+			return waiting;
+		});
+		assertThat(other).succeedsWithin(OtherThread.TIMEOUT);
+	}
+
+	private int like(String key) {
+		return this.likes.update(key, (count) -> (count != null) ? count + 1 : 1);
+	}
+
+	private Map<String, Integer> stored() {
+		return this.likes.scan().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+	}
+
+	/** After this, an update that would wait for the next flush fails at once. */
+	private void failAFlush() {
+		this.database.failNext(Step.WRITE);
+		this.owner.runPeriodicTasks();
+	}
+
+	private static void assertRefused(Runnable update) {
+		assertThatExceptionOfType(TransientDataAccessResourceException.class).isThrownBy(update::run)
+			.withStackTraceContaining("the connection is broken");
+	}
+
+	private long lossesOfTheNextOwner() throws Exception {
+		Owner next = new Owner(this.database, 2, 0);
+		next.writeBehind("likes", Integer.class);
+		next.on(Event.ADD);
+		next.runPeriodicTasks();
+		return next.runtime.losses().count();
 	}
 
 }

@@ -1,0 +1,65 @@
+package dev.sm.internal.state;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Map;
+
+import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.message.ListeningShards;
+import dev.sm.internal.message.MessageRuntime;
+import dev.sm.internal.message.MessageTable;
+import dev.sm.internal.ownership.KeyTraffic;
+import dev.sm.message.Inbox;
+import io.micrometer.observation.ObservationRegistry;
+
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+
+/** Gives an owner an inbox whose messages stay in the table, where a test counts them. */
+final class UndeliveredInbox implements Ticker, MessageRuntime.Cluster {
+
+	private UndeliveredInbox() {
+	}
+
+	static Inbox<String> of(Owner owner) {
+		UndeliveredInbox idle = new UndeliveredInbox();
+		MessageRuntime runtime = new MessageRuntime(
+				new MessageRuntime.Settings("orders", Duration.ofSeconds(1), null, Map.of()), idle, idle,
+				new ListeningShards());
+		MessageRuntime.Resources resources = new MessageRuntime.Resources(
+				new MessageTable(owner.fence, owner.monitor, Owner.SCHEMA, "orders"), new KeyTraffic(idle::nanoTime),
+				Owner.MAPPER, Clock.systemUTC(), ObservationRegistry.NOOP, new DefaultListableBeanFactory());
+		return runtime.inboxes(() -> resources).atLeastOnce("mails", String.class, (mail) -> {
+		});
+	}
+
+	@Override
+	public long nanoTime() {
+		return 0;
+	}
+
+	@Override
+	public void repeat(Duration interval, Runnable task) {
+	}
+
+	@Override
+	public void later(long nanos, Runnable task) {
+	}
+
+	@Override
+	public void execute(Runnable task) {
+	}
+
+	@Override
+	public int shardCount() {
+		return 1;
+	}
+
+	@Override
+	public void participate() {
+	}
+
+	@Override
+	public void notifyOwner(String shardId, String notice) {
+	}
+
+}
