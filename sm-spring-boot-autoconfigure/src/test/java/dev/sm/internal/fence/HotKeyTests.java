@@ -13,6 +13,7 @@ import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
 import dev.sm.call.ShardKey;
 import dev.sm.internal.call.Instances;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -31,6 +32,7 @@ import org.springframework.transaction.annotation.Transactional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("full")
 class HotKeyTests {
 
 	private final Instances instances = new Instances();

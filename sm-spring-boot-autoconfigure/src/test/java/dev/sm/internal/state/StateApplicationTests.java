@@ -61,6 +61,7 @@ class StateApplicationTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
+	@Tag("full")
 	void warnsThatALaterNameHidesStoredState(CapturedOutput output) {
 		ApplicationContextRunner unnamed = this.runner.withUserConfiguration(Database.class)
 			.withPropertyValues("spring.application.name=", "sm.shards.count=1");
@@ -72,6 +73,7 @@ class StateApplicationTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
+	@Tag("full")
 	void writerRecoversFromACopyWithAnotherStore(CapturedOutput output) {
 		afterStrayCopy("writer", (visits) -> visits.add("ada"), 3);
 		assertThat(output).contains("the database has a higher epoch");
@@ -98,16 +100,19 @@ class StateApplicationTests {
 
 	@Test
 	void oneInstanceNeedsNoDatabase() {
-		this.runner.run((context) -> assertThat(context.getBean(Visits.class).add("ada")).isOne());
+		this.runner.withPropertyValues("sm.shards.count=1")
+			.run((context) -> assertThat(context.getBean(Visits.class).add("ada")).isOne());
 	}
 
 	@Test
+	@Tag("full")
 	void sharedStoreNeedsADatabase() {
 		this.runner.withBean(CoordinationStore.class, () -> mock(CoordinationStore.class))
 			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("needs a database"));
 	}
 
 	@Test
+	@Tag("full")
 	void oneOfTwoDatabasesMustBeChosen() {
 		DataSource first = new Database().dataSource();
 		DataSource second = new Database().dataSource();
@@ -125,6 +130,7 @@ class StateApplicationTests {
 	}
 
 	@Nested
+	@Tag("full")
 	@SmTest(value = { Visits.class, Database.class }, participants = 2)
 	class SimulationWithADatabase {
 

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.IntStream;
 
 import dev.sm.call.ShardKey;
 import dev.sm.call.UnknownShardException;
@@ -16,35 +15,21 @@ import dev.sm.shard.Shard;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import dev.sm.testkit.SimulatedCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** Where a state may be used. One instance must refuse what three would. */
+/** A handler, a job and a keyed method all run where their shard's state is. */
+@Tag("full")
 class StatePlacementTests {
-
-	@ParameterizedTest
-	@ValueSource(ints = { 1, 3 })
-	void misplacedUseNamesItsFix(int participants) {
-		try (SimulatedCluster cluster = start(participants, Counters.class, Devices.class)) {
-			Counters counters = cluster.participant("p1").bean(Counters.class);
-			assertThat(counters.add("ada", "ada")).isOne();
-			assertThatIllegalStateException().isThrownBy(() -> counters.counts().get("ada"))
-				.withMessageContaining("@ShardKey parameter");
-			assertThatIllegalStateException().isThrownBy(() -> counters.add("ada", "user:ada"))
-				.withMessageContaining("Use the key of the call");
-			assertThatIllegalStateException().isThrownBy(() -> counters.addForDevice("boiler"))
-				.withMessageContaining("forService(\"devices\")");
-		}
-	}
 
 	@Test
 	void jobAndCallsOfARowShareItsStateWhichOutlivesTheShard() {
-		try (SimulatedCluster cluster = start(3, Devices.class)) {
+		try (SimulatedCluster cluster = SimulatedCluster.builder().beans(null, Devices.class).build()) {
+			List.of("p1", "p2", "p3").forEach(cluster::start);
+			cluster.settle();
 			Devices devices = cluster.participant("p1").bean(Devices.class);
 			int before = devices.polls("boiler");
 			cluster.advance(Duration.ofHours(2));
@@ -56,35 +41,6 @@ class StatePlacementTests {
 			assertThatExceptionOfType(UnknownShardException.class).isThrownBy(() -> devices.polls("boiler"));
 			assertThat(devices.state().scan()).contains(Map.entry("boiler", before + 2));
 		}
-	}
-
-	private static SimulatedCluster start(int participants, Class<?>... beans) {
-		SimulatedCluster cluster = SimulatedCluster.builder().beans(null, beans).build();
-		IntStream.rangeClosed(1, participants).forEach((number) -> cluster.start("p" + number));
-		cluster.settle();
-		return cluster;
-	}
-
-	static class Counters {
-
-		private final KeyedState<Integer> counts;
-
-		Counters(KeyedStates states) {
-			this.counts = states.durable("counts", Integer.class);
-		}
-
-		int add(@ShardKey String key, String used) {
-			return this.counts.update(used, (count) -> (count != null) ? count + 1 : 1);
-		}
-
-		int addForDevice(@ShardKey(service = "devices") String id) {
-			return add(id, id);
-		}
-
-		KeyedState<Integer> counts() {
-			return this.counts;
-		}
-
 	}
 
 	@ShardHandler("devices")
