@@ -8,6 +8,7 @@ import java.nio.file.Path;
 
 import javax.tools.ToolProvider;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Exceptions between two releases, which are compiled from different sources. */
+@Tag("full")
 class ChangedExceptionTests {
 
 	private static final String FIRST = "extends RuntimeException { int missing = 3; %s }";

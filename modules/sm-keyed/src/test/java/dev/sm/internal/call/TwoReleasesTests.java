@@ -6,13 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.ShardKey;
 import dev.sm.shard.Shard;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.stereotype.Service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -22,51 +19,48 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 @Timeout(60)
 class TwoReleasesTests {
 
-	private static Instances instances;
+	/** A key that the second release owns. */
+	private static final String KEY = "bob";
 
-	private static First caller;
+	private final LinkedInstances instances = new LinkedInstances();
 
-	private static String key;
+	private First caller;
 
-	@BeforeAll
-	static void start() {
-		instances = new Instances();
-		ConfigurableApplicationContext first = instances.start("a", List.of(First.class));
-		ConfigurableApplicationContext second = instances.start("b", List.of(Second.class));
-		Instances.awaitEven(first, second);
-		caller = first.getBean(First.class);
-		key = Instances.keyOwnedBy(second);
+	@BeforeEach
+	void start() {
+		this.caller = this.instances.start("a", new First());
+		this.instances.start("b", new Second());
 	}
 
-	@AfterAll
-	static void stop() {
-		instances.close();
+	@AfterEach
+	void stop() {
+		this.instances.close();
 	}
 
 	@Test
 	void anArgumentReachesTheParameterOfItsName() {
-		assertThat(caller.swapped(key, 10_000, 30)).isEqualTo("10000 with a fee of 30");
+		assertThat(this.caller.swapped(KEY, 10_000, 30)).isEqualTo("10000 with a fee of 30");
 	}
 
 	@Test
 	void aParameterOfAnotherNameGetsNoArgument() {
-		assertThatExceptionOfType(OwnerUnavailableException.class).isThrownBy(() -> caller.replaced(key, 30))
-			.withMessageContainingAll("bank.replaced(fee, key)", "Keep the names");
+		assertThatExceptionOfType(OwnerUnavailableException.class).isThrownBy(() -> this.caller.replaced(KEY, 30))
+			.withMessageContainingAll("shop.replaced(fee, key)", "Keep the names");
 	}
 
 	@Test
 	void aTypeMayBeRenamedAndInherited() {
-		assertThat(caller.order(key, new Line("tea")).join()).isEqualTo(new Line("more tea"));
+		assertThat(this.caller.order(KEY, new Line("tea")).join()).isEqualTo(new Line("more tea"));
 	}
 
 	@Test
 	void overloadsWithTheSameNamesDifferByTheirTypes() {
-		assertThat(List.of(caller.show(key, 1), caller.show(key, "1"))).containsExactly("number", "text");
+		assertThat(List.of(this.caller.show(KEY, 1), this.caller.show(KEY, "1"))).containsExactly("number", "text");
 	}
 
 	@Test
 	void aResultOfAnotherShapeIsAFinalError() {
-		assertThatIllegalStateException().isThrownBy(() -> caller.balance(key)).withMessageContaining("has run");
+		assertThatIllegalStateException().isThrownBy(() -> this.caller.balance(KEY)).withMessageContaining("has run");
 	}
 
 	record Line(String item) {
@@ -75,7 +69,6 @@ class TwoReleasesTests {
 	record OrderLine(String item) {
 	}
 
-	@Service("bank")
 	static class First {
 
 		String swapped(@ShardKey String key, long amount, long fee) {
@@ -113,7 +106,6 @@ class TwoReleasesTests {
 
 	}
 
-	@Service("bank")
 	static class Second extends Orders<OrderLine> {
 
 		String swapped(long fee, Shard shard, long amount, @ShardKey String key) {

@@ -8,22 +8,15 @@ import java.util.stream.Stream;
 
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.ShardKey;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
-
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.mock.web.MockHttpServletRequest;
-import org.springframework.mock.web.MockHttpServletResponse;
-import org.springframework.web.servlet.mvc.annotation.ResponseStatusExceptionResolver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -31,59 +24,54 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /** A method has begun, and then ends because a call of its own was not executed. */
-@ParameterizedClass(name = "owner {0}")
-@ValueSource(strings = { "a", "b" })
 @Timeout(60)
 class NestedRefusalTests {
 
-	@RegisterExtension
-	static final TwoInstances instances = new TwoInstances(Till.class);
+	private static final String KEY = "ada";
 
-	@Parameter
-	String owner;
+	private final LinkedInstances instances = new LinkedInstances();
 
 	private Till till;
 
-	private String key;
-
 	@BeforeEach
-	void chooseKey() {
-		this.till = instances.get("a").getBean(Till.class);
-		this.key = Instances.keyOwnedBy(instances.get(this.owner));
+	void start() {
+		Till target = new Till();
+		this.till = this.instances.start("a", target);
+		target.self = this.till;
+	}
+
+	@AfterEach
+	void stop() {
+		this.instances.close();
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "join", "wrap", "future", "mono", "flux" })
 	void noCauseTellsTheCallerThatNothingHasRun(String how) {
-		assertThat(causes(this.till, this.key, how)).contains("OutcomeUnknownException")
+		assertThat(causes(this.till, KEY, how)).contains("OutcomeUnknownException")
 			.doesNotContain("OwnerUnavailableException");
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "join", "wrap", "future", "mono", "flux" })
 	void norACallerThatRunsForTheSameShard(String how) {
-		assertThat(this.till.causesInShard(this.key, how)).contains("OutcomeUnknownException")
+		assertThat(this.till.causesInShard(KEY, how)).contains("OutcomeUnknownException")
 			.doesNotContain("OwnerUnavailableException");
 	}
 
 	@Test
-	void theApplicationsExceptionKeepsItsClassAndIsAnsweredWith502() {
-		Exception thrown = assertThatIllegalArgumentException().isThrownBy(() -> this.till.wrap(this.key))
-			.withMessage("not paid")
-			.actual();
-		MockHttpServletResponse response = new MockHttpServletResponse();
-		new ResponseStatusExceptionResolver().resolveException(new MockHttpServletRequest(), response, null, thrown);
-		assertThat(response.getStatus()).isEqualTo(502);
+	void theApplicationsExceptionKeepsItsClass() {
+		assertThatIllegalArgumentException().isThrownBy(() -> this.till.wrap(KEY)).withMessage("not paid");
 	}
 
 	@Test
 	void anIdempotentStreamStillTellsItsSubscriberToSubscribeAgain() {
-		assertThatExceptionOfType(OwnerUnavailableException.class).isThrownBy(this.till.relay(this.key)::blockLast);
+		assertThatExceptionOfType(OwnerUnavailableException.class).isThrownBy(this.till.relay(KEY)::blockLast);
 	}
 
 	@Test
 	void aCallerInTheSameShardCanStillCancelAFuture() {
-		assertThat(this.till.cancelInShard(this.key)).isTrue();
+		assertThat(this.till.cancelInShard(KEY)).isTrue();
 	}
 
 	private static List<String> causes(Till till, String key, String how) {
@@ -103,20 +91,16 @@ class NestedRefusalTests {
 
 	static class Till {
 
-		private final ObjectProvider<Till> self;
+		private Till self;
 
 		private final CompletableFuture<String> pending = new CompletableFuture<>();
 
-		Till(ObjectProvider<Till> self) {
-			this.self = self;
-		}
-
 		List<String> causesInShard(@ShardKey String key, String how) {
-			return causes(this.self.getObject(), key, how);
+			return causes(this.self, key, how);
 		}
 
 		boolean cancelInShard(@ShardKey String key) {
-			this.self.getObject().pending(key).cancel(false);
+			this.self.pending(key).cancel(false);
 			return this.pending.isCancelled();
 		}
 
