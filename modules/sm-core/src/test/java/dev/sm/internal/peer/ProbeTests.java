@@ -9,9 +9,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -19,11 +21,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Probes of a peer whose threads do not get to run for a while. */
 @Timeout(60)
+@Tag("full")
 class ProbeTests {
 
 	private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
 	private final ExecutorService threads = Executors.newCachedThreadPool();
+
+	private final ExecutorService pings = Executors.newSingleThreadExecutor();
 
 	private final Identity identity = Identity.generate();
 
@@ -39,7 +44,7 @@ class ProbeTests {
 
 	private final RemotePeer peer = new RemotePeer(new PeerRegistration("", "b", this.identity.fingerprint(),
 			List.of(LOOPBACK.getHostAddress()), this.server.port(), Set.of()), Identity.generate(),
-			Duration.ofMinutes(1), this.threads);
+			Duration.ofMinutes(1), this.pings);
 
 	@BeforeEach
 	void missOneProbe() {
@@ -55,6 +60,7 @@ class ProbeTests {
 		this.peer.closeAll();
 		this.server.close();
 		this.threads.shutdownNow();
+		this.pings.shutdownNow();
 	}
 
 	@Test
@@ -73,14 +79,18 @@ class ProbeTests {
 		stuck.complete(true);
 	}
 
-	/** While handshakes stall, a new connection only lets the old one go on. */
+	/** While handshakes stall, a new connection lets the old one go on, and fails. */
 	private void serve(Runnable connection) {
 		if (this.handshakesStall) {
 			this.resumed.complete(true);
+			awaitEarlierPings();
+			throw new RejectedExecutionException("too busy for a handshake");
 		}
-		else {
-			this.threads.execute(connection);
-		}
+		this.threads.execute(connection);
+	}
+
+	private void awaitEarlierPings() {
+		CompletableFuture.supplyAsync(() -> true, this.pings).join();
 	}
 
 }

@@ -70,6 +70,32 @@ class ReachabilityStateMachineTests {
 		assertThat(this.machine.unreachable()).isEmpty();
 	}
 
+	@Test
+	void aPeerIsReportedOnceItsProbesHaveFailedForFiveSeconds() {
+		assertThat(secondsUntilItFollows(false)).isEqualTo(5);
+		assertThat(this.machine.unreachable()).containsExactly("b");
+	}
+
+	@Test
+	void aNewSessionStartsWithoutReports() {
+		secondsUntilItFollows(false);
+		this.machine.tick("next", Set.of("b"), this.now);
+		assertThat(this.machine.unreachable()).isEmpty();
+	}
+
+	@Test
+	void aPeerThatHasLeftIsNoLongerReported() {
+		secondsUntilItFollows(false);
+		this.machine.tick("a", Set.of(), this.now);
+		assertThat(this.machine.unreachable()).isEmpty();
+	}
+
+	@Test
+	void aPeerThatAnswersIsNotUnreachableForAnyTime() {
+		probe(true);
+		assertThat(this.machine.isUnreachableFor("b", Duration.ZERO, this.now)).isFalse();
+	}
+
 	private long secondsUntilItFollows(boolean answered) {
 		long begun = this.now + SECOND;
 		for (int i = 0; i < 1000 && this.machine.unreachable().isEmpty() != answered; i++) {

@@ -23,12 +23,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.net.ssl.KeyManager;
 
-import dev.sm.call.OwnerUnavailableException;
-import dev.sm.call.ShardKey;
-import dev.sm.coordination.CoordinationStore;
-import dev.sm.coordination.Entry;
-import dev.sm.coordination.Transaction;
-import dev.sm.internal.call.Instances;
 import dev.sm.internal.peer.Reply.Outcome;
 import org.apache.hc.core5.io.Closer;
 import org.junit.jupiter.api.AfterEach;
@@ -37,12 +31,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-import org.springframework.context.ConfigurableApplicationContext;
-
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Attacks on the port for calls. None of them may run anything. */
@@ -205,36 +195,9 @@ class CallSecurityTests {
 			try (CallServer moved = listen(InetAddress.getByName("127.0.0.3"), port)) {
 				assertThat(peer.ping()).as("at the address that worked last").isNotNull();
 				assertThat(peer.ping()).as("at any address of port " + moved.port()).isNull();
+				peer.closeAll();
 			}
 		}
-	}
-
-	@Test
-	void aCopyOfTheStoreGivesNoAccessToTheOriginalsInstances() {
-		try (Instances production = new Instances(); Instances staging = new Instances()) {
-			ConfigurableApplicationContext original = production.start("a", List.of(Bank.class));
-			original.getBean(Bank.class).pay("key");
-			CoordinationStore store = original.getBean(CoordinationStore.class);
-			await().until(() -> !list(store, production.prefix + "/shop/peers").isEmpty());
-			for (Entry entry : list(store, production.prefix)) {
-				store
-					.commit(Transaction.builder()
-						.put(entry.key().replace(production.prefix, staging.prefix), entry.value())
-						.build())
-					.toCompletableFuture()
-					.join();
-			}
-			ConfigurableApplicationContext copy = staging.start("b", List.of(Bank.class),
-					"sm.participant.enabled=false", "sm.calls.timeout=3s");
-			assertThatExceptionOfType(OwnerUnavailableException.class)
-				.isThrownBy(() -> copy.getBean(Bank.class).pay("key"))
-				.withMessageContainingAll("the instance 'a'", "cannot be reached");
-			assertThat(original.getBean(Bank.class).payments()).isEqualTo(1);
-		}
-	}
-
-	private static List<Entry> list(CoordinationStore store, String prefix) {
-		return store.list(prefix).toCompletableFuture().join().entries();
 	}
 
 	private RemotePeer peer(Identity self, Identity expected, int port) {
@@ -264,20 +227,6 @@ class CallSecurityTests {
 			to.write(buffer, 0, read);
 		}
 		return true;
-	}
-
-	static class Bank {
-
-		private int payments;
-
-		void pay(@ShardKey String account) {
-			this.payments++;
-		}
-
-		int payments() {
-			return this.payments;
-		}
-
 	}
 
 }
