@@ -5,6 +5,7 @@ import java.util.Map;
 import dev.sm.call.ShardKey;
 import dev.sm.fixture.Baggage;
 import io.micrometer.observation.ObservationRegistry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -24,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @ParameterizedClass(name = "owner {0}")
 @ValueSource(strings = { "a", "b" })
 @Timeout(60)
+@Tag("full")
 class BaggageTests {
 
 	private static final String ROOT = "{\"name\":\"root\",\"authorities\":[\"ADMIN\"],\"login\":\"FULL\"}";

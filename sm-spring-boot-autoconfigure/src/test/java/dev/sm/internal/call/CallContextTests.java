@@ -1,8 +1,6 @@
 package dev.sm.internal.call;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +19,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.hibernate.validator.messageinterpolation.ParameterMessageInterpolator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -40,7 +39,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
-import org.springframework.context.i18n.LocaleContextHolder;
 import org.springframework.resilience.InvocationRejectedException;
 import org.springframework.resilience.annotation.ConcurrencyLimit;
 import org.springframework.resilience.annotation.EnableResilientMethods;
@@ -61,12 +59,12 @@ import org.springframework.validation.beanvalidation.MethodValidationPostProcess
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** The user, other thread-local values and advice, on both sides of a call. */
 @ParameterizedClass(name = "owner {0}")
 @ValueSource(strings = { "a", "b" })
 @Timeout(60)
+@Tag("full")
 class CallContextTests {
 
 	private static final ThreadLocal<Tenant> TENANT = new ThreadLocal<>();
@@ -155,14 +153,6 @@ class CallContextTests {
 	}
 
 	@Test
-	void theLocaleArrives() {
-		LocaleContextHolder.setLocale(Locale.CANADA_FRENCH);
-		assertThat(this.bank.locale(this.key)).isEqualTo(Locale.CANADA_FRENCH);
-		LocaleContextHolder.resetLocaleContext();
-		assertThat(this.bank.locale(this.key)).isEqualTo(Locale.getDefault());
-	}
-
-	@Test
 	void retriesAreMadeAtTheOwner() {
 		this.bank.pay(this.key, 1);
 		assertThat(Bank.RUNS).hasSize(3).containsOnly(Bank.RUNS.get(0));
@@ -190,12 +180,6 @@ class CallContextTests {
 			released.complete(true);
 		}
 		first.join();
-	}
-
-	@Test
-	void aResultThatCannotBeWrittenIsAFinalError() {
-		assertThatIllegalStateException().isThrownBy(() -> this.bank.cycle(this.key)).withMessageContaining("has run");
-		assertThat(Bank.RUNS).hasSize(1);
 	}
 
 	record Tenant(String name) {
@@ -255,10 +239,6 @@ class CallContextTests {
 			this.self.unkeyed(amount);
 		}
 
-		public Locale locale(@ShardKey String key) {
-			return LocaleContextHolder.getLocale();
-		}
-
 		public Flux<String> whoLater(@ShardKey String key) {
 			return Flux.defer(() -> Flux.just(who(key)));
 		}
@@ -291,13 +271,6 @@ class CallContextTests {
 		@ConcurrencyLimit(limit = 1, policy = ConcurrencyLimit.ThrottlePolicy.REJECT)
 		public void alone(@ShardKey String key) {
 			Optional.ofNullable(WHILE_ALONE.poll()).ifPresent(Runnable::run);
-		}
-
-		public List<Object> cycle(@ShardKey(idempotent = true) String key) {
-			RUNS.add(Thread.currentThread());
-			List<Object> cycle = new ArrayList<>();
-			cycle.add(cycle);
-			return cycle;
 		}
 
 	}

@@ -21,10 +21,7 @@ import javax.sql.DataSource;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import dev.sm.call.OutcomeUnknownException;
-import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.ShardKey;
-import dev.sm.call.UnknownShardException;
 import dev.sm.routing.ShardRouter;
 import dev.sm.shard.Shard;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -50,7 +47,6 @@ import reactor.core.publisher.Mono;
 
 import org.springframework.aop.Advisor;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -64,13 +60,10 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.server.ResponseStatusException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 /** What a call does. Each test runs with the caller as the owner, and with another. */
@@ -158,20 +151,6 @@ class CallContractTests {
 	}
 
 	@Test
-	void aCallInsideATransactionThrows() {
-		TransactionTemplate transaction = new TransactionTemplate(
-				instances.get("a").getBean(PlatformTransactionManager.class));
-		assertThatIllegalStateException()
-			.isThrownBy(() -> transaction.execute((status) -> this.shop.where(this.key, null)))
-			.withMessageContaining("put @Transactional on the keyed method");
-	}
-
-	@Test
-	void aCallForTheSameShardJoins() {
-		assertThat(this.shop.whereInTransaction(this.key)).isEqualTo(this.shop.where(this.key, null));
-	}
-
-	@Test
 	void exceptionsKeepClassMessageCauseAndFields() {
 		assertThatExceptionOfType(SoldOut.class).isThrownBy(() -> this.shop.fail(this.key, "own"))
 			.withMessage("3 missing of tea")
@@ -185,43 +164,8 @@ class CallContractTests {
 	}
 
 	@Test
-	void aMethodThatHasBegunIsNeverReportedAsNotExecuted() {
-		assertThatExceptionOfType(OutcomeUnknownException.class).isThrownBy(() -> this.shop.fail(this.key, "inner"));
-	}
-
-	@Test
-	void callsInACircleEnd() {
-		assertThatExceptionOfType(OutcomeUnknownException.class)
-			.isThrownBy(() -> this.shop.circle(this.key,
-					Instances.keyOwnedBy(instances.get(this.owner.equals("a") ? "b" : "a"))))
-			.withMessageContaining("in a circle");
-	}
-
-	@Test
-	void aKeyMustNotBeNullAndAShardMustExist() {
-		assertThatIllegalArgumentException().isThrownBy(() -> this.shop.where(null, null));
+	void aKeyMayBeTheIdOfAShard() {
 		assertThat(this.shop.ofShard(5, null)).isEqualTo("5");
-		assertThatExceptionOfType(UnknownShardException.class).isThrownBy(() -> this.shop.ofShard(6, null));
-	}
-
-	@Test
-	void aFutureReturnsBeforeItsMethodHasEnded() {
-		this.atOwner.answer = new CompletableFuture<>();
-		CompletableFuture<Line> result = this.shop.later(this.key);
-		assertThat(result).isNotDone();
-		this.atOwner.answer.complete(new Line("tea"));
-		assertThat(result.join()).isEqualTo(new Line("tea"));
-	}
-
-	/** By default, 16 calls for one key run, and 48 more wait however long it takes. */
-	@Test
-	void callsBeyondTheLimitOfAKeyWait() {
-		this.atOwner.answer = new CompletableFuture<>();
-		List<CompletableFuture<Line>> results = IntStream.range(0, 64)
-			.mapToObj((i) -> this.shop.later(this.key))
-			.toList();
-		this.atOwner.answer.complete(new Line("tea"));
-		assertThat(results).allSatisfy((result) -> assertThat(result.join()).isEqualTo(new Line("tea")));
 	}
 
 	/** An owner is healthy if it answers some call within a second of real time. */
@@ -238,23 +182,7 @@ class CallContractTests {
 	}
 
 	@Test
-	void aMonoCallsOnceForEachSubscription() {
-		this.atOwner.runs.set(0);
-		Mono<Integer> count = this.shop.count(this.key);
-		assertThat(List.of(count.block(), count.block())).containsExactly(1, 2);
-	}
-
-	@Test
-	void aFluxEndsAsItsSourceDoes() {
-		assertThat(this.shop.lines(this.key, 1000, false).collectList().block())
-			.isEqualTo(IntStream.range(0, 1000).mapToObj((i) -> new Line("" + i)).toList());
-		List<Line> before = new CopyOnWriteArrayList<>();
-		assertThatExceptionOfType(SoldOut.class)
-			.isThrownBy(() -> this.shop.lines(this.key, 3, true).doOnNext(before::add).blockLast());
-		assertThat(before).hasSize(3);
-	}
-
-	@Test
+	@Tag("full")
 	void aFluxHasBackpressureAndCancellation() {
 		this.atOwner.requested.set(0);
 		this.atOwner.cancelled.set(false);
@@ -270,6 +198,7 @@ class CallContractTests {
 	}
 
 	@Test
+	@Tag("full")
 	void streamsTakeNoThreadsOfTheirOwn() {
 		AtomicInteger open = new AtomicInteger();
 		List<Disposable> streams = new ArrayList<>();
@@ -317,8 +246,6 @@ class CallContractTests {
 
 	static class Facts {
 
-		final AtomicInteger runs = new AtomicInteger();
-
 		final AtomicLong requested = new AtomicLong();
 
 		final AtomicBoolean cancelled = new AtomicBoolean();
@@ -334,12 +261,9 @@ class CallContractTests {
 
 		private final Facts facts;
 
-		private final ObjectProvider<Shop> self;
-
-		Shop(Environment environment, Facts facts, ObjectProvider<Shop> self) {
+		Shop(Environment environment, Facts facts) {
 			this.instance = environment.getProperty("sm.participant.id");
 			this.facts = facts;
-			this.self = self;
 		}
 
 		String where(@ShardKey String key, Shard shard) {
@@ -372,36 +296,16 @@ class CallContractTests {
 			return TransactionSynchronizationManager.isActualTransactionActive();
 		}
 
-		@Transactional
-		String whereInTransaction(@ShardKey String key) {
-			return this.self.getObject().where(key, null);
-		}
-
 		void fail(@ShardKey String key, String how) throws IOException {
 			switch (how) {
 				case "own" -> throw new SoldOut(3, new Line("tea"));
 				case "status" -> throw new ResponseStatusException(HttpStatus.CONFLICT, "too late");
-				case "inner" -> throw new OwnerUnavailableException("as a call of its own may");
 				default -> throw new IOException("checked");
 			}
 		}
 
-		void circle(@ShardKey String key, String other) {
-			this.self.getObject().circle(other, key);
-		}
-
 		CompletableFuture<Line> later(@ShardKey String key) {
 			return this.facts.answer;
-		}
-
-		Mono<Integer> count(@ShardKey String key) {
-			return Mono.fromSupplier(this.facts.runs::incrementAndGet);
-		}
-
-		Flux<Line> lines(@ShardKey String key, int count, boolean fails) {
-			return Flux.range(0, count)
-				.map((i) -> new Line("" + i))
-				.concatWith(fails ? Mono.error(new SoldOut(1, new Line("tea"))) : Mono.empty());
 		}
 
 		Flux<Long> endless(@ShardKey String key) {

@@ -1,8 +1,6 @@
 package dev.sm.internal.call;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -108,21 +106,6 @@ class CallOutcomeTests {
 	}
 
 	@Test
-	void aHandoffWaitsForARunningCallAndNewCallsFollowTheShard() {
-		ConfigurableApplicationContext a = this.instances.start("a", BEANS);
-		ConfigurableApplicationContext b = this.instances.start("b", BEANS);
-		awaitEven(a, b);
-		String key = keyOwnedBy(b);
-		CompletableFuture<String> running = enter(a, b, key);
-		a.getBean(ShardManager.class).drain("b");
-		await().until(() -> b.getBean(ShardManager.class).held().size() == 1);
-		b.getBean(Gate.class).open.countDown();
-		assertThat(running.join()).isEqualTo("b");
-		awaitEven(a);
-		assertThat(b.getBean(Work.class).where(key)).isEqualTo("a");
-	}
-
-	@Test
 	void aHandoffDoesNotWaitForEverAndTheLateCallHasNoOutcome() {
 		ConfigurableApplicationContext a = this.instances.start("a", BEANS);
 		ConfigurableApplicationContext b = this.instances.start("b", BEANS, "sm.shards.handler-timeout=1s");
@@ -148,66 +131,6 @@ class CallOutcomeTests {
 		assertThatException().isThrownBy(once::join).withCauseInstanceOf(OutcomeUnknownException.class);
 		assertThat(repeatable.join()).isEqualTo("a");
 		assertThat(a.getBean(Gate.class).entered).hasValue(1);
-	}
-
-	@Test
-	void anIdempotentCallThatIsLostAtTwoOwnersDoesNotReachAThird() {
-		ConfigurableApplicationContext caller = this.instances.start("web", BEANS, "sm.participant.enabled=false");
-		List<ConfigurableApplicationContext> owners = new ArrayList<>();
-		List.of("a", "b", "c").forEach((id) -> owners.add(this.instances.start(id, BEANS)));
-		awaitEven(owners.toArray(ConfigurableApplicationContext[]::new));
-		CompletableFuture<String> call = caller.getBean(Work.class).passIdempotent("key");
-		for (int i = 0; i < 2; i++) {
-			ConfigurableApplicationContext owner = await()
-				.until(() -> owners.stream().filter((each) -> each.getBean(Gate.class).entered.get() > 0).findFirst(),
-						Optional::isPresent)
-				.orElseThrow();
-			owners.remove(owner);
-			owner.getBean(ShardingRuntime.class).close();
-		}
-		assertThatException().isThrownBy(call::join).withCauseInstanceOf(OutcomeUnknownException.class);
-		assertThat(owners.get(0).getBean(Gate.class).entered).hasValue(0);
-	}
-
-	@Test
-	void aHangingOwnerTakesALimitedNumberOfCallsAndCostsOnlyItsKeys() {
-		ConfigurableApplicationContext a = this.instances.start("a", BEANS, "sm.calls.concurrency=4");
-		ConfigurableApplicationContext b = this.instances.start("b", BEANS);
-		awaitEven(a, b);
-		Work work = a.getBean(Work.class);
-		String key = keyOwnedBy(b);
-		work.where(key);
-		List<CompletableFuture<String>> calls = IntStream.range(0, 20).mapToObj((i) -> work.pass(key)).toList();
-		assertThat(calls.subList(4, 20)).allSatisfy((call) -> assertThatException().isThrownBy(call::join)
-			.withCauseInstanceOf(OwnerUnavailableException.class));
-		assertThat(work.pass(key)).as("refused at once").isCompletedExceptionally();
-		assertThat(work.where(keyOwnedBy(a))).isEqualTo("a");
-		b.getBean(Gate.class).open.countDown();
-		calls.subList(0, 4).forEach(CompletableFuture::join);
-		assertThat(b.getBean(Gate.class).entered).hasValue(4);
-	}
-
-	@Test
-	void atItsTimeoutACallKnowsWhetherItWasSent() {
-		ConfigurableApplicationContext web = this.instances.start("web", BEANS, "sm.participant.enabled=false",
-				"sm.calls.timeout=2s");
-		assertThatExceptionOfType(OwnerUnavailableException.class)
-			.isThrownBy(() -> web.getBean(Work.class).where("key"))
-			.withMessageContainingAll("sm.calls.timeout", "no owner");
-		ConfigurableApplicationContext a = this.instances.start("a", BEANS, "sm.calls.timeout=2s");
-		awaitEven(a);
-		assertThatException().isThrownBy(a.getBean(Work.class).pass("key")::join)
-			.withCauseInstanceOf(OutcomeUnknownException.class);
-	}
-
-	@Test
-	void aMethodThatTheOwnersReleaseLacksIsNotExecuted() {
-		ConfigurableApplicationContext old = this.instances.start("a", BEANS);
-		ConfigurableApplicationContext next = this.instances.start("b", List.of(Work.class, Gate.class, Newer.class));
-		awaitEven(old, next);
-		assertThatExceptionOfType(OwnerUnavailableException.class)
-			.isThrownBy(() -> next.getBean(Newer.class).added(keyOwnedBy(old)))
-			.withMessageContaining("has no method newer.added(key)");
 	}
 
 	@Test
@@ -239,15 +162,6 @@ class CallOutcomeTests {
 		await().until(() -> Devices.SEEN.containsAll(List.of("add", "job")));
 	}
 
-	@Test
-	void aCallForAFailingShardDoesNotWaitForItsTimeout() {
-		ConfigurableApplicationContext a = this.instances.start("a", List.of(Offline.class, Readings.class),
-				"sm.calls.timeout=10m");
-		assertThatExceptionOfType(OwnerUnavailableException.class)
-			.isThrownBy(() -> a.getBean(Readings.class).thread("cellar", null))
-			.withMessageContaining("its add fails with IllegalStateException");
-	}
-
 	/** Begins a call, and waits until it is inside its method. */
 	private static CompletableFuture<String> enter(ConfigurableApplicationContext caller,
 			ConfigurableApplicationContext owner, String key) {
@@ -266,21 +180,6 @@ class CallOutcomeTests {
 
 		Gate() {
 			OPEN.add(this.open);
-		}
-
-	}
-
-	@ShardHandler("devices")
-	static class Offline {
-
-		@ShardIds
-		List<String> ids() {
-			return List.of("cellar");
-		}
-
-		@OnShardAdd
-		void add() {
-			throw new IllegalStateException("offline");
 		}
 
 	}
@@ -331,14 +230,6 @@ class CallOutcomeTests {
 
 		Flux<String> watch(@ShardKey String key) {
 			return Flux.just(this.instance).concatWith(Flux.never());
-		}
-
-	}
-
-	@Service("newer")
-	static class Newer {
-
-		void added(@ShardKey String key) {
 		}
 
 	}

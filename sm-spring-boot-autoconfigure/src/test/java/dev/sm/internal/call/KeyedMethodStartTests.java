@@ -16,6 +16,7 @@ import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.ShardKey;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.servlet.http.HttpServletRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
@@ -42,6 +43,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Which keyed methods an application may have. */
 @Timeout(60)
+@Tag("full")
 class KeyedMethodStartTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()

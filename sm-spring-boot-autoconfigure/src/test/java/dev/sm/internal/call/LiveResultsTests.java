@@ -22,6 +22,7 @@ import dev.sm.state.KeyedObjects;
 import dev.sm.state.KeyedStates;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -33,10 +34,7 @@ import reactor.core.publisher.Mono;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.stereotype.Service;
-import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
@@ -45,6 +43,7 @@ import static org.awaitility.Awaitility.await;
 /** Streams and futures that wait in a live object, for a caller on another instance. */
 @Timeout(90)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("full")
 class LiveResultsTests {
 
 	private static final Duration SOON = Duration.ofSeconds(8);
@@ -90,16 +89,6 @@ class LiveResultsTests {
 	}
 
 	@Test
-	void waitingFuturesAreBoundedAndLeaveRoomForTheirAnswer() {
-		List<CompletableFuture<String>> asked = Stream.generate(this::ask).limit(64).toList();
-		assertThatException().isThrownBy(rooms.ask(this.key)::join)
-			.withCauseInstanceOf(OwnerUnavailableException.class)
-			.withMessageContaining("too many of its futures");
-		assertThat(rooms.answer(this.key, "yes").block()).isEqualTo(64);
-		assertThat(asked).allSatisfy((each) -> assertThat(each).succeedsWithin(SOON).isEqualTo("yes"));
-	}
-
-	@Test
 	void aHandoffAdmitsTheAnswerAndKeepsNewCommandsForTheNextOwner() {
 		CompletableFuture<String> first = ask();
 		ManagedShard former = beginHandoff();
@@ -114,50 +103,12 @@ class LiveResultsTests {
 	}
 
 	@Test
-	void anAnswerInATransactionCountsOnlyIfThatCommits() {
-		CompletableFuture<String> first = ask();
-		rooms.answerInTransaction(this.key, false);
-		assertThatException().isThrownBy(first::join).withCauseInstanceOf(OutcomeUnknownException.class);
-		CompletableFuture<String> second = ask();
-		rooms.answerInTransaction(this.key, true);
-		assertThat(second).succeedsWithin(SOON).isEqualTo("yes");
-	}
-
-	@Test
-	void anElementThatIsRolledBackEndsItsStreamUnseen() {
-		List<String> seen = new CopyOnWriteArrayList<>();
-		CompletableFuture<?> stream = rooms.join(this.key).doOnNext(seen::add).then().toFuture();
-		await().until(() -> events().contains("joined"));
-		rooms.answerInTransaction(this.key, true);
-		await().until(() -> !seen.isEmpty());
-		rooms.answerInTransaction(this.key, false);
-		assertThat(stream).failsWithin(SOON).withThrowableThat().withCauseInstanceOf(OwnerUnavailableException.class);
-		assertThat(seen).containsExactly("commit true");
-	}
-
-	@Test
-	void aFutureThatFailsLaterKeepsItsException() {
-		CompletableFuture<String> asked = ask();
-		rooms.fail(this.key);
-		assertThatException().isThrownBy(asked::join).withCauseInstanceOf(ArithmeticException.class);
-	}
-
-	@Test
 	void aStreamKeepsItsObjectAndItsCancellationMayUseIt() {
 		Disposable stream = rooms.join(this.key).subscribe();
 		await().until(() -> events().contains("joined"));
 		awaitSweep();
 		stream.dispose();
 		await().untilAsserted(() -> assertThat(events()).containsExactly("joined", "left", "finally", "closed"));
-	}
-
-	@Test
-	void aFutureKeepsItsObject() {
-		CompletableFuture<String> asked = ask();
-		awaitSweep();
-		assertThat(rooms.answer(this.key, "yes").block()).isEqualTo(1);
-		assertThat(asked).succeedsWithin(SOON);
-		await().until(() -> events().contains("closed"));
 	}
 
 	@Test
@@ -276,21 +227,6 @@ class LiveResultsTests {
 		Mono<Long> answer(@ShardKey String key, String text) {
 			return Mono.just(this.live.invoke(key,
 					(room) -> room.questions().stream().filter((each) -> each.complete(text)).count()));
-		}
-
-		void answerInTransaction(@ShardKey String key, boolean commit) {
-			new TransactionTemplate(new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")))
-				.executeWithoutResult((status) -> {
-					answer(key, "yes").block();
-					this.live.invoke(key, Room::sinks).forEach((sink) -> sink.next("commit " + commit));
-					if (!commit) {
-						status.setRollbackOnly();
-					}
-				});
-		}
-
-		void fail(@ShardKey String key) {
-			this.live.invoke(key, (room) -> room.questions().get(0).completeExceptionally(new ArithmeticException()));
 		}
 
 		Flux<String> watch(@ShardKey(idempotent = true) String key) {

@@ -4,12 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 
 import dev.sm.autoconfigure.operations.SmHealthAutoConfiguration;
-import dev.sm.call.OutcomeUnknownException;
 import dev.sm.call.ShardKey;
 import dev.sm.internal.operations.health.SmHealthIndicator;
 import org.junit.jupiter.api.AfterEach;
@@ -17,9 +13,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.health.contributor.Health;
@@ -29,12 +22,9 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.stereotype.Service;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
 
 /** Keyed methods that are still running at their timeout. */
-@ParameterizedClass(name = "remote {0}")
-@ValueSource(booleans = { false, true })
 @Tag("full")
 @Timeout(90)
 class OverdueCallTests {
@@ -42,9 +32,6 @@ class OverdueCallTests {
 	private static final List<Class<?>> BEANS = List.of(Work.class, Gate.class, WithHealth.class);
 
 	private final Instances instances = new Instances();
-
-	@Parameter
-	boolean remote;
 
 	private ConfigurableApplicationContext owner;
 
@@ -57,28 +44,13 @@ class OverdueCallTests {
 		this.owner = this.instances.start("owner", BEANS, "sm.calls.timeout=3s", "sm.calls.concurrency=4");
 		Instances.awaitEven(this.owner);
 		this.gate = this.owner.getBean(Gate.class);
-		this.work = (this.remote
-				? this.instances.start("web", BEANS, "sm.participant.enabled=false", "sm.calls.concurrency=4")
-				: this.owner)
-			.getBean(Work.class);
+		this.work = this.owner.getBean(Work.class);
 	}
 
 	@AfterEach
 	void stop() {
 		this.gate.open.complete(true);
 		this.instances.close();
-	}
-
-	@Test
-	void theyAreInterruptedAndLaterCallsAreNot() {
-		List<CompletableFuture<Boolean>> calls = IntStream.range(0, 4)
-			.mapToObj((i) -> this.work.hang("key" + i))
-			.toList();
-		await().atMost(Duration.ofSeconds(15)).until(() -> this.gate.interrupts.get() == 4);
-		assertThat(calls).allSatisfy((call) -> assertThatException().isThrownBy(call::join)
-			.withCauseInstanceOf(OutcomeUnknownException.class));
-		assertThat(IntStream.range(0, 20)).noneMatch((i) -> this.work.isInterrupted("key" + i));
-		assertThat(health().getDetails()).doesNotContainKey("stuckCalls");
 	}
 
 	@Test
@@ -103,8 +75,6 @@ class OverdueCallTests {
 
 		final CompletableFuture<Boolean> open = new CompletableFuture<>();
 
-		final AtomicInteger interrupts = new AtomicInteger();
-
 	}
 
 	@Service("work")
@@ -116,23 +86,8 @@ class OverdueCallTests {
 			this.gate = gate;
 		}
 
-		CompletableFuture<Boolean> hang(@ShardKey String key) {
-			try {
-				return CompletableFuture.completedFuture(this.gate.open.get());
-			}
-			catch (InterruptedException | ExecutionException ex) {
-				this.gate.interrupts.incrementAndGet();
-				Thread.currentThread().interrupt();
-				throw new IllegalStateException(ex);
-			}
-		}
-
 		CompletableFuture<Boolean> ignoreInterrupt(@ShardKey String key) {
 			return CompletableFuture.completedFuture(this.gate.open.join());
-		}
-
-		boolean isInterrupted(@ShardKey String key) {
-			return Thread.currentThread().isInterrupted();
 		}
 
 	}

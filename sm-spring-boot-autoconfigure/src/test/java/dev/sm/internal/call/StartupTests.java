@@ -20,6 +20,7 @@ import dev.sm.manager.ShardManager;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -35,6 +36,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Calls and listeners while an application's runners have not finished. */
 @Timeout(120)
+@Tag("full")
 class StartupTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(60);
