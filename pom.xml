@@ -267,6 +267,7 @@
                   <test.migration.seeds>60</test.migration.seeds>
                   <test.replicas.seeds>100</test.replicas.seeds>
                   <test.loads.seeds>60</test.loads.seeds>
+                  <test.planner.seeds>1000</test.planner.seeds>
                 </systemPropertyVariables>
               </configuration>
             </plugin>

@@ -52,16 +52,26 @@ class DocsFactsTests {
 	}
 
 	@Test
-	void everyGuaranteeNamesTestsThatExist() {
+	void everyGuaranteeNamesAFastTestFirstAndOnlyTestsThatExist() {
 		String[] guarantees = read(ROOT.resolve("docs/guarantees.md")).split("(?m)^- \\*\\*(?=[A-Z]\\d)");
 		Pattern test = Pattern.compile("\\(\\.\\./(\\S+Tests\\.java)\\)(?: `(\\w+)`)?");
 		assertThat(Stream.of(guarantees).skip(1)).isNotEmpty().allSatisfy((guarantee) -> {
 			assertThat(guarantee).containsPattern(test);
+			assertIsFastAndInAModule(test.matcher(guarantee).results().findFirst().orElseThrow());
 			for (MatchResult link : test.matcher(guarantee).results().toList()) {
 				String method = (link.group(2) != null) ? link.group(2) + "(" : "";
 				assertThat(read(ROOT.resolve(link.group(1)))).contains("void " + method);
 			}
 		});
+	}
+
+	private static void assertIsFastAndInAModule(MatchResult link) {
+		assertThat(link.group(1)).startsWith("modules/");
+		assertThat(link.group(2)).as("the method of %s", link.group(1)).isNotNull();
+		String tagOnClass = "(?m)^@Tag";
+		String tagOnMethod = "@Tag.*\\n(.+\\n)*.*void " + link.group(2) + "\\(";
+		assertThat(read(ROOT.resolve(link.group(1)))).doesNotContainPattern(tagOnClass)
+			.doesNotContainPattern(tagOnMethod);
 	}
 
 	private static String read(Path file) {

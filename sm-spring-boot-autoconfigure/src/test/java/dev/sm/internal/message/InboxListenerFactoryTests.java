@@ -37,7 +37,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** How {@link InboxListener} methods work with the beans and proxies of an application. */
+/**
+ * How {@link InboxListener} methods work with the beans and proxies of an application.
+ */
 @Tag("full")
 class InboxListenerFactoryTests {
 

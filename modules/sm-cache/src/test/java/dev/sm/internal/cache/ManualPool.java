@@ -124,7 +124,8 @@ public final class ManualPool implements AutoCloseable {
 
 	/** Returns the pool of one more instance, outside a migration. */
 	public Pool open(Layout layout) {
-		return open(new TopologyHistory(topology(new Phase.View(1, false, layout, layout)), false), MigrationHooks.NONE);
+		return open(new TopologyHistory(topology(new Phase.View(1, false, layout, layout)), false),
+				MigrationHooks.NONE);
 	}
 
 	public Pool open(TopologyHistory topologies, MigrationHooks hooks) {

@@ -35,8 +35,8 @@ public final class SimulatedTime {
 	}
 
 	/**
-	 * Returns a time in which every random fraction is one half. So
-	 * nothing unlikely happens, and each delay is about a millisecond.
+	 * Returns a time in which every random fraction is one half. So nothing unlikely
+	 * happens, and each delay is about a millisecond.
 	 */
 	public static SimulatedTime steady() {
 		long onlyHighestBit = Long.MIN_VALUE;

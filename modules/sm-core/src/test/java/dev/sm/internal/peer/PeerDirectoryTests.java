@@ -116,7 +116,8 @@ class PeerDirectoryTests {
 		await().until(() -> this.directory.instances().others().isEmpty());
 		assertThat(this.crashes).containsOnlyKeys(this.otherSession);
 		assertThat(this.directory.instances().session()).isEqualTo(this.own.session());
-		await().untilAsserted(() -> assertThatIOException().isThrownBy(peer::connect).withMessage("its process has ended"));
+		await().untilAsserted(
+				() -> assertThatIOException().isThrownBy(peer::connect).withMessage("its process has ended"));
 	}
 
 	private void registerOther() {

@@ -16,10 +16,10 @@ import dev.sm.call.OutcomeUnknownException;
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.ShardKey;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.fence.HeldShard;
 import dev.sm.internal.fence.OwnedShard;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.RunningChange;
-import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.peer.Peer;
 import dev.sm.internal.peer.Reply;
 import dev.sm.internal.peer.Reply.Outcome;
@@ -49,7 +49,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
-/** Calls from the proxy of a bean on the instance "a" to the method at the key's owner. */
+/**
+ * Calls from the proxy of a bean on the instance "a" to the method at the key's owner.
+ */
 @Timeout(60)
 class CallsTests {
 
@@ -140,7 +142,7 @@ class CallsTests {
 
 	@Test
 	void threadThatWorksForAnotherServiceCallsTheOwner() {
-		assertThat(whereFrom(new TestShard("bills", "b", 1, true), REMOTE_KEY)).isEqualTo("shard b at b");
+		assertThat(whereFrom(new HeldShard("bills", "b", 1), REMOTE_KEY)).isEqualTo("shard b at b");
 	}
 
 	@Test

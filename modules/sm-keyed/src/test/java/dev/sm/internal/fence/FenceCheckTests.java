@@ -61,10 +61,10 @@ class FenceCheckTests {
 	void fenceCostsOneReadOnAPlainPool() {
 		FencedInstance pooled = new FencedInstance(this.database.pool());
 		pooled.add(this.shard);
-		assertThat(this.database.stepsOf(() -> pooled.fence.run(this.shard, pooled::write)))
-			.containsExactly(Step.READ, Step.COMMIT);
-		assertThat(this.database.stepsOf(() -> pooled.joinAndRun(this.shard, pooled::write)))
-			.containsExactly(Step.READ, Step.COMMIT);
+		assertThat(this.database.stepsOf(() -> pooled.fence.run(this.shard, pooled::write))).containsExactly(Step.READ,
+				Step.COMMIT);
+		assertThat(this.database.stepsOf(() -> pooled.joinAndRun(this.shard, pooled::write))).containsExactly(Step.READ,
+				Step.COMMIT);
 	}
 
 	@Test
@@ -94,9 +94,10 @@ class FenceCheckTests {
 
 	@Test
 	void transactionRollsBackIfItTimesOutDuringTheCheck() {
-		assertThatIllegalStateException().isThrownBy(() -> writeAndThen(() -> this.database.beforeNext(Step.READ, () -> {
-			throw new TransactionTimedOutException("too late");
-		})));
+		assertThatIllegalStateException()
+			.isThrownBy(() -> writeAndThen(() -> this.database.beforeNext(Step.READ, () -> {
+				throw new TransactionTimedOutException("too late");
+			})));
 		assertThat(this.instance.written()).isZero();
 	}
 

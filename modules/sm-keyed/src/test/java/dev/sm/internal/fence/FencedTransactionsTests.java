@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import dev.sm.fixture.AwkwardIds;
-import dev.sm.internal.ownership.RetiredShards;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
@@ -85,7 +84,7 @@ class FencedTransactionsTests {
 		this.jdbc.execute("alter table sm_shard_epoch alter column service set data type varchar_ignorecase(200)");
 		long epoch = AwkwardIds.SERVICES.size();
 		for (String service : AwkwardIds.SERVICES) {
-			this.fenced.run(new OwnedShard(service, "7", epoch--, RetiredShards.NONE), () -> write(1));
+			this.fenced.run(new HeldShard(service, "7", epoch--), () -> write(1));
 		}
 		assertThat(written()).isEqualTo(AwkwardIds.SERVICES.size());
 	}

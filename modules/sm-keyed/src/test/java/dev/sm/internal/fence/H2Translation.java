@@ -10,9 +10,9 @@ import dev.sm.internal.jdbc.Dialect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Rewrites the clauses of PostgreSQL and MySQL that H2 lacks in its MySQL mode. Conditions
- * and locks stay as sm has written them, so they take effect. Shared locks become
- * exclusive ones.
+ * Rewrites the clauses of PostgreSQL and MySQL that H2 lacks in its MySQL mode.
+ * Conditions and locks stay as sm has written them, so they take effect. Shared locks
+ * become exclusive ones.
  */
 final class H2Translation {
 
@@ -36,8 +36,7 @@ final class H2Translation {
 	static String of(Dialect dialect, String sql) {
 		assertThat(sql).as("SQL for %s", dialect)
 			.doesNotContain((dialect == Dialect.MYSQL) ? POSTGRESQL_CLAUSES : MYSQL_CLAUSES);
-		return translateCatalogQueries(translateUpsert(sql.replaceAll("\\s+", " ")))
-			.replace("for share", "for update")
+		return translateCatalogQueries(translateUpsert(sql.replaceAll("\\s+", " "))).replace("for share", "for update")
 			.replace("lock in share mode", "for update")
 			.replace(" if(", " casewhen(")
 			.replace("?, ?, ?, ?, ?, ?, ?", STATE_ROW)

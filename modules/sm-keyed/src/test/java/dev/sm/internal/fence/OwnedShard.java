@@ -16,11 +16,7 @@ public final class OwnedShard extends ManagedShard {
 	}
 
 	public OwnedShard(String id, long epoch, RetiredShards retired) {
-		this("orders", id, epoch, retired);
-	}
-
-	OwnedShard(String service, String id, long epoch, RetiredShards retired) {
-		super(service, id, epoch);
+		super("orders", id, epoch);
 		this.retired = retired;
 	}
 

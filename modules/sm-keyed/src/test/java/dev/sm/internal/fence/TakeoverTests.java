@@ -5,7 +5,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
-import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.ShardNotHeldException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
@@ -162,7 +161,7 @@ class TakeoverTests {
 		@Test
 		void takeoverOfAnotherShardOrServiceFencesNothing() {
 			this.instance.add(new OwnedShard("6", 2));
-			this.instance.add(new TestShard("mails", "7", 2, true));
+			this.instance.add(new HeldShard("mails", "7", 2));
 			this.instance.fence.run(this.former, this.instance::write);
 			assertThat(this.instance.written()).isOne();
 		}

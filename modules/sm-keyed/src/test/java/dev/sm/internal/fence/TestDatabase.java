@@ -191,9 +191,10 @@ public final class TestDatabase extends AbstractDataSource implements AutoClosea
 		if (this.dialect.serverId() == null) {
 			return sql;
 		}
-		return H2Translation.of(this.dialect, sql.replace(this.dialect.serverId(), Integer.toString(server.id()))
-			.replace(this.dialect.exactServerId(), Integer.toString(server.id()))
-			.replace(this.dialect.serverIsReadOnly(), server.readOnly().toString()));
+		return H2Translation.of(this.dialect,
+				sql.replace(this.dialect.serverId(), Integer.toString(server.id()))
+					.replace(this.dialect.exactServerId(), Integer.toString(server.id()))
+					.replace(this.dialect.serverIsReadOnly(), server.readOnly().toString()));
 	}
 
 	private Object perform(Step step, Object target, Method method, Object[] arguments) throws Throwable {

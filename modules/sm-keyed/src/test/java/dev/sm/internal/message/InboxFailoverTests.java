@@ -106,7 +106,8 @@ class InboxFailoverTests extends InboxTestSupport {
 	void sendIsRefusedIfItMayNotRepairTheSequence() {
 		this.server.setNextNumber(1);
 		this.server.forbidChangesOfTheSequence();
-		assertThatIllegalStateException().isThrownBy(() -> send("second")).withMessageContaining("Run this as its owner");
+		assertThatIllegalStateException().isThrownBy(() -> send("second"))
+			.withMessageContaining("Run this as its owner");
 	}
 
 	@Test

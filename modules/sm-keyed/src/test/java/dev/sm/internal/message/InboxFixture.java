@@ -133,9 +133,8 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 		this.runtime = new MessageRuntime(new MessageRuntime.Settings("orders", POLL_INTERVAL, null, this.ownWorkers),
 				this, this, new ListeningShards());
 		InstantSource time = this::now;
-		MessageRuntime.Resources resources = new MessageRuntime.Resources(this.table, this.traffic,
-				MAPPER, time.withZone(ZoneOffset.UTC), ObservationRegistry.NOOP,
-				this.beans);
+		MessageRuntime.Resources resources = new MessageRuntime.Resources(this.table, this.traffic, MAPPER,
+				time.withZone(ZoneOffset.UTC), ObservationRegistry.NOOP, this.beans);
 		this.inboxes = this.runtime.inboxes(() -> resources);
 		this.beans.registerSingleton("inboxes", this.inboxes);
 		addShard();

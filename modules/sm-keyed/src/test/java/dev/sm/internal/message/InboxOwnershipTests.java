@@ -265,8 +265,8 @@ class InboxOwnershipTests extends InboxTestSupport {
 	private List<String> recordSuspects() {
 		List<String> suspects = new ArrayList<>();
 		duringEachDelivery((delivery) -> {
-			String error = this.database.direct.queryForObject("select error from sm_message where id = ?", String.class,
-					delivery.id());
+			String error = this.database.direct.queryForObject("select error from sm_message where id = ?",
+					String.class, delivery.id());
 			if (StoredMessage.CRASH_MARKER.equals(error)) {
 				suspects.add(delivery.message());
 			}

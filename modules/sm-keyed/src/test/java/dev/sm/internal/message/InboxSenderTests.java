@@ -89,7 +89,8 @@ class InboxSenderTests extends InboxTestSupport {
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
 	void onlyTheFirstSendAfterACommitIsWarnedOf(CapturedOutput log) {
-		Stream.of("a", "b", "c").forEach((text) -> inTransaction(() -> afterCompletion(() -> this.inbox.send(KEY, text))));
+		Stream.of("a", "b", "c")
+			.forEach((text) -> inTransaction(() -> afterCompletion(() -> this.inbox.send(KEY, text))));
 		assertThat(log).containsOnlyOnce("was sent after its transaction had ended");
 	}
 

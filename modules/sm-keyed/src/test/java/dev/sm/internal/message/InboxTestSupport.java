@@ -178,8 +178,8 @@ abstract class InboxTestSupport {
 
 	static StoredMessage stale(StoredMessage row) {
 		return new StoredMessage(row.inbox(), row.hash(), row.seq(), row.id(), row.key(), row.timer(), row.dueAt(),
-				row.nextAt(), row.attempts(), row.postponed(), row.wakeUps(), row.payload(), row.headers(), row.context(),
-				row.error(), row.readAtNanos() - STALE.toNanos());
+				row.nextAt(), row.attempts(), row.postponed(), row.wakeUps(), row.payload(), row.headers(),
+				row.context(), row.error(), row.readAtNanos() - STALE.toNanos());
 	}
 
 	/** Deletes a row, as another owner does that has handled it. */

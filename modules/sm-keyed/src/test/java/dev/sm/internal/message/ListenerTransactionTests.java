@@ -93,7 +93,8 @@ class ListenerTransactionTests {
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
 	void applicationWithReactiveTransactionsIsWarned(CapturedOutput log) {
-		this.instance.beans.registerBeanDefinition("reactive", new RootBeanDefinition(ReactiveTransactionManager.class));
+		this.instance.beans.registerBeanDefinition("reactive",
+				new RootBeanDefinition(ReactiveTransactionManager.class));
 		declareMethodWithFallback();
 		assertThat(log).contains("The application has reactive transactions");
 	}
@@ -114,7 +115,8 @@ class ListenerTransactionTests {
 		ExecutorService worker = Executors.newSingleThreadExecutor();
 		try {
 			CurrentShard.runFor(this.instance.shard, () -> {
-				this.instance.transactions.executeWithoutResult((status) -> CompletableFuture.runAsync(this.instance::runDueTasks, worker).join());
+				this.instance.transactions.executeWithoutResult(
+						(status) -> CompletableFuture.runAsync(this.instance::runDueTasks, worker).join());
 				return null;
 			});
 			assertThat(this.attempts).isEmpty();

@@ -25,7 +25,8 @@ class MessageRetryTests extends InboxTestSupport {
 	@EnumSource(names = { "TRANSACTIONAL", "BATCHED" })
 	void failingMessageHoldsUpOnlyItsKeyUntilARetrySucceeds(Kind kind) {
 		declare(kind);
-		duringEachDelivery((delivery) -> Assert.state(!delivery.message().equals("a") || delivery.attempt() > 2, "busy"));
+		duringEachDelivery(
+				(delivery) -> Assert.state(!delivery.message().equals("a") || delivery.attempt() > 2, "busy"));
 		send("a", "b", "c");
 		this.inbox.send(OTHER_KEY, "other");
 		// the two retries wait for one and two seconds
@@ -203,7 +204,8 @@ class MessageRetryTests extends InboxTestSupport {
 		this.instance.runDueTasks();
 		assertThat(this.instance.runtime.stalledInboxes()).isEmpty();
 		this.instance.runFor(A_WHILE);
-		assertThat(this.instance.runtime.stalledInboxes()).containsEntry(INBOX, "java.sql.SQLException: the disk is full");
+		assertThat(this.instance.runtime.stalledInboxes()).containsEntry(INBOX,
+				"java.sql.SQLException: the disk is full");
 		this.database.acceptAll();
 		this.instance.runFor(A_WHILE);
 		assertThat(this.instance.runtime.stalledInboxes()).isEmpty();

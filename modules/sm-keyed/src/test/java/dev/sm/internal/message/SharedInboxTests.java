@@ -93,7 +93,8 @@ class SharedInboxTests extends InboxTestSupport {
 
 	private void assertFails(String error) {
 		this.instance.runDueTasks();
-		assertThat(this.instance.runtime.status(INBOX).failures()).anyMatch((failure) -> failure.error().contains(error));
+		assertThat(this.instance.runtime.status(INBOX).failures())
+			.anyMatch((failure) -> failure.error().contains(error));
 	}
 
 	record Paid(int order) {

@@ -52,7 +52,8 @@ class TransactionAdviceTests extends InboxTestSupport {
 	@Test
 	void methodHasItsOwnTransactionInsideTheOuterAdvice() {
 		List<Object> seen = new ArrayList<>();
-		duringEachDelivery((event) -> seen.add(TransactionSynchronizationManager.getCurrentTransactionIsolationLevel()));
+		duringEachDelivery(
+				(event) -> seen.add(TransactionSynchronizationManager.getCurrentTransactionIsolationLevel()));
 		publish("a", (call) -> {
 			seen.add(TransactionSynchronizationManager.isActualTransactionActive());
 			return call.proceed();

@@ -216,7 +216,7 @@ class GroupCommitTests {
 			Thread self = Thread.currentThread();
 			Update helper = start(() -> {
 				OtherThread.waitUntil(() -> Stream.of(self.getStackTrace())
-						.anyMatch((frame) -> frame.getMethodName().equals("awaitGroups")));
+					.anyMatch((frame) -> frame.getMethodName().equals("awaitGroups")));
 				returnConnections();
 				return "returned";
 			});
@@ -243,8 +243,8 @@ class GroupCommitTests {
 				})));
 			}
 			OtherThread.waitUntil(() -> updates.stream()
-					.allMatch((update) -> update.thread().getState() == Thread.State.TIMED_WAITING)
-						&& this.pool.getHikariPoolMXBean().getActiveConnections() > 1);
+				.allMatch((update) -> update.thread().getState() == Thread.State.TIMED_WAITING)
+					&& this.pool.getHikariPoolMXBean().getActiveConnections() > 1);
 		});
 		applicationEnded.complete(null);
 		assertThat(updates).extracting(Update::outcome).doesNotHaveDuplicates().contains("abbbbbbbbbb");

@@ -2,10 +2,10 @@ package dev.sm.internal.state;
 
 import java.util.Map;
 
+import dev.sm.internal.fence.HeldShard;
 import dev.sm.internal.fence.OwnedShard;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.RetiredShards;
-import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedState;
@@ -22,7 +22,7 @@ class KeyAccessTests {
 
 	private final KeyedState<Integer> counts = this.owner.states.durable("counts", Integer.class);
 
-	private final Shard boiler = new TestShard("devices", "boiler", 1, true);
+	private final Shard boiler = new HeldShard("devices", "boiler", 1);
 
 	@Test
 	void stateIsRefusedOnAThreadThatRunsForNoShard() {
@@ -41,7 +41,7 @@ class KeyAccessTests {
 
 	@Test
 	void stateIsRefusedInASingleJob() {
-		assertRefused(new TestShard("jobs", "report", 1, true), this.counts, "key", "in a single job");
+		assertRefused(new HeldShard("jobs", "report", 1), this.counts, "key", "in a single job");
 	}
 
 	@Test

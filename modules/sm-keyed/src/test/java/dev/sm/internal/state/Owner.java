@@ -74,16 +74,13 @@ final class Owner implements Ticker {
 		StateTable table = (manager == null) ? inMemory : jdbcTable(manager);
 		this.shard = new OwnedShard("0", epoch);
 		this.transactions = (manager != null) ? new TransactionTemplate(manager) : null;
-		this.runtime = new StateRuntime(
-				new StateRuntime.Settings(SHARD_COUNTS, cacheBytes, FLUSH_INTERVAL), this);
+		this.runtime = new StateRuntime(new StateRuntime.Settings(SHARD_COUNTS, cacheBytes, FLUSH_INTERVAL), this);
 		InstantSource time = () -> Instant.ofEpochMilli(this.millis.get());
-		this.states = this.runtime.states("orders", (service) -> table, MAPPER,
-				time.withZone(ZoneOffset.UTC));
+		this.states = this.runtime.states("orders", (service) -> table, MAPPER, time.withZone(ZoneOffset.UTC));
 	}
 
 	private StateTable jdbcTable(PlatformTransactionManager manager) {
-		this.fence = new JdbcFencedTransactions(List.of(manager), null, SCHEMA,
-				Duration.ofSeconds(30));
+		this.fence = new JdbcFencedTransactions(List.of(manager), null, SCHEMA, Duration.ofSeconds(30));
 		this.monitor = new DatabaseMonitor(this.fence, SCHEMA, this::nanoTime);
 		repeat(DatabaseMonitor.TICK_INTERVAL, this.monitor::tick);
 		return new JdbcStateTable(this.fence, this.monitor, SCHEMA);

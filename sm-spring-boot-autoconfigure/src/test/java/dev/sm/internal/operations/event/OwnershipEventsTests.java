@@ -36,7 +36,7 @@ class OwnershipEventsTests {
 	private final OwnershipEvents events = new OwnershipEvents(this.runtime, this.publisher,
 			new Timeline(() -> 0, Duration.ofSeconds(10)), List.of());
 
-	private final Shard shard = TestShard.held("7");
+	private Shard shard = TestShard.held("7");
 
 	@AfterEach
 	void close() {
@@ -51,10 +51,9 @@ class OwnershipEventsTests {
 			throw new IllegalStateException("offline");
 		}));
 		succeed(Event.DROP);
+		this.shard = TestShard.held("8");
 		succeed(Event.ADD);
-		succeed(Event.DROP);
-		assertThat(nextEvent().kind()).isEqualTo(ShardEvent.Kind.ACQUIRED);
-		assertThat(nextEvent().kind()).isEqualTo(ShardEvent.Kind.RELEASED);
+		assertThat(nextEvent()).returns("8", ShardEvent::shard).returns(ShardEvent.Kind.ACQUIRED, ShardEvent::kind);
 	}
 
 	private void succeed(Event event) throws Exception {

@@ -154,7 +154,8 @@ class LoadTests {
 		assertThatIllegalStateException().isThrownBy(() -> this.cache.retrieve("k", () -> {
 			throw new IllegalStateException();
 		}));
-		assertThat(this.cache.retrieve("k", () -> CompletableFuture.completedFuture("new"))).isCompletedWithValue("new");
+		assertThat(this.cache.retrieve("k", () -> CompletableFuture.completedFuture("new")))
+			.isCompletedWithValue("new");
 	}
 
 	@Test
@@ -167,7 +168,8 @@ class LoadTests {
 	@Test
 	void immediateEvictionsSayWhetherTheyHaveRemovedAValue() {
 		load("old");
-		assertThat(List.of(this.cache.evictIfPresent("k"), this.cache.evictIfPresent("k"))).containsExactly(true, false);
+		assertThat(List.of(this.cache.evictIfPresent("k"), this.cache.evictIfPresent("k"))).containsExactly(true,
+				false);
 		load("old");
 		assertThat(List.of(this.cache.invalidate(), this.cache.invalidate())).containsExactly(true, false);
 	}

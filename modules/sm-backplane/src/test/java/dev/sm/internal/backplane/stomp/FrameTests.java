@@ -47,7 +47,9 @@ class FrameTests {
 		headers.setUser(new TestingAuthenticationToken("secret", ""));
 		Frame frame = Frame.of(Frame.Target.BROKER, "/topic/news", null,
 				MessageBuilder.createMessage("", headers.getMessageHeaders()));
-		assertThat(frame.encode(new byte[0])).asString(StandardCharsets.UTF_8).contains("/topic/news").doesNotContain("secret");
+		assertThat(frame.encode(new byte[0])).asString(StandardCharsets.UTF_8)
+			.contains("/topic/news")
+			.doesNotContain("secret");
 	}
 
 	private static Map<String, Object> copy(Map<String, Object> headers) {

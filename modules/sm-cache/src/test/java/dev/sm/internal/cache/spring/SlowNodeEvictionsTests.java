@@ -63,7 +63,8 @@ class SlowNodeEvictionsTests {
 	@Test
 	void asynchronousEvictionIsRepeated() {
 		this.node.loseNext(NodeCommand.Delete.class);
-		assertThat(new PoolEntries(this.instance, Runnable::run).evictAsync(Utf8.bytes(KEY))).isCompletedExceptionally();
+		assertThat(new PoolEntries(this.instance, Runnable::run).evictAsync(Utf8.bytes(KEY)))
+			.isCompletedExceptionally();
 		assertThat(this.node.get(KEY)).isNull();
 	}
 

@@ -251,7 +251,8 @@ class MigratingRequestTests {
 
 	private <R> CompletableFuture<R> send(NodeCommand<R> command, Fence fence) {
 		SimulatedTime time = this.pool.time();
-		var context = new MigratingRequest.Context(ManualPool.NAME, this.topologies, this.hooks, time::after, time::now);
+		var context = new MigratingRequest.Context(ManualPool.NAME, this.topologies, this.hooks, time::after,
+				time::now);
 		return new MigratingRequest<>(context, Utf8.bytes(KEY), command, fence, time.now() + TIMEOUT.toNanos()).start();
 	}
 

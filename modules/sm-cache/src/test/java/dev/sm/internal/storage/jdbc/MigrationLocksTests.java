@@ -54,7 +54,8 @@ class MigrationLocksTests {
 
 	private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";LOCK_TIMEOUT=" + TIMEOUT.toMillis();
 
-	private final NodeStorage node = JdbcNodes.DEFAULT.create(new NodeConfig("n1", this.url, null, null, TIMEOUT, null));
+	private final NodeStorage node = JdbcNodes.DEFAULT
+		.create(new NodeConfig("n1", this.url, null, null, TIMEOUT, null));
 
 	private final SingleConnectionDataSource otherConnection = new SingleConnectionDataSource(this.url, true);
 

@@ -130,8 +130,8 @@ class RedisNodeMigrationTests extends NodeMigrationContractTests {
 	}
 
 	private static NodeStorage connectBeforeAnyMigration(String name) {
-		NodeStorage node = new RedisNodeFactory().create(
-				new NodeConfig("n1", server.url(), null, null, Duration.ofSeconds(10), null, new UnawareGuard("p", name)));
+		NodeStorage node = new RedisNodeFactory().create(new NodeConfig("n1", server.url(), null, null,
+				Duration.ofSeconds(10), null, new UnawareGuard("p", name)));
 		Futures.join(node.execute(new NodeCommand.Ping()));
 		return node;
 	}

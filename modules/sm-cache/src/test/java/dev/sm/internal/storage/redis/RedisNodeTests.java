@@ -321,7 +321,8 @@ class RedisNodeTests {
 
 	@Test
 	void connectionFactoryMustBeLettuces() {
-		RedisConnectionFactory another = ProxyFactory.getProxy(RedisConnectionFactory.class, EmptyTargetSource.INSTANCE);
+		RedisConnectionFactory another = ProxyFactory.getProxy(RedisConnectionFactory.class,
+				EmptyTargetSource.INSTANCE);
 		assertThatExceptionOfType(InvalidNodeException.class)
 			.isThrownBy(() -> RedisNodes.ofConnectionFactory(another, Duration.ofSeconds(1)))
 			.withMessageContaining("LettuceConnectionFactory");

@@ -147,7 +147,9 @@ class JdbcBackendTests {
 		assertThat(key()).isEqualTo(before);
 	}
 
-	/** A second try would fail its own compare, and report an applied write as refused. */
+	/**
+	 * A second try would fail its own compare, and report an applied write as refused.
+	 */
 	@Test
 	void commitWhoseAnswerIsLostIsNotRepeated() {
 		Transaction transaction = replacing(key().revision());

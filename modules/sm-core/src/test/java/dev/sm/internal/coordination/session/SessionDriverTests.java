@@ -168,7 +168,9 @@ class SessionDriverTests {
 		assertThat(this.driver.status().valid()).isTrue();
 	}
 
-	/** The store's timer starts when it gets a request, however late its answer arrives. */
+	/**
+	 * The store's timer starts when it gets a request, however late its answer arrives.
+	 */
 	@Test
 	void validityCountsFromTheRequestAndNotFromItsAnswer() {
 		CompletableFuture<Void> opened = new CompletableFuture<>();
@@ -217,7 +219,9 @@ class SessionDriverTests {
 		busy.countDown();
 	}
 
-	/** Waits for a request, lets its answer through, and returns a time between the two. */
+	/**
+	 * Waits for a request, lets its answer through, and returns a time between the two.
+	 */
 	private long answer(CompletableFuture<Void> answer, CompletableFuture<Void> nextAnswer) {
 		eventually(() -> answer.getNumberOfDependents() > 0);
 		this.store.delayAnswers(nextAnswer);

@@ -91,8 +91,8 @@ class AssignmentTransactionTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "epoch", "assignments/p1", "assignments/p2", "participants/p1", "participants/p2",
-			"moves/a" })
+	@ValueSource(
+			strings = { "epoch", "assignments/p1", "assignments/p2", "participants/p1", "participants/p2", "moves/a" })
 	void assignmentIsRefusedIfAKeyThatItIsBasedOnHasChanged(String key) {
 		put("moves/a", UserRequests.move("p3"));
 		AssignmentTransaction change = begin();

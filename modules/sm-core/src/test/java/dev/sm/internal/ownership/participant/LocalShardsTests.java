@@ -32,7 +32,9 @@ import org.slf4j.event.Level;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The life cycle of a shard on one participant. The tests play controller and handler. */
+/**
+ * The life cycle of a shard on one participant. The tests play controller and handler.
+ */
 class LocalShardsTests {
 
 	private static final String ID = "a";
@@ -310,7 +312,9 @@ class LocalShardsTests {
 		assertThat(calls()).endsWith(Call.ADD);
 	}
 
-	/** Each retry may hang, so an outage of many devices could otherwise block all calls. */
+	/**
+	 * Each retry may hang, so an outage of many devices could otherwise block all calls.
+	 */
 	@Test
 	void atMostAThousandRetriesRunAtOnce() {
 		ShardMap<Item> devices = AssignmentDocument.NOTHING;

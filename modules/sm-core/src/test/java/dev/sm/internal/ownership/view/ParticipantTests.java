@@ -122,7 +122,9 @@ class ParticipantTests {
 		assertThat(this.shard.held()).isFalse();
 	}
 
-	/** The controller would take the other session for ended, and give its shards away. */
+	/**
+	 * The controller would take the other session for ended, and give its shards away.
+	 */
 	@Test
 	void lateRegistrationDoesNotReplaceThatOfAnotherSession() {
 		this.owner.writeLate();
