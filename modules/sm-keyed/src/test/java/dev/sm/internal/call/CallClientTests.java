@@ -33,6 +33,7 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 /**
  * What a caller repeats, refuses and reports. Owners answer from a script, and the test
@@ -66,8 +67,7 @@ class CallClientTests {
 
 	private final ExceptionCodec exceptions = new ExceptionCodec(JsonMapper.shared(), getClass().getClassLoader());
 
-	private final CallClient client = new CallClient(this.directory, this.exceptions, this.tasks::add,
-			TestOwner.settings(TIMEOUT, CONCURRENCY, () -> Stage.READY));
+	private CallClient client = clientWith(TIMEOUT);
 
 	@BeforeEach
 	void assignShard() {
@@ -236,6 +236,25 @@ class CallClientTests {
 	}
 
 	@Test
+	void newCallIsRefusedAtOnceWhenItsOwnerHasStalled() {
+		takeAllPermits(0);
+		Call refused = await().until(() -> send("charge", "ada"), (call) -> !call.isPending());
+		assertNotExecuted(refused, "are waiting already");
+	}
+
+	/** After a longer wait, a call would often time out while it runs. */
+	@Test
+	void callWaitsForABusyOwnerForAThirdOfItsTimeout() {
+		Duration timeout = Duration.ofMillis(900);
+		this.client = clientWith(timeout);
+		takeAllPermits(0);
+		this.tasks.clear();
+		Call surplus = send("charge", "ada");
+		tickAfter(timeout.dividedBy(3));
+		assertNotExecuted(surplus, "calls are waiting already");
+	}
+
+	@Test
 	void hotKeyTakesAQuarterOfItsOwnersPermitsAndHasALimitedBacklog() {
 		List<Call> admitted = Stream.generate(() -> send("charge", "ada")).limit(CONCURRENCY).toList();
 		Call surplus = send("charge", "ada");
@@ -377,6 +396,11 @@ class CallClientTests {
 		this.owner.answers(new Reply(Outcome.RETURNED, PAID.body(), TIMEOUT.toNanos()));
 		call("charge");
 		assertThat(usage().runSum()).isZero();
+	}
+
+	private CallClient clientWith(Duration timeout) {
+		return new CallClient(this.directory, this.exceptions, this.tasks::add,
+				TestOwner.settings(timeout, CONCURRENCY, () -> Stage.READY));
 	}
 
 	private KeyTraffic.Usage usage() {
