@@ -117,4 +117,44 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>mutation</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <targetClasses>
+                <class>dev.sm.internal.backplane.cache.CoherentCache</class>
+                <class>dev.sm.internal.backplane.cache.LocalCache</class>
+                <class>dev.sm.internal.backplane.cache.LocalCache$*</class>
+                <class>dev.sm.internal.backplane.connection.LocalConnections</class>
+                <class>dev.sm.internal.backplane.connection.LocalConnections$*</class>
+                <class>dev.sm.internal.backplane.connection.Router</class>
+                <class>dev.sm.internal.backplane.connection.Router$*</class>
+                <class>dev.sm.internal.backplane.protocol.BroadcastStateMachine</class>
+                <class>dev.sm.internal.backplane.protocol.BroadcastStateMachine$*</class>
+              </targetClasses>
+              <!-- Each surviving mutant runs all tests that reach it, so list only quick ones. -->
+              <targetTests>
+                <test>dev.sm.internal.backplane.cache.CoherentCachesTests</test>
+                <test>dev.sm.internal.backplane.cache.CommitTests</test>
+                <test>dev.sm.internal.backplane.cache.DegradedCachesTests</test>
+                <test>dev.sm.internal.backplane.cache.LoadTests</test>
+                <test>dev.sm.internal.backplane.cache.OutdatedLoadTests</test>
+                <test>dev.sm.internal.backplane.connection.CommandDeliveryTests</test>
+                <test>dev.sm.internal.backplane.protocol.BroadcastStateMachineTests</test>
+                <test>dev.sm.internal.backplane.protocol.LostSessionTests</test>
+                <test>dev.sm.internal.backplane.protocol.SenderExitTests</test>
+                <test>dev.sm.internal.backplane.protocol.SilentInstanceTests</test>
+              </targetTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -146,4 +146,40 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>mutation</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <targetClasses>
+                <class>dev.sm.internal.cache.loading.Lease</class>
+                <class>dev.sm.internal.cache.migration.CopyJob</class>
+                <class>dev.sm.internal.cache.migration.FollowerStateMachine</class>
+                <class>dev.sm.internal.cache.migration.MigrationStateMachine</class>
+                <class>dev.sm.internal.cache.topology.KeyMover</class>
+                <class>dev.sm.internal.cache.topology.KeyMover$*</class>
+                <class>dev.sm.internal.cache.topology.MigratingRequest</class>
+                <class>dev.sm.internal.cache.topology.MigratingRequest$*</class>
+              </targetClasses>
+              <!-- Each surviving mutant runs all tests that reach it, so list only quick ones. -->
+              <targetTests>
+                <test>dev.sm.internal.cache.loading.BoundedWaitTests</test>
+                <test>dev.sm.internal.cache.loading.LeaseTests</test>
+                <test>dev.sm.internal.cache.migration.CopyJobTests</test>
+                <test>dev.sm.internal.cache.migration.FollowerStateMachineTests</test>
+                <test>dev.sm.internal.cache.migration.MigrationStateMachineTests</test>
+                <test>dev.sm.internal.cache.topology.KeyMoverTests</test>
+                <test>dev.sm.internal.cache.topology.MigratingRequestTests</test>
+              </targetTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -191,4 +191,65 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>mutation</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <targetClasses>
+                <class>dev.sm.internal.coordination.session.SessionStateMachine</class>
+                <class>dev.sm.internal.job.machine.JobStateMachine</class>
+                <class>dev.sm.internal.job.machine.Run</class>
+                <class>dev.sm.internal.job.machine.ShardJob</class>
+                <class>dev.sm.internal.job.machine.ShardJob$*</class>
+                <class>dev.sm.internal.ownership.ManagedShard</class>
+                <class>dev.sm.internal.ownership.ManagedShard$*</class>
+                <class>dev.sm.internal.ownership.Permits</class>
+                <class>dev.sm.internal.ownership.Permits$*</class>
+                <class>dev.sm.internal.ownership.controller.AssignmentTransaction</class>
+                <class>dev.sm.internal.ownership.participant.LocalShard</class>
+                <class>dev.sm.internal.ownership.participant.LocalShard$*</class>
+                <class>dev.sm.internal.ownership.participant.ParticipantStateMachine</class>
+                <class>dev.sm.internal.ownership.participant.ParticipantStateMachine$*</class>
+                <class>dev.sm.internal.peer.ReachabilityStateMachine</class>
+                <class>dev.sm.internal.peer.ReachabilityStateMachine$*</class>
+              </targetClasses>
+              <!-- Each surviving mutant runs all tests that reach it, so list only quick ones. -->
+              <targetTests>
+                <test>dev.sm.internal.coordination.session.SessionStateMachineTests</test>
+                <test>dev.sm.internal.job.machine.DueRunTests</test>
+                <test>dev.sm.internal.job.machine.JobConcurrencyTests</test>
+                <test>dev.sm.internal.job.machine.JobHandoffTests</test>
+                <test>dev.sm.internal.job.machine.LostShardTests</test>
+                <test>dev.sm.internal.job.machine.RepeatedRunTests</test>
+                <test>dev.sm.internal.job.machine.TimedOutRunTests</test>
+                <test>dev.sm.internal.job.machine.WallClockTests</test>
+                <test>dev.sm.internal.ownership.ManagedShardTests</test>
+                <test>dev.sm.internal.ownership.PermitsTests</test>
+                <test>dev.sm.internal.ownership.controller.AssignmentTransactionTests</test>
+                <test>dev.sm.internal.ownership.participant.LocalShardsTests</test>
+                <test>dev.sm.internal.ownership.runtime.HandlerActionsTests</test>
+                <test>dev.sm.internal.ownership.view.BusyShardTests</test>
+                <test>dev.sm.internal.ownership.view.ChunkedDocumentTests</test>
+                <test>dev.sm.internal.ownership.view.ControllerTests</test>
+                <test>dev.sm.internal.ownership.view.FailingShardTests</test>
+                <test>dev.sm.internal.ownership.view.HandoffTests</test>
+                <test>dev.sm.internal.ownership.view.OwnershipStateMachineTests</test>
+                <test>dev.sm.internal.ownership.view.ParticipantTests</test>
+                <test>dev.sm.internal.ownership.view.ReadinessTests</test>
+                <test>dev.sm.internal.ownership.view.RestartTests</test>
+                <test>dev.sm.internal.peer.ReachabilityStateMachineTests</test>
+                <test>dev.sm.internal.routing.DefaultShardRouterTests</test>
+              </targetTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -173,6 +173,7 @@ class CacheTests {
 	}
 
 	@Test
+	@Tag("full")
 	void doesNotTakeBootsConnectionToLocalhostForConfigured() {
 		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
 			.run((context) -> assertThat(node(context.getBean(ShardedTemplates.class))).isEqualTo("memory"));
@@ -180,6 +181,7 @@ class CacheTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "url=redis://127.0.0.1:1", "database=9999" })
+	@Tag("full")
 	void usesTheRedisThatPropertiesConfigure(String property) {
 		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
 			.withPropertyValues("spring.data.redis." + property)
@@ -236,6 +238,7 @@ class CacheTests {
 	}
 
 	@Test
+	@Tag("full")
 	void migratesNoSharedServersWithoutASharedStore() {
 		this.runner
 			.withPropertyValues("sm.cache.pools.p.nodes.n1.url=redis://127.0.0.1:1",

@@ -172,6 +172,7 @@ class JdbcCoordinationTests {
 	}
 
 	@Test
+	@Tag("full")
 	void valuesAreInTheSameDatabaseIfNoPoolIsConfigured() {
 		this.runner.run((first) -> this.runner.run((second) -> {
 			first.getBean(ShardedTemplate.class).set("k", "v");

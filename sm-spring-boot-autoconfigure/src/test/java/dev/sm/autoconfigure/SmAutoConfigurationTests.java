@@ -113,6 +113,7 @@ class SmAutoConfigurationTests {
 	}
 
 	@Test
+	@Tag("full")
 	void backsOffForPools() {
 		this.runner.withUserConfiguration(PoolBeans.class).run((context) -> {
 			assertThat(context.getBean(ShardedTemplates.class)).isSameAs(context.getBean("myTemplates"));

@@ -5,6 +5,7 @@ import dev.sm.docs.Accounts.Booking;
 import dev.sm.docs.Accounts.Receipt;
 import dev.sm.testkit.SimulatedCluster;
 import dev.sm.testkit.SmTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
@@ -17,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 @SmTest(value = Accounts.class, participants = 2)
 @SpringBootTest(classes = AccountsTests.Database.class)
+@Tag("full")
 class AccountsTests {
 
 	@Test

@@ -7,6 +7,7 @@ import javax.sql.DataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.testkit.SimulatedCluster;
 import dev.sm.testkit.SmTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.test.context.SpringBootTest;
@@ -19,6 +20,7 @@ import static org.mockito.Mockito.verify;
 // tag::test[]
 @SmTest(value = Orders.class, participants = 2)
 @SpringBootTest(classes = OrdersTests.Database.class)
+@Tag("full")
 class OrdersTests {
 
 	@MockitoBean

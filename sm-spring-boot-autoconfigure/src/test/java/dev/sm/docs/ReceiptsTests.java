@@ -4,6 +4,7 @@ import java.time.Duration;
 
 import dev.sm.testkit.SimulatedCluster;
 import dev.sm.testkit.SmTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.test.context.SpringBootTest;
@@ -17,6 +18,7 @@ import static org.mockito.Mockito.verify;
 
 @SmTest(value = { Receipts.class, ReceiptsTests.Shop.class }, participants = 2)
 @SpringBootTest(classes = OrdersTests.Database.class)
+@Tag("full")
 class ReceiptsTests {
 
 	@MockitoBean

@@ -7,6 +7,7 @@ import javax.sql.DataSource;
 
 import dev.sm.docs.Stock.OrderCreated;
 import dev.sm.testkit.AutoConfigureInboxes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -25,6 +26,7 @@ import static org.mockito.Mockito.doAnswer;
 		classes = { StockTests.Database.class, Stock.class, MailQueue.class, OldEvents.class, TenantAccessor.class })
 // tag::test[]
 @AutoConfigureInboxes
+@Tag("full")
 class StockTests {
 
 	@Test

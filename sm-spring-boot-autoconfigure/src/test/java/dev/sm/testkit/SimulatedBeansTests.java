@@ -53,6 +53,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Several services, events, the cache, and failures that must not go unnoticed. */
+@Tag("full")
 class SimulatedBeansTests {
 
 	private static SimulatedCluster start(ApplicationContext parent, Class<?>... beans) {
@@ -152,7 +153,6 @@ class SimulatedBeansTests {
 	}
 
 	@Test
-	@Tag("full")
 	void participantsShareACacheInVirtualTime() {
 		try (SimulatedCluster cluster = start(null, Outbox.class)) {
 			Duration ttl = Duration.ofMinutes(1);
@@ -165,7 +165,6 @@ class SimulatedBeansTests {
 	}
 
 	@Test
-	@Tag("full")
 	void noTestFencesTheNextInTheCacheOfItsContext() {
 		try (SimulatedCluster pool = SimulatedCluster.builder().build();
 				var parent = new AnnotationConfigApplicationContext()) {

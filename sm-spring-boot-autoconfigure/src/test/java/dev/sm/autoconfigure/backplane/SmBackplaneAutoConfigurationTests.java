@@ -13,7 +13,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
-import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.cache.caffeine.CaffeineCacheManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -24,7 +24,7 @@ class SmBackplaneAutoConfigurationTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmBackplaneAutoConfiguration.class))
-		.withBean(ConcurrentMapCacheManager.class)
+		.withBean(CaffeineCacheManager.class, () -> new CaffeineCacheManager("prices"))
 		.withBean(Prices.class, this.storedPrice)
 		.withPropertyValues("spring.application.name=" + UUID.randomUUID(), "sm.coordination.type=local",
 				"sm.calls.port=0", "sm.backplane.caches.names=prices");

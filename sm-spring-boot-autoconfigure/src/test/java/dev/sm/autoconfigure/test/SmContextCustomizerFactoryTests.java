@@ -138,6 +138,7 @@ class SmContextCustomizerFactoryTests {
 	}
 
 	@Test
+	@Tag("full")
 	void stoppedContextStartsAgain() {
 		ConfigurableApplicationContext context = contextOf(Second.class);
 		context.stop();

@@ -13,6 +13,7 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * application where writing is allowed, and one where it is not.
  */
 @Timeout(300)
+@Tag("full")
 class AccessTests {
 
 	private static final String DRAIN = "{\"action\":\"drain\",\"participant\":\"me\"}";
