@@ -305,6 +305,7 @@
                 <!-- In milliseconds. A timeout counts as a kill, so it must outlast the first test in a new JVM. -->
                 <timeoutConstant>8000</timeoutConstant>
                 <threads>3</threads>
+                <verbosity>NO_SPINNER</verbosity>
                 <outputFormats>HTML,XML</outputFormats>
               </configuration>
               <executions>

@@ -85,7 +85,7 @@
 
   <build>
     <plugins>
-      <!-- The tests here use the contract tests for nodes of the test kit. The kit depends on this module,
+      <!-- The tests here use the test kit's contract tests for nodes. The kit depends on this module,
            and Maven refuses a cycle even in the test scope. So these sources are compiled here too. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
