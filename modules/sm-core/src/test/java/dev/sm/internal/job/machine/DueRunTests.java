@@ -218,6 +218,88 @@ class DueRunTests extends ScriptedJobs {
 	}
 
 	@Test
+	void clockThatIsSetBackDuringARunDoesNotFireItsTimeAgain() {
+		this.schedule = EVERY_MINUTE;
+		newOwner();
+		Run run = expectRunAt(MIDNIGHT.plus(ofMinutes(1)));
+		this.wallClockError = ofSeconds(-10);
+		complete(run);
+		expectRunAt(MIDNIGHT.plus(ofMinutes(2)));
+	}
+
+	@Test
+	void resumeAfterTheClockWasSetBackFiresNoTimeAgain() {
+		this.schedule = EVERY_MINUTE;
+		newOwner();
+		complete(expectRunAt(MIDNIGHT.plus(ofMinutes(1))));
+		command(Command.Kind.PAUSE, KEY);
+		pass(MOMENT);
+		this.wallClockError = ofSeconds(-10);
+		command(Command.Kind.RESUME, KEY);
+		expectRunAt(MIDNIGHT.plus(ofMinutes(2)));
+	}
+
+	@Test
+	void runThatWasDueBeforeAPauseHappensAfterIt() {
+		missTheFirstMinute();
+		command(Command.Kind.PAUSE, KEY);
+		newOwner();
+		expectNoRunFor(PERIOD);
+		command(Command.Kind.RESUME, KEY);
+		assertThat(expectRun().due()).isEqualTo(MIDNIGHT.plus(ofMinutes(1)));
+	}
+
+	@Test
+	void nextOwnerWhoseClockIsBehindRepeatsAnAbortedRunAtOnce() {
+		this.schedule = EVERY_MINUTE;
+		Ownership shard = newOwner();
+		Run aborted = expectRunAt(MIDNIGHT.plus(ofMinutes(1)));
+		abort(aborted, shard);
+		this.wallClockError = ofHours(-1);
+		newOwner();
+		assertThat(expectRun().due()).isEqualTo(aborted.due());
+	}
+
+	@Test
+	void newScheduleDiscardsAnAbortedRunOfTheFormerOne() {
+		Ownership shard = newOwner();
+		abort(expectRun(), shard);
+		this.schedule = EVERY_MINUTE;
+		newOwner();
+		expectRunAt(MIDNIGHT.plus(ofMinutes(1)));
+	}
+
+	@Test
+	void periodIsKeptThroughAHandoffAfterTheClockWasSetForward() {
+		Ownership shard = newOwner();
+		complete(expectRun());
+		Instant due = now().plus(PERIOD);
+		pass(MOMENT);
+		this.wallClockError = ofHours(1);
+		shard.handOff();
+		newOwner();
+		expectRunAt(due.plus(this.wallClockError));
+	}
+
+	@Test
+	void fixedDelayCountsFromTheEndOfASlowRun() {
+		newOwner();
+		Run slow = expectRun();
+		pass(ofMinutes(1));
+		complete(slow);
+		expectRunAfter(PERIOD);
+	}
+
+	@Test
+	void newInitialDelayDoesNotRepeatAJobThatRunsOnce() {
+		this.schedule = new Periodic(Periodic.Kind.ONCE, Duration.ZERO, ofMinutes(1));
+		Ownership shard = newOwner();
+		complete(expectRunAfter(ofMinutes(1)));
+		shard.reschedule(new Periodic(Periodic.Kind.ONCE, Duration.ZERO, ofMinutes(2)));
+		expectNoRunFor(PERIOD);
+	}
+
+	@Test
 	void ownerReportsARunBeforeTheStoreHasIt() {
 		Instance owner = newOwner().instance;
 		assertThat(owner.machine.hasRuns()).isFalse();
@@ -258,6 +340,13 @@ class DueRunTests extends ScriptedJobs {
 		expectNoRunFor(PERIOD);
 		owner.own(KEY.job());
 		expectRun();
+	}
+
+	/** Ends a run by the loss of its shard, and waits until the store has that. */
+	private void abort(Run run, Ownership shard) {
+		shard.lose();
+		throwFrom(run);
+		pass(ofSeconds(2));
 	}
 
 	private void missTheFirstMinute() {

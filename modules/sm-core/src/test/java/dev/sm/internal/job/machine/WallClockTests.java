@@ -72,6 +72,24 @@ class WallClockTests {
 	}
 
 	@Test
+	void formerOwnerWhoseClockWasFarBehindCausesNoRun() {
+		own(DAILY, "2026-01-10T02:00:00Z");
+		assertThat(runs("2026-01-10T03:00:00Z")).isTrue();
+		own(DAILY, "1970-01-01T00:00:10Z");
+		own(DAILY, "2026-01-10T09:00:00Z");
+		assertThat(runs("2026-01-10T09:00:00Z")).isFalse();
+		assertThat(runs("2026-01-11T03:00:00Z")).isTrue();
+	}
+
+	@Test
+	void overdueRunIsNotPutOffToATimeFromAClockThatWasFarAhead() {
+		own(DAILY, "2027-01-10T02:00:00Z");
+		own(DAILY, "2026-01-10T02:00:00Z");
+		own(DAILY, "2026-01-10T04:00:00Z");
+		assertThat(runs("2026-01-10T04:00:00Z")).isTrue();
+	}
+
+	@Test
 	void runThatIsLateAfterTheClockWasCorrectedIsNotLost() {
 		own(DAILY, "2026-01-11T04:00:00Z");
 		assertThat(runs("2026-01-09T04:00:00Z")).isFalse();
