@@ -13,12 +13,16 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.scheduling.annotation.Async;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
@@ -57,6 +61,21 @@ class BeanShardCallbackTests {
 		assertThatIllegalStateException().isThrownBy(() -> callback.add(SHARD)).withMessage("no broker");
 		assertThat(Containers.EVENTS).containsExactly("start a", "start broken", "destroy c", "destroy broken",
 				"stop a", "destroy a");
+	}
+
+	@Test
+	void shardThatWasNeitherPreparedNorAddedIsNotDropped() throws Exception {
+		Containers.EVENTS.clear();
+		callback(Containers.class).discard(SHARD);
+		assertThat(Containers.EVENTS).isEmpty();
+	}
+
+	/** The shard would move while its drop is still running. */
+	@ParameterizedTest
+	@ValueSource(classes = { AsyncMethod.class, AsyncClass.class })
+	void asynchronousDropIsRefused(Class<?> handler) {
+		assertThatExceptionOfType(InvalidShardHandlerException.class).isThrownBy(() -> callback(handler))
+			.withMessageContaining("must not be @Async");
 	}
 
 	private ShardCallback callback(Class<?> handler) {
@@ -175,6 +194,26 @@ class BeanShardCallbackTests {
 		@OnShardDrop
 		void drop(Shard shard) {
 			Containers.EVENTS.add("drop at " + shard.epoch());
+		}
+
+	}
+
+	@ShardHandler
+	static class AsyncMethod {
+
+		@Async
+		@OnShardDrop
+		void drop() {
+		}
+
+	}
+
+	@Async
+	@ShardHandler
+	static class AsyncClass {
+
+		@OnShardDrop
+		void drop() {
 		}
 
 	}

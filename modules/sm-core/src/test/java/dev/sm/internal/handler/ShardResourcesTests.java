@@ -2,6 +2,9 @@ package dev.sm.internal.handler;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
@@ -13,10 +16,12 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.context.Lifecycle;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 /** Tests of what an add method returns. */
 class ShardResourcesTests {
@@ -68,7 +73,60 @@ class ShardResourcesTests {
 		assertThat(this.events).containsExactly("init a", "start a", "stop a");
 	}
 
-	private void add(Shard shard, Container... resources) throws Exception {
+	@Test
+	void dropWaitsUntilAContainerHasProcessedItsLastMessage() throws Exception {
+		BusyContainer container = new BusyContainer("a");
+		add(SHARD, container);
+		FutureTask<Void> drop = new FutureTask<>(() -> {
+			this.callback.drop(SHARD);
+			return null;
+		});
+		Thread thread = new Thread(drop);
+		thread.start();
+		try {
+			await().until(() -> drop.isDone() || thread.getState() == Thread.State.WAITING);
+			assertThat(drop).isNotDone();
+		}
+		finally {
+			container.lastMessage.complete(null);
+		}
+		drop.get(10, TimeUnit.SECONDS);
+		assertThat(this.events).endsWith("stop a", "close a");
+	}
+
+	@Test
+	void dropThatIsInterruptedClosesABusyContainerAndKeepsTheInterrupt() throws Exception {
+		add(SHARD, new BusyContainer("a"));
+		Thread.currentThread().interrupt();
+		this.callback.drop(SHARD);
+		assertThat(Thread.interrupted()).isTrue();
+		assertThat(this.events).endsWith("close a");
+	}
+
+	@Test
+	void resourceOfAShardThatWasLostDuringItsAddIsClosedAndNeverStarted() throws Exception {
+		Shard lost = TestShard.lost("7");
+		add(lost, new Container("a"));
+		assertThat(this.events).containsExactly("close a");
+		this.callback.drop(lost);
+		assertThat(this.events).containsExactly("close a");
+	}
+
+	@Test
+	void resourceThatRunsAlreadyIsNotStartedAgain() throws Exception {
+		Container container = new Container("a");
+		container.start();
+		add(SHARD, container);
+		assertThat(this.events).containsExactly("start a");
+	}
+
+	@Test
+	void addFailsIfItReturnsSomethingThatNoDropCouldStop() {
+		assertThatExceptionOfType(IllegalStateException.class).isThrownBy(() -> add(SHARD, new Object()))
+			.withMessageContaining("can be stopped or closed");
+	}
+
+	private void add(Shard shard, Object... resources) throws Exception {
 		this.context.getBean(Handler.class).next = List.of(resources);
 		this.callback.add(shard);
 	}
@@ -76,10 +134,10 @@ class ShardResourcesTests {
 	@ShardHandler
 	static class Handler {
 
-		private List<Container> next = List.of();
+		private List<Object> next = List.of();
 
 		@OnShardAdd
-		List<Container> add(long id) {
+		List<Object> add(long id) {
 			assertThat(id).isEqualTo(7);
 			return this.next;
 		}
@@ -87,7 +145,7 @@ class ShardResourcesTests {
 	}
 
 	/** Like a JMS listener container, which receives nothing unless it is initialized. */
-	final class Container implements Lifecycle, InitializingBean, AutoCloseable {
+	class Container implements Lifecycle, InitializingBean, AutoCloseable {
 
 		private final String name;
 
@@ -129,6 +187,22 @@ class ShardResourcesTests {
 			if (this.name.equals("cannot " + event)) {
 				throw new LinkageError(this.name);
 			}
+		}
+
+	}
+
+	/** A container that stops in the background, after its last message. */
+	final class BusyContainer extends Container implements SmartLifecycle {
+
+		private final CompletableFuture<Void> lastMessage = new CompletableFuture<>();
+
+		BusyContainer(String name) {
+			super(name);
+		}
+
+		@Override
+		public void stop(Runnable stopped) {
+			this.lastMessage.thenRun(this::stop).thenRun(stopped);
 		}
 
 	}

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 class HandlerThreadsTests {
 
@@ -52,33 +54,38 @@ class HandlerThreadsTests {
 
 	@Test
 	void quickCallsGetNoMoreThreadsUnlessTheSessionHasEnded() {
-		Semaphore end = new Semaphore(0);
-		AtomicInteger started = new AtomicInteger();
-		AtomicInteger entered = new AtomicInteger();
-		HandlerThreads real = new HandlerThreads((work) -> {
-			started.incrementAndGet();
-			new Thread(work).start();
+		try (Backlog backlog = new Backlog()) {
+			assertThat(backlog.threadsAfterASecondWithReturns(100)).isEqualTo(HandlerThreads.EAGER_THREADS);
+			backlog.threads.markUrgent();
+			assertThat(backlog.threadsAfter(Duration.ofMillis(10))).isEqualTo(2 * HandlerThreads.EAGER_THREADS);
+		}
+	}
+
+	@Test
+	void slowCallsThatBeginToHangGetMoreThreadsAgain() {
+		try (Backlog backlog = new Backlog()) {
+			assertThat(backlog.threadsAfterASecondWithReturns(10)).isEqualTo(2 * HandlerThreads.EAGER_THREADS);
+			assertThat(backlog.threadsAfterASecondWithReturns(0)).isEqualTo(4 * HandlerThreads.EAGER_THREADS);
+		}
+	}
+
+	@Test
+	void slowCallsGetMoreThreadsOnlyIfTheLastOnesHaveHelped() {
+		try (Backlog backlog = new Backlog()) {
+			int doubled = backlog.threadsAfterASecondWithReturns(10);
+			assertThat(backlog.threadsAfterASecondWithReturns(10)).isEqualTo(doubled);
+			assertThat(backlog.threadsAfterASecondWithReturns(20)).isEqualTo(2 * doubled);
+		}
+	}
+
+	@Test
+	void callIsRejectedIfNoThreadCanEverRunIt() {
+		HandlerThreads closed = new HandlerThreads((work) -> {
+			throw new RejectedExecutionException();
 		}, Duration.ofSeconds(5));
-		for (int i = 0; i < 1000; i++) {
-			real.execute(() -> {
-				entered.incrementAndGet();
-				end.acquireUninterruptibly();
-			});
-		}
-		ConditionFactory soon = Awaitility.await().pollInterval(Duration.ofMillis(1));
-		try {
-			soon.until(() -> real.grow(0) && entered.get() == HandlerThreads.EAGER_THREADS);
-			end.release(100);
-			soon.until(() -> entered.get() == HandlerThreads.EAGER_THREADS + 100);
-			real.grow(Duration.ofMillis(1000).toNanos());
-			assertThat(started).hasValue(HandlerThreads.EAGER_THREADS);
-			real.markUrgent();
-			real.grow(Duration.ofMillis(1010).toNanos());
-			assertThat(started).hasValue(2 * HandlerThreads.EAGER_THREADS);
-		}
-		finally {
-			end.release(1000);
-		}
+		assertThatExceptionOfType(RejectedExecutionException.class)
+			.isThrownBy(() -> closed.execute(() -> this.called.add(0)));
+		assertThat(closed.hasQueuedCalls()).isFalse();
 	}
 
 	@Test
@@ -106,6 +113,61 @@ class HandlerThreadsTests {
 			int number = i;
 			this.threads.execute(() -> this.called.add(number));
 		}
+	}
+
+	/**
+	 * Many calls that block until the test lets them return. At first they occupy
+	 * {@link HandlerThreads#EAGER_THREADS} threads.
+	 */
+	private static final class Backlog implements AutoCloseable {
+
+		private static final int CALLS = 1000;
+
+		private final ConditionFactory soon = Awaitility.await().pollInterval(Duration.ofMillis(1));
+
+		private final Semaphore end = new Semaphore(0);
+
+		private final AtomicInteger started = new AtomicInteger();
+
+		private final AtomicInteger entered = new AtomicInteger();
+
+		private final HandlerThreads threads = new HandlerThreads((work) -> {
+			this.started.incrementAndGet();
+			new Thread(work).start();
+		}, Duration.ofSeconds(5));
+
+		private int returned;
+
+		private long now;
+
+		Backlog() {
+			for (int i = 0; i < CALLS; i++) {
+				this.threads.execute(() -> {
+					this.entered.incrementAndGet();
+					this.end.acquireUninterruptibly();
+				});
+			}
+			this.soon.until(() -> this.threads.grow(0) && this.entered.get() == HandlerThreads.EAGER_THREADS);
+		}
+
+		int threadsAfterASecondWithReturns(int calls) {
+			this.returned += calls;
+			this.end.release(calls);
+			return threadsAfter(Duration.ofSeconds(1));
+		}
+
+		int threadsAfter(Duration time) {
+			this.soon.until(() -> this.entered.get() == this.started.get() + this.returned);
+			this.now += time.toNanos();
+			this.threads.grow(this.now);
+			return this.started.get();
+		}
+
+		@Override
+		public void close() {
+			this.end.release(CALLS);
+		}
+
 	}
 
 }
