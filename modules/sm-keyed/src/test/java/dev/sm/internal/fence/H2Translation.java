@@ -23,6 +23,9 @@ final class H2Translation {
 	private static final Pattern POSTGRESQL_UPSERT = Pattern.compile(
 			"(?<insert>.*) on conflict \\(.*\\) do update set (?<assignments>.*?)(?: where (?<condition>.*?))?(?: returning (?<columns>.*))?");
 
+	/** Matches the row of a state, and no part of the longer row of a message. */
+	private static final String SEVEN_PARAMETERS = "(?<!\\?, )\\?(, \\?){6}(?!, \\?)";
+
 	/** H2 cannot infer the types of parameters in a derived table. */
 	private static final String STATE_ROW = "cast(? as varchar), cast(? as varchar), cast(? as varchar), "
 			+ "cast(? as varbinary), cast(? as bigint), cast(? as varbinary), cast(? as bigint)";
@@ -39,7 +42,9 @@ final class H2Translation {
 		return translateCatalogQueries(translateUpsert(sql.replaceAll("\\s+", " "))).replace("for share", "for update")
 			.replace("lock in share mode", "for update")
 			.replace(" if(", " casewhen(")
-			.replace("?, ?, ?, ?, ?, ?, ?", STATE_ROW)
+			.replaceAll(" m force index \\(\\w+\\)", "")
+			.replace("delete m from", "delete from")
+			.replaceAll(SEVEN_PARAMETERS, STATE_ROW)
 			.replace("select ? a, ? b, ? c, ? d, ? e, ? f, ? g", "values (" + STATE_ROW + ")");
 	}
 

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 import javax.sql.DataSource;
@@ -80,6 +82,9 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 	InboxShard shard;
 
 	boolean losesNotices;
+
+	/** Completes when the handlers have added the next shards. */
+	CompletableFuture<Boolean> added = CompletableFuture.completedFuture(true);
 
 	private final Map<String, Integer> ownWorkers;
 
@@ -154,6 +159,7 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 
 	void addShard(int id, int count) {
 		this.shard = new InboxShard(id, count, ++this.lastEpoch, this);
+		this.shard.added = this.added;
 		tell(Event.ADD);
 	}
 
@@ -264,6 +270,8 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 
 		private volatile boolean valid = true;
 
+		private CompletionStage<?> added = super.added();
+
 		InboxShard(int id, int count, long epoch, Ticker ticker) {
 			super("orders", Integer.toString(id), epoch, ticker::nanoTime);
 			this.count = count;
@@ -277,6 +285,11 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 		@Override
 		public boolean isValid() {
 			return this.valid;
+		}
+
+		@Override
+		public CompletionStage<?> added() {
+			return this.added;
 		}
 
 		@Override

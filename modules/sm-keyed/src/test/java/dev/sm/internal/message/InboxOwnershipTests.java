@@ -63,6 +63,20 @@ class InboxOwnershipTests extends InboxTestSupport {
 	}
 
 	@Test
+	void nothingIsDeliveredUntilTheShardIsAdded() {
+		declare(Kind.TRANSACTIONAL);
+		this.instance.dropShard();
+		this.instance.added = new CompletableFuture<>();
+		this.instance.addShard();
+		send("a");
+		this.instance.runFor(A_WHILE);
+		assertThat(delivered()).isEmpty();
+		this.instance.added.complete(true);
+		this.instance.runFor(A_MOMENT);
+		assertThat(committed()).containsExactly("a");
+	}
+
+	@Test
 	void instanceWithoutShardsLeavesTheDatabaseAlone() {
 		declare(Kind.AT_LEAST_ONCE);
 		send("a");

@@ -37,6 +37,17 @@ class MessageRetryTests extends InboxTestSupport {
 	}
 
 	@Test
+	void failingMessageIsNotOvertakenByABacklogThatFillsARead() {
+		declare(Kind.TRANSACTIONAL);
+		failAlways("poison");
+		send("poison");
+		this.instance.runDueTasks();
+		send(numbers(110));
+		this.instance.runFor(A_MOMENT);
+		assertThat(delivered()).containsExactly("poison");
+	}
+
+	@Test
 	void backoffDoublesUpToFiveMinutes() {
 		declare(Kind.AT_LEAST_ONCE);
 		failAlways("poison");
