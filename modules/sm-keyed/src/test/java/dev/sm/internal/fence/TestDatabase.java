@@ -211,7 +211,7 @@ public final class TestDatabase extends AbstractDataSource implements AutoClosea
 		}
 	}
 
-	private static Object invoke(Object target, Method method, Object[] arguments) throws Throwable {
+	static Object invoke(Object target, Method method, Object[] arguments) throws Throwable {
 		try {
 			return method.invoke(target, arguments);
 		}
@@ -220,7 +220,7 @@ public final class TestDatabase extends AbstractDataSource implements AutoClosea
 		}
 	}
 
-	private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+	static <T> T proxy(Class<T> type, InvocationHandler handler) {
 		return type.cast(Proxy.newProxyInstance(TestDatabase.class.getClassLoader(), new Class<?>[] { type }, handler));
 	}
 

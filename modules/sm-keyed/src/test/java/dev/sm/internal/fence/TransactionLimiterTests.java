@@ -1,5 +1,6 @@
 package dev.sm.internal.fence;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -14,6 +15,8 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -66,6 +69,66 @@ class TransactionLimiterTests {
 				})))
 			.withMessageContaining("too late");
 		inCall(writes, NOTHING);
+	}
+
+	@Test
+	void transactionThatCannotBeginGivesItsPermitBack() {
+		TransactionTemplate writes = onPoolOf(2);
+		// H2 rejects the statement with which Spring then begins a read-only transaction
+		((JdbcTransactionManager) writes.getTransactionManager()).setEnforceReadOnly(true);
+		writes.setReadOnly(true);
+		assertThatException().isThrownBy(() -> inCall(writes, NOTHING))
+			.withCauseInstanceOf(CannotCreateTransactionException.class);
+		writes.setReadOnly(false);
+		inCall(writes, NOTHING);
+	}
+
+	@Test
+	void listenerThatThrowsAfterTheCommitLeaksNoPermit() {
+		TransactionTemplate writes = onPoolOf(2, new TransactionExecutionListener() {
+
+			@Override
+			public void afterCommit(TransactionExecution transaction, Throwable failure) {
+				throw new IllegalStateException("has committed");
+			}
+
+		});
+		assertThatException().isThrownBy(() -> inCall(writes, NOTHING)).withMessageContaining("has committed");
+		assertThatException().isThrownBy(() -> inCall(writes, NOTHING)).withMessageContaining("has committed");
+	}
+
+	@Test
+	void secondTransactionOfAThreadNeedsAPermitAgain() {
+		TransactionTemplate writes = onPoolOf(2);
+		OtherThread.run(() -> CurrentShard.runFor(new HeldShard("0"), () -> {
+			writes.executeWithoutResult(TransactionStatus::flush);
+			writes.executeWithoutResult((status) -> OtherThread.run(() -> assertNoPermitIsFree(writes)));
+			return null;
+		}));
+	}
+
+	@Test
+	void interruptedThreadGetsAFreePermit() {
+		TransactionTemplate writes = onPoolOf(2);
+		OtherThread.run(() -> {
+			// opens a connection, for which an interrupted thread could not wait
+			writes.executeWithoutResult(TransactionStatus::flush);
+			Thread.currentThread().interrupt();
+			CurrentShard.runFor(new HeldShard("0"), () -> writes.execute((status) -> "begun"));
+		});
+	}
+
+	@Test
+	void managersOfOnePoolShareItsLimit() {
+		this.pool.setJdbcUrl("jdbc:h2:mem:");
+		this.pool.setMaximumPoolSize(2);
+		JdbcTransactionManager first = new JdbcTransactionManager(this.pool);
+		JdbcTransactionManager second = new JdbcTransactionManager(this.pool);
+		TransactionListeners listeners = new TransactionListeners("orders");
+		listeners.listenTo(first);
+		listeners.listenTo(second);
+		inCall(new TransactionTemplate(first),
+				() -> OtherThread.run(() -> assertNoPermitIsFree(new TransactionTemplate(second))));
 	}
 
 	@Test
@@ -138,10 +201,11 @@ class TransactionLimiterTests {
 		}
 	}
 
-	private TransactionTemplate onPoolOf(int size) {
+	private TransactionTemplate onPoolOf(int size, TransactionExecutionListener... listeners) {
 		this.pool.setJdbcUrl("jdbc:h2:mem:");
 		this.pool.setMaximumPoolSize(size);
 		JdbcTransactionManager manager = new JdbcTransactionManager(this.pool);
+		manager.setTransactionExecutionListeners(List.of(listeners));
 		ShortLimit.addTo(manager, this.pool);
 		TransactionTemplate writes = new TransactionTemplate(manager);
 		writes.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);

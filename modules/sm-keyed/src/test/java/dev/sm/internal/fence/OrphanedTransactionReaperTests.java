@@ -1,0 +1,334 @@
+package dev.sm.internal.fence;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+import javax.sql.DataSource;
+
+import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.ManagedShard;
+import dev.sm.shard.Shard;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Which open transactions a shard's next owner ends. {@link FormerTransactionsTests} does
+ * a takeover on real servers.
+ */
+class OrphanedTransactionReaperTests {
+
+	private static final String APPLICATION = "shop";
+
+	/** The shard that moves, as its former owner has it. */
+	private static final Shard MOVED = new HeldShard("moved");
+
+	private static final Shard KEPT = new HeldShard("kept");
+
+	private final OwnedShard received = new OwnedShard(MOVED.id(), 2);
+
+	private TestDatabase database;
+
+	private AdvisoryLockDatabase locks;
+
+	private Instance former;
+
+	private Instance next;
+
+	@AfterEach
+	void close() throws SQLException {
+		this.received.lose();
+		this.next.awaitEndOfSearch();
+		this.database.close();
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "POSTGRESQL", "MYSQL" })
+	void transactionOfTheFormerOwnerIsEndedAndThatOfTheNextOneIsNot(Dialect dialect) throws SQLException {
+		start(dialect);
+		assertThat(this.next.survives(callFor(this.received),
+				() -> assertThat(this.former.survives(callFor(MOVED), this::takeOver)).isFalse()))
+			.isTrue();
+	}
+
+	@Test
+	void transactionOfAnotherServiceWithTheSameShardIdSurvives() throws SQLException {
+		start(Dialect.POSTGRESQL);
+		assertThat(this.former.survives(callFor(new HeldShard("billing", MOVED.id(), 1)), this::takeOver)).isTrue();
+	}
+
+	@Test
+	void transactionOfAnotherApplicationSurvives() throws SQLException {
+		start(Dialect.POSTGRESQL);
+		assertThat(new Instance(this.locks, "other").survives(callFor(MOVED), this::takeOver)).isTrue();
+	}
+
+	@Test
+	void transactionInAnotherCatalogOrSchemaOfTheServerSurvives() throws SQLException {
+		start(Dialect.POSTGRESQL);
+		assertThat(withAnotherResultOf("getCatalog").survives(callFor(MOVED), this::takeOver)).isTrue();
+		assertThat(withAnotherResultOf("getSchema").survives(callFor(MOVED), this::takeOver)).isTrue();
+	}
+
+	@Test
+	void readOnlyTransactionSurvives() throws SQLException {
+		start(Dialect.POSTGRESQL);
+		this.former.fenced.transactions.setReadOnly(true);
+		assertThat(this.former.survives(callFor(MOVED), this::joinTheFenceAndTakeOver)).isTrue();
+	}
+
+	@Test
+	void fencedTransactionOutsideACallIsEnded() throws SQLException {
+		start(Dialect.POSTGRESQL);
+		assertThat(this.former.survives((work) -> this.former.fenced.fence.run(MOVED, work), this::takeOver)).isFalse();
+	}
+
+	@Test
+	void internalTransactionIsEnded() throws SQLException {
+		start(Dialect.POSTGRESQL);
+		Consumer<Runnable> internal = (work) -> this.former.fenced.fence.inInternalTransaction(MOVED, work);
+		assertThat(this.former.survives(internal, this::takeOver)).isFalse();
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "POSTGRESQL", "MYSQL" })
+	void sessionThatHasGoneOnToAnotherShardSinceTheSearchSurvives(Dialect dialect) throws SQLException {
+		start(dialect);
+		AtomicBoolean found = new AtomicBoolean();
+		AtomicBoolean reused = new AtomicBoolean();
+		this.locks.beforeNext(AdvisoryLockDatabase.KILL, (connection) -> {
+			found.set(true);
+			OtherThread.waitUntil(reused::get);
+		});
+		this.former.survives(callFor(MOVED), () -> {
+			this.next.receive(this.received);
+			this.next.searchUntil(found::get);
+		});
+		assertThat(this.former.survives(callFor(KEPT), () -> {
+			reused.set(true);
+			this.next.awaitEndOfSearch();
+		})).isTrue();
+	}
+
+	@Test
+	void instanceThatLosesTheShardDuringItsSearchEndsNothing() throws SQLException {
+		start(Dialect.POSTGRESQL);
+		this.locks.beforeNext(AdvisoryLockDatabase.SEARCH, (connection) -> this.received.lose());
+		assertThat(this.former.survives(callFor(MOVED), this::takeOver)).isTrue();
+	}
+
+	@Test
+	void searchIsRepeatedAfterItsConnectionHasBroken() throws SQLException {
+		start(Dialect.POSTGRESQL);
+		this.locks.beforeNext(AdvisoryLockDatabase.SEARCH, Connection::close);
+		assertThat(this.former.survives(callFor(MOVED), this::takeOver)).isFalse();
+	}
+
+	@Test
+	void searchIsRepeatedAfterTheKillOfASessionThatWasGone() throws SQLException {
+		start(Dialect.MYSQL);
+		this.locks.beforeNext(AdvisoryLockDatabase.KILL, (connection) -> {
+			throw new SQLException("Unknown thread id", "HY000", 1094);
+		});
+		assertThat(this.former.survives(callFor(MOVED), this::takeOver)).isFalse();
+	}
+
+	@Test
+	void searchIsGivenUpIfTheDatabaseForbidsTheKill() throws SQLException {
+		start(Dialect.POSTGRESQL);
+		this.locks.beforeNext(AdvisoryLockDatabase.KILL, (connection) -> {
+			throw new SQLException("permission denied", "42501");
+		});
+		assertThat(this.former.survives(callFor(MOVED), this::takeOver)).isTrue();
+	}
+
+	@Test
+	void jobThatHasJoinedTheFenceGetsNoGracePeriod() throws SQLException {
+		start(Dialect.POSTGRESQL);
+		assertThat(this.former.survives(jobFor(MOVED), this::joinTheFenceAndTakeOver)).isFalse();
+	}
+
+	/** The three jobs share one test, because work counts as slow after a real second. */
+	@Test
+	void jobIsEndedOnlyIfTheAddOrATransactionOfItsShardIsSlow() throws SQLException {
+		start(Dialect.POSTGRESQL);
+		Shard slowAdd = new NeverAddedShard();
+		Shard slowCall = new HeldShard("slow call");
+		assertThat(this.former.survives(jobFor(MOVED), () -> {
+			// a transaction that has ended must not count as a slow one later
+			this.next.survives(callFor(this.received), this.next.fenced::write);
+			int blocksAdd = leaveJobOpen(slowAdd);
+			int blocksCall = leaveJobOpen(slowCall);
+			this.next.receive(this.received);
+			this.next.listeners.shardReceived(slowAdd);
+			this.next.listeners.shardReceived(slowCall);
+			this.next.survives(callFor(slowCall),
+					() -> this.next.searchUntil(() -> !isOpen(blocksAdd) && !isOpen(blocksCall)));
+		})).isTrue();
+	}
+
+	private void start(Dialect dialect) throws SQLException {
+		this.database = new TestDatabase(dialect, FencedInstance.SCHEMA);
+		this.locks = new AdvisoryLockDatabase(this.database);
+		this.former = new Instance(new SingleConnectionDataSource(this.locks.getConnection(), true), APPLICATION);
+		this.next = new Instance(this.locks, APPLICATION);
+		// Two instances may draw the same random number, and then spare each other.
+		if (this.locks.countInstanceNumbers() == 1) {
+			this.next = new Instance(this.locks, APPLICATION);
+		}
+	}
+
+	private Instance withAnotherResultOf(String getter) throws SQLException {
+		Connection connection = this.locks.getConnection();
+		Connection elsewhere = TestDatabase.proxy(Connection.class, (proxy, method,
+				arguments) -> method.getName().equals(getter) ? "staging" : TestDatabase.invoke(connection, method, arguments));
+		return new Instance(new SingleConnectionDataSource(elsewhere, true), APPLICATION);
+	}
+
+	private void takeOver() {
+		this.next.receive(this.received);
+		this.next.awaitEndOfSearch();
+	}
+
+	private void joinTheFenceAndTakeOver() {
+		this.former.fenced.fence.join(MOVED);
+		takeOver();
+	}
+
+	/** Lets a thread of the former owner die in a transaction. Returns its session. */
+	private int leaveJobOpen(Shard shard) {
+		this.former.setTargetDataSource(this.locks);
+		CompletableFuture<Integer> session = new CompletableFuture<>();
+		OtherThread.run(() -> CurrentShard.runJob(shard, () -> {
+			this.former.fenced.transactions.getTransactionManager().getTransaction(null);
+			return session.complete(this.former.session());
+		}));
+		return session.join();
+	}
+
+	private boolean isOpen(int session) {
+		return this.database.admin.queryForList("select session_id from information_schema.sessions", Integer.class)
+			.contains(session);
+	}
+
+	private static Consumer<Runnable> callFor(Shard shard) {
+		return (work) -> CurrentShard.runFor(shard, () -> {
+			work.run();
+			return null;
+		});
+	}
+
+	private static Consumer<Runnable> jobFor(Shard shard) {
+		return (work) -> CurrentShard.runJob(shard, () -> {
+			work.run();
+			return null;
+		});
+	}
+
+	/** An instance is its own data source, so that it sees which thread searches. */
+	private final class Instance extends DelegatingDataSource {
+
+		private final TransactionListeners listeners;
+
+		private final FencedInstance fenced;
+
+		private volatile CompletableFuture<Thread> searcher = new CompletableFuture<>();
+
+		Instance(DataSource target, String application) {
+			super(target);
+			JdbcTransactionManager manager = new JdbcTransactionManager(this);
+			this.listeners = new TransactionListeners(application);
+			this.listeners.listenTo(manager);
+			this.fenced = new FencedInstance(manager);
+			// transactions are marked only after the first search
+			receive(new HeldShard("first"));
+			awaitEndOfSearch();
+		}
+
+		@Override
+		public Connection getConnection() throws SQLException {
+			this.searcher.complete(Thread.currentThread());
+			return super.getConnection();
+		}
+
+		void receive(Shard shard) {
+			this.searcher = new CompletableFuture<>();
+			this.listeners.shardReceived(shard);
+			assertThat(this.searcher).succeedsWithin(OtherThread.TIMEOUT);
+		}
+
+		void awaitEndOfSearch() {
+			searchUntil(() -> !this.searcher.join().isAlive());
+		}
+
+		/** Cuts the pauses between searches short. */
+		void searchUntil(Callable<Boolean> condition) {
+			OtherThread.waitUntil(() -> {
+				LockSupport.unpark(this.searcher.join());
+				return condition.call();
+			});
+		}
+
+		/** Keeps a transaction open during an action, and returns whether it commits. */
+		boolean survives(Consumer<Runnable> scope, Runnable meanwhile) {
+			AtomicBoolean ended = new AtomicBoolean();
+			try {
+				scope.accept(() -> this.fenced.transactions.executeWithoutResult((status) -> {
+					int session = session();
+					meanwhile.run();
+					ended.set(!isOpen(session));
+				}));
+				return true;
+			}
+			catch (RuntimeException ex) {
+				if (!ended.get()) {
+					throw ex;
+				}
+				return false;
+			}
+		}
+
+		int session() {
+			return this.fenced.jdbc.queryForObject("select session_id()", Integer.class);
+		}
+
+	}
+
+	private static final class NeverAddedShard extends ManagedShard {
+
+		NeverAddedShard() {
+			super("orders", "slow add", 2);
+		}
+
+		@Override
+		public CompletionStage<?> added() {
+			return new CompletableFuture<>();
+		}
+
+		@Override
+		public boolean isValid() {
+			return true;
+		}
+
+		@Override
+		public String task() {
+			return null;
+		}
+
+	}
+
+}
