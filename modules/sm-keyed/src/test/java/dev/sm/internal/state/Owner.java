@@ -62,7 +62,7 @@ final class Owner implements Ticker {
 
 	volatile OwnedShard shard;
 
-	private final List<Runnable> tasks = new CopyOnWriteArrayList<>();
+	private final List<PeriodicTask> tasks = new CopyOnWriteArrayList<>();
 
 	private final AtomicLong millis = new AtomicLong();
 
@@ -122,7 +122,11 @@ final class Owner implements Ticker {
 	}
 
 	void runPeriodicTasks() {
-		this.tasks.forEach(Runnable::run);
+		this.tasks.forEach((task) -> task.action().run());
+	}
+
+	void runTasksThatRepeatWithin(Duration time) {
+		this.tasks.stream().filter((task) -> task.interval().compareTo(time) <= 0).forEach((task) -> task.action().run());
 	}
 
 	@Override
@@ -132,7 +136,7 @@ final class Owner implements Ticker {
 
 	@Override
 	public void repeat(Duration interval, Runnable task) {
-		this.tasks.add(task);
+		this.tasks.add(new PeriodicTask(interval, task));
 	}
 
 	@Override
@@ -143,6 +147,9 @@ final class Owner implements Ticker {
 	@Override
 	public void execute(Runnable task) {
 		throw new UnsupportedOperationException();
+	}
+
+	private record PeriodicTask(Duration interval, Runnable action) {
 	}
 
 }

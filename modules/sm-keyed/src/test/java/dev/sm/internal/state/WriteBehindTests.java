@@ -32,6 +32,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 /** Write-behind updates that meet a slow, failed or refused flush. */
 class WriteBehindTests {
 
+	private static final int SMALLEST_BUFFER_BYTES = 16 * 1024 * 1024;
+
 	private final TestDatabase database = new TestDatabase(Dialect.H2, Owner.SCHEMA);
 
 	/** Has no cache, so each read goes to the buffer or the table. */
@@ -54,6 +56,39 @@ class WriteBehindTests {
 		assertRefused(() -> like("late"));
 		this.owner.runPeriodicTasks();
 		assertThat(stored()).containsOnlyKeys("first", "in time");
+	}
+
+	@Test
+	void updateIsWrittenWithinOneInterval() {
+		like("key");
+		this.owner.runTasksThatRepeatWithin(Owner.FLUSH_INTERVAL);
+		assertThat(stored()).containsEntry("key", 1);
+	}
+
+	@Test
+	void updateWaitsForALateFlushOnceTheDatabaseHasRecovered() {
+		like("key");
+		failAFlush();
+		this.owner.runPeriodicTasks();
+		like("key");
+		this.owner.advance(Owner.FLUSH_INTERVAL.multipliedBy(2));
+		Future<Integer> waiting = OtherThread.startWaiting(() -> like("key"));
+		this.owner.runPeriodicTasks();
+		assertThat(waiting).succeedsWithin(OtherThread.TIMEOUT).isEqualTo(3);
+	}
+
+	@Test
+	void fullBufferRefusesUpdatesUntilItIsWritten() {
+		KeyedState<String> texts = this.owner.writeBehind("texts", String.class);
+		String half = "x".repeat(SMALLEST_BUFFER_BYTES / 2);
+		texts.update("first", (none) -> half);
+		failAFlush();
+		// a value that replaces an unwritten one takes its room
+		texts.update("first", (text) -> text + "!");
+		texts.update("second", (none) -> half);
+		assertRefused(() -> like("key"));
+		this.owner.runPeriodicTasks();
+		assertThat(like("key")).isOne();
 	}
 
 	@Test
