@@ -14,14 +14,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 
 import dev.sm.internal.peer.Reply.Outcome;
 import org.apache.hc.core5.io.Closer;
@@ -33,6 +38,7 @@ import org.junit.jupiter.api.condition.OS;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Attacks on the port for calls. None of them may run anything. */
@@ -43,6 +49,9 @@ class CallSecurityTests {
 			"[\"a secret\"]".getBytes(StandardCharsets.UTF_8));
 
 	private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+	/** More than the server allows to be in their handshake at once. */
+	private static final int MANY_STRANGERS = 300;
 
 	private final ExecutorService threads = Executors.newCachedThreadPool();
 
@@ -153,6 +162,44 @@ class CallSecurityTests {
 			.isEqualTo(Outcome.RETURNED);
 		for (Socket socket : silent) {
 			socket.close();
+		}
+	}
+
+	@Test
+	void strangersDisplaceTheOldestStrangerButNoRegisteredInstance() throws IOException {
+		AtomicReference<Executor> executor = new AtomicReference<>(this.threads);
+		Queue<Runnable> handshakes = new ConcurrentLinkedQueue<>();
+		List<Socket> strangers = new ArrayList<>();
+		CallServer flooded = new CallServer(LOOPBACK, 0, this.owner, this.registered::contains,
+				() -> (request) -> Reply.of(Outcome.RETURNED, "served"), (task) -> executor.get().execute(task));
+		flooded.start();
+		RemotePeer peer = peer(this.caller, this.owner, flooded.port());
+		try (Peer.Connection open = peer.connect()) {
+			// The strangers' handshakes are held back, so that none ends by its timeout.
+			executor.set(handshakes::add);
+			for (int i = 0; i < MANY_STRANGERS; i++) {
+				strangers.add(new Socket(LOOPBACK, flooded.port()));
+			}
+			await().until(() -> handshakes.size() == MANY_STRANGERS);
+			Socket oldest = strangers.get(0);
+			oldest.setSoTimeout(20_000);
+			assertThat(oldest.getInputStream().read()).isEqualTo(-1);
+			assertThat(open.exchange(CALL).reason()).isEqualTo("served");
+		}
+		finally {
+			peer.closeAll();
+			strangers.forEach(Closer::closeQuietly);
+			handshakes.forEach(Runnable::run);
+			flooded.close();
+		}
+	}
+
+	@Test
+	void anOlderVersionOfTlsIsRefused() throws IOException {
+		SSLSocketFactory tls = this.caller.socketFactory(this.owner.fingerprint()::equals);
+		try (SSLSocket socket = (SSLSocket) tls.createSocket(LOOPBACK, this.server.port())) {
+			socket.setEnabledProtocols(new String[] { "TLSv1.2" });
+			assertThatIOException().isThrownBy(socket::startHandshake);
 		}
 	}
 
