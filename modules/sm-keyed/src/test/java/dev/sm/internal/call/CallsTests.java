@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -19,6 +21,7 @@ import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.fence.HeldShard;
 import dev.sm.internal.fence.OwnedShard;
 import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.internal.ownership.RunningChange;
 import dev.sm.internal.peer.Peer;
 import dev.sm.internal.peer.Reply;
@@ -39,6 +42,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.security.authentication.TestingAuthenticationToken;
 import org.springframework.security.core.Authentication;
 import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.transaction.reactive.TransactionContextManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static dev.sm.internal.call.TestOwner.TIMEOUT;
@@ -116,6 +120,39 @@ class CallsTests {
 	void callInsideATransactionIsRefused(String key) {
 		assertThatIllegalStateException().isThrownBy(() -> inTransaction(() -> this.shop.where(key, null)))
 			.withMessageContaining("inside a transaction");
+	}
+
+	@Test
+	void callInsideAReactiveTransactionIsRefused() {
+		Mono<Integer> inTransaction = TransactionContextManager.currentContext()
+			.doOnNext((transaction) -> transaction.setActualTransactionActive(true))
+			.then(this.shop.count(REMOTE_KEY))
+			.contextWrite(TransactionContextManager.createTransactionContext());
+		assertThatIllegalStateException().isThrownBy(() -> inTransaction.block(TIMEOUT))
+			.withMessageContaining("inside a transaction");
+		assertThat(this.remote.count).hasValue(0);
+	}
+
+	@Test
+	void startingInstanceServesItsOwnCalls() {
+		AtomicReference<Stage> stage = new AtomicReference<>(Stage.LOADING);
+		Shop starting = this.instances.start("c", new Shop("c"), new Startup(stage::get, () -> stage.set(Stage.CALLING)));
+		assertThat(starting.where("carl", null)).isEqualTo("shard c at c");
+	}
+
+	@Test
+	void callOfAReadyInstanceWaitsUntilItsOwnerIsReady() {
+		AtomicReference<Stage> stage = new AtomicReference<>(Stage.CALLING);
+		this.instances.start("c", new Shop("c"), new Startup(stage::get, () -> stage.set(Stage.CALLING)));
+		List<Outcome> outcomes = new CopyOnWriteArrayList<>();
+		this.instances.route("c", () -> (request) -> {
+			Reply reply = this.instances.peer("c").exchange(request);
+			outcomes.add(reply.outcome());
+			stage.set(Stage.READY);
+			return reply;
+		});
+		this.shop.where("carl", null);
+		assertThat(outcomes).containsExactly(Outcome.NOT_HERE, Outcome.RETURNED);
 	}
 
 	@Test

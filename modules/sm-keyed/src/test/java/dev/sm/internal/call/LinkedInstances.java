@@ -36,9 +36,17 @@ final class LinkedInstances implements AutoCloseable {
 	}
 
 	<T> T start(String name, T target, Duration timeout) {
+		return start(name, target, TestOwner.settings(timeout, CONCURRENCY, () -> Stage.READY));
+	}
+
+	<T> T start(String name, T target, Startup startup) {
+		return start(name, target, new Calls.Settings(TIMEOUT, CONCURRENCY, false, getClass().getClassLoader(), startup));
+	}
+
+	private <T> T start(String name, T target, Calls.Settings settings) {
+		Duration timeout = settings.timeout();
 		KeyedBean<T> bean = new KeyedBean<>(target, () -> this.calls.get(name));
 		ServedShards shards = new ServedShards(Map.of(KeyedBean.SERVICE, timeout));
-		Calls.Settings settings = TestOwner.settings(timeout, CONCURRENCY, () -> Stage.READY);
 		this.served.put(name, shards);
 		this.calls.put(name, new Calls(bean.methods, shards, new RunningCalls(timeout, CONCURRENCY), settings,
 				ObservationRegistry.NOOP, new KeyTraffic(() -> 0), (notice) -> {
