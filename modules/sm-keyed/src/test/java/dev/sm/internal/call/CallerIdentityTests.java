@@ -87,7 +87,8 @@ class CallerIdentityTests {
 	@ParameterizedTest
 	@MethodSource("logins")
 	void monoAndStreamSeeTheUserOfTheirSubscriber(String expected, Authentication user) {
-		Context subscriber = ReactiveSecurityContextHolder.withSecurityContext(Mono.just(new SecurityContextImpl(user)));
+		Context subscriber = ReactiveSecurityContextHolder
+			.withSecurityContext(Mono.just(new SecurityContextImpl(user)));
 		assertThat(this.shop.whoSubscribes(KEY).contextWrite(subscriber).block(TIMEOUT)).isEqualTo(expected);
 		assertThat(this.shop.whoWatches(KEY).contextWrite(subscriber).blockLast(TIMEOUT)).isEqualTo(expected);
 	}
@@ -167,7 +168,8 @@ class CallerIdentityTests {
 	}
 
 	private static CallContext contextWith(Object bean) {
-		return new CallContext(new StaticListableBeanFactory(Map.of("bean", bean)), new ValueMapper(JsonMapper.shared()));
+		return new CallContext(new StaticListableBeanFactory(Map.of("bean", bean)),
+				new ValueMapper(JsonMapper.shared()));
 	}
 
 	private static Authentication user(String name) {

@@ -136,7 +136,8 @@ class CallsTests {
 	@Test
 	void startingInstanceServesItsOwnCalls() {
 		AtomicReference<Stage> stage = new AtomicReference<>(Stage.LOADING);
-		Shop starting = this.instances.start("c", new Shop("c"), new Startup(stage::get, () -> stage.set(Stage.CALLING)));
+		Shop starting = this.instances.start("c", new Shop("c"),
+				new Startup(stage::get, () -> stage.set(Stage.CALLING)));
 		assertThat(starting.where("carl", null)).isEqualTo("shard c at c");
 	}
 

@@ -51,8 +51,7 @@ class KeyedProxyTests {
 	void callIsSentAfterItsAuthorizationAndBeforeItsTransactionBegins() {
 		int orderOfTransactions = Ordered.LOWEST_PRECEDENCE;
 		assertThat(this.losesEachAnswer.getOrder()).isStrictlyBetween(
-				AuthorizationManagerBeforeMethodInterceptor.preAuthorize().getOrder(),
-				orderOfTransactions);
+				AuthorizationManagerBeforeMethodInterceptor.preAuthorize().getOrder(), orderOfTransactions);
 	}
 
 	@ParameterizedTest

@@ -40,7 +40,8 @@ final class LinkedInstances implements AutoCloseable {
 	}
 
 	<T> T start(String name, T target, Startup startup) {
-		return start(name, target, new Calls.Settings(TIMEOUT, CONCURRENCY, false, getClass().getClassLoader(), startup));
+		return start(name, target,
+				new Calls.Settings(TIMEOUT, CONCURRENCY, false, getClass().getClassLoader(), startup));
 	}
 
 	private <T> T start(String name, T target, Calls.Settings settings) {

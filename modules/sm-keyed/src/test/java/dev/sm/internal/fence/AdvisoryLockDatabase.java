@@ -47,8 +47,8 @@ public final class AdvisoryLockDatabase extends DelegatingDataSource {
 	}
 
 	public static Integer holderOf(Connection connection, String name) {
-		return DataAccessUtils
-			.singleResult(on(connection).queryForList("select pid from named_locks where name = ?", Integer.class, name));
+		return DataAccessUtils.singleResult(
+				on(connection).queryForList("select pid from named_locks where name = ?", Integer.class, name));
 	}
 
 	private static JdbcTemplate on(Connection connection) {

@@ -194,8 +194,9 @@ class OrphanedTransactionReaperTests {
 
 	private Instance withAnotherResultOf(String getter) throws SQLException {
 		Connection connection = this.locks.getConnection();
-		Connection elsewhere = TestDatabase.proxy(Connection.class, (proxy, method,
-				arguments) -> method.getName().equals(getter) ? "staging" : TestDatabase.invoke(connection, method, arguments));
+		Connection elsewhere = TestDatabase.proxy(Connection.class,
+				(proxy, method, arguments) -> method.getName().equals(getter) ? "staging"
+						: TestDatabase.invoke(connection, method, arguments));
 		return new Instance(new SingleConnectionDataSource(elsewhere, true), APPLICATION);
 	}
 

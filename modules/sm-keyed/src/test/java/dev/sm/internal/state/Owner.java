@@ -126,7 +126,9 @@ final class Owner implements Ticker {
 	}
 
 	void runTasksThatRepeatWithin(Duration time) {
-		this.tasks.stream().filter((task) -> task.interval().compareTo(time) <= 0).forEach((task) -> task.action().run());
+		this.tasks.stream()
+			.filter((task) -> task.interval().compareTo(time) <= 0)
+			.forEach((task) -> task.action().run());
 	}
 
 	@Override

@@ -26,7 +26,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** Which entries an operation on one of Spring's caches reaches, and how long they live. */
+/**
+ * Which entries an operation on one of Spring's caches reaches, and how long they live.
+ */
 class CacheEntriesTests {
 
 	private static final String CACHE = "books";
@@ -43,8 +45,8 @@ class CacheEntriesTests {
 
 	private static final int MAX_VALUE_BYTES = 100;
 
-	private final ManualPool pool = new ManualPool((settings) -> settings.timeout(Duration.ofSeconds(20))
-		.values(new ValueSettings(MAX_VALUE_BYTES, null)));
+	private final ManualPool pool = new ManualPool(
+			(settings) -> settings.timeout(Duration.ofSeconds(20)).values(new ValueSettings(MAX_VALUE_BYTES, null)));
 
 	private final PoolCacheWriter writer = writerOf(this.pool);
 
@@ -159,7 +161,8 @@ class CacheEntriesTests {
 	@Test
 	void callerDoesNotContinueOnTheThreadThatReadsResponses() {
 		ManualNode.DelayedCommand get = this.pool.first().delayNext(NodeCommand.Get.class);
-		CompletableFuture<Thread> caller = this.writer.retrieve(CACHE, KEY).thenApply((value) -> Thread.currentThread());
+		CompletableFuture<Thread> caller = this.writer.retrieve(CACHE, KEY)
+			.thenApply((value) -> Thread.currentThread());
 		runOnEventLoop(get::deliver);
 		assertThat(caller).succeedsWithin(Duration.ofSeconds(10)).isNotInstanceOf(ResponseThread.class);
 	}

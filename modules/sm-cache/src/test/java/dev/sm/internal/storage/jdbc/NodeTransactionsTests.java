@@ -41,7 +41,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** Commands and sweeps that meet another client's transaction, or cannot commit, on H2. */
+/**
+ * Commands and sweeps that meet another client's transaction, or cannot commit, on H2.
+ */
 class NodeTransactionsTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -172,7 +174,9 @@ class NodeTransactionsTests {
 		return id;
 	}
 
-	/** Commits the other transaction once the work waits for it, and returns the result. */
+	/**
+	 * Commits the other transaction once the work waits for it, and returns the result.
+	 */
 	private <R> R behindTheOther(CompletionStage<R> work) {
 		CompletableFuture<R> result = work.toCompletableFuture();
 		await().until(() -> result.isDone() || isASessionBlocked());
