@@ -17,10 +17,10 @@ import org.springframework.test.context.bean.override.mockito.MockitoBean;
 
 import static org.mockito.Mockito.verify;
 
+@Tag("full")
 // tag::test[]
 @SmTest(value = Orders.class, participants = 2)
 @SpringBootTest(classes = OrdersTests.Database.class)
-@Tag("full")
 class OrdersTests {
 
 	@MockitoBean

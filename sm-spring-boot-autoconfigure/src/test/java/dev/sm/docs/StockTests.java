@@ -24,9 +24,9 @@ import static org.mockito.Mockito.doAnswer;
 
 @SpringBootTest(
 		classes = { StockTests.Database.class, Stock.class, MailQueue.class, OldEvents.class, TenantAccessor.class })
+@Tag("full")
 // tag::test[]
 @AutoConfigureInboxes
-@Tag("full")
 class StockTests {
 
 	@Test

@@ -4,6 +4,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.routing.SmCallsAutoConfiguration;
 import dev.sm.backplane.Broadcasts;
 import dev.sm.backplane.ClientConnections;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,8 @@ class SmBackplaneAutoConfigurationTests {
 	private final AtomicReference<String> storedPrice = new AtomicReference<>("old");
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmBackplaneAutoConfiguration.class))
+		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmCallsAutoConfiguration.class,
+				SmBackplaneAutoConfiguration.class))
 		.withBean(CaffeineCacheManager.class, () -> new CaffeineCacheManager("prices"))
 		.withBean(Prices.class, this.storedPrice)
 		.withPropertyValues("spring.application.name=" + UUID.randomUUID(), "sm.coordination.type=local",

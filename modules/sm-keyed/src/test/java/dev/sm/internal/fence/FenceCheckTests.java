@@ -140,6 +140,23 @@ class FenceCheckTests {
 	}
 
 	@Test
+	void joinFencesTheOpenTransactionOfEachDatabase() throws SQLException {
+		try (TestDatabase archive = new TestDatabase(Dialect.H2, FencedInstance.SCHEMA)) {
+			JdbcTransactionManager outer = new JdbcTransactionManager(this.database);
+			JdbcTransactionManager inner = new JdbcTransactionManager(archive);
+			JdbcFencedTransactions both = new JdbcFencedTransactions(List.of(outer, inner), outer,
+					FencedInstance.SCHEMA, OtherThread.TIMEOUT);
+			assertNotHeld(() -> new TransactionTemplate(outer).executeWithoutResult((first) -> {
+				assertNotHeld(() -> new TransactionTemplate(inner).executeWithoutResult((second) -> {
+					both.join(this.shard);
+					this.shard.lose();
+				}));
+				this.instance.write();
+			}));
+		}
+	}
+
+	@Test
 	void withoutAPrimaryManagerWorkNeedsATransactionOfItsCaller() {
 		JdbcTransactionManager first = new JdbcTransactionManager(this.database);
 		JdbcTransactionManager second = new JdbcTransactionManager(this.database.pool());

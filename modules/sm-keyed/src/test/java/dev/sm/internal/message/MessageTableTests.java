@@ -137,6 +137,12 @@ class MessageTableTests {
 	}
 
 	@Test
+	void readThatSkipsLockedTimersReturnsNoneBeforeItIsDue() {
+		schedule("timer", NOW + 1);
+		assertThat(this.reader.readUnlockedTimers(INBOX, KEY, NO_LIMIT, NOW)).isEmpty();
+	}
+
+	@Test
 	void noWriteChangesATimerOfTheSameNameInAnotherServiceInboxOrKey() {
 		insertForeignRows("timer");
 		List<Map<String, Object>> foreign = allRows();

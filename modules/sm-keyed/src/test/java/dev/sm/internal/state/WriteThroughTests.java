@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.TransactionTimedOutException;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -241,6 +242,20 @@ class WriteThroughTests {
 		this.database.failNext(Step.WRITE);
 		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> append("c"));
 		assertThat(objects.invoke("key", first::equals)).isFalse();
+	}
+
+	@Test
+	void liveObjectThatHasCopiedAnUncommittedRowOfTheApplicationGoesWithTheRollback() {
+		JdbcTemplate jdbc = new JdbcTemplate(this.database);
+		jdbc.execute("create table stock as select 5 items");
+		KeyedObjects<Integer> stock = this.owner.live("stock",
+				(key) -> jdbc.queryForObject("select items from stock", Integer.class), Duration.ofDays(1));
+		this.owner.transactions.executeWithoutResult((status) -> {
+			jdbc.update("update stock set items = 0");
+			assertThat(stock.invoke("key", Integer::intValue)).isZero();
+			status.setRollbackOnly();
+		});
+		assertThat(stock.invoke("key", Integer::intValue)).isEqualTo(5);
 	}
 
 	@Test

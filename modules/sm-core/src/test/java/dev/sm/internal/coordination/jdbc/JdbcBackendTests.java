@@ -147,6 +147,18 @@ class JdbcBackendTests {
 		assertThat(key()).isEqualTo(before);
 	}
 
+	@Test
+	void cleanupRemovesTheRowsOfKeysThatWereDeletedLongAgoAndKeepsOldKeys() {
+		this.backend.commit(Transaction.builder().put("/deleted", "v").build(), DISTANT);
+		this.backend.commit(Transaction.builder().delete("/deleted").build(), DISTANT);
+		// A cleanup runs at round revisions.
+		long round = 1024 * 1000;
+		this.otherInstance.update("update sm_store set revision = ?", (key().revision() / round + 2) * round - 1);
+		this.backend.commit(Transaction.builder().put("/new", "v").build(), DISTANT);
+		assertThat(this.otherInstance.queryForObject("select count(*) from sm_key", Integer.class)).isEqualTo(2);
+		assertThat(key()).isNotNull();
+	}
+
 	/**
 	 * A second try would fail its own compare, and report an applied write as refused.
 	 */

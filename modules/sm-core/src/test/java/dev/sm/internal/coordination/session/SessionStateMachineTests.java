@@ -189,6 +189,13 @@ class SessionStateMachineTests {
 	}
 
 	@Test
+	void shorterTimeToLiveThatTheStoreGrantsLimitsTheValidity() {
+		this.machine.on(new SessionEvent.Start(), START);
+		this.machine.on(new SessionEvent.Opened("s1", Duration.ofSeconds(2), START), START);
+		assertThat(this.machine.session().orElseThrow().validAt(START + 2 * SECOND)).isFalse();
+	}
+
+	@Test
 	void sessionThatOpensAfterTheStopIsClosedAgain() {
 		this.machine.on(new SessionEvent.Start(), START);
 		this.machine.on(new SessionEvent.Stop(), START);

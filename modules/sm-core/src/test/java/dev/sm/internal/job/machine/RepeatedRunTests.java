@@ -307,12 +307,17 @@ class RepeatedRunTests extends ScriptedJobs {
 
 	@Test
 	void nextOwnerStartsNoRunBeforeItsTakeoverIsStored() {
+		Ownership former = newOwner();
+		complete(expectRun());
+		former.handOff();
+		pass(PERIOD);
+		// After this short run, the next one would start without a write of its own.
 		Instance owner = new Instance().own("b").instance;
 		complete(expectRun());
 		pass(MOMENT);
-		owner.writeLatency = ofSeconds(1);
+		owner.writeLatency = MOMENT;
 		owner.own(KEY.shard());
-		pass(owner.writeLatency.plus(MOMENT));
+		pass(owner.writeLatency.plus(MOMENT.dividedBy(2)));
 		owner.canWrite = false;
 		expectNoRunFor(PERIOD.dividedBy(2));
 	}
