@@ -43,15 +43,16 @@
     <module>modules/sm-spring-cloud</module>
     <module>sm-spring-boot-autoconfigure</module>
     <module>sm-spring-boot-starter</module>
-    <module>sample-app</module>
     <module>docs/examples/secured</module>
+    <module>sample-app</module>
   </modules>
 
   <properties>
     <!-- a placeholder: whoever publishes sets it once, here (CONTRIBUTING.md) -->
     <sm.project.url>https://example.org/sm</sm.project.url>
-    <!-- Test classes run in so many processes at once. Each process warms up anew, so a small module sets fewer. -->
-    <test.forks>2</test.forks>
+    <!-- A module's tests run in so many processes. Maven builds two modules at once (.mvn/maven.config), and each
+         process warms up anew, so only a module that all others wait for sets more. -->
+    <test.forks>1</test.forks>
     <!-- the short tests spend much of their time on loading classes; the profile 'full' verifies their bytecode -->
     <test.verification>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verification>
     <!-- two lines for each test class would be most of the output; failed tests are listed anyway -->
@@ -247,6 +248,7 @@
       <id>full</id>
       <properties>
         <excludedGroups>nightly</excludedGroups>
+        <test.forks>2</test.forks>
         <test.verification>-Xverify:remote</test.verification>
         <!-- a long build shows its progress -->
         <surefire.printSummary>true</surefire.printSummary>

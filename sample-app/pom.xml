@@ -144,6 +144,11 @@
           </execution>
         </executions>
       </plugin>
+      <!-- this module's tests end last, so it prints how many ran -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -11,6 +11,10 @@
   <name>sm core</name>
   <description>Ownership of shards, handlers, jobs, the placement of keys, and coordination through a database or Redis</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.springframework.boot</groupId>
