@@ -152,7 +152,7 @@ class JdbcBackendTests {
 		this.backend.commit(Transaction.builder().put("/deleted", "v").build(), DISTANT);
 		this.backend.commit(Transaction.builder().delete("/deleted").build(), DISTANT);
 		// A cleanup runs at round revisions.
-		long round = 1024 * 1000;
+		long round = 1_000_000;
 		this.otherInstance.update("update sm_store set revision = ?", (key().revision() / round + 2) * round - 1);
 		this.backend.commit(Transaction.builder().put("/new", "v").build(), DISTANT);
 		assertThat(this.otherInstance.queryForObject("select count(*) from sm_key", Integer.class)).isEqualTo(2);
