@@ -192,7 +192,8 @@ class SessionStateMachineTests {
 	void shorterTimeToLiveThatTheStoreGrantsLimitsTheValidity() {
 		this.machine.on(new SessionEvent.Start(), START);
 		this.machine.on(new SessionEvent.Opened("s1", Duration.ofSeconds(2), START), START);
-		assertThat(this.machine.session().orElseThrow().validAt(START + 2 * SECOND)).isFalse();
+		this.machine.on(new SessionEvent.Renewed("s1", START + SECOND), START + SECOND);
+		assertThat(this.machine.session().orElseThrow().validAt(START + 3 * SECOND)).isFalse();
 	}
 
 	@Test

@@ -315,11 +315,9 @@ class RepeatedRunTests extends ScriptedJobs {
 		Instance owner = new Instance().own("b").instance;
 		complete(expectRun());
 		pass(MOMENT);
-		owner.writeLatency = MOMENT;
 		owner.own(KEY.shard());
-		pass(owner.writeLatency.plus(MOMENT.dividedBy(2)));
-		owner.canWrite = false;
-		expectNoRunFor(PERIOD.dividedBy(2));
+		expectRun();
+		assertThat(storedProgress().handedOver()).as("a crash would look like a handoff").isFalse();
 	}
 
 	/** Ends the process of a run, and returns the shard at its next owner. */
