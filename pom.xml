@@ -366,6 +366,8 @@
                   <exclude>dev.sm.autoconfigure.properties</exclude>
                   <exclude>dev.sm.backplane</exclude>
                   <exclude>dev.sm.coordination</exclude>
+                  <exclude>dev.sm.event.MigrationPhase</exclude>
+                  <exclude>dev.sm.event.OperatorLog</exclude>
                   <exclude>dev.sm.storage</exclude>
                   <exclude>dev.sm.testkit.CoordinationStoreContractTests</exclude>
                   <exclude>dev.sm.testkit.NodeMigrationContractTests</exclude>

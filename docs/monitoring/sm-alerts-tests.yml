@@ -28,7 +28,7 @@ tests:
           - exp_labels: { severity: critical, instance: b }
             exp_annotations:
               summary: "b cannot reach 1 of the other instances for calls"
-              description: "Its log and its health indicator 'sm' name their addresses. Check the firewall, and 'sm.calls.address' of those instances."
+              description: "Its log and its health indicator 'sm' name their addresses. Check the firewall, and 'sm.peers.address' of those instances."
       - eval_time: 6m
         alertname: SmJobFailing
         exp_alerts:
@@ -116,11 +116,11 @@ tests:
       - { series: 'sm_call_seconds_count{job="shop", method="carts.add", outcome="success"}', values: '0+480x10' }
       - { series: 'sm_call_seconds_count{job="shop", method="carts.add", outcome="not-executed"}', values: '0+60x10' }
       - { series: 'sm_call_seconds_count{job="shop", method="carts.add", outcome="unknown"}', values: '0+60x10' }
-      - { series: 'sm_calls_slow{job="shop"}', values: '300x10' }
+      - { series: 'sm_call_slow{job="shop"}', values: '300x10' }
       # neither the application's own exceptions nor one bad minute fire an alert
       - { series: 'sm_call_seconds_count{job="calm", method="bids.add", outcome="exception"}', values: '0+600x10' }
       - { series: 'sm_call_seconds_count{job="calm", method="bids.add", outcome="unknown"}', values: '0x4 300x5' }
-      - { series: 'sm_calls_slow{job="calm"}', values: '0x4 300 0x4' }
+      - { series: 'sm_call_slow{job="calm"}', values: '0x4 300 0x4' }
     alert_rule_test:
       - eval_time: 10m
         alertname: SmCallsSlow

@@ -165,7 +165,7 @@ class Instance(Host):
             self.nft("table ip sidecar {\nchain arriving {\ntype nat hook prerouting priority -100\niifname eth0 tcp dport 7600 redirect to :17600\n}\n}\n")
             run("ip", "-n", self.name, "-b", "-", stdin="rule add ipproto tcp sport 7600 lookup 100\nroute add local default dev lo table 100\n")
         if proxy == "mapping":
-            args.append(f"--sm.calls.address={self.ip}:17600")
+            args.append(f"--sm.peers.address={self.ip}:17600")
         if proxy:
             self.start_proxy()
         self.process = self.spawn("java", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", f"-XX:{archive}={lab.archive}", *shlex.split(os.environ.get("JAVA_OPTIONS", "")),

@@ -308,7 +308,7 @@ def peer_cut_one_way(t, lab):
 @scenario()
 def wrong_address(t, lab):
     """A fourth instance joins. It is told to publish an address that nobody reaches."""
-    new = Instance(lab, "--sm.calls.address=10.78.0.1:7600").await_ready("/readinessState")
+    new = Instance(lab, "--sm.peers.address=10.78.0.1:7600").await_ready("/readinessState")
     t.fault()
     t.offsets[new] = 0
     t.heal(lambda: t.facts.update(stop_seconds=new.terminate()), after=45)

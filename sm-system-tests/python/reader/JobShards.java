@@ -5,9 +5,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
-import dev.sm.handler.OnShardLoad;
 import dev.sm.handler.OnShardPrepare;
 import dev.sm.handler.ShardHandler;
+import dev.sm.handler.ShardLoad;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
@@ -34,7 +34,7 @@ class JobShards {
 		this.jobs.remove(shard.id()).stop();
 	}
 
-	@OnShardLoad
+	@ShardLoad
 	double load(Shard shard) {
 		return this.jobs.get(shard.id()).rowsPerSecond();
 	}

@@ -48,7 +48,7 @@ spec:
             - name: http
               containerPort: 8080
             # only the other pods connect to it, so the Service leaves it out
-            - name: calls
+            - name: peers
               containerPort: 7600
             - name: raft
               containerPort: 7400

@@ -52,7 +52,7 @@ spec:
           ports:
             - name: http
               containerPort: 8080
-            - name: calls
+            - name: peers
               containerPort: 7600
           env:
             # Without socketTimeout, a read hangs for hours if the database's host is lost.
@@ -142,17 +142,17 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: auction-calls
+  name: auction-peers
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
   selector:
     app: auction
   ports:
-    - name: calls
+    - name: peers
       appProtocol: tcp
       port: 7600
-      targetPort: calls
+      targetPort: peers
 ---
 # Anyone may ask for the page, but only the instances may call each other. If your namespace denies egress, allow
 # 7600, the database and DNS there too.

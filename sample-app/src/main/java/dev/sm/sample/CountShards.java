@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
-import dev.sm.handler.OnShardLoad;
 import dev.sm.handler.ShardHandler;
+import dev.sm.handler.ShardLoad;
 import dev.sm.sample.chaos.ShardEvents;
 import dev.sm.shard.Shard;
 
@@ -50,7 +50,7 @@ class CountShards {
 		this.events.ifAvailable((events) -> events.dropped(shard));
 	}
 
-	@OnShardLoad
+	@ShardLoad
 	double load(Shard shard) {
 		ShardCounts counts = this.owned.get(shard.id());
 		return (counts != null) ? counts.size() : 0;

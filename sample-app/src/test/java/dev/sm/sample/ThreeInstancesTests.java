@@ -138,7 +138,7 @@ class ThreeInstancesTests {
 			.stream()
 			.map((participant) -> participant.id())
 			.filter((id) -> manager.assignment()
-				.ownerOf(shard.id())
+				.ownerOfShard(shard.id())
 				.filter((owner) -> !owner.participantId().equals(id))
 				.isPresent())
 			.findFirst()

@@ -101,7 +101,7 @@ public final class DatabaseCost {
 		for (int number = 1; number <= count; number++) {
 			instances.add(new SpringApplicationBuilder(Instance.class, bean).web(WebApplicationType.NONE)
 				.properties("spring.main.banner-mode=off", "logging.level.root=warn", "sm.service=" + service,
-						"spring.application.name=" + service, "sm.participant.id=p" + number, "sm.calls.port=0",
+						"spring.application.name=" + service, "sm.participant.id=p" + number, "sm.peers.port=0",
 						"sm.coordination.type=jdbc", "sm.jdbc.initialize-schema=always", "database=" + this.url)
 				.run(arguments));
 		}

@@ -38,7 +38,7 @@ class ConfigurationMetadataTests {
 			"sm.coordination.jdbc.data-source", "sm.coordination.jdbc.poll-interval", "sm.coordination.raft.data-dir",
 			"sm.coordination.raft.http.token", "sm.coordination.raft.id", "sm.coordination.raft.ssl.bundle",
 			"sm.coordination.type", "sm.participant.address", "sm.participant.id", "sm.participant.max-shards",
-			"sm.participant.tags", "sm.pushgateway.gateways", "sm.calls.port", "sm.calls.address",
+			"sm.participant.tags", "sm.pushgateway.gateways", "sm.peers.port", "sm.peers.address",
 			"sm.load-balancer.services", "sm.shards.services", "sm.shards.program.url", "sm.state.cache-size",
 			"sm.messages.concurrency", "sm.messages.inboxes", "sm.backplane.caches.names");
 

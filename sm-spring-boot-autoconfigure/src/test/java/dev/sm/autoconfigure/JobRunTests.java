@@ -149,7 +149,7 @@ class JobRunTests {
 			assertThat(jobs.status("Results.fenced").lastFailure()).isNull();
 			assertThat(results.mdc).containsEntry("sm.job", "Results.fenced").containsEntry("sm.shard", "0");
 			assertThat(results.observed.getAllKeyValues()).extracting((pair) -> pair.getKey() + "=" + pair.getValue())
-				.contains("sm.job=Results.fenced", "sm.shard=0");
+				.contains("sm.job=Results.fenced", "shard=0");
 		});
 	}
 

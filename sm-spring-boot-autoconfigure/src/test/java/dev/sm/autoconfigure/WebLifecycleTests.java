@@ -78,7 +78,7 @@ public class WebLifecycleTests {
 		ShardRouter router = this.context.getBean(ShardRouter.class);
 		URI address = URI.create("http://127.0.0.1:" + port());
 		Awaitility.await()
-			.untilAsserted(() -> assertThat(router.ownerOf("0").map(ShardOwner::address)).contains(address));
+			.untilAsserted(() -> assertThat(router.ownerOfShard("0").map(ShardOwner::address)).contains(address));
 	}
 
 	@Test

@@ -116,7 +116,7 @@ class AlertRulesTests {
 
 		this.processes.kill("P2");
 		awaitAlerts("SmInstanceLost");
-		this.processes.start("P2", "--server.port=" + this.ports.get("P2"), "--sm.calls.address=127.0.0.1:1");
+		this.processes.start("P2", "--server.port=" + this.ports.get("P2"), "--sm.peers.address=127.0.0.1:1");
 		awaitAlerts("SmPeerUnreachable");
 		this.processes.kill("P2");
 		start("P2");

@@ -61,7 +61,7 @@ class BackplaneGuideTests {
 		return new SpringApplicationBuilder(Application.class)
 			.properties("test.backplane=true", "spring.application.name=backplane-guide",
 					"spring.cloud.consul.enabled=false", "spring.main.web-application-type=none", "server.port=0",
-					"server.address=127.0.0.1", "sm.coordination.type=local", "sm.calls.port=0",
+					"server.address=127.0.0.1", "sm.coordination.type=local", "sm.peers.port=0",
 					"spring.cache.cache-names=prices",
 					"spring.config.import=file:../docs/examples/snippets/config/backplane-caches.yml")
 			.run(arguments);
@@ -125,7 +125,7 @@ class BackplaneGuideTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "--sm.calls.port=-1", "--spring.main.lazy-initialization=true" })
+	@ValueSource(strings = { "--sm.peers.port=-1", "--spring.main.lazy-initialization=true" })
 	void oneInstanceCachesFromItsStartAndAfterAPause(String setting) {
 		try (ConfigurableApplicationContext alone = application("--spring.application.name=backplane-alone", setting)) {
 			Prices prices = alone.getBean(Prices.class);
@@ -143,8 +143,8 @@ class BackplaneGuideTests {
 		try (RedisServerFixture redis = RedisServerFixture.start()) {
 			assertThatException()
 				.isThrownBy(() -> application("--sm.coordination.type=redis", "--spring.data.redis.url=" + redis.url(),
-						"--sm.calls.port=-1"))
-				.withStackTraceContaining("'sm.calls.port' is -1, but the application has sm-backplane");
+						"--sm.peers.port=-1"))
+				.withStackTraceContaining("'sm.peers.port' is -1, but the application has sm-backplane");
 		}
 	}
 

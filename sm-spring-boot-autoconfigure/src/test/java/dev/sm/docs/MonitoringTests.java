@@ -84,7 +84,7 @@ class MonitoringTests {
 			.web(WebApplicationType.NONE)
 			.run("--spring.application.name=orders", "--spring.cloud.consul.enabled=false", "--sm.shards.count=2",
 					"--sm.cache.pools.default.nodes.n1.url=memory:", "--database=jdbc:h2:mem:monitoring",
-					"--sm.calls.port=0", "--server.address=127.0.0.1")) {
+					"--sm.peers.port=0", "--server.address=127.0.0.1")) {
 			context.getBean(ShardedTemplate.class).set("a", "b");
 			PrometheusMeterRegistry registry = context.getBean(PrometheusMeterRegistry.class);
 			context.getBean(Handler.class).order("ada");

@@ -14,10 +14,10 @@ import dev.sm.cache.ShardedTemplate;
 import dev.sm.call.ShardKey;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
-import dev.sm.handler.OnShardLoad;
 import dev.sm.handler.OnShardPrepare;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
+import dev.sm.handler.ShardLoad;
 import dev.sm.job.ShardScheduled;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
@@ -341,7 +341,7 @@ class SimulatedBeansTests {
 			at("add");
 		}
 
-		@OnShardLoad
+		@ShardLoad
 		double load(Shard shard) {
 			return at("load").length();
 		}

@@ -3,6 +3,8 @@ package dev.sm.event;
 /**
  * Phase of a migration, which moves keys between the nodes of a cache pool. All instances
  * pass through the phases together, so that they agree on where a key is.
+ * <p>
+ * Unstable: the phases follow an internal protocol, so any release may change them.
  */
 public enum MigrationPhase {
 

@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Log of operators' actions. Thread-safe.
+ * <p>
+ * Unstable: any release may change this type. To record the actions, listen for
+ * {@link OperatorAction} events.
  */
 @FunctionalInterface
 public interface OperatorLog {

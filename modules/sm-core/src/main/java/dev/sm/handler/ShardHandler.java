@@ -18,7 +18,7 @@ import org.springframework.stereotype.Component;
  * sm calls the {@link OnShardAdd} method when this instance gains a shard, and the
  * {@link OnShardDrop} method when it loses it. {@link OnShardPrepare} can get a shard
  * ready beforehand. These calls never overlap for one shard. Those for different shards
- * run in parallel, on threads of sm. An {@link OnShardLoad} method tells sm how busy each
+ * run in parallel, on threads of sm. A {@link ShardLoad} method tells sm how busy each
  * shard is.
  * <p>
  * Component scanning finds a class with this annotation. If a {@code @Bean} method

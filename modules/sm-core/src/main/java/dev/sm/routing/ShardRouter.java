@@ -44,7 +44,7 @@ public interface ShardRouter {
 	 * @param shardId the shard
 	 * @return its owner, if it has one
 	 */
-	Optional<ShardOwner> ownerOf(String shardId);
+	Optional<ShardOwner> ownerOfShard(String shardId);
 
 	/**
 	 * Returns the owner of a key's fixed shard.
@@ -52,8 +52,8 @@ public interface ShardRouter {
 	 * @return the owner, if the shard has one
 	 * @throws IllegalStateException if the service has no fixed shards
 	 */
-	default Optional<ShardOwner> ownerFor(String key) {
-		return ownerOf(shardFor(key));
+	default Optional<ShardOwner> ownerOfKey(String key) {
+		return ownerOfShard(shardFor(key));
 	}
 
 	/**

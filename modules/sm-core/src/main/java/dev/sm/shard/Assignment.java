@@ -25,7 +25,7 @@ public record Assignment(long generation, Map<String, Ownership> owners) {
 	 * @param shardId the shard
 	 * @return its owner, if it has one
 	 */
-	public Optional<Ownership> ownerOf(String shardId) {
+	public Optional<Ownership> ownerOfShard(String shardId) {
 		return Optional.ofNullable(this.owners.get(shardId));
 	}
 

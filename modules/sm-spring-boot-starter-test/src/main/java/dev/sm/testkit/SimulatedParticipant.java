@@ -414,7 +414,7 @@ public final class SimulatedParticipant {
 			Map<String, Double> loads = new TreeMap<>();
 			for (Shard shard : shards) {
 				try {
-					double load = watch("@OnShardLoad", shard, () -> this.callback.load(shard));
+					double load = watch("@ShardLoad", shard, () -> this.callback.load(shard));
 					if (!Double.isNaN(load)) {
 						loads.put(shard.id(), load);
 					}

@@ -60,7 +60,7 @@ public final class IdleBenchmark {
 				instances.add(instance);
 				instance.start(jvm.small()
 					.command(Launches.arguments(database, "--spring.data.redis.port=" + redis,
-							"--spring.main.keep-alive=true", "--server.address=127.0.0.1", "--sm.calls.port=0",
+							"--spring.main.keep-alive=true", "--server.address=127.0.0.1", "--sm.peers.port=0",
 							"--sm.participant.id=" + instance)));
 			}
 			instances.forEach(IdleBenchmark::awaitStart);

@@ -105,7 +105,7 @@ public final class Throughput {
 		return new ProcessBuilder(Jvm.of(PollingInstance.class)
 			.with("-Xmx1g")
 			.command(List.of(scheduler.getName(), "--instance=" + instance, "--spring.datasource.url=" + url,
-					"--spring.application.name=poller", "--sm.calls.port=0",
+					"--spring.application.name=poller", "--sm.peers.port=0",
 					"--sm.enabled=" + (scheduler != DbScheduler.class), "--sm.jdbc.initialize-schema=always")))
 			.redirectErrorStream(true)
 			.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))

@@ -80,7 +80,7 @@ final class CallBenchmark {
 		List<String> arguments = new ArrayList<>(List.of("--server.address=127.0.0.1",
 				"--server.tomcat.max-keep-alive-requests=-1", "--spring.main.banner-mode=off",
 				"--logging.level.root=error", "--spring.application.name=calls", "--spring.datasource.url=" + url,
-				"--sm.coordination.type=jdbc", "--sm.jdbc.initialize-schema=always", "--sm.calls.port=0"));
+				"--sm.coordination.type=jdbc", "--sm.jdbc.initialize-schema=always", "--sm.peers.port=0"));
 		arguments.addAll(List.of(more));
 		return Jvm.of(Application.class, (library) -> !library.matches(UNUSED_LIBRARIES))
 			.with("-Xms512m", "-Xmx512m")

@@ -45,7 +45,7 @@ final class KeyCountingBenchmark {
 		long turn = ((args.length > 0) ? Long.parseLong(args[0]) : 1000) * 1_000_000;
 		ApplicationContext context = SpringApplication.run(Application.class, "--spring.application.name=calls",
 				"--spring.main.web-application-type=none", "--spring.main.banner-mode=off",
-				"--logging.level.root=error", "--sm.coordination.type=local", "--sm.calls.port=0");
+				"--logging.level.root=error", "--sm.coordination.type=local", "--sm.peers.port=0");
 		Echo echo = context.getBean(Echo.class);
 		echo.echo("returns once a shard is held");
 		Consumer<String> counting = counting(context);

@@ -319,7 +319,7 @@ public final class BacklogBenchmark implements AutoCloseable {
 			this.instances.add(new SpringApplicationBuilder(BacklogApplication.class).web(web)
 				.initializers((context) -> context.getBeanFactory().registerSingleton("listener", listener))
 				.run("--spring.application.name=backlog", "--spring.datasource.url=" + url,
-						"--sm.calls.timeout=" + PATIENCE, "--sm.jdbc.initialize-schema=always", "--sm.calls.port=0",
+						"--sm.calls.timeout=" + PATIENCE, "--sm.jdbc.initialize-schema=always", "--sm.peers.port=0",
 						"--server.address=127.0.0.1", "--server.port=0",
 						"--management.endpoints.web.exposure.include=inboxes",
 						"--sm.messages.inboxes.mails.concurrency=" + LISTENERS,

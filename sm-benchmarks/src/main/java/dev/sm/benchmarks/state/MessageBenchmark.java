@@ -121,7 +121,7 @@ public final class MessageBenchmark {
 	private Running start(boolean owns) {
 		Running running = new Running(SpringApplication.run(MessageApplication.class,
 				"--spring.main.web-application-type=none", "--spring.application.name=messages",
-				"--spring.datasource.url=" + this.url, "--sm.jdbc.initialize-schema=always", "--sm.calls.port=0",
+				"--spring.datasource.url=" + this.url, "--sm.jdbc.initialize-schema=always", "--sm.peers.port=0",
 				"--sm.participant.id=" + (owns ? "owner" : "sender"), "--sm.participant.enabled=" + owns,
 				"--spring.main.banner-mode=off", "--logging.level.root=warn"));
 		if (owns) {

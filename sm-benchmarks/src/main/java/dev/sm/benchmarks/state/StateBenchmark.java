@@ -60,7 +60,7 @@ public class StateBenchmark {
 					new Class<?>[] { StateBenchmark.class, Jpa.class })) {
 				try (ConfigurableApplicationContext context = new SpringApplication(sources).run(
 						"--spring.main.web-application-type=none", "--spring.application.name=accounts",
-						"--spring.datasource.url=" + url, "--sm.jdbc.initialize-schema=always", "--sm.calls.port=0",
+						"--spring.datasource.url=" + url, "--sm.jdbc.initialize-schema=always", "--sm.peers.port=0",
 						"--spring.main.banner-mode=off", "--logging.level.root=warn")) {
 					run(context.getBean(Accounts.class), Stream.of(args).map(Integer::valueOf).toList());
 				}

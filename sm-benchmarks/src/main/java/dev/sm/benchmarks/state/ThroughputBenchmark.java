@@ -288,7 +288,7 @@ public final class ThroughputBenchmark {
 	private static ConfigurableApplicationContext start(String url, boolean owns) {
 		return SpringApplication.run(ThroughputApplication.class, "--spring.main.web-application-type=none",
 				"--spring.application.name=throughput", "--spring.datasource.url=" + url,
-				"--sm.jdbc.initialize-schema=always", "--sm.calls.port=0", "--server.address=127.0.0.1",
+				"--sm.jdbc.initialize-schema=always", "--sm.peers.port=0", "--server.address=127.0.0.1",
 				// two are kept for the idle inboxes, so the busy one gets a lone inbox's
 				// seven
 				"--sm.messages.concurrency=9", "--sm.participant.enabled=" + owns, "--spring.main.banner-mode=off",

@@ -84,7 +84,7 @@ public final class SmMetricsAutoConfiguration {
 	/** The timer of calls cannot tell a slow call from a future that waits by design. */
 	@Bean
 	MeterBinder smCallMetrics(KeyTraffic traffic) {
-		return Gauge.builder("sm.calls.slow", traffic, (each) -> (double) each.report().calls().slow())
+		return Gauge.builder("sm.call.slow", traffic, (each) -> (double) each.report().calls().slow())
 			.description("Calls from this instance in the last minute that took a second or more")::register;
 	}
 

@@ -21,6 +21,7 @@ import org.springframework.util.StringUtils;
  * @param participant This instance as a participant that can own shards.
  * @param shards Shards of the application's service and of further services.
  * @param balance Distribution of shards over participants.
+ * @param peers Connections between the instances.
  * @param calls Calls of methods that have a key.
  * @param jobs Scheduled jobs.
  * @param state State for each key.
@@ -38,6 +39,7 @@ public record SmProperties(@DefaultValue("true") boolean enabled, @Nullable Stri
 		@NestedConfigurationProperty @DefaultValue ParticipantProperties participant,
 		@NestedConfigurationProperty @DefaultValue ShardsProperties shards,
 		@NestedConfigurationProperty @DefaultValue BalanceProperties balance,
+		@NestedConfigurationProperty @DefaultValue PeersProperties peers,
 		@NestedConfigurationProperty @DefaultValue CallsProperties calls,
 		@NestedConfigurationProperty @DefaultValue JobsProperties jobs,
 		@NestedConfigurationProperty @DefaultValue StateProperties state,

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-import dev.sm.autoconfigure.properties.CallsProperties;
+import dev.sm.autoconfigure.properties.PeersProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.routing.SmCallsAutoConfiguration.Declarations;
 import dev.sm.call.OwnerUnavailableException;
@@ -137,16 +137,16 @@ final class CallsLifecycle implements SmartLifecycle, Notifier, Peers {
 		SmProperties properties = this.context.getBean(SmProperties.class);
 		ShardingRuntime runtime = this.context.getBean(ShardingRuntime.class);
 		boolean sharedStore = !this.context.getBean(StoreDescription.class).local();
-		if (Objects.equals(properties.calls().port(), -1)) {
+		if (Objects.equals(properties.peers().port(), -1)) {
 			if (sharedStore && !services().isEmpty()) {
 				throw new StartFailureException(
-						"'sm.calls.port' is -1, but the application has sm-backplane, which reaches the other instances only through that port.",
-						"Remove 'sm.calls.port'.");
+						"'sm.peers.port' is -1, but the application has sm-backplane, which reaches the other instances only through that port.",
+						"Remove 'sm.peers.port'.");
 			}
 			if (!declarations.all().isEmpty()) {
 				throw new StartFailureException(
-						"'sm.calls.port' is -1, but the application has keyed methods, whose calls need that port.",
-						"Remove 'sm.calls.port'.");
+						"'sm.peers.port' is -1, but the application has keyed methods, whose calls need that port.",
+						"Remove 'sm.peers.port'.");
 			}
 		}
 		else if (hasKeyedWork()) {
@@ -215,7 +215,8 @@ final class CallsLifecycle implements SmartLifecycle, Notifier, Peers {
 	}
 
 	private PeerDirectory.Settings peerSettings(SmProperties properties, Set<String> keyedServices) {
-		CallsProperties calls = properties.calls();
+		PeersProperties peers = properties.peers();
+		Duration timeout = properties.calls().timeout();
 		Environment environment = this.context.getEnvironment();
 		String service = properties.determineService(environment);
 		JobRuntime jobs = this.context.getBean(JobRuntime.class);
@@ -233,10 +234,10 @@ final class CallsLifecycle implements SmartLifecycle, Notifier, Peers {
 			// The store is local to this JVM, so only other application contexts in it
 			// can call, and the port need not be reachable from outside.
 			InetAddress loopback = InetAddress.getLoopbackAddress();
-			return new PeerDirectory.Settings(service, keyedServices, features, loopback, calls.port(),
-					List.of(loopback.getHostAddress()), null, calls.timeout(), sessionTtl, crashListener);
+			return new PeerDirectory.Settings(service, keyedServices, features, loopback, peers.port(),
+					List.of(loopback.getHostAddress()), null, timeout, sessionTtl, crashListener);
 		}
-		String address = Objects.requireNonNullElse(calls.address(), "");
+		String address = Objects.requireNonNullElse(peers.address(), "");
 		int colon = address.lastIndexOf(':');
 		List<String> hosts = (colon > 0) ? List.of(address.substring(0, colon))
 				: ParticipantAddress.hosts(properties.participant().address(), environment);
@@ -244,9 +245,8 @@ final class CallsLifecycle implements SmartLifecycle, Notifier, Peers {
 		// Behind a proxy it is often 127.0.0.1, where no other host could connect.
 		InetAddress bound = hosts.equals(ParticipantAddress.hosts(null, environment))
 				? Binder.get(environment).bind("server.address", InetAddress.class).orElse(null) : null;
-		return new PeerDirectory.Settings(service, keyedServices, features, bound, calls.port(), hosts,
-				(colon > 0) ? Integer.valueOf(address.substring(colon + 1)) : null, calls.timeout(), sessionTtl,
-				crashListener);
+		return new PeerDirectory.Settings(service, keyedServices, features, bound, peers.port(), hosts,
+				(colon > 0) ? Integer.valueOf(address.substring(colon + 1)) : null, timeout, sessionTtl, crashListener);
 	}
 
 	@Override

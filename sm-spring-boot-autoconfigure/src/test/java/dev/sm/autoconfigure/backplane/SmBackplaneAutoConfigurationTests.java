@@ -29,7 +29,7 @@ class SmBackplaneAutoConfigurationTests {
 		.withBean(CaffeineCacheManager.class, () -> new CaffeineCacheManager("prices"))
 		.withBean(Prices.class, this.storedPrice)
 		.withPropertyValues("spring.application.name=" + UUID.randomUUID(), "sm.coordination.type=local",
-				"sm.calls.port=0", "sm.backplane.caches.names=prices");
+				"sm.peers.port=0", "sm.backplane.caches.names=prices");
 
 	@Test
 	void applicationGetsBroadcastsAndClientConnections() {

@@ -111,7 +111,7 @@ class SmPropertiesTests {
 			"sm.coordination.start-timeout | 0s", "sm.participant.id | a b", "sm.participant.address | http://",
 			"sm.participant.address | not a uri", "sm.participant.weight | -1", "sm.participant.max-shards | -1",
 			"sm.participant.zone | a/b", "sm.participant.tags | a,/", "sm.participant.stop-delay | -1s",
-			"sm.calls.timeout | 0s", "sm.calls.port | 70000", "sm.calls.address | host", "sm.shards.count | -1",
+			"sm.calls.timeout | 0s", "sm.peers.port | 70000", "sm.peers.address | host", "sm.shards.count | -1",
 			"sm.shards.count | 100001", "sm.shards.handler-timeout | 0s", "sm.shards.services.other.count | -1",
 			"sm.shards.services.other.handler-timeout | 0s", "sm.shards.refresh-interval | 0s",
 			"sm.balance.max-moves-in-flight | 0", "sm.balance.tolerance | 1.1", "sm.balance.tolerance | -1",

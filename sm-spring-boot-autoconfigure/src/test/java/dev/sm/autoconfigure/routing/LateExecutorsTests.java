@@ -41,7 +41,7 @@ class LateExecutorsTests {
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmCallsAutoConfiguration.class,
 				TaskExecutionAutoConfiguration.class))
-		.withPropertyValues("sm.service=" + UUID.randomUUID(), "sm.calls.port=0",
+		.withPropertyValues("sm.service=" + UUID.randomUUID(), "sm.peers.port=0",
 				"spring.task.execution.pool.core-size=1", "spring.task.execution.shutdown.await-termination=true")
 		.withBean(PortService.class, () -> this.service);
 

@@ -35,7 +35,7 @@ public final class Instances implements AutoCloseable {
 			.registerShutdownHook(false)
 			.properties("spring.application.name=shop", "spring.main.banner-mode=off",
 					"spring.main.web-application-type=none", "server.port=0", "server.address=127.0.0.1",
-					"sm.calls.port=0", "sm.shards.count=" + SHARDS, "sm.participant.id=" + id,
+					"sm.peers.port=0", "sm.shards.count=" + SHARDS, "sm.participant.id=" + id,
 					"sm.coordination.prefix=" + this.prefix)
 			.properties(properties)
 			.run();

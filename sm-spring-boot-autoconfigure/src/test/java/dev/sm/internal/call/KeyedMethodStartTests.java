@@ -48,7 +48,7 @@ class KeyedMethodStartTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmCallsAutoConfiguration.class))
-		.withPropertyValues("sm.service=" + UUID.randomUUID(), "sm.shards.count=2", "sm.calls.port=0");
+		.withPropertyValues("sm.service=" + UUID.randomUUID(), "sm.shards.count=2", "sm.peers.port=0");
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """

@@ -58,7 +58,7 @@ class UnreachableOwnerTests {
 	@Test
 	void anOwnerWithAWrongAddressIsReportedAndEvacuated(CapturedOutput output) {
 		ConfigurableApplicationContext a = start("a");
-		ConfigurableApplicationContext b = start("b", "sm.calls.address=127.0.0.1:1");
+		ConfigurableApplicationContext b = start("b", "sm.peers.address=127.0.0.1:1");
 		await().atMost(TIMEOUT).until(() -> health(b).getStatus().equals(Status.DOWN));
 		Instances.awaitEven(a);
 
@@ -79,7 +79,7 @@ class UnreachableOwnerTests {
 
 	@Test
 	void withoutARouteCallsFailAtOnceAndOnlyTheOwnerIsReady(CapturedOutput output) {
-		String[] noRoute = { "sm.calls.address=127.0.0.1:1", "sm.calls.timeout=10m",
+		String[] noRoute = { "sm.peers.address=127.0.0.1:1", "sm.calls.timeout=10m",
 				"sm.coordination.session-ttl=10m" };
 		ConfigurableApplicationContext a = start("a", noRoute);
 		Instances.awaitEven(a);
@@ -98,7 +98,7 @@ class UnreachableOwnerTests {
 
 	@Test
 	void aCallStopsWaitingForAnUnreachableOwnerThatKeepsItsShards() {
-		Instances.awaitEven(start("a", "sm.calls.address=127.0.0.1:1"));
+		Instances.awaitEven(start("a", "sm.peers.address=127.0.0.1:1"));
 		assertFailsBeforeItsTimeout(
 				start("b", "sm.participant.enabled=false", "sm.calls.timeout=10m", "sm.coordination.session-ttl=4s"));
 	}
@@ -117,8 +117,8 @@ class UnreachableOwnerTests {
 		try (TcpProxyFixture firewall = TcpProxyFixture.start(port)) {
 			ConfigurableApplicationContext a = start("a");
 			ConfigurableApplicationContext b = start("b");
-			ConfigurableApplicationContext c = start("c", "sm.calls.port=" + port,
-					"sm.calls.address=127.0.0.1:" + firewall.port());
+			ConfigurableApplicationContext c = start("c", "sm.peers.port=" + port,
+					"sm.peers.address=127.0.0.1:" + firewall.port());
 			Instances.awaitEven(a, b, c);
 			String key = Instances.keyOwnedBy(c);
 			assertThat(a.getBean(Echo.class).echo(key)).isEqualTo(key);
@@ -137,7 +137,7 @@ class UnreachableOwnerTests {
 	void withoutKeyedMethodsAnUnreachablePeerIsNoFault(CapturedOutput output) {
 		List<Class<?>> beans = List.of(Handler.class, Distant.class);
 		ConfigurableApplicationContext a = this.instances.start("a", beans);
-		ConfigurableApplicationContext b = this.instances.start("b", beans, "sm.calls.address=127.0.0.1:1");
+		ConfigurableApplicationContext b = this.instances.start("b", beans, "sm.peers.address=127.0.0.1:1");
 		await().atMost(TIMEOUT).until(() -> output.getAll().contains("cannot reach"));
 		assertThat(output.getAll().lines().filter((line) -> line.contains("cannot reach"))).singleElement()
 			.asString()
@@ -149,10 +149,10 @@ class UnreachableOwnerTests {
 
 	@Test
 	void aClosedPortIsAllowedOnlyWithoutKeyedMethods(CapturedOutput output) {
-		Instances.awaitEven(this.instances.start("a", List.of(Handler.class, Distant.class), "sm.calls.port=-1"));
+		Instances.awaitEven(this.instances.start("a", List.of(Handler.class, Distant.class), "sm.peers.port=-1"));
 		assertThat(output).doesNotContain("listens for the others");
-		assertThatException().isThrownBy(() -> start("b", "sm.calls.port=-1"))
-			.withStackTraceContaining("'sm.calls.port' is -1, but the application has keyed methods");
+		assertThatException().isThrownBy(() -> start("b", "sm.peers.port=-1"))
+			.withStackTraceContaining("'sm.peers.port' is -1, but the application has keyed methods");
 	}
 
 	private ConfigurableApplicationContext start(String id, String... properties) {

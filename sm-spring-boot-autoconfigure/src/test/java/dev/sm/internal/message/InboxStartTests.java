@@ -93,7 +93,7 @@ class InboxStartTests {
 
 			@Override
 			public boolean supportsContext(Observation.Context context) {
-				return context.getName().startsWith("sm.message");
+				return context.getName().startsWith("sm.inbox");
 			}
 
 			@Override

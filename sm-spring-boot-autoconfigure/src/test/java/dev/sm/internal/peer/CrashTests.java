@@ -47,7 +47,7 @@ class CrashTests {
 	private ApplicationProcesses start(String feature, String... names) throws Exception {
 		ApplicationProcesses processes = new ApplicationProcesses(Application.class, this.directory,
 				"--feature=" + feature, "--spring.application.name=crashes", "--sm.coordination.type=jdbc",
-				"--sm.coordination.session-ttl=10m", "--sm.shards.count=6", "--sm.calls.port=0",
+				"--sm.coordination.session-ttl=10m", "--sm.shards.count=6", "--sm.peers.port=0",
 				"--server.address=127.0.0.1", "--logging.level." + Lifelines.class.getName() + "=debug");
 		processes.jdbc().sql("create table journal (instance varchar(10), what varchar(100))").update();
 		for (String name : names) {

@@ -51,7 +51,7 @@ final class Participant implements AutoCloseable {
 		Options options = bed.options;
 		this.jar = options.jar();
 		this.arguments.addAll(List.of("--server.port=" + this.port, "--server.address=" + this.site.host(),
-				"--sample.import=none", "--sm.calls.timeout=8s", "--sm.calls.port=0", "--sm.participant.id=" + id,
+				"--sample.import=none", "--sm.calls.timeout=8s", "--sm.peers.port=0", "--sm.participant.id=" + id,
 				"--sm.coordination.prefix=/chaos", "--sm.coordination.session-ttl=" + options.ttl().toSeconds() + "s",
 				"--sm.shards.count=" + options.shards(), "--sm.shards.ownership=" + options.ownership(),
 				"--sm.participant.stop-delay=0s", "--sm.balance.recovery-grace=0s",

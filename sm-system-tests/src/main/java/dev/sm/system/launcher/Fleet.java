@@ -115,7 +115,7 @@ public final class Fleet implements AutoCloseable {
 
 	private void launch(Instance instance) {
 		List<String> all = new ArrayList<>(this.arguments);
-		all.addAll(List.of("--server.address=127.0.0.1", "--server.port=" + instance.port(), "--sm.calls.port=0",
+		all.addAll(List.of("--server.address=127.0.0.1", "--server.port=" + instance.port(), "--sm.peers.port=0",
 				"--sm.participant.id=" + instance.process()));
 		instance.process().start(this.jvm.command(all));
 	}

@@ -56,7 +56,7 @@ final class ClassArchive {
 		Path classes = directory.resolve("training.classes");
 		Path written = directory.resolve("training.jsa");
 		Jvm training = this.application.with("-XX:DumpLoadedClassList=" + classes, "-Dspring.context.exit=onRefresh",
-				"-Dserver.address=127.0.0.1", "-Dsm.calls.port=0");
+				"-Dserver.address=127.0.0.1", "-Dsm.peers.port=0");
 		Jvm dump = new Jvm(this.application.options(), List.of("-cp", String.join(File.pathSeparator, this.jars)))
 			.with("-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-XX:SharedArchiveFile=" + written);
 		try (ServerProcess process = new ServerProcess("training", directory)) {

@@ -15,7 +15,7 @@ record PageController(ShardRouter router) {
 
 	@GetMapping("/rooms/{room}")
 	View view(@PathVariable String room, Principal player) {
-		return new View(player.getName(), this.router.ownerFor(room).map(ShardOwner::participantId).orElse("nobody"));
+		return new View(player.getName(), this.router.ownerOfKey(room).map(ShardOwner::participantId).orElse("nobody"));
 	}
 
 	record View(String player, String owner) {

@@ -67,7 +67,7 @@ class AuctionController {
 
 	/** Only for the page to show. Calls find the owner by themselves. */
 	private String ownerOf(String item) {
-		return this.router.ownerFor(item).map(ShardOwner::participantId).orElse("nobody");
+		return this.router.ownerOfKey(item).map(ShardOwner::participantId).orElse("nobody");
 	}
 
 	record View(Auction auction, String owner) {

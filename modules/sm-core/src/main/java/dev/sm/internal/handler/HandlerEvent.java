@@ -6,9 +6,9 @@ import java.util.UUID;
 
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
-import dev.sm.handler.OnShardLoad;
 import dev.sm.handler.OnShardPrepare;
 import dev.sm.handler.ShardIds;
+import dev.sm.handler.ShardLoad;
 import dev.sm.shard.Shard;
 
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -25,7 +25,7 @@ enum HandlerEvent {
 
 	DROP(OnShardDrop.class),
 
-	LOAD(OnShardLoad.class),
+	LOAD(ShardLoad.class),
 
 	IDS(ShardIds.class);
 

@@ -68,7 +68,7 @@ final class JobRunner {
 			Observation observation = Observation.createNotStarted("sm.job.run", this.observations)
 				.contextualName("job " + this.method.name())
 				.lowCardinalityKeyValue(JOB_KEY, this.method.name())
-				.highCardinalityKeyValue(SHARD_KEY, run.shard().id());
+				.highCardinalityKeyValue("shard", run.shard().id());
 			return observe(run, observation.start());
 		}
 		catch (RuntimeException | Error ex) {

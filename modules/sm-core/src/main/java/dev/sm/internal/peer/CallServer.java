@@ -100,7 +100,7 @@ final class CallServer implements AutoCloseable {
 				return listen(host, port + 1, lastPort);
 			}
 			throw new UncheckedIOException("The port " + port + " for other instances cannot be opened ("
-					+ ex.getMessage() + "). Set 'sm.calls.port' to a free one", ex);
+					+ ex.getMessage() + "). Set 'sm.peers.port' to a free one", ex);
 		}
 	}
 

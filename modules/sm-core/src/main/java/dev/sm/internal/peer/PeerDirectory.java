@@ -235,7 +235,7 @@ public final class PeerDirectory implements AutoCloseable {
 		}
 		else if (unreachable) {
 			logger.warn("This instance cannot reach {} for calls ({}). If that one is running, let this host "
-					+ "connect to that port, or correct its 'sm.calls.address'", peer, reason);
+					+ "connect to that port, or correct its 'sm.peers.address'", peer, reason);
 		}
 		else if (failure == null) {
 			logger.info("This instance reaches {} again", peer);

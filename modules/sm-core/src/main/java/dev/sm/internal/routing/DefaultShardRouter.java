@@ -71,7 +71,7 @@ public final class DefaultShardRouter implements ShardRouter {
 	}
 
 	@Override
-	public Optional<ShardOwner> ownerOf(String shardId) {
+	public Optional<ShardOwner> ownerOfShard(String shardId) {
 		Ownership ownership = this.manager.assignment().owners().get(shardId);
 		return this.manager.describe()
 			.participants()

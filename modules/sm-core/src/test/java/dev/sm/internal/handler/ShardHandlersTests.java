@@ -7,9 +7,9 @@ import java.util.function.Supplier;
 
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
-import dev.sm.handler.OnShardLoad;
 import dev.sm.handler.OnShardPrepare;
 import dev.sm.handler.ShardHandler;
+import dev.sm.handler.ShardLoad;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.start.StartFailureException;
 import dev.sm.shard.Shard;
@@ -304,7 +304,7 @@ class ShardHandlersTests {
 			this.calls.add("drop");
 		}
 
-		@OnShardLoad
+		@ShardLoad
 		public double load(Shard shard) {
 			return 3;
 		}
@@ -396,7 +396,7 @@ class ShardHandlersTests {
 	@ShardHandler
 	static class ReturnsDouble extends Base {
 
-		@OnShardLoad
+		@ShardLoad
 		double load() {
 			return 5;
 		}
@@ -406,7 +406,7 @@ class ShardHandlersTests {
 	@ShardHandler
 	static class ReturnsLong extends Base {
 
-		@OnShardLoad
+		@ShardLoad
 		long load() {
 			return 5;
 		}
@@ -416,7 +416,7 @@ class ShardHandlersTests {
 	@ShardHandler
 	static class ReturnsInt extends Base {
 
-		@OnShardLoad
+		@ShardLoad
 		int load() {
 			return 5;
 		}
@@ -426,7 +426,7 @@ class ShardHandlersTests {
 	@ShardHandler
 	static class ReturnsNumber extends Base {
 
-		@OnShardLoad
+		@ShardLoad
 		Number load() {
 			return 5L;
 		}
@@ -491,7 +491,7 @@ class ShardHandlersTests {
 	@ShardHandler
 	static class LoadReturnsText extends Base {
 
-		@OnShardLoad
+		@ShardLoad
 		String load() {
 			return "5";
 		}

@@ -67,14 +67,15 @@ class DefaultShardRouterTests {
 	@Test
 	void ownerHasAddressAndEpoch() {
 		this.manager.own("7", "p1", 12).participant("p1", "http://host:8080");
-		assertThat(router(64).ownerOf("7")).contains(new ShardOwner("7", "p1", URI.create("http://host:8080"), 12));
+		assertThat(router(64).ownerOfShard("7"))
+			.contains(new ShardOwner("7", "p1", URI.create("http://host:8080"), 12));
 	}
 
 	@Test
 	void ownerOfAKeyIsTheOwnerOfItsShard() {
 		ShardRouter router = router(64);
 		this.manager.own(router.shardFor("lodash"), "p2", 3).participant("p2", null);
-		assertThat(router.ownerFor("lodash")).hasValueSatisfying((owner) -> {
+		assertThat(router.ownerOfKey("lodash")).hasValueSatisfying((owner) -> {
 			assertThat(owner.participantId()).isEqualTo("p2");
 			assertThat(owner.address()).isNull();
 		});
@@ -82,22 +83,22 @@ class DefaultShardRouterTests {
 
 	@Test
 	void shardWithoutOwnerHasNone() {
-		assertThat(router(64).ownerOf("7")).isEmpty();
+		assertThat(router(64).ownerOfShard("7")).isEmpty();
 	}
 
 	@Test
 	void participantThatIsGoneOwnsNothing() {
 		this.manager.own("7", "p1", 12).participant("p2", null);
-		assertThat(router(64).ownerOf("7")).isEmpty();
+		assertThat(router(64).ownerOfShard("7")).isEmpty();
 	}
 
 	@Test
 	void laterAssignmentIsSeen() {
 		ShardRouter router = router(64);
 		this.manager.own("7", "p1", 12).participant("p1", null);
-		router.ownerOf("7");
+		router.ownerOfShard("7");
 		this.manager.own("7", "p2", 13).participant("p2", "http://other");
-		assertThat(router.ownerOf("7")).hasValueSatisfying((owner) -> {
+		assertThat(router.ownerOfShard("7")).hasValueSatisfying((owner) -> {
 			assertThat(owner.participantId()).isEqualTo("p2");
 			assertThat(owner.address()).isEqualTo(URI.create("http://other"));
 		});
@@ -106,7 +107,7 @@ class DefaultShardRouterTests {
 	@Test
 	void addressThatIsNoUriIsNone() {
 		this.manager.own("7", "p1", 12).participant("p1", "not a uri");
-		assertThat(router(64).ownerOf("7")).hasValueSatisfying((owner) -> assertThat(owner.address()).isNull());
+		assertThat(router(64).ownerOfShard("7")).hasValueSatisfying((owner) -> assertThat(owner.address()).isNull());
 	}
 
 	@Test

@@ -34,14 +34,14 @@ class StoreAwayTests {
 			runtime.start(null);
 			ShardRouter router = new DefaultShardRouter(runtime.manager("orders"), Map.of("orders", 4));
 			Awaitility.await().until(() -> runtime.manager("orders").held().size() == 4);
-			Awaitility.await().until(() -> router.ownerOf("3").isPresent());
-			ShardOwner owner = router.ownerOf("3").orElseThrow();
+			Awaitility.await().until(() -> router.ownerOfShard("3").isPresent());
+			ShardOwner owner = router.ownerOfShard("3").orElseThrow();
 
 			store.cut();
 			Awaitility.await().until(() -> !runtime.status().valid());
 
 			assertThat(runtime.manager("orders").held()).isEmpty();
-			assertThat(router.ownerOf("3")).contains(owner);
+			assertThat(router.ownerOfShard("3")).contains(owner);
 			store.join();
 		}
 	}

@@ -278,7 +278,7 @@ final class CallClient {
 		}
 		if (owner.isKnownUnreachable()) {
 			return Reply.of(Outcome.REFUSED, owner + " cannot be reached. Keyed methods need a connection between the"
-					+ " instances: let this host connect to that port, or correct that one's 'sm.calls.address'");
+					+ " instances: let this host connect to that port, or correct that one's 'sm.peers.address'");
 		}
 		// A failure to connect proves that nothing has run. After that, a failure leaves
 		// open whether the request has arrived.

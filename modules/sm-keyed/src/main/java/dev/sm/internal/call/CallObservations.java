@@ -70,7 +70,7 @@ final class CallObservations {
 					// A placeholder until the call ends. Prometheus needs the same tag
 					// keys on all meters of a name, also on those of running calls.
 					.lowCardinalityKeyValue("outcome", "none")
-					.highCardinalityKeyValue("sm.shard", shardId)
+					.highCardinalityKeyValue("shard", shardId)
 					.start();
 	}
 

@@ -34,7 +34,7 @@ final class MessageObservations {
 		SenderContext<Map<String, String>> context = new SenderContext<>(
 				(carrier, name, value) -> trace.put(name, value));
 		context.setCarrier(trace);
-		observation("sm.message.send", "send ", to.inbox(), context)
+		observation("sm.inbox.send", "send ", to.inbox(), context)
 			.observe(() -> write.accept(TraceHeaders.write(trace)));
 	}
 
@@ -46,9 +46,9 @@ final class MessageObservations {
 	Observation startRun(String inbox, List<StoredMessage> messages, Shard shard) {
 		ReceiverContext<String> context = new ReceiverContext<>(TraceHeaders::read);
 		context.setCarrier((messages.size() == 1) ? messages.get(0).headers() : "");
-		return observation("sm.message.run", "handle ", inbox, context).highCardinalityKeyValue("sm.shard", shard.id())
-			.highCardinalityKeyValue("sm.message", messages.get(0).id())
-			.highCardinalityKeyValue("sm.batch.size", Integer.toString(messages.size()))
+		return observation("sm.inbox.run", "handle ", inbox, context).highCardinalityKeyValue("shard", shard.id())
+			.highCardinalityKeyValue("message", messages.get(0).id())
+			.highCardinalityKeyValue("batch.size", Integer.toString(messages.size()))
 			.start();
 	}
 

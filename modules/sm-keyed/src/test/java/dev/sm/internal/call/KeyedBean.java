@@ -69,7 +69,7 @@ final class KeyedBean<T> {
 		}
 
 		@Override
-		public Optional<ShardOwner> ownerOf(String shardId) {
+		public Optional<ShardOwner> ownerOfShard(String shardId) {
 			throw new UnsupportedOperationException();
 		}
 

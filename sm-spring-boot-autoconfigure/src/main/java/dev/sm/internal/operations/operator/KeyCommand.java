@@ -54,7 +54,7 @@ record KeyCommand(Type type, String service, String shard, String key, String st
 
 	private Reply exchange(@Nullable Peer peer) {
 		if (peer == null) {
-			return Reply.of(Outcome.UNKNOWN, "no port of it is known. Check 'sm.calls.port'");
+			return Reply.of(Outcome.UNKNOWN, "no port of it is known. Check 'sm.peers.port'");
 		}
 		try {
 			return peer.exchange(new Request(TARGET, Map.of(), JsonMapper.shared().writeValueAsBytes(this)));

@@ -132,7 +132,7 @@ class LostAndCopiedDataTests {
 	void addressesCountInTheOriginalAndNotInACopy() {
 		instance("first", this.server).run((first) -> {
 			first.getBean(ShardRouter.class).isOwner("key");
-			eventually().until(() -> first.getBean(ShardRouter.class).ownerFor("key").isPresent());
+			eventually().until(() -> first.getBean(ShardRouter.class).ownerOfKey("key").isPresent());
 			this.server.execute("SAVE");
 			try (RedisServerFixture copy = RedisServerFixture.start()) {
 				Files.copy(this.server.directory().resolve("dump.rdb"), copy.directory().resolve("dump.rdb"));
@@ -141,8 +141,8 @@ class LostAndCopiedDataTests {
 					// long before the next regular renewal
 					eventually().until(() -> addresses(second.getBean(ShardManager.class)).contains("http://first:80"));
 					ShardRouter router = staging.getBean(ShardRouter.class);
-					eventually().until(() -> router.ownerFor("key").isPresent());
-					assertThat(router.ownerFor("key").orElseThrow().address()).isNull();
+					eventually().until(() -> router.ownerOfKey("key").isPresent());
+					assertThat(router.ownerOfKey("key").orElseThrow().address()).isNull();
 				}));
 			}
 		});

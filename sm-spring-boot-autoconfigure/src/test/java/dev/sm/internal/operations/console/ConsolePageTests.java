@@ -346,7 +346,7 @@ class ConsolePageTests {
 	@Test
 	void showsAndOperatesAMessageThatFails() {
 		try (ConsoleApplication application = ConsoleApplication.start(Mails.class, "sm.console.read-only=false",
-				"sm.coordination.type=local", "sm.calls.port=0", "management.endpoints.web.exposure.include=inboxes",
+				"sm.coordination.type=local", "sm.peers.port=0", "management.endpoints.web.exposure.include=inboxes",
 				"management.endpoint.inboxes.access=unrestricted")) {
 			Mails mails = application.bean(Mails.class);
 			// not a key of shard 5, which is never served

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import dev.sm.handler.OnShardLoad;
 import dev.sm.handler.ShardHandler;
+import dev.sm.handler.ShardLoad;
 import dev.sm.shard.Shard;
 import dev.sm.testkit.SimulatedCluster;
 import org.junit.jupiter.api.Tag;
@@ -62,7 +62,7 @@ class NewControllerLoadsTests {
 	@ShardHandler("test")
 	static class Uneven {
 
-		@OnShardLoad
+		@ShardLoad
 		double load(Shard shard) {
 			return (Integer.parseInt(shard.id()) < 9) ? 20 : 1;
 		}

@@ -139,7 +139,7 @@ final class Registrar {
 		this.unreachable = UnreachableParticipants.includes(this.state, this.settings.participantId());
 		if (this.unreachable && !before) {
 			this.out.warn("gives up its shards until most other instances can reach its port for calls. "
-					+ "Their logs name the address that they try. Open that port, or correct 'sm.calls.address'");
+					+ "Their logs name the address that they try. Open that port, or correct 'sm.peers.address'");
 		}
 		else if (before && !this.unreachable) {
 			this.out.notice("takes shards again");

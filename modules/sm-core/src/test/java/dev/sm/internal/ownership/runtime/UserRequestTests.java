@@ -67,12 +67,12 @@ class UserRequestTests {
 	void shardThatIsAddedAgainHasANewEpoch() {
 		this.one.manager().add(ShardSpec.of("s9"));
 		eventually(() -> this.instances.settled(5));
-		long epoch = this.one.manager().assignment().ownerOf("s9").orElseThrow().epoch();
+		long epoch = this.one.manager().assignment().ownerOfShard("s9").orElseThrow().epoch();
 		this.one.manager().remove("s9");
 		eventually(() -> this.instances.settled(4));
 		this.one.manager().add(ShardSpec.of("s9"));
 		eventually(() -> this.instances.settled(5));
-		assertThat(this.one.manager().assignment().ownerOf("s9").orElseThrow().epoch()).isGreaterThan(epoch);
+		assertThat(this.one.manager().assignment().ownerOfShard("s9").orElseThrow().epoch()).isGreaterThan(epoch);
 	}
 
 	@Test

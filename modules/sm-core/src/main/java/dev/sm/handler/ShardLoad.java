@@ -23,6 +23,6 @@ import org.springframework.aot.hint.annotation.Reflective;
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 @Reflective
-public @interface OnShardLoad {
+public @interface ShardLoad {
 
 }
