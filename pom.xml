@@ -65,17 +65,12 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <spring-boot.version>4.1.1</spring-boot.version>
-    <!-- this one artifact was never published as 4.1.1 -->
-    <spring-boot-autoconfigure-processor.version>4.1.0</spring-boot-autoconfigure-processor.version>
-    <spring-cloud.version>2025.1.2</spring-cloud.version>
-    <!-- the version that this release of Spring Cloud gives the starters in sm-bom; .ci/check-release compares the two -->
-    <spring-cloud-starters.version>5.0.2</spring-cloud-starters.version>
+    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-cloud.version>2026.0.0</spring-cloud.version>
     <hash4j.version>0.31.0</hash4j.version>
     <jetcd.version>0.8.7</jetcd.version>
     <guava.version>33.6.0-jre</guava.version>
     <ratis.version>3.3.0</ratis.version>
-    <httpclient.version>4.5.14</httpclient.version>
     <checker-qual.version>3.55.1</checker-qual.version>
     <archunit.version>1.5.0</archunit.version>
     <lincheck.version>3.7</lincheck.version>
@@ -139,12 +134,6 @@
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-metrics-default</artifactId>
         <version>${ratis.version}</version>
-      </dependency>
-      <!-- Spring Cloud Consul brings two versions of it -->
-      <dependency>
-        <groupId>org.apache.httpcomponents</groupId>
-        <artifactId>httpclient</artifactId>
-        <version>${httpclient.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>

@@ -10,13 +10,13 @@
   <artifactId>sm-bom</artifactId>
   <packaging>pom</packaging>
   <name>sm BOM</name>
-  <description>The versions of sm, and of the clients that it can use and Spring Boot does not manage</description>
+  <description>The versions of sm's modules, and of Guava for the client of etcd</description>
 
   <properties>
     <cyclonedx.skip>true</cyclonedx.skip>
   </properties>
 
-  <!-- Add nothing that Spring Boot manages, such as gRPC or Netty: this BOM would override the application's version. -->
+  <!-- Add nothing that Spring Boot or Spring Cloud manages: this BOM would override the application's version. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -74,21 +74,6 @@
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
         <version>${guava.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.springframework.cloud</groupId>
-        <artifactId>spring-cloud-starter-consul-discovery</artifactId>
-        <version>${spring-cloud-starters.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.springframework.cloud</groupId>
-        <artifactId>spring-cloud-starter-gateway-server-webmvc</artifactId>
-        <version>${spring-cloud-starters.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.springframework.cloud</groupId>
-        <artifactId>spring-cloud-starter-loadbalancer</artifactId>
-        <version>${spring-cloud-starters.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

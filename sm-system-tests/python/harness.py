@@ -108,13 +108,16 @@ class App:
     """A reader's project. Its lists are separated by spaces.
 
     dependencies: what the pages must name: Boot's starters without their prefix, coordinates, <xml> for the first page's block,
-        or <bom> for the import of sm-bom in setup.md
+        or <bom> for the imports of BOMs in setup.md
     own: dependencies that the reader had before sm
     replace: a text in the Java files, and its replacement
     idle: whether it has no work that would keep a JVM alive
     """
 
     BOOT = re.search("<spring-boot.version>(.*)<", (ROOT / "pom.xml").read_text())[1]
+    CLOUD = re.search("<spring-cloud.version>(.*)<", (ROOT / "pom.xml").read_text())[1]
+    # each version of Spring Boot that setup.md promises, oldest first, with its release of Spring Cloud
+    CLOUD_FOR_BOOT = {"4.0.10": "2025.1.5", "4.1.3": "2025.1.5", BOOT: CLOUD}
 
     def __init__(self, pages, files, dependencies, own="", boot=BOOT, replace=("", ""), idle=False):
         self.pages, self.boot, self.replace, self.idle = pages.split(), boot, replace, idle
@@ -129,7 +132,8 @@ class App:
         if name == "<bom>":
             assert "`sm-bom`" in self.text, f"{self.pages} must name sm-bom"
             self.blocks.append(block("setup", "<dependencyManagement>"))
-            self.sections += self.blocks[-1].text
+            assert self.CLOUD in self.blocks[-1].text, f"setup.md must name Spring Cloud {self.CLOUD}"
+            self.sections += self.blocks[-1].text.replace(self.CLOUD, self.CLOUD_FOR_BOOT[self.boot])
             return ""
         if name == "<xml>":
             self.blocks.append(block(self.pages[0], "<artifactId>sm-spring-boot-starter"))

@@ -8,7 +8,7 @@ from pages import ROOT
 
 SM = "dev.sm:sm-spring-boot-starter:0.1.0-SNAPSHOT"
 CLOUD = "<bom> dev.sm:sm-spring-cloud"
-BOOTS = "4.0.10", App.BOOT, "4.2.0"
+BOOTS = tuple(App.CLOUD_FOR_BOOT)
 DATABASE = "jdbc org.postgresql:postgresql"
 SHARED = "--sm.jdbc.initialize-schema=always"
 SCHEMA = ROOT / "modules/sm-core/src/main/resources/dev/sm/jdbc/postgresql/V1__sm.sql"

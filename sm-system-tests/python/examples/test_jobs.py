@@ -32,10 +32,10 @@ def jobs(run, app):
     eventually(lambda: run.sql("select count(distinct device) from reading"), "5")
 
 
-def releases(old, new, library, boot=App.BOOT):
+def releases(old, new, library):
     """The other libraries do not read the Clock bean, so the old release runs each second."""
-    return (App("jobs setup", old, DATABASE, own=library, boot=boot, replace=("0 0 3 * *", "* * * * *")),
-            App("jobs setup", f"{new} Time", f"{SM} {DATABASE}", own=library, boot=boot))
+    return (App("jobs setup", old, DATABASE, own=library, replace=("0 0 3 * *", "* * * * *")),
+            App("jobs setup", f"{new} Time", f"{SM} {DATABASE}", own=library))
 
 
 def deploy(run, old, new, *settings):
@@ -84,7 +84,7 @@ def from_db_scheduler(run, old, new, switched_off):
     invoices_go_out_once("Billing.sendInvoices", a)
 
 
-@example(*releases("QuartzBilling", "Billing", "quartz", boot="4.0.10"))  # spring-boot-quartz 4.1.1 is not available
+@example(*releases("QuartzBilling", "Billing", "quartz"))
 def from_quartz(run, old, new):
     quartz = "--spring.quartz.properties.org.quartz"
     a = deploy(run, old, new, *run.database(), "--spring.quartz.job-store-type=jdbc", "--spring.quartz.jdbc.initialize-schema=always",

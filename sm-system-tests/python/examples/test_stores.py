@@ -4,13 +4,13 @@ import re
 import shutil
 
 from entries import example
-from examples.common import CLOUD, DATABASE, SCHEMA, SM, held, job_moves, printed, sender
+from examples.common import BOOTS, CLOUD, DATABASE, SCHEMA, SM, each_holds, held, job_moves, printed, reads, sender, write
 from harness import App, equal, eventually, fails, source
 from pages import block, code
 
 
 @example(App("coordination-stores reference/stores", "Outbox", f"{SM} {DATABASE}", own="flyway org.flywaydb:flyway-database-postgresql"),
-         App("coordination-stores reference/stores", "Outbox", f"{SM} {DATABASE}", own="liquibase", boot="4.0.10"))
+         App("coordination-stores reference/stores", "Outbox", f"{SM} {DATABASE}", own="liquibase"))
 def own_tables(run, flyway, liquibase):
     change = code("upgrading", "<sqlFile")
     run.write(flyway.folder / "target/classes" / code("upgrading", "db/postgresql/"), SCHEMA.read_text())
@@ -65,11 +65,36 @@ def store_etcd(run, app, users, with_calls):
     eventually(lambda: a.ask(f"{held()}.?[epoch > {2 ** 52}L].size()"), "64")
 
 
-@example(App("coordination-stores reference/stores", "Outbox", f"{SM} restclient {CLOUD} org.springframework.cloud:spring-cloud-starter-consul-discovery"))
-def store_consul(run, app):
-    port = run.consul("consul").port
-    job_moves(*run.two(app, "--sm.coordination.type=consul", f"--spring.cloud.consul.port={port}",
-                       "--spring.cloud.service-registry.auto-registration.enabled=false"))
+def handler_pool_and_task(run, app, *store):
+    nodes = [f"--sm.cache.pools.default.nodes.n{i}.url=redis://127.0.0.1:{node.port}" for i, node in enumerate(run.nodes(1, 2))]
+    a, b = run.two(app, *store, *nodes)
+    each_holds(1, a, b, service="connections")
+    write(a, "cached")
+    reads(b, "cached")
+    each_holds(2, job_moves(a, b), service="connections")
+    # a thread of the store's client that is no daemon would keep a task running
+    equal(run.launch(app, *store, *nodes, "--sm.participant.enabled=false").wait(), 0)
+
+
+def on_redis(run, app):
+    handler_pool_and_task(run, app, "--sm.coordination.type=redis", f"--spring.data.redis.port={run.redis('store').port}")
+
+
+def on_etcd(run, app):
+    handler_pool_and_task(run, app, f"--sm.coordination.etcd.endpoints=http://127.0.0.1:{run.etcd('etcd').port}")
+
+
+def on_consul(run, app):
+    handler_pool_and_task(run, app, "--sm.coordination.type=consul", f"--spring.cloud.consul.port={run.consul('consul').port}",
+                          "--spring.cloud.service-registry.auto-registration.enabled=false")
+
+
+CONSUL = f"restclient {CLOUD} org.springframework.cloud:spring-cloud-starter-consul-discovery"
+
+for boot in BOOTS[0], BOOTS[-1]:
+    for check, libraries in (on_redis, ""), (on_etcd, ETCD), (on_consul, CONSUL):
+        example(App("coordination-stores reference/stores", "Outbox DeviceConnections PrintingClient", f"{SM} data-redis {libraries}", boot=boot),
+                name=f"{check.__name__}_boot_{boot[:3].replace('.', '_')}")(check)
 
 
 RAFT = "<bom> dev.sm:sm-raft"

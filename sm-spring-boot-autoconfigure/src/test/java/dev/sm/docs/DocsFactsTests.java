@@ -22,13 +22,12 @@ class DocsFactsTests {
 
 	private static final String POM = read(ROOT.resolve("pom.xml"));
 
-	@ParameterizedTest
-	@CsvSource({ "SM_VERSION, version", "CLOUD_STARTERS_VERSION, spring-cloud-starters.version" })
-	void versionsInMessagesAreThoseOfTheBom(String constant, String element) {
+	@Test
+	void versionInMessagesIsThatOfTheBuild() {
 		String messages = read(Path.of("src/main/java/dev/sm/internal/operations/diagnostics/ClientLibrary.java"));
-		Matcher version = Pattern.compile(constant + " = \"(.*)\"").matcher(messages);
+		Matcher version = Pattern.compile("SM_VERSION = \"(.*)\"").matcher(messages);
 		assertThat(version.find()).isTrue();
-		assertThat(POM).contains("<" + element + ">" + version.group(1) + "</");
+		assertThat(POM).contains("<version>" + version.group(1) + "</");
 	}
 
 	@ParameterizedTest

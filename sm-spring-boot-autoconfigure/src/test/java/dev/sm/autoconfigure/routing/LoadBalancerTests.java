@@ -180,8 +180,8 @@ class LoadBalancerTests {
 			.withPropertyValues("sm.load-balancer.services.items.key=path")
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
-				.isInstanceOfSatisfying(StartFailureException.class, (ex) -> assertThat(ex.getAction())
-					.startsWith("Add org.springframework.cloud:spring-cloud-starter-loadbalancer:5.0.2 to")));
+				.isInstanceOfSatisfying(StartFailureException.class, (ex) -> assertThat(ex.getAction()).startsWith(
+						"Add org.springframework.cloud:spring-cloud-starter-loadbalancer (with Spring Cloud's BOM")));
 	}
 
 	private static RestClient client(org.springframework.context.ApplicationContext context) {

@@ -353,7 +353,7 @@ class CallContractTests {
 		ObservationRegistry observations(MeterRegistry meters) {
 			ObservationRegistry registry = ObservationRegistry.create();
 			registry.observationConfig()
-				.observationHandler(new DefaultMeterObservationHandler(meters))
+				.observationHandler(DefaultMeterObservationHandler.builder(meters).build())
 				.observationHandler(new Propagation());
 			return registry;
 		}

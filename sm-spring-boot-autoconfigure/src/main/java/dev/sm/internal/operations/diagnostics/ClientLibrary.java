@@ -68,8 +68,6 @@ public enum ClientLibrary {
 
 	private static final String SM_VERSION = "0.1.0-SNAPSHOT";
 
-	private static final String CLOUD_STARTERS_VERSION = "5.0.2";
-
 	private final List<Dependency> dependencies;
 
 	ClientLibrary(Dependency... dependencies) {
@@ -105,10 +103,10 @@ public enum ClientLibrary {
 			return new Dependency("dev.sm:" + name + ":" + SM_VERSION, List.of(classNames));
 		}
 
+		/** Names no version, because each version of Spring Boot needs its own. */
 		static Dependency cloudStarter(String name, String... classNames) {
-			return new Dependency(
-					"org.springframework.cloud:spring-cloud-starter-" + name + ":" + CLOUD_STARTERS_VERSION,
-					List.of(classNames));
+			return new Dependency("org.springframework.cloud:spring-cloud-starter-" + name
+					+ " (with Spring Cloud's BOM, spring-cloud-dependencies)", List.of(classNames));
 		}
 
 		/** Names no version, because Spring Boot manages it. */

@@ -154,6 +154,7 @@ final class PoolConnection implements StatefulRedisConnection<byte[], byte[]>, L
 	}
 
 	@Override
+	@SuppressWarnings("deprecation") // still abstract in Lettuce
 	public RedisReactiveCommands<byte[], byte[]> reactive() {
 		throw unsupported();
 	}

@@ -99,7 +99,8 @@ class RequestAccessTests {
 
 		@Bean
 		ForwardedHeaderFilter forwardedHeaderFilter() {
-			return new ForwardedHeaderFilter();
+			// reads the X-Forwarded headers
+			return new ForwardedHeaderFilter(false);
 		}
 
 	}

@@ -1,0 +1,26 @@
+version: 2
+updates:
+  - package-ecosystem: maven
+    # these examples are projects of their own, with Spring Boot's parent
+    directories: [/, /docs/examples/rooms, /docs/examples/tutorial, /docs/examples/webhooks]
+    schedule:
+      interval: weekly
+    groups:
+      # a release of Spring Cloud starts only on the versions of Spring Boot that it knows
+      spring:
+        patterns: ["org.springframework.*"]
+      libraries:
+        patterns: ["*"]
+        update-types: [minor, patch]
+    ignore:
+      # later versions do not run on Java 17
+      - dependency-name: com.google.errorprone:error_prone_core
+        versions: ["[2.43,)"]
+  - package-ecosystem: npm
+    directory: /docs
+    schedule:
+      interval: monthly
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: monthly
