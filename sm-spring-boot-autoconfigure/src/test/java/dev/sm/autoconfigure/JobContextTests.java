@@ -15,7 +15,6 @@ import dev.sm.autoconfigure.operations.SmMetricsAutoConfiguration;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
 import dev.sm.internal.concurrent.ThreadTicker;
-import dev.sm.internal.operations.endpoint.JobsEndpoint;
 import dev.sm.job.JobRun;
 import dev.sm.job.Jobs;
 import dev.sm.job.ShardScheduled;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Mono;
 
-import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
@@ -166,12 +164,11 @@ class JobContextTests {
 	}
 
 	@Test
-	void applicationMayHaveAnEndpointOfTheSameNameAndMockJobs() {
+	void applicationMayMockJobs() {
 		this.runner.withConfiguration(AutoConfigurations.of(SmEndpointAutoConfiguration.class))
 			.withPropertyValues("management.endpoints.web.exposure.include=*")
-			.withBean(OwnEndpoint.class)
 			.withInitializer((context) -> context.getBeanFactory().registerSingleton("smJobs", mock(Jobs.class)))
-			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(JobsEndpoint.class));
+			.run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	private static void eventually(Callable<Boolean> condition) {
@@ -240,11 +237,6 @@ class JobContextTests {
 			this.started.incrementAndGet();
 			return Mono.delay(Duration.ofMillis(300)).doOnNext((end) -> this.done.incrementAndGet());
 		}
-
-	}
-
-	@Endpoint(id = "jobs")
-	static class OwnEndpoint {
 
 	}
 

@@ -16,8 +16,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Matches unless the application has an endpoint with the id of the one that a bean
- * method returns. {@code jobs} and {@code keys} are common names, and two endpoints with
- * one name fail the start.
+ * method returns. Two endpoints with one id would fail the start.
  */
 final class OnFreeEndpointCondition implements Condition {
 
@@ -32,8 +31,7 @@ final class OnFreeEndpointCondition implements Condition {
 		for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
 			Class<?> type = beans.getType(name, false);
 			if (type != null && id.equals(idOf(type))) {
-				logger.info("The bean '{}' is the endpoint '{}', so sm adds none. Its console shows the same", name,
-						id);
+				logger.info("The bean '{}' is the endpoint '{}', so sm adds none", name, id);
 				return false;
 			}
 		}

@@ -46,12 +46,14 @@ public final class SmEndpointAutoConfiguration {
 
 	@Bean
 	@ConditionalOnAvailableEndpoint
+	@Conditional(OnFreeEndpointCondition.class)
 	ContinuumEndpoint smContinuumEndpoint(OperatorService operator) {
 		return new ContinuumEndpoint(operator);
 	}
 
 	@Bean
 	@ConditionalOnAvailableEndpoint
+	@Conditional(OnFreeEndpointCondition.class)
 	ShardsEndpoint smShardsEndpoint(OperatorService operator) {
 		return new ShardsEndpoint(operator);
 	}
@@ -59,6 +61,7 @@ public final class SmEndpointAutoConfiguration {
 	@Bean
 	@ConditionalOnAvailableEndpoint
 	@ConditionalOnBean(PoolMigrations.class)
+	@Conditional(OnFreeEndpointCondition.class)
 	MigrationEndpoint smMigrationEndpoint(OperatorService operator) {
 		return new MigrationEndpoint(operator);
 	}
@@ -79,6 +82,7 @@ public final class SmEndpointAutoConfiguration {
 
 	@Bean
 	@ConditionalOnAvailableEndpoint
+	@Conditional(OnFreeEndpointCondition.class)
 	InboxesEndpoint smInboxesEndpoint(OperatorService operator) {
 		return new InboxesEndpoint(operator);
 	}
@@ -98,6 +102,7 @@ public final class SmEndpointAutoConfiguration {
 		@Bean
 		@ConditionalOnAvailableEndpoint
 		@ConditionalOnBean(PushgatewayRingManager.class)
+		@Conditional(OnFreeEndpointCondition.class)
 		PushgatewayEndpoint smPushgatewayEndpoint(PushgatewayRouter router, PushgatewayRingManager ring) {
 			return new PushgatewayEndpoint(router, ring::status);
 		}
