@@ -1,5 +1,6 @@
 package dev.sm.internal.peer;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -105,7 +106,7 @@ public final class PeerDirectory implements AutoCloseable {
 	private PeerDirectory(ShardingRuntime runtime, Settings settings, Peer self, ExecutorService threads) {
 		this.runtime = runtime;
 		this.settings = settings;
-		this.self = self;
+		this.self = new LocalPeer(self);
 		this.threads = threads;
 		this.crashDetector = new CrashDetector(this.loop, threads, this::onCrash);
 		this.prefix = prefix(runtime, settings.service());
@@ -371,6 +372,27 @@ public final class PeerDirectory implements AutoCloseable {
 		});
 		this.server.close();
 		this.loop.close(RETRY_DELAY.toNanos());
+	}
+
+	/** This instance as a peer, with the name that messages about calls give it. */
+	private static final class LocalPeer implements Peer {
+
+		private final Peer handler;
+
+		LocalPeer(Peer handler) {
+			this.handler = handler;
+		}
+
+		@Override
+		public Connection connect() throws IOException {
+			return this.handler.connect();
+		}
+
+		@Override
+		public String toString() {
+			return "this instance";
+		}
+
 	}
 
 	/**

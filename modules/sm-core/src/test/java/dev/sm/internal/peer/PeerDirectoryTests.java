@@ -103,7 +103,7 @@ class PeerDirectoryTests {
 	@Test
 	void instanceIsItsOwnPeerOnlyForShardsThatItOwns() {
 		await().until(() -> this.runtime.owns(SERVICE, "0"));
-		assertThat(this.directory.ownerOf(SERVICE, "0")).isSameAs(this.self);
+		assertThat(this.directory.ownerOf(SERVICE, "0")).hasToString("this instance");
 		assertThat(this.directory.ownerOf(SERVICE, "unassigned")).isNull();
 	}
 

@@ -102,9 +102,4 @@ public final class KeyCommandHandler implements Peer {
 		return true;
 	}
 
-	@Override
-	public String toString() {
-		return this.calls.toString();
-	}
-
 }
