@@ -91,7 +91,11 @@ public final class SmRaftHttpAutoConfiguration {
 	 * client.
 	 */
 	private static boolean isDirect(Environment environment) {
-		String strategy = environment.getProperty("server.forward-headers-strategy");
+		String strategy = environment.getProperty("server.request.header.forwarded.strategy");
+		if (strategy == null) {
+			// the property's name before Spring Boot 4.2
+			strategy = environment.getProperty("server.forward-headers-strategy");
+		}
 		CloudPlatform platform = CloudPlatform.getActive(environment);
 		return (strategy != null) ? strategy.equalsIgnoreCase("none")
 				: platform == null || platform == CloudPlatform.NONE;

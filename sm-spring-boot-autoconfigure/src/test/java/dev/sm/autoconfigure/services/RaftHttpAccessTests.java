@@ -255,6 +255,15 @@ class RaftHttpAccessTests {
 
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "server.request.header.forwarded.strategy", "server.forward-headers-strategy" })
+	void behindAProxyEvenThisHostNeedsAToken(String strategy) {
+		try (Server server = new Server(Application.class, "sm.coordination.raft.http.token=", strategy + "=framework",
+				"server.request.header.forwarded.naming=standard")) {
+			assertThat(server.ask("GET", "/sm/kv/hidden", null).status()).isEqualTo(403);
+		}
+	}
+
 	private static void isRefused(Reply reply, String asked) {
 		assertThat(reply.status()).as(asked).isEqualTo(401);
 		assertThat(reply.body()).as(asked).doesNotContain(TREASURE, "s3cret");
