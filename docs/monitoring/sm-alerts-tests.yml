@@ -27,8 +27,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: b }
             exp_annotations:
-              summary: "b cannot reach 1 of the other instances for calls"
-              description: "Its log and its health indicator 'sm' name their addresses. Check the firewall, and 'sm.peers.address' of those instances."
+              summary: "b cannot reach 1 of the other instances"
+              description: "Its log and its health indicator 'sm' name their addresses. Stop those that are no servers. For the others, check the firewall and 'sm.peers.address'."
       - eval_time: 6m
         alertname: SmJobFailing
         exp_alerts:

@@ -27,8 +27,8 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} cannot reach {{ $value }} of the other instances for calls"
-          description: "Its log and its health indicator 'sm' name their addresses. Check the firewall, and 'sm.peers.address' of those instances."
+          summary: "{{ $labels.instance }} cannot reach {{ $value }} of the other instances"
+          description: "Its log and its health indicator 'sm' name their addresses. Stop those that are no servers. For the others, check the firewall and 'sm.peers.address'."
       - alert: SmCallsSlow
         expr: sum by (job) (avg_over_time(sm_call_slow[3m])) / 60 / (sum by (job) (rate(sm_call_seconds_count[3m])) > 0) > 0.05
         for: 5m

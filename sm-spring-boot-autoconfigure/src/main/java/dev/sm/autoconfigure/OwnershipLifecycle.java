@@ -102,13 +102,17 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 		this.runtime.start(address);
 		this.refreshTimers.forEach(ShardRefreshTimer::open);
 		awaitReady(this.properties.coordination().startTimeout());
-		if (this.mayOwn) {
+		if (this.mayOwn && this.properties.participant().enabled()) {
 			keepAlive(this.stopped);
 		}
 	}
 
 	/** An application without a web server has nothing else that keeps the JVM alive. */
-	private static void keepAlive(CountDownLatch stopped) {
+	private void keepAlive(CountDownLatch stopped) {
+		if (!this.context.getEnvironment().containsProperty("local.server.port")) {
+			logger.info("sm keeps this process running, because it can own shards. "
+					+ "For a task that should end by itself, set 'sm.participant.enabled=false'");
+		}
 		Threads.createLikeCaller("sm-keep-alive", () -> await(stopped)).start();
 	}
 

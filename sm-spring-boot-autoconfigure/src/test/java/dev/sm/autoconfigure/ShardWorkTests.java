@@ -21,9 +21,12 @@ import dev.sm.transaction.FencedTransactions;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -68,7 +71,8 @@ class ShardWorkTests {
 	}
 
 	@Test
-	void applicationWithAHandlerRunsUntilItIsClosed() {
+	@ExtendWith(OutputCaptureExtension.class)
+	void applicationWithAHandlerRunsUntilItIsClosed(CapturedOutput output) {
 		Set<Thread> before = keepingAlive();
 		Set<Thread> running = new HashSet<>();
 		this.runner.withUserConfiguration(Regions.class).run((context) -> running.addAll(keepingAlive()));
@@ -77,6 +81,18 @@ class ShardWorkTests {
 			thread.join(20_000);
 			assertThat(thread.isAlive()).isFalse();
 		});
+		assertThat(output).containsOnlyOnce("sm keeps this process running");
+	}
+
+	@Test
+	void processThatIsNoParticipantMayEnd() {
+		Set<Thread> before = keepingAlive();
+		this.runner.withUserConfiguration(Regions.class)
+			.withPropertyValues("sm.participant.enabled=false")
+			.run((context) -> {
+				assertThat(context).hasNotFailed();
+				assertThat(keepingAlive()).isSubsetOf(before);
+			});
 	}
 
 	private static Set<Thread> keepingAlive() {

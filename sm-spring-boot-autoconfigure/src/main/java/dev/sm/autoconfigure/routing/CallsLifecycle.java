@@ -3,6 +3,7 @@ package dev.sm.autoconfigure.routing;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -152,9 +153,13 @@ final class CallsLifecycle implements SmartLifecycle, Notifier, Peers {
 		else if (hasKeyedWork()) {
 			startCalls(declarations, messages, properties, runtime);
 		}
-		else if (!services().isEmpty() || (runtime.mayOwn() && properties.participant().enabled() && sharedStore)) {
+		else if (!services().isEmpty() || (mayOwnShards(properties) && sharedStore)) {
 			openPortWithoutCalls(properties, runtime);
 		}
+	}
+
+	private boolean mayOwnShards(SmProperties properties) {
+		return properties.participant().enabled() && this.context.getBean(ShardingRuntime.class).mayOwn();
 	}
 
 	/**
@@ -228,7 +233,10 @@ final class CallsLifecycle implements SmartLifecycle, Notifier, Peers {
 		};
 		Set<String> features = services().stream()
 			.flatMap((each) -> each.features().stream())
-			.collect(Collectors.toSet());
+			.collect(Collectors.toCollection(HashSet::new));
+		if (!mayOwnShards(properties)) {
+			features.add(PeerDirectory.NO_SHARDS);
+		}
 		Duration sessionTtl = properties.coordination().sessionTtl();
 		if (this.context.getBean(StoreDescription.class).local()) {
 			// The store is local to this JVM, so only other application contexts in it

@@ -134,15 +134,20 @@ class UnreachableOwnerTests {
 	}
 
 	@Test
-	void withoutKeyedMethodsAnUnreachablePeerIsNoFault(CapturedOutput output) {
+	void instanceThatOwnsNoShardsNeedNotBeReachable(CapturedOutput output) {
+		ConfigurableApplicationContext a = start("a");
+		start("b", "sm.peers.address=127.0.0.1:1", "sm.participant.enabled=false");
+		assertThat(awaitReport(output)).contains("INFO", "the instance 'b'");
+		assertThat(health(a).getDetails()).doesNotContainKey("cannotReach");
+	}
+
+	@Test
+	void withoutKeyedMethodsAnUnreachableOwnerIsReportedAndKeepsItsShards(CapturedOutput output) {
 		List<Class<?>> beans = List.of(Handler.class, Distant.class);
 		ConfigurableApplicationContext a = this.instances.start("a", beans);
 		ConfigurableApplicationContext b = this.instances.start("b", beans, "sm.peers.address=127.0.0.1:1");
-		await().atMost(TIMEOUT).until(() -> output.getAll().contains("cannot reach"));
-		assertThat(output.getAll().lines().filter((line) -> line.contains("cannot reach"))).singleElement()
-			.asString()
-			.contains("INFO", "the instance 'b'");
-		assertThat(a.getBean(ShardingRuntime.class).unreachablePeers()).isEmpty();
+		assertThat(awaitReport(output)).contains("WARN", "the instance 'b'", "sm.participant.enabled=false");
+		await().atMost(TIMEOUT).until(() -> health(a).getDetails().containsKey("cannotReach"));
 		assertThat(health(b).getStatus()).isEqualTo(Status.UP);
 		Instances.awaitEven(a, b);
 	}
@@ -157,6 +162,13 @@ class UnreachableOwnerTests {
 
 	private ConfigurableApplicationContext start(String id, String... properties) {
 		return this.instances.start(id, List.of(Echo.class, Distant.class), properties);
+	}
+
+	private static String awaitReport(CapturedOutput output) {
+		return await().atMost(TIMEOUT)
+			.until(() -> output.getAll().lines().filter((line) -> line.contains("cannot reach")).toList(),
+					(lines) -> lines.size() == 1)
+			.get(0);
 	}
 
 	private static void assertFailsBeforeItsTimeout(ConfigurableApplicationContext caller) {

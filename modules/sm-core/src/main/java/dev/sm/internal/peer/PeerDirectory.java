@@ -47,6 +47,11 @@ public final class PeerDirectory implements AutoCloseable {
 	 */
 	public static final Duration CRASH_CONFIRMATION_TIMEOUT = Duration.ofMillis(250);
 
+	/**
+	 * The feature of an instance that never owns shards, so that nobody needs to call it.
+	 */
+	public static final String NO_SHARDS = "no-shards";
+
 	private static final Logger logger = LoggerFactory.getLogger(PeerDirectory.class);
 
 	private static final Duration REGISTRATION_CHECK_INTERVAL = Duration.ofMillis(100);
@@ -230,9 +235,14 @@ public final class PeerDirectory implements AutoCloseable {
 		}
 		String reason = hasSameAddress(peer.registration) ? "this instance has the same address"
 				: String.valueOf(failure);
-		if (unreachable && this.settings.keyedServices().isEmpty()) {
-			logger.info("This instance cannot reach {} ({}). So a crash of that one is noticed only when its "
-					+ "session expires", peer, reason);
+		if (unreachable && !mayOwnShards(peer.registration)) {
+			logger.info("This instance cannot reach {} ({}), which owns no shards", peer, reason);
+		}
+		else if (unreachable && this.settings.keyedServices().isEmpty()) {
+			logger.warn("This instance cannot reach {} ({}), which still takes its share of the shards, jobs and "
+					+ "messages. If that is no server, such as a laptop, give it 'sm.participant.enabled=false'. "
+					+ "Otherwise let this host connect to that port, or close all ports with 'sm.peers.port=-1'", peer,
+					reason);
 		}
 		else if (unreachable) {
 			logger.warn("This instance cannot reach {} for calls ({}). If that one is running, let this host "
@@ -242,6 +252,10 @@ public final class PeerDirectory implements AutoCloseable {
 			logger.info("This instance reaches {} again", peer);
 		}
 		reportUnreachable();
+	}
+
+	private static boolean mayOwnShards(PeerRegistration peer) {
+		return !peer.features().contains(NO_SHARDS);
 	}
 
 	/**
@@ -278,18 +292,18 @@ public final class PeerDirectory implements AutoCloseable {
 	}
 
 	/**
-	 * Tells the runtime which peers this instance cannot reach, and marks the peers to
-	 * which calls are to fail at once.
+	 * Tells the runtime which possible owners this instance cannot reach, and marks the
+	 * peers to which calls are to fail at once.
 	 */
 	private void reportUnreachable() {
-		// Report none if there are no keyed methods. An unreachable peer then only delays
-		// the detection of its crash, which is no reason to move its shards.
-		Set<String> sessions = this.settings.keyedServices().isEmpty() ? Set.of() : this.reachability.unreachable();
+		Set<String> sessions = this.reachability.unreachable();
 		Map<String, String> unreachable = new TreeMap<>();
 		this.peers.keySet()
 			.stream()
-			.filter((peer) -> sessions.contains(peer.session()))
+			.filter((peer) -> sessions.contains(peer.session()) && mayOwnShards(peer))
 			.forEach((peer) -> unreachable.put(peer.session(), peer.toString()));
+		// Only services with keyed methods move shards away from such a peer. The others
+		// must keep working on platforms that allow no connections between instances.
 		this.runtime.reportUnreachable(this.settings.keyedServices(), unreachable);
 		// For one session TTL, calls wait for an unreachable owner, because its session
 		// may expire or it may give up its shards. After that they fail at once. If this
@@ -400,7 +414,8 @@ public final class PeerDirectory implements AutoCloseable {
 	 *
 	 * @param service the application's own service, whose instances may call each other
 	 * @param keyedServices the services that have keyed methods
-	 * @param features those of this instance's {@linkplain PortService services}
+	 * @param features those of this instance's {@linkplain PortService services}, and
+	 * perhaps {@link #NO_SHARDS}
 	 * @param bindAddress {@code null} for all addresses
 	 * @param port {@code null} for the first free one from 7600
 	 * @param advertisedHosts the addresses that the others try

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param fingerprint that of the public key which the instance presents in TLS
  * @param hosts the host names or IP addresses, in the syntax of a URI, that the others
  * try
- * @param features those of the instance's {@linkplain PortService services}
+ * @param features those of the instance's {@linkplain PortService services}, and perhaps
+ * {@link PeerDirectory#NO_SHARDS}
  */
 record PeerRegistration(String session, String participant, String fingerprint, List<String> hosts, int port,
 		Set<String> features) {

@@ -38,7 +38,7 @@ public class OwnershipMetrics implements MeterBinder {
 			.description("Whether the session of this instance is valid: 1 or 0")
 			.register(registry);
 		Gauge.builder("sm.peers.unreachable", () -> this.runtime.unreachablePeers().size())
-			.description("Other instances that this one cannot reach on their ports for calls")
+			.description("Other participants that this instance cannot reach on their ports")
 			.register(registry);
 		bindServices(registry);
 	}
