@@ -43,6 +43,11 @@ final class LocalShard {
 	 */
 	private static final Duration FAILING_AFTER = Duration.ofSeconds(1);
 
+	/** The time that an add needs to react to an interrupt, as a share of its timeout. */
+	private static final double REACTION_TIME = 0.05;
+
+	private static final String GAVE_UP = "a timeout: it returned at the interrupt of 'sm.shards.handler-timeout'";
+
 	private final String id;
 
 	private final LocalShards localShards;
@@ -324,13 +329,23 @@ final class LocalShard {
 				this.prepared = done.call == Call.PREPARE;
 				this.failure = null;
 			}
-			case ADD -> addDone(Objects.requireNonNull(this.shard), error, now);
+			case ADD -> addDone(Objects.requireNonNull(this.shard), (error == null && hasGivenUp(done, now)) ? GAVE_UP : error, now);
 			case DROP -> endOwnership();
 		}
 		if (error != null && done.call != Call.ADD) {
 			this.out.warn("the handler failed to " + done.call.name().toLowerCase(Locale.ROOT) + " shard '" + this.id
 					+ "': " + error);
 		}
+	}
+
+	/**
+	 * Whether a call has ended right after the interrupt of its timeout. An add that
+	 * catches the {@code InterruptedException} and returns has not connected, so its shard
+	 * would be held without a connection. The thread's interrupt status does not show this,
+	 * because it is also set after a slow login on a socket, which has succeeded.
+	 */
+	private boolean hasGivenUp(RunningCall call, long now) {
+		return call.timedOut && now - Objects.requireNonNull(call.deadline) < this.timeout * REACTION_TIME;
 	}
 
 	private void addDone(OwnedShard current, @Nullable String error, long now) {
