@@ -173,6 +173,11 @@ public abstract class ManagedShard implements Shard {
 		return CompletableFuture.completedFuture(true);
 	}
 
+	/** Whether {@link #added()} has completed. */
+	public final boolean isAdded() {
+		return added().toCompletableFuture().isDone();
+	}
+
 	/** Returns the permits of keyed calls, which are admitted until the drop begins. */
 	public final Permits calls() {
 		return this.calls;

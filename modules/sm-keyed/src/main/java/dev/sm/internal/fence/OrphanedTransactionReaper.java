@@ -296,7 +296,7 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 	 */
 	private boolean shouldEndJobTransaction(Shard shard) {
 		long now = System.nanoTime();
-		long limit = ManagedShard.of(shard).added().toCompletableFuture().isDone() ? JOB_GRACE_PERIOD_NANOS
+		long limit = ManagedShard.of(shard).isAdded() ? JOB_GRACE_PERIOD_NANOS
 				: BLOCKED_AFTER_NANOS;
 		return now - this.pendingShards.getOrDefault(shard, now) > limit || this.ownMarks.entrySet()
 			.stream()

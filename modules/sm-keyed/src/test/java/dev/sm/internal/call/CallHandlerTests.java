@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,8 +16,8 @@ import java.util.function.Consumer;
 
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.fence.AddingShard;
 import dev.sm.internal.ownership.LockWait;
-import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
 import dev.sm.internal.peer.Reply;
@@ -76,10 +75,10 @@ class CallHandlerTests {
 
 	@Test
 	void shardTakesCallsOnlyOnceItsAddHasSucceeded() {
-		CompletableFuture<Boolean> added = new CompletableFuture<>();
-		TestOwner.announce(this.owner.shards, Event.ADD, new AddingShard("b", added));
+		AddingShard adding = new AddingShard(KeyedBean.SERVICE, "b", 1);
+		TestOwner.announce(this.owner.shards, Event.ADD, adding);
 		assertNotRun(this.owner.call("run", "bob", Map.of()), Outcome.NOT_HERE);
-		added.complete(true);
+		adding.added().complete(true);
 		assertThat(this.owner.call("run", "bob", Map.of()).outcome()).isEqualTo(Outcome.RETURNED);
 	}
 
@@ -286,32 +285,6 @@ class CallHandlerTests {
 			action.accept(context);
 			return context;
 		}).observationHandler((context) -> true);
-	}
-
-	private static final class AddingShard extends ManagedShard {
-
-		private final CompletionStage<?> added;
-
-		AddingShard(String id, CompletionStage<?> added) {
-			super(KeyedBean.SERVICE, id, 1);
-			this.added = added;
-		}
-
-		@Override
-		public CompletionStage<?> added() {
-			return this.added;
-		}
-
-		@Override
-		public boolean isValid() {
-			return true;
-		}
-
-		@Override
-		public String task() {
-			return null;
-		}
-
 	}
 
 }

@@ -4,7 +4,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -13,7 +12,6 @@ import javax.sql.DataSource;
 
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.ownership.CurrentShard;
-import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -166,7 +164,7 @@ class OrphanedTransactionReaperTests {
 	@Test
 	void jobIsEndedOnlyIfTheAddOrATransactionOfItsShardIsSlow() throws SQLException {
 		start(Dialect.POSTGRESQL);
-		Shard slowAdd = new NeverAddedShard();
+		Shard slowAdd = new AddingShard("orders", "slow add", 2);
 		Shard slowCall = new HeldShard("slow call");
 		assertThat(this.former.survives(jobFor(MOVED), () -> {
 			// a transaction that has ended must not count as a slow one later
@@ -305,29 +303,6 @@ class OrphanedTransactionReaperTests {
 
 		int session() {
 			return this.fenced.jdbc.queryForObject("select session_id()", Integer.class);
-		}
-
-	}
-
-	private static final class NeverAddedShard extends ManagedShard {
-
-		NeverAddedShard() {
-			super("orders", "slow add", 2);
-		}
-
-		@Override
-		public CompletionStage<?> added() {
-			return new CompletableFuture<>();
-		}
-
-		@Override
-		public boolean isValid() {
-			return true;
-		}
-
-		@Override
-		public String task() {
-			return null;
 		}
 
 	}

@@ -52,6 +52,23 @@ class TransactionLimiterTests {
 	}
 
 	@Test
+	void addsLeaveHalfThePoolToOtherWork() {
+		TransactionTemplate writes = onPoolOf(4);
+		inAdd(writes, () -> inAdd(writes, () -> {
+			assertThatException().isThrownBy(() -> inAdd(writes, NOTHING)).withMessageContaining("@OnShardAdd");
+			inCall(writes, NOTHING);
+		}));
+		inAdd(writes, () -> inAdd(writes, NOTHING));
+	}
+
+	@Test
+	void addThatGetsNoConnectionGivesItsPermitBack() {
+		TransactionTemplate writes = onPoolOf(2);
+		inCall(writes, () -> assertThatException().isThrownBy(() -> inAdd(writes, NOTHING)).withMessageContaining("have them all"));
+		inAdd(writes, NOTHING);
+	}
+
+	@Test
 	void transactionThatFailsGivesItsPermitBack() {
 		TransactionTemplate writes = onPoolOf(2);
 		assertThatException().isThrownBy(() -> inCall(writes, () -> {
@@ -212,9 +229,16 @@ class TransactionLimiterTests {
 		return writes;
 	}
 
-	/** Runs a transaction for one key on another thread, and waits for it. */
+	private static void inAdd(TransactionTemplate transactions, Runnable work) {
+		runFor(new AddingShard("orders", "1", 1), transactions, work);
+	}
+
 	private static void inCall(TransactionTemplate transactions, Runnable work) {
-		Shard shard = new HeldShard("0");
+		runFor(new HeldShard("0"), transactions, work);
+	}
+
+	/** Runs a transaction for one key on another thread, and waits for it. */
+	private static void runFor(Shard shard, TransactionTemplate transactions, Runnable work) {
 		CompletableFuture.runAsync(() -> CurrentShard.runCall(shard, "key", () -> transactions.execute((status) -> {
 			work.run();
 			return null;
