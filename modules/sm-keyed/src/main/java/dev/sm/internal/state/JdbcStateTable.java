@@ -48,6 +48,9 @@ import static dev.sm.internal.jdbc.Statements.repeat;
  */
 public final class JdbcStateTable extends StateTable {
 
+	/** More keys than write-behind flushes during an ordinary transaction. */
+	private static final int REMEMBERED_FLUSHED_KEYS = 20_000;
+
 	/**
 	 * SQL condition on the difference {@code stored version - incoming version}. It is
 	 * false if this JVM made the stored version later than the incoming one. So a
@@ -149,11 +152,7 @@ public final class JdbcStateTable extends StateTable {
 
 	private final long maxWriteBytes;
 
-	/**
-	 * The {@link System#nanoTime()} at which the last write of write-behind changes
-	 * ended. A transaction that began earlier may have a snapshot without those changes.
-	 */
-	private volatile long lastBatchEndedAt = System.nanoTime();
+	private final RecentWrites flushedKeys = new RecentWrites(REMEMBERED_FLUSHED_KEYS, System.nanoTime());
 
 	/**
 	 * Detects the dialect of the database, and checks that the table exists, or creates
@@ -244,7 +243,7 @@ public final class JdbcStateTable extends StateTable {
 		// every transaction asked for a second one, they could exhaust the pool and all
 		// wait for each other.
 		boolean mayBeStale = readsReplica()
-				|| (transaction != null && readsSnapshot() && this.lastBatchEndedAt - transaction.beganNanos() >= 0);
+				|| (transaction != null && readsSnapshot() && this.flushedKeys.mayBeWrittenSince(key, transaction.beganNanos()));
 		return mayBeStale ? onSeparateConnection((connection) -> read(connection, key, false)) : read(key);
 	}
 
@@ -417,7 +416,8 @@ public final class JdbcStateTable extends StateTable {
 			return false;
 		}
 		finally {
-			this.lastBatchEndedAt = System.nanoTime();
+			long now = System.nanoTime();
+changes.forEach((change) -> this.flushedKeys.written(change.key(), now));
 		}
 	}
 

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 import dev.sm.internal.fence.OtherThread;
@@ -180,6 +181,19 @@ class WriteBehindTests {
 		like(kept);
 		this.owner.runPeriodicTasks();
 		assertThat(stored()).containsOnlyKeys(kept);
+	}
+
+	@Test
+	void flushOfAnotherKeyCostsATransactionNoSecondConnection() {
+		like("other");
+		AtomicInteger connections = new AtomicInteger();
+		this.owner.transactions.setIsolationLevel(Connection.TRANSACTION_REPEATABLE_READ);
+		this.owner.transactions.executeWithoutResult((status) -> {
+			OtherThread.run(this.owner::runPeriodicTasks);
+			this.database.beforeNext(Step.READ, () -> connections.set(this.database.pool().getHikariPoolMXBean().getActiveConnections()));
+			assertThat(this.likes.get("key")).isNull();
+		});
+		assertThat(connections).hasValue(1);
 	}
 
 	@Test
