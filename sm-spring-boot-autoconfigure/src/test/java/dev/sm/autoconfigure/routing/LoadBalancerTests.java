@@ -14,6 +14,8 @@ import dev.sm.routing.KeyCanonicalizer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -27,6 +29,7 @@ import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfigurati
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.web.client.RestClient;
 
@@ -72,7 +75,7 @@ class LoadBalancerTests {
 	}
 
 	@Test
-	void aServerThatIsDownCostsNoIdempotentRequest() throws IOException {
+	void aServerThatIsDownCostsNoRequest() throws IOException {
 		serve(3, 200);
 		this.servers.get(1).stop(0);
 		this.runner.run((context) -> {
@@ -87,15 +90,16 @@ class LoadBalancerTests {
 		});
 	}
 
-	@Test
-	void anErrorOfTheServersGoesToTheNextForIdempotentRequestsOnly() throws IOException {
+	@ParameterizedTest
+	@ValueSource(strings = { "POST", "PUT", "DELETE" })
+	void anErrorOfTheServersGoesToTheNextOnlyForReads(String write) throws IOException {
 		serve(1, 503);
 		serve(1, 200);
 		this.runner.run((context) -> {
-			List<Integer> posted = new ArrayList<>();
+			List<Integer> statuses = new ArrayList<>();
 			for (int item = 0; item < 30; item++) {
 				assertThat(get(client(context), "http://items/items/" + item)).isEqualTo(port(1));
-				posted.add(client(context).post()
+				statuses.add(client(context).method(HttpMethod.valueOf(write))
 					.uri("http://items/items/" + item)
 					.retrieve()
 					.onStatus(HttpStatusCode::isError, (request, response) -> {
@@ -104,7 +108,7 @@ class LoadBalancerTests {
 					.getStatusCode()
 					.value());
 			}
-			assertThat(posted).contains(503, 200);
+			assertThat(statuses).contains(503, 200);
 		});
 	}
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * or more
  * @param maxLoad the maximum number of requests in flight of an instance relative to the
  * average, more than 1, or {@code null} for no limit
- * @param retries the maximum number of further instances that an idempotent request is
+ * @param retries the maximum number of further instances that a failed request is
  * sent to: 0 or more
  * @param zone the preferred zone, or {@code ""} for none
  */

@@ -23,7 +23,7 @@ import org.springframework.http.client.ClientHttpResponse;
 
 /**
  * Interceptor that retries failed requests of a {@link KeyedService} on the next instance
- * for their key. Idempotent requests are retried after any failure, all others only if
+ * for their key. Requests that only read are retried after any failure, all others only if
  * they cannot have arrived. Requests to all other services go to another interceptor.
  * Thread-safe.
  */
@@ -31,8 +31,8 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 
 	private static final Logger logger = LoggerFactory.getLogger(NextNodeInterceptor.class);
 
-	private static final Set<HttpMethod> IDEMPOTENT = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.PUT,
-			HttpMethod.DELETE, HttpMethod.OPTIONS, HttpMethod.TRACE);
+	/** Not PUT and DELETE: one that has timed out may still take effect, and undo a later write. */
+	private static final Set<HttpMethod> SAFE = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS, HttpMethod.TRACE);
 
 	/**
 	 * The status codes of an instance, or of a server behind it, that did not process the
@@ -68,14 +68,14 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 
 	private ClientHttpResponse send(KeyedService service, HttpRequest request, byte[] body,
 			ClientHttpRequestExecution execution) throws IOException {
-		boolean idempotent = IDEMPOTENT.contains(request.getMethod());
+		boolean safe = SAFE.contains(request.getMethod());
 		ServiceInstance instance = choose(service, request, null);
 		for (int retries = service.retries();; retries--) {
 			ServiceInstance next;
 			try {
 				ClientHttpResponse response = this.loadBalancer.execute(service.name(), instance,
 						this.requests.createRequest(request, body, execution));
-				boolean done = retries == 0 || !idempotent
+				boolean done = retries == 0 || !safe
 						|| !RETRYABLE_STATUSES.contains(response.getStatusCode().value());
 				next = done ? null : next(service, request, instance);
 				if (next == null) {
@@ -84,7 +84,7 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 				response.close();
 			}
 			catch (IOException ex) {
-				boolean retryable = idempotent || ex instanceof ConnectException;
+				boolean retryable = safe || ex instanceof ConnectException;
 				next = (retries > 0 && retryable) ? next(service, request, instance) : null;
 				if (next == null) {
 					throw ex;
