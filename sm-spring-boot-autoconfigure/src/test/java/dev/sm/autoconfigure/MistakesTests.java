@@ -46,16 +46,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
- * Makes the mistakes of {@code docs/reference/troubleshooting.md} and compares what each
- * says with what stands there. With {@code -Ddocs.write=true} it writes what it has seen
- * instead.
+ * Makes common mistakes, and compares what each says with {@code mistakes.md}. With
+ * {@code -Ddocs.write=true} it writes what it has seen instead.
  */
 @Tag("full")
 @Timeout(120)
 @ExtendWith(OutputCaptureExtension.class)
 class MistakesTests {
 
-	private static final Path PAGE = Path.of("..", "docs", "reference", "troubleshooting.md");
+	private static final Path PAGE = Path.of("src", "test", "resources", "mistakes.md");
 
 	private static final Pattern SAID = Pattern
 		.compile("(?s)Description:\\n\\n(.*?)\\n\\nAction:\\n\\n(.*?)\\n(?:\\n|$|\\d{4}-)");
