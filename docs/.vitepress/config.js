@@ -27,8 +27,19 @@ const searchOptions = {
   // A short word with one letter changed is usually another word, and not a typing error.
   fuzzy: (word) => word.length > 5 && 0.2,
   boost: { title: 3, text: 2, titles: 1 },
-  // This page answers symptoms, and leads to the guides.
-  boostDocument: (address) => (address.includes('/choosing.html') ? 2 : 1),
+  // The page of symptoms leads to the guides, and the guides lead to the reference.
+  boostDocument: (address) => {
+    if (address.includes('/choosing.html')) {
+      return 2
+    }
+    return address.includes('/reference/') ? 0.5 : 1
+  },
+}
+
+// The search leaves out the pages for contributors, where a user would find designs that were rejected.
+function renderForSearch(source, env, markdown) {
+  const forContributors = /^(decisions\/|architecture\.md|reference\/formats\.md)/.test(env.relativePath)
+  return forContributors ? '' : markdown.render(source, env)
 }
 
 function addJavadoc({ srcDir, outDir }) {
@@ -67,6 +78,9 @@ export default withMermaid({
       { text: 'Changelog', link: inRepository('CHANGELOG.md') },
       { text: 'Source', link: repository },
     ],
-    search: { provider: 'local', options: { detailedView: true, miniSearch: { searchOptions } } },
+    search: {
+      provider: 'local',
+      options: { detailedView: true, miniSearch: { searchOptions }, _render: renderForSearch },
+    },
   },
 })

@@ -21,7 +21,12 @@ SYMPTOMS = {
     "half of my users don't get notifications": "choosing.html#a-websocket-message-or-push-reaches-only-some-clients",
     "caffeine still returns old values after an update": "choosing.html#a-cache-is-stale-on-other-instances",
     "customer was charged two times": "choosing.html#a-repeated-request-is-processed-twice",
+    "kubernetes": "production.html#deploy-on-kubernetes-or-docker-compose",
+    "turn off in tests": "testing.html#turn-off-jobs-or-sm-in-tests",
+    "delay a message": "messages.html#timers-delay-a-message",
+    "connection pool exhausted": "scaling.html#when-the-connection-pool-is-exhausted",
 }
+FOR_CONTRIBUTORS = "decisions/", "architecture.html", "reference/formats.html"
 
 
 def pages():
@@ -114,3 +119,4 @@ class SiteTests(unittest.TestCase):
                 self.check_fit("search-" + words.replace(" ", "-"))
                 self.window.script("sessionStorage.clear()")  # the next search would begin with these words
                 self.assertIn(section, results[:5])
+                self.assertEqual([each for each in results if each.startswith(FOR_CONTRIBUTORS)], [])
