@@ -7,7 +7,6 @@ import dev.sm.message.Inboxes;
 
 import org.springframework.stereotype.Service;
 
-// tag::timer[]
 @Service
 class Reminders {
 
@@ -22,4 +21,3 @@ class Reminders {
 	}
 
 }
-// end::timer[]
