@@ -4,16 +4,21 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.fence.DatabaseLease;
 import dev.sm.internal.fence.DatabaseMonitor;
 import dev.sm.internal.fence.EpochTable;
@@ -31,6 +36,7 @@ import dev.sm.shard.ShardNotHeldException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.DataAccessException;
+import org.springframework.dao.TransientDataAccessResourceException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -50,6 +56,8 @@ public final class JdbcStateTable extends StateTable {
 
 	/** More keys than write-behind flushes during an ordinary transaction. */
 	private static final int REMEMBERED_FLUSHED_KEYS = 20_000;
+
+	private static final Duration SECOND_CONNECTION_TIMEOUT = Duration.ofSeconds(2);
 
 	/**
 	 * SQL condition on the difference {@code stored version - incoming version}. It is
@@ -242,9 +250,25 @@ public final class JdbcStateTable extends StateTable {
 		// Use a second connection only if this thread's own could return a stale row. If
 		// every transaction asked for a second one, they could exhaust the pool and all
 		// wait for each other.
-		boolean mayBeStale = readsReplica()
-				|| (transaction != null && readsSnapshot() && this.flushedKeys.mayBeWrittenSince(key, transaction.beganNanos()));
-		return mayBeStale ? onSeparateConnection((connection) -> read(connection, key, false)) : read(key);
+		Supplier<StateRow> separateRead = () -> onSeparateConnection((connection) -> read(connection, key, false));
+		if (readsReplica()) {
+			return separateRead.get();
+		}
+		boolean mayBeStale = transaction != null && readsSnapshot() && this.flushedKeys.mayBeWrittenSince(key, transaction.beganNanos());
+		return mayBeStale ? readOrGiveUp(key, separateRead) : read(key);
+	}
+
+	/**
+	 * Reads on another thread, because the pool has no shorter wait than its own. The caller
+	 * may hold row locks that all other connections of the pool are waiting for.
+	 */
+	private static StateRow readOrGiveUp(StateKey key, Supplier<StateRow> read) {
+		CompletableFuture<StateRow> row = CompletableFuture.supplyAsync(read, (task) -> Threads.create("sm-state-read", task).start());
+		if (!Futures.await(row, SECOND_CONNECTION_TIMEOUT) && !row.isDone()) {
+			throw new TransientDataAccessResourceException("A value of state '" + key.state()
+					+ "' is newer than this transaction's snapshot, and no second connection was free to read it. Try the transaction again");
+		}
+		return Futures.join(row);
 	}
 
 	/**

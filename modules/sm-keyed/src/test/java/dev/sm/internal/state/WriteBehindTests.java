@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 import dev.sm.internal.fence.OtherThread;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.TransientDataAccessResourceException;
+import org.springframework.util.function.ThrowingConsumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -184,16 +184,20 @@ class WriteBehindTests {
 	}
 
 	@Test
-	void flushOfAnotherKeyCostsATransactionNoSecondConnection() {
-		like("other");
-		AtomicInteger connections = new AtomicInteger();
-		this.owner.transactions.setIsolationLevel(Connection.TRANSACTION_REPEATABLE_READ);
-		this.owner.transactions.executeWithoutResult((status) -> {
-			OtherThread.run(this.owner::runPeriodicTasks);
-			this.database.beforeNext(Step.READ, () -> connections.set(this.database.pool().getHikariPoolMXBean().getActiveConnections()));
-			assertThat(this.likes.get("key")).isNull();
-		});
-		assertThat(connections).hasValue(1);
+	void fullPoolFailsOnlyTheReadOfAKeyThatWasFlushedDuringTheTransaction() {
+		this.database.pool().setMaximumPoolSize(2);
+		Owner pooled = new Owner(this.database.pool(), 2, 0);
+		KeyedState<Integer> views = pooled.writeBehind("views", Integer.class);
+		views.update("flushed", (none) -> 1);
+		pooled.transactions.setIsolationLevel(Connection.TRANSACTION_REPEATABLE_READ);
+		pooled.transactions.executeWithoutResult(ThrowingConsumer.of((status) -> {
+			OtherThread.run(pooled::runPeriodicTasks);
+			Connection lastOfThePool = this.database.pool().getConnection();
+			assertThat(views.get("other")).isNull();
+			assertThatExceptionOfType(TransientDataAccessResourceException.class).isThrownBy(() -> views.get("flushed"))
+				.withMessageContaining("no second connection");
+			lastOfThePool.close();
+		}));
 	}
 
 	@Test
