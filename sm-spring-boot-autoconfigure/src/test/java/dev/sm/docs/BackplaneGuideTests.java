@@ -33,9 +33,11 @@ import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
@@ -115,6 +117,8 @@ class BackplaneGuideTests {
 	@Test
 	void withOpenInViewALoadCountsFromTheBeginningOfItsRequest() throws Exception {
 		Prices prices = b.getBean(Prices.class);
+TransactionSynchronizationManager.bindResource("entityManagerFactory", new EntityManagerHolder(mock()));
+try {
 		b.getBean("smCoherentCachesFilter", Filter.class).doFilter(null, null, (request, response) -> {
 			prices.change("own");
 			assertThat(prices.get("own")).isEqualTo(prices.get("own"));
@@ -122,6 +126,10 @@ class BackplaneGuideTests {
 			await().pollInSameThread().until(() -> !prices.get("rice").equals(prices.get("rice")));
 		});
 		assertThat(prices.get("rice")).isEqualTo(prices.get("rice"));
+}
+finally {
+TransactionSynchronizationManager.unbindResource("entityManagerFactory");
+}
 	}
 
 	@ParameterizedTest

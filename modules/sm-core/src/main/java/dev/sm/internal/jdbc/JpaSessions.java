@@ -1,6 +1,8 @@
 package dev.sm.internal.jdbc;
 
 import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -44,10 +46,19 @@ public final class JpaSessions {
 
 	/** Like {@link #mayHoldConnection}, for the entity managers of all databases. */
 	public static boolean anyMayHoldConnection() {
-		return TransactionSynchronizationManager.getResourceMap()
-			.values()
-			.stream()
-			.anyMatch((holder) -> mayBeConnected(sessionOf(holder)));
+		return all().anyMatch(JpaSessions::mayBeConnected);
+	}
+
+	/**
+	 * Whether an entity manager of this thread may have read from the database. Hibernate
+	 * can be set to give its connection back, and then still has its entities.
+	 */
+	public static boolean anyMayHaveRead() {
+		return all().anyMatch((session) -> mayBeConnected(session) || !Objects.equals(session.getPropertyValue("delegate.statistics.entityCount"), 0));
+	}
+
+	private static Stream<BeanWrapper> all() {
+		return TransactionSynchronizationManager.getResourceMap().values().stream().flatMap((holder) -> Stream.ofNullable(sessionOf(holder)));
 	}
 
 	private static boolean mayBeConnected(@Nullable BeanWrapper session) {

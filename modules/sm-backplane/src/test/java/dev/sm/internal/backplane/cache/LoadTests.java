@@ -59,6 +59,11 @@ class LoadTests {
 		this.instances.close();
 	}
 
+	@AfterEach
+	void closeEntityManager() {
+		TransactionSynchronizationManager.unbindResourceIfPossible("entityManagerFactory");
+	}
+
 	@Test
 	void aCallerWithoutAConnectionWaitsForAnOutdatedLoad() {
 		assertThat(waitsForAnOutdatedLoad(() -> load("new"))).isTrue();
@@ -100,7 +105,7 @@ class LoadTests {
 
 	@Test
 	void aRequestKeepsNoLoadOfAKeyThatAnotherThreadHasEvictedSinceItBegan() {
-		this.caches.onRequestBegin();
+		beginRequestWithEntities();
 		CompletableFuture.runAsync(() -> this.cache.evict("k")).join();
 		this.cache.evict("another");
 		load("from an old entity");
@@ -109,8 +114,15 @@ class LoadTests {
 	}
 
 	@Test
-	void aRequestKeepsALoadAfterItsOwnEviction() {
+	void aRequestWithoutEntitiesKeepsALoadOfAKeyThatWasEvictedSinceItBegan() {
 		this.caches.onRequestBegin();
+		CompletableFuture.runAsync(() -> this.cache.evict("k")).join();
+		assertThat(List.of(load("new"), load("again"))).containsOnly("new");
+	}
+
+	@Test
+	void aRequestKeepsALoadAfterItsOwnEviction() {
+		beginRequestWithEntities();
 		this.cache.evict("k");
 		assertThat(List.of(load("new"), load("again"))).containsOnly("new");
 	}
@@ -124,7 +136,7 @@ class LoadTests {
 
 	@Test
 	void aCacheKeepsNoLoadFromBeforeAnEvictionThatPrecededItsCreation() {
-		this.caches.onRequestBegin();
+		beginRequestWithEntities();
 		CompletableFuture.runAsync(() -> this.cache.evict("k")).join();
 		Cache late = this.caches.decorate(new CaffeineCache("prices", Caffeine.newBuilder().build()), null);
 		late.get("k", () -> "from an old entity");
@@ -198,6 +210,11 @@ class LoadTests {
 	/** A thread's state would also show a short wait for a lock, as inside H2. */
 	private static boolean waitsForAFuture(Thread thread) {
 		return LockSupport.getBlocker(thread) instanceof CompletableFuture.AsynchronousCompletionTask;
+	}
+
+	private void beginRequestWithEntities() {
+		this.caches.onRequestBegin();
+		TransactionSynchronizationManager.bindResource("entityManagerFactory", new OpenInView());
 	}
 
 	private String load(String value) {
