@@ -90,18 +90,24 @@ final class ActiveDelivery {
 	 */
 	void remove(MessageRemover remover) {
 		if (remover.removeInListener(List.of(this.message))) {
-			this.removed = true;
-			if (TransactionSynchronizationManager.isSynchronizationActive()) {
-				TransactionSynchronizationManager.registerSynchronization(new RollbackWatcher());
-			}
-		}
+markRemoved();
+}
 		if (!this.removed) {
 			throw new SupersededException();
 		}
 	}
 
 	void removeIfPresent(MessageRemover remover) {
-		this.removed |= remover.remove(this.message);
+		if (remover.remove(this.message)) {
+markRemoved();
+}
+}
+
+private void markRemoved() {
+this.removed = true;
+if (TransactionSynchronizationManager.isSynchronizationActive()) {
+TransactionSynchronizationManager.registerSynchronization(new RollbackWatcher());
+}
 	}
 
 	/**

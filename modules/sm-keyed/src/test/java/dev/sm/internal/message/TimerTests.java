@@ -359,6 +359,20 @@ class TimerTests extends InboxTestSupport {
 	}
 
 	@Test
+	void secondTransactionOfAnAtLeastOnceListenerDoesNotReviveACancelledTimer() {
+		declare(Kind.AT_LEAST_ONCE);
+		duringEachDelivery((timer) -> {
+			rollBackAfter(() -> setAgain(timer));
+			onAnotherThread(() -> this.inbox.cancel(KEY, "a"));
+			this.instance.transactions.executeWithoutResult((status) -> setAgain(timer));
+		});
+		scheduleOverdue("a");
+		this.instance.runFor(A_MOMENT);
+		assertThat(delivered()).containsExactly("a");
+		assertThat(stored()).isEmpty();
+	}
+
+	@Test
 	void rollbackToALaterSavepointKeepsTheListenersChangeOfItsTimer() {
 		declare(Kind.TRANSACTIONAL);
 		this.instance.transactions.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
