@@ -117,19 +117,19 @@ class BackplaneGuideTests {
 	@Test
 	void withOpenInViewALoadCountsFromTheBeginningOfItsRequest() throws Exception {
 		Prices prices = b.getBean(Prices.class);
-TransactionSynchronizationManager.bindResource("entityManagerFactory", new EntityManagerHolder(mock()));
-try {
-		b.getBean("smCoherentCachesFilter", Filter.class).doFilter(null, null, (request, response) -> {
-			prices.change("own");
-			assertThat(prices.get("own")).isEqualTo(prices.get("own"));
-			a.getBean(Prices.class).change("rice");
-			await().pollInSameThread().until(() -> !prices.get("rice").equals(prices.get("rice")));
-		});
-		assertThat(prices.get("rice")).isEqualTo(prices.get("rice"));
-}
-finally {
-TransactionSynchronizationManager.unbindResource("entityManagerFactory");
-}
+		TransactionSynchronizationManager.bindResource("entityManagerFactory", new EntityManagerHolder(mock()));
+		try {
+			b.getBean("smCoherentCachesFilter", Filter.class).doFilter(null, null, (request, response) -> {
+				prices.change("own");
+				assertThat(prices.get("own")).isEqualTo(prices.get("own"));
+				a.getBean(Prices.class).change("rice");
+				await().pollInSameThread().until(() -> !prices.get("rice").equals(prices.get("rice")));
+			});
+			assertThat(prices.get("rice")).isEqualTo(prices.get("rice"));
+		}
+		finally {
+			TransactionSynchronizationManager.unbindResource("entityManagerFactory");
+		}
 	}
 
 	@ParameterizedTest

@@ -39,8 +39,8 @@ public record LoadBalancerProperties(@DefaultValue Map<String, Service> services
 	 * discovery returns none.
 	 * @param maxLoad Maximum in-flight requests of an instance, relative to the average.
 	 * Must be greater than 1. Unlimited by default.
-	 * @param retries Maximum number of other instances to try when a request
-	 * fails, from 0 to 10.
+	 * @param retries Maximum number of other instances to try when a request fails, from
+	 * 0 to 10.
 	 * @param zoneAffinity Whether to prefer instances in this instance's zone
 	 * (sm.participant.zone).
 	 */

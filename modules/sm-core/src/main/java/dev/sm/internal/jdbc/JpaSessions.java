@@ -54,11 +54,15 @@ public final class JpaSessions {
 	 * can be set to give its connection back, and then still has its entities.
 	 */
 	public static boolean anyMayHaveRead() {
-		return all().anyMatch((session) -> mayBeConnected(session) || !Objects.equals(session.getPropertyValue("delegate.statistics.entityCount"), 0));
+		return all().anyMatch((session) -> mayBeConnected(session)
+				|| !Objects.equals(session.getPropertyValue("delegate.statistics.entityCount"), 0));
 	}
 
 	private static Stream<BeanWrapper> all() {
-		return TransactionSynchronizationManager.getResourceMap().values().stream().flatMap((holder) -> Stream.ofNullable(sessionOf(holder)));
+		return TransactionSynchronizationManager.getResourceMap()
+			.values()
+			.stream()
+			.flatMap((holder) -> Stream.ofNullable(sessionOf(holder)));
 	}
 
 	private static boolean mayBeConnected(@Nullable BeanWrapper session) {

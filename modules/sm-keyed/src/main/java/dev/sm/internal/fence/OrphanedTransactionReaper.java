@@ -296,8 +296,7 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 	 */
 	private boolean shouldEndJobTransaction(Shard shard) {
 		long now = System.nanoTime();
-		long limit = ManagedShard.of(shard).isAdded() ? JOB_GRACE_PERIOD_NANOS
-				: BLOCKED_AFTER_NANOS;
+		long limit = ManagedShard.of(shard).isAdded() ? JOB_GRACE_PERIOD_NANOS : BLOCKED_AFTER_NANOS;
 		return now - this.pendingShards.getOrDefault(shard, now) > limit || this.ownMarks.entrySet()
 			.stream()
 			.anyMatch((own) -> own.getKey().shard().equals(shard) && now - own.getValue() > BLOCKED_AFTER_NANOS);

@@ -90,8 +90,8 @@ final class ActiveDelivery {
 	 */
 	void remove(MessageRemover remover) {
 		if (remover.removeInListener(List.of(this.message))) {
-markRemoved();
-}
+			markRemoved();
+		}
 		if (!this.removed) {
 			throw new SupersededException();
 		}
@@ -99,15 +99,15 @@ markRemoved();
 
 	void removeIfPresent(MessageRemover remover) {
 		if (remover.remove(this.message)) {
-markRemoved();
-}
-}
+			markRemoved();
+		}
+	}
 
-private void markRemoved() {
-this.removed = true;
-if (TransactionSynchronizationManager.isSynchronizationActive()) {
-TransactionSynchronizationManager.registerSynchronization(new RollbackWatcher());
-}
+	private void markRemoved() {
+		this.removed = true;
+		if (TransactionSynchronizationManager.isSynchronizationActive()) {
+			TransactionSynchronizationManager.registerSynchronization(new RollbackWatcher());
+		}
 	}
 
 	/**

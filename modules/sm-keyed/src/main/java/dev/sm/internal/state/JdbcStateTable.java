@@ -254,16 +254,18 @@ public final class JdbcStateTable extends StateTable {
 		if (readsReplica()) {
 			return separateRead.get();
 		}
-		boolean mayBeStale = transaction != null && readsSnapshot() && this.flushedKeys.mayBeWrittenSince(key, transaction.beganNanos());
+		boolean mayBeStale = transaction != null && readsSnapshot()
+				&& this.flushedKeys.mayBeWrittenSince(key, transaction.beganNanos());
 		return mayBeStale ? readOrGiveUp(key, separateRead) : read(key);
 	}
 
 	/**
-	 * Reads on another thread, because the pool has no shorter wait than its own. The caller
-	 * may hold row locks that all other connections of the pool are waiting for.
+	 * Reads on another thread, because the pool has no shorter wait than its own. The
+	 * caller may hold row locks that all other connections of the pool are waiting for.
 	 */
 	private static StateRow readOrGiveUp(StateKey key, Supplier<StateRow> read) {
-		CompletableFuture<StateRow> row = CompletableFuture.supplyAsync(read, (task) -> Threads.create("sm-state-read", task).start());
+		CompletableFuture<StateRow> row = CompletableFuture.supplyAsync(read,
+				(task) -> Threads.create("sm-state-read", task).start());
 		if (!Futures.await(row, SECOND_CONNECTION_TIMEOUT) && !row.isDone()) {
 			throw new TransientDataAccessResourceException("A value of state '" + key.state()
 					+ "' is newer than this transaction's snapshot, and no second connection was free to read it. Try the transaction again");
@@ -441,7 +443,7 @@ public final class JdbcStateTable extends StateTable {
 		}
 		finally {
 			long now = System.nanoTime();
-changes.forEach((change) -> this.flushedKeys.written(change.key(), now));
+			changes.forEach((change) -> this.flushedKeys.written(change.key(), now));
 		}
 	}
 

@@ -64,7 +64,8 @@ class TransactionLimiterTests {
 	@Test
 	void addThatGetsNoConnectionGivesItsPermitBack() {
 		TransactionTemplate writes = onPoolOf(2);
-		inCall(writes, () -> assertThatException().isThrownBy(() -> inAdd(writes, NOTHING)).withMessageContaining("have them all"));
+		inCall(writes, () -> assertThatException().isThrownBy(() -> inAdd(writes, NOTHING))
+			.withMessageContaining("have them all"));
 		inAdd(writes, NOTHING);
 	}
 

@@ -55,14 +55,14 @@ class OpenInViewTests {
 		useInbox();
 		assertThat(this.instance.pool.getHikariPoolMXBean().getActiveConnections()).isZero();
 		assertThat(JpaSessions.anyMayHoldConnection()).isFalse();
-assertThat(JpaSessions.anyMayHaveRead()).isFalse();
+		assertThat(JpaSessions.anyMayHaveRead()).isFalse();
 	}
 
 	@Test
 	void requestThatHasQueriedNeedsNoSecondConnection() throws SQLException {
 		this.session.createNativeQuery("select 1").getSingleResult();
 		assertThat(JpaSessions.anyMayHoldConnection()).isTrue();
-assertThat(JpaSessions.anyMayHaveRead()).isTrue();
+		assertThat(JpaSessions.anyMayHaveRead()).isTrue();
 		Connection lastOfThePool = this.instance.pool.getConnection();
 		useInbox();
 		lastOfThePool.close();

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * or more
  * @param maxLoad the maximum number of requests in flight of an instance relative to the
  * average, more than 1, or {@code null} for no limit
- * @param retries the maximum number of further instances that a failed request is
- * sent to: 0 or more
+ * @param retries the maximum number of further instances that a failed request is sent
+ * to: 0 or more
  * @param zone the preferred zone, or {@code ""} for none
  */
 public record KeyedService(String name, RequestKey key, String algorithm, Function<ContinuumSpec, Continuum> continuum,

@@ -23,16 +23,20 @@ import org.springframework.http.client.ClientHttpResponse;
 
 /**
  * Interceptor that retries failed requests of a {@link KeyedService} on the next instance
- * for their key. Requests that only read are retried after any failure, all others only if
- * they cannot have arrived. Requests to all other services go to another interceptor.
+ * for their key. Requests that only read are retried after any failure, all others only
+ * if they cannot have arrived. Requests to all other services go to another interceptor.
  * Thread-safe.
  */
 public final class NextNodeInterceptor implements BlockingLoadBalancerInterceptor {
 
 	private static final Logger logger = LoggerFactory.getLogger(NextNodeInterceptor.class);
 
-	/** Not PUT and DELETE: one that has timed out may still take effect, and undo a later write. */
-	private static final Set<HttpMethod> SAFE = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS, HttpMethod.TRACE);
+	/**
+	 * Not PUT and DELETE: one that has timed out may still take effect, and undo a later
+	 * write.
+	 */
+	private static final Set<HttpMethod> SAFE = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS,
+			HttpMethod.TRACE);
 
 	/**
 	 * The status codes of an instance, or of a server behind it, that did not process the
@@ -75,8 +79,7 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 			try {
 				ClientHttpResponse response = this.loadBalancer.execute(service.name(), instance,
 						this.requests.createRequest(request, body, execution));
-				boolean done = retries == 0 || !safe
-						|| !RETRYABLE_STATUSES.contains(response.getStatusCode().value());
+				boolean done = retries == 0 || !safe || !RETRYABLE_STATUSES.contains(response.getStatusCode().value());
 				next = done ? null : next(service, request, instance);
 				if (next == null) {
 					return response;

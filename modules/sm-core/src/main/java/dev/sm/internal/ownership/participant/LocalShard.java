@@ -329,7 +329,8 @@ final class LocalShard {
 				this.prepared = done.call == Call.PREPARE;
 				this.failure = null;
 			}
-			case ADD -> addDone(Objects.requireNonNull(this.shard), (error == null && hasGivenUp(done, now)) ? GAVE_UP : error, now);
+			case ADD -> addDone(Objects.requireNonNull(this.shard),
+					(error == null && hasGivenUp(done, now)) ? GAVE_UP : error, now);
 			case DROP -> endOwnership();
 		}
 		if (error != null && done.call != Call.ADD) {
@@ -340,9 +341,10 @@ final class LocalShard {
 
 	/**
 	 * Whether a call has ended right after the interrupt of its timeout. An add that
-	 * catches the {@code InterruptedException} and returns has not connected, so its shard
-	 * would be held without a connection. The thread's interrupt status does not show this,
-	 * because it is also set after a slow login on a socket, which has succeeded.
+	 * catches the {@code InterruptedException} and returns has not connected, so its
+	 * shard would be held without a connection. The thread's interrupt status does not
+	 * show this, because it is also set after a slow login on a socket, which has
+	 * succeeded.
 	 */
 	private boolean hasGivenUp(RunningCall call, long now) {
 		return call.timedOut && now - Objects.requireNonNull(call.deadline) < this.timeout * REACTION_TIME;
