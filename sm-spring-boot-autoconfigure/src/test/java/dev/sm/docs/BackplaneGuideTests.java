@@ -87,7 +87,7 @@ class BackplaneGuideTests {
 		try (InputStream events = news.toURL().openStream()) {
 			a.getBean(News.class).publish("hello");
 			a.getBean(Backplane.class).publish("news", new byte[0]);
-			assertThat(events).asString(StandardCharsets.UTF_8).contains("data:hello");
+			assertThat(events).asString(StandardCharsets.UTF_8).contains("data: hello");
 		}
 		assertThat(b.getBean(MeterRegistry.class).get("sm.backplane.gaps").functionCounter().count()).isOne();
 		assertThat(b.getBean(SmBackplaneHealthIndicator.class).health().getDetails()).containsEntry("gaps",

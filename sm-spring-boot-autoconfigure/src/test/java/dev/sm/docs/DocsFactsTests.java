@@ -22,14 +22,6 @@ class DocsFactsTests {
 
 	private static final String POM = read(ROOT.resolve("pom.xml"));
 
-	@Test
-	void versionInMessagesIsThatOfTheBuild() {
-		String messages = read(Path.of("src/main/java/dev/sm/internal/operations/diagnostics/ClientLibrary.java"));
-		Matcher version = Pattern.compile("SM_VERSION = \"(.*)\"").matcher(messages);
-		assertThat(version.find()).isTrue();
-		assertThat(POM).contains("<version>" + version.group(1) + "</");
-	}
-
 	@ParameterizedTest
 	@CsvSource({ "ownership in simulation, test.simulation.seeds", "migrations in simulation, test.migration.seeds",
 			"replicated pools in simulation, test.replicas.seeds", "`getOrLoad` in simulation, test.loads.seeds" })

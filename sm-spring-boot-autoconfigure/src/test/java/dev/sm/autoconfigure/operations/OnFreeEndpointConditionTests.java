@@ -15,7 +15,7 @@ class OnFreeEndpointConditionTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class, SmEndpointAutoConfiguration.class))
-		.withPropertyValues("management.endpoints.web.exposure.include=*", "management.endpoint.keys.access=read-only");
+		.withPropertyValues("management.endpoints.web.exposure.include=*", "management.endpoint.keys.access=READ_ONLY");
 
 	@Test
 	void endpointsOfTheApplicationReplaceThoseWithTheSameIds() {

@@ -258,8 +258,8 @@ class RaftHttpAccessTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "server.request.header.forwarded.strategy", "server.forward-headers-strategy" })
 	void behindAProxyEvenThisHostNeedsAToken(String strategy) {
-		try (Server server = new Server(Application.class, "sm.coordination.raft.http.token=", strategy + "=framework",
-				"server.request.header.forwarded.naming=standard")) {
+		try (Server server = new Server(Boot.class, "sm.coordination.raft.http.token=", strategy + "=framework",
+				"server.request.header.forwarded.naming=x-forwarded")) {
 			assertThat(server.ask("GET", "/sm/kv/hidden", null).status()).isEqualTo(403);
 		}
 	}

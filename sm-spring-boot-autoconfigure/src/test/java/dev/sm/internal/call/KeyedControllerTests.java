@@ -51,7 +51,7 @@ class KeyedControllerTests {
 					"sm.participant.enabled=false");
 			instances.start("owner", List.of(Pages.class));
 			assertThat(get(web, "/shard/ada").body()).isEqualTo(web.getBean(ShardRouter.class).shardFor("ada"));
-			assertThat(get(web, "/events/ada").body()).isEqualTo("data:ada\n\ndata:again\n\n");
+			assertThat(get(web, "/events/ada").body()).isEqualTo("data: ada\n\ndata: again\n\n");
 			assertThat(get(web, "/conflict/ada").statusCode()).isEqualTo(409);
 			assertThat(get(web, "/id/99").statusCode()).isEqualTo(404);
 			assertThat(get(web, "/unknown").statusCode()).isEqualTo(502);

@@ -147,7 +147,7 @@ class ConsoleTests {
 			assertThat(application.get("/sm/console/api/key").statusCode()).isEqualTo(400);
 			try (var lines = new BufferedReader(new InputStreamReader(
 					application.stream("/sm/console/api/events").body(), StandardCharsets.UTF_8))) {
-				assertThat(lines.readLine() + lines.readLine()).contains("data:{\"application\":\"orders\"");
+				assertThat(lines.readLine() + lines.readLine()).contains("data: {\"application\":\"orders\"");
 			}
 		}
 	}

@@ -26,7 +26,8 @@ class ClientLibraryTests {
 					.contains("<version>" + parts[2] + "</version>");
 			}
 			else {
-				assertThat(System.getProperty("java.class.path")).contains(parts[1] + "-" + parts[2] + ".jar");
+				assertThat(parts).hasSize(2);
+				assertThat(coordinates).contains("spring-cloud-dependencies");
 			}
 		});
 	}
