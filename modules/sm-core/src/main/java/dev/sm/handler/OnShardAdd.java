@@ -12,9 +12,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * Marks the method of a {@link ShardHandler} that sm calls when this instance becomes the
  * owner of a shard. Each call is followed by one call of the {@link OnShardDrop} method,
  * even if it throws. sm then repeats the add after a pause of at most ten seconds, for as
- * long as it fails. A call is interrupted after {@code sm.shards.handler-timeout}. If it
- * then returns within a twentieth of that time, it has given up, and is repeated. If it
- * returns normally later, it has succeeded.
+ * long as it fails. After {@code sm.shards.handler-timeout}, the shard shows as failing,
+ * but the call may still succeed. After six times as long, sm interrupts it, and restarts
+ * the shard whatever the call then returns.
  * <p>
  * The method may take the {@link dev.sm.shard.Shard}, or the shard's id as a
  * {@code String}, {@code long} or {@code UUID}. It must not be private.

@@ -180,7 +180,7 @@ public final class SimulatedParticipant {
 	/**
 	 * Sets how much virtual time each call of its handler takes; a millisecond by
 	 * default. More than the handler timeout stands for a handler that hangs until it is
-	 * interrupted.
+	 * interrupted. An add is interrupted only after six times that timeout.
 	 * @param time how long
 	 */
 	public void handlerTakes(Duration time) {

@@ -21,7 +21,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * With 0, all shards are added at runtime.
  * @param ownership Whether instances release their shards (exclusive) or keep them
  * (affinity) while the coordination store is unavailable.
- * @param handlerTimeout Maximum time of one call of a shard handler, 1ms or more.
+ * @param handlerTimeout Maximum time of one call of a shard handler, 1ms or more. An add
+ * shows as failing after it, and is interrupted after six times as long.
  * @param onDropTimeout What to do when the drop method exceeds the handler timeout: hand
  * the shard over anyway (fence), wait for the method, or end the application (exit).
  * @param refreshInterval Interval at which the controller asks handlers for their shards
@@ -49,7 +50,8 @@ public record ShardsProperties(@DefaultValue("64") int count, @DefaultValue("exc
 	 * them. With 0, all shards are added at runtime.
 	 * @param ownership Whether instances release their shards (exclusive) or keep them
 	 * (affinity) while the coordination store is unavailable.
-	 * @param handlerTimeout Maximum time of one call of a shard handler, 1ms or more.
+	 * @param handlerTimeout Maximum time of one call of a shard handler, 1ms or more. An
+	 * add shows as failing after it, and is interrupted after six times as long.
 	 * @param onDropTimeout What to do when the drop method exceeds the handler timeout:
 	 * hand the shard over anyway (fence), wait for the method, or end the application
 	 * (exit).

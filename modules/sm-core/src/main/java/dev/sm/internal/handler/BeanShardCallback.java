@@ -48,8 +48,7 @@ final class BeanShardCallback implements ShardCallback {
 	@Override
 	public void add(Shard shard) throws Exception {
 		Object returned = call(HandlerEvent.ADD, shard);
-		// An add that returns late may have succeeded. The interrupt of its timeout must
-		// not fail the start of what it has returned.
+		// An interrupt that the add has ignored must not fail the start of its result.
 		Thread.interrupted();
 		this.resources.start(shard, returned);
 	}

@@ -42,7 +42,7 @@ class ShardResourcesTests {
 	}
 
 	@Test
-	void resourceOfALateAddStartsWithoutTheInterruptOfItsTimeout() throws Exception {
+	void resourceStartsWithoutAnInterruptThatItsAddHasIgnored() throws Exception {
 		Thread.currentThread().interrupt();
 		add(SHARD, new Container("a"));
 		assertThat(Thread.interrupted()).isFalse();

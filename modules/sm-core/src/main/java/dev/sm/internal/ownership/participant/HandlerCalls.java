@@ -54,12 +54,13 @@ final class HandlerCalls {
 			return;
 		}
 		local.started(now);
-		if (this.nextTimeout.isEmpty()) {
-			// All calls have the same timeout, so a pending one is always earlier.
-			NextDeadline timeout = new NextDeadline(now);
-			local.wake(timeout);
-			this.nextTimeout = timeout.get();
-		}
+		NextDeadline deadline = new NextDeadline(now);
+		local.wake(deadline);
+		deadline.get().ifPresent((timeout) -> {
+			if (this.nextTimeout.isEmpty() || timeout - this.nextTimeout.getAsLong() < 0) {
+				this.nextTimeout = OptionalLong.of(timeout);
+			}
+		});
 	}
 
 	/**

@@ -43,10 +43,8 @@ final class LocalShard {
 	 */
 	private static final Duration FAILING_AFTER = Duration.ofSeconds(1);
 
-	/** The time that an add needs to react to an interrupt, as a share of its timeout. */
-	private static final double REACTION_TIME = 0.05;
-
-	private static final String GAVE_UP = "a timeout: it returned at the interrupt of 'sm.shards.handler-timeout'";
+	/** After so many timeouts, an add counts as hung, and its shard is restarted. */
+	private static final int TIMEOUTS_OF_A_HUNG_ADD = 6;
 
 	private final String id;
 
@@ -54,7 +52,7 @@ final class LocalShard {
 
 	private final ActionQueue out;
 
-	/** How long a call may take before it is interrupted, in nanoseconds. */
+	/** How long a call may take before it counts as failing, in nanoseconds. */
 	private final long timeout;
 
 	/** The shard's entry in the assignment document, or {@code null} if it has none. */
@@ -190,7 +188,7 @@ final class LocalShard {
 		}
 	}
 
-	/** Restarts the shard at the application's request, unless it is ending anyway. */
+	/** Restarts the shard, unless it is ending anyway. */
 	void restart(long epoch, long now) {
 		if (this.shard == null || this.shard.epoch() != epoch || !shouldKeep(this.shard)) {
 			return;
@@ -329,25 +327,13 @@ final class LocalShard {
 				this.prepared = done.call == Call.PREPARE;
 				this.failure = null;
 			}
-			case ADD -> addDone(Objects.requireNonNull(this.shard),
-					(error == null && hasGivenUp(done, now)) ? GAVE_UP : error, now);
+			case ADD -> addDone(Objects.requireNonNull(this.shard), error, now);
 			case DROP -> endOwnership();
 		}
 		if (error != null && done.call != Call.ADD) {
 			this.out.warn("the handler failed to " + done.call.name().toLowerCase(Locale.ROOT) + " shard '" + this.id
 					+ "': " + error);
 		}
-	}
-
-	/**
-	 * Whether a call has ended right after the interrupt of its timeout. An add that
-	 * catches the {@code InterruptedException} and returns has not connected, so its
-	 * shard would be held without a connection. The thread's interrupt status does not
-	 * show this, because it is also set after a slow login on a socket, which has
-	 * succeeded.
-	 */
-	private boolean hasGivenUp(RunningCall call, long now) {
-		return call.timedOut && now - Objects.requireNonNull(call.deadline) < this.timeout * REACTION_TIME;
 	}
 
 	private void addDone(OwnedShard current, @Nullable String error, long now) {
@@ -404,19 +390,19 @@ final class LocalShard {
 	}
 
 	/**
-	 * Interrupts a call after one timeout. For a drop, the {@link DropTimeoutPolicy}
-	 * applies at once. Any other call gets a second timeout to react, and is then
-	 * abandoned.
+	 * Reports a call as failing after one timeout, and may interrupt it. For a drop, the
+	 * {@link DropTimeoutPolicy} applies at once. Any other call gets a second timeout to
+	 * react, and is then abandoned.
 	 */
 	private void checkTimeouts(RunningCall invocation, long now) {
 		if (invocation.deadline == null) {
 			return;
 		}
 		long overdue = now - invocation.deadline;
-		// An offline device must not delay an edit or a shutdown until the timeout.
-		boolean futile = invocation.call == Call.ADD && this.shard != null && !shouldKeep(this.shard)
-				&& (this.failure != null || this.shard.isObsolete());
-		if (!invocation.interrupted && (overdue >= 0 || futile)) {
+		if (invocation.call == Call.ADD && now - hungAt(invocation.deadline) >= 0) {
+			restart(Objects.requireNonNull(this.shard).epoch(), now);
+		}
+		if (!invocation.interrupted && shouldInterrupt(invocation, overdue >= 0)) {
 			invocation.interrupted = true;
 			this.out.add(new ServiceAction.Interrupt(invocation.id));
 		}
@@ -431,6 +417,24 @@ final class LocalShard {
 		if (invocation.call != Call.DROP && overdue >= this.timeout) {
 			abandonCall(invocation);
 		}
+	}
+
+	/**
+	 * An add is interrupted only when its ownership is ending. One that catches the
+	 * interrupt and returns looks like a success, so the shard would otherwise stay held
+	 * without a connection.
+	 */
+	private boolean shouldInterrupt(RunningCall invocation, boolean overdue) {
+		if (invocation.call != Call.ADD) {
+			return overdue;
+		}
+		OwnedShard current = Objects.requireNonNull(this.shard);
+		// An offline device must not delay an edit or a shutdown until the timeout.
+		return !shouldKeep(current) && (overdue || this.failure != null || current.isObsolete());
+	}
+
+	private long hungAt(long firstTimeout) {
+		return firstTimeout + (TIMEOUTS_OF_A_HUNG_ADD - 1) * this.timeout;
 	}
 
 	/**
@@ -562,6 +566,7 @@ final class LocalShard {
 	void wake(NextDeadline wakeUp) {
 		if (this.running != null && this.running.deadline != null) {
 			wakeUp.at(this.running.deadline + (this.running.timedOut ? this.timeout : 0));
+			wakeUp.at(hungAt(this.running.deadline));
 		}
 	}
 

@@ -196,26 +196,6 @@ class LocalShardsTests {
 	}
 
 	@Test
-	void addThatReturnsAtItsInterruptIsDroppedAndRepeated() {
-		assign(OWN);
-		pass(TIMEOUT.plusMillis(900));
-		succeed();
-		assertThat(calls()).containsExactly(Call.ADD, Call.DROP);
-		succeed();
-		pass(MAX_BACKOFF);
-		assertThat(calls()).containsExactly(Call.ADD, Call.DROP, Call.ADD);
-	}
-
-	@Test
-	void addThatGoesOnAfterItsInterruptMayStillSucceed() {
-		assign(OWN);
-		pass(TIMEOUT.plusSeconds(1));
-		succeed();
-		assertThat(calls()).containsExactly(Call.ADD);
-		assertThat(reported().stage()).isEqualTo(Stage.HELD);
-	}
-
-	@Test
 	void addThatHangsKeepsItsShardUntilThatHasToMove() {
 		assign(OWN);
 		pass(TIMEOUT.multipliedBy(3));

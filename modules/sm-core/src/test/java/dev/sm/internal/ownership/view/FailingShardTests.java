@@ -41,8 +41,30 @@ class FailingShardTests {
 		assertThat(describe("a").state()).isEqualTo(ShardState.FAILING);
 		this.one.letReturn("ADD a");
 		pass(11);
-		assertThat(this.cluster.trace()).containsExactly("p1 ADD a held", "p1 interrupt");
+		assertThat(this.cluster.trace()).containsExactly("p1 ADD a held");
 		assertThat(describe("a").state()).isEqualTo(ShardState.HELD);
+	}
+
+	@Test
+	void hungAddIsInterruptedAndRepeatedEvenIfItThenReturnsNormally() {
+		this.one.holdBack("ADD a");
+		create(List.of("a"));
+		pass(130);
+		this.one.letReturn("ADD a");
+		pass(11);
+		assertThat(this.cluster.trace()).containsExactly("p1 ADD a held", "p1 interrupt", "p1 DROP a held",
+				"p1 ADD a held");
+	}
+
+	@Test
+	void slowAddDoesNotDelayTheTimeoutOfALaterCall() {
+		this.one.holdBack("ADD a");
+		this.one.holdBack("ADD b");
+		create(List.of("a"));
+		pass(45);
+		create(List.of("a", "b"));
+		pass(25);
+		assertThat(describe("b").state()).isEqualTo(ShardState.FAILING);
 	}
 
 	@Test
