@@ -28,7 +28,7 @@ def transfers_keep_their_order(run, app, send, *settings, tables=""):
     eventually(lambda: [list(dict.fromkeys(transfers)) for transfers in booked()], [sent] * 4)
 
 
-@example(App("reference/consumers setup", "AccountQueue Bookkeeping", f"{SM} amqp {DATABASE}"))
+@example(App("reference/consumers setup", "AccountQueue Bookkeeping", f"{SM} rabbitmq {DATABASE}"))
 def rabbitmq(run, app):
     port = run.rabbitmq([f"account.{account}" for account in range(4)])
     transfers_keep_their_order(run, app, "@rabbitTemplate.convertAndSend('account.' + #this, '%s')",
