@@ -123,7 +123,7 @@ class SimulatedClusterTests {
 	@Test
 	void handlerThatHangsIsInterrupted() {
 		SimulatedParticipant p1 = this.cluster.start("p1");
-		p1.handlerTakes(Duration.ofSeconds(30));
+		p1.handlerTakes(Duration.ofHours(1));
 		this.cluster.advance(Duration.ofSeconds(3));
 		assertThat(p1.held()).isEmpty();
 		p1.handlerTakes(Duration.ofMillis(1));

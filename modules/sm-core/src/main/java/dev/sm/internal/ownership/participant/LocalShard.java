@@ -46,6 +46,9 @@ final class LocalShard {
 	/** After so many timeouts, an add counts as hung, and its shard is restarted. */
 	private static final int TIMEOUTS_OF_A_HUNG_ADD = 6;
 
+	/** How long a move waits for a long overdue add that it has only now interrupted. */
+	private static final Duration REACTION_TIME = Duration.ofSeconds(1);
+
 	private final String id;
 
 	private final LocalShards localShards;
@@ -402,8 +405,8 @@ final class LocalShard {
 		if (invocation.call == Call.ADD && now - hungAt(invocation.deadline) >= 0) {
 			restart(Objects.requireNonNull(this.shard).epoch(), now);
 		}
-		if (!invocation.interrupted && shouldInterrupt(invocation, overdue >= 0)) {
-			invocation.interrupted = true;
+		if (invocation.reactionDeadline == null && shouldInterrupt(invocation, overdue >= 0)) {
+			invocation.reactionDeadline = now + Math.min(REACTION_TIME.toNanos(), this.timeout / 2);
 			this.out.add(new ServiceAction.Interrupt(invocation.id));
 		}
 		if (!invocation.timedOut && overdue >= 0) {
@@ -414,7 +417,8 @@ final class LocalShard {
 				dropTimedOut();
 			}
 		}
-		if (invocation.call != Call.DROP && overdue >= this.timeout) {
+		boolean ignoresInterrupt = invocation.reactionDeadline != null && now - invocation.reactionDeadline >= 0;
+		if (invocation.call != Call.DROP && overdue >= this.timeout && ignoresInterrupt) {
 			abandonCall(invocation);
 		}
 	}
@@ -567,6 +571,9 @@ final class LocalShard {
 		if (this.running != null && this.running.deadline != null) {
 			wakeUp.at(this.running.deadline + (this.running.timedOut ? this.timeout : 0));
 			wakeUp.at(hungAt(this.running.deadline));
+			if (this.running.reactionDeadline != null) {
+				wakeUp.at(this.running.reactionDeadline);
+			}
 		}
 	}
 
@@ -606,7 +613,10 @@ final class LocalShard {
 
 		private boolean timedOut;
 
-		private boolean interrupted;
+		/**
+		 * Until when the call may react to its interrupt, or {@code null} before that.
+		 */
+		private @Nullable Long reactionDeadline;
 
 		private RunningCall(long id, Call call) {
 			this.id = id;

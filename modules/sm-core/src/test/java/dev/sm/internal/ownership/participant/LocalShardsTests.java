@@ -202,6 +202,9 @@ class LocalShardsTests {
 		assertThat(lastCall().shard().held()).isTrue();
 		assertThat(this.log).singleElement().asString().contains("sm.shards.handler-timeout");
 		assign(DROP);
+		assertThat(this.interrupts).isOne();
+		assertThat(lastCall().shard().held()).as("while it may react").isTrue();
+		pass(Duration.ofSeconds(1));
 		assertThat(lastCall().shard().held()).isFalse();
 		assertThat(reported()).isNull();
 		assertThat(calls()).containsExactly(Call.ADD);
