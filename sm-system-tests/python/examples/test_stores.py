@@ -86,7 +86,8 @@ def on_etcd(run, app):
 
 def on_consul(run, app):
     handler_pool_and_task(run, app, "--sm.coordination.type=consul", f"--spring.cloud.consul.port={run.consul('consul').port}",
-                          "--spring.cloud.service-registry.auto-registration.enabled=false")
+                          "--spring.cloud.service-registry.auto-registration.enabled=false",
+                          "--" + code("reference/stores", "spring.cloud.consul.discovery.catalog-services-watch"))
 
 
 CONSUL = f"restclient {CLOUD} org.springframework.cloud:spring-cloud-starter-consul-discovery"
