@@ -16,7 +16,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * The Lettuce options that a node requires. With them, Lettuce ends every command at the
- * node's timeout, rejects commands while it is disconnected, and never sends one twice.
+ * node's timeout, and never sends one twice.
  */
 final class RedisClientSettings {
 
@@ -36,14 +36,18 @@ final class RedisClientSettings {
 
 	/** Returns the options for a single server, to which sm reconnects by itself. */
 	static ClientOptions withoutReconnect(ClientOptions base, Duration timeout) {
-		return common(base.mutate(), base, timeout).autoReconnect(false).build();
+		return common(base.mutate(), base, timeout).autoReconnect(false)
+			.disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS)
+			.build();
 	}
 
 	static ClusterClientOptions cluster(ClientOptions base, Duration timeout) {
 		ClusterClientOptions.Builder builder = (base instanceof ClusterClientOptions options) ? options.mutate()
 				: ClusterClientOptions.builder(base)
 					.topologyRefreshOptions(ClusterTopologyRefreshOptions.builder().enablePeriodicRefresh().build());
-		common(builder, base, timeout).autoReconnect(true);
+		// Lettuce connects to a cluster's server at the first command for it. With
+		// REJECT_COMMANDS, Lettuce 7.8 would reject that command.
+		common(builder, base, timeout).autoReconnect(true).disconnectedBehavior(DisconnectedBehavior.ACCEPT_COMMANDS);
 		return builder.build();
 	}
 
@@ -55,8 +59,7 @@ final class RedisClientSettings {
 			builder.maintNotificationsConfig(MaintNotificationsConfig.disabled());
 		}
 		// The replay filter selects the commands that are dropped after a reconnect.
-		return builder.disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS)
-			.replayFilter((command) -> true)
+		return builder.replayFilter((command) -> true)
 
 			.socketOptions(sockets.mutate()
 				.connectTimeout(connect)

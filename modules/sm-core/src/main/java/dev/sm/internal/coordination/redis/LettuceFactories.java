@@ -40,11 +40,15 @@ final class LettuceFactories {
 		// Lettuce waits this long for a login, and for each node of a topology that hangs
 		Duration login = (factory.isClusterAware() || factory.isRedisSentinelAware()) ? timeout
 				: timeout.multipliedBy(2);
+		// Lettuce connects to a cluster's server at the first command for it. With
+		// REJECT_COMMANDS, Lettuce 7.8 would reject that command.
+		DisconnectedBehavior whileDisconnected = factory.isClusterAware() ? DisconnectedBehavior.ACCEPT_COMMANDS
+				: DisconnectedBehavior.REJECT_COMMANDS;
 		LettuceClientConfiguration.LettuceClientConfigurationBuilder builder = LettuceClientConfiguration.builder()
 			.commandTimeout(login)
 			.clientOptions(options.mutate()
 				.autoReconnect(false)
-				.disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS)
+				.disconnectedBehavior(whileDisconnected)
 				.socketOptions(options.getSocketOptions().mutate().connectTimeout(login).build())
 				.timeoutOptions(TimeoutOptions.enabled(timeout))
 				.build());
