@@ -151,10 +151,14 @@ final class CallClient {
 		if (id.key() == null) {
 			releasePermit(id.withKey(call.key()), call);
 		}
-		call.attemptFailed(Reply.of(Outcome.REFUSED, this.settings.concurrency() + " calls"
-				+ ((id.key() != null) ? " for this key" : "") + " are waiting already for "
-				+ Objects.requireNonNullElse(id.owner(), "shards without an owner")
-				+ ". Unless the log says that it cannot be reached, make the calls shorter or raise 'sm.calls.concurrency'"));
+		// More permits would only let these calls wait at the owner's KeyLimiter.
+		boolean limitedAtOwner = id.key() != null && id.owner() != null && call.method().beginsWritingTransaction();
+		String remedy = limitedAtOwner ? KeyLimiter.EXPLANATION
+				: "Unless the log says that it cannot be reached, make the calls shorter or raise 'sm.calls.concurrency'";
+		call.attemptFailed(Reply.of(Outcome.REFUSED,
+				this.settings.concurrency() + " calls" + ((id.key() != null) ? " for this key" : "")
+						+ " are waiting already for "
+						+ Objects.requireNonNullElse(id.owner(), "shards without an owner") + ". " + remedy));
 		call.giveUp(null);
 	}
 

@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.transaction.annotation.Transactional;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -270,6 +272,14 @@ class CallClientTests {
 	}
 
 	@Test
+	void refusalOfAHotKeysTransactionNamesTheLimitAtItsOwner() {
+		List<Call> calls = Stream.generate(() -> send("chargeInTransaction", "ada")).limit(CONCURRENCY + 1).toList();
+		this.tasks.clear();
+		tickAfter(STALL_TIMEOUT);
+		assertNotExecuted(calls.get(CONCURRENCY), "at most 2 writing @Transactional calls");
+	}
+
+	@Test
 	void callThatIsRefusedForAFrozenOwnerReleasesThePermitOfItsKey() {
 		takeAllPermits(0).forEach((call) -> this.owner.pays());
 		List<Runnable> frozen = List.copyOf(this.tasks);
@@ -463,6 +473,11 @@ class CallClientTests {
 	static class Payments {
 
 		String charge(@ShardKey String key) {
+			return null;
+		}
+
+		@Transactional
+		String chargeInTransaction(@ShardKey String key) {
 			return null;
 		}
 

@@ -23,7 +23,7 @@ class KeyLimiterTests {
 	void thirdCallForAKeyIsRefusedAndOtherKeysGoOn() {
 		Reply second = this.limiter.run(HOT, () -> this.limiter.run(HOT, () -> {
 			assertThat(this.limiter.run(HOT, () -> DONE).outcome()).isEqualTo(Outcome.REFUSED);
-			assertThat(this.limiter.run(HOT, () -> DONE).reason()).contains("kept its key busy");
+			assertThat(this.limiter.run(HOT, () -> DONE).reason()).contains("kept its key busy", "at most 2");
 			return this.limiter.run(new CurrentShard.Key("shop", "cold"), () -> DONE);
 		}));
 		assertThat(second).isSameAs(DONE);
