@@ -216,6 +216,7 @@
                 <class>dev.sm.internal.ownership.Permits</class>
                 <class>dev.sm.internal.ownership.Permits$*</class>
                 <class>dev.sm.internal.ownership.controller.AssignmentTransaction</class>
+                <class>dev.sm.internal.ownership.controller.ColdStartGuard</class>
                 <class>dev.sm.internal.ownership.participant.LocalShard</class>
                 <class>dev.sm.internal.ownership.participant.LocalShard$*</class>
                 <class>dev.sm.internal.ownership.participant.ParticipantStateMachine</class>
@@ -240,6 +241,7 @@
                 <test>dev.sm.internal.ownership.runtime.HandlerActionsTests</test>
                 <test>dev.sm.internal.ownership.view.BusyShardTests</test>
                 <test>dev.sm.internal.ownership.view.ChunkedDocumentTests</test>
+                <test>dev.sm.internal.ownership.view.ColdStartTests</test>
                 <test>dev.sm.internal.ownership.view.ControllerTests</test>
                 <test>dev.sm.internal.ownership.view.FailingShardTests</test>
                 <test>dev.sm.internal.ownership.view.HandoffTests</test>

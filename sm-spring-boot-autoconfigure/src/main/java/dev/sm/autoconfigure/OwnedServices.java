@@ -95,9 +95,9 @@ record OwnedServices(List<ServiceSettings> settings, Map<String, Duration> refre
 					"Give the service another name.");
 		}
 		ServiceSettings base = settings(own);
-		return new ServiceSettings(name, 0, OwnershipMode.EXCLUSIVE, base.handlerTimeout(), DropTimeoutPolicy.WAIT,
-				base.maxMovesInFlight(), base.tolerance(), base.recoveryGrace(), base.zoneSpread(), base.loads(),
-				base.documentBytes());
+		return new ServiceSettings(name, 0, false, OwnershipMode.EXCLUSIVE, base.handlerTimeout(),
+				DropTimeoutPolicy.WAIT, base.maxMovesInFlight(), base.tolerance(), base.recoveryGrace(),
+				base.zoneSpread(), base.loads(), base.documentBytes());
 	}
 
 	/** Creates a timer for each service whose handler defines the shards. */
@@ -122,7 +122,7 @@ record OwnedServices(List<ServiceSettings> settings, Map<String, Duration> refre
 		ShardsProperties shards = properties.shards();
 		BalanceProperties balance = properties.balance();
 		return new ServiceSettings(name, namedShards ? 0 : Objects.requireNonNullElse(service.count(), shards.count()),
-				Objects.requireNonNullElse(service.ownership(), shards.ownership()),
+				namedShards, Objects.requireNonNullElse(service.ownership(), shards.ownership()),
 				Objects.requireNonNullElse(service.handlerTimeout(), shards.handlerTimeout()),
 				Objects.requireNonNullElse(service.onDropTimeout(), shards.onDropTimeout()), balance.maxMovesInFlight(),
 				balance.tolerance(), balance.recoveryGrace(), balance.zoneSpread(),

@@ -14,7 +14,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * even if it throws. sm then repeats the add after a pause of at most ten seconds, for as
  * long as it fails. After {@code sm.shards.handler-timeout}, the shard shows as failing,
  * but the call may still succeed. After six times as long, sm interrupts it, and restarts
- * the shard whatever the call then returns.
+ * the shard whatever the call then returns. An edit, a deletion or a move of the shard
+ * waits for a running call, and interrupts it only after the timeout.
  * <p>
  * The method may take the {@link dev.sm.shard.Shard}, or the shard's id as a
  * {@code String}, {@code long} or {@code UUID}. It must not be private.

@@ -20,7 +20,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * sooner, call {@link dev.sm.manager.ShardManager#refresh()} on any instance. If the
  * method throws, the shards stay unchanged. An empty result removes all shards. A
  * periodic call that takes longer than {@code sm.shards.handler-timeout} is interrupted
- * and repeated.
+ * and repeated. If no instance was running, no shard is added before the method has
+ * returned or thrown once.
  * <p>
  * A result that cannot be a shard, such as {@code null} or an id that is blank or too
  * long, is skipped and logged once.

@@ -581,8 +581,11 @@ public final class SimulatedCluster implements AutoCloseable {
 	}
 
 	ServiceSettings settings(String service) {
-		return service.equals(services().singleJobs()) ? TestSettings.service(service, 0)
-				: this.builder.settings(service, services().counts().get(service));
+		if (service.equals(services().singleJobs())) {
+			return TestSettings.service(service, 0);
+		}
+		ServiceSettings settings = this.builder.settings(service, services().counts().get(service));
+		return services().named().contains(service) ? TestSettings.withNamedShards(settings) : settings;
 	}
 
 	/** A pool for all participants, whose values expire by virtual time. */
@@ -635,7 +638,7 @@ public final class SimulatedCluster implements AutoCloseable {
 
 		private final String service;
 
-		private String asked;
+		private SimulatedParticipant asked;
 
 		private long refreshAt;
 
@@ -648,8 +651,8 @@ public final class SimulatedCluster implements AutoCloseable {
 			Timeline time = SimulatedCluster.this.time;
 			String controller = seen(this.service).map(ServiceDescription::controller).orElse(null);
 			if (controller != null && participant(controller).connected()
-					&& (!controller.equals(this.asked) || time.now() >= this.refreshAt)) {
-				this.asked = controller;
+					&& (!participant(controller).equals(this.asked) || time.now() >= this.refreshAt)) {
+				this.asked = participant(controller);
 				this.refreshAt = time.now() + REFRESH_INTERVAL.toNanos();
 				try {
 					participant(controller).refresh(manager(this.service));

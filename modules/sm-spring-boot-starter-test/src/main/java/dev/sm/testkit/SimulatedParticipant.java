@@ -234,7 +234,15 @@ public final class SimulatedParticipant {
 	}
 
 	void refresh(ShardManager wishes) {
-		this.cluster.refresh(this, wishes);
+		try {
+			this.cluster.refresh(this, wishes);
+		}
+		finally {
+			Calls calls = this.services.get(wishes.service());
+			if (calls != null) {
+				calls.service.deliver(new ServiceEvent.RefreshEnded());
+			}
+		}
 	}
 
 	ServiceDescription describe(String service) {

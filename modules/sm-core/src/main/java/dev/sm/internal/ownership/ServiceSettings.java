@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param service the name of the service
  * @param count the number of fixed shards, {@code "0"} to {@code count - 1}
+ * @param namedShards whether a {@code @ShardIds} method names the shards
  * @param ownership what happens while the store is unavailable
  * @param handlerTimeout the timeout of one call of a handler
  * @param onDropTimeout the policy for a drop that exceeds this timeout
@@ -25,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * @param documentBytes the maximum size of a document in one key, in bytes of UTF-8;
  * larger documents are split over several keys
  */
-public record ServiceSettings(String service, int count, OwnershipMode ownership, Duration handlerTimeout,
-		DropTimeoutPolicy onDropTimeout, @Nullable Integer maxMovesInFlight, double tolerance, Duration recoveryGrace,
-		boolean zoneSpread, LoadTrackingSettings loads, int documentBytes) {
+public record ServiceSettings(String service, int count, boolean namedShards, OwnershipMode ownership,
+		Duration handlerTimeout, DropTimeoutPolicy onDropTimeout, @Nullable Integer maxMovesInFlight, double tolerance,
+		Duration recoveryGrace, boolean zoneSpread, LoadTrackingSettings loads, int documentBytes) {
 
 	/** The maximum number of fixed shards of a service. */
 	public static final int MAX_COUNT = 100_000;

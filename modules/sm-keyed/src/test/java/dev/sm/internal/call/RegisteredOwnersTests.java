@@ -102,7 +102,7 @@ class RegisteredOwnersTests {
 	}
 
 	private static ServiceSettings service() {
-		return new ServiceSettings(SERVICE, 0, OwnershipMode.EXCLUSIVE, LONG, DropTimeoutPolicy.FENCE, null, 0,
+		return new ServiceSettings(SERVICE, 0, false, OwnershipMode.EXCLUSIVE, LONG, DropTimeoutPolicy.FENCE, null, 0,
 				Duration.ZERO, false, new LoadTrackingSettings(LONG, LONG, LONG, false), Keys.MAX_VALUE_BYTES);
 	}
 

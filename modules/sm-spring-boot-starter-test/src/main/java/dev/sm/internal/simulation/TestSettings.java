@@ -41,18 +41,24 @@ public final class TestSettings {
 	public static ServiceSettings service(String name, int count, OwnershipMode ownership, Duration handlerTimeout,
 			DropTimeoutPolicy onDropTimeout, @Nullable Integer maxMovesInFlight, double tolerance,
 			Duration recoveryGrace, boolean zoneSpread, LoadTrackingSettings loads) {
-		return new ServiceSettings(name, count, ownership, handlerTimeout, onDropTimeout, maxMovesInFlight, tolerance,
-				recoveryGrace, zoneSpread, loads, Keys.MAX_VALUE_BYTES);
+		return new ServiceSettings(name, count, false, ownership, handlerTimeout, onDropTimeout, maxMovesInFlight,
+				tolerance, recoveryGrace, zoneSpread, loads, Keys.MAX_VALUE_BYTES);
+	}
+
+	public static ServiceSettings withNamedShards(ServiceSettings from) {
+		return new ServiceSettings(from.service(), 0, true, from.ownership(), from.handlerTimeout(),
+				from.onDropTimeout(), from.maxMovesInFlight(), from.tolerance(), from.recoveryGrace(),
+				from.zoneSpread(), from.loads(), from.documentBytes());
 	}
 
 	public static ServiceSettings withDocumentBytes(ServiceSettings from, int documentBytes) {
-		return new ServiceSettings(from.service(), from.count(), from.ownership(), from.handlerTimeout(),
-				from.onDropTimeout(), from.maxMovesInFlight(), from.tolerance(), from.recoveryGrace(),
-				from.zoneSpread(), from.loads(), documentBytes);
+		return new ServiceSettings(from.service(), from.count(), from.namedShards(), from.ownership(),
+				from.handlerTimeout(), from.onDropTimeout(), from.maxMovesInFlight(), from.tolerance(),
+				from.recoveryGrace(), from.zoneSpread(), from.loads(), documentBytes);
 	}
 
 	public static ServiceSettings withMeasuredLoad(ServiceSettings settings, boolean measuredLoad) {
-		return new ServiceSettings(settings.service(), settings.count(), settings.ownership(),
+		return new ServiceSettings(settings.service(), settings.count(), settings.namedShards(), settings.ownership(),
 				settings.handlerTimeout(), settings.onDropTimeout(), settings.maxMovesInFlight(), settings.tolerance(),
 				settings.recoveryGrace(), settings.zoneSpread(),
 				new LoadTrackingSettings(LOADS.halfLife(), LOADS.maxAge(), LOADS.coolDown(), measuredLoad),

@@ -2,6 +2,7 @@ package dev.sm.internal.ownership.controller;
 
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -80,6 +81,13 @@ final class AssignmentTransaction {
 		this.state = state;
 		this.firstEpoch = lastEpoch;
 		this.epoch = lastEpoch;
+	}
+
+	/** Builds a transaction that gives a registered session its first, empty document. */
+	static Transaction.@Nullable Builder emptyAssignment(ServiceState state, String participant) {
+		AssignmentTransaction change = new AssignmentTransaction(state, state.highestEpoch());
+		change.draft(participant).address(Objects.requireNonNull(state.sessionId(participant)));
+		return change.build();
 	}
 
 	/**

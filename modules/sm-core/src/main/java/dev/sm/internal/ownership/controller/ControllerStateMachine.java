@@ -70,6 +70,8 @@ public final class ControllerStateMachine {
 
 	private final StoreLossGuard storeLoss;
 
+	private final ColdStartGuard coldStart;
+
 	private final FirstAssignmentDelay firstAssignment;
 
 	private final MeasuredImbalance imbalance;
@@ -122,7 +124,7 @@ public final class ControllerStateMachine {
 	private OptionalLong dueAt = OptionalLong.empty();
 
 	public ControllerStateMachine(OwnershipSettings settings, ServiceSettings service, ServiceState state,
-			ServiceCache cache, ActionQueue out) {
+			ServiceCache cache, ColdStartGuard coldStart, ActionQueue out) {
 		this.id = settings.participantId();
 		this.state = state;
 		this.cache = cache;
@@ -132,6 +134,7 @@ public final class ControllerStateMachine {
 		this.recoveryGrace = new RecoveryGracePeriod(state, service.recoveryGrace().toNanos());
 		this.election = new Election(state.keys().controller());
 		this.storeLoss = new StoreLossGuard(state);
+		this.coldStart = coldStart;
 		this.firstAssignment = new FirstAssignmentDelay(state);
 		this.imbalance = new MeasuredImbalance(state, service.loads());
 		this.replanThrottle = new ReplanThrottle(state);
@@ -241,13 +244,16 @@ public final class ControllerStateMachine {
 			commitInTerm(count);
 			return;
 		}
-		if (this.firstAssignment.mustWait(fixedShards(), now)) {
+		if (this.coldStart.mustWait() || this.firstAssignment.mustWait(fixedShards(), now)) {
 			return;
 		}
 		replan(now);
 		AssignmentTransaction change = new AssignmentTransaction(this.state, lastEpoch(now));
 		this.executor.addSteps(change, now);
 		Transaction.Builder transaction = change.build();
+		if (transaction == null) {
+			transaction = this.coldStart.notifyNextStandby();
+		}
 		if (transaction != null) {
 			commitInTerm(transaction);
 		}

@@ -159,7 +159,10 @@ public record StatusDocument(String sessionId, long docRevision, ShardMap<Held> 
 		/** The shard was dropped for a restart, and needs a higher epoch. */
 		ENDED("F"),
 
-		/** The shard will be dropped when the work in progress has ended. */
+		/**
+		 * The shard leaves when the work in progress has ended. Other moves do not wait
+		 * for that.
+		 */
 		BUSY("B");
 
 		private final String letter;

@@ -227,13 +227,18 @@ final class LocalShard {
 		}
 	}
 
-	/** Ends an ownership, and forgets its failures, which say nothing about the next. */
+	/**
+	 * Ends an ownership, and forgets its failures, which say nothing about the next. Only
+	 * a call that hangs stays a failure, because the next ownership has to wait for it.
+	 */
 	private void startOver(OwnedShard ownership) {
 		ownership.refuseNewWork();
 		endEpoch(ownership);
 		this.backoff.reset();
 		this.addingSince = null;
-		this.failure = null;
+		if (this.running == null || !this.running.timedOut) {
+			this.failure = null;
+		}
 		this.localShards.pauses().cancel(this);
 	}
 
@@ -405,7 +410,9 @@ final class LocalShard {
 		if (invocation.call == Call.ADD && now - hungAt(invocation.deadline) >= 0) {
 			restart(Objects.requireNonNull(this.shard).epoch(), now);
 		}
-		if (invocation.reactionDeadline == null && shouldInterrupt(invocation, overdue >= 0)) {
+		// No call is interrupted before its timeout. A client that connects in the
+		// background would still log in, and nobody could close that connection.
+		if (invocation.reactionDeadline == null && overdue >= 0 && mayInterrupt(invocation)) {
 			invocation.reactionDeadline = now + Math.min(REACTION_TIME.toNanos(), this.timeout / 2);
 			this.out.add(new ServiceAction.Interrupt(invocation.id));
 		}
@@ -428,13 +435,8 @@ final class LocalShard {
 	 * interrupt and returns looks like a success, so the shard would otherwise stay held
 	 * without a connection.
 	 */
-	private boolean shouldInterrupt(RunningCall invocation, boolean overdue) {
-		if (invocation.call != Call.ADD) {
-			return overdue;
-		}
-		OwnedShard current = Objects.requireNonNull(this.shard);
-		// An offline device must not delay an edit or a shutdown until the timeout.
-		return !shouldKeep(current) && (overdue || this.failure != null || current.isObsolete());
+	private boolean mayInterrupt(RunningCall invocation) {
+		return invocation.call != Call.ADD || !shouldKeep(Objects.requireNonNull(this.shard));
 	}
 
 	private long hungAt(long firstTimeout) {
@@ -507,7 +509,8 @@ final class LocalShard {
 		}
 		// A running add counts as work. The moves of offline devices would otherwise use
 		// up the controller's budget, and hold up those of healthy ones.
-		return (isDeferred() || this.add == AddState.RUNNING) ? Stage.BUSY : Stage.DROPPING;
+		boolean working = isDeferred() || this.add == AddState.RUNNING;
+		return (working || this.localShards.isShortOfTime()) ? Stage.BUSY : Stage.DROPPING;
 	}
 
 	/** Why a shard that should be held here is not, or {@code null} if nothing fails. */

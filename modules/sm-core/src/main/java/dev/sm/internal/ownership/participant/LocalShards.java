@@ -95,6 +95,9 @@ public final class LocalShards {
 	 */
 	private final Map<String, Long> endedEpochs = new HashMap<>();
 
+	/** Whether a shutdown has used most of its time. */
+	private boolean shortOfTime;
+
 	/** Whether a shutdown has no time left to wait for busy shards. */
 	private boolean outOfTime;
 
@@ -217,9 +220,19 @@ public final class LocalShards {
 
 	/**
 	 * Lets busy shards start no more work, because {@link #stopDeferringDrops()} is near.
+	 * Running drops count as busy from now on, so that the controller moves the remaining
+	 * shards without waiting for them. Otherwise the process could end before those
+	 * shards have closed their objects and written their state.
 	 */
 	public void expectForcedDrops() {
 		this.owned.values().forEach((shard) -> shard.backgroundWork().admitNothingInDrain());
+		this.shortOfTime = true;
+		this.owned.keySet().forEach(this.reported::changed);
+		reportUrgently();
+	}
+
+	boolean isShortOfTime() {
+		return this.shortOfTime;
 	}
 
 	/** Drops busy shards without waiting from now on, because no time is left. */
@@ -258,7 +271,7 @@ public final class LocalShards {
 		}
 	}
 
-	public void advance(long now) {
+	void advance(long now) {
 		boolean wasBusy = isBusy();
 		this.calls.checkWaiting(now, this.reported::changed);
 		endPauses(now);

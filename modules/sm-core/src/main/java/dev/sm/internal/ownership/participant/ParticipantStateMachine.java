@@ -72,8 +72,8 @@ public final class ParticipantStateMachine {
 
 	private Set<String> nextOwners = Set.of();
 
-	/** Whether this session has applied an assignment, or found that it has none. */
-	private boolean documentApplied;
+	/** Whether assignments are ignored until the cache is in sync with the store. */
+	private boolean awaitsSync;
 
 	/** Whether a shutdown has {@linkplain #release() released} all shards. */
 	private boolean released;
@@ -119,7 +119,12 @@ public final class ParticipantStateMachine {
 	public void begin(SessionValidity session) {
 		this.session = session;
 		this.appliedDocument = null;
-		this.documentApplied = false;
+		awaitSyncedCache();
+	}
+
+	/** Applies no further assignment until the cache is in sync with the store. */
+	public void awaitSyncedCache() {
+		this.awaitsSync = true;
 	}
 
 	/**
@@ -164,10 +169,10 @@ public final class ParticipantStateMachine {
 	private void applyDocument() {
 		Versioned<AssignmentDocument> document = this.state.assignments().get(this.id);
 		if (this.session == null
-				|| (this.documentApplied ? Objects.equals(this.appliedDocument, document) : !this.cache.synced())) {
+				|| (this.awaitsSync ? !this.cache.synced() : Objects.equals(this.appliedDocument, document))) {
 			return;
 		}
-		this.documentApplied = true;
+		this.awaitsSync = false;
 		this.appliedDocument = document;
 		if (this.released) {
 			// This participant adds no more shards. So its status may name the new

@@ -14,6 +14,7 @@ import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
+import dev.sm.internal.ownership.controller.ColdStartGuard;
 import dev.sm.internal.ownership.controller.ControllerStateMachine;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.document.ShardCount;
@@ -49,6 +50,8 @@ public final class OwnershipStateMachine {
 	private final ServiceCache cache;
 
 	private final ServiceSettings service;
+
+	private final ColdStartGuard coldStart;
 
 	private final GracefulShutdown shutdown;
 
@@ -91,11 +94,13 @@ public final class OwnershipStateMachine {
 		this.cache = new ServiceCache(this::keyChanged);
 		this.participantId = settings.participantId();
 		this.service = service;
+		this.coldStart = new ColdStartGuard(this.state, settings.participantId(), service.namedShards());
 		this.shutdown = new GracefulShutdown(settings.participantId(), this.state, this.out);
 		boolean active = participates && settings.participates();
 		this.participant = active ? new ParticipantStateMachine(settings, service, prepares, offer, this.state,
 				this.cache, this.out, clock) : null;
-		this.controller = active ? new ControllerStateMachine(settings, service, this.state, this.cache, this.out)
+		this.controller = active
+				? new ControllerStateMachine(settings, service, this.state, this.cache, this.coldStart, this.out)
 				: null;
 	}
 
@@ -187,6 +192,9 @@ public final class OwnershipStateMachine {
 		else if (event instanceof ServiceEvent.PeersUnreachable peers && this.participant != null) {
 			this.participant.cannotReach(peers.sessions());
 		}
+		else if (event instanceof ServiceEvent.RefreshEnded) {
+			this.coldStart.refreshEnded();
+		}
 		else if (event instanceof ServiceEvent.WatchAll) {
 			this.watchAll = true;
 		}
@@ -257,15 +265,21 @@ public final class OwnershipStateMachine {
 	private void advance(long now) {
 		updateWatches(now);
 		if (this.participant != null && this.controller != null) {
+			if (this.session != null && this.coldStart.tryEndWait(this.session.id())) {
+				// The watch may not have delivered the new specs yet, so read them before
+				// any shard is assigned or added.
+				this.cache.refresh();
+				this.participant.awaitSyncedCache();
+			}
 			boolean draining = this.shutdown.begun();
 			this.participant.advance(draining, now);
 			this.controller.advance(this.participant.registered() && !draining, now);
 		}
 		this.shutdown.advance(this.participant, this.controller, this.session, isFullySynced(), now);
 		if (this.shutdown.begun() && this.participant != null) {
-			// The shutdown may just have released the shards. Start their drops now,
-			// instead of waiting for another event.
-			this.participant.localShards().advance(now);
+			// The shutdown may just have released the shards, or changed their status.
+			// Act on that now, instead of waiting for another event.
+			this.participant.advance(true, now);
 		}
 	}
 

@@ -42,14 +42,20 @@ final class ShardRefresh {
 
 	private final SkippedIds skipped;
 
+	private final Runnable ended;
+
 	/**
 	 * @param source returns the shards, or nothing if the handler does not define them
+	 * @param ended runs when the source has thrown, or its result is stored. It does not
+	 * run if the store fails, which may then still have specs that are known to be wrong
 	 */
-	ShardRefresh(String service, Callable<@Nullable Collection<ShardSpec>> source, SpecBatchWriter writer) {
+	ShardRefresh(String service, Callable<@Nullable Collection<ShardSpec>> source, SpecBatchWriter writer,
+			Runnable ended) {
 		this.service = service;
 		this.source = source;
 		this.skipped = new SkippedIds(service);
 		this.writer = writer;
+		this.ended = ended;
 	}
 
 	/**
@@ -67,7 +73,11 @@ final class ShardRefresh {
 	 */
 	BooleanSupplier list(Map<String, String> before) {
 		Collection<ShardSpec> specs = callHandler();
-		return () -> specs == null || store(before, specs);
+		return () -> {
+			boolean complete = specs == null || store(before, specs);
+			this.ended.run();
+			return complete;
+		};
 	}
 
 	private boolean store(Map<String, String> before, Collection<ShardSpec> specs) {
@@ -122,6 +132,7 @@ final class ShardRefresh {
 			return this.source.call();
 		}
 		catch (Exception | Error ex) {
+			this.ended.run();
 			throw new ShardManagerException(ShardManagerException.Kind.UNAVAILABLE,
 					"could not refresh the shards of service '" + this.service
 							+ "'. They stay unchanged, because the @ShardIds method failed: " + ex,

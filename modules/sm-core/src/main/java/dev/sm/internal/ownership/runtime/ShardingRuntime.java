@@ -169,7 +169,8 @@ public final class ShardingRuntime implements AutoCloseable {
 			throw new IllegalArgumentException("service '" + name + "' must be named only once");
 		}
 		UserRequestWriter userRequests = new UserRequestWriter(this.store, this.settings, service);
-		ShardRefresh refresh = new ShardRefresh(name, () -> shards(name), userRequests.batch());
+		ShardRefresh refresh = new ShardRefresh(name, () -> shards(name), userRequests.batch(),
+				() -> refreshEnded(name));
 		this.managers.put(name, new DefaultShardManager(service, () -> this.running.get(name), userRequests, refresh,
 				() -> participate(name), this::manager));
 	}
@@ -247,6 +248,13 @@ public final class ShardingRuntime implements AutoCloseable {
 	private @Nullable Collection<ShardSpec> shards(String service) throws Exception {
 		ShardCallback callback = this.callbacks.get(service);
 		return (callback != null) ? callback.shards() : null;
+	}
+
+	private void refreshEnded(String service) {
+		ServiceDriver driver = this.running.get(service);
+		if (driver != null) {
+			driver.post(new ServiceEvent.RefreshEnded());
+		}
 	}
 
 	/**

@@ -143,6 +143,10 @@ public sealed interface ServiceEvent {
 	record PeersUnreachable(Set<String> sessions) implements ServiceEvent {
 	}
 
+	/** The {@code @ShardIds} method has thrown, or its result is in the store. */
+	record RefreshEnded() implements ServiceEvent {
+	}
+
 	/** The time at which the state machine asked to be woken has come. */
 	record Tick() implements ServiceEvent {
 

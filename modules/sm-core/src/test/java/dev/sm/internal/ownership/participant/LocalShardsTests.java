@@ -219,19 +219,17 @@ class LocalShardsTests {
 	}
 
 	@Test
-	void changedTaskInterruptsARunningAdd() {
+	void changedTaskInterruptsARunningAddOnlyAtItsTimeout() {
 		assign(OWN);
 		this.shards.taskChanged(ID, "another task");
-		step();
-		assertThat(this.interrupts).isOne();
+		assertInterruptedAtTheTimeout();
 	}
 
 	@Test
-	void deletionInterruptsARunningAdd() {
+	void deletionInterruptsARunningAddOnlyAtItsTimeout() {
 		assign(OWN);
 		this.shards.deleted(ID);
-		step();
-		assertThat(this.interrupts).isOne();
+		assertInterruptedAtTheTimeout();
 	}
 
 	@Test
@@ -453,6 +451,14 @@ class LocalShardsTests {
 				this.log.add(notify.message());
 			}
 		}
+	}
+
+	private void assertInterruptedAtTheTimeout() {
+		step();
+		pass(this.shards.settings().handlerTimeout().minusMillis(1));
+		assertThat(this.interrupts).isZero();
+		pass(Duration.ofMillis(1));
+		assertThat(this.interrupts).isOne();
 	}
 
 	private void assertReportedUrgently(Runnable change) {

@@ -25,9 +25,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
  * Shards that are named all at once: by a handler, or by {@link ShardManager#ensure}.
@@ -105,6 +108,18 @@ class NamedShardsTests {
 		this.failure = null;
 		one.manager().refresh();
 		eventually(() -> this.instances.settled(0));
+	}
+
+	@ParameterizedTest(name = "the query fails: {0}")
+	@ValueSource(booleans = { false, true })
+	void storedShardsRunOnceTheFirstQueryHasEnded(boolean fails) {
+		this.instances.with(TestSettings.withNamedShards(TestSettings.service(Instances.SERVICE, 0)));
+		Instance one = this.instances.start("p1", new Rows());
+		one.manager().add(ShardSpec.of("a"));
+		this.rows.add("a");
+		this.failure = fails ? new IllegalStateException("no connection") : null;
+		assertThat(catchThrowable(one.manager()::refresh) != null).isEqualTo(fails);
+		eventually(() -> this.instances.settled(1));
 	}
 
 	@Test

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 import dev.sm.fixture.SwitchableStore;
@@ -26,6 +27,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
 /** Refreshes that overlap, and refreshes in transactions. */
 class ShardRefreshTests {
@@ -40,9 +42,12 @@ class ShardRefreshTests {
 	private final TransactionTemplate transactions = new TransactionTemplate(
 			new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
 
-	private final ShardRefresh one = new ShardRefresh("orders", this::query, this.writer);
+	private final AtomicInteger ended = new AtomicInteger();
 
-	private final ShardRefresh other = new ShardRefresh("orders", this::query, this.writer);
+	private final ShardRefresh one = new ShardRefresh("orders", this::query, this.writer, this.ended::incrementAndGet);
+
+	private final ShardRefresh other = new ShardRefresh("orders", this::query, this.writer,
+			this.ended::incrementAndGet);
 
 	private Map<String, String> rows = Map.of("a", "first");
 
@@ -51,6 +56,14 @@ class ShardRefreshTests {
 	@AfterEach
 	void close() {
 		this.store.close();
+	}
+
+	@Test
+	void resultThatCannotBeStoredDoesNotLetOldShardsRun() {
+		BooleanSupplier storeResult = this.one.list();
+		this.store.cut();
+		assertThatRuntimeException().isThrownBy(storeResult::getAsBoolean);
+		assertThat(this.ended).hasValue(0);
 	}
 
 	@Test
@@ -166,7 +179,8 @@ class ShardRefreshTests {
 	}
 
 	private RefreshRequests requests(Callable<Collection<ShardSpec>> method) {
-		return new RefreshRequests("orders", new ShardRefresh("orders", method, this.writer), Duration.ofHours(1));
+		return new RefreshRequests("orders",
+				new ShardRefresh("orders", method, this.writer, this.ended::incrementAndGet), Duration.ofHours(1));
 	}
 
 	private void request() {

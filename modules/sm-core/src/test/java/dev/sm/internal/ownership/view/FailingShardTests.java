@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Shards whose add throws, is late, or hangs. */
+/** Shards whose handler throws, is late, or hangs. */
 class FailingShardTests {
 
 	private final ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 0));
@@ -160,14 +160,40 @@ class FailingShardTests {
 	}
 
 	@Test
-	void shutdownInterruptsTheAddOfAFailingShard() {
+	void shutdownWaitsForTheAddOfAFailingShard() {
 		this.one.fail("ADD a");
 		create(List.of("a"));
 		this.one.holdBack("ADD a");
 		pass(10);
 		this.one.stop(Duration.ofSeconds(30));
 		pass(1);
-		assertThat(this.cluster.trace()).endsWith("p1 ADD a held", "p1 interrupt");
+		this.one.letReturn("ADD a");
+		assertThat(this.cluster.trace()).endsWith("p1 ADD a held", "p1 DROP a held");
+	}
+
+	@Test
+	void hungAddStaysFailingAfterAnEdit() {
+		this.one.holdBack("ADD a");
+		create(List.of("a"));
+		pass(25);
+		this.cluster.write("specs/a", UserRequests.spec(ShardSpec.builder("a").task("corrected").build()));
+		pass(50);
+		assertThat(describe("a").state()).isEqualTo(ShardState.FAILING);
+		this.one.letReturn("ADD a");
+		pass(1);
+		assertThat(describe("a").state()).isEqualTo(ShardState.HELD);
+	}
+
+	@Test
+	void slowDropsDoNotKeepAShutdownFromDroppingTheOtherShards() {
+		create(ids(40));
+		ids(40).forEach((id) -> this.one.holdBack("DROP " + id));
+		this.cluster.start("p2");
+		this.one.stop(Duration.ofSeconds(15));
+		pass(9);
+		assertThat(this.cluster.trace()).filteredOn((line) -> line.startsWith("p1 DROP")).hasSize(8);
+		pass(3);
+		assertThat(this.cluster.trace()).filteredOn((line) -> line.matches("p1 DROP .* held")).hasSize(32);
 	}
 
 	private static List<String> ids(int count) {

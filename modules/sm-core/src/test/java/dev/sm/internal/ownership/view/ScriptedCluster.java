@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 import dev.sm.coordination.CommitResult;
 import dev.sm.coordination.Entry;
@@ -317,7 +318,7 @@ public final class ScriptedCluster {
 
 		private boolean commitsLate;
 
-		private boolean watchesLate;
+		private Predicate<String> lateKeys = (key) -> false;
 
 		private final List<Runnable> late = new ArrayList<>();
 
@@ -417,11 +418,16 @@ public final class ScriptedCluster {
 
 		/** Its watches report changes late from now on. */
 		void watchLate() {
-			this.watchesLate = true;
+			this.lateKeys = (key) -> true;
+		}
+
+		/** Only the watch of one folder, such as "specs", reports late from now on. */
+		void watchLate(String folder) {
+			this.lateKeys = (key) -> Keys.covers(ROOT + "/" + folder, key);
 		}
 
 		private void watched(ServiceEvent.Watched event) {
-			if (this.watchesLate) {
+			if (this.lateKeys.test(event.events().get(0).key())) {
 				this.late.add(() -> deliver(event));
 			}
 			else {
@@ -432,7 +438,7 @@ public final class ScriptedCluster {
 		/** What was late arrives. */
 		void arrive() {
 			this.commitsLate = false;
-			this.watchesLate = false;
+			this.lateKeys = (key) -> false;
 			List<Runnable> arriving = List.copyOf(this.late);
 			this.late.clear();
 			arriving.forEach(Runnable::run);
