@@ -55,14 +55,15 @@ class KeyedStatesConfiguration {
 		return new ThreadTicker("sm-task", Threading.VIRTUAL.isActive(environment), this.context.getClassLoader());
 	}
 
-	@Bean
+	@Bean(destroyMethod = "reportUnclosedObjects")
 	StateRuntime smStateRuntime(OwnedServices services, Ticker ticker) {
 		StateProperties state = this.properties.state();
 		Map<String, Integer> shardCounts = services.settings()
 			.stream()
 			.collect(Collectors.toMap(ServiceSettings::service, ServiceSettings::count));
 		return new StateRuntime(
-				new StateRuntime.Settings(shardCounts, state.determineCacheSize().toBytes(), state.writeInterval()),
+				new StateRuntime.Settings(shardCounts, (service) -> services.settings(service).handlerTimeout(),
+						state.determineCacheSize().toBytes(), state.writeInterval()),
 				ticker);
 	}
 

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  * <li>when it has been idle, with no open stream or future of a keyed method of its key,
  * <li>when its shard leaves this instance, and
- * <li>when state that it may have copied is out of date: after a database's failover, or
- * when the write of a durable value of its key fails or is rolled back.
+ * <li>when state that it may have copied is out of date: after a database's failover,
+ * when the write of a durable value of its key fails, or when a transaction that has used
+ * the object rolls such a write back.
  * </ul>
  * The streams of its key then end as in a handoff, and the next use makes a new object. A
  * crash closes nothing, so keep what must last in a {@link KeyedState}. Thread-safe.
@@ -37,6 +38,9 @@ public interface KeyedObjects<T> {
 	 * inside a change of a state, or if the object stays busy for 30 seconds (5 in a
 	 * transaction)
 	 * @throws ShardNotHeldException if the shard has left this instance
+	 * @throws org.springframework.dao.TransientDataAccessResourceException if the
+	 * application has states, and sm could not check their database for as long as the
+	 * pool's timeout (3 seconds in a transaction)
 	 */
 	<R extends @Nullable Object> R invoke(String key, Function<? super T, R> action);
 

@@ -75,8 +75,9 @@ public interface KeyedStates {
 	/**
 	 * Declares a state whose updates change memory, and reach the database about a second
 	 * later. Nothing is lost in a restart, or when a key moves to another instance. A
-	 * crash loses the last two seconds at most, because updates fail while the database
-	 * is further behind. Updates join no transaction, so a rollback does not undo them.
+	 * crash loses the last two seconds at most, because updates wait or fail while the
+	 * database is further behind. Updates join no transaction, so a rollback does not
+	 * undo them.
 	 * @param <V> the type of the values
 	 * @param name the name of the state
 	 * @param type the class of the values

@@ -1,5 +1,7 @@
 package dev.sm.internal.fence;
 
+import java.time.Duration;
+
 /**
  * The right to answer from memory, which lasts while the database is known to be the one
  * that the memory was read from. Without it, that is merely unknown, so the memory is
@@ -23,6 +25,14 @@ public interface DatabaseLease {
 	};
 
 	boolean isValid();
+
+	/**
+	 * Returns how long this thread may wait for a renewal.
+	 * @param shortTimeout applies unless the thread can wait for the pool
+	 */
+	default Duration maxWait(Duration shortTimeout) {
+		return shortTimeout;
+	}
 
 	/** Returns a clause for an error message, such as "the database is read-only". */
 	String whyNotRenewed();

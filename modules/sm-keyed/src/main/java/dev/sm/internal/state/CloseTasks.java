@@ -1,81 +1,139 @@
 package dev.sm.internal.state;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.PooledThreads;
 import dev.sm.internal.concurrent.Threads;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Runs the tasks that close live objects. A thread for each would be too many for a
- * million objects, and a few tasks that hang would block a fixed pool. So it begins with
- * a few threads, and adds one whenever all of them are stuck.
+ * Runs the tasks that close live objects, and reports those that a drop has left behind.
+ * No task is ever interrupted. The objects of each name have their own pool of threads,
+ * so that uploads which hang do not keep carts from closing. Thread-safe.
  */
 final class CloseTasks {
 
+	static final int THREADS_PER_NAME = 64;
+
+	private static final Logger logger = LoggerFactory.getLogger(CloseTasks.class);
+
 	private static final ThreadFactory THREADS = Threads.numbered("sm-close");
 
-	private static final int INITIAL_THREADS = 4;
+	/** Idle threads end after this time, so the pools need no shutdown. */
+	private static final Duration IDLE_TIMEOUT = Duration.ofMillis(100);
 
-	/** The threads count as stuck if no task ends for this long. */
-	private static final Duration STUCK_AFTER = Duration.ofMillis(5);
+	private final Map<String, Executor> pools = new ConcurrentHashMap<>();
 
-	private static final Duration BEGIN_TIMEOUT = Duration.ofSeconds(5);
+	/** The tasks of each drop that is waiting. Guarded by this. */
+	private final Set<List<Task>> drops = Collections.newSetFromMap(new IdentityHashMap<>());
 
-	/** Short, because in a handoff all keys of the shard wait for a task that hangs. */
-	private static final Duration END_TIMEOUT = Duration.ofSeconds(2);
+	/** How many objects of each name the next error has to report. Guarded by this. */
+	private final Map<String, Integer> unclosed = new TreeMap<>();
 
-	private final Queue<Runnable> queue;
-
-	private final AtomicInteger unfinished;
-
-	private final CompletableFuture<Boolean> allBegun = new CompletableFuture<>();
-
-	private final CompletableFuture<Boolean> allEnded = new CompletableFuture<>();
-
-	private CloseTasks(List<Runnable> tasks) {
-		this.queue = new ConcurrentLinkedQueue<>(tasks);
-		this.unfinished = new AtomicInteger(tasks.size());
-	}
-
-	/** Runs tasks, and returns whether all have ended in time. The others go on. */
-	static boolean run(List<Runnable> tasks) {
-		if (tasks.isEmpty()) {
-			return true;
+	/**
+	 * Runs tasks, and waits for their end, the timeout or an interrupt. Those that have
+	 * not ended by then go on.
+	 */
+	void run(List<Task> tasks, Duration timeout) {
+		long begin = System.nanoTime();
+		for (Task task : tasks) {
+			task.queued = true;
+			this.pools
+				.computeIfAbsent(task.name, (name) -> Threads.boundedPool(THREADS, THREADS_PER_NAME, IDLE_TIMEOUT))
+				.execute(task);
 		}
-		CloseTasks run = new CloseTasks(tasks);
-		THREADS.newThread(run::addThreads).start();
-		return Futures.await(run.allBegun, BEGIN_TIMEOUT) && Futures.await(run.allEnded, END_TIMEOUT);
-	}
-
-	private void addThreads() {
-		int before = 0;
-		for (int round = 0; !this.queue.isEmpty(); round++) {
-			if (round < INITIAL_THREADS || this.unfinished.get() == before) {
-				THREADS.newThread(this::work).start();
+		for (Task task : tasks) {
+			if (!Futures.await(task, timeout.minusNanos(System.nanoTime() - begin))) {
+				return;
 			}
-			before = this.unfinished.get();
-			Futures.await(this.allEnded, STUCK_AFTER);
 		}
-		this.allBegun.complete(true);
 	}
 
-	private void work() {
-		for (Runnable task = this.queue.poll(); task != null; task = this.queue.poll()) {
-			task.run();
+	/**
+	 * Runs a task on a new thread, so that a caller does not wait for the closes of other
+	 * keys. Returns whether it has ended in time.
+	 */
+	boolean runAtOnce(Task task, Duration timeout) {
+		THREADS.newThread(task).start();
+		return Futures.await(task, timeout);
+	}
+
+	/**
+	 * Like {@link #run}, but reports the tasks that have not ended. Drops that overlap
+	 * share one error, or a stop would log one for each shard.
+	 */
+	void runForDrop(List<Task> tasks, Duration timeout) {
+		beginDrop(tasks);
+		try {
+			run(tasks, timeout);
+		}
+		finally {
+			endDrop(tasks);
+		}
+	}
+
+	/** Reports the tasks that drops are still waiting for. */
+	synchronized void reportWaitingDrops() {
+		List.copyOf(this.drops).forEach(this::endDrop);
+	}
+
+	private synchronized void beginDrop(List<Task> tasks) {
+		this.drops.add(tasks);
+	}
+
+	private synchronized void endDrop(List<Task> tasks) {
+		if (this.drops.remove(tasks)) {
+			tasks.stream()
+				.filter((task) -> !task.isDone())
+				.forEach((task) -> this.unclosed.merge(task.name, 1, Integer::sum));
+		}
+		if (this.drops.isEmpty() && !this.unclosed.isEmpty()) {
+			logger.error("{} live objects of {} were not closed before their shards left this instance. Make close() "
+					+ "shorter, or raise 'sm.shards.handler-timeout' and 'spring.lifecycle.timeout-per-shutdown-phase'",
+					this.unclosed.values().stream().mapToInt(Integer::intValue).sum(),
+					List.copyOf(this.unclosed.keySet()));
+			this.unclosed.clear();
+		}
+	}
+
+	/** The close of one object. It runs only once, however often it is started. */
+	static final class Task extends FutureTask<Boolean> {
+
+		private final String name;
+
+		private volatile boolean queued;
+
+		/**
+		 * @param name the name under which the object was declared
+		 */
+		Task(String name, Runnable close) {
+			super(close, true);
+			this.name = name;
+		}
+
+		boolean isQueued() {
+			return this.queued;
+		}
+
+		@Override
+		public void run() {
+			super.run();
 			// The next task must not inherit what the application has left behind.
 			PooledThreads.clear();
-			Thread.interrupted();
-			if (this.unfinished.decrementAndGet() == 0) {
-				this.allEnded.complete(true);
-			}
 		}
+
 	}
 
 }

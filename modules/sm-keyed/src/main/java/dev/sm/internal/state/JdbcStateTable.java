@@ -25,6 +25,7 @@ import dev.sm.internal.fence.EpochTable;
 import dev.sm.internal.fence.EpochTable.Row;
 import dev.sm.internal.fence.JdbcFencedTransactions;
 import dev.sm.internal.fence.OpenTransactions.TransactionState;
+import dev.sm.internal.jdbc.ApplicationPool;
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.jdbc.Statements;
 import dev.sm.internal.ownership.ManagedShard;
@@ -206,6 +207,11 @@ public final class JdbcStateTable extends StateTable {
 	@Override
 	DatabaseLease watch(Runnable onReplaced) {
 		return this.monitor.watch(onReplaced);
+	}
+
+	@Override
+	Duration maxWait(Duration shortTimeout) {
+		return ApplicationPool.maxWait(this.dataSource, shortTimeout);
 	}
 
 	@Override

@@ -2,9 +2,11 @@ package dev.sm.internal.state;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -28,7 +30,6 @@ import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedObjects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.dao.TransientDataAccessResourceException;
@@ -42,12 +43,15 @@ import org.springframework.util.Assert;
  * the ownership, so a shard that returns makes no object while the former one closes.
  * <p>
  * An object that has to go is first <em>retired</em>, which never blocks: it gets no
- * further action, and its key's streams and futures are cut off. It is then closed on a
- * thread of its own, outside any caller's transaction. Thread-safe.
+ * further action, and its key's streams and futures are cut off. It is then closed on one
+ * of sm's threads, outside any caller's transaction. Thread-safe.
  */
 final class LiveObjects {
 
 	private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
+
+	/** How long a slow close may delay the next sweep. */
+	private static final Duration SWEEP_TIMEOUT = Duration.ofSeconds(2);
 
 	/**
 	 * How long a transaction waits for an object. The running action may be waiting for a
@@ -62,7 +66,8 @@ final class LiveObjects {
 
 	private static final Duration LEASE_POLL_INTERVAL = Duration.ofMillis(20);
 
-	private static final int LEASE_POLLS = 150;
+	/** How long a caller waits for the lease if it must not wait as long as the pool. */
+	private static final Duration SHORT_LEASE_TIMEOUT = Duration.ofSeconds(3);
 
 	private final ThrottledLogger logger = new ThrottledLogger(LoggerFactory.getLogger(LiveObjects.class),
 			Duration.ofMinutes(1));
@@ -73,6 +78,8 @@ final class LiveObjects {
 	private final Map<ManagedShard, Ownership> ownerships = new ConcurrentHashMap<>();
 
 	private final KeyLocks locks = new KeyLocks();
+
+	private final CloseTasks closes = new CloseTasks();
 
 	private final AtomicLong count = new AtomicLong();
 
@@ -111,14 +118,22 @@ final class LiveObjects {
 		this.ownerships.computeIfPresent(ManagedShard.of(shard), (same, known) -> known.dropped ? null : known);
 	}
 
-	/** Closes the objects of a shard that leaves, and lets it make no more. */
-	void drop(Shard shard) {
+	/**
+	 * Closes the objects of a shard that leaves, and lets it make no more.
+	 * @param timeout how long to wait for the closes
+	 */
+	void drop(Shard shard, Duration timeout) {
 		if (!this.declarations.isEmpty()) {
 			Ownership ownership = ownershipOf(shard);
 			ownership.dropped = true;
-			ownership.slots.values().forEach(Slot::retire);
-			closeAll(List.copyOf(ownership.slots.values()));
+			List<Slot> slots = List.copyOf(ownership.slots.values());
+			slots.forEach(Slot::retire);
+			this.closes.runForDrop(slots.stream().map((slot) -> slot.closeTask).toList(), timeout);
 		}
+	}
+
+	void reportUnclosed() {
+		this.closes.reportWaitingDrops();
 	}
 
 	/**
@@ -152,9 +167,47 @@ final class LiveObjects {
 		}
 	}
 
-	/** Retires a key's objects of all names, because they share the key's streams. */
+	/** Retires a key's objects of all names as out of date. */
 	void discard(Shard shard, String key) {
-		slotsOf(shard, key).forEach(Slot::discard);
+		discard(shard, key, (slot) -> true);
+	}
+
+	/**
+	 * Retires those of a key's objects that are out of date. That cuts off all streams of
+	 * the key. So if it has any, its other objects are closed too, or they would keep
+	 * subscribers that are gone.
+	 */
+	private void discard(Shard shard, String key, Predicate<Slot> outOfDate) {
+		List<Slot> slots = slotsOf(shard, key);
+		List<Slot> discarded = slots.stream().filter(outOfDate).toList();
+		boolean cutsOffStreams = !discarded.isEmpty() && ManagedShard.of(shard).openResults().hasAny(key);
+		discarded.forEach(Slot::discard);
+		if (cutsOffStreams) {
+			slots.forEach(Slot::retire);
+		}
+	}
+
+	/**
+	 * Returns what this thread must run if its transaction rolls back a write of a key.
+	 * That discards the objects which may have copied the written value: those that the
+	 * transaction has invoked by then, and those in whose action it runs.
+	 */
+	Runnable rollbackAction(Shard shard, String key) {
+		Set<Slot> invoked = invokedInTransaction();
+		return () -> discard(shard, key, (slot) -> invoked.contains(slot) || Thread.currentThread().equals(slot.user));
+	}
+
+	/** Returns the set in which this thread's transaction collects its objects. */
+	@SuppressWarnings("unchecked") // nobody else binds a resource to this key
+	private Set<Slot> invokedInTransaction() {
+		Set<Slot> invoked = (Set<Slot>) TransactionSynchronizationManager.getResource(this);
+		if (invoked == null) {
+			invoked = new HashSet<>();
+			if (TransactionSynchronizationManager.isSynchronizationActive()) {
+				TransactionSynchronizationManager.bindSynchronizedResource(this, invoked);
+			}
+		}
+		return invoked;
 	}
 
 	/** Notes a row that the key's objects may copy, unless they know one already. */
@@ -213,32 +266,19 @@ final class LiveObjects {
 	/** Closes the objects that are idle or retired, or whose shard was lost. */
 	private void sweep() {
 		long now = this.ticker.nanoTime();
-		List<Slot> due = new ArrayList<>();
+		List<CloseTasks.Task> due = new ArrayList<>();
 		for (Ownership ownership : List.copyOf(this.ownerships.values())) {
 			if (!ownership.shard.isValid()) {
 				this.ownerships.remove(ownership.shard);
 				ownership.slots.values().forEach(Slot::retire);
 			}
 			for (Slot slot : ownership.slots.values()) {
-				if (slot.retireIfIdle(now) && !slot.closeScheduled) {
-					due.add(slot);
+				if (slot.retireIfIdle(now) && !slot.closeTask.isQueued()) {
+					due.add(slot.closeTask);
 				}
 			}
 		}
-		closeAll(due);
-	}
-
-	private void closeAll(List<Slot> slots) {
-		slots.forEach((slot) -> slot.closeScheduled = true);
-		if (!CloseTasks.run(slots.stream().<Runnable>map((slot) -> slot::lockAndClose).toList())) {
-			this.logger.atLevel(Level.WARN, "slow")
-				.log("Live objects of {} did not close in time, and sm goes on without them. Keep their actions and close() short",
-						slots.stream()
-							.filter((slot) -> slot.user != null)
-							.map((slot) -> slot.id.state())
-							.distinct()
-							.toList());
-		}
+		this.closes.run(due, SWEEP_TIMEOUT);
 	}
 
 	/** The objects of one name, as the application gets them. */
@@ -279,7 +319,7 @@ final class LiveObjects {
 			// The cleanup of a stream or future answers nobody, and nobody would repeat
 			// it.
 			if (!OpenResults.hasCurrentEnded()) {
-				awaitLease(outer);
+				awaitLease(shard, outer);
 			}
 			while (true) {
 				Slot slot;
@@ -290,9 +330,8 @@ final class LiveObjects {
 					}
 				}
 				// The retired object must be closed before the next one is made.
-				closeAll(List.of(slot));
-				Assert.state(!Thread.currentThread().isInterrupted(),
-						() -> this + " was still closing at an interrupt");
+				boolean closed = LiveObjects.this.closes.runAtOnce(slot.closeTask, lockTimeout());
+				Assert.state(closed, () -> this + " is still closing. Keep its close() short");
 			}
 		}
 
@@ -302,8 +341,11 @@ final class LiveObjects {
 				// Check again now that the slot is in the map, where a drop finds it.
 				slot.ownership.requireUsable(shard);
 				if (slot.object == null) {
-					slot.object = make(shard, slot.id.key());
+					slot.object = make(shard, slot);
 					slot.ownership.requireUsable(shard);
+				}
+				if (TransactionSynchronizationManager.isActualTransactionActive()) {
+					invokedInTransaction().add(slot);
 				}
 				return action.apply((T) slot.object);
 			}
@@ -312,7 +354,8 @@ final class LiveObjects {
 			}
 		}
 
-		private T make(Shard shard, String key) {
+		private T make(Shard shard, Slot slot) {
+			String key = slot.id.key();
 			T object = this.factory.apply(key);
 			Assert.state(object != null, () -> this + " is null. Let its factory return an object, or throw");
 			LiveObjects.this.count.incrementAndGet();
@@ -322,7 +365,7 @@ final class LiveObjects {
 					@Override
 					public void afterCompletion(int status) {
 						if (status != STATUS_COMMITTED) {
-							discard(shard, key);
+							discard(shard, key, slot::equals);
 						}
 					}
 				});
@@ -332,8 +375,7 @@ final class LiveObjects {
 
 		private KeyLocks.Lock lock(StateKey id) {
 			try {
-				return LiveObjects.this.locks.lock(id, TransactionSynchronizationManager.isActualTransactionActive()
-						? LOCK_TIMEOUT_IN_TRANSACTION : WriteStrategy.LOCK_TIMEOUT);
+				return LiveObjects.this.locks.lock(id, lockTimeout());
 			}
 			catch (IllegalStateException ex) {
 				throw new IllegalStateException(this + " did not become free. Keep its factory, actions and close() "
@@ -341,18 +383,26 @@ final class LiveObjects {
 			}
 		}
 
+		private Duration lockTimeout() {
+			return TransactionSynchronizationManager.isActualTransactionActive() ? LOCK_TIMEOUT_IN_TRANSACTION
+					: WriteStrategy.LOCK_TIMEOUT;
+		}
+
 		/**
-		 * Waits for a check of the database that is late, as under load.
+		 * Waits for a check of the database that is late, as behind a busy pool.
 		 * @param wanted the key's object, if it has one. It is not idle while callers
 		 * wait for it
 		 */
-		private void awaitLease(@Nullable Slot wanted) {
+		private void awaitLease(Shard shard, @Nullable Slot wanted) {
 			DatabaseLease lease = LiveObjects.this.lease.get();
-			for (int polls = 0; !lease.isValid(); polls++) {
+			long begin = System.nanoTime();
+			while (!lease.isValid()) {
+				shard.requireHeld();
 				if (wanted != null) {
 					wanted.markUsed();
 				}
-				if (polls == LEASE_POLLS) {
+				boolean timedOut = System.nanoTime() - begin >= lease.maxWait(SHORT_LEASE_TIMEOUT).toNanos();
+				if (timedOut || Thread.currentThread().isInterrupted()) {
 					throw new TransientDataAccessResourceException(
 							this + " was not invoked, because sm cannot rule out a failover while "
 									+ lease.whyNotRenewed() + ". Try again later");
@@ -403,6 +453,8 @@ final class LiveObjects {
 
 		private final Duration idleTimeout;
 
+		private final CloseTasks.Task closeTask;
+
 		/**
 		 * Null in the factory, and from the start of the close. Guarded by the key's
 		 * lock.
@@ -417,8 +469,6 @@ final class LiveObjects {
 
 		private volatile boolean outOfDate;
 
-		private volatile boolean closeScheduled;
-
 		private long usedAt = LiveObjects.this.ticker.nanoTime();
 
 		/** Whether the key had an open stream or future at the last look. */
@@ -427,6 +477,7 @@ final class LiveObjects {
 		Slot(Ownership ownership, StateKey id, Duration idleTimeout) {
 			this.ownership = ownership;
 			this.id = id;
+			this.closeTask = new CloseTasks.Task(id.state(), this::lockAndClose);
 			this.idleTimeout = idleTimeout;
 		}
 
@@ -479,7 +530,7 @@ final class LiveObjects {
 		}
 
 		@SuppressWarnings("try")
-		void lockAndClose() {
+		private void lockAndClose() {
 			// Streams go first. A close() that completed them would run their callbacks,
 			// and fail at the first one that invokes the object.
 			Futures.await(Objects.requireNonNull(this.retirement), CANCEL_TIMEOUT);

@@ -17,6 +17,7 @@ import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.fence.DatabaseLease;
 import dev.sm.internal.json.ValueCodec;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor;
+import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
 import dev.sm.internal.state.DeclaredState.Declaration;
 import dev.sm.internal.state.DeclaredState.Kind;
 import dev.sm.json.ValueMapper;
@@ -161,6 +162,7 @@ public final class StateRuntime implements ShardLifecycleInterceptor, Ordered {
 	 */
 	@Override
 	public void intercept(Event event, Shard shard, Call call) throws Exception {
+		long begin = System.nanoTime();
 		WriteBehind strategy = this.writeBehind.get(shard.service());
 		if (event == Event.ADD && strategy != null) {
 			strategy.openBuffer(shard);
@@ -173,7 +175,7 @@ public final class StateRuntime implements ShardLifecycleInterceptor, Ordered {
 		}
 		finally {
 			if (event == Event.DROP) {
-				this.liveObjects.drop(shard);
+				this.liveObjects.drop(shard, closeTimeout(shard).minusNanos(System.nanoTime() - begin));
 			}
 			// Look it up again: the handler may have just declared the first
 			// write-behind state of the service, by using a lazy bean.
@@ -182,6 +184,23 @@ public final class StateRuntime implements ShardLifecycleInterceptor, Ordered {
 				strategy.closeBuffer(shard);
 			}
 		}
+	}
+
+	/**
+	 * Returns how long after its start a drop stops waiting for live objects. That leaves
+	 * a little of the handler's timeout for the last flush, which needs the shard.
+	 */
+	private Duration closeTimeout(Shard shard) {
+		Duration handlerTimeout = this.settings.handlerTimeouts().apply(shard.service());
+		return handlerTimeout.minus(ShutdownPhases.reserve(handlerTimeout));
+	}
+
+	/**
+	 * Logs an error if drops are still waiting for live objects. Call it when the
+	 * application ends, because a shutdown can run out of time before its drops do.
+	 */
+	public void reportUnclosedObjects() {
+		this.liveObjects.reportUnclosed();
 	}
 
 	/**
@@ -277,11 +296,13 @@ public final class StateRuntime implements ShardLifecycleInterceptor, Ordered {
 	 *
 	 * @param shardCounts the configured number of fixed shards of each service; 0 if its
 	 * shards have names
+	 * @param handlerTimeouts returns how long a drop may take in a service
 	 * @param cacheBytes how much heap the cache of values may use
 	 * @param writeInterval how often the changes of write-behind states are written to
 	 * the table
 	 */
-	public record Settings(Map<String, Integer> shardCounts, long cacheBytes, Duration writeInterval) {
+	public record Settings(Map<String, Integer> shardCounts, Function<String, Duration> handlerTimeouts,
+			long cacheBytes, Duration writeInterval) {
 	}
 
 	/** Declares states for one service. This is the bean that the application gets. */

@@ -1,5 +1,6 @@
 package dev.sm.internal.state;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -27,6 +28,14 @@ public abstract sealed class StateTable permits JdbcStateTable, InMemoryStateTab
 	 */
 	DatabaseLease watch(Runnable onReplaced) {
 		return DatabaseLease.PERMANENT;
+	}
+
+	/**
+	 * Returns how long this thread may wait for the {@link #write} of another.
+	 * @param shortTimeout applies unless the thread can wait for a pool
+	 */
+	Duration maxWait(Duration shortTimeout) {
+		return shortTimeout;
 	}
 
 	/** Returns how many bytes of keys and values one {@link #write} may have. */

@@ -80,7 +80,7 @@ final class WriteBehind implements WriteStrategy {
 
 	/**
 	 * The age of a buffer's oldest change at which further updates have to wait. It is
-	 * also the timeout of each such wait.
+	 * also the timeout of that wait for a caller that holds a connection.
 	 */
 	private final long maxAgeNanos;
 
@@ -250,7 +250,8 @@ final class WriteBehind implements WriteStrategy {
 			// Measure the timeout in real time. The injected clock may be simulated, and
 			// would then not advance while this thread waits.
 			waitingSince = Math.min(waitingSince, System.nanoTime());
-			long left = this.maxAgeNanos - (System.nanoTime() - waitingSince);
+			Duration timeout = this.table.maxWait(Duration.ofNanos(this.maxAgeNanos));
+			long left = timeout.toNanos() - (System.nanoTime() - waitingSince);
 			RuntimeException failure = this.lastFailure;
 			if (left <= 0 || failure != null || !await(left)) {
 				String message = "A write-behind state was not updated, because earlier updates have not reached the "

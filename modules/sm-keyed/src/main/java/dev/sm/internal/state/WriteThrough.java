@@ -53,8 +53,8 @@ final class WriteThrough implements WriteStrategy {
 	private final StateCache cache;
 
 	/**
-	 * A key's objects are discarded when its write does not commit. They may have copied
-	 * that value, or one that someone has corrected since, and would write it again.
+	 * Objects are discarded when a write does not commit, if they may have copied its
+	 * value, or one that someone has corrected since. They would write it again.
 	 */
 	private final LiveObjects liveObjects;
 
@@ -123,7 +123,7 @@ final class WriteThrough implements WriteStrategy {
 	private StateRow resolveInDoubt(StateKey key, Shard shard) {
 		try {
 			return this.fence.inTransaction(() -> {
-				PendingWrite pending = new PendingWrite(key, this.fence.joinPrimaryTransaction(shard));
+				PendingWrite pending = new PendingWrite(key, shard, this.fence.joinPrimaryTransaction(shard));
 				StateRow current = pending.lock(IN_DOUBT_WAIT_SECONDS);
 				pending.written = new CachedRow(shard, current, true);
 				return current;
@@ -276,13 +276,9 @@ final class WriteThrough implements WriteStrategy {
 		}
 		finally {
 			this.cache.endWrite(access, outcome, new CachedRow(shard, write.after(), true));
-			discardUnlessCommitted(key, shard, outcome);
-		}
-	}
-
-	private void discardUnlessCommitted(StateKey key, Shard shard, Outcome outcome) {
-		if (outcome != Outcome.COMMITTED) {
-			this.liveObjects.discard(shard, key.key());
+			if (outcome != Outcome.COMMITTED) {
+				this.liveObjects.discard(shard, key.key());
+			}
 		}
 	}
 
@@ -325,7 +321,7 @@ final class WriteThrough implements WriteStrategy {
 		try (KeyLocks.Lock lock = this.locks.lock(key, Duration.ofSeconds(secondsLeft(transaction)))) {
 			this.groups.awaitGroups(key, shard, transaction, secondsLeft(transaction));
 			StateRow expected = this.cache.isBeingWritten(key) ? null : this.cache.getUnverified(key, shard);
-			pending = new PendingWrite(key, transaction);
+			pending = new PendingWrite(key, shard, transaction);
 			// Optimistic path: run the change on the cached row. That needs a row that
 			// exists and that no cleanup can delete. Otherwise lock and read it, below.
 			if (expected != null && expected.json != null && expiry.timeToLive() == null) {
@@ -384,6 +380,8 @@ final class WriteThrough implements WriteStrategy {
 
 		private final Access access;
 
+		private final Runnable discardUsedObjects;
+
 		/**
 		 * The row to cache after the commit. It is {@code null} before the write, and
 		 * after a rollback to a savepoint, which may have undone the write.
@@ -395,10 +393,11 @@ final class WriteThrough implements WriteStrategy {
 		 * ends, readers ask the database, which shows an uncommitted row only to its
 		 * writer.
 		 */
-		PendingWrite(StateKey key, TransactionState transaction) {
+		PendingWrite(StateKey key, Shard shard, TransactionState transaction) {
 			StateCache cache = WriteThrough.this.cache;
 			this.key = key;
 			this.transaction = transaction;
+			this.discardUsedObjects = WriteThrough.this.liveObjects.rollbackAction(shard, key.key());
 			this.access = cache.beginWrite(key);
 			cache.invalidate(key);
 			transaction.outcomeListeners().add((outcome) -> cache.endWrite(this.access, outcome, this.written));
@@ -422,7 +421,11 @@ final class WriteThrough implements WriteStrategy {
 		 * seen the current value.
 		 */
 		StateRow replace(Shard shard, Write write) {
-			this.transaction.outcomeListeners().add((outcome) -> discardUnlessCommitted(this.key, shard, outcome));
+			this.transaction.outcomeListeners().add((outcome) -> {
+				if (outcome != Outcome.COMMITTED) {
+					this.discardUsedObjects.run();
+				}
+			});
 			// Throws if the transaction has timed out while the change was running.
 			secondsLeft(this.transaction);
 			if (!WriteThrough.this.table.replace(this.key, write.before(), write.after())) {
@@ -437,8 +440,8 @@ final class WriteThrough implements WriteStrategy {
 
 		@Override
 		public void savepointRollback(Object savepoint) {
-			if (this.written != null && this.written.shard() != null) {
-				WriteThrough.this.liveObjects.discard(this.written.shard(), this.key.key());
+			if (this.written != null) {
+				this.discardUsedObjects.run();
 			}
 			this.written = null;
 		}

@@ -4,12 +4,16 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -182,14 +186,59 @@ class LiveObjectsTests {
 	}
 
 	@Test
-	void closesThatHangDoNotDelayTheOthers() {
-		int moreThanTheInitialThreads = 6;
-		this.onClose = (game) -> this.gate.join();
-		IntStream.range(0, moreThanTheInitialThreads).forEach((key) -> play("hangs" + key));
+	void closesThatHangTakeABoundedNumberOfThreadsAndDelayNoOtherName() {
+		Set<Thread> closers = ConcurrentHashMap.newKeySet();
+		this.onClose = (game) -> {
+			closers.add(Thread.currentThread());
+			this.gate.join();
+		};
+		IntStream.range(0, 200).forEach((key) -> play("hangs" + key));
+		this.owner.<AutoCloseable>live("lobbies", (key) -> () -> this.closed.add(key), IDLE)
+			.invoke("lobby", Object::hashCode);
 		Future<?> drop = startDrop();
-		OtherThread.waitUntil(() -> this.gate.getNumberOfDependents() == moreThanTheInitialThreads);
+		OtherThread.waitUntil(() -> this.closed.contains("lobby") && closers.size() >= CloseTasks.THREADS_PER_NAME);
 		this.gate.complete(true);
 		assertThat(drop).succeedsWithin(OtherThread.TIMEOUT);
+		assertThat(this.closed).hasSize(201);
+		assertThat(closers).hasSize(CloseTasks.THREADS_PER_NAME);
+	}
+
+	@Test
+	void aDropWaitsForASlowClose(CapturedOutput log) {
+		this.onClose = (game) -> this.gate.join();
+		play("a");
+		Future<?> drop = startDrop();
+		assertThatExceptionOfType(TimeoutException.class).isThrownBy(() -> drop.get(2500, TimeUnit.MILLISECONDS));
+		this.gate.complete(true);
+		assertThat(drop).succeedsWithin(OtherThread.TIMEOUT);
+		assertThat(log).doesNotContain("were not closed");
+	}
+
+	@Test
+	void aDropGivesUpWithinTheHandlersTimeoutAndTheCloseGoesOn(CapturedOutput log) throws Exception {
+		this.owner.handlerTimeout = Duration.ofMillis(10);
+		this.onClose = (game) -> this.gate.join();
+		play("a");
+		play("b");
+		this.scores.update("c", (none) -> 1);
+		this.owner.on(Event.DROP);
+		assertThat(log).contains("2 live objects of [games] were not closed");
+		assertThat(this.scores.scan()).containsExactly(Map.entry("c", 1));
+		this.gate.complete(true);
+		OtherThread.waitUntil(() -> this.closed.size() == 2);
+	}
+
+	@Test
+	void aStopThatRunsOutOfTimeCountsTheObjectsOfAllDropsInOneError(CapturedOutput log) {
+		this.onClose = (game) -> this.gate.join();
+		play("a");
+		startDrop();
+		this.owner.shard = new OwnedShard("0", 2);
+		play("b");
+		play("c");
+		startDrop();
+		this.owner.runtime.reportUnclosedObjects();
+		assertThat(log.getAll()).containsOnlyOnce("were not closed").contains("3 live objects of [games]");
 	}
 
 	@Test
@@ -229,7 +278,6 @@ class LiveObjectsTests {
 	}
 
 	@Test
-	@Tag("full")
 	void closesThatHangOrThrowHarmOnlyTheirKeys(CapturedOutput log) throws Exception {
 		this.onClose = (game) -> {
 			if (game.key.startsWith("hangs")) {
@@ -240,9 +288,10 @@ class LiveObjectsTests {
 		IntStream.range(0, 50).forEach((i) -> play("hangs" + i));
 		play("secret");
 		play("works");
-		this.owner.on(Event.DROP);
+		startDrop();
+		OtherThread.waitUntil(() -> this.owner.runtime.liveObjectCount() == 50);
 		assertThat(this.closed).containsExactly("works");
-		assertThat(log).contains("[games] did not close in time", "broken").doesNotContain("secret");
+		assertThat(log).contains("broken").doesNotContain("secret");
 		this.owner.shard = new OwnedShard("0", 2);
 		assertThat(play("secret")).isOne();
 		Future<Integer> next = playAndBlock("hangs0");

@@ -62,6 +62,8 @@ final class Owner implements Ticker {
 
 	volatile OwnedShard shard;
 
+	volatile Duration handlerTimeout = Duration.ofMinutes(1);
+
 	private final List<PeriodicTask> tasks = new CopyOnWriteArrayList<>();
 
 	private final AtomicLong millis = new AtomicLong();
@@ -74,7 +76,9 @@ final class Owner implements Ticker {
 		StateTable table = (manager == null) ? inMemory : jdbcTable(manager);
 		this.shard = new OwnedShard("0", epoch);
 		this.transactions = (manager != null) ? new TransactionTemplate(manager) : null;
-		this.runtime = new StateRuntime(new StateRuntime.Settings(SHARD_COUNTS, cacheBytes, FLUSH_INTERVAL), this);
+		this.runtime = new StateRuntime(
+				new StateRuntime.Settings(SHARD_COUNTS, (service) -> this.handlerTimeout, cacheBytes, FLUSH_INTERVAL),
+				this);
 		InstantSource time = () -> Instant.ofEpochMilli(this.millis.get());
 		this.states = this.runtime.states("orders", (service) -> table, MAPPER, time.withZone(ZoneOffset.UTC));
 	}

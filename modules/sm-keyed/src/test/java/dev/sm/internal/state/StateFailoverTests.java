@@ -3,12 +3,18 @@ package dev.sm.internal.state;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
 
+import dev.sm.internal.fence.DatabaseLease;
+import dev.sm.internal.fence.DatabaseMonitor;
 import dev.sm.internal.fence.OtherThread;
 import dev.sm.internal.fence.TestDatabase;
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.ownership.OpenResults.OpenResult;
+import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedObjects;
 import dev.sm.state.KeyedState;
 import org.junit.jupiter.api.AfterEach;
@@ -83,11 +89,51 @@ class StateFailoverTests {
 		copy();
 		this.owner.advance(LEASE);
 		OtherThread.run(() -> {
-			// The interrupt cuts short the three seconds that a caller waits for a check.
+			// The interrupt cuts short the wait for a check.
 			Thread.currentThread().interrupt();
 			assertThatExceptionOfType(TransientDataAccessResourceException.class).isThrownBy(this::copy)
 				.withMessageContaining("cannot rule out a failover");
 		});
+	}
+
+	@Test
+	void lateCheckAndFlushFailOnlyTheCallersThatHoldAConnection() {
+		KeyedState<String> notes = this.owner.writeBehind("notes", String.class);
+		Supplier<String> note = () -> notes.update("key", (old) -> "noted");
+		note.get();
+		this.owner.advance(LEASE);
+		List<Supplier<String>> calls = List.of(this::copy, note);
+		List<Future<String>> waiting = calls.stream().map((call) -> OtherThread.startWaiting(call::get)).toList();
+		List<CompletableFuture<Void>> transactions = calls.stream()
+			.map((call) -> OtherThread.start(() -> this.owner.transactions.execute((status) -> call.get())))
+			.toList();
+		assertThat(transactions).allSatisfy((transaction) -> assertThat(transaction).failsWithin(OtherThread.TIMEOUT)
+			.withThrowableThat()
+			.withCauseInstanceOf(TransientDataAccessResourceException.class));
+		this.owner.runPeriodicTasks();
+		assertThat(waiting).allSatisfy((call) -> assertThat(call).succeedsWithin(OtherThread.TIMEOUT));
+	}
+
+	@Test
+	void callerStopsWaitingForACheckWhenTheShardIsLost() {
+		this.owner.advance(LEASE);
+		Future<String> waiting = OtherThread.startWaiting(this::copy);
+		this.owner.shard.lose();
+		assertThat(waiting).failsWithin(OtherThread.TIMEOUT)
+			.withThrowableThat()
+			.withCauseInstanceOf(ShardNotHeldException.class);
+	}
+
+	@Test
+	void callerWaitsForACheckAsLongAsThePoolWouldUnlessTheServerIsReadOnly() {
+		this.database.pool().setConnectionTimeout(45_000);
+		DatabaseMonitor monitor = new Owner(this.database.pool(), 1, 0).monitor;
+		DatabaseLease lease = monitor.watch(() -> {
+		});
+		assertThat(lease.maxWait(LEASE)).hasSeconds(45);
+		this.database.setReadOnly(true);
+		monitor.tick();
+		assertThat(lease.maxWait(LEASE)).isEqualTo(LEASE);
 	}
 
 	@Test

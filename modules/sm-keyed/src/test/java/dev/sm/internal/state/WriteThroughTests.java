@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 import dev.sm.internal.fence.OtherThread;
@@ -14,6 +15,7 @@ import dev.sm.internal.fence.OwnedShard;
 import dev.sm.internal.fence.TestDatabase;
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.ownership.OpenResults.OpenResult;
 import dev.sm.message.Inbox;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedObjects;
@@ -245,6 +247,57 @@ class WriteThroughTests {
 	}
 
 	@Test
+	void rollbackDiscardsOnlyTheObjectsThatItsTransactionHasUsed() {
+		KeyedObjects<AtomicInteger> usedBefore = counterAtOne("before");
+		KeyedObjects<AtomicInteger> usedAfter = counterAtOne("after");
+		KeyedObjects<AtomicInteger> cart = counterAtOne("carts");
+		rollBack(() -> {
+			increment(usedBefore);
+			append("b");
+			increment(usedAfter);
+			counterAtOne("made");
+			OtherThread.run(() -> increment(cart));
+		});
+		assertThat(increment(usedBefore)).isOne();
+		assertThat(increment(usedAfter)).isOne();
+		assertThat(increment(cart)).isEqualTo(3);
+	}
+
+	@Test
+	void rollbackToASavepointKeepsAnObjectThatOnlyAnEarlierTransactionHasUsed() {
+		KeyedObjects<AtomicInteger> cart = this.owner.transactions.execute((status) -> counterAtOne("carts"));
+		this.owner.transactions.executeWithoutResult((status) -> {
+			Object savepoint = status.createSavepoint();
+			append("b");
+			status.rollbackToSavepoint(savepoint);
+		});
+		assertThat(increment(cart)).isEqualTo(2);
+	}
+
+	@Test
+	void rollbackInsideAnActionDiscardsItsObject() {
+		KeyedObjects<AtomicInteger> room = counterAtOne("rooms");
+		room.invoke("key", (counter) -> {
+			rollBack(() -> append("b"));
+			return null;
+		});
+		assertThat(increment(room)).isOne();
+	}
+
+	@Test
+	void noObjectOutlivesTheStreamsThatARollbackCutsOff() {
+		KeyedObjects<AtomicInteger> room = counterAtOne("rooms");
+		KeyedObjects<AtomicInteger> subscribers = counterAtOne("subscribers");
+		OpenResult stream = this.owner.shard.openResults().open("key");
+		rollBack(() -> append("b"));
+		assertThat(stream.cutOff()).isNotDone();
+		rollBack(() -> append("move " + increment(room)));
+		assertThat(stream.cutOff()).isDone();
+		stream.close();
+		assertThat(increment(subscribers)).isOne();
+	}
+
+	@Test
 	void liveObjectThatHasCopiedAnUncommittedRowOfTheApplicationGoesWithTheRollback() {
 		JdbcTemplate jdbc = new JdbcTemplate(this.database);
 		jdbc.execute("create table stock as select 5 items");
@@ -280,6 +333,23 @@ class WriteThroughTests {
 		assertThatExceptionOfType(OptimisticLockingFailureException.class)
 			.isThrownBy(() -> copies.invoke("key", (copy) -> uncached.update("key", (old) -> copy)));
 		assertStored("A", 0);
+	}
+
+	private KeyedObjects<AtomicInteger> counterAtOne(String name) {
+		KeyedObjects<AtomicInteger> counters = this.owner.live(name, (key) -> new AtomicInteger(), Duration.ofDays(1));
+		increment(counters);
+		return counters;
+	}
+
+	private static int increment(KeyedObjects<AtomicInteger> counters) {
+		return counters.invoke("key", AtomicInteger::incrementAndGet);
+	}
+
+	private void rollBack(Runnable work) {
+		this.owner.transactions.executeWithoutResult((status) -> {
+			work.run();
+			status.setRollbackOnly();
+		});
 	}
 
 	private String append(String text) {
