@@ -59,8 +59,7 @@
     <surefire.printSummary>false</surefire.printSummary>
     <!-- tests with these JUnit tags run only in the profile 'full', and only in .ci/nightly -->
     <excludedGroups>full,nightly</excludedGroups>
-    <!-- the profile 'full' checks the format, and runs Error Prone, which takes longer than the compiler -->
-    <error-prone.checks>-XepDisableAllChecks</error-prone.checks>
+    <!-- the profile 'full' checks the format -->
     <spring-javaformat.validate.skip>true</spring-javaformat.validate.skip>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -249,6 +248,37 @@
       <build>
         <pluginManagement>
           <plugins>
+            <!-- Error Prone uses the compiler's internals, so it breaks on a JDK that is newer than itself, even with
+                 all checks off. Only this profile loads it, so that the default build works on each JDK. -->
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-compile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>-XDcompilePolicy=simple</arg>
+                      <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                      <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true ${error-prone.checks}</arg>
+                    </compilerArgs>
+                    <annotationProcessorPaths combine.children="append">
+                      <path>
+                        <groupId>com.google.errorprone</groupId>
+                        <artifactId>error_prone_core</artifactId>
+                        <version>${error-prone.version}</version>
+                      </path>
+                      <path>
+                        <groupId>com.uber.nullaway</groupId>
+                        <artifactId>nullaway</artifactId>
+                        <version>${nullaway.version}</version>
+                      </path>
+                    </annotationProcessorPaths>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
             <plugin>
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-surefire-plugin</artifactId>
@@ -501,23 +531,7 @@
                 <compilerArgs combine.children="append">
                   <!-- as Spring does: concatenation by invokedynamic spins classes at each start -->
                   <arg>-XDstringConcat=inline</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true ${error-prone.checks}</arg>
                 </compilerArgs>
-                <annotationProcessorPaths combine.children="append">
-                  <path>
-                    <groupId>com.google.errorprone</groupId>
-                    <artifactId>error_prone_core</artifactId>
-                    <version>${error-prone.version}</version>
-                  </path>
-                  <path>
-                    <groupId>com.uber.nullaway</groupId>
-                    <artifactId>nullaway</artifactId>
-                    <version>${nullaway.version}</version>
-                  </path>
-                </annotationProcessorPaths>
               </configuration>
             </execution>
           </executions>
