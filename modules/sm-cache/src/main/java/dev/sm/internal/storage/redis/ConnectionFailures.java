@@ -91,8 +91,10 @@ final class ConnectionFailures {
 		if (root instanceof ConnectTimeoutException || RedisErrors.timedOut(root)) {
 			return explainTimeout();
 		}
-		if (root instanceof ConnectException && message.startsWith("Connection refused")) {
-			return "Connection refused: start the server, or correct " + this.names.address();
+		if (root instanceof ConnectException) {
+			// The operating system gives the reason in the user's language. Netty appends
+			// the address after a colon.
+			return message.split(":", 2)[0] + ": start the server, or correct " + this.names.address();
 		}
 		return isUnexplained(error)
 				? "the server closed the connection without a reason (" + message + "); " + hintsForClosedConnection()

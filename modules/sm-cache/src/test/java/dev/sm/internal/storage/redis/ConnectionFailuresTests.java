@@ -61,6 +61,13 @@ class ConnectionFailuresTests {
 	}
 
 	@Test
+	void refusalInAnotherLanguageNamesTheProperty() {
+		ConnectException refused = new ConnectException("Verbindungsaufbau abgelehnt: /127.0.0.1:1");
+		assertThat(new ConnectionFailures("n1", PropertyNames.ofNode("n1"), false).notConnected(refused))
+			.hasMessageEndingWith("abgelehnt: start the server, or correct 'sm.cache.pools.*.nodes.n1.url'");
+	}
+
+	@Test
 	void endWithoutAReasonNamesWhatMayBeOne() throws Exception {
 		try (Scripted server = new Scripted(List.of("", ""))) {
 			assertMessageContains(node(server), "without a reason", "'maxclients'",
