@@ -242,6 +242,7 @@ class MistakesTests {
 		// what the client has said by then depends on the machine
 		return cell.replaceAll("DEADLINE_EXCEEDED: .*", "DEADLINE_EXCEEDED ...")
 			.replaceAll("without a reason \\(.*?\\)", "without a reason (Connection reset)")
+			.replace(Ports.refusal(), "Connection refused")
 			.replace("<", "&lt;")
 			.replaceAll("\\s*\\n\\s*", "<br>");
 	}

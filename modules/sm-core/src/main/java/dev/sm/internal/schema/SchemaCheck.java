@@ -141,7 +141,7 @@ final class SchemaCheck {
 			while (row.next()) {
 				if (row.getInt(2) > this.locations.size()) {
 					throw new SchemaException(
-							"sm's tables have version %d, and this release of sm is made for version %d. Deploy one that is made for version %d or later"
+							"sm's tables have version %s, and this release of sm is made for version %s. Deploy one that is made for version %s or later"
 								.formatted(row.getInt(1), this.locations.size(), row.getInt(2)),
 							null);
 				}

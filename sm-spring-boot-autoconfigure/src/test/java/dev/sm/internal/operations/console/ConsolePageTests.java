@@ -476,12 +476,12 @@ class ConsolePageTests {
 		void value(String json, long version) {
 			this.key = """
 					{"key":"a/#%%+","service":"orders","shard":"1","owner":"me","inboxes":{},
-					 "states":{"prices":{"value":"%s","version":%d}}}""".formatted(json, version);
+					 "states":{"prices":{"value":"%s","version":%s}}}""".formatted(json, version);
 		}
 
 		void calls(int total, int slow, int refused) {
 			this.busiest = """
-					{"busiest":[],"missing":[],"calls":{"total":%d,"slow":%d,"refused":%d,"maxMillis":2000}}"""
+					{"busiest":[],"missing":[],"calls":{"total":%s,"slow":%s,"refused":%s,"maxMillis":2000}}"""
 				.formatted(total, slow, refused);
 		}
 

@@ -128,7 +128,7 @@ class StoredWeightsTests {
 	}
 
 	private static String stable(int first, int second) {
-		return "sm-phase 1\nm=1\nstep=STABLE\nstartedAt=0\nfrom.n1=%1$d\nfrom.n2=%2$d\nto.n1=%1$d\nto.n2=%2$d\n"
+		return "sm-phase 1\nm=1\nstep=STABLE\nstartedAt=0\nfrom.n1=%1$s\nfrom.n2=%2$s\nto.n1=%1$s\nto.n2=%2$s\n"
 			.formatted(first, second);
 	}
 

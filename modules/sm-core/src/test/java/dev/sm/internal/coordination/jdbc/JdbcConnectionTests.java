@@ -160,8 +160,7 @@ class JdbcConnectionTests {
 		eventually(() -> put(store));
 		schema.set("TENANT");
 		admin.execute("select abort_session(session_id) from information_schema.sessions where user_name = 'APP'");
-		eventually().untilAsserted(
-				() -> assertThatException().isThrownBy(() -> join(put(store))).withMessageContaining("not found"));
+		eventually().untilAsserted(() -> missesItsTables(store));
 		schema.set("PUBLIC");
 		eventually(() -> put(store));
 	}
@@ -178,8 +177,7 @@ class JdbcConnectionTests {
 		eventually(() -> put(store));
 		admin.execute("update path set name = 'PUBLIC'");
 		admin.execute("select abort_session(session_id) from information_schema.sessions where user_name = 'APP'");
-		eventually().untilAsserted(
-				() -> assertThatException().isThrownBy(() -> join(put(store))).withMessageContaining("not found"));
+		eventually().untilAsserted(() -> missesItsTables(store));
 		admin.execute("update path set name = 'SHOP'");
 		eventually(() -> put(store));
 	}
@@ -234,7 +232,11 @@ class JdbcConnectionTests {
 		JdbcTemplate admin = admin();
 		join(put(store(new DriverManagerDataSource(this.h2, "sa", ""), LONG)));
 		admin.execute("create user app password 'secret'; grant select, insert, update on schema public to app");
-		refused(store(new DriverManagerDataSource(this.h2, "app", "secret"), LONG), "Not enough rights");
+		JdbcCoordinationStore store = store(new DriverManagerDataSource(this.h2, "app", "secret"), LONG);
+		assertThatException().isThrownBy(() -> session(store))
+			.withCauseInstanceOf(StoreAccessException.class)
+			.havingRootCause()
+			.hasFieldOrPropertyWithValue("SQLState", "90096"); // not enough rights
 	}
 
 	// https://github.com/flyway/flyway/issues/2436
@@ -560,6 +562,14 @@ class JdbcConnectionTests {
 	private <T extends AutoCloseable> T closing(T resource) {
 		this.resources.push(resource);
 		return resource;
+	}
+
+	private static void missesItsTables(JdbcCoordinationStore store) {
+		// H2 has three states for a missing table
+		assertThatException().isThrownBy(() -> join(put(store)))
+			.havingRootCause()
+			.isInstanceOfSatisfying(SQLException.class,
+					(ex) -> assertThat(ex.getSQLState()).isIn("42S02", "42S03", "42S04"));
 	}
 
 	private static void refused(JdbcCoordinationStore store, String... texts) {

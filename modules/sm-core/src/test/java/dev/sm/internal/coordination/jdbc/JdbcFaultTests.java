@@ -69,7 +69,9 @@ class JdbcFaultTests {
 		try (JdbcCoordinationStore store = new JdbcCoordinationStore(
 				new JdbcCoordinationStore.Settings(stranger, "app_", false, Duration.ofSeconds(15), null))) {
 			assertThatExceptionOfType(StoreAccessException.class).isThrownBy(() -> resultOf(store.get("/k")))
-				.withMessageContaining("Wrong user name or password");
+				.satisfies((ex) -> assertThat(ex).hasMessageContaining(Failures.quote(ex.getCause())))
+				.havingCause()
+				.hasFieldOrPropertyWithValue("SQLState", "28000");
 		}
 	}
 

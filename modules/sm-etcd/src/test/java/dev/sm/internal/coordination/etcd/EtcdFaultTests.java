@@ -13,6 +13,7 @@ import dev.sm.coordination.Entry;
 import dev.sm.coordination.Session;
 import dev.sm.coordination.SessionLostException;
 import dev.sm.coordination.Transaction;
+import dev.sm.fixture.Ports;
 import dev.sm.testkit.StoreMirror;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -49,7 +50,7 @@ class EtcdFaultTests {
 		assertThatExceptionOfType(CoordinationException.class).isThrownBy(() -> put("/k", "v"))
 			.withMessageContaining(this.server.endpoint().toString())
 			.withMessageContaining("'commit'")
-			.withMessageContaining("Connection refused");
+			.withMessageContaining(Ports.refusal());
 		assertThat(Duration.ofNanos(System.nanoTime() - start)).isBetween(TIMEOUT.dividedBy(2),
 				TIMEOUT.multipliedBy(4));
 	}
