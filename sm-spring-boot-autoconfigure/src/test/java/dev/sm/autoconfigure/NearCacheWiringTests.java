@@ -29,7 +29,7 @@ class NearCacheWiringTests {
 	void keepsValuesAndCounts() {
 		try (RedisServerFixture server = RedisServerFixture.start()) {
 			this.runner.withBean(SimpleMeterRegistry.class)
-				.withPropertyValues("sm.cache.pools.p.nodes.n1.url=" + server.url())
+				.withPropertyValues("sm.cache.pools.p.nodes.n1.url=" + server.url(), "sm.cache.pools.p.timeout=60s")
 				.run((context) -> {
 					ShardedTemplates pools = context.getBean(ShardedTemplates.class);
 					pools.get("p").set("k", "v");
