@@ -91,8 +91,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.github.codemonstur</groupId>
-      <artifactId>embedded-redis</artifactId>
+      <groupId>dev.sm</groupId>
+      <artifactId>sm-test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

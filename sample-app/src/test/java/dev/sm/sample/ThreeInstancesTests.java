@@ -1,6 +1,5 @@
 package dev.sm.sample;
 
-import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -18,23 +17,21 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.StaleEpochException;
+import dev.sm.fixture.RedisServerFixture;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Assignment;
 import dev.sm.shard.Ownership;
 import dev.sm.shard.Shard;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import redis.embedded.RedisServer;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.web.server.servlet.context.ServletWebServerApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
-import org.springframework.test.util.TestSocketUtils;
 import org.springframework.web.client.RestClientException;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -50,20 +47,12 @@ class ThreeInstancesTests {
 
 	private final List<ConfigurableApplicationContext> instances = new java.util.concurrent.CopyOnWriteArrayList<>();
 
-	private final int redisPort = TestSocketUtils.findAvailableTcpPort();
-
-	private RedisServer redis;
-
-	@BeforeEach
-	void startRedis() throws IOException {
-		this.redis = RedisServer.newRedisServer().bind("127.0.0.1").port(this.redisPort).setting("save \"\"").build();
-		this.redis.start();
-	}
+	private final RedisServerFixture redis = RedisServerFixture.start();
 
 	@AfterEach
-	void stopAll() throws IOException {
+	void stopAll() {
 		this.instances.forEach(ConfigurableApplicationContext::close);
-		this.redis.stop();
+		this.redis.close();
 	}
 
 	@Test
@@ -197,9 +186,8 @@ class ThreeInstancesTests {
 	private void start(int count) {
 		for (int instance = 0; instance < count; instance++) {
 			this.instances.add(SpringApplication.run(SampleApplication.class, "--server.port=0", "--sample.import=none",
-					"--sm.coordination.prefix=/three-" + this.redisPort,
-					"--sm.cache.pools.default.nodes.n1.url=redis://127.0.0.1:" + this.redisPort,
-					"--spring.jmx.enabled=false"));
+					"--sm.coordination.prefix=/three-" + this.redis.port(),
+					"--sm.cache.pools.default.nodes.n1.url=" + this.redis.url(), "--spring.jmx.enabled=false"));
 		}
 	}
 

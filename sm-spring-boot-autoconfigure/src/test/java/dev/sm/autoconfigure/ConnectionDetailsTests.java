@@ -14,7 +14,7 @@ import dev.sm.internal.cache.InvalidPoolException;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +41,7 @@ class ConnectionDetailsTests {
 
 	private static final String NODES = "sm.cache.pools.orders.nodes.";
 
+	@AutoClose
 	private static RedisServerFixture redis;
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -49,11 +50,6 @@ class ConnectionDetailsTests {
 	@BeforeAll
 	static void startRedis() {
 		redis = RedisServerFixture.start("--requirepass", "right");
-	}
-
-	@AfterAll
-	static void stopRedis() {
-		redis.close();
 	}
 
 	@Test

@@ -1,17 +1,16 @@
 package dev.sm.autoconfigure;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 
 import dev.sm.fixture.Ports;
+import dev.sm.fixture.Programs;
 import dev.sm.internal.coordination.etcd.EtcdCoordinationStore;
 import dev.sm.manager.ShardManager;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,8 +30,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(60)
 class EtcdCoordinationTests {
 
-	private static final File BINARY = new File("/usr/bin/etcd");
-
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class))
 		.withUserConfiguration(OwnershipTests.Handlers.class)
@@ -44,12 +41,9 @@ class EtcdCoordinationTests {
 
 	@BeforeEach
 	void start(@TempDir Path folder) throws IOException {
-		if (!"true".equals(System.getenv("CI"))) {
-			Assumptions.assumeTrue(BINARY.canExecute(), "skipped: there is no " + BINARY);
-		}
 		this.client = "http://127.0.0.1:" + Ports.free();
 		String peer = "http://127.0.0.1:" + Ports.free();
-		this.etcd = new ProcessBuilder(BINARY.getPath(), "--data-dir", folder.resolve("data").toString(),
+		this.etcd = new ProcessBuilder(Programs.require("etcd"), "--data-dir", folder.resolve("data").toString(),
 				"--listen-client-urls", this.client, "--advertise-client-urls", this.client, "--listen-peer-urls", peer,
 				"--initial-advertise-peer-urls", peer, "--initial-cluster", "default=" + peer)
 			.redirectErrorStream(true)

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 
 import dev.sm.fixture.PlantedProxy;
 import dev.sm.fixture.Ports;
+import dev.sm.fixture.Programs;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.start.StartFailureException;
@@ -19,7 +20,6 @@ import dev.sm.manager.ShardState;
 import dev.sm.shard.Shard;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,17 +47,11 @@ class ProgramShardsTests {
 	@BeforeEach
 	void start() throws IOException {
 		this.port = Ports.free();
-		try {
-			this.program = new ProcessBuilder("python3", "../docs/examples/snippets/config/holder.py",
-					Integer.toString(this.port))
-				.redirectErrorStream(true)
-				.redirectOutput(ProcessBuilder.Redirect.DISCARD)
-				.start();
-		}
-		catch (IOException ex) {
-			Assumptions.assumeTrue("true".equals(System.getenv("CI")), "skipped: there is no python3");
-			throw ex;
-		}
+		this.program = new ProcessBuilder(Programs.require("python3"), "../docs/examples/snippets/config/holder.py",
+				Integer.toString(this.port))
+			.redirectErrorStream(true)
+			.redirectOutput(ProcessBuilder.Redirect.DISCARD)
+			.start();
 		Awaitility.await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> held().isEmpty());
 		this.runner = new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class))
 			.withPropertyValues("sm.coordination.prefix=/program-" + this.port, "sm.shards.count=4",

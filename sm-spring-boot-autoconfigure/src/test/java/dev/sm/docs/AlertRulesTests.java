@@ -34,6 +34,7 @@ import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,10 +72,13 @@ class AlertRulesTests {
 	@TempDir(cleanup = CleanupMode.ON_SUCCESS)
 	private Path directory;
 
+	@AutoClose
 	private RedisServerFixture node;
 
+	@AutoClose
 	private ApplicationProcesses processes;
 
+	@AutoClose
 	private PrometheusServer prometheus;
 
 	private JdbcClient jdbc;
@@ -105,9 +109,6 @@ class AlertRulesTests {
 	@AfterEach
 	void stop() {
 		this.thread.shutdownNow();
-		this.prometheus.close();
-		this.processes.close();
-		this.node.close();
 	}
 
 	@Test

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.call.ShardKey;
 import dev.sm.fixture.DatabaseBeans;
+import dev.sm.fixture.Programs;
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
 import dev.sm.job.ShardScheduled;
@@ -24,7 +25,6 @@ import dev.sm.shard.Shard;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,8 +48,6 @@ class MonitoringTests {
 
 	private static final Path DIRECTORY = Path.of("..", "docs", "monitoring").toAbsolutePath().normalize();
 
-	private static final Path PROMTOOL = Path.of("/usr/bin/promtool");
-
 	/** Names of meters, not the labels that name a service or a job. */
 	private static final Pattern METER = Pattern.compile("\\bsm_(?!(?:service|job)\\b)[a-z_]+");
 
@@ -60,13 +58,8 @@ class MonitoringTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "check rules sm-alerts.yml", "test rules sm-alerts-tests.yml" })
 	void promtoolAgrees(String command) throws Exception {
-		boolean installed = Files.isExecutable(PROMTOOL);
-		if ("true".equals(System.getenv("CI"))) {
-			assertThat(installed).as("%s must be installed (Debian: prometheus)", PROMTOOL).isTrue();
-		}
-		Assumptions.assumeTrue(installed, "skipped: there is no " + PROMTOOL);
 		List<String> line = new java.util.ArrayList<>(List.of(command.split(" ")));
-		line.add(0, PROMTOOL.toString());
+		line.add(0, Programs.require("promtool"));
 		Process process = new ProcessBuilder(line).directory(DIRECTORY.toFile()).redirectErrorStream(true).start();
 		String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 		assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();

@@ -14,15 +14,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import dev.sm.fixture.Ports;
-import org.junit.jupiter.api.Assumptions;
+import dev.sm.fixture.Programs;
 
 /**
  * A real Prometheus on loopback that scrapes applications and evaluates alert rules every
  * second.
  */
 final class PrometheusServer implements AutoCloseable {
-
-	private static final Path BINARY = Path.of("/usr/bin/prometheus");
 
 	private static final Pattern NAME = Pattern.compile("\"alertname\":\"(\\w+)\"");
 
@@ -33,7 +31,6 @@ final class PrometheusServer implements AutoCloseable {
 	private final Process process;
 
 	PrometheusServer(Path directory, String rules, Collection<Integer> applications) throws IOException {
-		Assumptions.assumeTrue(Files.isExecutable(BINARY), "skipped: there is no " + BINARY);
 		Files.writeString(directory.resolve("rules.yml"), rules);
 		Files.writeString(directory.resolve("prometheus.yml"), """
 				global: { scrape_interval: 1s, scrape_timeout: 1s, evaluation_interval: 1s }
@@ -44,7 +41,8 @@ final class PrometheusServer implements AutoCloseable {
 				    static_configs: [ { targets: [ %s ] } ]
 				""".formatted(
 				applications.stream().map((port) -> "'127.0.0.1:" + port + "'").collect(Collectors.joining(", "))));
-		this.process = new ProcessBuilder(BINARY.toString(), "--config.file=" + directory.resolve("prometheus.yml"),
+		this.process = new ProcessBuilder(Programs.require("prometheus"),
+				"--config.file=" + directory.resolve("prometheus.yml"),
 				"--storage.tsdb.path=" + directory.resolve("data"), "--web.listen-address=127.0.0.1:" + this.port)
 			.redirectErrorStream(true)
 			.redirectOutput(directory.resolve("prometheus.log").toFile())

@@ -44,6 +44,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,6 +69,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("full")
 class TelemetryDocsTests {
 
+	@AutoClose
 	private static RedisServerFixture redis;
 
 	private static ConfigurableApplicationContext context;
@@ -119,8 +121,9 @@ class TelemetryDocsTests {
 
 	@AfterAll
 	static void stop() {
-		context.close();
-		redis.close();
+		if (context != null) {
+			context.close();
+		}
 	}
 
 	@Test

@@ -10,7 +10,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,9 +24,9 @@ import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Transaction;
 import dev.sm.event.OperatorAction;
 import dev.sm.fixture.Ports;
+import dev.sm.fixture.Programs;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -212,12 +211,9 @@ class RaftHttpTests {
 
 	@Test
 	void theReadmeOfRaftdIsReplayed() throws Exception {
-		boolean curl = Files.isExecutable(Path.of("/usr/bin/curl"));
-		if (!"true".equals(System.getenv("CI"))) {
-			Assumptions.assumeTrue(curl, "skipped: there is no curl");
-		}
-		ProcessBuilder script = new ProcessBuilder("sh", "src/test/resources/raftd-readme.sh", host(0), host(1),
-				host(2))
+		Programs.require("curl");
+		ProcessBuilder script = new ProcessBuilder(Programs.locate("sh"), "src/test/resources/raftd-readme.sh", host(0),
+				host(1), host(2))
 			.redirectErrorStream(true);
 		script.environment().put("TTL", "4");
 		Process process = script.start();

@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 
 import dev.sm.fixture.DatabaseBeans;
 import dev.sm.fixture.DatabaseServerFixture;
+import dev.sm.fixture.Programs;
 import dev.sm.internal.call.Instances;
 import dev.sm.internal.ownership.document.AssignmentDocument;
 import dev.sm.job.JobRun;
@@ -144,7 +145,7 @@ class DumpTests {
 
 	/** Returns the dump without comments, settings, and commands that only psql knows. */
 	private static String pgDump(String url) throws IOException, InterruptedException {
-		Process process = new ProcessBuilder("pg_dump", "--column-inserts", "--no-owner",
+		Process process = new ProcessBuilder(Programs.require("pg_dump"), "--column-inserts", "--no-owner",
 				url.substring("jdbc:".length()))
 			.redirectErrorStream(true)
 			.start();

@@ -1,5 +1,6 @@
 package dev.sm.internal.operations.console;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -8,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.logging.Level;
 
-import org.junit.jupiter.api.Assumptions;
+import dev.sm.fixture.Programs;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Dimension;
 import org.openqa.selenium.OutputType;
@@ -20,16 +21,10 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 /**
  * A real Chromium without a window.
  */
 final class Browser implements AutoCloseable {
-
-	private static final Path BINARY = Path.of("/usr/bin/chromium");
-
-	private static final Path DRIVER = Path.of("/usr/bin/chromedriver");
 
 	private final ChromeDriver driver;
 
@@ -38,20 +33,15 @@ final class Browser implements AutoCloseable {
 	}
 
 	static Browser started() {
-		boolean installed = Files.isExecutable(BINARY) && Files.isExecutable(DRIVER);
-		if ("true".equals(System.getenv("CI"))) {
-			assertThat(installed).as("%s and %s must be installed (Debian: chromium, chromium-driver)", BINARY, DRIVER)
-				.isTrue();
-		}
-		Assumptions.assumeTrue(installed, "skipped: there is no " + BINARY + " or no " + DRIVER);
+		File chromedriver = new File(Programs.require("chromedriver"));
 		ChromeOptions options = new ChromeOptions();
-		options.setBinary(BINARY.toFile());
+		options.setBinary(Programs.require("chromium"));
 		options.addArguments("--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
 				"--window-size=1400,1100");
 		LoggingPreferences logs = new LoggingPreferences();
 		logs.enable(LogType.BROWSER, Level.ALL);
 		options.setCapability("goog:loggingPrefs", logs);
-		ChromeDriverService service = new ChromeDriverService.Builder().usingDriverExecutable(DRIVER.toFile()).build();
+		ChromeDriverService service = new ChromeDriverService.Builder().usingDriverExecutable(chromedriver).build();
 		ChromeDriver driver = new ChromeDriver(service, options);
 		driver.manage().timeouts().scriptTimeout(Duration.ofSeconds(60));
 		driver.manage().window().setSize(new Dimension(1400, 1100));

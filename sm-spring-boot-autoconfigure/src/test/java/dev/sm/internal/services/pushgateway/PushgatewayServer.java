@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import dev.sm.fixture.Ports;
-import org.junit.jupiter.api.Assumptions;
+import dev.sm.fixture.Programs;
 
 import org.springframework.util.FileSystemUtils;
 
@@ -19,7 +19,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 public final class PushgatewayServer implements AutoCloseable {
 
-	private static final Path BINARY = Path.of("/usr/bin/prometheus-pushgateway");
+	/** Debian has its own name for the program. */
+	private final String program = Programs
+		.require(Programs.find("pushgateway").isPresent() ? "pushgateway" : "prometheus-pushgateway");
 
 	private final int port = Ports.free();
 
@@ -38,11 +40,6 @@ public final class PushgatewayServer implements AutoCloseable {
 	}
 
 	public static PushgatewayServer started() {
-		boolean installed = Files.isExecutable(BINARY);
-		if ("true".equals(System.getenv("CI"))) {
-			assertThat(installed).as("%s must be installed (Debian: prometheus-pushgateway)", BINARY).isTrue();
-		}
-		Assumptions.assumeTrue(installed, "skipped: there is no " + BINARY);
 		PushgatewayServer server = new PushgatewayServer();
 		server.start();
 		return server;
@@ -50,7 +47,7 @@ public final class PushgatewayServer implements AutoCloseable {
 
 	public void start() {
 		try {
-			this.process = new ProcessBuilder(List.of(BINARY.toString(), "--web.listen-address=" + node(),
+			this.process = new ProcessBuilder(List.of(this.program, "--web.listen-address=" + node(),
 					"--persistence.file=" + this.directory.resolve("data"), "--persistence.interval=100ms"))
 				.redirectErrorStream(true)
 				.redirectOutput(ProcessBuilder.Redirect.appendTo(this.directory.resolve("log").toFile()))

@@ -1,7 +1,6 @@
 package dev.sm.internal.cache.migration;
 
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -19,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.fixture.Ports;
+import dev.sm.fixture.Programs;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
@@ -32,7 +32,6 @@ import io.lettuce.core.api.sync.RedisCommands;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.opentest4j.TestAbortedException;
 
 import org.springframework.dao.DataAccessException;
 
@@ -55,15 +54,15 @@ class UpgradeTests {
 			int port = Ports.free();
 			Process nutcracker = nutcracker(directory, """
 					app:
-					  listen: 127.0.0.1:%d
+					  listen: 127.0.0.1:%s
 					  hash: fnv1a_64
 					  hash_tag: "{}"
 					  distribution: ketama
 					  redis: true
 					  servers:
-					   - 127.0.0.1:%d:1 alpha
-					   - 127.0.0.1:%d:2 beta
-					   - 127.0.0.1:%d:4 gamma
+					   - 127.0.0.1:%s:1 alpha
+					   - 127.0.0.1:%s:2 beta
+					   - 127.0.0.1:%s:4 gamma
 					""".formatted(port, alpha.port(), beta.port(), gamma.port()));
 			PoolSettings settings = PoolSettingsBuilder.named("p")
 				.algorithm("twemproxy-ketama")
@@ -144,14 +143,9 @@ class UpgradeTests {
 	}
 
 	private static Process nutcracker(Path directory, String configuration) throws IOException {
-		if (!new File("/usr/sbin/nutcracker").canExecute()) {
-			if ("true".equals(System.getenv("CI"))) {
-				throw new IllegalStateException("nutcracker is missing");
-			}
-			throw new TestAbortedException("skipped: nutcracker is missing");
-		}
+		String program = Programs.require("nutcracker", "/usr/sbin");
 		Path file = Files.writeString(directory.resolve("nutcracker.yml"), configuration);
-		return new ProcessBuilder("/usr/sbin/nutcracker", "--conf-file=" + file, "--stats-addr=127.0.0.1",
+		return new ProcessBuilder(program, "--conf-file=" + file, "--stats-addr=127.0.0.1",
 				"--stats-port=" + Ports.free())
 			.redirectErrorStream(true)
 			.redirectOutput(directory.resolve("nutcracker.log").toFile())

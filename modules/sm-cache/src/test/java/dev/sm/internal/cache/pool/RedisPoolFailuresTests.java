@@ -35,7 +35,8 @@ class RedisPoolFailuresTests {
 
 	private static final long TIMEOUT = 500;
 
-	private List<RedisServerFixture> servers;
+	private final List<RedisServerFixture> servers = List.of(RedisServerFixture.start(), RedisServerFixture.start(),
+			RedisServerFixture.start());
 
 	private Pools pools;
 
@@ -43,7 +44,6 @@ class RedisPoolFailuresTests {
 
 	@BeforeEach
 	void open() {
-		this.servers = List.of(RedisServerFixture.start(), RedisServerFixture.start(), RedisServerFixture.start());
 		this.pools = openPools();
 		this.template = this.pools.get("p");
 		await().ignoreExceptionsInstanceOf(PartialResultException.class)

@@ -16,7 +16,7 @@ import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.template.FencedOperationsTests;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,8 +37,10 @@ class ReadFromTests {
 	/** Some tests wait for it. Half of it must be enough for a read on a slow machine. */
 	private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(5);
 
+	@AutoClose
 	private static RedisServerFixture primary;
 
+	@AutoClose
 	private static RedisServerFixture replica;
 
 	@BeforeAll
@@ -48,12 +50,6 @@ class ReadFromTests {
 		replica = RedisServerFixture.start("--replicaof", "127.0.0.1", "" + primary.port());
 		await().atMost(Duration.ofSeconds(30))
 			.until(() -> replica.execute("INFO", "replication").contains("master_link_status:up"));
-	}
-
-	@AfterAll
-	static void stop() {
-		replica.close();
-		primary.close();
 	}
 
 	@Test

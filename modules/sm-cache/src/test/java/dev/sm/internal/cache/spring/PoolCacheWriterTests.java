@@ -18,7 +18,7 @@ import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.ValueSettings;
 import dev.sm.internal.cache.template.DefaultShardedTemplate;
 import dev.sm.internal.storage.ResponseThread;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +45,7 @@ class PoolCacheWriterTests {
 
 	private static final Duration HOUR = Duration.ofHours(1);
 
+	@AutoClose("destroy")
 	private static LettuceConnectionFactory first;
 
 	private final RedisCacheWriter ofSpring = RedisCacheWriter.create(first,
@@ -54,11 +55,6 @@ class PoolCacheWriterTests {
 	static void connect() {
 		first = new LettuceConnectionFactory("127.0.0.1", servers.get(0).port());
 		first.start();
-	}
-
-	@AfterAll
-	static void disconnect() {
-		first.destroy();
 	}
 
 	@Test

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import dev.sm.fixture.Ports;
+import dev.sm.fixture.Programs;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Assumptions;
 
 import org.springframework.util.FileSystemUtils;
 
@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 final class EtcdServer implements AutoCloseable {
 
-	private static final Path BINARY = Path.of("/usr/bin/etcd");
+	private final String program = Programs.require("etcd");
 
 	private final String name;
 
@@ -46,7 +46,6 @@ final class EtcdServer implements AutoCloseable {
 	private boolean tls;
 
 	private EtcdServer(String name) {
-		assumeInstalled();
 		this.name = name;
 		// a test that fails before it can close its servers leaves none behind either
 		Runtime.getRuntime().addShutdownHook(new Thread(this::close));
@@ -56,14 +55,6 @@ final class EtcdServer implements AutoCloseable {
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
-	}
-
-	private static void assumeInstalled() {
-		boolean installed = Files.isExecutable(BINARY);
-		if ("true".equals(System.getenv("CI"))) {
-			assertThat(installed).as("%s must be installed (Debian: etcd-server)", BINARY).isTrue();
-		}
-		Assumptions.assumeTrue(installed, "skipped: there is no " + BINARY + " (Debian: etcd-server)");
 	}
 
 	/** A server that is not started yet. */
@@ -111,7 +102,7 @@ final class EtcdServer implements AutoCloseable {
 
 	void start() {
 		List<String> command = new ArrayList<>(
-				List.of(BINARY.toString(), "--name", this.name, "--data-dir", this.directory.resolve("data").toString(),
+				List.of(this.program, "--name", this.name, "--data-dir", this.directory.resolve("data").toString(),
 						"--listen-client-urls", endpoint().toString(), "--advertise-client-urls", endpoint().toString(),
 						"--listen-peer-urls", "http://127.0.0.1:" + this.peerPort, "--initial-advertise-peer-urls",
 						"http://127.0.0.1:" + this.peerPort, "--logger", "zap", "--log-level", "warn"));
@@ -158,21 +149,11 @@ final class EtcdServer implements AutoCloseable {
 	}
 
 	void pause() {
-		signal("-STOP");
+		Programs.signal(this.process, "STOP");
 	}
 
 	void resume() {
-		signal("-CONT");
-	}
-
-	private void signal(String signal) {
-		try {
-			assertThat(new ProcessBuilder("kill", signal, String.valueOf(this.process.pid())).start().waitFor())
-				.isZero();
-		}
-		catch (IOException | InterruptedException ex) {
-			throw new IllegalStateException(ex);
-		}
+		Programs.signal(this.process, "CONT");
 	}
 
 	void wipe() {
