@@ -9,10 +9,9 @@ import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardLoad;
-import dev.sm.sample.chaos.ShardEvents;
 import dev.sm.shard.Shard;
-
-import org.springframework.beans.factory.ObjectProvider;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The shards that this instance owns at present.
@@ -20,34 +19,27 @@ import org.springframework.beans.factory.ObjectProvider;
 @ShardHandler
 class CountShards {
 
+	private static final Logger logger = LoggerFactory.getLogger(CountShards.class);
+
 	private final Map<String, ShardCounts> owned = new ConcurrentHashMap<>();
 
 	private final ShardedTemplate cache;
 
-	private final ObjectProvider<ShardEvents> events;
-
-	private final boolean preload;
-
-	CountShards(ShardedTemplate cache, ObjectProvider<ShardEvents> events, SampleProperties properties) {
-		this.preload = properties.preload();
+	CountShards(ShardedTemplate cache) {
 		this.cache = cache;
-		this.events = events;
 	}
 
 	@OnShardAdd
 	void add(Shard shard) {
-		this.events.ifAvailable((events) -> events.added(shard));
-		ShardCounts counts = new ShardCounts(shard, this.cache.fencedBy(shard));
-		if (this.preload) {
-			counts.load();
-		}
+		ShardCounts counts = ShardCounts.load(shard, this.cache.fencedBy(shard));
 		this.owned.put(shard.id(), counts);
+		logger.info("Added shard {} with {} names", shard.id(), counts.size());
 	}
 
 	@OnShardDrop
 	void drop(Shard shard) {
 		this.owned.remove(shard.id());
-		this.events.ifAvailable((events) -> events.dropped(shard));
+		logger.info("Dropped shard {}", shard.id());
 	}
 
 	@ShardLoad

@@ -9,11 +9,8 @@ import org.springframework.boot.context.properties.bind.Name;
  *
  * @param source what is imported on start: a resource or file of lines "name TAB number",
  * or "none"
- * @param preload whether to read the counts of a shard when it is added; with thousands
- * of shards, these scans overload the cache
  */
 @ConfigurationProperties("sample")
-record SampleProperties(@Name("import") @DefaultValue("classpath:npm-downloads.tsv") String source,
-		@DefaultValue("true") boolean preload) {
+record SampleProperties(@Name("import") @DefaultValue("classpath:npm-downloads.tsv") String source) {
 
 }

@@ -29,12 +29,7 @@ class ShardCounts {
 
 	private final Map<String, Cell> cells = new ConcurrentHashMap<>();
 
-	/**
-	 * Whether all stored counts have a cell. Until then, each is read when it is used.
-	 */
-	private volatile boolean loaded;
-
-	ShardCounts(Shard shard, ShardedOperations cache) {
+	private ShardCounts(Shard shard, ShardedOperations cache) {
 		this.shard = shard;
 		this.cache = cache;
 	}
@@ -42,39 +37,33 @@ class ShardCounts {
 	/**
 	 * Reads what is stored. Under the fence: from here on no earlier owner can write.
 	 */
-	synchronized void load() {
-		if (this.loaded) {
-			return;
-		}
-		try (Stream<String> keys = this.cache.scan(key(""))) {
+	static ShardCounts load(Shard shard, ShardedOperations cache) {
+		ShardCounts counts = new ShardCounts(shard, cache);
+		try (Stream<String> keys = cache.scan(counts.key(""))) {
 			List<String> all = keys.distinct().toList();
 			for (int from = 0; from < all.size(); from += PAGE) {
 				List<String> page = all.subList(from, Math.min(from + PAGE, all.size()));
-				this.cache.multiGet(page, Count.class)
-					.forEach((key, count) -> this.cells.putIfAbsent(name(key), new Cell(count)));
+				cache.multiGet(page, Count.class)
+					.forEach((key, count) -> counts.cells.put(counts.name(key), new Cell(count)));
 			}
 		}
-		this.loaded = true;
+		return counts;
 	}
 
 	int size() {
-		return this.loaded ? this.cells.size() : 0;
+		return this.cells.size();
 	}
 
 	Summary summary(int top) {
-		load();
 		List<NamedCount> counts = new ArrayList<>();
-		this.cells.forEach((name, cell) -> {
-			Count known = cell.count;
-			counts.add((known != null) ? new NamedCount(name, known.value()) : get(name));
-		});
+		this.cells.forEach((name, cell) -> counts.add(new NamedCount(name, cell.count.value())));
 		return new Summary(Set.of(this.shard.id()), counts.size(),
 				counts.stream().mapToLong(NamedCount::count).reduce(0, Math::addExact),
 				NamedCount.largest(counts, top));
 	}
 
 	NamedCount get(String name) {
-		if (!this.cells.containsKey(name) && (this.loaded || this.cache.get(key(name), Count.class) == null)) {
+		if (!this.cells.containsKey(name)) {
 			return new NamedCount(name, 0);
 		}
 		return locked(Set.of(name), () -> new NamedCount(name, read(name).value()));
@@ -127,13 +116,13 @@ class ShardCounts {
 	}
 
 	private Cell cell(String name) {
-		return this.cells.computeIfAbsent(name, (absent) -> new Cell(this.loaded ? Count.ZERO : null));
+		return this.cells.computeIfAbsent(name, (absent) -> new Cell(Count.ZERO));
 	}
 
 	private Count read(String name) {
 		Cell cell = cell(name);
 		Count count = cell.count;
-		if (count == null || cell.unsure) {
+		if (cell.unsure) {
 			Count stored = this.cache.get(key(name), Count.class);
 			count = (stored != null) ? stored : Count.ZERO;
 			cell.stored(count);
@@ -154,12 +143,12 @@ class ShardCounts {
 		private final ReentrantLock lock = new ReentrantLock();
 
 		/** The last count that was read, or whose write was acknowledged. */
-		private volatile @Nullable Count count;
+		private volatile Count count;
 
 		/** Whether another count may be stored. Guarded by the lock. */
 		private boolean unsure;
 
-		Cell(@Nullable Count count) {
+		Cell(Count count) {
 			this.count = count;
 		}
 

@@ -145,12 +145,12 @@ class SampleApplicationTests {
 			Assert.state(!call.getMethod().getName().equals("set"), "no response");
 			return call.getMethod().invoke(cache, call.getArguments());
 		});
-		ShardCounts counts = new ShardCounts(shard, failing);
+		ShardCounts counts = ShardCounts.load(shard, failing);
 		counts.setBases(Map.of("test/zero", 0L, "test/five", 5L));
 		Summary before = counts.summary(0);
 		assertThatIllegalStateException().isThrownBy(() -> counts.add("test/five", 1, null));
 		assertThat(counts.summary(0)).isEqualTo(before);
-		assertThat(new ShardCounts(shard, cache).summary(0)).isEqualTo(before);
+		assertThat(ShardCounts.load(shard, cache).summary(0)).isEqualTo(before);
 	}
 
 	@Test

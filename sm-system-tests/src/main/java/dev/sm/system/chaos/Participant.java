@@ -68,12 +68,11 @@ final class Participant implements AutoCloseable {
 		this.starts++;
 		Life next = new Life(this.id + "#" + this.starts,
 				this.directory.resolve(this.id + "-" + this.starts + ".events"));
-		Jvm jvm = Jvm.of(this.jar)
+		Jvm jvm = Jvm.of(this.jar, ShardEvents.class)
 			.small()
 			.with("-XX:TieredStopAtLevel=" + (this.bed.options.jvm().equals("quick") ? 1 : 4));
 		List<String> command = new ArrayList<>(jvm.command(this.arguments));
-		command.add("--sample.events=" + next.events());
-		command.add("--sample.preload=" + (this.bed.options.shards() <= 1000));
+		command.add("--chaos.events=" + next.events());
 		if (this.bed.options.raft()) {
 			command.addAll(this.bed.raft.arguments(this));
 		}

@@ -1,6 +1,7 @@
 package dev.sm.system.launcher;
 
 import java.io.File;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -15,7 +16,7 @@ import org.springframework.util.Assert;
  * The command line of a Java process, with the JDK of this one.
  *
  * @param options those of the JVM
- * @param program a class path and a main class, or a jar
+ * @param program a class path and a main class
  */
 public record Jvm(List<String> options, List<String> program) {
 
@@ -44,8 +45,12 @@ public record Jvm(List<String> options, List<String> program) {
 		return new Jvm(options, List.of("-cp", classPath, main));
 	}
 
-	public static Jvm of(Path jar) {
-		return new Jvm(List.of(), List.of("-jar", jar.toAbsolutePath().toString()));
+	/** Runs the jar of a Spring Boot application, with one more bean from this module. */
+	public static Jvm of(Path jar, Class<?> bean) {
+		Path classes = Path.of(URI.create(bean.getProtectionDomain().getCodeSource().getLocation().toString()));
+		return of(Stream.of(jar.toAbsolutePath()),
+				List.of("-Dloader.path=" + classes, "-Dspring.main.sources=" + bean.getName()),
+				"org.springframework.boot.loader.launch.PropertiesLauncher");
 	}
 
 	/**

@@ -1,4 +1,4 @@
-package dev.sm.sample.chaos;
+package dev.sm.system.chaos;
 
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -12,16 +12,18 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
+import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.shard.Shard;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.stereotype.Component;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 
 /**
- * Writes down what this instance is told about its shards and what it believes to hold,
- * for an observer outside that compares instances. Only with {@code sample.events=FILE}.
+ * Writes down what an instance of the sample is told about its shards and what it
+ * believes to hold, for the {@link Recorder}. {@link Participant} adds this bean to the
+ * sample, and names the file in {@code chaos.events}.
  * <p>
  * A line is {@code WALL BEFORE AFTER EVENT SHARD EPOCH HELD}: the time of day in
  * milliseconds, and the monotonic nanoseconds (common to all processes of one machine)
@@ -29,9 +31,8 @@ import org.springframework.stereotype.Component;
  * handler was called), ACQUIRED and LOST (the probe saw the answer change), and PROBE
  * without the rest: whatever was held before still is.
  */
-@Component
-@ConditionalOnProperty("sample.events")
-public class ShardEvents implements DisposableBean {
+@Order(Ordered.HIGHEST_PRECEDENCE) // next to the handler
+class ShardEvents implements ShardLifecycleInterceptor, DisposableBean {
 
 	private static final long PROBE_MILLIS = 20;
 
@@ -46,19 +47,30 @@ public class ShardEvents implements DisposableBean {
 
 	private final BufferedWriter out;
 
-	ShardEvents(@Value("${sample.events}") String file) throws IOException {
+	private final String service;
+
+	ShardEvents(@Value("${chaos.events}") String file, @Value("${spring.application.name}") String service)
+			throws IOException {
+		this.service = service;
 		this.out = Files.newBufferedWriter(Path.of(file), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
 		this.prober.scheduleWithFixedDelay(this::probe, 0, PROBE_MILLIS, TimeUnit.MILLISECONDS);
 	}
 
-	public void added(Shard shard) {
-		this.watched.add(shard);
-		handlerCalled("ADD", shard);
-	}
-
-	public void dropped(Shard shard) {
-		handlerCalled("DROP", shard);
-		this.dropped.add(shard);
+	@Override
+	public void intercept(Event event, Shard shard, Call call) throws Exception {
+		if (event == Event.ADD && shard.service().equals(this.service)) {
+			this.watched.add(shard);
+			handlerCalled("ADD", shard);
+		}
+		try {
+			call.proceed();
+		}
+		finally {
+			if (event == Event.DROP && this.watched.contains(shard)) {
+				handlerCalled("DROP", shard);
+				this.dropped.add(shard);
+			}
+		}
 	}
 
 	private void handlerCalled(String event, Shard shard) {
