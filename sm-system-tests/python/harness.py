@@ -318,15 +318,15 @@ class Run:
     def nodes(self, *hosts):
         return [self.redis(f"10.0.0.{host}:6379") for host in hosts]
 
-    def etcd(self, name, *client_options):
+    def etcd(self, name, *client_options, command=("etcd",)):
         url = f"http://127.0.0.1:{self.port(name)}"
-        server = self.serve(name, "etcd", "--listen-client-urls", url, "--advertise-client-urls", url,
+        server = self.serve(name, *command, "--listen-client-urls", url, "--advertise-client-urls", url,
                             "--listen-peer-urls", f"http://127.0.0.1:{self.port('peer')}", client=("etcdctl", "--endpoints", url, *client_options))
         eventually(lambda: server.http("/health"))
         return server
 
-    def consul(self, name):
-        return self.serve(name, os.environ.get("SM_TEST_CONSUL", "consul"), "agent", "-dev", "-hcl",
+    def consul(self, name, arguments=("agent", "-dev")):
+        return self.serve(name, os.environ.get("SM_TEST_CONSUL", "consul"), *arguments, "-hcl",
                           "ports { http = %d, server = %d, serf_lan = %d, serf_wan = -1, dns = -1, grpc = -1 }"
                           % (self.port(name), self.port("server"), self.port("serf")))
 

@@ -4,7 +4,7 @@ import json
 import shutil
 
 from harness import App, equal, eventually
-from pages import ROOT
+from pages import ROOT, block
 
 SM = "dev.sm:sm-spring-boot-starter:0.1.0-SNAPSHOT"
 CLOUD = "<bom> dev.sm:sm-spring-cloud"
@@ -63,6 +63,20 @@ def build_project(run, files, command):
     shutil.copytree(ROOT / ".mvn", run.folder / ".mvn")
     shutil.copy(ROOT / "mvnw", run.folder)
     run.call(*command.split(), timeout=1200)
+
+
+def migration_commands(page):
+    return [block(page, part) for part in ('"plan"', '"begin"', "/actuator/migration\n", '"end"')]
+
+
+def add_fourth_node(run, instance, plan, begin, watch, end):
+    def curl(command):
+        return json.loads(*run.shell(run.text(command), at=instance))
+    assert 0.2 < curl(plan)["share"] < 0.3
+    curl(begin)
+    eventually(lambda: curl(watch)["pools"]["default"]["remaining"], 0)
+    curl(end)
+    eventually(lambda: curl(watch)["pools"]["default"]["phase"], "STABLE")
 
 
 def write(instance, value):

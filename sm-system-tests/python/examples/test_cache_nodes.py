@@ -3,7 +3,7 @@ import json
 import time
 
 from entries import example
-from examples.common import CACHE, DATABASE, KEYS, SHARED, SM, reads, write
+from examples.common import CACHE, DATABASE, KEYS, SHARED, SM, add_fourth_node, migration_commands, reads, write
 from harness import App, equal, eventually, fails
 from pages import ROOT, block, code
 
@@ -21,6 +21,18 @@ def database_nodes(run, app):
     reads(a, "v")
     rows = [int(node("select count(*) from cache.sm_entry")) for node in nodes]
     assert all(rows) and sum(rows) == len(KEYS), rows
+
+
+@example(App("README cache-nodes", "database-and-cache.yml", f"{SM} data-redis actuator webmvc {DATABASE}"), *migration_commands("cache-nodes"))
+def new_node(run, app, *commands):
+    *_, new = run.nodes(1, 2, 3, 4)
+    default = "--sm.cache.pools.default"
+    a = run.start(app, *run.database(), f"{default}.key-prefix=app:", f"{default}.nodes.n4.url=redis://127.0.0.1:{new.port}", f"{default}.nodes.n4.weight=0",
+                  "--management.endpoints.web.exposure.include=migration", "--management.endpoint.migration.access=unrestricted")
+    write(a, "v")
+    add_fourth_node(run, a, *commands)
+    reads(a, "v")
+    assert new("keys", "app:key*")
 
 
 @example(App("setup README cache cache-nodes", "two-nodes.yml", f"{SM} data-redis actuator webmvc {DATABASE}"))

@@ -42,6 +42,7 @@ BLOCKS_RUN_ELSEWHERE = {
 
 BLOCKS_NOT_RUN = {
     block("README", "./mvnw verify"): ".ci/run runs the same build, with more tests",
+    block("sample-app/README", "./mvnw"): ".ci/nightly begins with the same build",
     block("setup", "mavenLocal()"): "needs Gradle, which .ci/setup does not install",
     block("cache-nodes", "sequenceDiagram"): "a diagram",
     block("ownership", "releases the shard"): "a diagram",

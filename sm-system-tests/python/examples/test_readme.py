@@ -4,7 +4,7 @@ import re
 
 from entries import example
 from examples import tour
-from examples.common import BOOTS, CACHE, DATABASE, DEVICES, KEYS, each_holds, job_moves, printed, sender
+from examples.common import BOOTS, CACHE, DATABASE, DEVICES, KEYS, each_holds, job_moves, printed, reads, sender, write
 from harness import App, equal, eventually
 from pages import PAGES, ROOT, block
 
@@ -30,6 +30,16 @@ def readme_alone(run, job, request, cache):
     assert "NoClassDefFoundError" not in a.log()
     a = run.start(cache)
     product_is_cached(a, a)
+
+
+@example(App("README", "Outbox database-and-cache.yml", f"<xml> data-redis {DATABASE}"))
+def readme_configured(run, app):
+    nodes = run.nodes(1, 2, 3)
+    a, b = run.two(app, *run.database())
+    write(a, "v")
+    reads(b, "v")
+    assert all(node("keys", "key*") for node in nodes)
+    job_moves(a, b)
 
 
 def product_is_cached(loading, reading):

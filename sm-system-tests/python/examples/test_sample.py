@@ -4,9 +4,9 @@ import re
 import unittest
 
 from entries import example
-from examples.common import shares
-from harness import equal, eventually
-from pages import BLOCKS, ROOT, block
+from examples.common import add_fourth_node, migration_commands, printed, shares
+from harness import equal, eventually, listens
+from pages import BLOCKS, ROOT, block, code
 
 PAGE = "sample-app/README"
 RESOURCES = ROOT / "sample-app/src/main/resources"
@@ -30,7 +30,8 @@ def start(run, *commands, first_port=8080):
 
     With the real ports, the sample could write to a Redis or an etcd that runs on this machine as a service.
     """
-    (run.folder / "sample-app").symlink_to(ROOT / "sample-app")
+    if not (run.folder / "sample-app").exists():
+        (run.folder / "sample-app").symlink_to(ROOT / "sample-app")
     for file in RESOURCES.glob("application*.yml"):
         run.write(f"profiles/{file.name}", re.sub(r"(\w:|port: )(\d{4})\b", lambda port: f"{port[1]}{run.port(int(port[2]))}", file.read_text()))
     instances = [run.terminal(run.text(each), run.port(port), SPRING_CONFIG_LOCATION="profiles/") for port, each in enumerate(commands, first_port)]
@@ -43,12 +44,6 @@ def start(run, *commands, first_port=8080):
 def has_imported(instance):
     eventually(lambda: json.loads(instance.http("/counts"))["names"], 5000)
     equal(len(json.loads(instance.http("/top"))), 10)
-
-
-def counts_in_redis(run, start_instance):
-    nodes = [run.redis(port) for port in (6379, 6380, 6381)]
-    has_imported(*start(run, start_instance))
-    assert all(int(node("dbsize")) > 100 for node in nodes)
 
 
 @example(command("demo"))
@@ -66,23 +61,50 @@ def sample_raft(run, *commands):
     equal([json.loads(each.http("/counts/newcomer", ""))["count"] for each in instances], [1, 2, 3])
 
 
-@example(command("redis"))
-def sample_redis(run, start_instance):
-    counts_in_redis(run, start_instance)
+def steps(store):
+    return (block(PAGE, "redis-server"), command(f"{store},redis"), command(f"{store},redis,second"), block(PAGE, "/actuator/shards"),
+            block(PAGE, "8081/counts"), block(PAGE, "8080/actuator/continuum"), block(PAGE, "8081/actuator/continuum"), *migration_commands(PAGE))
 
 
-@example(command("etcd,redis"))
-def sample_etcd(run, start_instance):
-    etcd = run.etcd(2379)
-    counts_in_redis(run, start_instance)
-    assert etcd("get", "--prefix", "--keys-only", "/sm/sample/")
+def follow(run, start_redis, start_first, start_second, owners, total, ring, ring_and_total, *migration):
+    """Follows the page, once its store runs."""
+    def on_own_ports(step):
+        return re.sub(r"\b\d{4}\b", lambda port: str(run.port(int(port[0]))), run.text(step))
+    def curl(step):
+        return run.shell(on_own_ports(step))
+    def logged_shards(instance, start):
+        return set(re.findall(code(PAGE, start) + r" (\d+)", instance.log()))
+    def nodes_with_a_share(continuum):
+        return sum(node["share"] > 0.2 for node in json.loads(continuum)["pools"]["default"]["nodes"])
+
+    run.serve(6379, "sh", "-c", on_own_ports(start_redis))
+    eventually(lambda: all(listens(run.port(port)) for port in (6380, 6381, 6382)))
+    (a,) = start(run, start_first)
+    eventually(lambda: printed(code(PAGE, "5000 names"), a))
+    (b,) = start(run, start_second, first_port=8081)
+    eventually(lambda: len(logged_shards(a, "Dropped") & logged_shards(b, "Added")) > 24)
+    eventually(lambda: curl(owners)[0].count('"HELD"') >= 64)
+    before = eventually(lambda: [line for line in curl(total) if json.loads(line)["names"] == 5000])
+    equal(nodes_with_a_share(*curl(ring)), 3)
+
+    add_fourth_node(run, a, *migration)
+    eventually(lambda: nodes_with_a_share(curl(ring_and_total)[0]), 4)
+    eventually(lambda: curl(ring_and_total)[1:], before)
+    assert int(run.call("redis-cli", "-p", run.port(6382), "dbsize")) > 1000
+    b.stop()  # the first instance now reads these shards' counts from the four nodes
+    eventually(lambda: [a.http("/counts")], before)
 
 
-@example(command("consul,redis"))
-def sample_consul(run, start_instance):
-    consul = run.consul(8500)
-    counts_in_redis(run, start_instance)
-    assert "sample" in consul.http("/v1/kv/?keys")
+@example(block(PAGE, "etcd --data-dir"), *steps("etcd"))
+def sample_etcd(run, start_etcd, *rest):
+    run.etcd(2379, command=("env", f"TMPDIR={run.folder}", "sh", "-c", run.text(start_etcd).strip() + ' "$@"', "sh"))
+    follow(run, *rest)
+
+
+@example(block(PAGE, "consul agent"), *steps("consul"))
+def sample_consul(run, start_consul, *rest):
+    run.consul(8500, arguments=run.text(start_consul).split()[1:])
+    follow(run, *rest)
 
 
 @example(command("pushgateway"))

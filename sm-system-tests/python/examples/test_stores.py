@@ -77,15 +77,17 @@ def handler_pool_and_task(run, app, *store):
 
 
 def on_redis(run, app):
-    handler_pool_and_task(run, app, "--sm.coordination.type=redis", f"--spring.data.redis.port={run.redis('store').port}")
+    run.redis("10.0.1.1:6379")
+    handler_pool_and_task(run, app)
 
 
 def on_etcd(run, app):
-    handler_pool_and_task(run, app, f"--sm.coordination.etcd.endpoints=http://127.0.0.1:{run.etcd('etcd').port}")
+    run.etcd("10.0.1.1:2379")
+    handler_pool_and_task(run, app)
 
 
 def on_consul(run, app):
-    handler_pool_and_task(run, app, "--sm.coordination.type=consul", f"--spring.cloud.consul.port={run.consul('consul').port}",
+    handler_pool_and_task(run, app, f"--spring.cloud.consul.port={run.consul('consul').port}",
                           "--spring.cloud.service-registry.auto-registration.enabled=false",
                           "--" + code("reference/stores", "spring.cloud.consul.discovery.catalog-services-watch"))
 
@@ -93,8 +95,8 @@ def on_consul(run, app):
 CONSUL = f"restclient {CLOUD} org.springframework.cloud:spring-cloud-starter-consul-discovery"
 
 for boot in BOOTS[0], BOOTS[-1]:
-    for check, libraries in (on_redis, ""), (on_etcd, ETCD), (on_consul, CONSUL):
-        example(App("coordination-stores reference/stores", "Outbox DeviceConnections PrintingClient", f"{SM} data-redis {libraries}", boot=boot),
+    for check, config, libraries in (on_redis, "store-redis.yml", ""), (on_etcd, "store-etcd.yml", ETCD), (on_consul, "store-consul.yml", CONSUL):
+        example(App("coordination-stores", f"Outbox DeviceConnections PrintingClient {config}", f"{SM} data-redis {libraries}", boot=boot),
                 name=f"{check.__name__}_boot_{boot[:3].replace('.', '_')}")(check)
 
 

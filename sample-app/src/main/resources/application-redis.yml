@@ -10,3 +10,5 @@ sm:
           n2: { url: "redis://localhost:6380" }
           n3: { url: "redis://localhost:6381" }
           n4: { url: "redis://localhost:6382", weight: 0 }
+# Whoever reaches the port can start a migration without a login. That is why application.yml binds it to 127.0.0.1.
+management.endpoint.migration.access: unrestricted

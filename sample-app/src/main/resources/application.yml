@@ -8,6 +8,7 @@ spring:
     consul.enabled: false
 server:
   port: 8080
+  # the sample has no login, so other machines must not reach it
   address: 127.0.0.1
   shutdown: graceful
 management:
@@ -24,7 +25,7 @@ management:
         enabled: true
 logging:
   level:
-    # hide one line for each of the 64 shards
+    # the handler, CountShards, logs each add and drop itself
     dev.sm.internal.ownership.runtime.ShardingRuntime: warn
 ---
 # The profile raft also starts without Redis, to show ownership with only a JDK. Each instance then counts in its own
