@@ -75,7 +75,7 @@ def follow(run, start_redis, start_first, start_second, owners, total, ring, rin
     def logged_shards(instance, start):
         return set(re.findall(code(PAGE, start) + r" (\d+)", instance.log()))
     def nodes_with_a_share(continuum):
-        return sum(node["share"] > 0.2 for node in json.loads(continuum)["pools"]["default"]["nodes"])
+        return sum(node["share"] > 0.2 for node in json.loads(continuum)["continua"]["default"]["nodes"])
 
     run.serve(6379, "sh", "-c", on_own_ports(start_redis))
     eventually(lambda: all(listens(run.port(port)) for port in (6380, 6381, 6382)))

@@ -10,3 +10,5 @@ spring:
       enabled: true
       host: localhost
       port: 8500
+      # Consul checks the sample's health at this host. At the machine's other addresses, the sample does not listen.
+      discovery.hostname: localhost
