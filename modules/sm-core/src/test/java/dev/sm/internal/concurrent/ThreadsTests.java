@@ -13,7 +13,7 @@ class ThreadsTests {
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void threadsDoNotKeepTheJvmAlive(boolean virtual) {
-		assumeTrue(!virtual || Runtime.version().feature() >= 21);
+		assumeTrue(!virtual || Runtime.version().feature() >= 21, "virtual threads need Java 21");
 		Thread thread = CompletableFuture.supplyAsync(Thread::currentThread, Threads.threadPerTask("sm-test-", virtual))
 			.join();
 		assertThat(thread.isDaemon()).isTrue();

@@ -303,6 +303,7 @@ class RedisNodeTests {
 				new LettuceConnectionFactory(new RedisStandaloneConfiguration("127.0.0.1", server.port()),
 						LettuceClientConfiguration.builder().clientResources(resources).build()),
 				Duration.ofMinutes(5));
+		this.open.add(node);
 		put(node, "k", "v");
 		resources.shutdown(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
 		put(node, "k", "w");
