@@ -50,7 +50,8 @@ class RunbookTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-	private static final Pattern CODE = Pattern.compile("`([^`]+)`");
+	/** JSON in a sentence, or in the quotes of a command. */
+	private static final Pattern JSON = Pattern.compile("[`'](\\{[^`']+)[`']");
 
 	@TempDir
 	Path folder;
@@ -86,8 +87,7 @@ class RunbookTests {
 		assertThat(((Number) planned.get("keys")).doubleValue()).isBetween(KEYS * 0.2, KEYS * 0.3);
 		assertThat(status()).as("a plan changes nothing").containsEntry("phase", "STABLE");
 
-		assertThat(steps.get("Begin")).contains("\"action\":\"begin\"", "\"mode\":\"active\"");
-		String unconfirmed = plan.replace("\"plan\"", "\"begin\",\"mode\":\"active\"");
+		String unconfirmed = body(steps.get("Begin"), "begin");
 		String confirmation = "\"ownsAllKeys\":true";
 		assertThat(steps.get("Begin")).contains(confirmation);
 		assertThat(post(unconfirmed, HttpStatus.CONFLICT).toString()).contains(confirmation);
@@ -163,7 +163,7 @@ class RunbookTests {
 
 	/** The JSON of a step that has an action. */
 	private static String body(String step, String action) {
-		return CODE.matcher(step)
+		return JSON.matcher(step)
 			.results()
 			.map((code) -> code.group(1))
 			.filter((code) -> code.startsWith("{\"action\":\"" + action + "\""))
@@ -173,7 +173,7 @@ class RunbookTests {
 
 	/** The fields of the answer that a step shows. */
 	private static List<String> fields(String step) {
-		String answer = CODE.matcher(step)
+		String answer = JSON.matcher(step)
 			.results()
 			.map((code) -> code.group(1))
 			.filter((code) -> code.startsWith("{\"share\""))
