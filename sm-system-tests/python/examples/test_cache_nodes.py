@@ -27,12 +27,12 @@ def database_nodes(run, app):
 def new_node(run, app, *commands):
     *_, new = run.nodes(1, 2, 3, 4)
     default = "--sm.cache.pools.default"
-    a = run.start(app, *run.database(), f"{default}.key-prefix=app:", f"{default}.nodes.n4.url=redis://127.0.0.1:{new.port}", f"{default}.nodes.n4.weight=0",
+    a = run.start(app, *run.database(), f"{default}.nodes.n4.url=redis://127.0.0.1:{new.port}", f"{default}.nodes.n4.weight=0",
                   "--management.endpoints.web.exposure.include=migration", "--management.endpoint.migration.access=unrestricted")
     write(a, "v")
     add_fourth_node(run, a, *commands)
     reads(a, "v")
-    assert new("keys", "app:key*")
+    assert new("keys", "orders:key*")
 
 
 @example(App("setup README cache cache-nodes", "two-nodes.yml", f"{SM} data-redis actuator webmvc {DATABASE}"))

@@ -38,7 +38,7 @@ def readme_configured(run, app):
     a, b = run.two(app, *run.database())
     write(a, "v")
     reads(b, "v")
-    assert all(node("keys", "key*") for node in nodes)
+    assert all(node("keys", "orders:key*") for node in nodes)
     job_moves(a, b)
 
 

@@ -4,7 +4,9 @@ spring:
 sm:
   coordination.type: jdbc # or redis, etcd, consul, raft
   jdbc.initialize-schema: always
-  cache.pools.default.nodes: # optional
-    n1: { url: "redis://10.0.0.1:6379" }
-    n2: { url: "redis://10.0.0.2:6379" }
-    n3: { url: "redis://10.0.0.3:6379" }
+  cache.pools.default: # optional
+    key-prefix: "orders:"
+    nodes:
+      n1: { url: "redis://10.0.0.1:6379" }
+      n2: { url: "redis://10.0.0.2:6379" }
+      n3: { url: "redis://10.0.0.3:6379" }
