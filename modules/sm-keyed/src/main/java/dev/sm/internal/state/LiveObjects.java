@@ -192,9 +192,14 @@ final class LiveObjects {
 	 * That discards the objects which may have copied the written value: those that the
 	 * transaction has invoked by then, and those in whose action it runs.
 	 */
-	Runnable rollbackAction(Shard shard, String key) {
+	Runnable rollbackAction(Shard shard, StateKey key) {
 		Set<Slot> invoked = invokedInTransaction();
-		return () -> discard(shard, key, (slot) -> invoked.contains(slot) || Thread.currentThread().equals(slot.user));
+		return () -> {
+			discard(shard, key.key(), (slot) -> invoked.contains(slot) || Thread.currentThread().equals(slot.user));
+			// The other objects forget the written row. The next change would otherwise
+			// take its absence for a correction by SQL, and discard them after all.
+			slotsOf(shard, key.key()).forEach((slot) -> slot.knownRows.remove(key.state()));
+		};
 	}
 
 	/** Returns the set in which this thread's transaction collects its objects. */

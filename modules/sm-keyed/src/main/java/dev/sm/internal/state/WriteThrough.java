@@ -397,7 +397,7 @@ final class WriteThrough implements WriteStrategy {
 			StateCache cache = WriteThrough.this.cache;
 			this.key = key;
 			this.transaction = transaction;
-			this.discardUsedObjects = WriteThrough.this.liveObjects.rollbackAction(shard, key.key());
+			this.discardUsedObjects = WriteThrough.this.liveObjects.rollbackAction(shard, key);
 			this.access = cache.beginWrite(key);
 			cache.invalidate(key);
 			transaction.outcomeListeners().add((outcome) -> cache.endWrite(this.access, outcome, this.written));

@@ -275,6 +275,15 @@ class WriteThroughTests {
 	}
 
 	@Test
+	void updateAfterARollbackDoesNotTakeTheMissingRowForACorrection() {
+		KeyedObjects<AtomicInteger> cart = counterAtOne("carts");
+		KeyedState<Integer> points = this.owner.durable("points", Integer.class);
+		rollBack(() -> points.update("key", (none) -> 1));
+		points.update("key", (none) -> 1);
+		assertThat(increment(cart)).isEqualTo(2);
+	}
+
+	@Test
 	void rollbackInsideAnActionDiscardsItsObject() {
 		KeyedObjects<AtomicInteger> room = counterAtOne("rooms");
 		room.invoke("key", (counter) -> {
