@@ -12,6 +12,7 @@
   <description>Servers, a fuzzer and golden data for sm's own tests; never published</description>
 
   <properties>
+    <test.forks>1</test.forks>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- no application gets these libraries, so their versions need not converge -->
     <enforcer.skip>true</enforcer.skip>
