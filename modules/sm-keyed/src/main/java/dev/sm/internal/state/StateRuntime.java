@@ -162,6 +162,11 @@ public final class StateRuntime implements ShardLifecycleInterceptor, Ordered {
 	 */
 	@Override
 	public void intercept(Event event, Shard shard, Call call) throws Exception {
+		if (!this.settings.shardCounts().containsKey(shard.service())) {
+			// The service of single jobs has neither states nor settings here.
+			call.proceed();
+			return;
+		}
 		long begin = System.nanoTime();
 		WriteBehind strategy = this.writeBehind.get(shard.service());
 		if (event == Event.ADD && strategy != null) {

@@ -41,6 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 /** Live objects of one instance, whose time and shard the test controls. */
@@ -239,6 +240,16 @@ class LiveObjectsTests {
 		startDrop();
 		this.owner.runtime.reportUnclosedObjects();
 		assertThat(log.getAll()).containsOnlyOnce("were not closed").contains("3 live objects of [games]");
+	}
+
+	@Test
+	void aShardOfAServiceWithoutStatesIsDroppedWithoutItsSettings() {
+		StateRuntime runtime = new StateRuntime(new StateRuntime.Settings(Map.of(), (service) -> {
+			throw new IllegalArgumentException("unknown service " + service);
+		}, 0, Owner.FLUSH_INTERVAL), this.owner);
+		assertThatNoException()
+			.isThrownBy(() -> runtime.intercept(Event.DROP, this.owner.shard, () -> this.closed.add("job")));
+		assertThat(this.closed).containsExactly("job");
 	}
 
 	@Test
