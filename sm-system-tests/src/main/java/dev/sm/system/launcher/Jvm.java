@@ -66,9 +66,21 @@ public record Jvm(List<String> options, List<String> program) {
 		return new Jvm(Stream.concat(this.options.stream(), Stream.of(more)).toList(), this.program);
 	}
 
+	/** Returns the entries of this process's class path that an earlier sm replaces. */
+	public static List<Path> presentSm() {
+		return entries(System.getProperty("java.class.path")).stream()
+			.filter((entry) -> entry.toString()
+				.matches(".*/sm-(core|keyed|cache|backplane|spring-boot-autoconfigure)/.*"))
+			.toList();
+	}
+
+	public static List<Path> entries(String classPath) {
+		return Stream.of(classPath.split(File.pathSeparator)).map(Path::of).toList();
+	}
+
 	/** Replaces entries of the class path, such as a library by an earlier release. */
 	public Jvm replacing(List<Path> entries, List<Path> replacements) {
-		List<Path> present = Stream.of(this.program.get(1).split(File.pathSeparator)).map(Path::of).toList();
+		List<Path> present = entries(this.program.get(1));
 		Assert.state(present.containsAll(entries), () -> entries + " are not all on the class path");
 		Stream<Path> kept = present.stream().filter((entry) -> !entries.contains(entry));
 		return of(Stream.concat(replacements.stream(), kept), this.options, this.program.get(2));

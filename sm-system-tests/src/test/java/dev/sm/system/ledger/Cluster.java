@@ -1,6 +1,5 @@
 package dev.sm.system.ledger;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -37,13 +36,11 @@ import org.springframework.util.Assert;
 final class Cluster implements AutoCloseable {
 
 	/** What only the other system tests need. */
-	private static final String UNUSED_LIBRARIES = ".*(etcd|grpc|vertx|junit|mockito|-test-).*";
+	private static final String UNUSED_LIBRARIES = ".*(etcd|grpc|vertx|boot-cache|junit|mockito|-test-).*";
 
 	private static final String REDIS_LIBRARIES = ".*(redis|lettuce|spring-data|boot-data|netty).*";
 
-	private static final List<Path> PRESENT_SM = entries(System.getProperty("java.class.path"))
-		.filter((entry) -> entry.toString().matches(".*/sm-(core|keyed|cache|backplane|spring-boot-autoconfigure)/.*"))
-		.toList();
+	private static final List<Path> PRESENT_SM = Jvm.presentSm();
 
 	/** With a distant database, the updates of a hot account meet and share commits. */
 	private static final Duration USUAL_DELAY = Duration.ofMillis(1);
@@ -88,7 +85,7 @@ final class Cluster implements AutoCloseable {
 		this.directory = directory;
 		String unused = (store == Store.REDIS) ? UNUSED_LIBRARIES : UNUSED_LIBRARIES + "|" + REDIS_LIBRARIES;
 		this.jvm = Jvm.of(LedgerApplication.class, (library) -> !library.matches(unused)).small();
-		this.firstSm = (earlierSm != null) ? entries(earlierSm).toList() : PRESENT_SM;
+		this.firstSm = (earlierSm != null) ? Jvm.entries(earlierSm) : PRESENT_SM;
 		this.archive = new ClassArchive(this.jvm.replacing(PRESENT_SM, this.firstSm));
 		this.fleet = new Fleet(this.archive.jvm(), directory);
 		this.slowdowns = new Slowdowns(this.fleet, this::jdbc, journal);
@@ -233,10 +230,6 @@ final class Cluster implements AutoCloseable {
 				failOver();
 			}
 		}
-	}
-
-	private static Stream<Path> entries(String classPath) {
-		return Stream.of(classPath.split(File.pathSeparator)).map(Path::of);
 	}
 
 	private void changeRelease() {
