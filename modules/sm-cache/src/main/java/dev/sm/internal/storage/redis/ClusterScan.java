@@ -11,7 +11,9 @@ import dev.sm.storage.NodeUnavailableException;
 import dev.sm.storage.ScanPage;
 import io.lettuce.core.KeyScanCursor;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
+import io.lettuce.core.cluster.models.partitions.Partitions;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
+import io.lettuce.core.cluster.models.partitions.RedisClusterNode.NodeFlag;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +32,7 @@ final class ClusterScan {
 
 	static CompletionStage<ScanPage> page(StatefulRedisClusterConnection<byte[], byte[]> cluster,
 			NodeCommand.Scan scan) {
-		NavigableSet<String> servers = primaryIds(cluster);
+		NavigableSet<String> servers = primaryIds(cluster.getPartitions());
 		int colon = scan.cursor().indexOf(':');
 		String first = servers.isEmpty() ? null : servers.first();
 		String server = (colon < 0) ? first : scan.cursor().substring(0, colon);
@@ -51,10 +53,12 @@ final class ClusterScan {
 		return new ScanPage((next != null) ? next + ":0" : ScanPage.END, keys);
 	}
 
-	private static NavigableSet<String> primaryIds(StatefulRedisClusterConnection<byte[], byte[]> cluster) {
+	static NavigableSet<String> primaryIds(Partitions cluster) {
 		NavigableSet<String> servers = new TreeSet<>();
-		for (RedisClusterNode server : cluster.getPartitions()) {
-			if (server.getRole().isUpstream()) {
+		for (RedisClusterNode server : cluster) {
+			// A failed primary stays listed as one after its replica has taken its slots.
+			boolean replaced = server.is(NodeFlag.FAIL) && server.hasNoSlots();
+			if (server.getRole().isUpstream() && !replaced) {
 				servers.add(server.getNodeId());
 			}
 		}
