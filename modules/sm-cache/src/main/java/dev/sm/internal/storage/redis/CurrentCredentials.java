@@ -16,23 +16,24 @@ import org.springframework.data.redis.connection.lettuce.RedisCredentialsProvide
  */
 final class CurrentCredentials implements RedisCredentialsProviderFactory, ImmediateRedisCredentialsProvider {
 
-	private volatile RedisCredentials current;
+	private volatile RedisUrl url;
 
 	CurrentCredentials(RedisUrl url) {
-		this.current = of(url);
+		this.url = url;
 	}
 
 	void change(RedisUrl url) {
-		this.current = of(url);
+		this.url = url;
 	}
 
-	private static RedisCredentials of(RedisUrl url) {
-		return ReadyCredentials.of(url.username(), RedisPassword.of(url.password())).resolveCredentialsNow();
+	private static RedisCredentials of(@Nullable String username, @Nullable String password) {
+		return ReadyCredentials.of(username, RedisPassword.of(password)).resolveCredentialsNow();
 	}
 
 	@Override
 	public RedisCredentials resolveCredentialsNow() {
-		return this.current;
+		RedisUrl current = this.url;
+		return of(current.username(), current.password());
 	}
 
 	@Override
@@ -40,9 +41,12 @@ final class CurrentCredentials implements RedisCredentialsProviderFactory, Immed
 		return this;
 	}
 
+	/**
+	 * Logs in as the default user, because sentinels need not know the server's users.
+	 */
 	@Override
 	public RedisCredentialsProvider createSentinelCredentialsProvider(RedisSentinelConfiguration server) {
-		return ReadyCredentials.INSTANCE.createSentinelCredentialsProvider(server);
+		return (ImmediateRedisCredentialsProvider) () -> of(null, this.url.sentinelPassword());
 	}
 
 }

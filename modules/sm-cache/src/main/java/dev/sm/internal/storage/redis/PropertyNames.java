@@ -12,10 +12,11 @@ record PropertyNames(String address, String username, String password, String da
 		String disableTls) {
 
 	/** Returns the names for a node with settings of its own. */
-	static PropertyNames ofNode(String id) {
+	static PropertyNames ofNode(String id, boolean sentinels) {
 		String node = "'sm.cache.pools.*.nodes." + id + ".";
 		String url = node + "url'";
-		return new PropertyNames(url, node + "username'", node + "password'", "the number at the end of " + url,
+		String password = node + "password'" + (sentinels ? ", or for its sentinels sentinelPassword in " + url : "");
+		return new PropertyNames(url, node + "username'", password, "the number at the end of " + url,
 				node + "ssl.bundle'", url + " must begin with rediss://", url + " must begin with redis://");
 	}
 

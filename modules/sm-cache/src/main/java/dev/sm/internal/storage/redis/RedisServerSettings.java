@@ -72,8 +72,8 @@ interface RedisServerSettings {
 		private final @Nullable Supplier<SSLContext> ssl;
 
 		OfUrl(NodeConfig config) {
-			this.names = PropertyNames.ofNode(config.id());
 			this.url = RedisUrl.of(config);
+			this.names = PropertyNames.ofNode(config.id(), this.url.primary() != null);
 			this.credentials = new CurrentCredentials(this.url);
 			this.ssl = config.ssl();
 		}

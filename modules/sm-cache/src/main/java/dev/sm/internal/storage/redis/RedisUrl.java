@@ -25,13 +25,17 @@ import org.springframework.util.StringUtils;
  * @param addresses the server, or its sentinels
  * @param primary the name by which sentinels know the server, or {@code null} without
  * them
+ * @param sentinelPassword the password for sentinels: their own, or else the server's. A
+ * sentinel without a password accepts any
  */
 record RedisUrl(List<Address> addresses, @Nullable String primary, int database, @Nullable String username,
-		@Nullable String password, boolean tls) {
+		@Nullable String password, @Nullable String sentinelPassword, boolean tls) {
 
 	private static final String SERVER_FORM = "redis://[[USER]:PASSWORD@]HOST[:PORT][/DATABASE], or rediss:// for TLS";
 
-	private static final String SENTINEL_FORM = "redis-sentinel://[[USER]:PASSWORD@]HOST[:PORT][,HOST[:PORT]...][/DATABASE]#PRIMARY, or rediss-sentinel:// for TLS";
+	private static final String SENTINEL_FORM = "redis-sentinel://[[USER]:PASSWORD@]HOST[:PORT][,HOST[:PORT]...][/DATABASE][?sentinelPassword=PASSWORD]#PRIMARY, or rediss-sentinel:// for TLS";
+
+	private static final String SENTINEL_PASSWORD = "sentinelPassword=";
 
 	private static final String BAD_HOST = "the host is missing, or has characters that a host cannot have";
 
@@ -59,7 +63,13 @@ record RedisUrl(List<Address> addresses, @Nullable String primary, int database,
 			}
 		}
 		return new RedisUrl(addresses, parsed.getSentinelMasterId(), parsed.getDatabase(), username, password,
-				parsed.isSsl());
+				sentinelPassword(uri, password), parsed.isSsl());
+	}
+
+	private static @Nullable String sentinelPassword(URI uri, @Nullable String serverPassword) {
+		String query = uri.getQuery();
+		return (query != null && query.startsWith(SENTINEL_PASSWORD)) ? query.substring(SENTINEL_PASSWORD.length())
+				: serverPassword;
 	}
 
 	private static URI toUri(NodeConfig config) {
@@ -105,9 +115,10 @@ record RedisUrl(List<Address> addresses, @Nullable String primary, int database,
 	}
 
 	private static List<Address> sentinels(NodeConfig config, URI uri, RedisURI parsed) {
-		String query = uri.getQuery();
-		if (query != null && (uri.getFragment() != null || !query.matches("(?i)sentinelMasterId=[^&;]+"))) {
-			throw invalid(config, "the only parameter is sentinelMasterId, instead of #PRIMARY");
+		String query = uri.getRawQuery();
+		String parameter = (uri.getFragment() != null) ? SENTINEL_PASSWORD + "[^&;]*" : "(?i)sentinelMasterId=[^&;]+";
+		if (query != null && !query.matches(parameter)) {
+			throw invalid(config, "the only parameter is sentinelPassword, or sentinelMasterId instead of #PRIMARY");
 		}
 		List<Address> addresses = new ArrayList<>();
 		for (RedisURI sentinel : parsed.getSentinels()) {

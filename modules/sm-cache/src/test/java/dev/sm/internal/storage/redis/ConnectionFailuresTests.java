@@ -56,14 +56,14 @@ class ConnectionFailuresTests {
 	void refusalOfNettysNativeTransportNamesTheProperty() {
 		ConnectException refused = new ConnectException(
 				"finishConnect(..) failed with error(-111): Connection refused: /127.0.0.1:1");
-		assertThat(new ConnectionFailures("n1", PropertyNames.ofNode("n1"), false).notConnected(refused))
+		assertThat(new ConnectionFailures("n1", PropertyNames.ofNode("n1", false), false).notConnected(refused))
 			.hasMessageEndingWith("Connection refused: start the server, or correct 'sm.cache.pools.*.nodes.n1.url'");
 	}
 
 	@Test
 	void refusalInAnotherLanguageNamesTheProperty() {
 		ConnectException refused = new ConnectException("Verbindungsaufbau abgelehnt: /127.0.0.1:1");
-		assertThat(new ConnectionFailures("n1", PropertyNames.ofNode("n1"), false).notConnected(refused))
+		assertThat(new ConnectionFailures("n1", PropertyNames.ofNode("n1", false), false).notConnected(refused))
 			.hasMessageEndingWith("abgelehnt: start the server, or correct 'sm.cache.pools.*.nodes.n1.url'");
 	}
 

@@ -12,6 +12,7 @@ import dev.sm.storage.NodeStorage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
@@ -50,6 +51,26 @@ class RedisSentinelTests {
 			put(node, "after");
 			assertThat(replica.execute("GET", "k")).isEqualTo("after");
 			assertThat(primary.execute("INFO", "replication")).contains("role:master");
+		}
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "'', ''", "secret, ''", "own, ?sentinelPassword=own" })
+	void nodeConnectsWhateverPasswordItsSentinelsHave(String password, String parameter, @TempDir Path directory)
+			throws Exception {
+		try (RedisServerFixture primary = RedisServerFixture.start();
+				RedisServerFixture sentinel = RedisServerFixture.start(configuration(directory, primary.port()),
+						"--sentinel")) {
+			primary.execute("ACL", "SETUSER", "app", "on", ">secret", "~*", "+@all");
+			if (!password.isEmpty()) {
+				sentinel.execute("ACL", "SETUSER", "default", ">" + password);
+			}
+			String url = "redis-sentinel://app:secret@127.0.0.1:" + sentinel.port() + parameter + "#main";
+			try (NodeStorage node = new RedisNodeFactory()
+				.create(new NodeConfig("n1", url, null, null, Duration.ofSeconds(10), null))) {
+				put(node, "connected");
+			}
+			assertThat(primary.execute("GET", "k")).isEqualTo("connected");
 		}
 	}
 

@@ -18,20 +18,20 @@ class RedisUrlTests {
 	@Test
 	void hostIsEnough() {
 		assertThat(url("redis://cache"))
-			.isEqualTo(new RedisUrl(List.of(new Address("cache", 6379)), null, 0, null, null, false));
+			.isEqualTo(new RedisUrl(List.of(new Address("cache", 6379)), null, 0, null, null, null, false));
 	}
 
 	@Test
 	void everythingCanBeSaid() {
-		assertThat(url("rediss://me:p%40ss+w%2F@cache.example:7000/3"))
-			.isEqualTo(new RedisUrl(List.of(new Address("cache.example", 7000)), null, 3, "me", "p@ss+w/", true));
+		assertThat(url("rediss://me:p%40ss+w%2F@cache.example:7000/3")).isEqualTo(
+				new RedisUrl(List.of(new Address("cache.example", 7000)), null, 3, "me", "p@ss+w/", "p@ss+w/", true));
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "redis://:secret@cache", "redis://secret@cache" })
 	void passwordNeedsNoUser(String url) {
 		assertThat(url(url))
-			.isEqualTo(new RedisUrl(List.of(new Address("cache", 6379)), null, 0, null, "secret", false));
+			.isEqualTo(new RedisUrl(List.of(new Address("cache", 6379)), null, 0, null, "secret", "secret", false));
 	}
 
 	@Test
@@ -59,7 +59,8 @@ class RedisUrlTests {
 	void configuredCredentialsGoBeforeThoseOfTheUrl() {
 		RedisUrl url = RedisUrl
 			.of(new NodeConfig("n1", "redis://me:mine@cache", "you", "yours", Duration.ofSeconds(1), null));
-		assertThat(url).isEqualTo(new RedisUrl(List.of(new Address("cache", 6379)), null, 0, "you", "yours", false));
+		assertThat(url)
+			.isEqualTo(new RedisUrl(List.of(new Address("cache", 6379)), null, 0, "you", "yours", "yours", false));
 	}
 
 	@ParameterizedTest

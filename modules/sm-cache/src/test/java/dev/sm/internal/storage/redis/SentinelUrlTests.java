@@ -5,10 +5,13 @@ import java.time.Duration;
 import dev.sm.internal.storage.redis.RedisUrl.Address;
 import dev.sm.storage.InvalidNodeException;
 import dev.sm.storage.NodeConfig;
+import io.lettuce.core.RedisCredentialsProvider.ImmediateRedisCredentialsProvider;
 import io.lettuce.core.RedisURI;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -37,6 +40,18 @@ class SentinelUrlTests {
 	}
 
 	@Test
+	void sentinelsGetTheirOwnPasswordOrElseThePresentOneOfTheServer() {
+		CurrentCredentials credentials = new CurrentCredentials(url("redis-sentinel://me:first@one#main"));
+		var sentinels = (ImmediateRedisCredentialsProvider) credentials
+			.createSentinelCredentialsProvider(new RedisSentinelConfiguration());
+		assertThat(sentinels.resolveCredentialsNow().getUsername()).isNull();
+		assertThat(sentinels.resolveCredentialsNow().getPassword()).isEqualTo("first".toCharArray());
+		credentials.change(url("redis-sentinel://me:second@one?sentinelPassword=a%26b+c#main"));
+		assertThat(sentinels.resolveCredentialsNow().getPassword()).isEqualTo("a&b+c".toCharArray());
+		assertThat(credentials.resolveCredentialsNow().getPassword()).isEqualTo("second".toCharArray());
+	}
+
+	@Test
 	void anotherUrlHasNoPrimary() {
 		assertThat(url("redis://cache").primary()).isNull();
 	}
@@ -52,7 +67,8 @@ class SentinelUrlTests {
 			"redis-sentinel://:hidden@one,,two#main", "redis-sentinel://:hidden@one:70000#main",
 			"redis-sentinel://:hid@den@one/x#main", "redis-sentinel://:hidden@one:1;two:2#main",
 			"redis-sentinel://:hidden@one:0#main", "redis-sentinel://:hidden@one?timeout=1s#main",
-			"redis-sentinel://:hidden@one?sentinelMasterId=main&database=2", "redis-sentinel://me:hidden#main" })
+			"redis-sentinel://:hidden@one?sentinelMasterId=main&database=2", "redis-sentinel://me:hidden#main",
+			"redis-sentinel://one?sentinelPassword=hid&den#main" })
 	void badUrlIsRefusedWithoutShowingIt(String text) {
 		assertThatExceptionOfType(InvalidNodeException.class).isThrownBy(() -> url(text))
 			.withMessageContaining("node 'n1'")
