@@ -134,18 +134,19 @@ public interface ShardedOperations {
 	 * Reads a value, or loads and writes it if the key is absent. Callers on all
 	 * instances share one load. The loader always runs on the calling thread.
 	 * <p>
-	 * <b>This is no lock.</b> In a transaction or with open-in-view, a caller waits at
-	 * most 100 ms for the load of another. Otherwise it waits through at most two loads
-	 * that give no value, and no longer than the pool's {@code load.deadline}. It then
-	 * runs its own loader, and does not store the result. An interrupt ends the wait with
+	 * <b>This is no lock.</b> In a transaction, or in a request that has used JPA with
+	 * open-in-view, a caller waits at most 100 ms for the load of another. Otherwise it
+	 * waits through at most two loads that give no value, and no longer than the pool's
+	 * {@code load.deadline}. It then runs its own loader. An interrupt ends the wait with
 	 * a {@link DataAccessException}.
 	 * <p>
 	 * If a loader fails, only its own caller gets the exception: an unchecked one as it
 	 * is, a checked one in a {@link CacheLoadException}.
 	 * <p>
-	 * If the key is deleted during a load, or has a value at its end, only the loading
-	 * caller gets the loaded value, and it is not stored. A loader may call this method
-	 * itself.
+	 * A loaded value is not stored if its caller has given up waiting, if the key is
+	 * deleted during the load, or if it has a value at the end. In the first two cases, a
+	 * load of over two seconds is still kept for one second. A loader may call this
+	 * method itself.
 	 * @param key the key
 	 * @param type the type of the value
 	 * @param ttl the TTL of a loaded value
@@ -160,18 +161,19 @@ public interface ShardedOperations {
 	 * Reads a value, or loads and writes it if the key is absent. Callers on all
 	 * instances share one load. The loader always runs on the calling thread.
 	 * <p>
-	 * <b>This is no lock.</b> In a transaction or with open-in-view, a caller waits at
-	 * most 100 ms for the load of another. Otherwise it waits through at most two loads
-	 * that give no value, and no longer than the pool's {@code load.deadline}. It then
-	 * runs its own loader, and does not store the result. An interrupt ends the wait with
+	 * <b>This is no lock.</b> In a transaction, or in a request that has used JPA with
+	 * open-in-view, a caller waits at most 100 ms for the load of another. Otherwise it
+	 * waits through at most two loads that give no value, and no longer than the pool's
+	 * {@code load.deadline}. It then runs its own loader. An interrupt ends the wait with
 	 * a {@link DataAccessException}.
 	 * <p>
 	 * If a loader fails, only its own caller gets the exception: an unchecked one as it
 	 * is, a checked one in a {@link CacheLoadException}.
 	 * <p>
-	 * If the key is deleted during a load, or has a value at its end, only the loading
-	 * caller gets the loaded value, and it is not stored. A loader may call this method
-	 * itself.
+	 * A loaded value is not stored if its caller has given up waiting, if the key is
+	 * deleted during the load, or if it has a value at the end. In the first two cases, a
+	 * load of over two seconds is still kept for one second. A loader may call this
+	 * method itself.
 	 * @param key the key
 	 * @param type the type of the value
 	 * @param ttl the TTL of a loaded value

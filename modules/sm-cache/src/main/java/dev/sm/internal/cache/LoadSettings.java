@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Settings for loading missing values.
  *
- * @param deadline how long callers wait for the load of another. It is also how long a
- * lease lasts if the loading instance does not renew it
+ * @param deadline how long callers wait for the load of another. After that time, another
+ * caller may load the key and store its value
  * @param negativeTtl how long to remember that the loader returned no value, or
  * {@code null} to disable negative caching
  */

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -49,8 +50,10 @@ public final class ManualPool implements AutoCloseable {
 
 	private final SimulatedTime time = SimulatedTime.steady();
 
-	/** Its clock stands still, so that its own thread never times a command out. */
-	private final PoolTimer timer = new PoolTimer(() -> 0, this.time::after);
+	/** Stands still while commands are delayed, or a thread would time them out. */
+	private final AtomicLong clock = new AtomicLong();
+
+	private final PoolTimer timer = new PoolTimer(this.clock::get, this.time::after);
 
 	private final ManualNode first = new ManualNode("n1", this.time);
 
@@ -92,6 +95,12 @@ public final class ManualPool implements AutoCloseable {
 
 	public void pass(Duration duration) {
 		this.time.runUntil(this.time.now() + duration.toNanos());
+	}
+
+	/** Lets time pass, and moves the pool's clock too. No command may be delayed. */
+	public void passOnClock(Duration duration) {
+		this.clock.addAndGet(duration.toNanos());
+		pass(duration);
 	}
 
 	/** Raises the records of both nodes. */

@@ -50,6 +50,15 @@ public final class JpaSessions {
 	}
 
 	/**
+	 * Whether this thread may hold a connection or a row lock, which other threads may
+	 * need. It may in a transaction, even a suspended one, and with open-in-view once its
+	 * request has used JPA.
+	 */
+	public static boolean threadMayHoldConnection() {
+		return TransactionSynchronizationManager.isSynchronizationActive() || anyMayHoldConnection();
+	}
+
+	/**
 	 * Whether an entity manager of this thread may have read from the database. Hibernate
 	 * can be set to give its connection back, and then still has its entities.
 	 */

@@ -1,6 +1,5 @@
 package dev.sm.internal.cache.bootstrap;
 
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -11,7 +10,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 import dev.sm.cache.MigrationRefusedException;
 import dev.sm.cache.PoolMigrations;
@@ -33,9 +31,6 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class Pools implements ShardedTemplates, AutoCloseable {
-
-	/** How long a stop waits for evictions that go on in the background. */
-	private static final Duration EVICTIONS_TIMEOUT = Duration.ofSeconds(10);
 
 	private static final Logger logger = LoggerFactory.getLogger(Pools.class);
 
@@ -159,19 +154,9 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 	/** Closes all nodes. Operations in flight fail, as do all later ones. */
 	@Override
 	public void close() {
-		awaitEvictions();
 		this.runtime.close();
 		this.pools.values().forEach(Pool::close);
 		this.timer.close();
-	}
-
-	/** Lets evictions in the background end, or their old entries would stay. */
-	private void awaitEvictions() {
-		long deadline = System.nanoTime() + EVICTIONS_TIMEOUT.toNanos();
-		while (this.pools.values().stream().anyMatch((pool) -> pool.dispatcher().isRepeatingEvictions())
-				&& System.nanoTime() - deadline < 0 && !Thread.currentThread().isInterrupted()) {
-			LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-		}
 	}
 
 }

@@ -8,13 +8,16 @@ import java.util.zip.CRC32C;
 
 import dev.sm.internal.cache.Operation;
 import dev.sm.internal.cache.command.Request;
+import dev.sm.internal.cache.pool.FailoverPool;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.storage.ByteArrays;
 import dev.sm.internal.storage.Utf8;
 import dev.sm.storage.Fence;
+import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyValue;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.ReservedKeys;
+import dev.sm.storage.ValueWithTtl;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,21 +30,20 @@ import org.springframework.util.StringUtils;
  * node changes only one key atomically, so it cannot check the lease while it writes the
  * value. Instead, loads and evictions coordinate through the lease's state:
  * <ul>
- * <li><i>loading</i>: the owner's loader is running, and the owner renews the lease. An
- * eviction ends the lease, so that the value is not stored.
- * <li><i>overdue</i>: like <i>loading</i>, but past the load's deadline. Later callers
- * share the lease instead of waiting, and the first result is stored. If they waited, a
- * loader that hangs would keep its key out of the cache. If they took the lease away, a
- * loader that is always slow would.
+ * <li><i>loading</i>: the owner's loader is running. An eviction ends the lease, so that
+ * the value is not stored.
  * <li><i>storing</i>: the owner is writing the value. An eviction waits for that.
  * <li><i>nothing</i>: the loader returned no value (negative caching).
  * <li><i>ended</i>: the lease is free. It stays for the pool's timeout, so that an
  * eviction in progress still sees that there was a load.
  * </ul>
  * Each state except <i>nothing</i> includes the checksum of the last value that a load
- * has stored, by which an eviction can tell that value from a later write. Every state
- * expires, so a crashed owner cannot block the key. One object makes at most one claim.
- * Thread-safe.
+ * has stored, by which an eviction can tell that value from a later write.
+ * <p>
+ * A loader may hang, and its instance may crash. So each time that the load's deadline
+ * has passed, one more caller <i>joins</i> the lease and runs its own loader. The first
+ * result is stored. If that caller took the lease away, a loader that is always slow
+ * would keep its key out of the cache. One object makes at most one claim. Thread-safe.
  */
 final class Lease {
 
@@ -53,12 +55,15 @@ final class Lease {
 
 	private static final Logger logger = LoggerFactory.getLogger(Lease.class);
 
-	private static final int RENEWALS_PER_DEADLINE = 3;
+	/**
+	 * The TTL of a lease while it is loading. What remains of it shows the load's age.
+	 */
+	private static final Duration LOADING_TTL = Duration.ofHours(1);
+
+	/** The TTL of a value that is stored without the lease, and so may be outdated. */
+	private static final Duration BRIEF_TTL = Duration.ofSeconds(1);
 
 	private static final String LOADING = "loading ";
-
-	/** Begins like {@link #LOADING}, so that a release without this state cancels it. */
-	private static final String OVERDUE = LOADING + "overdue ";
 
 	private static final String STORING = "storing ";
 
@@ -79,17 +84,14 @@ final class Lease {
 	/** The number of failovers that the pool had seen when this object was created. */
 	private final int replacements;
 
-	/** Identifies the load. All callers that share an overdue lease use the same text. */
+	private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
+
+	/** Identifies the load. All callers that have joined the lease use the same text. */
 	private volatile String owner;
 
 	private volatile @Nullable String otherOwner;
 
-	/** Whether the node may have the lease as overdue. */
-	private volatile boolean overdue;
-
 	private volatile String checksum = NO_VALUE;
-
-	private volatile boolean finished;
 
 	/**
 	 * @param key the key of the value, as nodes store it
@@ -113,23 +115,25 @@ final class Lease {
 		return ByteArrays.concat(Utf8.bytes(ReservedKeys.LEASE), key);
 	}
 
-	/** Acquires the lease if it is free, and renews it from then on. */
+	/** Acquires the lease if it is free, or joins it if its load is past the deadline. */
 	CompletableFuture<Claim> claim() {
 		return send(new NodeCommand.PutIfAbsent(new KeyValue(this.name, content(LOADING)), leaseTtl(), this.fence))
-			.thenCompose((absent) -> absent ? done(Claim.ACQUIRED) : read(this.name).thenCompose(this::claimFrom))
+			.thenCompose((absent) -> absent ? done(Claim.ACQUIRED)
+					: send(new NodeCommand.GetWithTtl(this.name)).thenCompose(this::claimFrom))
 			.whenComplete((claim, failure) -> {
 				if (failure != null) {
 					// The claim may have succeeded although its response was lost. Others
-					// would then have to wait until the lease expires.
+					// would then have to wait until the deadline.
 					release();
 				}
 				else if (claim == Claim.ACQUIRED) {
-					renewLater(1);
+					warnAtDeadline();
 				}
 			});
 	}
 
-	private CompletableFuture<Claim> claimFrom(byte @Nullable [] content) {
+	private CompletableFuture<Claim> claimFrom(ValueWithTtl lease) {
+		byte[] content = lease.value();
 		if (content == null) {
 			return done(Claim.TAKEN);
 		}
@@ -137,14 +141,14 @@ final class Lease {
 			return done(Claim.NOTHING);
 		}
 		this.checksum = checksumIn(content);
-		if (Utf8.text(content).startsWith(ENDED)) {
+		boolean joins = Utf8.text(content).startsWith(LOADING)
+				&& leaseTtl().minusMillis(lease.remaining()).compareTo(deadline()) >= 0;
+		if (joins) {
+			this.owner = ownerIn(content);
+		}
+		if (joins || Utf8.text(content).startsWith(ENDED)) {
 			return compareAndSet(content, content(LOADING), leaseTtl())
 				.thenApply((mine) -> mine ? Claim.ACQUIRED : Claim.TAKEN);
-		}
-		if (Utf8.text(content).startsWith(OVERDUE)) {
-			this.owner = ownerIn(content);
-			this.overdue = true;
-			return done(Claim.OVERDUE);
 		}
 		this.otherOwner = ownerIn(content);
 		return done(Claim.TAKEN);
@@ -158,30 +162,13 @@ final class Lease {
 		return (claim == Claim.TAKEN) ? this.otherOwner : this.owner;
 	}
 
-	private void renewLater(int renewal) {
-		this.pool.dispatcher().later(leaseTtl().toNanos() / RENEWALS_PER_DEADLINE, () -> {
-			if (this.finished) {
-				return;
-			}
-			if (renewal == RENEWALS_PER_DEADLINE) {
-				this.overdue = true;
-				logger.warn(
-						"A load in pool '{}' has run for {}ms, so other callers of its key now load for themselves."
-								+ " If loads take that long, raise the pool's 'load.deadline'",
-						this.pool.name(), leaseTtl().toMillis());
-			}
-			whileLoading((held) -> compareAndSet(held, content(this.overdue ? OVERDUE : LOADING), leaseTtl()));
-			renewLater(renewal + 1);
-		});
-	}
-
-	/**
-	 * Tries a compare-and-set with each content that this load's lease can have while its
-	 * loader runs. The lease goes through them in the same order, so none is missed.
-	 */
-	private CompletableFuture<Boolean> whileLoading(Function<byte[], CompletableFuture<Boolean>> change) {
-		return change.apply(content(LOADING))
-			.thenCompose((changed) -> (changed || !this.overdue) ? done(changed) : change.apply(content(OVERDUE)));
+	private void warnAtDeadline() {
+		this.pool.dispatcher()
+			.unlessDone(this.finished, deadline().toNanos(),
+					() -> logger.warn(
+							"A load in pool '{}' has run for {}ms, so other callers of its key now load for themselves."
+									+ " If loads take that long, raise the pool's 'load.deadline'",
+							this.pool.name(), deadline().toMillis()));
 	}
 
 	CompletableFuture<byte @Nullable []> value() {
@@ -199,14 +186,14 @@ final class Lease {
 			// lease on another node and missed it, so the value may be outdated.
 			return release().thenApply((released) -> false);
 		}
-		this.finished = true;
+		this.finished.complete(true);
 		if (value == null) {
 			Duration negativeTtl = this.pool.settings().load().negativeTtl();
-			return whileLoading((held) -> (negativeTtl != null) ? compareAndSet(held, NOTHING, negativeTtl)
-					: end(held, this.checksum));
+			return (negativeTtl != null) ? compareAndSet(content(LOADING), NOTHING, negativeTtl)
+					: end(content(LOADING), this.checksum);
 		}
 		Duration storeTimeout = this.pool.settings().timeout().multipliedBy(2);
-		return whileLoading((held) -> compareAndSet(held, content(STORING), storeTimeout))
+		return compareAndSet(content(LOADING), content(STORING), storeTimeout)
 			.thenCompose((mine) -> mine ? write(value, ttl) : done(false))
 			.whenComplete((stored, failure) -> {
 				if (failure != null) {
@@ -215,8 +202,17 @@ final class Lease {
 			});
 	}
 
+	/**
+	 * Stores a value for at most a second, if the key has none. It needs no claim, so no
+	 * eviction can prevent it. Never fails, because the caller has its value anyway.
+	 */
+	CompletableFuture<Boolean> storeBriefly(byte[] value, @Nullable Duration ttl) {
+		return putIfAbsent(value, isBrief(ttl) ? ttl : BRIEF_TTL).exceptionally((failure) -> false);
+	}
+
 	private CompletableFuture<Boolean> write(byte[] value, @Nullable Duration ttl) {
-		return send(new NodeCommand.PutIfAbsent(new KeyValue(this.key, value), ttl, this.fence))
+		return putIfAbsent(value, ttl)
+			.thenCompose((written) -> (written || isBrief(ttl)) ? done(written) : replaceBriefValue(value, ttl))
 			.thenCompose((written) -> {
 				if (!written) {
 					return end(content(STORING), this.checksum).thenApply((inTime) -> false);
@@ -224,6 +220,29 @@ final class Lease {
 				return end(content(STORING), checksumOf(value))
 					.thenCompose((inTime) -> inTime ? done(true) : undoWrite(value));
 			});
+	}
+
+	private CompletableFuture<Boolean> putIfAbsent(byte[] value, @Nullable Duration ttl) {
+		return send(new NodeCommand.PutIfAbsent(new KeyValue(this.key, value), ttl, this.fence));
+	}
+
+	/**
+	 * Replaces a value that expires within a second. Otherwise the {@link #storeBriefly
+	 * brief value} of an outdated load would keep the right one out of the cache.
+	 */
+	private CompletableFuture<Boolean> replaceBriefValue(byte[] value, @Nullable Duration ttl) {
+		return send(new NodeCommand.GetWithTtl(this.key)).thenCompose((present) -> {
+			byte[] expected = present.value();
+			if (expected == null || present.remaining() == KeyCopy.NEVER
+					|| !isBrief(Duration.ofMillis(present.remaining()))) {
+				return done(false);
+			}
+			return send(new NodeCommand.Replace(this.key, expected, value, ttl, this.fence));
+		});
+	}
+
+	private static boolean isBrief(@Nullable Duration ttl) {
+		return ttl != null && ttl.compareTo(BRIEF_TTL) <= 0;
 	}
 
 	/**
@@ -234,10 +253,10 @@ final class Lease {
 		return send(new NodeCommand.Replace(this.key, value, null, null, this.fence)).thenApply((removed) -> false);
 	}
 
-	/** Ends the load without a result. Never fails, because the lease also expires. */
+	/** Ends the load without a result. Never fails, because others can also join it. */
 	CompletableFuture<Boolean> release() {
-		this.finished = true;
-		return whileLoading((held) -> end(held, this.checksum)).exceptionally((failure) -> false);
+		this.finished.complete(true);
+		return end(content(LOADING), this.checksum).exceptionally((failure) -> false);
 	}
 
 	/**
@@ -256,10 +275,10 @@ final class Lease {
 		String checksum = checksumIn(seen);
 		if (content.startsWith(LOADING)) {
 			// If the lease has changed since it was read, the load may have gone on to
-			// "overdue", "storing" or "nothing". These are then cancelled in turn.
-			byte[] next = content(content.startsWith(OVERDUE) ? STORING : OVERDUE, ownerIn(seen), checksum);
+			// "storing" or "nothing". These are then cancelled in turn.
+			byte[] storing = content(STORING, ownerIn(seen), checksum);
 			return end(seen, checksum).thenCompose((ended) -> ended ? done(checksum)
-					: cancel(next).thenCompose((stored) -> cancel(NOTHING)).thenApply((cancelled) -> ANY_VALUE));
+					: cancel(storing).thenCompose((stored) -> cancel(NOTHING)).thenApply((cancelled) -> ANY_VALUE));
 		}
 		// After "nothing" there is no loaded value to delete, because a loader only runs
 		// if the key is absent.
@@ -299,6 +318,11 @@ final class Lease {
 	}
 
 	private Duration leaseTtl() {
+		FailoverPool failover = this.pool.dispatcher().failover();
+		return (failover != null) ? failover.capped(this.pool.topology().owner(this.key), LOADING_TTL) : LOADING_TTL;
+	}
+
+	private Duration deadline() {
 		return this.pool.settings().load().deadline();
 	}
 
@@ -327,9 +351,6 @@ final class Lease {
 	enum Claim {
 
 		ACQUIRED, TAKEN,
-
-		/** Another load is past its deadline, and this object now shares its lease. */
-		OVERDUE,
 
 		/** The last loader returned no value, and the pool still remembers that. */
 		NOTHING

@@ -18,22 +18,29 @@ import dev.sm.internal.cache.loading.Waiters.Turn;
 import dev.sm.internal.cache.node.Failures;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.jdbc.JpaSessions;
 import dev.sm.internal.storage.Utf8;
 import dev.sm.storage.Fence;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.DataAccessResourceFailureException;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Prevents cache stampedes: the callers of a missing key, on all instances, share one
  * load. A caller waits until there is a value, or until it gets the {@link Lease} and
  * runs its own loader. So it never sees the failure of another caller. This is no lock: a
- * {@link Waiter} that gives up runs its loader too, and stores nothing. Thread-safe.
+ * {@link Waiter} that gives up runs its loader too.
+ * <p>
+ * A load without the lease may have missed an eviction, so its value is not stored. But
+ * if loads queue for connections, each may overlap an eviction, and nothing would ever be
+ * stored again. So the value of a <i>slow</i> load is kept for a second, which lets the
+ * queue end. Thread-safe.
  */
 public final class Loads {
 
 	private static final Duration MAX_WAIT_WITH_CONNECTION = Duration.ofMillis(100);
+
+	private static final Duration SLOW_LOAD = Duration.ofSeconds(2);
 
 	/** The loads, of any pool, whose loaders have led to the current call. */
 	private static final ThreadLocal<List<Running>> running = ThreadLocal.withInitial(List::of);
@@ -50,31 +57,24 @@ public final class Loads {
 	 * Returns the value of a key that was just absent. The loader runs on the calling
 	 * thread, if at all, and its exceptions pass unchanged.
 	 * @param stored the key as nodes store it
-	 * @param ttl the TTL of a loaded value, or {@code null} if it does not expire
 	 */
-	public byte @Nullable [] load(RequestFactory requests, byte[] stored, @Nullable Duration ttl,
+	public byte @Nullable [] load(RequestFactory requests, byte[] stored, Expiry expiry,
 			Supplier<byte @Nullable []> loader) {
 		Failures.checkMayWait(() -> Request.describe(Operation.GET_OR_LOAD, Utf8.text(stored)));
 		Key key = new Key(ByteBuffer.wrap(stored), requests.fence());
 		List<Running> outer = running.get();
 		Turn turn = await(turn(key, outer, maxWait()), key);
 		return (turn instanceof Turn.Loaded loaded) ? loaded.value()
-				: run(key, ((Turn.Load) turn).lease(), outer, ttl, loader);
+				: run(key, ((Turn.Load) turn).lease(), outer, expiry, loader);
 	}
 
 	/**
-	 * Returns how long the current thread may wait for the loads of others. In a
-	 * transaction, even a suspended one, or with open-in-view, it may hold a connection
-	 * or a row that their loaders need.
+	 * Returns how long the current thread may wait for the loads of others. That is short
+	 * if it may hold a connection or a row that their loaders need.
 	 */
 	Duration maxWait() {
-		return mayHoldConnection() ? MAX_WAIT_WITH_CONNECTION : this.pool.settings().load().deadline();
-	}
-
-	/** Whether the current thread is in a transaction, or has open-in-view. */
-	public static boolean mayHoldConnection() {
-		return TransactionSynchronizationManager.isSynchronizationActive()
-				|| !TransactionSynchronizationManager.getResourceMap().isEmpty();
+		return JpaSessions.threadMayHoldConnection() ? MAX_WAIT_WITH_CONNECTION
+				: this.pool.settings().load().deadline();
 	}
 
 	private Turn await(CompletableFuture<Turn> turn, Key key) {
@@ -98,7 +98,7 @@ public final class Loads {
 	 * @param maxWait the {@link #maxWait()} of the thread that may wait for the result
 	 */
 	CompletableFuture<byte @Nullable []> async(RequestFactory requests, byte[] stored,
-			CompletableFuture<byte @Nullable []> read, Duration maxWait, Duration ttl,
+			CompletableFuture<byte @Nullable []> read, Duration maxWait, Expiry expiry,
 			Supplier<byte @Nullable []> loader) {
 		Key key = new Key(ByteBuffer.wrap(stored), requests.fence());
 		List<Running> outer = running.get();
@@ -112,7 +112,7 @@ public final class Loads {
 			if (turn instanceof Turn.Loaded loaded) {
 				return CompletableFuture.<byte @Nullable []>completedFuture(loaded.value());
 			}
-			return runAsync(key, ((Turn.Load) turn).lease(), outer, ttl, loader);
+			return runAsync(key, ((Turn.Load) turn).lease(), outer, expiry, loader);
 		}).whenComplete((value, failure) -> {
 			if (failure != null) {
 				result.completeExceptionally(Futures.unwrap(failure));
@@ -125,9 +125,10 @@ public final class Loads {
 	}
 
 	private CompletableFuture<byte @Nullable []> runAsync(Key key, @Nullable Lease lease, List<Running> outer,
-			Duration ttl, Supplier<byte @Nullable []> loader) {
+			Expiry expiry, Supplier<byte @Nullable []> loader) {
 		try {
-			return CompletableFuture.supplyAsync(() -> run(key, lease, outer, ttl, loader), this.pool.loadExecutor());
+			return CompletableFuture.supplyAsync(() -> run(key, lease, outer, expiry, loader),
+					this.pool.loadExecutor());
 		}
 		// An OutOfMemoryError here means that no thread could be started.
 		catch (RejectedExecutionException | OutOfMemoryError ex) {
@@ -158,11 +159,15 @@ public final class Loads {
 	}
 
 	private Waiters waiters(Key key) {
-		return new Waiters(() -> new Lease(this.pool, key.stored().array(), key.fence()), this.pool.dispatcher()::later,
+		return new Waiters(() -> newLease(key), this.pool.dispatcher()::later,
 				(closed) -> this.waiting.remove(key, closed));
 	}
 
-	private byte @Nullable [] run(Key key, @Nullable Lease lease, List<Running> outer, @Nullable Duration ttl,
+	private Lease newLease(Key key) {
+		return new Lease(this.pool, key.stored().array(), key.fence());
+	}
+
+	private byte @Nullable [] run(Key key, @Nullable Lease lease, List<Running> outer, Expiry expiry,
 			Supplier<byte @Nullable []> loader) {
 		if (lease == null) {
 			this.pool.dispatcher().unsharedLoad(this.pool.topology().owner(key.stored().array()).id());
@@ -172,10 +177,9 @@ public final class Loads {
 		nested.add(new Running(this.pool, key.stored()));
 		running.set(nested);
 		try {
+			long began = this.pool.dispatcher().clock();
 			byte[] value = loader.get();
-			if (lease != null) {
-				Futures.join(store(key, lease, value, ttl));
-			}
+			Futures.join(store(key, lease, value, expiry, Duration.ofNanos(this.pool.dispatcher().clock() - began)));
 			return value;
 		}
 		catch (Throwable ex) {
@@ -197,20 +201,37 @@ public final class Loads {
 	 * Stores a result, and hands it directly to the callers that already wait in this
 	 * instance. Their next poll could miss a result that is {@code null} or expires at
 	 * once.
+	 * @param duration how long the loader has run
 	 */
-	CompletableFuture<?> store(Key key, Lease lease, byte @Nullable [] value, @Nullable Duration ttl) {
+	CompletableFuture<?> store(Key key, @Nullable Lease lease, byte @Nullable [] value, Expiry expiry,
+			Duration duration) {
 		Waiters waiters = this.waiting.get(key);
 		List<Waiter> served = (waiters != null) ? waiters.current() : List.of();
-		return lease.store(value, ttl).thenAccept((counts) -> {
-			if (counts) {
+		boolean slow = duration.compareTo(SLOW_LOAD) > 0;
+		CompletableFuture<Boolean> stored = (lease != null) ? lease.store(value, expiry.ttl())
+				: CompletableFuture.completedFuture(false);
+		return stored.thenCompose((counts) -> {
+			if (counts || slow) {
 				served.forEach((waiter) -> waiter.turn().complete(new Turn.Loaded(value)));
 			}
+			// With a time-to-idle, the next read would give an old value the whole TTL.
+			return (slow && !counts && value != null && !expiry.timeToIdle())
+					? newLease(key).storeBriefly(value, expiry.ttl()) : stored;
 		});
 	}
 
 	private String describe(Key key) {
 		return "the load of key '" + KeyText.abbreviate(Utf8.text(key.stored().array())) + "' in pool '"
 				+ this.pool.name() + "'";
+	}
+
+	/**
+	 * When a loaded value expires.
+	 *
+	 * @param ttl its TTL, or {@code null} if it does not expire
+	 * @param timeToIdle whether each read renews that TTL
+	 */
+	public record Expiry(@Nullable Duration ttl, boolean timeToIdle) {
 	}
 
 	/** A key, with the fence under which it is loaded, if there is one. */

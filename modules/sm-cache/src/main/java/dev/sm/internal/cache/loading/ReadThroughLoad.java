@@ -39,7 +39,7 @@ public final class ReadThroughLoad<T> {
 
 	private final Type type;
 
-	private final Duration ttl;
+	private final Loads.Expiry expiry;
 
 	private final Callable<? extends @Nullable T> loader;
 
@@ -53,7 +53,7 @@ public final class ReadThroughLoad<T> {
 		this.requests = requests;
 		this.key = key;
 		this.type = type;
-		this.ttl = ttl;
+		this.expiry = new Loads.Expiry(ttl, false);
 		this.loader = loader;
 	}
 
@@ -62,7 +62,7 @@ public final class ReadThroughLoad<T> {
 		for (int attempt = 1;; attempt++) {
 			byte[] value = this.pool.dispatcher().await(this.requests.getRaw(this.key, Function.identity()));
 			if (value == null) {
-				value = this.loads.load(this.requests, this.requests.stored(this.key), this.ttl, this::load);
+				value = this.loads.load(this.requests, this.requests.stored(this.key), this.expiry, this::load);
 			}
 			if (value == null) {
 				return null;
@@ -84,7 +84,7 @@ public final class ReadThroughLoad<T> {
 
 	private void attempt(int attempt, Duration maxWait, CompletableFuture<@Nullable T> result) {
 		CompletableFuture<byte @Nullable []> found = this.loads.async(this.requests, this.requests.stored(this.key),
-				this.pool.dispatcher().async(this.requests.getRaw(this.key, Function.identity())), maxWait, this.ttl,
+				this.pool.dispatcher().async(this.requests.getRaw(this.key, Function.identity())), maxWait, this.expiry,
 				this::load);
 		result.whenComplete((value, failure) -> found.cancel(false));
 		found.thenCompose((value) -> complete(result, value, attempt, maxWait))

@@ -31,11 +31,6 @@ final class Waiter {
 		return this.turn;
 	}
 
-	/** Whether this caller has waited for the load of another. */
-	boolean hasWaited() {
-		return this.waited;
-	}
-
 	/**
 	 * Called when the key has no value, and another caller loads it.
 	 * @param load identifies that load, if it is known
@@ -58,7 +53,7 @@ final class Waiter {
 	}
 
 	/** Lets the caller load without a lease, unless its wait has already ended. */
-	void giveUp() {
+	private void giveUp() {
 		this.turn.complete(new Turn.Load(null));
 	}
 

@@ -87,10 +87,6 @@ final class Waiters {
 			else if (value != null || claim == Claim.NOTHING) {
 				served.forEach((waiter) -> waiter.turn().complete(new Turn.Loaded(value)));
 			}
-			else if (claim == Claim.OVERDUE) {
-				handOver(lease, served.stream().filter((waiter) -> !waiter.hasWaited()).toList());
-				served.forEach(Waiter::giveUp);
-			}
 			else {
 				served.forEach((waiter) -> waiter.onOtherLoad(lease.ownerAfter(claim)));
 			}
@@ -140,8 +136,8 @@ final class Waiters {
 		/**
 		 * The caller must run its own loader.
 		 *
-		 * @param lease the lease that the caller must end, or {@code null} if the result
-		 * must not be stored
+		 * @param lease the lease that the caller must end, or {@code null} if it has
+		 * given up waiting for one
 		 */
 		record Load(@Nullable Lease lease) implements Turn {
 		}

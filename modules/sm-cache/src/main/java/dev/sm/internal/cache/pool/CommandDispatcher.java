@@ -123,10 +123,6 @@ public final class CommandDispatcher {
 		return evictions;
 	}
 
-	public boolean isRepeatingEvictions() {
-		return !this.closed && this.failedEvictions.stream().anyMatch(FailedEvictions::isRepeating);
-	}
-
 	public Failures failures() {
 		return this.failures;
 	}

@@ -75,7 +75,7 @@ final class FailoverCommands {
 					Function.identity()));
 	}
 
-	private Duration capped(@Nullable Duration wanted) {
+	Duration capped(@Nullable Duration wanted) {
 		return (wanted != null && wanted.compareTo(this.ttl) < 0) ? wanted : this.ttl;
 	}
 

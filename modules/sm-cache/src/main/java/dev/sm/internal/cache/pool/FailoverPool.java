@@ -77,6 +77,11 @@ public final class FailoverPool implements Redundancy {
 		return node.bulkhead().open() || replica.stage() == Replica.Stage.CATCHING_UP || !replica.writes().settled();
 	}
 
+	/** Returns the TTL that a write of one of a node's keys would get at present. */
+	public Duration capped(PoolNode node, Duration ttl) {
+		return standsInFor(node) ? this.commands.capped(ttl) : ttl;
+	}
+
 	/** Whether the failover pool can serve all keys. */
 	boolean isAvailable() {
 		return this.commands.target().describe().unserved() == 0;

@@ -112,7 +112,8 @@ public final class KeyScan {
 	}
 
 	/**
-	 * Reads the next page like {@link #read}, but skips every node that does not answer.
+	 * Reads the largest page like {@link #read}, but skips each node that does not
+	 * answer.
 	 * @param unavailable the nodes to skip, to which such a node is added with its
 	 * failure
 	 */
@@ -120,7 +121,7 @@ public final class KeyScan {
 		PoolNode node = this.legs.get(this.leg).node();
 		if (!unavailable.containsKey(node)) {
 			try {
-				return readOrThrow(PAGE_SIZE);
+				return readOrThrow(NodeCommand.Scan.MAX_COUNT);
 			}
 			catch (DataAccessResourceFailureException | QueryTimeoutException ex) {
 				unavailable.put(node, ex);

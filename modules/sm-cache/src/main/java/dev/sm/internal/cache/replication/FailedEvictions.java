@@ -77,11 +77,6 @@ public final class FailedEvictions {
 		}
 	}
 
-	/** Whether a node that answers still has evictions to catch up on. */
-	public boolean isRepeating() {
-		return this.nodes.values().stream().anyMatch((replica) -> replica.node().up() && replica.writes().missed() > 0);
-	}
-
 	/** Reports the evictions that are lost because the pool has closed. */
 	public void closed() {
 		this.nodes.forEach((node, replica) -> {

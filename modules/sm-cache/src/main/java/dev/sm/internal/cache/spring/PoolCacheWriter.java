@@ -11,7 +11,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import dev.sm.internal.cache.loading.Loads;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.Threads;
@@ -95,7 +94,7 @@ public final class PoolCacheWriter implements RedisCacheWriter {
 	public byte[] get(String name, byte[] key, Supplier<byte[]> valueLoader, @Nullable Duration ttl,
 			boolean timeToIdleEnabled) {
 		byte[] found = get(name, key, timeToIdleEnabled ? ttl : null);
-		return (found != null) ? found : entries(name).load(key, ttl, () -> {
+		return (found != null) ? found : entries(name).load(key, ttl, timeToIdleEnabled, () -> {
 			byte[] loaded = valueLoader.get();
 			this.statistics.incPuts(name);
 			return loaded;
@@ -171,16 +170,12 @@ public final class PoolCacheWriter implements RedisCacheWriter {
 			logFailure(name, CompletableFuture.runAsync(() -> invalidate(name, pattern), this.executor));
 			return;
 		}
-		tolerateOutage(() -> clear(name, pattern, Loads.mayHoldConnection()));
+		tolerateOutage(() -> invalidate(name, pattern));
 	}
 
 	@Override
 	public boolean invalidate(String name, byte[] pattern) {
-		return clear(name, pattern, false);
-	}
-
-	private boolean clear(String name, byte[] pattern, boolean mayDefer) {
-		long removed = entries(name).clear(withLiteralName(name, pattern), mayDefer);
+		long removed = entries(name).clear(withLiteralName(name, pattern));
 		this.statistics.incDeletesBy(name, (int) Math.min(removed, Integer.MAX_VALUE));
 		return removed > 0;
 	}

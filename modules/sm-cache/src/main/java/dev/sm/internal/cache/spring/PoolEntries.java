@@ -1,8 +1,8 @@
 package dev.sm.internal.cache.spring;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,11 +54,8 @@ final class PoolEntries {
 	/** The pattern of a cache without a prefix. It matches the template's keys too. */
 	private static final byte[] ALL_KEYS = { '*' };
 
-	/**
-	 * How long a caller that may hold a connection clears a cache itself. A clearing
-	 * scans all keys of all nodes, so a few such callers could empty the connection pool.
-	 */
-	private static final Duration MAX_CLEARING_TIME = Duration.ofSeconds(1);
+	/** Keeps the delete of a large page of keys within the pool's timeout. */
+	private static final int MAX_KEYS_PER_DELETE = 1_000;
 
 	private final Pool pool;
 
@@ -71,6 +68,12 @@ final class PoolEntries {
 	private final FailedEvictions failedKeys;
 
 	private final FailedEvictions failedPatterns;
+
+	/**
+	 * A clearing scans all keys of all nodes, and its caller may hold a connection. Many
+	 * at once would slow each other down, and empty the connection pool.
+	 */
+	private final SharedRuns<ByteBuffer, Long> clearings = new SharedRuns<>();
 
 	/**
 	 * @param executor repeats the clearing of a cache, which blocks
@@ -107,9 +110,9 @@ final class PoolEntries {
 	}
 
 	/** Loads a missing value, or shares the load of another caller. */
-	byte[] load(byte[] key, @Nullable Duration ttl, Supplier<byte[]> loader) {
+	byte[] load(byte[] key, @Nullable Duration ttl, boolean timeToIdle, Supplier<byte[]> loader) {
 		return Objects.requireNonNull(this.loads.load(this.pool.requests(), this.pool.keys().encode(shortened(key)),
-				expiry(ttl), () -> checked(key, loader.get())));
+				new Loads.Expiry(expiry(ttl), timeToIdle), () -> checked(key, loader.get())));
 	}
 
 	void put(byte[] key, byte[] value, @Nullable Duration ttl) {
@@ -184,27 +187,23 @@ final class PoolEntries {
 			.async(this.pool.requests().multiDelete(stored.stream().map(Utf8::text).toList(), stored, null));
 	}
 
-	/**
-	 * Removes the entries that match a pattern, and returns their number.
-	 * @param mayDefer whether to leave the rest to the background if it takes long
-	 */
-	long clear(byte[] pattern, boolean mayDefer) {
+	/** Removes the entries that match a pattern, and returns their number. */
+	long clear(byte[] pattern) {
 		if (Arrays.equals(pattern, ALL_KEYS) && !this.pool.settings().scansOnlyOwnKeys()) {
 			throw new InvalidDataAccessApiUsageException("Clearing this cache would delete every key in Redis, because "
 					+ "neither the cache nor its pool '" + this.pool.settings().name() + "' has a key prefix. "
 					+ "Give one of them a prefix, or set the pool's 'owns-all-keys'");
 		}
-		Clearing clearing = new Clearing(pattern);
-		if (mayDefer && clearing.isRepeatable()) {
-			this.pool.dispatcher().later(MAX_CLEARING_TIME.toNanos(), () -> clearing.deferred = true);
-		}
-		try {
-			clearing.run();
-		}
-		finally {
-			clearing.repeatWhereMissed();
-		}
-		return clearing.removedOrThrow();
+		return this.clearings.run(ByteBuffer.wrap(pattern), () -> {
+			Clearing clearing = new Clearing(pattern);
+			try {
+				clearing.run();
+			}
+			finally {
+				clearing.repeatWhereMissed();
+			}
+			return clearing.removedOrThrow();
+		});
 	}
 
 	/**
@@ -283,8 +282,6 @@ final class PoolEntries {
 
 		private long removed;
 
-		private volatile boolean deferred;
-
 		Clearing(byte[] pattern) {
 			this.pattern = pattern;
 		}
@@ -296,22 +293,25 @@ final class PoolEntries {
 			remove(KeyScan.matching(this.pool, this.pattern), this.pool.dispatcher().multi()::await);
 			// While a node is down, its keys would fail without the failover pool.
 			FailoverPool failover = this.pool.dispatcher().failover();
-			if (failover != null && !this.deferred && this.unavailable.isEmpty()) {
+			if (failover != null && this.unavailable.isEmpty()) {
 				failover.cleared();
 			}
 		}
 
 		private void remove(KeyScan scan, ToLongFunction<MultiRequest<Long, Long>> delete) {
-			while (!scan.isDone() && !this.deferred) {
-				List<byte[]> keys = scan.readAvailable(this.unavailable);
-				try {
-					this.removed += delete.applyAsLong(this.pool.requests().multiDeleteRaw(keys));
-				}
-				catch (DataAccessException ex) {
-					if (isRepeatable()) {
-						keys.forEach(PoolEntries.this::evictLater);
+			while (!scan.isDone()) {
+				List<byte[]> page = scan.readAvailable(this.unavailable);
+				for (int from = 0; from < page.size(); from += MAX_KEYS_PER_DELETE) {
+					List<byte[]> keys = page.subList(from, Math.min(from + MAX_KEYS_PER_DELETE, page.size()));
+					try {
+						this.removed += delete.applyAsLong(this.pool.requests().multiDeleteRaw(keys));
 					}
-					this.failedDelete = ex;
+					catch (DataAccessException ex) {
+						if (isRepeatable()) {
+							keys.forEach(PoolEntries.this::evictLater);
+						}
+						this.failedDelete = ex;
+					}
 				}
 			}
 		}
@@ -322,8 +322,7 @@ final class PoolEntries {
 
 		void repeatWhereMissed() {
 			if (isRepeatable()) {
-				Collection<PoolNode> nodes = this.deferred ? this.pool.topology().owners() : this.unavailable.keySet();
-				nodes.forEach((node) -> PoolEntries.this.failedPatterns.add(node, this.pattern));
+				this.unavailable.keySet().forEach((node) -> PoolEntries.this.failedPatterns.add(node, this.pattern));
 			}
 			else if (!this.unavailable.isEmpty() || this.failedDelete != null) {
 				logger.error("A node of pool '{}' has missed the clearing of a cache without a key prefix, which is not"

@@ -14,7 +14,6 @@ import dev.sm.internal.cache.node.PoolTimer;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.storage.Utf8;
 import dev.sm.internal.storage.memory.MemoryNodeFactory;
-import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
 import org.junit.jupiter.api.AfterEach;
@@ -85,11 +84,14 @@ class BoundedWaitTests {
 	}
 
 	@Test
-	void callerGivesUpAtTheDeadlineOfTheLoad() {
+	void oneCallerJoinsALoadAtItsDeadlineAndTheOthersWaitOn() {
 		pass(DEADLINE.minusSeconds(1));
-		CompletableFuture<Turn> turn = this.loads.turn(KEY, DEADLINE);
-		pass(Duration.ofSeconds(1).plus(SHORT));
-		assertThat(lease(turn)).isNull();
+		List<CompletableFuture<Turn>> turns = Stream.generate(() -> this.loads.turn(KEY, DEADLINE)).limit(3).toList();
+		pass(Duration.ofMillis(999));
+		assertThat(turns).noneMatch(CompletableFuture::isDone);
+		pass(Duration.ofSeconds(1));
+		assertThat(lease(turns.get(0))).isNotNull();
+		assertThat(turns.subList(1, 3)).noneMatch(CompletableFuture::isDone);
 	}
 
 	@Test
@@ -107,20 +109,11 @@ class BoundedWaitTests {
 	}
 
 	@Test
-	void evictionCancelsAllLoadsThatShareAnOverdueLease() {
+	void evictionCancelsAllLoadsThatShareALease() {
 		pass(DEADLINE);
 		Lease later = lease(this.loads.turn(KEY, DEADLINE));
 		new Evictions(this.pool).await(this.pool.requests().delete("k"));
 		assertThat(stores(later)).isFalse();
-		assertThat(stores(this.first)).isFalse();
-	}
-
-	@Test
-	void evictionCancelsALoadThatBecameOverdueAfterItsLeaseWasRead() {
-		byte[] key = Utf8.bytes("k");
-		byte[] seen = this.node.execute(NodeCommand.Get.of(Lease.nameOf(key))).toCompletableFuture().join().get(0);
-		pass(DEADLINE);
-		assertThat(new Lease(this.pool, key, null).cancel(seen)).isCompleted();
 		assertThat(stores(this.first)).isFalse();
 	}
 

@@ -84,7 +84,7 @@ class LeaseTests {
 	@Test
 	void leaseThatExpiresDuringAClaimIsNotAcquired() {
 		acquire().release();
-		this.node.beforeNext(NodeCommand.Get.class, () -> this.pool.pass(TIMEOUT));
+		this.node.beforeNext(NodeCommand.GetWithTtl.class, () -> this.pool.pass(TIMEOUT));
 		assertThat(newLease().claim()).isCompletedWithValue(Claim.TAKEN);
 	}
 
@@ -96,7 +96,7 @@ class LeaseTests {
 	}
 
 	@Test
-	void leaseThatCannotBeReleasedExpires() {
+	void leaseThatCannotBeReleasedBlocksTheKeyOnlyUntilTheDeadline() {
 		Lease lease = acquire();
 		this.node.loseNext(NodeCommand.Replace.class);
 		assertThat(lease.release()).isCompletedWithValue(false);
@@ -109,6 +109,12 @@ class LeaseTests {
 		this.node.beforeNext(NodeCommand.PutIfAbsent.class, () -> store(acquire()));
 		assertThat(getOrLoad("unused")).isCompletedWithValue("loaded");
 		assertLeaseIsFree();
+	}
+
+	@Test
+	void leaseOfALoadThatIsStoringIsNotJoined() {
+		storeSlowly(acquire());
+		assertThat(newLease().claim()).isCompletedWithValue(Claim.TAKEN);
 	}
 
 	@Test
@@ -152,7 +158,8 @@ class LeaseTests {
 		evict();
 		acquire();
 		CompletableFuture<Turn> waiting = loads.turn(LOAD, DEADLINE);
-		assertThat(loads.store(LOAD, cancelled, Utf8.bytes("outdated"), null)).isCompleted();
+		assertThat(loads.store(LOAD, cancelled, Utf8.bytes("outdated"), new Loads.Expiry(null, false), Duration.ZERO))
+			.isCompleted();
 		assertThat(waiting).isNotDone();
 	}
 

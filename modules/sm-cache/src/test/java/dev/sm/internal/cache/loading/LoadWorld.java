@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ import dev.sm.internal.storage.memory.MemoryNodeFactory;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeStorage;
+import dev.sm.storage.ValueWithTtl;
 
 /**
  * Simulated instances that load and evict one key. The network delays and reorders
@@ -68,8 +70,14 @@ final class LoadWorld {
 
 	private final List<Run> running = new ArrayList<>();
 
-	/** The owners of the leases that the node has had as overdue. */
-	private final Set<String> overdue = new HashSet<>();
+	/** When the node first had the lease of each owner. */
+	private final Map<String, Long> acquiredAt = new HashMap<>();
+
+	/** The owners of the leases that a further load has joined. */
+	private final Set<String> joined = new HashSet<>();
+
+	/** By version, when the last slow load that has read it ended. */
+	private final Map<Long, Long> slowLoadEnds = new HashMap<>();
 
 	private long version;
 
@@ -103,7 +111,7 @@ final class LoadWorld {
 			this.time.runUntil(end);
 			// No later eviction ends the lease of this instance, so it must expire.
 			replace(0, timer);
-			this.time.runUntil(end + 120_000 * MS);
+			this.time.runUntil(end + Duration.ofHours(2).toNanos());
 		}
 		if (now(NodeCommand.Get.of(Lease.nameOf(KEY))).get(0) != null) {
 			fail("a lease has outlived all loads");
@@ -177,17 +185,16 @@ final class LoadWorld {
 			}
 		}
 		if (command instanceof NodeCommand.Replace change && change.value() != null) {
-			String from = text(change.expected());
 			String to = text(change.value());
-			if (this.plant == Plant.NO_RENEWAL && from.equals(to)) {
-				return (R) Boolean.TRUE;
-			}
 			if (this.plant == Plant.LEASE_NEVER_EXPIRES && to.startsWith("loading")) {
 				return (R) now(new NodeCommand.Replace(change.key(), change.expected(), change.value(), null, null));
 			}
 			if (this.plant == Plant.END_LEAVES_NO_TRACE && to.startsWith("ended")) {
 				return (R) now(new NodeCommand.Replace(change.key(), change.expected(), null, null, null));
 			}
+		}
+		if (this.plant == Plant.LEASE_LOOKS_OLD && command instanceof NodeCommand.GetWithTtl get) {
+			return (R) new ValueWithTtl(now(get).value(), 1);
 		}
 		if (this.plant == Plant.NO_WAIT_FOR_THE_STORE && command instanceof NodeCommand.Get get) {
 			byte[] content = now(get).get(0);
@@ -196,11 +203,28 @@ final class LoadWorld {
 			}
 		}
 		R result = now(command);
-		if (command instanceof NodeCommand.Replace change && Boolean.TRUE.equals(result) && change.value() != null
-				&& text(change.value()).startsWith("loading overdue")) {
-			this.overdue.add(text(change.value()).split(" ", -1)[2]);
+		if (Boolean.TRUE.equals(result) && command instanceof NodeCommand.PutIfAbsent put) {
+			onWrite(text(put.entry().value()));
+		}
+		if (Boolean.TRUE.equals(result) && command instanceof NodeCommand.Replace change && change.value() != null) {
+			onWrite(text(change.value()));
 		}
 		return result;
+	}
+
+	private void onWrite(String content) {
+		if (!content.startsWith("loading")) {
+			return;
+		}
+		String owner = content.split(" ", -1)[1];
+		Long since = this.acquiredAt.putIfAbsent(owner, this.time.now());
+		if (since != null) {
+			this.joined.add(owner);
+			// The node counts whole milliseconds.
+			if (this.time.now() - since < DEADLINE.toNanos() - MS) {
+				fail("a lease was joined before its deadline");
+			}
+		}
 	}
 
 	private <R> R now(NodeCommand<R> command) {
@@ -235,7 +259,6 @@ final class LoadWorld {
 		public <R> CompletionStage<R> execute(NodeCommand<R> command) {
 			CompletableFuture<R> answer = new CompletableFuture<>();
 			if (this.dead) {
-				// ends the renewals, which would otherwise run for ever
 				return CompletableFuture.failedFuture(new IllegalStateException("dead"));
 			}
 			this.time.after(this.time.delay(), () -> {
@@ -264,6 +287,7 @@ final class LoadWorld {
 		private void call() {
 			long atLeast = this.world.evicted;
 			long version = this.world.version;
+			long calledAt = this.time.now();
 			boolean quiet = this.world.evicting == 0;
 			this.open++;
 			this.pool.dispatcher()
@@ -273,10 +297,16 @@ final class LoadWorld {
 				.whenComplete((value, failure) -> {
 					this.open--;
 					this.world.answered++;
-					if (value != null && Long.parseLong(text(value)) < atLeast) {
+					if (value != null && Long.parseLong(text(value)) < atLeast && !isKeptBriefly(value, calledAt)) {
 						fail("a call got version " + text(value) + " after the eviction of version " + atLeast);
 					}
 				});
+		}
+
+		/** The second begins when the value has reached the node. */
+		private boolean isKeptBriefly(byte[] value, long calledAt) {
+			Long ended = this.world.slowLoadEnds.get(Long.parseLong(text(value)));
+			return ended != null && calledAt - ended < SLOWEST_POLLS.plusSeconds(1).toNanos();
 		}
 
 		/** Waits as a caller does. One in five is in a transaction. */
@@ -301,25 +331,37 @@ final class LoadWorld {
 			Lease lease = ((Turn.Load) turn).lease();
 			byte[] value = Long.toString(this.world.version).getBytes(StandardCharsets.UTF_8);
 			if (lease == null) {
-				return CompletableFuture.completedFuture(value);
+				return load(null, value, () -> {
+				});
 			}
 			Run run = new Run(this, ++this.world.loads, lease.ownerAfter(Lease.Claim.ACQUIRED));
 			this.time.note("load " + run.number(), "reads " + text(value));
 			// only an eviction or the deadline lets loads with a lease overlap
-			if (called == this.world.version && !this.dead && !this.world.overdue.contains(run.owner())) {
-				this.world.running.removeIf((other) -> this.world.overdue.contains(other.owner()));
+			if (called == this.world.version && !this.dead && !this.world.joined.contains(run.owner())) {
+				this.world.running.removeIf((other) -> this.world.joined.contains(other.owner()));
 				if (!this.world.running.isEmpty()) {
 					fail("load " + run.number() + " began during load " + this.world.running.get(0).number());
 				}
 				this.world.running.add(run);
 			}
+			return load(lease, value, () -> this.world.running.remove(run));
+		}
+
+		private CompletableFuture<byte[]> load(Lease lease, byte[] value, Runnable onEnd) {
+			Duration duration = Duration.ofNanos(this.time.between(0, this.time.chance(0.8) ? 10 * MS : 15_000 * MS));
 			CompletableFuture<Boolean> loaded = new CompletableFuture<>();
-			this.time.after(this.time.between(0, this.time.chance(0.8) ? 10 * MS : 15_000 * MS),
-					() -> loaded.complete(this.time.chance(0.9)));
+			this.time.after(duration.toNanos(), () -> loaded.complete(this.time.chance(0.9)));
 			return loaded.thenCompose((succeeded) -> {
-				this.world.running.remove(run);
-				return succeeded ? this.loads.store(NAME, lease, value, TTL).thenApply((stored) -> value)
-						: lease.release().thenApply((released) -> null);
+				onEnd.run();
+				if (!succeeded) {
+					return (lease != null) ? lease.release().thenApply((released) -> null)
+							: CompletableFuture.completedFuture(null);
+				}
+				if (duration.compareTo(Duration.ofSeconds(2)) > 0) {
+					this.world.slowLoadEnds.put(Long.parseLong(text(value)), this.time.now());
+				}
+				return this.loads.store(NAME, lease, value, new Loads.Expiry(TTL, false), duration)
+					.thenApply((stored) -> value);
 			});
 		}
 
@@ -335,7 +377,7 @@ final class LoadWorld {
 	/** What can be wrong. */
 	enum Plant {
 
-		NONE, LEASE_IS_SHARED, NO_RENEWAL, LEASE_NEVER_EXPIRES, END_LEAVES_NO_TRACE, NO_WAIT_FOR_THE_STORE
+		NONE, LEASE_IS_SHARED, LEASE_LOOKS_OLD, LEASE_NEVER_EXPIRES, END_LEAVES_NO_TRACE, NO_WAIT_FOR_THE_STORE
 
 	}
 

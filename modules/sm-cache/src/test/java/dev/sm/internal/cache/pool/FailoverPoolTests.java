@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -35,6 +36,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -160,6 +162,21 @@ class FailoverPoolTests {
 	}
 
 	// https://github.com/google/guava/issues/1881
+	/** The failover pool shortens the TTL of a lease, which must not make it look old. */
+	@Test
+	void callersShareALoadElsewhere() {
+		ShardedTemplate template = open(Duration.ofMinutes(10), (pool) -> pool.loadDeadline(Duration.ofMinutes(1)))
+			.get("p");
+		String mine = TestPools.keyOn(template, "n1");
+		leave(template, mine);
+		template.getOrLoad(mine, String.class, TTL, () -> CompletableFuture.supplyAsync(() -> {
+			TransactionSynchronizationManager.initSynchronization();
+			template.getOrLoad(mine, String.class, TTL, () -> "of a caller that gave up");
+			return "first";
+		}, (task) -> new Thread(task).start()).join());
+		assertThat(template.get(mine, String.class)).isEqualTo("first");
+	}
+
 	@Test
 	void deleteElsewhereCancelsALoad() {
 		ShardedTemplate template = open(TTL, UnaryOperator.identity()).get("p");

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -223,17 +222,6 @@ class FailedEvictionsTests {
 		this.writer.evict("c", key);
 		this.pools.close();
 		assertThat(output).contains("Node 'n1' of pool 'p' has missed 1 evictions", "this instance stops");
-	}
-
-	@Test
-	void instanceThatStopsFinishesTheEvictionsOfNodesThatAnswer() {
-		open(UnaryOperator.identity());
-		CompletableFuture<Boolean> deleted = new CompletableFuture<>();
-		pool().dispatcher()
-			.newFailedEvictions((node, keys) -> deleted.completeOnTimeout(true, 200, TimeUnit.MILLISECONDS))
-			.add(pool().topology().named("n1"), cachedOn("n1", 0));
-		this.pools.close();
-		assertThat(deleted).isDone();
 	}
 
 	private void open(UnaryOperator<PoolSettingsBuilder> change) {

@@ -1,7 +1,11 @@
 package dev.sm.internal.cache.spring;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 
 import dev.sm.internal.cache.ManualNode;
 import dev.sm.internal.cache.ManualPool;
@@ -94,51 +98,55 @@ class SlowNodeEvictionsTests {
 		for (int i = 0; i < 4; i++) {
 			this.node.loseNext(NodeCommand.Scan.class);
 		}
-		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> entries.clear(ALL_BOOKS, false));
+		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> entries.clear(ALL_BOOKS));
 		this.pool.pass(A_SECOND);
 		assertThat(this.node.get(KEY)).isNull();
 	}
 
 	@Test
-	void callerInATransactionLeavesALongClearingToTheBackground() {
-		CompletableFuture<Thread> deleter = slowScanAndItsDeleter();
-		clearInTransaction(ALL_BOOKS);
-		assertThat(deleter).succeedsWithin(Duration.ofSeconds(20)).isNotSameAs(Thread.currentThread());
-		await().until(() -> !this.instance.dispatcher().isRepeatingEvictions());
-		assertThat(this.node.get(KEY)).isNull();
-	}
-
-	@Test
-	void callerOutsideATransactionFinishesALongClearing() {
-		CompletableFuture<Thread> deleter = slowScanAndItsDeleter();
-		this.writer.clear("books", ALL_BOOKS);
-		assertThat(deleter).isCompletedWithValue(Thread.currentThread());
-	}
-
-	/** In the background, it could delete a later value of the template. */
-	@Test
-	void callerInATransactionFinishesALongClearingOfACacheWithoutAPrefix() {
-		CompletableFuture<Thread> deleter = slowScanAndItsDeleter();
-		clearInTransaction(Utf8.bytes("*"));
-		assertThat(deleter).isCompletedWithValue(Thread.currentThread());
-	}
-
-	/** Makes the next scan take a second, and returns the thread that then deletes. */
-	private CompletableFuture<Thread> slowScanAndItsDeleter() {
-		CompletableFuture<Thread> deleter = new CompletableFuture<>();
-		this.node.beforeNext(NodeCommand.Scan.class, () -> this.pool.pass(A_SECOND));
-		this.node.beforeNext(NodeCommand.Delete.class, () -> deleter.complete(Thread.currentThread()));
-		return deleter;
-	}
-
-	private void clearInTransaction(byte[] pattern) {
+	void callerInATransactionFinishesALongClearing() {
+		this.node.beforeNext(NodeCommand.Scan.class, () -> this.pool.pass(Duration.ofMinutes(1)));
 		TransactionSynchronizationManager.initSynchronization();
 		try {
-			this.writer.clear("books", pattern);
+			this.writer.clear("books", ALL_BOOKS);
 		}
 		finally {
 			TransactionSynchronizationManager.clear();
 		}
+		assertThat(this.node.get(KEY)).isNull();
+	}
+
+	@Test
+	void clearingScansLargePagesAndDeletesSmallOnes() {
+		for (int i = 2; i <= 1_001; i++) {
+			this.node.put("books::" + i, "old");
+		}
+		this.writer.clear("books", ALL_BOOKS);
+		assertThat(this.node.received(NodeCommand.Scan.class)).hasSize(2);
+		assertThat(this.node.received(NodeCommand.Delete.class)).map((delete) -> delete.keys().size())
+			.containsExactly(1_000, 1);
+	}
+
+	@Test
+	void callersThatArriveDuringAClearingShareTheNextOne() {
+		List<FutureTask<Boolean>> later = new ArrayList<>();
+		this.node.beforeNext(NodeCommand.Delete.class, () -> {
+			this.node.put("books::2", "missed by the first scan");
+			for (int i = 0; i < 3; i++) {
+				FutureTask<Boolean> caller = new FutureTask<>(() -> this.writer.invalidate("books", ALL_BOOKS));
+				Thread thread = new Thread(caller);
+				thread.start();
+				await().pollDelay(Duration.ZERO)
+					.until(() -> LockSupport
+						.getBlocker(thread) instanceof CompletableFuture.AsynchronousCompletionTask);
+				later.add(caller);
+			}
+		});
+		this.writer.clear("books", ALL_BOOKS);
+		assertThat(later)
+			.allSatisfy((caller) -> assertThat(caller).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(true));
+		assertThat(this.node.get("books::2")).isNull();
+		assertThat(this.node.received(NodeCommand.Scan.class)).as("two scans for each clearing").hasSize(4);
 	}
 
 }

@@ -23,7 +23,9 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.sm.cache.CacheCodecException;
 import dev.sm.cache.CacheLoadException;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.fixture.OpenInView;
 import dev.sm.internal.cache.CacheListener;
+import dev.sm.internal.cache.ManualPool;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.spring.PoolCacheWriter;
@@ -254,9 +256,24 @@ class GetOrLoadTests {
 	}
 
 	@Test
-	void callerWithOpenInViewLoadsForItselfAndStoresNothing() {
+	void requestThatHasUsedJpaLoadsForItselfAndStoresNothing() {
 		assertThatNoFormWaitsForTheLoad(
-				() -> TransactionSynchronizationManager.bindResource("factory", "entity manager"));
+				() -> TransactionSynchronizationManager.bindResource("factory", new OpenInView(true)));
+	}
+
+	@Test
+	void requestThatHasNotUsedJpaWaitsForTheLoad() {
+		try (ManualPool manual = new ManualPool()) {
+			ShardedTemplate template = new DefaultShardedTemplate(manual.open(ManualPool.ON_FIRST));
+			List<CompletableFuture<String>> request = new ArrayList<>();
+			template.getOrLoad("k", String.class, TTL, () -> asAnotherCaller(() -> {
+				TransactionSynchronizationManager.bindResource("factory", new OpenInView(false));
+				request.add(template.async().getOrLoad("k", String.class, TTL, this::count));
+				manual.pass(Duration.ofSeconds(1));
+				return "first";
+			}));
+			assertThat(request.get(0)).isCompletedWithValue("first");
+		}
 	}
 
 	private void assertThatNoFormWaitsForTheLoad(Runnable prepareThread) {
