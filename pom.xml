@@ -738,9 +738,9 @@
               <failOnMissing>true</failOnMissing>
               <failOnBlacklist>true</failOnBlacklist>
               <licenseMerges>
-                <licenseMerge>Apache-2.0|Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache License, Version 2.0|Apache License 2.0|Apache 2.0|The Apache Software License, version 2.0</licenseMerge>
-                <licenseMerge>EPL-2.0|EPL 2.0</licenseMerge>
-                <licenseMerge>EDL-1.0|EDL 1.0|Eclipse Distribution License - v 1.0</licenseMerge>
+                <licenseMerge>Apache-2.0|Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache License, Version 2.0|Apache License 2.0|Apache License Version 2.0|Apache 2.0|The Apache Software License, version 2.0</licenseMerge>
+                <licenseMerge>EPL-2.0|EPL 2.0|Eclipse Public License v. 2.0</licenseMerge>
+                <licenseMerge>EDL-1.0|EDL 1.0|Eclipse Distribution License - v 1.0|Eclipse Distribution License v. 1.0</licenseMerge>
                 <licenseMerge>GPL-2.0-with-classpath-exception|GPL2 w/ CPE</licenseMerge>
                 <licenseMerge>MIT|MIT License|The MIT License</licenseMerge>
                 <licenseMerge>Bouncy-Castle|Bouncy Castle Licence</licenseMerge>

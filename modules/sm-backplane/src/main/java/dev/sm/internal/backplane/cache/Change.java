@@ -1,5 +1,7 @@
 package dev.sm.internal.backplane.cache;
 
+import java.time.Duration;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +18,7 @@ record Change(LocalCache cache, @Nullable Object key, @Nullable Object value, lo
 	void preview() {
 		this.cache.remove(this.key);
 		if (this.key != null && this.value != null) {
-			this.cache.store(this.key, this.value, this.beganAt);
+			this.cache.store(this.key, this.value, this.beganAt, Duration.ZERO);
 		}
 	}
 

@@ -3,6 +3,7 @@ package dev.sm.internal.backplane.cache;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * What the application gets from a transaction-aware manager. As with Spring's decorator,
@@ -21,6 +22,9 @@ final class TransactionAwareCoherentCache extends TransactionAwareCacheDecorator
 	@Override
 	public void put(Object key, @Nullable Object value) {
 		if (this.target.isLoading()) {
+			if (TransactionSynchronizationManager.isSynchronizationActive()) {
+				this.target.forgetMiss();
+			}
 			super.put(key, value);
 		}
 		else {

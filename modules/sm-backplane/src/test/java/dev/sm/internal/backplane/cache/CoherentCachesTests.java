@@ -28,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -59,6 +61,8 @@ import static org.awaitility.Awaitility.await;
 /** Two instances with Spring's caching and transactions. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CoherentCachesTests {
+
+	private static final Duration SLOW = Duration.ofMillis(2001);
 
 	private final TestInstances instances = new TestInstances();
 
@@ -103,6 +107,74 @@ class CoherentCachesTests {
 		}
 	}
 
+	@ParameterizedTest
+	@EnumSource
+	void aSlowLoadThatAnEvictionOverlapsIsKeptForOneSecond(Read read) {
+		startAlone(CoherentCachesTests::asyncManager);
+		read.of(this.a.prices, () -> evictedDuring(SLOW));
+		this.instances.advanceClock(Duration.ofMillis(999));
+		assertThat(read.of(this.a.prices, () -> "new")).isEqualTo("old");
+		this.instances.advanceClock(Duration.ofMillis(1));
+		assertThat(read.of(this.a.prices, () -> "new")).isEqualTo("new");
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void aLoadOfTwoSecondsThatAnEvictionOverlapsIsNotKept(Read read) {
+		startAlone(CoherentCachesTests::asyncManager);
+		read.of(this.a.prices, () -> evictedDuring(Duration.ofSeconds(2)));
+		assertThat(read.of(this.a.prices, () -> "new")).isEqualTo("new");
+	}
+
+	@Test
+	void anEvictionOrAClearRemovesTheValueOfASlowLoad() {
+		startAlone(CaffeineCacheManager::new);
+		for (Runnable removal : List.<Runnable>of(() -> this.a.prices.evict("k"), this.a.cache()::clear)) {
+			this.a.prices.get("k", () -> evictedDuring(SLOW));
+			removal.run();
+			assertThat(this.a.cache().get("k")).isNull();
+		}
+	}
+
+	@Test
+	void aSlowLoadReplacesNoOtherValue() {
+		startAlone(CaffeineCacheManager::new);
+		this.a.prices.get("k", () -> {
+			String old = evictedDuring(SLOW);
+			this.a.prices.get("k", () -> "new");
+			return old;
+		});
+		assertThat(this.a.prices.get("k", () -> "unused")).isEqualTo("new");
+	}
+
+	@Test
+	void aLongTransactionDoesNotMakeItsLoadASlowOne() {
+		startAlone(() -> new TransactionAwareCacheManagerProxy(new CaffeineCacheManager()));
+		this.a.inTransaction(() -> {
+			this.a.prices.get("k", () -> "old");
+			evictedDuring(SLOW);
+		});
+		assertThat(this.a.prices.get("k", () -> "new")).isEqualTo("new");
+	}
+
+	private void startAlone(Supplier<CacheManager> managers) {
+		this.instances.stopClock();
+		this.a = new App(this.nodeA, managers, this.names);
+		this.instances.start();
+	}
+
+	private static CacheManager asyncManager() {
+		CaffeineCacheManager manager = new CaffeineCacheManager();
+		manager.setAsyncCacheMode(true);
+		return manager;
+	}
+
+	private String evictedDuring(Duration load) {
+		CompletableFuture.runAsync(() -> this.a.prices.evict("k"), this.threads).join();
+		this.instances.advanceClock(load);
+		return "old";
+	}
+
 	@Test
 	void aKeyOfSeveralArgumentsIsEvictedAlone() {
 		start();
@@ -136,11 +208,7 @@ class CoherentCachesTests {
 
 	@Test
 	void aValueThatOverlapsAnEvictionOfItsKeyIsNotKept() {
-		start(() -> {
-			CaffeineCacheManager manager = new CaffeineCacheManager();
-			manager.setAsyncCacheMode(true);
-			return manager;
-		});
+		start(CoherentCachesTests::asyncManager);
 		Cache cache = this.b.cache();
 		List<BiConsumer<Object, Supplier<String>>> ways = List.of(this.b.prices::get, this.b.prices::getOnce,
 				this.b.prices::put, (key, load) -> this.b.prices.getLater(key, load).join(),
@@ -464,6 +532,22 @@ class CoherentCachesTests {
 
 		void inTransaction(Runnable work) {
 			this.transactions.executeWithoutResult((status) -> work.run());
+		}
+
+	}
+
+	/** The forms of {@code @Cacheable}. */
+	enum Read {
+
+		PLAIN, SYNC, FUTURE, SYNC_FUTURE;
+
+		String of(Prices prices, Supplier<String> load) {
+			return switch (this) {
+				case PLAIN -> prices.get("k", load);
+				case SYNC -> prices.getOnce("k", load);
+				case FUTURE -> prices.getLater("k", load).join();
+				case SYNC_FUTURE -> prices.getLaterOnce("k", load).join();
+			};
 		}
 
 	}

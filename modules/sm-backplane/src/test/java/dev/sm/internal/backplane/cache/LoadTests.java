@@ -9,6 +9,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.sm.fixture.OpenInView;
 import dev.sm.internal.backplane.Backplane;
 import dev.sm.internal.backplane.TestInstances;
 import org.junit.jupiter.api.AfterEach;
@@ -80,7 +81,7 @@ class LoadTests {
 	@Test
 	void aCallerWithAnOpenEntityManagerDoesNotWaitForAnOutdatedLoad() {
 		assertThat(waitsForAnOutdatedLoad(() -> {
-			TransactionSynchronizationManager.bindResource("entityManagerFactory", new OpenInView());
+			TransactionSynchronizationManager.bindResource("entityManagerFactory", new OpenInView(true));
 			return load("new");
 		})).isFalse();
 	}
@@ -116,6 +117,14 @@ class LoadTests {
 	@Test
 	void aRequestWithoutEntitiesKeepsALoadOfAKeyThatWasEvictedSinceItBegan() {
 		this.caches.onRequestBegin();
+		CompletableFuture.runAsync(() -> this.cache.evict("k")).join();
+		assertThat(List.of(load("new"), load("again"))).containsOnly("new");
+	}
+
+	@Test
+	void aThreadOutsideARequestDoesNotRememberItsFirstRead() {
+		this.caches.onFirstRead();
+		TransactionSynchronizationManager.bindResource("entityManagerFactory", new OpenInView(true));
 		CompletableFuture.runAsync(() -> this.cache.evict("k")).join();
 		assertThat(List.of(load("new"), load("again"))).containsOnly("new");
 	}
@@ -214,20 +223,11 @@ class LoadTests {
 
 	private void beginRequestWithEntities() {
 		this.caches.onRequestBegin();
-		TransactionSynchronizationManager.bindResource("entityManagerFactory", new OpenInView());
+		TransactionSynchronizationManager.bindResource("entityManagerFactory", new OpenInView(true));
 	}
 
 	private String load(String value) {
 		return this.cache.get("k", () -> value);
-	}
-
-	/** Stands for Spring's {@code EntityManagerHolder}, which sm finds by its getter. */
-	public static class OpenInView {
-
-		public Object getEntityManager() {
-			return new Object();
-		}
-
 	}
 
 }

@@ -1,6 +1,7 @@
 package dev.sm.internal.backplane.cache;
 
 import java.time.Duration;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -83,7 +84,7 @@ class OutdatedLoadTests {
 	@Test
 	void aCallerThatHasWaitedTakesAValueThatWasStoredMeanwhile() {
 		CompletableFuture<CompletableFuture<Object>> next = this.cache.joinNextLoad("k", this.first, 1);
-		this.cache.store("k", "new", 1);
+		this.cache.store("k", "new", 1, Duration.ZERO);
 		this.outdated.complete("old");
 		assertThat(next.getNow(null)).isCompletedWithValue("new");
 	}
@@ -93,7 +94,7 @@ class OutdatedLoadTests {
 		this.cache.evict("k", 2);
 		int moreThanRemembered = 5000;
 		IntStream.range(0, moreThanRemembered).forEach((key) -> this.cache.evict("other " + key, 3 + key));
-		this.cache.store("k", "old", 1);
+		this.cache.store("k", "old", 1, Duration.ZERO);
 		assertThat(this.cache.target().get("k")).isNull();
 	}
 
