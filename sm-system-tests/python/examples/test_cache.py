@@ -38,6 +38,18 @@ def cache_in_database(run, app):
     fails(lambda: a.ask("@cacheSnippets.verbs(#shard)"), "StaleEpochException")
 
 
+@example(App("cache", "UserEdits", f"{SM} data-redis jackson {DATABASE}", idle=True))
+def edit_of_cached_data(run, app):
+    redis = run.redis("cache")
+    a = run.start(app, f"--spring.data.redis.port={redis.port}", *run.database("create table users (id, name) as values (1, 'Ada')"))
+    a.ask(f"{CACHE}.set('user:1', 'Ada')")
+    a.ask("@userEdits.rename(1, 'Grace')")
+    equal(a.ask(f"{CACHE}.get('user:1', T(String))"), "null")
+    redis.stop()
+    fails(lambda: a.ask("@userEdits.rename(1, 'Linus')"), "delete of key 'user:1'")
+    equal(run.sql("select name from users"), "Grace")
+
+
 @example(*[App("cache", "Books", f"{sm} cache data-redis", idle=True) for sm in ("", SM)])
 def from_redis_cache_manager(run, old, new):
     redis = f"--spring.data.redis.port={run.redis('cache').port}"
