@@ -170,6 +170,7 @@
               <targetTests>
                 <test>dev.sm.internal.cache.loading.BoundedWaitTests</test>
                 <test>dev.sm.internal.cache.loading.LeaseTests</test>
+                <test>dev.sm.internal.cache.loading.SlowLoadTests</test>
                 <test>dev.sm.internal.cache.migration.CopyJobTests</test>
                 <test>dev.sm.internal.cache.migration.FollowerStateMachineTests</test>
                 <test>dev.sm.internal.cache.migration.MigrationStateMachineTests</test>
