@@ -52,8 +52,14 @@ final class WebRules {
 			.allowEmptyShould(true);
 	}
 
+	/**
+	 * The one exception follows Boot's open-in-view, which is such a configurer too. So
+	 * an application has both or neither.
+	 */
 	private ArchRule noMvcConfigurers() {
-		return noClasses().should()
+		return noClasses().that()
+			.doNotHaveSimpleName("SessionConnectionInterceptor")
+			.should()
 			.beAssignableTo(WebMvcConfigurer.class)
 			.because("an application that extends WebMvcConfigurationSupport has none, "
 					+ "so nothing that must happen may hang on one")

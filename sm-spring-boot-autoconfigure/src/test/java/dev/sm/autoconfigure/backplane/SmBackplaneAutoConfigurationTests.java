@@ -38,6 +38,11 @@ class SmBackplaneAutoConfigurationTests {
 	}
 
 	@Test
+	void applicationWithoutOpenInViewGetsNoInterceptor() {
+		this.runner.run((context) -> assertThat(context).doesNotHaveBean(SessionConnectionInterceptor.class));
+	}
+
+	@Test
 	void evictionReachesTheListedCacheOfAnotherInstance() {
 		this.runner.run((writer) -> this.runner.run((reader) -> {
 			assertThat(reader.getBean(Prices.class).get("tea")).isEqualTo("old");

@@ -89,8 +89,9 @@ class BoundedWaitTests {
 		List<CompletableFuture<Turn>> turns = Stream.generate(() -> this.loads.turn(KEY, DEADLINE)).limit(3).toList();
 		pass(Duration.ofMillis(999));
 		assertThat(turns).noneMatch(CompletableFuture::isDone);
-		pass(Duration.ofSeconds(1));
+		pass(SHORT);
 		assertThat(lease(turns.get(0))).isNotNull();
+		pass(Duration.ofSeconds(1));
 		assertThat(turns.subList(1, 3)).noneMatch(CompletableFuture::isDone);
 	}
 
