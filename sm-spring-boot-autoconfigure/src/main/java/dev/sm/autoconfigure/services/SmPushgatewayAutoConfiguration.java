@@ -17,6 +17,8 @@ import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.loadbalancer.InstanceHealth;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import dev.sm.internal.services.http.RawBodyFilter;
+import dev.sm.internal.services.pushgateway.GroupMover;
+import dev.sm.internal.services.pushgateway.HttpGateways;
 import dev.sm.internal.services.pushgateway.KnownGateways;
 import dev.sm.internal.services.pushgateway.PushgatewayHandler;
 import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
@@ -63,6 +65,9 @@ public final class SmPushgatewayAutoConfiguration {
 
 	private static final Duration MAX_PROBE_TIMEOUT = Duration.ofSeconds(2);
 
+	/** A busy gateway with 400,000 series can take a minute to list them. */
+	private static final Duration MIN_LIST_TIMEOUT = Duration.ofMinutes(5);
+
 	/**
 	 * The threads that forward bodies: one for each request in progress; idle threads
 	 * end.
@@ -79,17 +84,24 @@ public final class SmPushgatewayAutoConfiguration {
 		return new PushgatewayRouter((weights) -> known.create(new ContinuumSpec(name, weights, null, null)));
 	}
 
+	@Bean
+	HttpGateways smPushgatewayClient(SmProperties properties) {
+		Duration timeout = properties.pushgateway().timeout();
+		return new HttpGateways(client(Collections.min(List.of(timeout, MAX_PROBE_TIMEOUT))), client(timeout),
+				client(Collections.max(List.of(timeout, MIN_LIST_TIMEOUT))));
+	}
+
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean
 	PushgatewayRingManager smPushgatewayRingManager(CoordinationStore store, PushgatewayRouter router,
-			SmProperties properties, ObjectProvider<DiscoveryClient> discovery, ObjectProvider<InstanceHealth> health) {
+			HttpGateways client, SmProperties properties, ObjectProvider<DiscoveryClient> discovery,
+			ObjectProvider<InstanceHealth> health) {
 		PushgatewayProperties settings = properties.pushgateway();
 		InstanceHealth maintenance = health.getIfAvailable(() -> (instance) -> true);
 		KnownGateways gateways = new KnownGateways(settings.service(), settings.gateways(),
 				discovery.orderedStream().toList(), () -> maintenance.inMaintenance(settings.service()));
-		Duration probe = Collections.min(List.of(settings.timeout(), MAX_PROBE_TIMEOUT));
 		return new PushgatewayRingManager(store, properties.coordination().prefix(), settings.service(), router,
-				gateways, client(probe), settings.stabilizationWindow());
+				gateways, client, settings.stabilizationWindow());
 	}
 
 	@Bean
@@ -110,10 +122,11 @@ public final class SmPushgatewayAutoConfiguration {
 	/** Before the routes of Spring Cloud Gateway and of controllers. */
 	@Bean
 	@Order(Ordered.HIGHEST_PRECEDENCE)
-	RouterFunction<ServerResponse> smPushgatewayRoutes(PushgatewayRouter router, SmProperties properties,
-			GatewayMvcProperties gateway) {
+	RouterFunction<ServerResponse> smPushgatewayRoutes(PushgatewayRouter router, PushgatewayRingManager manager,
+			HttpGateways client, SmProperties properties, GatewayMvcProperties gateway) {
 		PushgatewayProperties settings = properties.pushgateway();
-		PushgatewayHandler handler = new PushgatewayHandler(router,
+		PushgatewayHandler handler = new PushgatewayHandler(router, manager, client,
+				new GroupMover(router, client, settings.stabilizationWindow(), settings.timeout()),
 				new RestClientProxyExchange(client(settings.timeout()), gateway),
 				settings.mode() == PushgatewayProperties.Mode.REDIRECT,
 				settings.onFailure() == PushgatewayProperties.OnFailure.NEXT);

@@ -84,7 +84,7 @@ class PushgatewayLayerTests {
 		pushAll(3);
 		eventually().untilAsserted(() -> assertThat(copies()).hasSize(60)
 			.allSatisfy((key, nodes) -> assertThat(nodes)
-				.containsExactly(this.layers.get(1).getBean(PushgatewayRouter.class).nodeFor(key).orElseThrow())));
+				.containsExactly(this.layers.get(1).getBean(PushgatewayRouter.class).nodesFor(key, 1).get(0))));
 		PushgatewayServer further = PushgatewayServer.started();
 		this.servers.add(further);
 		this.layers.forEach((layer) -> addInstance(layer, further.node()));
@@ -188,8 +188,8 @@ class PushgatewayLayerTests {
 		String base = "http://127.0.0.1:" + port(0) + "/actuator/pushgateway";
 		String node = this.layers.get(0)
 			.getBean(PushgatewayRouter.class)
-			.nodeFor(GroupKey.parse("/metrics/job/j/x/1"))
-			.orElseThrow();
+			.nodesFor(GroupKey.parse("/metrics/job/j/x/1"), 1)
+			.get(0);
 		assertThat(get(base)).contains("\"state\":\"member\"", "\"cleaning\":true");
 		assertThat(get(base + "?path=/metrics/job/j/x/1/")).contains("\"node\":\"" + node + "\"");
 		assertThat(get(base + "?path=/metrics/j")).contains("\"error\":\"'path': ");

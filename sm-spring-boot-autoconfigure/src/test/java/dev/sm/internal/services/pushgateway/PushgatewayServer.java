@@ -2,8 +2,10 @@ package dev.sm.internal.services.pushgateway;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -13,6 +15,7 @@ import dev.sm.fixture.Programs;
 import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * A real Pushgateway on loopback that keeps what it has over restarts.
@@ -56,6 +59,10 @@ public final class PushgatewayServer implements AutoCloseable {
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
+		await().atMost(Duration.ofSeconds(30))
+			.pollInterval(Duration.ofMillis(20))
+			.ignoreExceptions()
+			.untilAsserted(() -> URI.create("http://" + node() + "/-/ready").toURL().openStream().close());
 	}
 
 	public String node() {

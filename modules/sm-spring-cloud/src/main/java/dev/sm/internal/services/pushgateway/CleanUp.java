@@ -1,88 +1,115 @@
 package dev.sm.internal.services.pushgateway;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Function;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Plan for a cleanup, after which each group has its latest metrics on one gateway.
- * <p>
- * If there are several copies, the one with the latest push stays. A copy is never
- * removed from the gateway that currently receives the pushes of its group, because a
- * push may be in flight. A single copy stays where it is until its group is pushed again.
- *
- * @param duplicates the number of groups on several gateways
- * @param misplaced the number of groups whose latest copy is not on their current gateway
+ * Deletes the outdated copies of groups, which Prometheus would scrape forever. It runs
+ * after each change of the ring, and then from time to time. It never writes metrics, and
+ * never deletes the only copy of a group. One thread runs it; any may read its results.
  */
-record CleanUp(List<Removal> removals, int duplicates, int misplaced) {
+final class CleanUp {
 
-	CleanUp {
-		removals = List.copyOf(removals);
+	private static final Logger logger = LoggerFactory.getLogger(CleanUp.class);
+
+	/** The pause between cleanups once every group is on its gateway. */
+	private static final Duration SETTLED_PAUSE = Duration.ofSeconds(30);
+
+	/**
+	 * A pause is at least so many times as long as the cleanup was, or a large gateway
+	 * would list its groups all the time.
+	 */
+	private static final int MIN_PAUSE_FACTOR = 4;
+
+	private final PushgatewayRouter router;
+
+	private final HttpGateways gateways;
+
+	private final Duration settleTime;
+
+	private final BooleanSupplier leader;
+
+	private final AtomicLong removed = new AtomicLong();
+
+	private volatile Inventory last = Inventory.NONE;
+
+	private volatile @Nullable Topology cleaned;
+
+	private @Nullable Topology attempted;
+
+	private long dueAt;
+
+	/**
+	 * Creates a cleanup that does nothing yet.
+	 * @param settleTime how long the members must be unchanged before copies are deleted,
+	 * so that all proxies know them
+	 * @param leader whether this instance may still delete
+	 */
+	CleanUp(PushgatewayRouter router, HttpGateways gateways, Duration settleTime, BooleanSupplier leader) {
+		this.router = router;
+		this.gateways = gateways;
+		this.settleTime = settleTime;
+		this.leader = leader;
 	}
 
 	/**
-	 * Creates a plan from all copies.
-	 * @param owner returns the gateway that receives the pushes of a group, or
-	 * {@code null}
+	 * Runs a cleanup if one is due. It stops if the ring changes, because a gateway that
+	 * should lose a copy may then be receiving that group's pushes.
+	 * @return whether one has finished
 	 */
-	static CleanUp of(Map<String, List<GroupCopy>> copies, Function<GroupKey, @Nullable String> owner) {
-		Map<GroupKey, Map<String, GroupCopy>> byGroup = new LinkedHashMap<>();
-		copies.forEach((node, groups) -> groups
-			.forEach((copy) -> byGroup.computeIfAbsent(copy.key(), (key) -> new TreeMap<>()).put(node, copy)));
-		List<Removal> removals = new ArrayList<>();
-		int duplicates = 0;
-		int misplaced = 0;
-		for (Map.Entry<GroupKey, Map<String, GroupCopy>> group : byGroup.entrySet()) {
-			String home = owner.apply(group.getKey());
-			Map.Entry<String, GroupCopy> kept = Collections.max(group.getValue().entrySet(),
-					Comparator.comparingDouble((copy) -> copy.getValue().pushedAt()));
-			String latest = kept.getKey();
-			if (group.getValue().size() > 1) {
-				duplicates++;
-			}
-			if (!latest.equals(home)) {
-				misplaced++;
-			}
-			group.getValue().forEach((node, copy) -> {
-				if (!node.equals(latest) && !node.equals(home)) {
-					removals.add(removal(node, copy, latest, kept.getValue()));
-				}
-			});
+	boolean runIfDue() throws InterruptedException, ExecutionException {
+		Topology topology = this.router.topology();
+		long start = System.nanoTime();
+		boolean settled = topology.continuum() == null
+				|| start - this.router.membersSince() >= this.settleTime.toNanos();
+		if (!settled || (topology.equals(this.attempted) && start - this.dueAt < 0)) {
+			return false;
 		}
-		return new CleanUp(removals, duplicates, misplaced);
+		this.attempted = topology;
+		// If this attempt fails, the next one follows after that time.
+		this.dueAt = start + this.settleTime.toNanos();
+		Inventory inventory = this.gateways.inventory(topology, false).get();
+		for (GroupCopy copy : inventory.outdated()) {
+			if (topology.replaced().isDone() || !this.leader.getAsBoolean()) {
+				return false;
+			}
+			this.gateways.delete(copy.node(), copy.key());
+			this.removed.incrementAndGet();
+			logger.debug("Removed an older copy of group {} from {}", copy.key().labels(), copy.node());
+		}
+		if (topology.replaced().isDone()) {
+			return false;
+		}
+		boolean done = inventory.misplaced().isEmpty() && inventory.duplicates() == 0;
+		long end = System.nanoTime();
+		this.dueAt = end
+				+ Math.max((done ? SETTLED_PAUSE : this.settleTime).toNanos(), MIN_PAUSE_FACTOR * (end - start));
+		this.last = inventory;
+		this.cleaned = topology;
+		return true;
+	}
+
+	/** Returns what the last cleanup has found. */
+	Inventory last() {
+		return this.last;
 	}
 
 	/**
-	 * Plans the removal of an older copy. A POST replaces only the metrics that it names,
-	 * so the older copy may have metrics that the latest one lacks. These are carried
-	 * over, or they would be lost.
+	 * Returns what the last cleanup has found if it ran on this topology, and otherwise
+	 * {@link Inventory#NONE}.
 	 */
-	private static Removal removal(String node, GroupCopy copy, String latest, GroupCopy kept) {
-		Set<String> missing = new TreeSet<>(copy.families().keySet());
-		missing.removeAll(kept.families().keySet());
-		StringBuilder text = new StringBuilder();
-		missing.forEach((name) -> text.append(copy.families().get(name)));
-		return new Removal(node, copy.key(), latest, text.toString());
+	Inventory lastOn(Topology topology) {
+		return topology.equals(this.cleaned) ? this.last : Inventory.NONE;
 	}
 
-	/**
-	 * Copy to remove.
-	 *
-	 * @param latest the gateway with the latest copy
-	 * @param carried metrics in text form that only this copy has, which are first pushed
-	 * to that gateway, or {@code ""}
-	 */
-	record Removal(String node, GroupKey key, String latest, String carried) {
-
+	long removed() {
+		return this.removed.get();
 	}
 
 }

@@ -1,18 +1,14 @@
 package dev.sm.internal.services.pushgateway;
 
-import java.util.Map;
-
 /**
- * The metrics that one gateway has for a group.
+ * What one gateway has of a group.
  *
+ * @param node the gateway, as host and port
  * @param pushedAt the time of the last push, in seconds since 1970 by that gateway's
  * clock
- * @param families the metrics in Prometheus's text format, by name
+ * @param metrics the metrics in Prometheus's text format, or {@code ""} if the caller did
+ * not ask for them
  */
-record GroupCopy(GroupKey key, double pushedAt, Map<String, String> families) {
-
-	GroupCopy {
-		families = Map.copyOf(families);
-	}
+record GroupCopy(String node, GroupKey key, double pushedAt, String metrics) {
 
 }

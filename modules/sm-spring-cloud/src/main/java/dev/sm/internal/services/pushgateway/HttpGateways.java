@@ -1,35 +1,83 @@
 package dev.sm.internal.services.pushgateway;
 
+import java.net.ConnectException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
+import dev.sm.internal.concurrent.Threads;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.http.MediaType;
+import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
 
 /**
- * Blocking client for the HTTP API of gateways. Thread-safe.
+ * Client for the HTTP API of gateways. Thread-safe.
  */
-final class HttpGateways {
+public final class HttpGateways {
 
-	private final RestClient rest;
+	/** The fields of a listed group that no client has pushed. */
+	private static final Set<String> NOT_PUSHED = Set.of("labels", "last_push_successful", "push_time_seconds",
+			"push_failure_time_seconds");
 
-	HttpGateways(RestClient rest) {
-		this.rest = rest;
+	/** Idle threads end by themselves. */
+	private static final Executor THREADS = Threads.cachedPool("sm-pushgateway-request");
+
+	private final RestClient quick;
+
+	private final RestClient pushes;
+
+	private final RestClient lists;
+
+	/**
+	 * Creates a client from one for each kind of request, because their timeouts differ.
+	 * @param quick for probes and deletes, which a gateway answers at once
+	 */
+	public HttpGateways(RestClient quick, RestClient pushes, RestClient lists) {
+		this.quick = quick;
+		this.pushes = pushes;
+		this.lists = lists;
 	}
 
 	private static URI uri(String node, String path) {
 		return URI.create("http://" + node + path);
 	}
 
-	boolean isHealthy(String node) {
+	/** Asks several gateways at once, and leaves out the results that are null. */
+	private static <T> CompletableFuture<Map<String, T>> askAll(Set<String> nodes,
+			Function<String, @Nullable T> request) {
+		Map<String, T> results = new ConcurrentSkipListMap<>();
+		return CompletableFuture.allOf(nodes.stream().map((node) -> CompletableFuture.runAsync(() -> {
+			T result = request.apply(node);
+			if (result != null) {
+				results.put(node, result);
+			}
+		}, THREADS)).toArray(CompletableFuture[]::new)).thenApply((done) -> results);
+	}
+
+	/** Returns for each gateway whether it is healthy. */
+	Map<String, Boolean> probe(Set<String> nodes) {
+		return askAll(nodes, this::isHealthy).join();
+	}
+
+	private boolean isHealthy(String node) {
 		try {
-			return this.rest.get()
+			return this.quick.get()
 				.uri(uri(node, "/-/healthy"))
 				.retrieve()
 				.toBodilessEntity()
@@ -41,40 +89,76 @@ final class HttpGateways {
 		}
 	}
 
-	List<GroupCopy> groups(String node) {
-		byte[] body = this.rest.get().uri(uri(node, "/api/v1/metrics")).retrieve().body(byte[].class);
-		JsonNode data = JsonMapper.shared().readTree((body != null) ? body : new byte[0]).path("data");
-		return data.valueStream().map(HttpGateways::copy).toList();
+	/**
+	 * Lists the groups of all gateways, except for those that are away or accept no
+	 * connection. A large gateway needs many seconds for that.
+	 * @param withMetrics whether to keep the metrics of copies that are not in place
+	 * @return the inventory, or {@link Inventory#NONE} as soon as the topology is
+	 * replaced, so that nobody waits for a gateway that has failed meanwhile
+	 */
+	CompletableFuture<Inventory> inventory(Topology topology, boolean withMetrics) {
+		CompletableFuture<Inventory> listed = askAll(topology.ring().reachable(),
+				(node) -> list(node, (key) -> withMetrics && !topology.places(key, node)))
+			.thenApply((copies) -> Inventory.of(copies, (copy) -> topology.places(copy.key(), copy.node())));
+		return CompletableFuture.anyOf(listed, topology.replaced()).thenApply((first) -> listed.getNow(Inventory.NONE));
 	}
 
-	private static GroupCopy copy(JsonNode group) {
+	/**
+	 * Reads one group at a time, because the list of a large gateway would fill the heap.
+	 */
+	private @Nullable List<GroupCopy> list(String node, Predicate<GroupKey> withMetrics) {
+		try {
+			return this.lists.get().uri(uri(node, "/api/v1/metrics")).exchange((request, response) -> {
+				if (!response.getStatusCode().is2xxSuccessful()) {
+					throw response.createException();
+				}
+				List<GroupCopy> copies = new ArrayList<>();
+				try (JsonParser json = JsonMapper.shared().createParser(response.getBody())) {
+					// The response is {"status": "success", "data": [GROUP, ...]}.
+					for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
+						if (token == JsonToken.START_OBJECT && json.streamReadContext().getParent().inArray()) {
+							copies.add(copy(node, json.readValueAsTree(), withMetrics));
+						}
+					}
+				}
+				return copies;
+			});
+		}
+		catch (ResourceAccessException ex) {
+			if (ex.contains(ConnectException.class)) {
+				return null;
+			}
+			throw ex;
+		}
+	}
+
+	private static GroupCopy copy(String node, JsonNode group, Predicate<GroupKey> withMetrics) {
 		Map<String, String> labels = new LinkedHashMap<>();
 		group.path("labels").properties().forEach((label) -> labels.put(label.getKey(), label.getValue().asString("")));
-		Map<String, String> families = new LinkedHashMap<>();
-		double pushedAt = 0;
-		for (Map.Entry<String, JsonNode> family : group.properties()) {
-			String name = family.getKey();
-			if (name.equals("push_time_seconds")) {
-				pushedAt = family.getValue().path("metrics").path(0).path("value").asDouble(0);
-			}
-			else if (family.getValue().has("metrics") && !name.equals("push_failure_time_seconds")) {
-				families.put(name, FamilyText.of(name, family.getValue(), labels.keySet()));
-			}
+		GroupKey key = GroupKey.of(labels);
+		StringBuilder metrics = new StringBuilder();
+		if (withMetrics.test(key)) {
+			group.propertyStream()
+				.filter((family) -> !NOT_PUSHED.contains(family.getKey()))
+				.forEach(
+						(family) -> metrics.append(FamilyText.of(family.getKey(), family.getValue(), labels.keySet())));
 		}
-		return new GroupCopy(GroupKey.of(labels), pushedAt, families);
+		double pushedAt = group.path("push_time_seconds").path("metrics").path(0).path("value").asDouble(0);
+		return new GroupCopy(node, key, pushedAt, metrics.toString());
 	}
 
-	void push(String node, GroupKey key, String text) {
-		this.rest.post()
-			.uri(uri(node, key.path()))
+	/** Replaces a group on a gateway with a copy from another one. */
+	void put(String node, GroupCopy copy) {
+		this.pushes.put()
+			.uri(uri(node, copy.key().path()))
 			.contentType(MediaType.TEXT_PLAIN)
-			.body(text)
+			.body(copy.metrics().getBytes(StandardCharsets.UTF_8))
 			.retrieve()
 			.toBodilessEntity();
 	}
 
 	void delete(String node, GroupKey key) {
-		this.rest.delete().uri(uri(node, key.path())).retrieve().toBodilessEntity();
+		this.quick.delete().uri(uri(node, key.path())).retrieve().toBodilessEntity();
 	}
 
 }

@@ -48,6 +48,8 @@ public final class KnownGateways implements Supplier<Map<String, Integer>> {
 
 	private int timeouts;
 
+	private Set<String> expected = Set.of();
+
 	private @Nullable Map<String, Integer> lastDiscovered;
 
 	/**
@@ -67,6 +69,7 @@ public final class KnownGateways implements Supplier<Map<String, Integer>> {
 		Map<String, Integer> known = new TreeMap<>();
 		this.configured.forEach((gateway) -> known.put(gateway, DEFAULT_WEIGHT));
 		known.putAll(discoverOrUseLast());
+		this.expected = Set.copyOf(known.keySet());
 		Set<String> withdrawn = this.inMaintenance.get();
 		// Maintenance is ignored if it covers all gateways. With an empty list, a
 		// gateway that has failed could not join again.
@@ -74,6 +77,13 @@ public final class KnownGateways implements Supplier<Map<String, Integer>> {
 			known.keySet().removeAll(withdrawn);
 		}
 		return known;
+	}
+
+	/**
+	 * Whether the last {@link #get()} knew a gateway, even one in maintenance.
+	 */
+	boolean isExpected(String node) {
+		return this.expected.contains(node);
 	}
 
 	/**

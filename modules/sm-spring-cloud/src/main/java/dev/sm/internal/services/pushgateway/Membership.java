@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Decides which gateways are active, from the health probes that
@@ -19,7 +20,7 @@ final class Membership {
 	 */
 	private static final int FAILURES_UNTIL_DOWN = 2;
 
-	/** The number of failed probes after which a former gateway is no longer checked. */
+	/** The number of failed probes after which a retired gateway is forgotten. */
 	private static final int FAILURES_UNTIL_FORGOTTEN = 60;
 
 	private final Map<String, Integer> failures = new HashMap<>();
@@ -40,25 +41,31 @@ final class Membership {
 		});
 	}
 
-	boolean isAlive(String node) {
+	private boolean isAlive(String node) {
 		return this.failures.getOrDefault(node, FAILURES_UNTIL_DOWN) < FAILURES_UNTIL_DOWN;
 	}
 
 	/** Whether a gateway responded to the last probe. */
-	boolean responds(String node) {
+	private boolean responds(String node) {
 		return this.failures.getOrDefault(node, 1) == 0;
 	}
 
 	/**
 	 * Returns the ring that should follow the current one.
-	 * @param candidates the known gateways, with their weights
-	 * @param clean the joining gateways whose outdated copies have been removed
+	 * @param candidates the gateways that may receive pushes, with their weights
+	 * @param expected whether a gateway is still configured or discovered
+	 * @param cleaned the inventory of a cleanup that has finished on the current ring, or
+	 * {@link Inventory#NONE}
+	 * @param overdue whether that cleanup takes too long. If no member is alive,
+	 * candidates then join with their outdated copies, or no push would be accepted
 	 */
-	GatewayRing next(GatewayRing ring, Map<String, Integer> candidates, Set<String> clean) {
+	GatewayRing next(GatewayRing ring, Map<String, Integer> candidates, Predicate<String> expected, Inventory cleaned,
+			boolean overdue) {
+		boolean urgent = overdue && ring.members().keySet().stream().noneMatch(this::isAlive);
 		Map<String, Integer> members = new TreeMap<>();
 		candidates.forEach((node, weight) -> {
 			boolean stays = ring.members().containsKey(node) && isAlive(node);
-			if (stays || (responds(node) && clean.contains(node))) {
+			if (stays || (responds(node) && (urgent || cleaned.listed().contains(node)))) {
 				members.put(node, weight);
 			}
 		});
@@ -69,15 +76,24 @@ final class Membership {
 			members.keySet().removeIf((node) -> !isAlive(node));
 		}
 		if (members.isEmpty()) {
-			// No gateway could take over. Keep the ring, so that the groups are still in
-			// the right place when their gateways come back.
-			return ring;
+			// No gateway could take over. Keep the members, so that the groups are still
+			// in the right place when their gateways come back.
+			members.putAll(ring.members());
 		}
-		Set<String> leaving = new TreeSet<>(ring.leaving());
-		leaving.addAll(ring.members().keySet());
-		leaving.removeAll(members.keySet());
-		leaving.removeIf((node) -> this.failures.getOrDefault(node, 0) > FAILURES_UNTIL_FORGOTTEN);
-		return GatewayRing.of(members, leaving);
+		Set<String> others = ring.all();
+		others.addAll(candidates.keySet());
+		others.removeAll(members.keySet());
+		others.removeIf((node) -> !expected.test(node) && isFinished(node, ring, cleaned));
+		Set<String> away = new TreeSet<>(others);
+		away.removeIf((node) -> responds(node) || (isAlive(node) && ring.reachable().contains(node)));
+		others.removeAll(away);
+		return GatewayRing.of(members, others, away);
+	}
+
+	/** Whether a retired gateway has no group left, or has been silent for long. */
+	private boolean isFinished(String node, GatewayRing ring, Inventory cleaned) {
+		return (ring.inactive().contains(node) && cleaned.empty().contains(node))
+				|| this.failures.getOrDefault(node, 0) > FAILURES_UNTIL_FORGOTTEN;
 	}
 
 }

@@ -5,7 +5,10 @@ import java.net.URI;
 import java.net.http.HttpTimeoutException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 
 import dev.sm.internal.services.http.RawBodyFilter;
 import jakarta.servlet.http.HttpServletRequest;
@@ -14,16 +17,19 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.cloud.gateway.server.mvc.handler.ProxyExchange;
 import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.web.client.ResourceAccessException;
+import org.springframework.web.client.RestClientException;
 import org.springframework.web.servlet.function.HandlerFunction;
 import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
 
 /**
  * Handler that forwards a push to the gateway of its group unchanged, or redirects the
- * client. Thread-safe.
+ * client. Other gateways may have copies of the group too: before a POST, the latest one
+ * is moved, and before a DELETE, all are deleted. Thread-safe.
  */
 public final class PushgatewayHandler implements HandlerFunction<ServerResponse> {
 
@@ -38,6 +44,12 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 
 	private final PushgatewayRouter router;
 
+	private final PushgatewayRingManager manager;
+
+	private final HttpGateways gateways;
+
+	private final GroupMover mover;
+
 	private final ProxyExchange exchange;
 
 	private final boolean redirects;
@@ -51,15 +63,19 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 	 * @param triesNext whether to try the next gateway for the group if one is
 	 * unreachable
 	 */
-	public PushgatewayHandler(PushgatewayRouter router, ProxyExchange exchange, boolean redirects, boolean triesNext) {
+	public PushgatewayHandler(PushgatewayRouter router, PushgatewayRingManager manager, HttpGateways gateways,
+			GroupMover mover, ProxyExchange exchange, boolean redirects, boolean triesNext) {
 		this.router = router;
+		this.manager = manager;
+		this.gateways = gateways;
+		this.mover = mover;
 		this.exchange = exchange;
 		this.redirects = redirects;
 		this.triesNext = triesNext;
 	}
 
 	@Override
-	public ServerResponse handle(ServerRequest request) {
+	public ServerResponse handle(ServerRequest request) throws InterruptedException {
 		HttpServletRequest raw = request.servletRequest();
 		String path = request.requestPath().pathWithinApplication().value();
 		// Remove a trailing slash, which a gateway accepts only after the job's name.
@@ -77,19 +93,76 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 		catch (IllegalArgumentException ex) {
 			return text(HttpStatus.BAD_REQUEST, String.valueOf(ex.getMessage()));
 		}
-		List<String> nodes = this.router.nodesFor(key, this.triesNext ? 2 : 1);
-		if (nodes.isEmpty()) {
+		if (this.router.ring().members().isEmpty()) {
 			return unavailable("no Pushgateway is known to be healthy");
 		}
+		try {
+			return HttpMethod.DELETE.equals(request.method()) ? delete(request, key, target)
+					: push(request, key, target);
+		}
+		catch (TimeoutException ex) {
+			return unavailable("the group may have to move, and the Pushgateways have not listed their groups in time. "
+					+ "If this lasts, raise 'sm.pushgateway.timeout'");
+		}
+		catch (ExecutionException | RestClientException ex) {
+			return unavailable("a Pushgateway that may have the group has failed: "
+					+ ((ex instanceof ExecutionException) ? ex.getCause() : ex));
+		}
+	}
+
+	private ServerResponse push(ServerRequest request, GroupKey key, String target)
+			throws InterruptedException, ExecutionException, TimeoutException {
+		if (HttpMethod.POST.equals(request.method())) {
+			this.mover.moveIfMisplaced(key);
+		}
+		ServerResponse response = send(request, this.router.nodesFor(key, this.triesNext ? 2 : 1), target);
+		if (HttpMethod.PUT.equals(request.method()) && response.statusCode().is2xxSuccessful()) {
+			deleteFromInactive(key);
+		}
+		return response;
+	}
+
+	/**
+	 * An inactive gateway may be about to join, and its cleanup may be over. It would
+	 * then show the copy that a PUT has replaced, until the group's next push.
+	 */
+	private void deleteFromInactive(GroupKey key) {
+		for (String node : this.router.ring().inactive()) {
+			try {
+				this.gateways.delete(node, key);
+			}
+			catch (RestClientException ex) {
+				logger.debug("Pushgateway {} keeps an older copy until the next cleanup", node, ex);
+			}
+		}
+	}
+
+	/**
+	 * The group's own gateway comes last. If it lost the latest copy while another one
+	 * kept an older copy, metrics that were removed long ago would be back.
+	 */
+	private ServerResponse delete(ServerRequest request, GroupKey key, String target) {
+		Topology topology = this.router.topology();
+		if (!topology.ring().away().isEmpty()) {
+			return unavailable(
+					"the Pushgateways " + topology.ring().away() + " may have the group, and cannot be reached. "
+							+ "Start them, or remove them from the configuration and from service discovery");
+		}
+		String own = Objects.requireNonNull(topology.nodeFor(key));
+		topology.ring()
+			.reachable()
+			.stream()
+			.filter((node) -> !node.equals(own))
+			.forEach((node) -> this.gateways.delete(node, key));
+		return send(request, List.of(own), target);
+	}
+
+	private ServerResponse send(ServerRequest request, List<String> nodes, String target) {
 		if (this.redirects) {
 			return ServerResponse.status(HttpStatus.TEMPORARY_REDIRECT)
 				.header(HttpHeaders.LOCATION, "http://" + nodes.get(0) + target)
 				.build();
 		}
-		return send(request, nodes, target);
-	}
-
-	private ServerResponse send(ServerRequest request, List<String> nodes, String target) {
 		ServerResponse failure = null;
 		for (String node : nodes) {
 			try {
@@ -107,9 +180,12 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 					// the next gateway cannot be tried.
 					return failure;
 				}
+				if (nodes.size() > 1) {
+					this.manager.bypassed(node);
+				}
 			}
 		}
-		return (failure != null) ? failure : unavailable("no Pushgateway is known to be healthy");
+		return Objects.requireNonNull(failure);
 	}
 
 	private static ServerResponse failed(String node, ResourceAccessException failure) {

@@ -2,9 +2,10 @@ package dev.sm.internal.services.pushgateway;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 import dev.sm.continuum.Continuum;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +16,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PushgatewayRouter {
 
+	private static final int MAX_HISTORY = 20;
+
 	private final Function<Map<String, Integer>, Continuum> algorithm;
 
-	private volatile Topology topology = new Topology(GatewayRing.EMPTY, null, 0);
+	private volatile Topology topology = new Topology(GatewayRing.EMPTY, null, 0, System.nanoTime(),
+			new CompletableFuture<>());
+
+	/** The first topology of each recent set of members, the latest first. */
+	private volatile List<Topology> history = List.of(this.topology);
 
 	/**
 	 * Creates a router without gateways.
@@ -30,8 +37,14 @@ public final class PushgatewayRouter {
 
 	void use(GatewayRing ring, long revision) {
 		Topology before = this.topology;
-		Continuum continuum = ring.members().equals(before.ring.members()) ? before.continuum : continuum(ring);
-		this.topology = new Topology(ring, continuum, revision);
+		boolean sameMembers = ring.members().equals(before.ring().members());
+		Topology next = new Topology(ring, sameMembers ? before.continuum() : continuum(ring), revision,
+				System.nanoTime(), new CompletableFuture<>());
+		if (!sameMembers) {
+			this.history = Stream.concat(Stream.of(next), this.history.stream()).limit(MAX_HISTORY).toList();
+		}
+		this.topology = next;
+		before.replaced().complete(true);
 	}
 
 	private @Nullable Continuum continuum(GatewayRing ring) {
@@ -43,36 +56,45 @@ public final class PushgatewayRouter {
 	}
 
 	/**
-	 * Returns the gateway of a group.
-	 * @return host and port; empty while no gateway is known
-	 */
-	public Optional<String> nodeFor(GroupKey key) {
-		Continuum continuum = this.topology.continuum;
-		return (continuum != null) ? Optional.of(continuum.nodeFor(key.canonical())) : Optional.empty();
-	}
-
-	/**
 	 * Returns the preferred gateways of a group.
 	 * @return host and port each, the current gateway first
 	 */
 	public List<String> nodesFor(GroupKey key, int count) {
 		Topology present = this.topology;
-		return (present.continuum != null)
-				? present.continuum.nodesFor(key.canonical(), Math.min(count, present.ring.members().size()))
-				: List.of();
+		Continuum continuum = present.continuum();
+		return (continuum != null)
+				? continuum.nodesFor(key.canonical(), Math.min(count, present.ring().members().size())) : List.of();
+	}
+
+	/**
+	 * Whether this proxy may have sent a group to another gateway than it does now.
+	 * @param time the beginning of the period, by {@link System#nanoTime()}
+	 */
+	boolean hasMovedSince(GroupKey key, long time) {
+		String node = this.topology.nodeFor(key);
+		for (Topology former : this.history) {
+			String formerNode = former.nodeFor(key);
+			if (formerNode != null && !formerNode.equals(node)) {
+				return true;
+			}
+			if (formerNode == null || former.since() - time <= 0) {
+				return false;
+			}
+		}
+		return true;
+	}
+
+	/** Returns since when the members are unchanged, by {@link System#nanoTime()}. */
+	long membersSince() {
+		return this.history.get(0).since();
 	}
 
 	public GatewayRing ring() {
-		return this.topology.ring;
+		return this.topology.ring();
 	}
 
-	long revision() {
-		return this.topology.revision;
-	}
-
-	/** A ring with its continuum and its revision in the store, replaced as a whole. */
-	private record Topology(GatewayRing ring, @Nullable Continuum continuum, long revision) {
-
+	Topology topology() {
+		return this.topology;
 	}
 
 }

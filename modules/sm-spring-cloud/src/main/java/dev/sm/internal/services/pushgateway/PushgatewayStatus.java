@@ -35,11 +35,11 @@ public record PushgatewayStatus(boolean cleaning, List<Gateway> gateways, int du
 		/** It receives pushes. */
 		MEMBER,
 
-		/** It was active, and the cleanup still checks it. */
-		LEAVING,
+		/** It responds, and is about to join or is being retired. */
+		INACTIVE,
 
-		/** It is known, but not active yet. */
-		WAITING;
+		/** It does not respond. */
+		AWAY;
 
 		@JsonValue
 		@Override

@@ -89,14 +89,12 @@ final class RingStore {
 		this.loaded = true;
 	}
 
-	/** Replaces the set if it has not changed since this instance read it. */
-	void replace(GatewayRing ring) {
+	/** Replaces a ring, unless the store has another one by now. */
+	void replace(Topology current, GatewayRing ring) {
 		BlockingStore store = BlockingStore.of(this.store, TIMEOUT, (reason,
 				cause) -> new CoordinationException("could not write the list of Pushgateways: " + reason, cause));
-		store.commit(Transaction.builder()
-			.ifUnchanged(this.key, this.router.revision())
-			.put(this.key, ring.encode())
-			.build());
+		store.commit(
+				Transaction.builder().ifUnchanged(this.key, current.revision()).put(this.key, ring.encode()).build());
 		updateRouter(store.get(this.key));
 	}
 

@@ -5,7 +5,8 @@
  * Begin with {@code PushgatewayHandler}, which forwards a push to the gateway that {@code
  * PushgatewayRouter} selects. When gateways come or go, groups move and leave copies
  * behind, which Prometheus would go on scraping. {@code PushgatewayRingManager} decides
- * which gateways are active, and removes those copies.
+ * which gateways are active, and {@code CleanUp} deletes the older copies. {@code
+ * GroupMover} takes a group's metrics along before a POST adds to them.
  */
 @NullMarked
 package dev.sm.internal.services.pushgateway;

@@ -27,6 +27,8 @@ class KnownGatewaysTests {
 		KnownGateways known = new KnownGateways("gateways", List.of("a:1", "b:1"), List.of(), () -> this.inMaintenance);
 		this.inMaintenance.add("a:1");
 		Awaitility.await().ignoreExceptions().until(() -> known.get().keySet().equals(Set.of("b:1")));
+		assertThat(known.isExpected("a:1")).isTrue();
+		assertThat(known.isExpected("c:1")).isFalse();
 		this.inMaintenance.add("b:1");
 		assertThat(known.get()).containsOnlyKeys("a:1", "b:1");
 	}

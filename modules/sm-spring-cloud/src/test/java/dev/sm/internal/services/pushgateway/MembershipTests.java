@@ -1,5 +1,7 @@
 package dev.sm.internal.services.pushgateway;
 
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -8,69 +10,98 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+/** Gateways have one letter each, and a ring is its members, inactive and away ones. */
 class MembershipTests {
-
-	private static final GatewayRing AB = GatewayRing.of(Map.of("a:1", 100, "b:1", 100), Set.of());
 
 	private final Membership membership = new Membership();
 
 	@Test
-	void aDeadMemberLeavesEvenIfDiscoveryKnowsNoGateway() {
-		this.membership.probed(Map.of("a", true, "b", false));
-		this.membership.probed(Map.of("a", true, "b", false));
-		assertThat(this.membership.next(GatewayRing.of(Map.of("a", 100, "b", 100), Set.of()), Map.of(), Set.of()))
-			.isEqualTo(GatewayRing.of(Map.of("a", 100), Set.of("b")));
+	void aCandidateJoinsOnlyAfterACleanupHasListedIt() {
+		probe(1, "ab", "c");
+		assertThat(next(ring("a", "", ""), "abc")).isEqualTo(ring("a", "b", "c"));
+		assertThat(next(ring("a", "b", "c"), "abc", cleaned("a", ""), true)).isEqualTo(ring("a", "b", "c"));
+		assertThat(next(ring("a", "b", "c"), "abc", cleaned("ab", "b"), false)).isEqualTo(ring("ab", "", "c"));
 	}
 
 	@Test
-	void takesWhoAnswersAndIsClean() {
-		this.membership.probed(Map.of("a:1", true, "b:1", true, "c:1", false));
-		GatewayRing ring = this.membership.next(GatewayRing.EMPTY, Map.of("a:1", 100, "b:1", 50, "c:1", 100),
-				Set.of("b:1", "c:1"));
-		assertThat(ring).isEqualTo(GatewayRing.of(Map.of("b:1", 50), Set.of()));
+	void withoutALiveMemberCandidatesDoNotWaitLongForTheCleanup() {
+		probe(2, "b", "a");
+		assertThat(next(ring("a", "b", ""), "ab")).isEqualTo(ring("a", "b", ""));
+		assertThat(next(ring("a", "b", ""), "ab", Inventory.NONE, true)).isEqualTo(ring("b", "", "a"));
 	}
 
 	@Test
 	void oneProbeThatFailsIsForgiven() {
-		Map<String, Integer> known = Map.of("a:1", 100, "b:1", 100);
-		this.membership.probed(Map.of("a:1", true, "b:1", true));
-		this.membership.probed(Map.of("a:1", true, "b:1", false));
-		assertThat(this.membership.next(AB, known, Set.of())).isEqualTo(AB);
-		this.membership.probed(Map.of("a:1", true, "b:1", false));
-		assertThat(this.membership.next(AB, known, Set.of()))
-			.isEqualTo(GatewayRing.of(Map.of("a:1", 100), Set.of("b:1")));
+		probe(1, "a", "bcd");
+		assertThat(next(ring("ab", "c", "d"), "ab")).isEqualTo(ring("ab", "c", "d"));
+		probe(1, "a", "bcd");
+		assertThat(next(ring("ab", "c", "d"), "ab")).isEqualTo(ring("a", "", "bcd"));
 	}
 
 	@Test
-	void lastGatewaysStayInTheRing() {
-		this.membership.probed(Map.of("a:1", false, "b:1", false));
-		this.membership.probed(Map.of("a:1", false, "b:1", false));
-		assertThat(this.membership.next(AB, Map.of("a:1", 100, "b:1", 100), Set.of())).isEqualTo(AB);
+	void aDeadMemberLeavesEvenIfDiscoveryKnowsNoGateway() {
+		probe(2, "a", "b");
+		assertThat(next(ring("ab", "", ""), "")).isEqualTo(ring("a", "", "b"));
 	}
 
 	@Test
-	void whoIsKnownNoLongerLeaves() {
-		this.membership.probed(Map.of("a:1", true, "b:1", true));
-		assertThat(this.membership.next(AB, Map.of("a:1", 100), Set.of()))
-			.isEqualTo(GatewayRing.of(Map.of("a:1", 100), Set.of("b:1")));
+	void theLastGatewaysStayInTheRing() {
+		probe(2, "", "ab");
+		assertThat(next(ring("ab", "", ""), "ab")).isEqualTo(ring("ab", "", ""));
+		assertThat(ring("ab", "", "").without("a").without("b")).isEqualTo(ring("b", "", "a"));
 	}
 
 	@Test
-	void whoLeftAndDoesNotAnswerIsForgotten() {
-		GatewayRing left = GatewayRing.of(Map.of("a:1", 100), Set.of("b:1"));
-		for (int i = 0; i < 100; i++) {
-			this.membership.probed(Map.of("a:1", true, "b:1", false));
-		}
-		assertThat(this.membership.next(left, Map.of("a:1", 100), Set.of()))
-			.isEqualTo(GatewayRing.of(Map.of("a:1", 100), Set.of()));
+	void aRetiredGatewayStaysUntilItIsFoundEmptyAfterItsLastPush() {
+		probe(1, "ab", "");
+		assertThat(next(ring("ab", "", ""), "a", cleaned("ab", "b"), false)).isEqualTo(ring("a", "b", ""));
+		assertThat(next(ring("a", "b", ""), "a", cleaned("ab", ""), false)).isEqualTo(ring("a", "b", ""));
+		assertThat(next(ring("a", "b", ""), "a", cleaned("ab", "b"), false)).isEqualTo(ring("a", "", ""));
 	}
 
 	@Test
-	void ringIsReadAsItWasWritten() {
-		GatewayRing ring = GatewayRing.of(Map.of("a:1", 100, "[::1]:9091", 0), Set.of("b:1"));
+	void aSilentGatewayIsForgottenOnlyIfNobodyExpectsItBack() {
+		probe(100, "a", "bc");
+		assertThat(next(ring("a", "", "bc"), "ab")).isEqualTo(ring("a", "", "b"));
+	}
+
+	@Test
+	void aRingIsReadAsItWasWritten() {
+		GatewayRing ring = GatewayRing.of(Map.of("a:1", 100, "[::1]:9091", 0), Set.of("b:1"), Set.of("c:1"));
 		assertThat(GatewayRing.decode(ring.encode())).isEqualTo(ring);
+		assertThat(GatewayRing.decode("pushgateway-ring 1\nmember a 100\nleaving b")).isEqualTo(ring("a", "b", ""));
 		assertThatIllegalArgumentException().isThrownBy(() -> GatewayRing.decode("something"));
 		assertThatIllegalArgumentException().isThrownBy(() -> GatewayRing.decode("pushgateway-ring 1\nmember a:1"));
+	}
+
+	private void probe(int times, String healthy, String failing) {
+		Map<String, Boolean> results = new HashMap<>();
+		nodes(healthy + failing).forEach((node) -> results.put(node, healthy.contains(node)));
+		for (int i = 0; i < times; i++) {
+			this.membership.probed(results);
+		}
+	}
+
+	private GatewayRing next(GatewayRing ring, String known) {
+		return next(ring, known, Inventory.NONE, false);
+	}
+
+	private GatewayRing next(GatewayRing ring, String known, Inventory cleaned, boolean overdue) {
+		return this.membership.next(ring, ring(known, "", "").members(), known::contains, cleaned, overdue);
+	}
+
+	private static Inventory cleaned(String listed, String empty) {
+		return new Inventory(nodes(listed), nodes(empty), List.of(), List.of(), 0);
+	}
+
+	private static GatewayRing ring(String members, String inactive, String away) {
+		Map<String, Integer> weights = new HashMap<>();
+		nodes(members).forEach((node) -> weights.put(node, 100));
+		return GatewayRing.of(weights, nodes(inactive), nodes(away));
+	}
+
+	private static Set<String> nodes(String letters) {
+		return letters.isEmpty() ? Set.of() : Set.of(letters.split(""));
 	}
 
 }

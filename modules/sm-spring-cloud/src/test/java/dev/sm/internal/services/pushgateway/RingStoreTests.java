@@ -44,7 +44,7 @@ class RingStoreTests {
 
 	@BeforeEach
 	void storeARing() {
-		this.rings.replace(ring("first"));
+		this.rings.replace(this.router.topology(), ring("first"));
 	}
 
 	@AfterEach
@@ -56,10 +56,10 @@ class RingStoreTests {
 	void aLostRingStaysInUseAndCanBeReplaced() {
 		this.stored = null;
 		this.rings.refresh();
-		await().until(() -> this.router.revision() == 0);
+		await().until(() -> this.router.topology().revision() == 0);
 		assertThat(this.rings.isLost()).isTrue();
 		assertThat(this.router.ring()).isEqualTo(ring("first"));
-		this.rings.replace(ring("next"));
+		this.rings.replace(this.router.topology(), ring("next"));
 		assertThat(this.router.ring()).isEqualTo(ring("next"));
 		assertThat(this.rings.isLost()).isFalse();
 	}
@@ -67,15 +67,23 @@ class RingStoreTests {
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1 })
 	void anotherRingIsFollowedAtTheSameOrALowerRevision(int revisionsBack) {
-		this.stored = new Entry(KEY, ring("other").encode(), this.router.revision() - revisionsBack, null);
+		this.stored = new Entry(KEY, ring("other").encode(), this.router.topology().revision() - revisionsBack, null);
 		this.rings.refresh();
 		await().until(() -> this.router.ring().equals(ring("other")));
-		this.rings.replace(ring("next"));
+		this.rings.replace(this.router.topology(), ring("next"));
+		assertThat(this.router.ring()).isEqualTo(ring("next"));
+	}
+
+	@Test
+	void aRingThatWasDerivedFromAReplacedOneIsNotStored() {
+		Topology first = this.router.topology();
+		this.rings.replace(first, ring("next"));
+		this.rings.replace(first, ring("late"));
 		assertThat(this.router.ring()).isEqualTo(ring("next"));
 	}
 
 	private static GatewayRing ring(String member) {
-		return GatewayRing.of(Map.of(member, 100), Set.of());
+		return GatewayRing.of(Map.of(member, 100), Set.of(), Set.of());
 	}
 
 	private CoordinationStore storeThatAnswersAtOnce() {

@@ -19,7 +19,7 @@ class TakeOverTests {
 			(weights) -> Continuum.of(new ContinuumSpec("dynamic-sharding", weights, null, null)));
 
 	TakeOverTests() {
-		this.router.use(GatewayRing.of(Map.of("1.1.1.1:9091", 100, "1.1.1.2:9091", 100), Set.of()), 1);
+		this.router.use(GatewayRing.of(Map.of("1.1.1.1:9091", 100, "1.1.1.2:9091", 100), Set.of(), Set.of()), 1);
 	}
 
 	@Test
@@ -41,7 +41,7 @@ class TakeOverTests {
 	}
 
 	private String node(String path) {
-		return this.router.nodeFor(GroupKey.parse(path)).orElseThrow();
+		return this.router.nodesFor(GroupKey.parse(path), 1).get(0);
 	}
 
 }

@@ -1,0 +1,101 @@
+package dev.sm.internal.services.pushgateway;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves a group to its gateway before a POST is forwarded. A POST replaces only the
+ * metrics that it names, so the others would stay behind in an older copy, which the
+ * cleanup deletes. The move is part of the request, because one in the background could
+ * undo the client's next PUT or DELETE.
+ * <p>
+ * A gateway can only list all its groups. So the last inventory is kept, and only a group
+ * that was misplaced then, or whose gateway has changed since, waits for a new one.
+ * Thread-safe.
+ */
+public final class GroupMover {
+
+	private final PushgatewayRouter router;
+
+	private final HttpGateways gateways;
+
+	private final Duration settleTime;
+
+	private final Duration timeout;
+
+	private volatile @Nullable Survey last;
+
+	private CompletableFuture<?> running = CompletableFuture.completedFuture(true);
+
+	/**
+	 * Creates a mover.
+	 * @param settleTime how long other proxies may go on using a former ring
+	 * @param timeout how long a request waits for an inventory
+	 */
+	public GroupMover(PushgatewayRouter router, HttpGateways gateways, Duration settleTime, Duration timeout) {
+		this.router = router;
+		this.gateways = gateways;
+		this.settleTime = settleTime;
+		this.timeout = timeout;
+	}
+
+	/**
+	 * Returns when no other gateway has a later copy of the group than its own.
+	 * @throws ExecutionException if a gateway has failed to list its groups
+	 * @throws TimeoutException if the lists have not arrived in time
+	 */
+	void moveIfMisplaced(GroupKey key) throws InterruptedException, ExecutionException, TimeoutException {
+		long arrivedAt = System.nanoTime();
+		for (Survey survey = this.last; survey == null || mayBeMisplaced(key, survey); survey = this.last) {
+			// An earlier survey may have a copy that a PUT or DELETE has outdated since.
+			if (survey != null && survey.startedAt - arrivedAt >= 0 && !survey.topology.replaced().isDone()) {
+				move(key, survey);
+				return;
+			}
+			startOrJoinSurvey().get(arrivedAt + this.timeout.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+		}
+	}
+
+	private boolean mayBeMisplaced(GroupKey key, Survey survey) {
+		return survey.misplaced.containsKey(key)
+				|| this.router.hasMovedSince(key, survey.startedAt - this.settleTime.toNanos());
+	}
+
+	private synchronized CompletableFuture<?> startOrJoinSurvey() {
+		if (this.running.isDone()) {
+			long startedAt = System.nanoTime();
+			Topology topology = this.router.topology();
+			this.running = this.gateways.inventory(topology, true).thenAccept((inventory) -> {
+				if (!topology.replaced().isDone()) {
+					Map<GroupKey, GroupCopy> misplaced = new ConcurrentHashMap<>();
+					inventory.misplaced().forEach((copy) -> misplaced.put(copy.key(), copy));
+					this.last = new Survey(topology, startedAt, misplaced);
+				}
+			});
+		}
+		return this.running;
+	}
+
+	/** The map makes another POST to the same group wait until the move is over. */
+	private void move(GroupKey key, Survey survey) {
+		survey.misplaced.computeIfPresent(key, (same, copy) -> {
+			this.gateways.put(Objects.requireNonNull(survey.topology.nodeFor(key)), copy);
+			this.gateways.delete(copy.node(), key);
+			return null;
+		});
+	}
+
+	/** The misplaced groups of an inventory that have not been moved yet. */
+	private record Survey(Topology topology, long startedAt, Map<GroupKey, GroupCopy> misplaced) {
+
+	}
+
+}

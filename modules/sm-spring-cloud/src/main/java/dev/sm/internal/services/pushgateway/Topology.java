@@ -1,0 +1,28 @@
+package dev.sm.internal.services.pushgateway;
+
+import java.util.concurrent.CompletableFuture;
+
+import dev.sm.continuum.Continuum;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A ring as this proxy uses it.
+ *
+ * @param continuum {@code null} if the ring has no members
+ * @param revision the revision of the ring in the store
+ * @param since when this proxy began to use it, by {@link System#nanoTime()}
+ * @param replaced completes when this proxy uses the next one
+ */
+record Topology(GatewayRing ring, @Nullable Continuum continuum, long revision, long since,
+		CompletableFuture<Boolean> replaced) {
+
+	@Nullable String nodeFor(GroupKey key) {
+		return (this.continuum != null) ? this.continuum.nodeFor(key.canonical()) : null;
+	}
+
+	/** Whether a gateway receives the pushes of a group. */
+	boolean places(GroupKey key, String node) {
+		return node.equals(nodeFor(key));
+	}
+
+}
