@@ -6,6 +6,5 @@ sm:
       search:
         key: header:X-Tenant
         continuum: weighted
-        max-load: 1.25           # at most 1.25 times the average of requests in flight
         retries: 2
         keep-instances: 5m

@@ -21,9 +21,6 @@ public record LoadBalancerProperties(@DefaultValue Map<String, Service> services
 
 	private static void checkRouted(String prefix, Service service) {
 		PropertyChecks.notNegative(prefix + "keep-instances", service.keepInstances());
-		Double maxLoad = service.maxLoad();
-		PropertyChecks.require(maxLoad == null || (maxLoad > 1 && maxLoad <= 1000), prefix + "max-load", maxLoad,
-				"more than 1 and at most 1000");
 		PropertyChecks.between(prefix + "retries", service.retries(), 0, 10);
 	}
 
@@ -37,16 +34,14 @@ public record LoadBalancerProperties(@DefaultValue Map<String, Service> services
 	 * instances.
 	 * @param keepInstances Time to keep using the last known instances when service
 	 * discovery returns none.
-	 * @param maxLoad Maximum in-flight requests of an instance, relative to the average.
-	 * Must be greater than 1. Unlimited by default.
-	 * @param retries Maximum number of other instances to try when a request fails, from
-	 * 0 to 10.
+	 * @param retries Maximum number of other instances to try when a request of a
+	 * RestClient or RestTemplate fails, from 0 to 10.
 	 * @param zoneAffinity Whether to prefer instances in this instance's zone
 	 * (sm.participant.zone).
 	 */
 	public record Service(@DefaultValue("path") String key, @Nullable String canonical,
 			@DefaultValue("weighted") String continuum, @DefaultValue("1m") Duration keepInstances,
-			@Nullable Double maxLoad, @DefaultValue("1") int retries, @DefaultValue("false") boolean zoneAffinity) {
+			@DefaultValue("1") int retries, @DefaultValue("false") boolean zoneAffinity) {
 
 	}
 

@@ -4,7 +4,6 @@ import java.util.Map;
 import java.util.Objects;
 
 import dev.sm.autoconfigure.properties.LoadBalancerProperties;
-import dev.sm.internal.loadbalancer.InFlightRequests;
 import dev.sm.internal.loadbalancer.InstanceHealth;
 import dev.sm.internal.loadbalancer.KeyedLoadBalancer;
 
@@ -34,17 +33,12 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 class KeyedLoadBalancerConfiguration {
 
 	@Bean
-	InFlightRequests smInFlight() {
-		return new InFlightRequests();
-	}
-
-	@Bean
 	ReactorLoadBalancer<ServiceInstance> reactorServiceInstanceLoadBalancer(KeyedServices services,
 			Environment environment, ObjectProvider<ServiceInstanceListSupplier> suppliers,
-			ObjectProvider<InstanceHealth> health, InFlightRequests inFlight) {
+			ObjectProvider<InstanceHealth> health) {
 		String name = environment.getRequiredProperty(LoadBalancerClientFactory.PROPERTY_NAME);
 		return new KeyedLoadBalancer(Objects.requireNonNull(services.byName().get(name)), suppliers,
-				health.getIfAvailable(() -> (instance) -> true), inFlight, System::nanoTime);
+				health.getIfAvailable(() -> (instance) -> true), System::nanoTime);
 	}
 
 	/**

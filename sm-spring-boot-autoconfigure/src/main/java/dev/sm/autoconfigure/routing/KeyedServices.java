@@ -33,7 +33,7 @@ final class KeyedServices {
 			String zone = service.zoneAffinity() ? properties.participant().zone() : "";
 			RequestKey key = canonical(parseKey(prefix + "key", service.key()), canonicalizer);
 			this.services.put(name, new KeyedService(name, key, service.continuum(), known::create,
-					service.keepInstances(), service.maxLoad(), service.retries(), zone));
+					service.keepInstances(), service.retries(), zone));
 		});
 	}
 

@@ -70,8 +70,8 @@ public final class SmLoadBalancerAutoConfiguration {
 	@ConditionalOnBean({ LoadBalancerInterceptor.class, LoadBalancerClient.class })
 	@ConditionalOnMissingBean
 	NextNodeInterceptor smNextNodeInterceptor(KeyedServices services, LoadBalancerClient loadBalancer,
-			LoadBalancerRequestFactory requests, LoadBalancerInterceptor others) {
-		return new NextNodeInterceptor(services.byName(), loadBalancer, requests, others);
+			LoadBalancerRequestFactory requests, LoadBalancerClientFactory settings, LoadBalancerInterceptor others) {
+		return new NextNodeInterceptor(services.byName(), loadBalancer, requests, settings, others);
 	}
 
 }

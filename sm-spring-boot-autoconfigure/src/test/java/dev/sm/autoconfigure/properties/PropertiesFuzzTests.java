@@ -43,9 +43,8 @@ public class PropertiesFuzzTests {
 			POOL + "near-cache.max-entries", POOL + "near-cache.max-staleness", POOL + "migration.rate",
 			POOL + "load.deadline", POOL + "load.negative-ttl", POOL + "health.failures", POOL + "repair.ttl",
 			POOL + "nodes.n1.url", POOL + "nodes.n1.weight", POOL + "nodes.n1.index", POOL + "nodes.n1.label",
-			"sm.load-balancer.services.s.key", "sm.load-balancer.services.s.max-load",
-			"sm.load-balancer.services.s.retries", "sm.load-balancer.services.s.keep-instances", "sm.console.path",
-			"sm.console.operator-role");
+			"sm.load-balancer.services.s.key", "sm.load-balancer.services.s.retries",
+			"sm.load-balancer.services.s.keep-instances", "sm.console.path", "sm.console.operator-role");
 
 	/** One input in so many is bound as a whole. */
 	private static final int WHOLE = 64;

@@ -198,7 +198,7 @@ class SmPropertiesTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "max-load, 1", "max-load, 1001", "retries, -1", "retries, 11", "keep-instances, -1s" })
+	@CsvSource({ "retries, -1", "retries, 11", "keep-instances, -1s" })
 	void refusesRoutedServices(String name, String value) {
 		String key = "sm.load-balancer.services.s." + name;
 		assertThatExceptionOfType(BindException.class).isThrownBy(() -> bind(key, value))

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import com.sun.net.httpserver.HttpServer;
@@ -24,9 +25,12 @@ import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClient;
 import org.springframework.cloud.loadbalancer.config.BlockingLoadBalancerClientAutoConfiguration;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration;
+import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.http.HttpMethod;
@@ -138,6 +142,19 @@ class LoadBalancerTests {
 			});
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "items", "default" })
+	void springCloudsHintsAreKept(String hinted) throws IOException {
+		serve(3, 200);
+		this.runner.withUserConfiguration(WithHints.class)
+			.withPropertyValues("spring.cloud.loadbalancer.hint." + hinted + "=" + port(1))
+			.run((context) -> {
+				for (int item = 0; item < 20; item++) {
+					assertThat(get(client(context), "http://items/items/" + item)).isEqualTo(port(1));
+				}
+			});
+	}
+
 	@Test
 	void otherServicesAreLeftAlone() throws IOException {
 		serve(2, 200);
@@ -229,6 +246,21 @@ class LoadBalancerTests {
 
 	}
 
+	@Configuration(proxyBeanMethods = false)
+	@LoadBalancerClient(name = "items", configuration = Hints.class)
+	static class WithHints {
+
+	}
+
+	static class Hints {
+
+		@Bean
+		ServiceInstanceListSupplier instances(ConfigurableApplicationContext context) {
+			return ServiceInstanceListSupplier.builder().withBlockingDiscoveryClient().withHints().build(context);
+		}
+
+	}
+
 	/** Names that differ in case only mean the same. */
 	static class LowerCase implements KeyCanonicalizer {
 
@@ -257,8 +289,8 @@ class LoadBalancerTests {
 		@Override
 		public List<ServiceInstance> getInstances(String service) {
 			List<ServiceInstance> instances = new ArrayList<>();
-			this.ports
-				.forEach((port) -> instances.add(new DefaultServiceInstance(null, service, "127.0.0.1", port, false)));
+			this.ports.forEach((port) -> instances.add(new DefaultServiceInstance(null, service, "127.0.0.1", port,
+					false, Map.of("hint", port.toString()))));
 			return instances;
 		}
 

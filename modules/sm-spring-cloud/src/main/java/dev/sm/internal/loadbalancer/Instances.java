@@ -134,38 +134,12 @@ final class Instances {
 		return later.isEmpty() ? candidates.get(0) : later.get(0);
 	}
 
-	/**
-	 * Returns the first instance whose requests in flight are below a bound, as in
-	 * "Consistent Hashing with Bounded Loads" (Mirrokni, Thorup, Zadimoghaddam, 2017).
-	 * @param maxLoad the maximum load of an instance relative to the average, more than 1
-	 */
-	ServiceInstance below(String key, double maxLoad, InFlightRequests inFlight) {
-		List<ServiceInstance> candidates = candidates(key, size());
-		int total = inFlight.total() + 1;
-		for (ServiceInstance candidate : candidates) {
-			String node = node(candidate);
-			if (inFlight.of(node) + 1 <= Math.ceil(maxLoad * total * share(node))) {
-				return candidate;
-			}
-		}
-		return candidates.get(0);
-	}
-
 	List<ServiceInstance> all() {
 		return List.copyOf(this.byNode.values());
 	}
 
 	private int size() {
 		return this.byNode.size();
-	}
-
-	/**
-	 * Returns the share of all keys that an instance should have.
-	 * @return its share of the total weight, from 0 to 1
-	 */
-	private double share(String node) {
-		long total = this.weights.values().stream().mapToLong(Integer::longValue).sum();
-		return this.weights.getOrDefault(node, 0) / (double) total;
 	}
 
 }

@@ -1,7 +1,9 @@
 package dev.sm.internal.loadbalancer;
 
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -17,6 +19,7 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.DefaultResponse;
 import org.springframework.cloud.client.loadbalancer.EmptyResponse;
 import org.springframework.cloud.client.loadbalancer.Request;
+import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.client.loadbalancer.Response;
 import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
@@ -39,11 +42,18 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 
 	private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
 
+	/**
+	 * The attributes in which Spring Cloud Gateway, for WebFlux and for MVC, leaves the
+	 * target of a request's last attempt. The gateways are optional, so their constants
+	 * cannot be used.
+	 */
+	private static final String WEBFLUX_GATEWAY_RESPONSE = "org.springframework.cloud.gateway.support.ServerWebExchangeUtils.gatewayLoadBalancerResponse";
+
+	private static final String MVC_GATEWAY_URL = "GatewayServerMvc.gatewayRequestUrl";
+
 	private final KeyedService service;
 
 	private final ObjectProvider<ServiceInstanceListSupplier> suppliers;
-
-	private final InFlightRequests inFlight;
 
 	private final LongSupplier clock;
 
@@ -57,14 +67,12 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 	/**
 	 * Creates a load balancer.
 	 * @param health decides which instances are healthy
-	 * @param inFlight counts the requests in flight, to limit the load
 	 * @param clock the monotonic time in nanoseconds
 	 */
 	public KeyedLoadBalancer(KeyedService service, ObjectProvider<ServiceInstanceListSupplier> suppliers,
-			InstanceHealth health, InFlightRequests inFlight, LongSupplier clock) {
+			InstanceHealth health, LongSupplier clock) {
 		this.service = service;
 		this.suppliers = suppliers;
-		this.inFlight = inFlight;
 		this.clock = clock;
 		this.last = new LastInstances(service, health);
 	}
@@ -113,26 +121,36 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 			return new EmptyResponse();
 		}
 		Object context = request.getContext();
-		String key = (context instanceof RequestDataContext data && data.getClientRequest() != null)
-				? this.service.key().of(new SentRequest(data.getClientRequest())) : null;
-		if (key == null) {
+		RequestData data = (context instanceof RequestDataContext known) ? known.getClientRequest() : null;
+		String key = (data != null) ? this.service.key().of(new SentRequest(data)) : null;
+		if (data == null || key == null) {
 			List<ServiceInstance> all = instances.all();
 			return new DefaultResponse(all.get(Math.floorMod(this.turn.getAndIncrement(), all.size())));
 		}
 		ServiceInstance previous = (context instanceof RetryableRequestContext retry)
-				? retry.getPreviousServiceInstance() : null;
-		return new DefaultResponse(choose(instances, key, previous));
+				? retry.getPreviousServiceInstance() : triedByGateway(data.getAttributes(), instances);
+		return new DefaultResponse(
+				(previous != null) ? instances.after(key, previous) : instances.candidates(key, 1).get(0));
 	}
 
-	private ServiceInstance choose(Instances instances, String key, @Nullable ServiceInstance previous) {
-		if (previous != null) {
-			return instances.after(key, previous);
+	/**
+	 * Returns the instance that a gateway's Retry filter has tried last. Without it, each
+	 * retry would go to the instance of the key again.
+	 */
+	private static @Nullable ServiceInstance triedByGateway(@Nullable Map<String, Object> attributes,
+			Instances instances) {
+		if (attributes == null) {
+			return null;
 		}
-		Double maxLoad = this.service.maxLoad();
-		if (maxLoad == null) {
-			return instances.candidates(key, 1).get(0);
+		if (attributes.get(MVC_GATEWAY_URL) instanceof URI url) {
+			return instances.all()
+				.stream()
+				.filter((instance) -> instance.getPort() == url.getPort() && instance.getHost().equals(url.getHost()))
+				.findFirst()
+				.orElse(null);
 		}
-		return instances.below(key, maxLoad, this.inFlight);
+		return (attributes.get(WEBFLUX_GATEWAY_RESPONSE) instanceof Response<?> last)
+				? (ServiceInstance) last.getServer() : null;
 	}
 
 }

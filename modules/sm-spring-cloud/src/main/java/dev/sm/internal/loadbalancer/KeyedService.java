@@ -5,7 +5,6 @@ import java.util.function.Function;
 
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumSpec;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Settings of a discovered service whose requests are routed by key. Immutable.
@@ -14,13 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param algorithm the name of the continuum algorithm
  * @param keepInstances how long the last instances are used if discovery returns none: 0
  * or more
- * @param maxLoad the maximum number of requests in flight of an instance relative to the
- * average, more than 1, or {@code null} for no limit
  * @param retries the maximum number of further instances that a failed request is sent
  * to: 0 or more
  * @param zone the preferred zone, or {@code ""} for none
  */
 public record KeyedService(String name, RequestKey key, String algorithm, Function<ContinuumSpec, Continuum> continuum,
-		Duration keepInstances, @Nullable Double maxLoad, int retries, String zone) {
+		Duration keepInstances, int retries, String zone) {
 
 }

@@ -16,6 +16,7 @@ import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerRequestFactory;
 import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
+import org.springframework.cloud.client.loadbalancer.reactive.ReactiveLoadBalancer;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpRequest;
 import org.springframework.http.client.ClientHttpRequestExecution;
@@ -50,13 +51,17 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 
 	private final LoadBalancerRequestFactory requests;
 
+	private final ReactiveLoadBalancer.Factory<ServiceInstance> settings;
+
 	private final BlockingLoadBalancerInterceptor others;
 
 	public NextNodeInterceptor(Map<String, KeyedService> services, LoadBalancerClient loadBalancer,
-			LoadBalancerRequestFactory requests, BlockingLoadBalancerInterceptor others) {
+			LoadBalancerRequestFactory requests, ReactiveLoadBalancer.Factory<ServiceInstance> settings,
+			BlockingLoadBalancerInterceptor others) {
 		this.services = services;
 		this.loadBalancer = loadBalancer;
 		this.requests = requests;
+		this.settings = settings;
 		this.others = others;
 	}
 
@@ -107,9 +112,10 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 
 	private ServiceInstance choose(KeyedService service, HttpRequest request, @Nullable ServiceInstance failed)
 			throws IOException {
-		RequestData data = new RequestData(request);
+		Map<String, String> hints = this.settings.getProperties(service.name()).getHint();
+		String hint = hints.getOrDefault(service.name(), hints.getOrDefault("default", "default"));
 		ServiceInstance instance = this.loadBalancer.choose(service.name(),
-				new DefaultRequest<>(new RetryableRequestContext(failed, data)));
+				new DefaultRequest<>(new RetryableRequestContext(failed, new RequestData(request), hint)));
 		if (instance == null) {
 			throw new IOException("service '" + service.name() + "' has no instances");
 		}

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 import dev.sm.continuum.Continuum;
 import dev.sm.internal.loadbalancer.RequestKey;
@@ -21,13 +22,14 @@ import reactor.core.scheduler.Schedulers;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
-import org.springframework.cloud.client.loadbalancer.CompletionContext;
 import org.springframework.cloud.client.loadbalancer.DefaultRequest;
+import org.springframework.cloud.client.loadbalancer.DefaultResponse;
 import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.client.loadbalancer.Response;
 import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
+import org.springframework.cloud.gateway.server.mvc.common.MvcUtils;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
@@ -42,11 +44,9 @@ class KeyedLoadBalancerTests {
 
 	private final Discovery discovery = new Discovery();
 
-	private final InFlightRequests inFlight = new InFlightRequests();
-
 	private final AtomicLong now = new AtomicLong();
 
-	private KeyedLoadBalancer balancer = balancer(null, "");
+	private KeyedLoadBalancer balancer = balancer("");
 
 	private Schedulers.Snapshot schedulers;
 
@@ -158,7 +158,7 @@ class KeyedLoadBalancerTests {
 
 	@Test
 	void instancesOfTheOwnZoneGoFirstIfThatIsAsked() {
-		this.balancer = balancer(null, "z2");
+		this.balancer = balancer("z2");
 		this.discovery.add("a", Map.of("zone", "z1"));
 		this.discovery.add("c", Map.of("zone", "z2"));
 		assertThat(placed(20).values()).containsOnly("c");
@@ -167,31 +167,28 @@ class KeyedLoadBalancerTests {
 	}
 
 	@Test
-	void noInstanceHasMoreThanTheBoundOfRequestsInFlight() {
-		this.balancer = balancer(1.25, "");
-		this.discovery.instances("a", "b", "c", "d");
-		Map<String, Integer> counts = new HashMap<>();
-		for (int request = 0; request < 100; request++) {
-			Response<ServiceInstance> chosen = choose(request("hot", null));
-			this.inFlight.onStartRequest(new DefaultRequest<>(), chosen);
-			counts.merge(chosen.getServer().getHost(), 1, Integer::sum);
-		}
-		assertThat(counts.values()).allMatch((count) -> count <= Math.ceil(1.25 * 100 / 4));
-		assertThat(counts.values().stream().mapToInt(Integer::intValue).sum()).isEqualTo(100);
+	void aRetryOfTheMvcGatewayGoesToAnotherInstance() {
+		retriesOfAGatewayVisitAllInstances(MvcUtils.GATEWAY_REQUEST_URL_ATTR,
+				(tried) -> tried.getUri().resolve("/items"));
 	}
 
 	@Test
-	void whatIsDoneIsInFlightNoLonger() {
-		this.balancer = balancer(1.25, "");
-		this.discovery.instances("a", "b");
-		String preferred = choose(request("hot", null)).getServer().getHost();
-		for (int request = 0; request < 50; request++) {
-			Response<ServiceInstance> chosen = choose(request("hot", null));
-			assertThat(chosen.getServer().getHost()).isEqualTo(preferred);
-			this.inFlight.onStartRequest(new DefaultRequest<>(), chosen);
-			this.inFlight.onComplete(new CompletionContext<>(CompletionContext.Status.FAILED,
-					new IllegalStateException(), new DefaultRequest<>(), chosen));
+	void aRetryOfTheWebFluxGatewayGoesToAnotherInstance() {
+		retriesOfAGatewayVisitAllInstances(
+				"org.springframework.cloud.gateway.support.ServerWebExchangeUtils.gatewayLoadBalancerResponse",
+				DefaultResponse::new);
+	}
+
+	private void retriesOfAGatewayVisitAllInstances(String attribute, Function<ServiceInstance, Object> value) {
+		this.discovery.instances("a", "b", "c");
+		RequestDataContext context = (RequestDataContext) request("key", null).getContext();
+		List<String> hosts = new ArrayList<>();
+		for (int attempt = 0; attempt < 3; attempt++) {
+			ServiceInstance tried = choose(new DefaultRequest<>(context)).getServer();
+			context.getClientRequest().getAttributes().put(attribute, value.apply(tried));
+			hosts.add(tried.getHost());
 		}
+		assertThat(hosts).containsExactlyInAnyOrder("a", "b", "c");
 	}
 
 	@Test
@@ -225,12 +222,12 @@ class KeyedLoadBalancerTests {
 				(failed != null) ? new RetryableRequestContext(failed, data) : new RequestDataContext(data));
 	}
 
-	private KeyedLoadBalancer balancer(Double maxLoad, String zone) {
+	private KeyedLoadBalancer balancer(String zone) {
 		StaticListableBeanFactory beans = new StaticListableBeanFactory(Map.of("discovery", this.discovery));
 		KeyedService service = new KeyedService("service", RequestKey.parse("param:key"), "weighted", Continuum::of,
-				Duration.ofMinutes(1), maxLoad, 1, zone);
+				Duration.ofMinutes(1), 1, zone);
 		return new KeyedLoadBalancer(service, beans.getBeanProvider(ServiceInstanceListSupplier.class),
-				(instance) -> !"no".equals(instance.getMetadata().get("well")), this.inFlight, this.now::get);
+				(instance) -> !"no".equals(instance.getMetadata().get("well")), this.now::get);
 	}
 
 	/** Knows what a test tells it. */
