@@ -107,12 +107,12 @@ RAFT = "<bom> dev.sm:sm-raft"
          App("services/keys-and-leases coordination-stores reference/stores", "Outbox raft.yml", f"{SM} {RAFT} webmvc"))
 def store_raft(run, app, with_keys):
     run.certificate()
-    a = run.launch(with_keys, "--sm.coordination.raft.http.enabled=true")
+    a = run.launch(with_keys, "--sm.coordination.raft.http.enabled=true", "--sm.coordination.raft.http.token=secret")
     others = [run.launch(app, f"--sm.coordination.raft.address=127.0.0.1:{run.port(f'10.0.0.{i}:7400')}",
                          f"--sm.coordination.raft.data-dir=raft{i}") for i in (2, 3)]
     members = [each.ready() for each in (a, *others)]
-    eventually(lambda: a.http("/sm/kv/color", "red", method="PUT") is not None)
-    eventually(lambda: a.http("/sm/kv/color"), "red")
+    eventually(lambda: a.http("/sm/kv/color", "red", method="PUT", token="secret") is not None)
+    eventually(lambda: a.http("/sm/kv/color", token="secret"), "red")
     job_moves(*members)
 
 

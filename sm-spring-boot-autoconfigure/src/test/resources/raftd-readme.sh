@@ -8,6 +8,10 @@ folder=$(mktemp -d)
 trap 'rm -r "$folder"' EXIT
 cd "$folder"
 
+curl() {
+  command curl -H "Authorization: Bearer $TOKEN" "$@"
+}
+
 fail() {
   echo "FAILED: $1" >&2
   exit 1

@@ -115,8 +115,8 @@ public record CoordinationProperties(@Nullable CoordinationType type, @DefaultVa
 	 *
 	 * @param enabled Whether the web server offers the API at /sm/kv, /sm/lease and
 	 * /sm/raft.
-	 * @param token Bearer token that requests must have. Without a token, only requests
-	 * from this host are accepted.
+	 * @param token Bearer token that requests must have. Without it, all requests are
+	 * refused.
 	 */
 	public record Http(@DefaultValue("false") boolean enabled, @Nullable String token) {
 

@@ -1,5 +1,7 @@
 package dev.sm.autoconfigure.services;
 
+import java.time.Duration;
+
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.event.OperatorLog;
@@ -20,11 +22,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
-import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
-import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 import org.springframework.web.servlet.DispatcherServlet;
 
@@ -42,6 +42,8 @@ public final class SmRaftHttpAutoConfiguration {
 
 	private static final Logger logger = LoggerFactory.getLogger(SmRaftHttpAutoConfiguration.class);
 
+	private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(10);
+
 	/**
 	 * The application may put a prefix before the paths of its servlet or its
 	 * controllers.
@@ -56,7 +58,7 @@ public final class SmRaftHttpAutoConfiguration {
 
 	@Bean
 	KeyWatches smRaftKeyWatches(RaftCoordinationStore store) {
-		return new KeyWatches(store);
+		return new KeyWatches(store, HEARTBEAT_INTERVAL);
 	}
 
 	@Bean
@@ -76,29 +78,13 @@ public final class SmRaftHttpAutoConfiguration {
 	}
 
 	@Bean
-	RequestAccess smRaftAccess(SmProperties properties, Environment environment) {
+	RequestAccess smRaftAccess(SmProperties properties) {
 		String token = properties.coordination().raft().http().token();
-		boolean loopback = isDirect(environment);
 		if (!StringUtils.hasText(token)) {
-			logger.warn("The HTTP API of the Raft group accepts {}: 'sm.coordination.raft.http.token' is not set",
-					loopback ? "only programs on this host" : "no client, because requests may come through a proxy");
+			logger.warn("The HTTP API of the Raft group refuses all requests: set 'sm.coordination.raft.http.token'");
+			return new RequestAccess(null);
 		}
-		return new RequestAccess(StringUtils.hasText(token) ? token : null, loopback);
-	}
-
-	/**
-	 * Whether clients connect directly. Behind a proxy, a header has the address of the
-	 * client.
-	 */
-	private static boolean isDirect(Environment environment) {
-		String strategy = environment.getProperty("server.request.header.forwarded.strategy");
-		if (strategy == null) {
-			// the property's name before Spring Boot 4.2
-			strategy = environment.getProperty("server.forward-headers-strategy");
-		}
-		CloudPlatform platform = CloudPlatform.getActive(environment);
-		return (strategy != null) ? strategy.equalsIgnoreCase("none")
-				: platform == null || platform == CloudPlatform.NONE;
+		return new RequestAccess(token);
 	}
 
 }

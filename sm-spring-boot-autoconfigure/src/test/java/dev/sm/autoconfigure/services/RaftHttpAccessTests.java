@@ -255,11 +255,9 @@ class RaftHttpAccessTests {
 
 	}
 
-	@ParameterizedTest
-	@ValueSource(strings = { "server.request.header.forwarded.strategy", "server.forward-headers-strategy" })
-	void behindAProxyEvenThisHostNeedsAToken(String strategy) {
-		try (Server server = new Server(Boot.class, "sm.coordination.raft.http.token=", strategy + "=framework",
-				"server.request.header.forwarded.naming=x-forwarded")) {
+	@Test
+	void withoutATokenEvenThisHostIsRefused() {
+		try (Server server = new Server(Boot.class, "sm.coordination.raft.http.token=")) {
 			assertThat(server.ask("GET", "/sm/kv/hidden", null).status()).isEqualTo(403);
 		}
 	}

@@ -4,7 +4,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -87,7 +86,8 @@ class RaftHttpTests {
 			String... properties) {
 		List<String> all = new ArrayList<>(List.of("server.port=0", "server.address=127.0.0.1",
 				"spring.main.banner-mode=off", "spring.cloud.consul.enabled=false", "sm.participant.enabled=false",
-				"sm.coordination.raft.http.enabled=true", "sm.coordination.raft.data-dir=" + folder.resolve(name)));
+				"sm.coordination.raft.http.enabled=true", "sm.coordination.raft.http.token=s3cret",
+				"sm.coordination.raft.data-dir=" + folder.resolve(name)));
 		all.addAll(List.of(properties));
 		return new SpringApplicationBuilder(Application.class).properties(all.toArray(new String[0]))
 			.initializers((context) -> prepared.complete(null))
@@ -216,6 +216,7 @@ class RaftHttpTests {
 				host(1), host(2))
 			.redirectErrorStream(true);
 		script.environment().put("TTL", "4");
+		script.environment().put("TOKEN", "s3cret");
 		Process process = script.start();
 		String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 		assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
@@ -244,29 +245,9 @@ class RaftHttpTests {
 	}
 
 	@Test
-	void pagesAndProxiesAreNotThisHost() {
-		for (String header : List.of("Origin", "X-Forwarded-For", "X-Forwarded-Host", "X-Real-IP", "Forwarded",
-				"Via")) {
-			assertThat(send(request(0, "/sm/kv/none").header(header, "http://example.org").GET()).statusCode())
-				.isEqualTo(403);
-		}
-	}
-
-	@Test
-	void aProxyThatSaysNothingOfItselfIsKnownByItsProtocol() throws IOException {
-		String[] address = host(0).split(":");
-		try (Socket proxy = new Socket(address[0], Integer.parseInt(address[1]))) {
-			proxy.getOutputStream()
-				.write("GET /sm/kv/none HTTP/1.0\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-			assertThat(proxy.getInputStream().readAllBytes()).asString().startsWith("HTTP/1.1 403");
-		}
-	}
-
-	@Test
-	void tokenIsDemandedWhereItIsSetUnderWhateverPath() {
+	void tokenIsDemandedUnderWhateverPath() {
 		try (ConfigurableApplicationContext alone = start(new CompletableFuture<>(), "alone",
-				"sm.coordination.raft.http.token=s3cret", "spring.mvc.servlet.path=/api",
-				"sm.coordination.raft.address=localhost:" + Ports.free())) {
+				"spring.mvc.servlet.path=/api", "sm.coordination.raft.address=localhost:" + Ports.free())) {
 			String server = "http://127.0.0.1:" + ((WebServerApplicationContext) alone).getWebServer().getPort()
 					+ "/api";
 			HttpResponse<String> without = send(HttpRequest.newBuilder(URI.create(server + "/sm/kv/none")).GET());
@@ -290,7 +271,8 @@ class RaftHttpTests {
 	}
 
 	private static HttpRequest.Builder request(int member, String path) {
-		return HttpRequest.newBuilder(URI.create("http://" + host(member) + path));
+		return HttpRequest.newBuilder(URI.create("http://" + host(member) + path))
+			.header("Authorization", "Bearer s3cret");
 	}
 
 	private static HttpResponse<String> get(int member, String path) {

@@ -2,7 +2,6 @@ package dev.sm.docs.secured;
 
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.http.HttpMethod;
 import org.springframework.security.config.Customizer;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.core.userdetails.User;
@@ -20,21 +19,21 @@ class Access {
 	// tag::chain[]
 	@Bean
 	SecurityFilterChain filterChain(HttpSecurity http) throws Exception {
-		String[] forPrograms = { "/actuator/**", "/sm/kv/**", "/sm/lease/**", "/sm/raft/**" };
+		String[] raftApi = { "/sm/kv/**", "/sm/lease/**", "/sm/raft/**" };
 		return http.authorizeHttpRequests((requests) -> requests.requestMatchers("/actuator/health/**")
 			.permitAll()
 			// endpoints and console check the role themselves
 			.requestMatchers("/actuator/**", "/sm/console/**")
 			.authenticated()
-			.requestMatchers(HttpMethod.GET, forPrograms)
-			.authenticated()
-			.requestMatchers(forPrograms)
-			.hasRole("SM_OPERATOR")
+			// this API checks its own token
+			.requestMatchers(raftApi)
+			.permitAll()
 			.anyRequest()
 			.authenticated())
 			.httpBasic(Customizer.withDefaults())
 			// scripts send their password each time; the console sends the CSRF token
-			.csrf((csrf) -> csrf.ignoringRequestMatchers(forPrograms)
+			.csrf((csrf) -> csrf.ignoringRequestMatchers("/actuator/**")
+				.ignoringRequestMatchers(raftApi)
 				.csrfTokenRepository(new CookieCsrfTokenRepository()))
 			.build();
 	}

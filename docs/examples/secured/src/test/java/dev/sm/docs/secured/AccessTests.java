@@ -57,7 +57,7 @@ class AccessTests {
 				"--sm.console.read-only=false", "--sm.coordination.type=raft",
 				"--sm.coordination.raft.data-dir=" + folder,
 				"--sm.coordination.raft.address=localhost:" + TestSocketUtils.findAvailableTcpPort(),
-				"--sm.coordination.raft.http.enabled=true", "--sm.cache.pools.default.allow-private-nodes=true");
+				"--sm.coordination.raft.http.enabled=true", "--sm.coordination.raft.http.token=s3cret", "--sm.cache.pools.default.allow-private-nodes=true");
 		readOnly = run("--sm.coordination.type=local");
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(60))
@@ -85,7 +85,7 @@ class AccessTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "/actuator/shards", "/actuator/shards/orders", "/actuator/migration",
 			"/actuator/continuum", "/actuator/continuum/default?key=k", "/actuator/jobs", "/sm/console/",
-			"/sm/console/api/jobs", "/sm/console/api/permissions", "/sm/raft" })
+			"/sm/console/api/jobs", "/sm/console/api/permissions" })
 	void whoeverHasANameMayRead(String path) {
 		assertThat(as(null).get(path).statusCode()).isEqualTo(401);
 		assertThat(as("viewer").get(path).statusCode()).isEqualTo(200);
@@ -96,9 +96,6 @@ class AccessTests {
 	@CsvSource(delimiter = '|', textBlock = """
 			POST   | /actuator/shards/orders     | {"action":"update","shard":"1","weight":2}
 			POST   | /actuator/migration/default | {"action":"plan","nodes":"n1=100"}
-			PUT    | /sm/kv/a                    | b
-			DELETE | /sm/kv/a                    |
-			POST   | /sm/lease/grant?ttl=5&name=n |
 			""")
 	void writingTakesTheRole(String method, String path, String body) {
 		assertThat(write(as(null), method, path, body).statusCode()).isEqualTo(401);
@@ -124,12 +121,6 @@ class AccessTests {
 			/actuator/jobs              | {"action":"run","job":"nothing"}
 			/actuator/jobs              | {"action":"pause"}
 			/actuator/jobs              | {"action":"resume"}
-			/sm/lease/keepalive/none    |
-			/sm/lease/revoke/none       |
-			/sm/lease/timetolive/none   |
-			/sm/lease/kv/a              |
-			/sm/raft/join               | {"id":"x","raftAddr":"nonsense"}
-			/sm/raft/leave              | {"id":"nobody"}
 			""")
 	void noWriteIsLookedAtBeforeTheRole(String path, String body) {
 		assertThat(write(as(null), "POST", path, body).statusCode()).isEqualTo(401);
@@ -143,12 +134,19 @@ class AccessTests {
 	}
 
 	@Test
+	void theRaftApiTakesItsTokenAndNoRole() {
+		assertThat(as(null).post("/sm/lease/grant?ttl=5&name=n", "").statusCode()).isEqualTo(401);
+		assertThat(as("operator").post("/sm/lease/grant?ttl=5&name=n", "").statusCode()).isEqualTo(401);
+		assertThat(as(null).post("/sm/lease/grant?ttl=5&name=n", "", "Authorization", "Bearer s3cret").statusCode())
+			.isEqualTo(200);
+	}
+
+	@Test
 	void refusalsNameTheRole() {
 		assertThat(as("viewer").post("/actuator/shards/orders", DRAIN).body())
 			.contains("this requires the role 'SM_OPERATOR'");
 		assertThat(as("viewer").post("/actuator/migration/default", "{\"action\":\"abort\"}").body())
 			.contains("this requires the role 'SM_OPERATOR'");
-		assertThat(as("viewer").post("/sm/raft/leave", "{\"id\":\"nobody\"}").statusCode()).isEqualTo(403);
 		assertThat(as("viewer").get("/actuator/shards").body()).doesNotContain("DRAINING");
 	}
 

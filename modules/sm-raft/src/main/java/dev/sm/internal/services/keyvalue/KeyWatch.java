@@ -1,11 +1,14 @@
 package dev.sm.internal.services.keyvalue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -83,6 +86,24 @@ final class KeyWatch implements WatchListener {
 		if (this.ended.get()) {
 			storeWatch.close();
 		}
+	}
+
+	/**
+	 * Sends an empty comment at each interval until the stream ends. A servlet container
+	 * notices a closed connection only when it writes, so a watch of keys that do not
+	 * change would never end.
+	 */
+	void sendHeartbeats(Duration interval) {
+		CompletableFuture.delayedExecutor(interval.toNanos(), TimeUnit.NANOSECONDS, this.writers).execute(() -> {
+			try {
+				this.emitter.send(SseEmitter.event().comment(""));
+				sendHeartbeats(interval);
+			}
+			catch (IOException | IllegalStateException ex) {
+				// The client has disconnected, or the stream is complete.
+				end();
+			}
+		});
 	}
 
 	@Override

@@ -1,5 +1,6 @@
 package dev.sm.internal.services.keyvalue;
 
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -26,13 +27,16 @@ public final class KeyWatches extends UnpausedLifecycle {
 
 	private final CoordinationStore store;
 
+	private final Duration heartbeatInterval;
+
 	private final Set<KeyWatch> open = ConcurrentHashMap.newKeySet();
 
 	/** Threads that write to clients, at most one for each. */
 	private final ExecutorService writers = Threads.cachedPool("sm-raft-http-watch");
 
-	public KeyWatches(CoordinationStore store) {
+	public KeyWatches(CoordinationStore store, Duration heartbeatInterval) {
 		this.store = store;
+		this.heartbeatInterval = heartbeatInterval;
 	}
 
 	/**
@@ -66,6 +70,7 @@ public final class KeyWatches extends UnpausedLifecycle {
 			watch.end();
 			throw ex;
 		}
+		watch.sendHeartbeats(this.heartbeatInterval);
 		return watch.emitter();
 	}
 

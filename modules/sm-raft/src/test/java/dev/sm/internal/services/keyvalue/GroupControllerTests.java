@@ -61,10 +61,13 @@ class GroupControllerTests {
 
 	private int post(String path, String body) throws Exception {
 		GroupController controller = new GroupController(recordingGroup(), OperatorLog.NONE,
-				new RequestAccess(null, true));
+				new RequestAccess("s3cret"));
 		return MockMvcBuilders.standaloneSetup(controller)
 			.build()
-			.perform(MockMvcRequestBuilders.post("/sm/raft/" + path).contentType("application/json").content(body))
+			.perform(MockMvcRequestBuilders.post("/sm/raft/" + path)
+				.header("Authorization", "Bearer s3cret")
+				.contentType("application/json")
+				.content(body))
 			.andReturn()
 			.getResponse()
 			.getStatus();

@@ -53,9 +53,9 @@ public class HttpFuzzTests {
 	public static List<FuzzTarget> targets() {
 		LocalCoordinationStore store = LocalCoordinationStore.shared("http-fuzz");
 		Group group = new Group(store);
-		RequestAccess access = new RequestAccess(null, true);
+		RequestAccess access = new RequestAccess("s3cret");
 		MockMvc mvc = MockMvcBuilders
-			.standaloneSetup(new KeyValueController(store, group, new KeyWatches(store), access),
+			.standaloneSetup(new KeyValueController(store, group, new KeyWatches(store, Duration.ofDays(1)), access),
 					new LeaseController(store, group, access), new GroupController(group, OperatorLog.NONE, access))
 			.build();
 		String json = "\n\n\n\n\napplication/json\n";
@@ -76,6 +76,7 @@ public class HttpFuzzTests {
 		HttpMethod method = METHODS.get(line(lines, 0).isEmpty() ? 0 : line(lines, 0).charAt(0) % METHODS.size());
 		MockHttpServletRequestBuilder request = MockMvcRequestBuilders
 			.request(method, uri(line(lines, 1), line(lines, 2)))
+			.header("Authorization", "Bearer s3cret")
 			.content(line(lines, 7).getBytes(StandardCharsets.UTF_8));
 		header(request, "If-Match", line(lines, 3));
 		header(request, "If-None-Match", line(lines, 4));
