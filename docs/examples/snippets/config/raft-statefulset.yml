@@ -67,6 +67,9 @@ spec:
               value: /data/raft
             - name: SM_COORDINATION_RAFT_SSL_BUNDLE
               value: raft
+            # uses a renewed certificate without a restart
+            - name: SPRING_SSL_BUNDLE_PEM_RAFT_RELOADONUPDATE
+              value: "true"
             - name: SPRING_SSL_BUNDLE_PEM_RAFT_KEYSTORE_CERTIFICATE
               value: "file:/tls/tls.crt"
             - name: SPRING_SSL_BUNDLE_PEM_RAFT_KEYSTORE_PRIVATE_KEY

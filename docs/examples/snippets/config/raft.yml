@@ -12,6 +12,7 @@ spring:
     bundle:
       pem:
         raft:
+          reload-on-update: true # use a renewed certificate without a restart
           keystore:
             certificate: "file:/etc/orders/tls/tls.crt"
             private-key: "file:/etc/orders/tls/tls.key"

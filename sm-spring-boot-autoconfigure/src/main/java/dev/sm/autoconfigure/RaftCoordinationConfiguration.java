@@ -6,9 +6,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.TrustManager;
-
 import dev.sm.autoconfigure.properties.CoordinationProperties;
 import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.autoconfigure.properties.SmProperties;
@@ -29,7 +26,6 @@ import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.boot.ssl.SslManagerBundle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -111,19 +107,9 @@ class RaftCoordinationConfiguration {
 		if (!StringUtils.hasText(bundle)) {
 			return null;
 		}
-		String key = PREFIX + ".ssl.bundle";
-		SslManagerBundle managers = PropertyChecks.requireBundle(key, bundle, sslBundles)
-			.getBundle(bundle)
-			.getManagers();
-		KeyManager[] keys = managers.getKeyManagers();
-		TrustManager[] trust = managers.getTrustManagers();
-		if (keys == null || keys.length == 0 || trust == null || trust.length == 0) {
-			throw new StartFailureException(
-					"The SSL bundle '" + bundle + "' that '" + key
-							+ "' names must have a key and trusted certificates.",
-					"Add a keystore and a truststore to the bundle '" + bundle + "'.");
-		}
-		return new RaftCoordinationStore.Tls(keys[0], trust[0]);
+		RaftCertificates certificates = new RaftCertificates(
+				PropertyChecks.requireBundle(PREFIX + ".ssl.bundle", bundle, sslBundles), bundle);
+		return new RaftCoordinationStore.Tls(certificates.keyManager(), certificates.trustManager());
 	}
 
 	/**
