@@ -79,9 +79,12 @@ class OwnershipConfiguration {
 
 	@Bean
 	ShardingRuntime smShardingRuntime(CoordinationStore store, OwnershipSettings settings, OwnedServices services,
-			ObjectProvider<StoreDecorator> decorator, Environment environment) {
-		ShardingRuntime runtime = new ShardingRuntime(decorator.getIfAvailable(() -> (same) -> same).decorate(store),
-				settings, services.settings(),
+			ObjectProvider<StoreDecorator> decorators, Environment environment) {
+		CoordinationStore decorated = store;
+		for (StoreDecorator decorator : decorators) {
+			decorated = decorator.decorate(decorated);
+		}
+		ShardingRuntime runtime = new ShardingRuntime(decorated, settings, services.settings(),
 				Threads.threadPerTask("sm-handler-", Threading.VIRTUAL.isActive(environment)));
 		if (store instanceof PollingCoordinationStore polled) {
 			runtime.trust(polled.witness());

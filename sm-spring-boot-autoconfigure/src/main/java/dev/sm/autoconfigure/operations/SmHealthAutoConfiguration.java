@@ -9,6 +9,7 @@ import dev.sm.internal.fence.DatabaseMonitor;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.operations.health.SmCacheHealthIndicator;
 import dev.sm.internal.operations.health.SmHealthIndicator;
+import dev.sm.internal.operations.health.WriteRefusals;
 import dev.sm.internal.ownership.lifecycle.CreatedBeans;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.state.StateRuntime;
@@ -35,11 +36,17 @@ import org.springframework.core.Ordered;
 public final class SmHealthAutoConfiguration {
 
 	@Bean
+	WriteRefusals smWriteRefusals() {
+		return new WriteRefusals(System::nanoTime);
+	}
+
+	@Bean
 	@ConditionalOnEnabledHealthIndicator("sm")
 	@ConditionalOnMissingBean(name = "smHealthIndicator")
-	SmHealthIndicator smHealthIndicator(StoreDescription store, ShardingRuntime runtime, StateRuntime states,
-			ObjectProvider<RunningCalls> calls, MessageRuntime messages, ConfigurableListableBeanFactory beans) {
-		return new SmHealthIndicator(store, runtime, states.losses(), calls.getIfAvailable(), messages,
+	SmHealthIndicator smHealthIndicator(StoreDescription store, WriteRefusals refusals, ShardingRuntime runtime,
+			StateRuntime states, ObjectProvider<RunningCalls> calls, MessageRuntime messages,
+			ConfigurableListableBeanFactory beans) {
+		return new SmHealthIndicator(store, refusals, runtime, states.losses(), calls.getIfAvailable(), messages,
 				() -> CreatedBeans.of(beans, DatabaseMonitor.class).stream().anyMatch(DatabaseMonitor::isReadOnly));
 	}
 

@@ -13,6 +13,7 @@ import dev.sm.handler.ShardHandler;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.operations.health.SmHealthIndicator;
+import dev.sm.internal.operations.health.WriteRefusals;
 import dev.sm.internal.operations.metrics.OwnershipMetrics;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.state.StateLosses;
@@ -184,8 +185,9 @@ class UnreachableOwnerTests {
 	}
 
 	private static Health health(ConfigurableApplicationContext instance) {
-		return new SmHealthIndicator(instance.getBean(StoreDescription.class), instance.getBean(ShardingRuntime.class),
-				new StateLosses(), null, instance.getBean(MessageRuntime.class), () -> false)
+		return new SmHealthIndicator(instance.getBean(StoreDescription.class), new WriteRefusals(System::nanoTime),
+				instance.getBean(ShardingRuntime.class), new StateLosses(), null,
+				instance.getBean(MessageRuntime.class), () -> false)
 			.health();
 	}
 

@@ -25,9 +25,9 @@ import org.springframework.boot.health.contributor.Health;
 /**
  * Health indicator for coordination and ownership. It is {@code DOWN} while this instance
  * has no session, because it cannot hold shards then, while many calls are stuck, while
- * the database refuses writes, and while most other instances cannot call it. A failing
- * shard is shown, but does not make the instance unhealthy, because it affects only
- * itself. Thread-safe.
+ * the database or the coordination store refuses writes, and while most other instances
+ * cannot call it. A failing shard is shown, but does not make the instance unhealthy,
+ * because it affects only itself. Thread-safe.
  */
 public class SmHealthIndicator extends AbstractHealthIndicator {
 
@@ -35,6 +35,8 @@ public class SmHealthIndicator extends AbstractHealthIndicator {
 	private static final int MAX_LISTED = 20;
 
 	private final StoreDescription store;
+
+	private final WriteRefusals refusals;
 
 	private final ShardingRuntime runtime;
 
@@ -46,10 +48,12 @@ public class SmHealthIndicator extends AbstractHealthIndicator {
 
 	private final BooleanSupplier databaseReadOnly;
 
-	public SmHealthIndicator(StoreDescription store, ShardingRuntime runtime, StateLosses losses,
-			@Nullable RunningCalls calls, MessageRuntime messages, BooleanSupplier databaseReadOnly) {
+	public SmHealthIndicator(StoreDescription store, WriteRefusals refusals, ShardingRuntime runtime,
+			StateLosses losses, @Nullable RunningCalls calls, MessageRuntime messages,
+			BooleanSupplier databaseReadOnly) {
 		super("Could not read the state of ownership");
 		this.store = store;
+		this.refusals = refusals;
 		this.runtime = runtime;
 		this.losses = losses;
 		this.calls = calls;
@@ -77,6 +81,10 @@ public class SmHealthIndicator extends AbstractHealthIndicator {
 		}
 		if (this.databaseReadOnly.getAsBoolean()) {
 			builder.down().withDetail("database", "the application's connections lead to a read-only server");
+		}
+		String refusal = this.refusals.reason();
+		if (refusal != null) {
+			builder.down().withDetail("storeRefusesWrites", refusal);
 		}
 		Map<String, String> stalledInboxes = this.messages.stalledInboxes();
 		if (!stalledInboxes.isEmpty()) {

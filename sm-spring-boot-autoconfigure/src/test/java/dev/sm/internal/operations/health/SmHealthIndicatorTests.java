@@ -1,8 +1,15 @@
 package dev.sm.internal.operations.health;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
+import dev.sm.coordination.CommitResult;
+import dev.sm.coordination.CoordinationException;
+import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.StoreAccessException;
+import dev.sm.coordination.Transaction;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.message.MessageRuntime;
@@ -24,6 +31,8 @@ import static org.mockito.Mockito.mock;
  */
 class SmHealthIndicatorTests {
 
+	private static final Transaction PUT = Transaction.builder().put("/k", "v").build();
+
 	private final RecordingShardManager orders = new RecordingShardManager("orders").shard("0", ShardState.HELD)
 		.shard("1", ShardState.FAILING);
 
@@ -34,6 +43,10 @@ class SmHealthIndicatorTests {
 	private final MessageRuntime messages = mock();
 
 	private boolean readOnly;
+
+	private long now;
+
+	private final WriteRefusals refusals = new WriteRefusals(() -> this.now);
 
 	@Test
 	void upWithASession() {
@@ -83,10 +96,37 @@ class SmHealthIndicatorTests {
 	}
 
 	@Test
+	void downWhileTheStoreRefusesWritesEvenIfItAcceptsDeletes() {
+		commit(PUT, CompletableFuture.failedFuture(new StoreAccessException("it is full. Compact it", null)));
+		commit(Transaction.builder().delete("/k").build(),
+				CompletableFuture.completedFuture(new CommitResult(true, 1)));
+		commit(PUT, CompletableFuture.completedFuture(new CommitResult(false, 1)));
+		assertThat(health().getStatus()).isEqualTo(Status.DOWN);
+		assertThat(health().getDetails().get("storeRefusesWrites")).asString().contains("it is full. Compact it");
+		commit(PUT, CompletableFuture.completedFuture(new CommitResult(true, 2)));
+		assertThat(health().getStatus()).isEqualTo(Status.UP);
+	}
+
+	@Test
+	void upAfterATimeoutOfTheStoreAndAMinuteAfterItsLastRefusal() {
+		commit(PUT, CompletableFuture.failedFuture(new CoordinationException("no response")));
+		assertThat(health().getStatus()).isEqualTo(Status.UP);
+		commit(PUT, CompletableFuture.failedFuture(new StoreAccessException("it is full", null)));
+		this.now += Duration.ofMinutes(1).toNanos();
+		assertThat(health().getStatus()).isEqualTo(Status.UP);
+	}
+
+	private void commit(Transaction transaction, CompletableFuture<CommitResult> outcome) {
+		CoordinationStore store = mock();
+		given(store.commit(transaction)).willReturn(outcome);
+		this.refusals.decorate(store).commit(transaction);
+	}
+
+	@Test
 	void neverThrows() {
 		ShardingRuntime broken = mock();
 		given(broken.status()).willThrow(new IllegalStateException("broken"));
-		Health health = new SmHealthIndicator(this.store, broken, new StateLosses(), null, this.messages,
+		Health health = new SmHealthIndicator(this.store, this.refusals, broken, new StateLosses(), null, this.messages,
 				() -> this.readOnly)
 			.health();
 		assertThat(health.getStatus()).isEqualTo(Status.DOWN);
@@ -97,7 +137,8 @@ class SmHealthIndicatorTests {
 		given(runtime.participantId()).willReturn("p1");
 		given(runtime.status()).willAnswer((call) -> this.status);
 		given(runtime.managers()).willReturn(Map.of("orders", this.orders));
-		return new SmHealthIndicator(this.store, runtime, new StateLosses(), null, this.messages, () -> this.readOnly)
+		return new SmHealthIndicator(this.store, this.refusals, runtime, new StateLosses(), null, this.messages,
+				() -> this.readOnly)
 			.health();
 	}
 

@@ -221,6 +221,10 @@ final class EtcdConnection {
 		String who = failure.isLoginRefused() ? "user '" + this.settings.username() + "' was refused: " : "";
 		String message = "etcd at " + this.settings.endpoints() + " " + what + ": " + who + failure;
 		RuntimeException cause = failure.status().asRuntimeException();
+		if (failure.isFull()) {
+			return new StoreAccessException(message + ". Run 'etcdctl compact', 'etcdctl defrag --cluster' and "
+					+ "'etcdctl alarm disarm', and start etcd with '--auto-compaction-retention=1h'", cause);
+		}
 		return failure.isAccessRefused() ? new StoreAccessException(message, cause)
 				: new CoordinationException(message, cause);
 	}

@@ -69,6 +69,10 @@ record EtcdFailure(Status status) {
 		return isLoginRefused() || mentions("permission denied") || mentions("user name is empty");
 	}
 
+	boolean isFull() {
+		return mentions("database space exceeded");
+	}
+
 	boolean isMessageTooLarge() {
 		return this.status.getCode() == Code.RESOURCE_EXHAUSTED && mentions("exceeds maximum size");
 	}

@@ -12,6 +12,7 @@ import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Session;
 import dev.sm.coordination.SessionLostException;
+import dev.sm.coordination.StoreAccessException;
 import dev.sm.coordination.Transaction;
 import dev.sm.fixture.Ports;
 import dev.sm.testkit.StoreMirror;
@@ -150,6 +151,17 @@ class EtcdFaultTests {
 			eventually().until(() -> mirror.entries().equals(list("/k")));
 			assertThat(mirror.gaps()).isZero();
 		}
+	}
+
+	@Test
+	void aFullServerIsARefusalWithItsRemedy() {
+		this.server.withQuota(100_000);
+		restart();
+		Transaction large = Transaction.builder().put("/k", "x".repeat(150_000)).build();
+		assertThatExceptionOfType(ExecutionException.class)
+			.isThrownBy(() -> this.store.commit(large).toCompletableFuture().get())
+			.withCauseInstanceOf(StoreAccessException.class)
+			.withMessageContainingAll("database space exceeded", "--auto-compaction-retention");
 	}
 
 	@Test

@@ -86,6 +86,11 @@ final class EtcdServer implements AutoCloseable {
 					.collect(Collectors.joining(","))));
 	}
 
+	EtcdServer withQuota(int bytes) {
+		this.options.add("--quota-backend-bytes=" + bytes);
+		return this;
+	}
+
 	EtcdServer withTls(Path certificate, Path key) {
 		this.tls = true;
 		this.options.addAll(List.of("--cert-file", certificate.toString(), "--key-file", key.toString()));
