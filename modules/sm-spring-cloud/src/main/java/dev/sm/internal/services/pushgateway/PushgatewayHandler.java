@@ -115,9 +115,15 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 		if (HttpMethod.POST.equals(request.method())) {
 			this.mover.moveIfMisplaced(key);
 		}
-		ServerResponse response = send(request, this.router.nodesFor(key, this.triesNext ? 2 : 1), target);
+		List<String> nodes = this.router.nodesFor(key, this.triesNext ? 2 : 1);
+		ServerResponse response = send(request, nodes, target);
 		if (HttpMethod.PUT.equals(request.method()) && response.statusCode().is2xxSuccessful()) {
-			deleteFromInactive(key);
+			// The gateway that has taken this push may have been retired meanwhile.
+			this.router.ring()
+				.inactive()
+				.stream()
+				.filter((node) -> !nodes.contains(node))
+				.forEach((node) -> deleteFromInactive(node, key));
 		}
 		return response;
 	}
@@ -126,14 +132,12 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 	 * An inactive gateway may be about to join, and its cleanup may be over. It would
 	 * then show the copy that a PUT has replaced, until the group's next push.
 	 */
-	private void deleteFromInactive(GroupKey key) {
-		for (String node : this.router.ring().inactive()) {
-			try {
-				this.gateways.delete(node, key);
-			}
-			catch (RestClientException ex) {
-				logger.debug("Pushgateway {} keeps an older copy until the next cleanup", node, ex);
-			}
+	private void deleteFromInactive(String node, GroupKey key) {
+		try {
+			this.gateways.delete(node, key);
+		}
+		catch (RestClientException ex) {
+			logger.debug("Pushgateway {} keeps an older copy until the next cleanup", node, ex);
 		}
 	}
 

@@ -117,7 +117,7 @@ public final class PushgatewayRingManager implements AutoCloseable {
 
 	private void tick() {
 		try {
-			for (String node : this.bypassed) {
+			for (String node : List.copyOf(this.bypassed)) {
 				Topology topology = this.router.topology();
 				store(topology, topology.ring().without(node));
 				this.bypassed.remove(node);

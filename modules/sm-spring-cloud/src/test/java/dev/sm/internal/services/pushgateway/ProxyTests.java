@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -72,7 +73,9 @@ class ProxyTests {
 	/** The gateways that the requests themselves were forwarded to. */
 	private final List<String> forwarded = new ArrayList<>();
 
-	private Set<String> refusing = Set.of();
+	/** Runs with the gateway that a request is being forwarded to. */
+	private Consumer<String> onForward = (node) -> {
+	};
 
 	@Test
 	void aPostTakesTheEarlierMetricsAlong() throws Exception {
@@ -156,6 +159,14 @@ class ProxyTests {
 	}
 
 	@Test
+	void aPutStaysOnAGatewayThatIsRetiredDuringTheRequest() throws Exception {
+		useMembers(this.own, this.other);
+		this.onForward = (node) -> this.router.use(GatewayRing.of(weights(this.other), Set.of(node), Set.of()), 2);
+		assertThat(send("PUT", this.job)).isEqualTo(200);
+		assertThat(this.own.changes).isEmpty();
+	}
+
+	@Test
 	void aDeleteIsRefusedAndKeepsTheLatestCopyWhileAGatewayCannotBeReached() throws Exception {
 		this.router.use(GatewayRing.of(Map.of(this.own.node(), 100), Set.of(), Set.of(this.other.node())), 1);
 		assertThat(send("DELETE", this.job)).isEqualTo(503);
@@ -170,7 +181,11 @@ class ProxyTests {
 		lead();
 		this.own.groups.put(this.job, 1);
 		this.other.groups.put(this.job, 2);
-		this.refusing = Set.of(this.own.node());
+		this.onForward = (node) -> {
+			if (node.equals(this.own.node())) {
+				throw new ResourceAccessException("refused", new ConnectException());
+			}
+		};
 		assertThat(send("PUT", this.job)).isEqualTo(200);
 		await().until(() -> this.own.groups.isEmpty() && this.router.ring().members().size() == 2);
 		assertThat(this.other.changes).isEmpty();
@@ -238,9 +253,7 @@ class ProxyTests {
 	private int send(String method, String job) throws InterruptedException {
 		ProxyExchange exchange = (request) -> {
 			String node = request.getUri().getAuthority();
-			if (this.refusing.contains(node)) {
-				throw new ResourceAccessException("refused", new ConnectException());
-			}
+			this.onForward.accept(node);
 			this.forwarded.add(node);
 			return ServerResponse.ok().build();
 		};
