@@ -1,5 +1,6 @@
 package dev.sm.internal.services.pushgateway;
 
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -10,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Converts a metric family (all metrics of one name) from the JSON that a gateway lists
- * to Prometheus's text format, so that the cleanup can push it to another gateway.
+ * to Prometheus's text format, so that it can be pushed to another gateway.
  */
 final class FamilyText {
 
@@ -45,11 +46,16 @@ final class FamilyText {
 			return;
 		}
 		boolean histogram = type.equals("histogram");
-		metric.path(histogram ? "buckets" : "quantiles").properties().forEach((part) -> {
-			Map<String, String> all = new LinkedHashMap<>(labels);
-			all.put(histogram ? "le" : "quantile", part.getKey());
-			sample(text, histogram ? name + "_bucket" : name, all, part.getValue().asString("NaN"));
-		});
+		// A gateway lists the bounds in the order of their text, and keeps the order of a
+		// push. Prometheus drops the buckets that follow +Inf.
+		metric.path(histogram ? "buckets" : "quantiles")
+			.propertyStream()
+			.sorted(Comparator.comparingDouble((part) -> Double.parseDouble(part.getKey().replace("Inf", "Infinity"))))
+			.forEach((part) -> {
+				Map<String, String> all = new LinkedHashMap<>(labels);
+				all.put(histogram ? "le" : "quantile", part.getKey());
+				sample(text, histogram ? name + "_bucket" : name, all, part.getValue().asString("NaN"));
+			});
 		sample(text, name + "_sum", labels, metric.path("sum").asString("0"));
 		sample(text, name + "_count", labels, metric.path("count").asString("0"));
 	}

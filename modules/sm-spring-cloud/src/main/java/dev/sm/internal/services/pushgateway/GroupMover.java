@@ -49,24 +49,31 @@ public final class GroupMover {
 
 	/**
 	 * Returns when no other gateway has a later copy of the group than its own.
+	 * @return the topology for which that holds. The POST must follow this one, even if
+	 * the ring has changed since, or it would arrive where the other metrics are not
 	 * @throws ExecutionException if a gateway has failed to list its groups
 	 * @throws TimeoutException if the lists have not arrived in time
 	 */
-	void moveIfMisplaced(GroupKey key) throws InterruptedException, ExecutionException, TimeoutException {
+	Topology moveIfMisplaced(GroupKey key) throws InterruptedException, ExecutionException, TimeoutException {
 		long arrivedAt = System.nanoTime();
-		for (Survey survey = this.last; survey == null || mayBeMisplaced(key, survey); survey = this.last) {
+		while (true) {
+			Topology topology = this.router.topology();
+			Survey survey = this.last;
+			if (survey != null && !mayBeMisplaced(key, topology, survey)) {
+				return topology;
+			}
 			// An earlier survey may have a copy that a PUT or DELETE has outdated since.
-			if (survey != null && survey.startedAt - arrivedAt >= 0 && !survey.topology.replaced().isDone()) {
+			if (survey != null && survey.startedAt - arrivedAt >= 0 && survey.topology.equals(topology)) {
 				move(key, survey);
-				return;
+				return topology;
 			}
 			startOrJoinSurvey().get(arrivedAt + this.timeout.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
 		}
 	}
 
-	private boolean mayBeMisplaced(GroupKey key, Survey survey) {
+	private boolean mayBeMisplaced(GroupKey key, Topology topology, Survey survey) {
 		return survey.misplaced.containsKey(key)
-				|| this.router.hasMovedSince(key, survey.startedAt - this.settleTime.toNanos());
+				|| this.router.hasMovedSince(key, topology, survey.startedAt - this.settleTime.toNanos());
 	}
 
 	private synchronized CompletableFuture<?> startOrJoinSurvey() {

@@ -99,7 +99,8 @@ public final class HttpGateways {
 	CompletableFuture<Inventory> inventory(Topology topology, boolean withMetrics) {
 		CompletableFuture<Inventory> listed = askAll(topology.ring().reachable(),
 				(node) -> list(node, (key) -> withMetrics && !topology.places(key, node)))
-			.thenApply((copies) -> Inventory.of(copies, (copy) -> topology.places(copy.key(), copy.node())));
+			.thenApply((copies) -> Inventory.of(copies, topology.ring().members().keySet(),
+					(copy) -> topology.places(copy.key(), copy.node())));
 		return CompletableFuture.anyOf(listed, topology.replaced()).thenApply((first) -> listed.getNow(Inventory.NONE));
 	}
 

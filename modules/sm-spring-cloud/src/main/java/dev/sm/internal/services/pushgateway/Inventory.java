@@ -1,6 +1,7 @@
 package dev.sm.internal.services.pushgateway;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -10,8 +11,12 @@ import java.util.function.Predicate;
 
 /**
  * Where the groups were when the gateways listed them. If a group has several copies, the
- * one with the latest push counts as a whole. Copies are never merged, because an older
- * one may have metrics that a PUT has removed since.
+ * latest one counts as a whole. Copies are never merged, because an older one may have
+ * metrics that a PUT has removed since.
+ * <p>
+ * A copy on a member counts as later than one on another gateway, and otherwise the time
+ * of the push decides. A gateway that was frozen executes the pushes that had timed out,
+ * and gives them a later time than the pushes that have replaced them.
  *
  * @param listed the gateways that have responded
  * @param empty those of them that have no group
@@ -23,20 +28,22 @@ import java.util.function.Predicate;
 record Inventory(Set<String> listed, Set<String> empty, List<GroupCopy> misplaced, List<GroupCopy> outdated,
 		int duplicates) {
 
-	static final Inventory NONE = of(Map.of(), (copy) -> true);
+	static final Inventory NONE = of(Map.of(), Set.of(), (copy) -> true);
 
 	/**
 	 * Compares the lists of the gateways.
 	 * @param inPlace whether a copy is on the gateway that receives its group's pushes
 	 */
-	static Inventory of(Map<String, List<GroupCopy>> lists, Predicate<GroupCopy> inPlace) {
+	static Inventory of(Map<String, List<GroupCopy>> lists, Set<String> members, Predicate<GroupCopy> inPlace) {
+		Comparator<GroupCopy> order = Comparator.comparing((GroupCopy copy) -> members.contains(copy.node()))
+			.thenComparingDouble(GroupCopy::pushedAt);
 		Set<String> empty = new HashSet<>(lists.keySet());
 		Map<GroupKey, GroupCopy> latest = new HashMap<>();
 		List<GroupCopy> older = new ArrayList<>();
 		lists.values().stream().flatMap(List::stream).forEach((copy) -> {
 			empty.remove(copy.node());
 			latest.merge(copy.key(), copy, (one, other) -> {
-				boolean later = other.pushedAt() > one.pushedAt();
+				boolean later = order.compare(other, one) > 0;
 				older.add(later ? one : other);
 				return later ? other : one;
 			});

@@ -112,10 +112,9 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 
 	private ServerResponse push(ServerRequest request, GroupKey key, String target)
 			throws InterruptedException, ExecutionException, TimeoutException {
-		if (HttpMethod.POST.equals(request.method())) {
-			this.mover.moveIfMisplaced(key);
-		}
-		List<String> nodes = this.router.nodesFor(key, this.triesNext ? 2 : 1);
+		Topology topology = HttpMethod.POST.equals(request.method()) ? this.mover.moveIfMisplaced(key)
+				: this.router.topology();
+		List<String> nodes = topology.nodesFor(key, this.triesNext ? 2 : 1);
 		ServerResponse response = send(request, nodes, target);
 		if (HttpMethod.PUT.equals(request.method()) && response.statusCode().is2xxSuccessful()) {
 			// The gateway that has taken this push may have been retired meanwhile.

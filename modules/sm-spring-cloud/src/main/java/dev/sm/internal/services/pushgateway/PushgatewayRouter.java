@@ -60,18 +60,15 @@ public final class PushgatewayRouter {
 	 * @return host and port each, the current gateway first
 	 */
 	public List<String> nodesFor(GroupKey key, int count) {
-		Topology present = this.topology;
-		Continuum continuum = present.continuum();
-		return (continuum != null)
-				? continuum.nodesFor(key.canonical(), Math.min(count, present.ring().members().size())) : List.of();
+		return this.topology.nodesFor(key, count);
 	}
 
 	/**
-	 * Whether this proxy may have sent a group to another gateway than it does now.
+	 * Whether this proxy may have sent a group to another gateway than its present one.
 	 * @param time the beginning of the period, by {@link System#nanoTime()}
 	 */
-	boolean hasMovedSince(GroupKey key, long time) {
-		String node = this.topology.nodeFor(key);
+	boolean hasMovedSince(GroupKey key, Topology present, long time) {
+		String node = present.nodeFor(key);
 		for (Topology former : this.history) {
 			String formerNode = former.nodeFor(key);
 			if (formerNode != null && !formerNode.equals(node)) {

@@ -1,5 +1,6 @@
 package dev.sm.internal.services.pushgateway;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import dev.sm.continuum.Continuum;
@@ -18,6 +19,12 @@ record Topology(GatewayRing ring, @Nullable Continuum continuum, long revision, 
 
 	@Nullable String nodeFor(GroupKey key) {
 		return (this.continuum != null) ? this.continuum.nodeFor(key.canonical()) : null;
+	}
+
+	/** Returns the preferred gateways of a group, its own one first. */
+	List<String> nodesFor(GroupKey key, int count) {
+		return (this.continuum != null)
+				? this.continuum.nodesFor(key.canonical(), Math.min(count, this.ring.members().size())) : List.of();
 	}
 
 	/** Whether a gateway receives the pushes of a group. */

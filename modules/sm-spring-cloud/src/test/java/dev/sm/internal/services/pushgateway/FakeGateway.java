@@ -33,6 +33,9 @@ final class FakeGateway implements AutoCloseable {
 	/** A list is sent when this is complete, and has it as its status. */
 	volatile CompletableFuture<Integer> listStatus = CompletableFuture.completedFuture(200);
 
+	volatile Runnable onChange = () -> {
+	};
+
 	private final ExecutorService threads = Executors.newCachedThreadPool();
 
 	private final HttpServer server;
@@ -75,6 +78,7 @@ final class FakeGateway implements AutoCloseable {
 		if (exchange.getRequestMethod().equals("DELETE")) {
 			this.groups.remove(job);
 		}
+		this.onChange.run();
 		respond(exchange, 202, "");
 	}
 

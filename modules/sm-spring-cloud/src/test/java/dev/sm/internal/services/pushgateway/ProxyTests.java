@@ -88,6 +88,15 @@ class ProxyTests {
 	}
 
 	@Test
+	void aPostFollowsItsMetricsIfTheRingChangesDuringTheMove() throws Exception {
+		this.other.groups.put(this.job, 1);
+		useMembers(this.own, this.other);
+		this.own.onChange = () -> useMembers(this.other);
+		send("POST", this.job);
+		assertThat(this.forwarded).containsExactly(this.own.node());
+	}
+
+	@Test
 	void aPostTakesNothingAlongThatAPutThroughAnotherProxyHasReplaced() throws Exception {
 		this.other.groups.put(this.job, 1);
 		useMembers(this.own, this.other);
