@@ -182,9 +182,14 @@ final class RaftCertificates {
 			check(chain, (trust) -> trust.checkServerTrusted(chain, authType, engine));
 		}
 
+		/**
+		 * A server reads this list only once, and a client shows no certificate from an
+		 * issuer that it lacks. With an empty list, a client shows its certificate
+		 * anyway, and the current bundle decides.
+		 */
 		@Override
 		public X509Certificate[] getAcceptedIssuers() {
-			return RaftCertificates.this.current.trust.getAcceptedIssuers();
+			return new X509Certificate[0];
 		}
 
 	}

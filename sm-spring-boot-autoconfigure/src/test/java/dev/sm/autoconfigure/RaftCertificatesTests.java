@@ -4,17 +4,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
 
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509TrustManager;
 
+import dev.sm.fixture.Ports;
 import dev.sm.fixture.SelfSignedCertificate;
+import dev.sm.fixture.TestAuthority;
+import dev.sm.internal.coordination.raft.RaftCoordinationStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.ssl.SslManagerBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -22,6 +34,9 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
 @ExtendWith(OutputCaptureExtension.class)
 class RaftCertificatesTests {
@@ -42,6 +57,37 @@ class RaftCertificatesTests {
 		assertThatExceptionOfType(CertificateException.class).isThrownBy(() -> trust.checkClientTrusted(first, "EC"));
 		assertThat(output).contains("Raft refuses the certificate '" + first[0].getSubjectX500Principal() + "' (serial "
 				+ first[0].getSerialNumber().toString(16));
+	}
+
+	@Test
+	@Tag("full")
+	void aMemberFromANewAuthorityJoinsOneThatWasNotRestarted(@TempDir Path folder) throws Exception {
+		DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("raft", signedBy("former", folder));
+		String first = "127.0.0.1:" + Ports.free();
+		try (RaftCoordinationStore running = member(first, first, bundles, folder.resolve("first"))) {
+			await().atMost(Duration.ofSeconds(60)).until(() -> running.leader() != null);
+			bundles.updateBundle("raft", signedBy("next", folder));
+			try (RaftCoordinationStore joining = member("127.0.0.1:" + Ports.free(), first, bundles,
+					folder.resolve("second"))) {
+				await().atMost(Duration.ofSeconds(60)).until(() -> joining.members().size() == 2);
+			}
+		}
+	}
+
+	private static RaftCoordinationStore member(String address, String peer, SslBundles bundles, Path directory) {
+		RaftCertificates certificates = new RaftCertificates(bundles, "raft");
+		return new RaftCoordinationStore(new RaftCoordinationStore.Settings(address, List.of(peer), directory,
+				new RaftCoordinationStore.Tls(certificates.keyManager(), certificates.trustManager()), false,
+				Duration.ofSeconds(3), Duration.ofSeconds(1)));
+	}
+
+	private static SslBundle signedBy(String name, Path folder) throws Exception {
+		TestAuthority authority = TestAuthority.create(folder, name);
+		KeyManagerFactory keys = mock();
+		given(keys.getKeyManagers()).willReturn(new KeyManager[] { authority.keys("member", "ip:127.0.0.1") });
+		TrustManagerFactory trust = mock();
+		given(trust.getTrustManagers()).willReturn(new TrustManager[] { authority.trust() });
+		return SslBundle.of(null, null, null, null, SslManagerBundle.of(keys, trust));
 	}
 
 	private static X509Certificate[] shownBy(X509ExtendedKeyManager keys) {
