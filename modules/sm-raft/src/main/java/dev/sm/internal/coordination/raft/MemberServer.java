@@ -42,10 +42,9 @@ final class MemberServer {
 
 	void open(DataDirectory directory) throws IOException {
 		DataDirectory.Membership membership = directory.membership();
-		boolean alone = this.settings.members().size() == 1;
 		RaftServer.Builder builder = RaftServer.newBuilder()
 			.setServerId(this.self.peer().getId())
-			.setProperties(RatisSettings.server(this.settings, directory, alone))
+			.setProperties(RatisSettings.server(this.settings, directory, this.failure != null))
 			.setParameters(RatisSettings.parameters(this.settings))
 			.setOption(RaftStorage.StartupOption.RECOVER)
 			.setStateMachineRegistry((id) -> new RaftStateMachine(this.replica, System::nanoTime, this::failed));

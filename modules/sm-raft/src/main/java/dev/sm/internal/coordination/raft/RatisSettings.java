@@ -45,7 +45,8 @@ final class RatisSettings {
 	private RatisSettings() {
 	}
 
-	static RaftProperties server(RaftCoordinationStore.Settings settings, DataDirectory directory, boolean alone) {
+	static RaftProperties server(RaftCoordinationStore.Settings settings, DataDirectory directory,
+			boolean afterFailure) {
 		RaftProperties properties = client(Duration.ofSeconds(3));
 		MemberAddress self = settings.member();
 		RaftServerConfigKeys.setStorageDir(properties, List.of(directory.log().toFile()));
@@ -54,7 +55,7 @@ final class RatisSettings {
 			GrpcConfigKeys.Server.setHost(properties, self.host());
 		}
 		GrpcConfigKeys.Server.setAsyncRequestThreadPoolSize(properties, 8);
-		elections(properties, settings, alone);
+		elections(properties, settings, afterFailure);
 		log(properties);
 		// a pause of any length must not end an application
 		RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(3650, TimeUnit.DAYS));
@@ -64,13 +65,19 @@ final class RatisSettings {
 		return properties;
 	}
 
-	private static void elections(RaftProperties properties, RaftCoordinationStore.Settings settings, boolean alone) {
+	private static void elections(RaftProperties properties, RaftCoordinationStore.Settings settings,
+			boolean afterFailure) {
 		long millis = settings.electionTimeout().toMillis();
 		RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(millis));
 		RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(2 * millis));
-		// a single member need not wait for others
-		RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(alone ? 10 : millis / 4));
-		RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(alone ? 20 : millis));
+		// A single member need not wait for others. A member whose log has failed lets
+		// the
+		// others go first: with a full disk it would win and fail again and again, and no
+		// session would expire, because each election renews them.
+		boolean alone = settings.members().size() == 1;
+		long delay = afterFailure ? 3 * millis : 0;
+		RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(alone ? 10 : delay + millis / 4));
+		RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(alone ? 20 : delay + millis));
 		RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(Math.max(1000, millis)));
 		RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(2 * millis));
 	}

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.retry.RetryPolicy;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,16 @@ class RatisSettingsTests {
 					RaftServerConfigKeys.Log.Appender.RETRY_POLICY_KEY);
 			assertThat(policy.handleAttemptFailure(() -> errors).getSleepTime().toLong(TimeUnit.MILLISECONDS))
 				.isBetween(50L, settings.electionTimeout().toMillis() / 2);
+		}
+	}
+
+	@Test
+	void aMemberWhoseLogHasFailedStandsForElectionAfterAllOthers() {
+		RaftCoordinationStore.Settings settings = new RaftMembers(this.folder, 3).settings(0);
+		try (DataDirectory directory = DataDirectory.open(settings.dataDir(), settings.member(), settings.members())) {
+			RaftProperties properties = RatisSettings.server(settings, directory, true);
+			assertThat(RaftServerConfigKeys.Rpc.firstElectionTimeoutMin(properties))
+				.isGreaterThan(RaftServerConfigKeys.Rpc.timeoutMax(properties));
 		}
 	}
 
