@@ -98,16 +98,15 @@ public final class HttpGateways {
 	 */
 	CompletableFuture<Inventory> inventory(Topology topology, boolean withMetrics) {
 		CompletableFuture<Inventory> listed = askAll(topology.ring().reachable(),
-				(node) -> list(node, (key) -> withMetrics && !topology.places(key, node)))
-			.thenApply((copies) -> Inventory.of(copies, topology.ring().members().keySet(),
-					(copy) -> topology.places(copy.key(), copy.node())));
+				(node) -> list(node, topology, (key) -> withMetrics && !topology.places(key, node)))
+			.thenApply((copies) -> Inventory.of(copies, (copy) -> topology.places(copy.key(), copy.node())));
 		return CompletableFuture.anyOf(listed, topology.replaced()).thenApply((first) -> listed.getNow(Inventory.NONE));
 	}
 
 	/**
 	 * Reads one group at a time, because the list of a large gateway would fill the heap.
 	 */
-	private @Nullable List<GroupCopy> list(String node, Predicate<GroupKey> withMetrics) {
+	private @Nullable List<GroupCopy> list(String node, Topology topology, Predicate<GroupKey> withMetrics) {
 		try {
 			return this.lists.get().uri(uri(node, "/api/v1/metrics")).exchange((request, response) -> {
 				if (!response.getStatusCode().is2xxSuccessful()) {
@@ -118,7 +117,7 @@ public final class HttpGateways {
 					// The response is {"status": "success", "data": [GROUP, ...]}.
 					for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
 						if (token == JsonToken.START_OBJECT && json.streamReadContext().getParent().inArray()) {
-							copies.add(copy(node, json.readValueAsTree(), withMetrics));
+							copies.add(copy(node, topology, json.readValueAsTree(), withMetrics));
 						}
 					}
 				}
@@ -133,7 +132,7 @@ public final class HttpGateways {
 		}
 	}
 
-	private static GroupCopy copy(String node, JsonNode group, Predicate<GroupKey> withMetrics) {
+	private static GroupCopy copy(String node, Topology topology, JsonNode group, Predicate<GroupKey> withMetrics) {
 		Map<String, String> labels = new LinkedHashMap<>();
 		group.path("labels").properties().forEach((label) -> labels.put(label.getKey(), label.getValue().asString("")));
 		GroupKey key = GroupKey.of(labels);
@@ -145,7 +144,7 @@ public final class HttpGateways {
 						(family) -> metrics.append(FamilyText.of(family.getKey(), family.getValue(), labels.keySet())));
 		}
 		double pushedAt = group.path("push_time_seconds").path("metrics").path(0).path("value").asDouble(0);
-		return new GroupCopy(node, key, pushedAt, metrics.toString());
+		return new GroupCopy(node, key, topology.sentAt(node, pushedAt), metrics.toString());
 	}
 
 	/** Replaces a group on a gateway with a copy from another one. */

@@ -1,7 +1,6 @@
 package dev.sm.internal.services.pushgateway;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -11,12 +10,8 @@ import java.util.function.Predicate;
 
 /**
  * Where the groups were when the gateways listed them. If a group has several copies, the
- * latest one counts as a whole. Copies are never merged, because an older one may have
- * metrics that a PUT has removed since.
- * <p>
- * A copy on a member counts as later than one on another gateway, and otherwise the time
- * of the push decides. A gateway that was frozen executes the pushes that had timed out,
- * and gives them a later time than the pushes that have replaced them.
+ * one with the latest push counts as a whole. Copies are never merged, because an older
+ * one may have metrics that a PUT has removed since.
  *
  * @param listed the gateways that have responded
  * @param empty those of them that have no group
@@ -28,22 +23,20 @@ import java.util.function.Predicate;
 record Inventory(Set<String> listed, Set<String> empty, List<GroupCopy> misplaced, List<GroupCopy> outdated,
 		int duplicates) {
 
-	static final Inventory NONE = of(Map.of(), Set.of(), (copy) -> true);
+	static final Inventory NONE = of(Map.of(), (copy) -> true);
 
 	/**
 	 * Compares the lists of the gateways.
 	 * @param inPlace whether a copy is on the gateway that receives its group's pushes
 	 */
-	static Inventory of(Map<String, List<GroupCopy>> lists, Set<String> members, Predicate<GroupCopy> inPlace) {
-		Comparator<GroupCopy> order = Comparator.comparing((GroupCopy copy) -> members.contains(copy.node()))
-			.thenComparingDouble(GroupCopy::pushedAt);
+	static Inventory of(Map<String, List<GroupCopy>> lists, Predicate<GroupCopy> inPlace) {
 		Set<String> empty = new HashSet<>(lists.keySet());
 		Map<GroupKey, GroupCopy> latest = new HashMap<>();
 		List<GroupCopy> older = new ArrayList<>();
 		lists.values().stream().flatMap(List::stream).forEach((copy) -> {
 			empty.remove(copy.node());
 			latest.merge(copy.key(), copy, (one, other) -> {
-				boolean later = order.compare(other, one) > 0;
+				boolean later = other.pushedAt() > one.pushedAt();
 				older.add(later ? one : other);
 				return later ? other : one;
 			});

@@ -20,7 +20,7 @@ public final class PushgatewayRouter {
 
 	private final Function<Map<String, Integer>, Continuum> algorithm;
 
-	private volatile Topology topology = new Topology(GatewayRing.EMPTY, null, 0, System.nanoTime(),
+	private volatile Topology topology = new Topology(GatewayRing.EMPTY, null, 0, System.nanoTime(), Map.of(),
 			new CompletableFuture<>());
 
 	/** The first topology of each recent set of members, the latest first. */
@@ -38,8 +38,11 @@ public final class PushgatewayRouter {
 	void use(GatewayRing ring, long revision) {
 		Topology before = this.topology;
 		boolean sameMembers = ring.members().equals(before.ring().members());
+		Map<String, Double> leftAt = new TreeMap<>(before.leftAt());
+		before.ring().members().keySet().forEach((node) -> leftAt.put(node, System.currentTimeMillis() / 1000.0));
+		leftAt.keySet().removeIf((node) -> !ring.inactive().contains(node) && !ring.away().contains(node));
 		Topology next = new Topology(ring, sameMembers ? before.continuum() : continuum(ring), revision,
-				System.nanoTime(), new CompletableFuture<>());
+				System.nanoTime(), leftAt, new CompletableFuture<>());
 		if (!sameMembers) {
 			this.history = Stream.concat(Stream.of(next), this.history.stream()).limit(MAX_HISTORY).toList();
 		}

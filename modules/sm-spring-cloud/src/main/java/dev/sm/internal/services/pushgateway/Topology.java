@@ -1,6 +1,7 @@
 package dev.sm.internal.services.pushgateway;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 import dev.sm.continuum.Continuum;
@@ -12,9 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param continuum {@code null} if the ring has no members
  * @param revision the revision of the ring in the store
  * @param since when this proxy began to use it, by {@link System#nanoTime()}
+ * @param leftAt when this proxy last had each former member in its ring, in seconds since
+ * 1970
  * @param replaced completes when this proxy uses the next one
  */
-record Topology(GatewayRing ring, @Nullable Continuum continuum, long revision, long since,
+record Topology(GatewayRing ring, @Nullable Continuum continuum, long revision, long since, Map<String, Double> leftAt,
 		CompletableFuture<Boolean> replaced) {
 
 	@Nullable String nodeFor(GroupKey key) {
@@ -25,6 +28,15 @@ record Topology(GatewayRing ring, @Nullable Continuum continuum, long revision, 
 	List<String> nodesFor(GroupKey key, int count) {
 		return (this.continuum != null)
 				? this.continuum.nodesFor(key.canonical(), Math.min(count, this.ring.members().size())) : List.of();
+	}
+
+	/**
+	 * Corrects the time that a gateway has recorded for a push. One that was frozen
+	 * executes its waiting pushes when it thaws. They would count as later than those
+	 * that have replaced them on another gateway, although they were sent before it left.
+	 */
+	double sentAt(String node, double pushedAt) {
+		return Math.min(pushedAt, this.leftAt.getOrDefault(node, pushedAt));
 	}
 
 	/** Whether a gateway receives the pushes of a group. */

@@ -2,7 +2,6 @@ package dev.sm.internal.services.pushgateway;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 import org.junit.jupiter.api.Test;
 
@@ -36,15 +35,8 @@ class InventoryTests {
 		assertThat(inventory.misplaced()).isEqualTo(copy("c", 3));
 	}
 
-	@Test
-	void aPushThatAFrozenGatewayHasExecutedLateDoesNotWin() {
-		Inventory inventory = inventory(Map.of("thawed", copy("thawed", 3), "b", copy("b", 2)));
-		assertThat(inventory.outdated()).isEqualTo(copy("thawed", 3));
-		assertThat(inventory.misplaced()).isEmpty();
-	}
-
 	private static Inventory inventory(Map<String, List<GroupCopy>> lists) {
-		return Inventory.of(lists, Set.of("a", "b", "c"), (copy) -> copy.node().equals("b"));
+		return Inventory.of(lists, (copy) -> copy.node().equals("b"));
 	}
 
 	private static List<GroupCopy> copy(String node, double pushedAt) {

@@ -2,6 +2,7 @@ package dev.sm.internal.services.pushgateway;
 
 import java.net.ConnectException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -219,6 +220,18 @@ class ProxyTests {
 		assertThat(new CleanUp(this.router, this.gateways, Duration.ZERO, () -> true).runIfDue()).isTrue();
 		assertThat(this.other.groups).isEmpty();
 		assertThat(this.own.changes).isEmpty();
+	}
+
+	@Test
+	void aGatewayThatReturnsKeepsItsLaterCopiesButNotThoseOfPushesThatItExecutedLate() throws Exception {
+		int now = Math.toIntExact(Instant.now().getEpochSecond());
+		useMembers(this.own, this.other);
+		this.router.use(GatewayRing.of(weights(this.other), Set.of(), Set.of(this.own.node())), 2);
+		this.router.use(GatewayRing.of(weights(this.other), Set.of(this.own.node()), Set.of()), 3);
+		this.own.groups.putAll(Map.of("before-the-freeze", now - 100, "at-the-thaw", now + 200));
+		this.other.groups.putAll(Map.of("before-the-freeze", now - 200, "at-the-thaw", now + 100));
+		new CleanUp(this.router, this.gateways, Duration.ZERO, () -> true).runIfDue();
+		assertThat(this.own.groups).containsOnlyKeys("before-the-freeze");
 	}
 
 	@Test
