@@ -36,8 +36,10 @@ class KeyWatchesTests {
 	void closedWatchesOfKeysThatNeverChangeMakeRoom() {
 		try (LocalCoordinationStore store = LocalCoordinationStore.shared("closed-watches")) {
 			KeyWatches watches = new KeyWatches(store, Duration.ofMillis(20));
-			List<SseEmitter> streams = Stream.generate(() -> watches.open("/k", null)).limit(200).toList();
-			assertThatExceptionOfType(ResponseStatusException.class).isThrownBy(() -> watches.open("/k", null));
+			// From the present revision on, there is nothing to write but heartbeats.
+			long revision = store.list("/k").toCompletableFuture().join().revision();
+			List<SseEmitter> streams = Stream.generate(() -> watches.open("/k", revision)).limit(200).toList();
+			assertThatExceptionOfType(ResponseStatusException.class).isThrownBy(() -> watches.open("/k", revision));
 			streams.forEach(SseEmitter::complete);
 			Awaitility.await().ignoreExceptions().until(() -> watches.open("/k", null) != null);
 			watches.stop();
