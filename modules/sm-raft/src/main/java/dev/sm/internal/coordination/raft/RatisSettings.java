@@ -70,10 +70,9 @@ final class RatisSettings {
 		long millis = settings.electionTimeout().toMillis();
 		RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(millis));
 		RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(2 * millis));
-		// A single member need not wait for others. A member whose log has failed lets
-		// the
-		// others go first: with a full disk it would win and fail again and again, and no
-		// session would expire, because each election renews them.
+		// A single member need not wait for others. A member whose log has failed
+		// lets the others go first. With a full disk, it would win and fail again and
+		// again, and no session would expire, because each election renews them.
 		boolean alone = settings.members().size() == 1;
 		long delay = afterFailure ? 3 * millis : 0;
 		RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(alone ? 10 : delay + millis / 4));
