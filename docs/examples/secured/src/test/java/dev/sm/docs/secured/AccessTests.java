@@ -57,7 +57,8 @@ class AccessTests {
 				"--sm.console.read-only=false", "--sm.coordination.type=raft",
 				"--sm.coordination.raft.data-dir=" + folder,
 				"--sm.coordination.raft.address=localhost:" + TestSocketUtils.findAvailableTcpPort(),
-				"--sm.coordination.raft.http.enabled=true", "--sm.coordination.raft.http.token=s3cret", "--sm.cache.pools.default.allow-private-nodes=true");
+				"--sm.coordination.raft.http.enabled=true", "--sm.coordination.raft.http.token=s3cret",
+				"--sm.cache.pools.default.allow-private-nodes=true");
 		readOnly = run("--sm.coordination.type=local");
 		Awaitility.await()
 			.atMost(Duration.ofSeconds(60))
