@@ -107,10 +107,15 @@
                 <class>dev.sm.internal.fence.EpochTable</class>
                 <class>dev.sm.internal.fence.EpochTable$*</class>
                 <class>dev.sm.internal.fence.JdbcFencedTransactions</class>
+                <class>dev.sm.internal.message.BatchDeliverer</class>
+                <class>dev.sm.internal.message.BatchDeliverer$*</class>
                 <class>dev.sm.internal.message.Dispatcher</class>
                 <class>dev.sm.internal.message.InboxDeliverer</class>
                 <class>dev.sm.internal.message.InboxSender</class>
+                <class>dev.sm.internal.message.KeyDeliverer</class>
                 <class>dev.sm.internal.message.MessageRemover</class>
+                <class>dev.sm.internal.message.PoisonMessageGuard</class>
+                <class>dev.sm.internal.message.TaskRunner</class>
                 <class>dev.sm.internal.message.TransactionAdvice</class>
                 <class>dev.sm.internal.message.TransactionAdvice$*</class>
                 <class>dev.sm.internal.state.GroupCommit</class>

@@ -2,8 +2,9 @@
  * Messages and timers. They are rows of {@code MessageTable}, which {@code InboxSender}
  * writes and {@code InboxDeliverer} passes to a listener. The owner of a key learns that
  * it has due rows from a sender's notice ({@code OwnerNotifier}) or from a {@code Poll}.
- * {@code KeyTaskQueue} decides which key is served next, and {@code Dispatcher} delivers
- * its rows. {@code MessageRuntime} connects all this to the application and its shards.
+ * {@code KeyTaskQueue} decides which key is served next, {@code Dispatcher} starts its
+ * task, and {@code TaskRunner} runs it. {@code MessageRuntime} connects all this to the
+ * application and its shards.
  * <p>
  * Code that changes or deletes rows must respect these rules:
  * <ul>
