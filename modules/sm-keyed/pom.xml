@@ -104,6 +104,8 @@
                 <class>dev.sm.internal.call.CallClient</class>
                 <class>dev.sm.internal.call.CallClient$*</class>
                 <class>dev.sm.internal.call.CallHandler</class>
+                <class>dev.sm.internal.fence.DataSources</class>
+                <class>dev.sm.internal.fence.DefaultTransactions</class>
                 <class>dev.sm.internal.fence.EpochTable</class>
                 <class>dev.sm.internal.fence.EpochTable$*</class>
                 <class>dev.sm.internal.fence.JdbcFencedTransactions</class>

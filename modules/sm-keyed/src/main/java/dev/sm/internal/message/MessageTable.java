@@ -72,8 +72,8 @@ public final class MessageTable {
 			MessageSequence sequence = postgreSql ? new MessageSequence(connection, table, storedService, !lateralJoins)
 					: null;
 			sql = new MessageSql(table, storedService, dialect, lateralJoins);
-			this.database = new MessageDatabase(fence, monitor, jdbc, sql, connection.getMetaData().getURL(),
-					connection.getCatalog());
+			this.database = new MessageDatabase(fence.transactions(), monitor, jdbc, sql,
+					connection.getMetaData().getURL(), connection.getCatalog());
 			this.writer = new MessageWriter(sql, this.database, sequence);
 			this.markers = new ListeningMarkers(epochs, this.database);
 		}

@@ -20,6 +20,7 @@ import javax.sql.DataSource;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.fence.DatabaseLease;
+import dev.sm.internal.fence.DataSources;
 import dev.sm.internal.fence.DatabaseMonitor;
 import dev.sm.internal.fence.EpochTable;
 import dev.sm.internal.fence.EpochTable.Row;
@@ -252,7 +253,7 @@ public final class JdbcStateTable extends StateTable {
 
 	@Override
 	StateRow readLatest(StateKey key) {
-		TransactionState transaction = this.fence.currentPrimaryTransaction();
+		TransactionState transaction = this.fence.transactions().current();
 		// Use a second connection only if this thread's own could return a stale row. If
 		// every transaction asked for a second one, they could exhaust the pool and all
 		// wait for each other.
@@ -294,8 +295,7 @@ public final class JdbcStateTable extends StateTable {
 	 * source can send read-only transactions there.
 	 */
 	boolean readsReplica() {
-		return TransactionSynchronizationManager.isCurrentTransactionReadOnly()
-				&& JdbcFencedTransactions.isLazy(this.dataSource);
+		return TransactionSynchronizationManager.isCurrentTransactionReadOnly() && DataSources.isLazy(this.dataSource);
 	}
 
 	/** Reads a row, in this thread's transaction if it has one. */

@@ -8,6 +8,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
+import dev.sm.internal.fence.DefaultTransactions;
 import dev.sm.internal.fence.JdbcFencedTransactions;
 import dev.sm.internal.fence.OpenTransactions.Outcome;
 import dev.sm.internal.fence.OpenTransactions.TransactionState;
@@ -50,6 +51,8 @@ final class WriteThrough implements WriteStrategy {
 
 	private final JdbcFencedTransactions fence;
 
+	private final DefaultTransactions transactions;
+
 	private final StateCache cache;
 
 	/**
@@ -83,6 +86,7 @@ final class WriteThrough implements WriteStrategy {
 	WriteThrough(JdbcStateTable table, JdbcFencedTransactions fence, StateCache cache, LiveObjects liveObjects) {
 		this.table = table;
 		this.fence = fence;
+		this.transactions = fence.transactions();
 		this.cache = cache;
 		this.liveObjects = liveObjects;
 	}
@@ -122,7 +126,7 @@ final class WriteThrough implements WriteStrategy {
 	 */
 	private StateRow resolveInDoubt(StateKey key, Shard shard) {
 		try {
-			return this.fence.inTransaction(() -> {
+			return this.transactions.inTransaction(() -> {
 				PendingWrite pending = new PendingWrite(key, shard, this.fence.joinPrimaryTransaction(shard));
 				StateRow current = pending.lock(IN_DOUBT_WAIT_SECONDS);
 				pending.written = new CachedRow(shard, current, true);
@@ -153,8 +157,7 @@ final class WriteThrough implements WriteStrategy {
 	 * Whether this thread has a transaction, in the database of the states or another.
 	 */
 	private boolean isInTransaction() {
-		return TransactionSynchronizationManager.isActualTransactionActive()
-				|| this.fence.currentPrimaryTransaction() != null;
+		return TransactionSynchronizationManager.isActualTransactionActive() || this.transactions.current() != null;
 	}
 
 	@Override
@@ -163,12 +166,12 @@ final class WriteThrough implements WriteStrategy {
 		if (this.runningUpdates.putIfAbsent(running, StateRow.ABSENT) != null) {
 			throw KeyLocks.reentrantUpdate(key);
 		}
-		boolean callerHasTransaction = this.fence.currentPrimaryTransaction() != null;
+		boolean callerHasTransaction = this.transactions.current() != null;
 		// Wrap the change, so that the messages and timers it sends are held back and
 		// written together with its row.
 		Function<StateRow, Write> changeWithOutbox = (current) -> {
 			this.runningUpdates.put(running, current);
-			Outbox outbox = new Outbox(this.fence.currentPrimaryTransaction(), callerHasTransaction);
+			Outbox outbox = new Outbox(this.transactions.current(), callerHasTransaction);
 			return new Write(current, outbox.collect(() -> change.apply(current)), outbox);
 		};
 		try {
@@ -176,7 +179,7 @@ final class WriteThrough implements WriteStrategy {
 				updateInTransaction(key, shard, expiry, changeWithOutbox);
 			}
 			else if (isInTransaction() || !tryFenceOutFormerOwners(shard)) {
-				this.fence.inTransaction(() -> updateInTransaction(key, shard, expiry, changeWithOutbox));
+				this.transactions.inTransaction(() -> updateInTransaction(key, shard, expiry, changeWithOutbox));
 			}
 			else {
 				updateWithoutTransaction(key, shard, expiry, changeWithOutbox);
@@ -206,7 +209,7 @@ final class WriteThrough implements WriteStrategy {
 				(write) -> commitGroup(key, shard, expiry, write))) {
 			try (KeyLocks.Lock lock = this.fallbackLocks.lock(key, LOCK_TIMEOUT)) {
 				if (needsFallback(key, shard)) {
-					this.fence.inTransaction(() -> updateInTransaction(key, shard, expiry, change));
+					this.transactions.inTransaction(() -> updateInTransaction(key, shard, expiry, change));
 					return;
 				}
 			}

@@ -125,7 +125,8 @@ class JpaFenceTests {
 	@Test
 	void idleSessionThatHasLostItsConnectionFailsAsAStatementWould() {
 		openView().doWork(Connection::close);
-		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> this.fenced.inIdleSession(() -> true))
+		assertThatExceptionOfType(DataAccessException.class)
+			.isThrownBy(() -> this.fenced.transactions().inIdleSession(() -> true))
 			.withCauseInstanceOf(CannotCreateTransactionException.class);
 	}
 

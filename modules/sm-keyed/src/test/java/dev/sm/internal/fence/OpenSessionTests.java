@@ -50,14 +50,15 @@ class OpenSessionTests {
 
 	@Test
 	void statementsInAnIdleSessionDoNotCommitItsPendingChange() {
-		assertThat(this.instance.fence.inIdleSession(() -> "done")).isEqualTo("done");
+		assertThat(this.instance.fence.transactions().inIdleSession(() -> "done")).isEqualTo("done");
 		assertThat(this.instance.written()).isZero();
 	}
 
 	@Test
 	void sessionIsIdleOnlyBetweenTransactions() {
-		assertThat(this.instance.fence.hasIdleSession()).isTrue();
-		assertThat(this.instance.fence.inTransaction(this.instance.fence::hasIdleSession)).isFalse();
+		assertThat(this.instance.fence.transactions().hasIdleSession()).isTrue();
+		assertThat(this.instance.fence.transactions().inTransaction(this.instance.fence.transactions()::hasIdleSession))
+			.isFalse();
 	}
 
 	/** Has the properties by which sm finds and controls Hibernate's session. */

@@ -43,10 +43,10 @@ class OpenTransactionsTests {
 		List<String> open = new ArrayList<>();
 		List<String> ended = new ArrayList<>();
 		Consumer<String> look = (phase) -> {
-			if (this.fence.hasPrimaryTransaction()) {
+			if (this.fence.transactions().hasTransaction()) {
 				open.add(phase);
 			}
-			if (this.fence.isAfterTransaction()) {
+			if (this.fence.transactions().isAfterTransaction()) {
 				ended.add(phase);
 			}
 		};
@@ -107,7 +107,7 @@ class OpenTransactionsTests {
 	@Test
 	void atomicStatementsRollBackWithTheTransactionOfTheirCaller() {
 		inTransaction((status) -> {
-			assertThat(this.fence.atomically(this::writeAndCount)).isOne();
+			assertThat(this.fence.transactions().atomically(this::writeAndCount)).isOne();
 			status.setRollbackOnly();
 		});
 		assertThat(this.instance.written()).isZero();
@@ -115,11 +115,11 @@ class OpenTransactionsTests {
 
 	@Test
 	void atomicStatementsWithoutATransactionCommitTogetherOrNotAtAll() {
-		assertThatIllegalStateException().isThrownBy(() -> this.fence.atomically(() -> {
+		assertThatIllegalStateException().isThrownBy(() -> this.fence.transactions().atomically(() -> {
 			this.instance.write();
 			throw new IllegalStateException("the second statement fails");
 		}));
-		assertThat(this.fence.atomically(this::writeAndCount)).isOne();
+		assertThat(this.fence.transactions().atomically(this::writeAndCount)).isOne();
 	}
 
 	private int writeAndCount() {

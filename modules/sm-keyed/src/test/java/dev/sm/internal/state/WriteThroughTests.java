@@ -216,7 +216,7 @@ class WriteThroughTests {
 	void transactionThatTimesOutDuringTheChangeWritesNothing() {
 		assertThatExceptionOfType(TransactionTimedOutException.class)
 			.isThrownBy(() -> runAs(Caller.IN_A_TRANSACTION, () -> this.texts.update("key", (old) -> {
-				this.owner.fence.currentPrimaryTransaction().holder().setTimeoutInSeconds(-1);
+				this.owner.fence.transactions().current().holder().setTimeoutInSeconds(-1);
 				return "late";
 			})));
 		assertStored("a", 0);
