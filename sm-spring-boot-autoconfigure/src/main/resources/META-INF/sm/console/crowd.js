@@ -1,7 +1,6 @@
 // Lanes of a large service: thin, without numbers, on a canvas of which only what is in sight is drawn.
 import { h, amount, count } from './dom.js';
 import { isLoaded, isServed, missing } from './model.js';
-import { fill } from './owners.js';
 
 // much quicker than to compare texts one by one
 const ORDER = new Intl.Collator('en', { numeric: true });
@@ -18,7 +17,9 @@ const FLASH = 1500;
 
 export class Crowd {
 
-  constructor(onOpen) {
+  // fill(service, shard) returns the colour of a shard that is served.
+  constructor(fill, onOpen) {
+    this.fill = fill;
     this.onOpen = onOpen;
     this.canvas = h('canvas', {});
     this.spacer = h('div', {});
@@ -141,7 +142,7 @@ export class Crowd {
       }
       drawn = x;
       const served = isServed(shard) && !this.old;
-      context.fillStyle = this.color(served ? fill(this.service, shard) : shard.state === 'F' ? 'var(--warn)' : 'var(--line)');
+      context.fillStyle = this.color(served ? this.fill(this.service, shard) : shard.state === 'F' ? 'var(--warn)' : 'var(--line)');
       context.fillRect(x, y + 5, size, LANE - 10);
       const age = at - shard.movedAt;
       if (age < FLASH || this.found.has(shard.id)) {

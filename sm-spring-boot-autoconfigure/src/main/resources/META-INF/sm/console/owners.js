@@ -21,7 +21,7 @@ let ribbonOf = null;
 export const isLarge = (service) => service.participants.length > MAX_LANES || service.shards.size > MAX_TILES;
 
 export function prepareOwners() {
-  crowd = new Crowd((participant) => openParticipant(chosen(), participant));
+  crowd = new Crowd(fill, (participant) => openParticipant(chosen(), participant));
   byId('paint').addEventListener('click', (event) => {
     const button = event.target.closest('button');
     if (button) {
@@ -54,7 +54,7 @@ export function prepareOwners() {
 // Cut off or without a session, nothing is known to be served.
 const isOld = () => model.cutSince !== 0 || (model.session !== null && !model.session.valid && !model.session.affinity);
 
-export function fill(service, shard) {
+function fill(service, shard) {
   if (view.by === 'load' && isServed(shard)) {
     return `color-mix(in srgb, var(--o0) ${Math.round(Math.min(100, 15 + 42 * heat(service, shard)))}%, var(--sunk))`;
   }
