@@ -11,14 +11,12 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 import dev.sm.coordination.Entry;
 import dev.sm.internal.job.machine.OwnedShard.Stage;
 import dev.sm.internal.job.machine.Run.Interruption;
-import dev.sm.internal.job.machine.Run.Outcome;
 import dev.sm.internal.ownership.BackgroundWork;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +32,6 @@ import org.jspecify.annotations.Nullable;
  * that a shard's earlier owners wrote before.
  */
 public final class JobStateMachine {
-
-	/** How long a run may go on after its interrupt before it is reported as stuck. */
-	private static final long INTERRUPT_GRACE = Duration.ofSeconds(5).toNanos();
 
 	/**
 	 * If the wall clock moves by more than this against the monotonic clock, all jobs
@@ -160,7 +155,7 @@ public final class JobStateMachine {
 		this.bulkheads.values().forEach(this::startRuns);
 		this.writer.writeIfDue(time);
 		this.cleaner.cleanIfDue(time);
-		this.jobsWithLeasedOrphans.removeIf((job) -> job.run == null && job.storedSequence == job.sequence);
+		this.jobsWithLeasedOrphans.removeIf((job) -> job.run() == null && job.isStored());
 		if (this.jobsWithLeasedOrphans.isEmpty()) {
 			this.orphanCallbacks.forEach(Runnable::run);
 			this.orphanCallbacks.clear();
@@ -219,7 +214,7 @@ public final class JobStateMachine {
 	public void reschedule(Shard shard, Function<Job, Schedule> schedules) {
 		OwnedShard owned = owned(shard);
 		if (owned != null) {
-			owned.jobs.forEach((job) -> job.desiredSchedule = schedules.apply(job.job));
+			owned.jobs.forEach((job) -> job.reschedule(schedules.apply(job.job)));
 			plan(owned);
 		}
 	}
@@ -261,7 +256,7 @@ public final class JobStateMachine {
 		if (owned == null) {
 			return false;
 		}
-		List<Run> runs = owned.jobs.stream().map((job) -> job.run).filter(Objects::nonNull).toList();
+		List<Run> runs = owned.jobs.stream().map(ShardJob::run).filter(Objects::nonNull).toList();
 		for (Run run : runs) {
 			if (owned.shard.isValid()) {
 				interrupt(run, Interruption.SHUTDOWN);
@@ -271,7 +266,7 @@ public final class JobStateMachine {
 		if (!runs.isEmpty()) {
 			plan(owned);
 		}
-		return runs.stream().anyMatch((run) -> run.interruption != null && !isLeftBehind(run, owned));
+		return runs.stream().anyMatch((run) -> run.interruption() != null && !isLeftBehind(run, owned));
 	}
 
 	/** Interrupts all orphaned runs, because the application is stopping. */
@@ -329,15 +324,7 @@ public final class JobStateMachine {
 		if (bulkhead(job).finished(run, this.time.now())) {
 			this.writer.flushSoon();
 		}
-		job.run = null;
-		job.releasePermit();
-		if (run.interruption == Interruption.TIMEOUT) {
-			// The failure was recorded at the timeout. Only store that the run is over.
-			job.sequence++;
-		}
-		else {
-			job.end(run, run.outcome(error != null, held), Objects.requireNonNullElse(error, ""), this.time);
-		}
+		job.finished(run, error, held, this.time);
 		if (run.trigger.request() != null) {
 			this.cleaner.scanSoon(0, this.time);
 		}
@@ -371,13 +358,13 @@ public final class JobStateMachine {
 		if (!held) {
 			bulkhead(run.shardJob).markOrphaned(run);
 		}
-		if (this.time.now() >= run.deadlineAt && run.interruption == null) {
+		if (run.isOverdue(this.time.now()) && run.interruption() == null) {
 			interrupt(run, Interruption.TIMEOUT);
-			run.shardJob.end(run, Outcome.FAILURE, TimeoutException.class.getName(), this.time);
+			run.shardJob.timedOut(run, this.time);
 			this.writer.save(run.shardJob, this.time);
 		}
-		else if (this.time.now() >= run.deadlineAt) {
-			run.deadlineAt = Time.NEVER;
+		else if (run.isOverdue(this.time.now())) {
+			run.markStuck();
 			bulkhead(run.shardJob).stuck.add(run);
 			this.actions.ignoredInterrupt(run);
 			this.jobsWithLeasedOrphans.remove(run.shardJob);
@@ -390,10 +377,10 @@ public final class JobStateMachine {
 		if (current != null && current.mayRun() && isLeftBehind(run, current)) {
 			plan(current);
 		}
-		if (run.interruption == null) {
+		if (run.interruption() == null) {
 			maintainLease(run, held);
 		}
-		this.checkRunsAt = Math.min(this.checkRunsAt, run.deadlineAt);
+		this.checkRunsAt = Math.min(this.checkRunsAt, run.deadlineAt());
 	}
 
 	private void maintainLease(Run run, boolean held) {
@@ -405,8 +392,7 @@ public final class JobStateMachine {
 		if (!held) {
 			this.jobsWithLeasedOrphans.add(run.shardJob);
 		}
-		this.checkRunsAt = Math.min(this.checkRunsAt,
-				Math.min(run.nextLeaseWriteAt(held), held ? Time.NEVER : run.leaseEndsAt));
+		this.checkRunsAt = Math.min(this.checkRunsAt, run.nextLeaseCheckAt(held));
 	}
 
 	/**
@@ -419,18 +405,12 @@ public final class JobStateMachine {
 	}
 
 	private void interrupt(Run run, Interruption reason) {
-		if (run.interruption != null) {
+		if (!run.markInterrupted(reason, this.time.now())) {
 			return;
 		}
-		run.interruption = reason;
-		run.deadlineAt = this.time.now() + INTERRUPT_GRACE;
-		this.checkRunsAt = Math.min(this.checkRunsAt, run.deadlineAt);
+		this.checkRunsAt = Math.min(this.checkRunsAt, run.deadlineAt());
 		this.actions.interrupt(run);
-		if (run.leaseSequence > 0 && run.shard().isValid()) {
-			// Withdraw the lease. The run will end before the shard is released, so the
-			// next owner need not wait for it.
-			run.leaseSequence = 0;
-			run.shardJob.sequence++;
+		if (run.withdrawLeaseIfHeld()) {
 			this.writer.save(run.shardJob, this.time);
 		}
 	}
@@ -472,9 +452,8 @@ public final class JobStateMachine {
 	private void restoreLostProgress() {
 		for (OwnedShard owned : this.shards.values()) {
 			for (ShardJob job : owned.jobs) {
-				if (owned.mayRun() && job.hasTakenOver() && job.storedSequence == job.sequence
-						&& this.log.get(job.key) == null) {
-					job.sequence++;
+				if (owned.mayRun() && job.hasTakenOver() && job.isStored() && this.log.get(job.key) == null) {
+					job.requireWrite();
 					this.writer.save(job, this.time);
 				}
 			}
@@ -509,7 +488,7 @@ public final class JobStateMachine {
 		this.repeatBarrierAt = this.time.now() + BARRIER_TIMEOUT;
 		load();
 		for (OwnedShard owned : List.copyOf(this.saving)) {
-			if (owned.jobs.stream().allMatch((job) -> job.storedSequence == job.sequence)) {
+			if (owned.jobs.stream().allMatch(ShardJob::isStored)) {
 				end(owned);
 			}
 		}
@@ -533,8 +512,7 @@ public final class JobStateMachine {
 			this.cleaner.scanSoon(owned.shard.epoch(), this.time);
 		}
 		for (ShardJob job : owned.jobs) {
-			Progress last = Objects.requireNonNullElseGet(this.log.get(job.key),
-					() -> Objects.requireNonNullElse(job.previousOwnersProgress, Progress.none(job.key)));
+			Progress last = Objects.requireNonNullElseGet(this.log.get(job.key), job::lastSeenProgress);
 			if (!job.hasTakenOver() && (this.crashedSessions.contains(last.run().session())
 					|| !job.mustWaitForPreviousOwner(last, this.time))) {
 				job.takeOver(last, this.commands.lastRunRequest(job.key), this.maxHandoffTime, this.time);
@@ -593,7 +571,7 @@ public final class JobStateMachine {
 	}
 
 	private static boolean isLeftBehind(Run run, OwnedShard owned) {
-		return run.interruption == Interruption.TIMEOUT && owned.shard.isObsolete();
+		return run.interruption() == Interruption.TIMEOUT && owned.shard.isObsolete();
 	}
 
 	/**
@@ -601,24 +579,24 @@ public final class JobStateMachine {
 	 * event. Call this after anything that may affect the job.
 	 */
 	private void plan(ShardJob job) {
-		if (job.run == null && job.owned.mayRun() && delaysDrop(job)) {
+		if (job.run() == null && job.owned.mayRun() && delaysDrop(job)) {
 			job.holdPermitForEarlierRun();
 		}
-		else if (job.run == null || !delaysDrop(job)) {
+		else if (job.run() == null || !delaysDrop(job)) {
 			job.releasePermit();
 		}
 		ShardJob.Trigger trigger = null;
 		long wakeUpAt = Time.NEVER;
 		Instant wakeUpByWall = Time.WALL_NEVER;
 		if (job.owned.mayRun() && !job.hasTakenOver()) {
-			if (this.time.now() < job.previousLeaseEndsAt) {
-				wakeUpAt = job.previousLeaseEndsAt;
+			if (this.time.now() < job.previousLeaseEndsAt()) {
+				wakeUpAt = job.previousLeaseEndsAt();
 			}
-			else if (job.owned.barrierSentAt < job.previousLeaseEndsAt) {
+			else if (job.owned.barrierSentAt < job.previousLeaseEndsAt()) {
 				this.writer.requestBarrier(job.owned, this.time);
 			}
 		}
-		else if (job.owned.mayRun() && job.run == null) {
+		else if (job.owned.mayRun() && job.run() == null) {
 			job.reconcile(this.commands.lastPauseOrResume(job.key), this.time);
 			long earliestStartAt = earliestStartAt(job);
 			if (earliestStartAt > this.time.now()) {
@@ -641,7 +619,7 @@ public final class JobStateMachine {
 		this.monotonicTimers.set(job, wakeUpAt);
 		this.wallTimers.set(job, wakeUpByWall);
 		bulkhead(job).queue.set(job, (trigger != null) ? job.queueOrder(trigger, this.time) : Time.WALL_NEVER);
-		if (job.run == null && job.setTrigger(trigger)) {
+		if (job.run() == null && job.setTrigger(trigger)) {
 			this.writer.flushSoon();
 		}
 		this.writer.save(job, this.time);
@@ -691,7 +669,7 @@ public final class JobStateMachine {
 			if (earliestStartAt(job) <= this.time.now() && job.tryAcquirePermit()) {
 				Run run = job.start(this.time);
 				bulkhead.runs.put(job.key.shard(), run);
-				this.checkRunsAt = Math.min(this.checkRunsAt, Math.min(run.deadlineAt, run.nextLeaseWriteAt(true)));
+				this.checkRunsAt = Math.min(this.checkRunsAt, Math.min(run.deadlineAt(), run.nextLeaseWriteAt(true)));
 				this.writer.save(job, this.time);
 				this.actions.start(run);
 			}

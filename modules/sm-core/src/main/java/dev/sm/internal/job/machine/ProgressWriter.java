@@ -83,7 +83,7 @@ final class ProgressWriter {
 
 	/** Schedules a write of a job's progress, if the store lacks its latest change. */
 	void save(ShardJob job, Time time) {
-		if (job.storedSequence < job.sequence && this.dirty.add(job)) {
+		if (!job.isStored() && this.dirty.add(job)) {
 			this.writeAt = Math.min(this.writeAt, Math.max(time.now() + LINGER, this.lastWriteAt + WRITE_INTERVAL));
 		}
 	}
@@ -124,10 +124,10 @@ final class ProgressWriter {
 				&& bytes < ProgressLog.TRANSACTION_BYTES;) {
 			ShardJob job = jobs.next();
 			jobs.remove();
-			if (job.storedSequence < job.sequence) {
+			if (!job.isStored()) {
 				String line = this.log.encode(job.progressToStore(time));
 				lines.add(line);
-				sequences.put(job, job.sequence);
+				sequences.put(job, job.sequence());
 				bytes += line.length() + 1;
 			}
 		}
@@ -158,7 +158,7 @@ final class ProgressWriter {
 			flushSoon();
 			return;
 		}
-		sequences.forEach((job, sequence) -> job.storedSequence = sequence);
+		sequences.forEach(ShardJob::writeConfirmed);
 		for (OwnedShard shard : barriers) {
 			shard.barrierRevision = revision;
 			shard.barrierSentAt = this.lastWriteAt;

@@ -35,6 +35,9 @@ public final class Run {
 
 	private static final long RENEWAL_INTERVAL = Duration.ofSeconds(5).toNanos();
 
+	/** How long a run may go on after its interrupt before it is reported as stuck. */
+	private static final long INTERRUPT_GRACE = Duration.ofSeconds(5).toNanos();
+
 	final ShardJob shardJob;
 
 	final ShardJob.Trigger trigger;
@@ -49,15 +52,15 @@ public final class Run {
 	 * When the run times out. Once it is interrupted, this is instead the time from which
 	 * it counts as ignoring the interrupt.
 	 */
-	long deadlineAt;
+	private long deadlineAt;
 
-	volatile @Nullable Interruption interruption;
+	private volatile @Nullable Interruption interruption;
 
 	/**
 	 * The sequence number of the progress that last wrote or renewed the run's lease, or
 	 * 0 if the run has asked for no lease.
 	 */
-	long leaseSequence;
+	private long leaseSequence;
 
 	/**
 	 * Whether the store confirmed the lease while the shard was still held. Only then is
@@ -66,7 +69,7 @@ public final class Run {
 	volatile boolean leased;
 
 	/** Until when the run may go on without its shard, if it is {@link #leased}. */
-	long leaseEndsAt;
+	private long leaseEndsAt;
 
 	private long leaseWrittenAt;
 
@@ -87,6 +90,32 @@ public final class Run {
 		this.lastSuccess = lastSuccess;
 	}
 
+	long deadlineAt() {
+		return this.deadlineAt;
+	}
+
+	boolean isOverdue(long now) {
+		return now >= this.deadlineAt;
+	}
+
+	/**
+	 * Records an interrupt, and gives the run a grace period to end.
+	 * @return {@code false} if it was interrupted before; the first reason then stays
+	 */
+	boolean markInterrupted(Interruption reason, long now) {
+		if (this.interruption != null) {
+			return false;
+		}
+		this.interruption = reason;
+		this.deadlineAt = now + INTERRUPT_GRACE;
+		return true;
+	}
+
+	/** Ends the grace period, so that a stuck run is reported only once. */
+	void markStuck() {
+		this.deadlineAt = Time.NEVER;
+	}
+
 	/**
 	 * Moves the end of the lease forward if the shard is held or a renewal is confirmed.
 	 * @return whether the run may go on, because it has its shard or a valid lease
@@ -103,7 +132,7 @@ public final class Run {
 	}
 
 	private boolean isLeaseStored() {
-		return this.leaseSequence > 0 && this.shardJob.storedSequence >= this.leaseSequence;
+		return this.leaseSequence > 0 && this.shardJob.isStoredUpTo(this.leaseSequence);
 	}
 
 	/**
@@ -117,11 +146,30 @@ public final class Run {
 		return (!held && isLeaseStored()) ? this.leaseWrittenAt + RENEWAL_INTERVAL : Time.NEVER;
 	}
 
+	/** Returns when the lease needs a write or expires, whichever comes first. */
+	long nextLeaseCheckAt(boolean held) {
+		return Math.min(nextLeaseWriteAt(held), held ? Time.NEVER : this.leaseEndsAt);
+	}
+
 	/** Marks the job's progress as changed, so that its next write carries the lease. */
 	void writeLease(long now) {
-		this.shardJob.sequence++;
-		this.leaseSequence = this.shardJob.sequence;
+		this.shardJob.requireWrite();
+		this.leaseSequence = this.shardJob.sequence();
 		this.leaseWrittenAt = now;
+	}
+
+	/**
+	 * An interrupted run whose shard is still held will end before the shard is released,
+	 * so the next owner need not wait for its lease.
+	 * @return whether the job's progress has changed
+	 */
+	boolean withdrawLeaseIfHeld() {
+		if (this.leaseSequence == 0 || !shard().isValid()) {
+			return false;
+		}
+		this.leaseSequence = 0;
+		this.shardJob.requireWrite();
+		return true;
 	}
 
 	/**

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeoutException;
 
 import dev.sm.internal.concurrent.ExponentialBackoff;
 import dev.sm.internal.job.machine.Progress.ActiveRun;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of one job for one shard on the shard's owner: which run is due, and what
  * follows from its end. After {@link #takeOver}, each run passes through
- * {@link #dueTrigger}, {@link #setTrigger}, {@link #start} and {@link #end}.
+ * {@link #dueTrigger}, {@link #setTrigger}, {@link #start} and {@link #finished}.
  * <p>
  * A run is <em>scheduled</em>, or <em>requested</em> by a user's command, or both. It
  * <em>fails</em> if it throws or times out, which uses up a retry. It is <em>aborted</em>
@@ -57,10 +58,10 @@ final class ShardJob {
 	final JobKey key;
 
 	/** The shard's latest schedule. It takes effect as soon as no run is in progress. */
-	Schedule desiredSchedule;
+	private Schedule desiredSchedule;
 
 	/** The run in progress, until its method returns. */
-	@Nullable Run run;
+	private @Nullable Run run;
 
 	/**
 	 * Delays a planned drop during a run, or during the wait for a run of an earlier
@@ -69,19 +70,19 @@ final class ShardJob {
 	private @Nullable Permit permit;
 
 	/** Counts the changes of this state that must be written to the store. */
-	long sequence;
+	private long sequence;
 
 	/** The highest {@link #sequence} whose write the store has confirmed. */
-	long storedSequence;
+	private long storedSequence;
 
 	/** The {@link #sequence} that must be stored before the next run may start. */
 	private long sequenceRequiredToStart;
 
 	/** The progress last seen while waiting for a run of the previous owner to end. */
-	@Nullable Progress previousOwnersProgress;
+	private @Nullable Progress previousOwnersProgress;
 
 	/** When the lease of the previous owner's run expires, unless it is renewed. */
-	long previousLeaseEndsAt = Time.NONE;
+	private long previousLeaseEndsAt = Time.NONE;
 
 	private final ScheduleCursor cursor = new ScheduleCursor();
 
@@ -129,6 +130,32 @@ final class ShardJob {
 		this.desiredSchedule = schedule;
 	}
 
+	/** Makes the progress count as not stored, until a later write is confirmed. */
+	void requireWrite() {
+		this.sequence++;
+	}
+
+	private void requireWriteBeforeStart() {
+		requireWrite();
+		this.sequenceRequiredToStart = this.sequence;
+	}
+
+	long sequence() {
+		return this.sequence;
+	}
+
+	void writeConfirmed(long sequence) {
+		this.storedSequence = sequence;
+	}
+
+	boolean isStored() {
+		return isStoredUpTo(this.sequence);
+	}
+
+	boolean isStoredUpTo(long sequence) {
+		return this.storedSequence >= sequence;
+	}
+
 	/**
 	 * Whether {@link #takeOver} has happened. Until then this owner must write nothing,
 	 * because its higher epoch would hide what the previous owner still writes.
@@ -152,6 +179,15 @@ final class ShardJob {
 			this.previousLeaseEndsAt = time.now() + stored.takeoverDelay();
 		}
 		return this.owned.barrierSentAt < this.previousLeaseEndsAt;
+	}
+
+	long previousLeaseEndsAt() {
+		return this.previousLeaseEndsAt;
+	}
+
+	/** Returns the progress to take over from if the store has none. */
+	Progress lastSeenProgress() {
+		return Objects.requireNonNullElse(this.previousOwnersProgress, Progress.none(this.key));
 	}
 
 	/**
@@ -195,6 +231,10 @@ final class ShardJob {
 		this.attemptedRequest = (request != null) ? request.revision() : 0;
 	}
 
+	void reschedule(Schedule schedule) {
+		this.desiredSchedule = schedule;
+	}
+
 	/**
 	 * Updates the due time after a change of the schedule, a pause or a jump of the
 	 * clock. Call it only while no run is in progress.
@@ -209,7 +249,7 @@ final class ShardJob {
 			this.cursor.adjustToClock(time);
 		}
 		if (!this.cursor.due.equals(dueBefore)) {
-			this.sequence++;
+			requireWrite();
 		}
 	}
 
@@ -220,11 +260,11 @@ final class ShardJob {
 	void applyPauseOrResume(@Nullable Command command, Time time) {
 		if (command != null && command.kind() == Command.Kind.PAUSE && !this.cursor.isPaused()) {
 			this.cursor.pausedSince = Time.min(command.issued(), time.wall());
-			this.sequence++;
+			requireWrite();
 		}
 		else if (command != null && command.kind() == Command.Kind.RESUME && this.cursor.isPaused()) {
 			this.cursor.resume(time);
-			this.sequence++;
+			requireWrite();
 		}
 	}
 
@@ -233,7 +273,7 @@ final class ShardJob {
 			this.missedBefore = time.wall();
 		}
 		this.cursor.schedule = schedule;
-		this.sequence++;
+		requireWrite();
 		if (schedule == Off.INVALID) {
 			recordFailure(INVALID_SCHEDULE, time);
 			return;
@@ -328,8 +368,7 @@ final class ShardJob {
 	 */
 	boolean setTrigger(@Nullable Trigger trigger) {
 		if (!Objects.equals(trigger, this.trigger) && isAtMostOnce()) {
-			this.sequence++;
-			this.sequenceRequiredToStart = this.sequence;
+			requireWriteBeforeStart();
 		}
 		this.trigger = trigger;
 		if (trigger != null && this.unrecordedCrashSuspected) {
@@ -339,7 +378,7 @@ final class ShardJob {
 		}
 		else if (trigger == null && this.startWrittenAhead) {
 			this.startWrittenAhead = false;
-			this.sequence++;
+			requireWrite();
 		}
 		return trigger != null && !mayStart();
 	}
@@ -351,8 +390,7 @@ final class ShardJob {
 	void writeStartAhead() {
 		if (!this.startWrittenAhead && !isAtMostOnce()) {
 			this.startWrittenAhead = true;
-			this.sequence++;
-			this.sequenceRequiredToStart = this.sequence;
+			requireWriteBeforeStart();
 		}
 	}
 
@@ -371,13 +409,13 @@ final class ShardJob {
 		recordFailure(ABORTED_TOO_OFTEN, time);
 		markDone(trigger, time.now(), time);
 		backOffUntil(time.now() + CRASH_BACKOFF, trigger.request());
-		this.sequence++;
+		requireWrite();
 		return true;
 	}
 
 	/** Whether the store has confirmed all that must be written before a run starts. */
 	boolean mayStart() {
-		return this.storedSequence >= this.sequenceRequiredToStart;
+		return isStoredUpTo(this.sequenceRequiredToStart);
 	}
 
 	private boolean isAtMostOnce() {
@@ -427,20 +465,39 @@ final class ShardJob {
 		this.attemptedRequest = trigger.requestRevision();
 		this.retryAt = Time.NONE;
 		this.startWrittenAhead = false;
-		this.sequence++;
+		requireWrite();
 		int attempt = this.attempts.failures() + this.attempts.totalAborts() + 1;
 		this.run = new Run(this, trigger, time, dueTime(trigger), attempt, this.lastResult.succeeded());
 		return this.run;
 	}
 
-	/**
-	 * Records the outcome of a run, and decides whether it is done or tried again. At a
-	 * timeout this is called at once, while the job's method may still be executing.
-	 */
-	void end(Run run, Run.Outcome outcome, String error, Time time) {
+	@Nullable Run run() {
+		return this.run;
+	}
+
+	/** Counts a run as failed at once, while the job's method may still be executing. */
+	void timedOut(Run run, Time time) {
+		end(run, Run.Outcome.FAILURE, TimeoutException.class.getName(), time);
+	}
+
+	/** Processes the return of the job's method. */
+	void finished(Run run, @Nullable String error, boolean held, Time time) {
+		this.run = null;
+		releasePermit();
+		if (run.interruption() == Run.Interruption.TIMEOUT) {
+			// The failure was recorded at the timeout. Only store that the run is over.
+			requireWrite();
+		}
+		else {
+			end(run, run.outcome(error != null, held), Objects.requireNonNullElse(error, ""), time);
+		}
+	}
+
+	/** Records the outcome of a run, and decides whether it is done or tried again. */
+	private void end(Run run, Run.Outcome outcome, String error, Time time) {
 		this.trigger = null;
 		this.unrecordedCrashSuspected = false;
-		this.sequence++;
+		requireWrite();
 		if (outcome == Run.Outcome.SUCCESS) {
 			// With an invalid schedule, the job stays failing after a requested run.
 			this.lastResult = new LastResult(time.wall(), this.lastResult.failed(), this.lastResult.error(),
@@ -460,7 +517,7 @@ final class ShardJob {
 		else if (outcome == Run.Outcome.ABORTED && !isAtMostOnce()) {
 			// A shutdown does not count against the run, because a rolling deploy may
 			// stop one owner after the other.
-			int counted = (run.interruption != Run.Interruption.SHUTDOWN) ? 1 : 0;
+			int counted = (run.interruption() != Run.Interruption.SHUTDOWN) ? 1 : 0;
 			this.attempts = new Attempts(this.attempts.failures(), this.attempts.abortsInARow() + counted,
 					this.attempts.totalAborts() + counted);
 			// Do not repeat at once. The database's fence may have rejected the run while
@@ -502,7 +559,7 @@ final class ShardJob {
 		// so that it counts the due runs as missed, and if we still suspect a crash of
 		// the previous owner, so that it inherits the suspicion.
 		this.handedOver = this.job.enabled() && (!this.unrecordedCrashSuspected || isAtMostOnce());
-		this.sequence++;
+		requireWrite();
 	}
 
 	/**

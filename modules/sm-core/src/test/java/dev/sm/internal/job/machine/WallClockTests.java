@@ -131,8 +131,7 @@ class WallClockTests {
 		Time time = time(wall);
 		job.setTrigger(job.dueTrigger(request, time));
 		Run run = job.start(time);
-		job.end(run, Run.Outcome.FAILURE, "error", time);
-		job.run = null;
+		job.finished(run, "error", true, time);
 		this.now += Duration.ofSeconds(1).toNanos();
 		return run.attempt();
 	}
@@ -152,8 +151,7 @@ class WallClockTests {
 		ShardJob.Trigger trigger = this.job.dueTrigger(null, time);
 		if (trigger != null) {
 			this.job.setTrigger(trigger);
-			this.job.end(this.job.start(time), Run.Outcome.SUCCESS, "", time);
-			this.job.run = null;
+			this.job.finished(this.job.start(time), null, true, time);
 		}
 		return trigger != null;
 	}
