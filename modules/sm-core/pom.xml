@@ -221,6 +221,7 @@
                 <class>dev.sm.internal.ownership.participant.LocalShard$*</class>
                 <class>dev.sm.internal.ownership.participant.ParticipantStateMachine</class>
                 <class>dev.sm.internal.ownership.participant.ParticipantStateMachine$*</class>
+                <class>dev.sm.internal.ownership.participant.RunningCall</class>
                 <class>dev.sm.internal.peer.ReachabilityStateMachine</class>
                 <class>dev.sm.internal.peer.ReachabilityStateMachine$*</class>
               </targetClasses>

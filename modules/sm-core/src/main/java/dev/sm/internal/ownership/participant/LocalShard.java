@@ -43,20 +43,11 @@ final class LocalShard {
 	 */
 	private static final Duration FAILING_AFTER = Duration.ofSeconds(1);
 
-	/** After so many timeouts, an add counts as hung, and its shard is restarted. */
-	private static final int TIMEOUTS_OF_A_HUNG_ADD = 6;
-
-	/** How long a move waits for a long overdue add that it has only now interrupted. */
-	private static final Duration REACTION_TIME = Duration.ofSeconds(1);
-
 	private final String id;
 
 	private final LocalShards localShards;
 
 	private final ActionQueue out;
-
-	/** How long a call may take before it counts as failing, in nanoseconds. */
-	private final long timeout;
 
 	/** The shard's entry in the assignment document, or {@code null} if it has none. */
 	private @Nullable Item desired;
@@ -102,7 +93,6 @@ final class LocalShard {
 		this.id = id;
 		this.localShards = localShards;
 		this.out = out;
-		this.timeout = localShards.settings().handlerTimeout().toNanos();
 		this.load = new SmoothedLoad(localShards.settings().loads());
 	}
 
@@ -236,7 +226,7 @@ final class LocalShard {
 		endEpoch(ownership);
 		this.backoff.reset();
 		this.addingSince = null;
-		if (this.running == null || !this.running.timedOut) {
+		if (this.running == null || !this.running.hasTimedOut()) {
 			this.failure = null;
 		}
 		this.localShards.pauses().cancel(this);
@@ -304,14 +294,14 @@ final class LocalShard {
 		boolean deferrable = call == Call.DROP && this.drop == DropState.NOT_ASKED && mayDeferDrop();
 		boolean retry = call == Call.ADD && this.failure != null;
 		long invocationId = this.out.nextId();
-		this.running = new RunningCall(invocationId, call);
+		this.running = new RunningCall(invocationId, call, this.localShards.settings().handlerTimeout());
 		this.localShards.invoke(this, new ServiceAction.Invoke(invocationId, call, shard, deferrable, retry));
 	}
 
 	/** Starts the timeout of the running call, which has got a thread. */
 	void started(long now) {
 		if (this.running != null) {
-			this.running.deadline = now + this.timeout;
+			this.running.started(now);
 			if (this.running.call == Call.ADD && this.addingSince == null) {
 				this.addingSince = now;
 			}
@@ -403,29 +393,21 @@ final class LocalShard {
 	 * react, and is then abandoned.
 	 */
 	private void checkTimeouts(RunningCall invocation, long now) {
-		if (invocation.deadline == null) {
-			return;
-		}
-		long overdue = now - invocation.deadline;
-		if (invocation.call == Call.ADD && now - hungAt(invocation.deadline) >= 0) {
+		if (invocation.isHungAdd(now)) {
 			restart(Objects.requireNonNull(this.shard).epoch(), now);
 		}
-		// No call is interrupted before its timeout. A client that connects in the
-		// background would still log in, and nobody could close that connection.
-		if (invocation.reactionDeadline == null && overdue >= 0 && mayInterrupt(invocation)) {
-			invocation.reactionDeadline = now + Math.min(REACTION_TIME.toNanos(), this.timeout / 2);
+		if (invocation.isInterruptDue(now) && mayInterrupt(invocation)) {
+			invocation.interrupted(now);
 			this.out.add(new ServiceAction.Interrupt(invocation.id));
 		}
-		if (!invocation.timedOut && overdue >= 0) {
-			invocation.timedOut = true;
+		if (invocation.timeOutIfDue(now)) {
 			failed("its " + invocation.call.name().toLowerCase(Locale.ROOT)
 					+ " has not returned within 'sm.shards.handler-timeout'", now);
 			if (invocation.call == Call.DROP) {
 				dropTimedOut();
 			}
 		}
-		boolean ignoresInterrupt = invocation.reactionDeadline != null && now - invocation.reactionDeadline >= 0;
-		if (invocation.call != Call.DROP && overdue >= this.timeout && ignoresInterrupt) {
+		if (invocation.call != Call.DROP && invocation.ignoresInterrupt(now)) {
 			abandonCall(invocation);
 		}
 	}
@@ -437,10 +419,6 @@ final class LocalShard {
 	 */
 	private boolean mayInterrupt(RunningCall invocation) {
 		return invocation.call != Call.ADD || !shouldKeep(Objects.requireNonNull(this.shard));
-	}
-
-	private long hungAt(long firstTimeout) {
-		return firstTimeout + (TIMEOUTS_OF_A_HUNG_ADD - 1) * this.timeout;
 	}
 
 	/**
@@ -571,12 +549,8 @@ final class LocalShard {
 	}
 
 	void wake(NextDeadline wakeUp) {
-		if (this.running != null && this.running.deadline != null) {
-			wakeUp.at(this.running.deadline + (this.running.timedOut ? this.timeout : 0));
-			wakeUp.at(hungAt(this.running.deadline));
-			if (this.running.reactionDeadline != null) {
-				wakeUp.at(this.running.reactionDeadline);
-			}
+		if (this.running != null) {
+			this.running.wake(wakeUp);
 		}
 	}
 
@@ -601,30 +575,6 @@ final class LocalShard {
 
 		/** The handler has not returned in time, and sm no longer waits for it. */
 		TIMED_OUT
-
-	}
-
-	/** Call of the handler that is in progress. */
-	private static final class RunningCall {
-
-		private final long id;
-
-		private final Call call;
-
-		/** When the call times out, or {@code null} while it waits for a thread. */
-		private @Nullable Long deadline;
-
-		private boolean timedOut;
-
-		/**
-		 * Until when the call may react to its interrupt, or {@code null} before that.
-		 */
-		private @Nullable Long reactionDeadline;
-
-		private RunningCall(long id, Call call) {
-			this.id = id;
-			this.call = call;
-		}
 
 	}
 
