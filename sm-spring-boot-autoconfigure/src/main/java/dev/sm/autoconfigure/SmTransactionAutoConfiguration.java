@@ -19,6 +19,7 @@ import dev.sm.internal.message.MessageTable;
 import dev.sm.internal.operations.diagnostics.Orphans;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor;
+import dev.sm.internal.ownership.runtime.ShardLookup;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.schema.Schema;
 import dev.sm.internal.schema.SchemaException;
@@ -229,7 +230,7 @@ public final class SmTransactionAutoConfiguration {
 				Optional<ShardManager> manager = Optional.ofNullable(runtime.obtain().managers().get(shard.service()));
 				fence.sweep(ManagedShard.of(shard).fencedService(), (service) -> manager.flatMap(ShardManager::known)
 					.map((known) -> known.shards().stream().map(ShardInfo::id)));
-				fence.raise(shard, () -> runtime.obtain().owned(shard.service()));
+				fence.raise(shard, () -> new ShardLookup(runtime.obtain()).owned(shard.service()));
 			}
 		});
 	}

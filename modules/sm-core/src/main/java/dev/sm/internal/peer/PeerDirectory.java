@@ -26,6 +26,7 @@ import dev.sm.internal.concurrent.EventLoop;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.coordination.session.StoreCache;
+import dev.sm.internal.ownership.runtime.ShardLookup;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,6 +76,8 @@ public final class PeerDirectory implements AutoCloseable {
 
 	private final ShardingRuntime runtime;
 
+	private final ShardLookup shards;
+
 	private final Settings settings;
 
 	private final Peer self;
@@ -110,6 +113,7 @@ public final class PeerDirectory implements AutoCloseable {
 
 	private PeerDirectory(ShardingRuntime runtime, Settings settings, Peer self, ExecutorService threads) {
 		this.runtime = runtime;
+		this.shards = new ShardLookup(runtime);
 		this.settings = settings;
 		this.self = new LocalPeer(self);
 		this.threads = threads;
@@ -371,10 +375,10 @@ public final class PeerDirectory implements AutoCloseable {
 	 * @return the same object for the same owner, or {@code null} if there is none now
 	 */
 	public @Nullable Peer ownerOf(String service, String shardId) {
-		if (this.runtime.owns(service, shardId)) {
+		if (this.shards.owns(service, shardId)) {
 			return this.self;
 		}
-		String session = this.runtime.sessionOfOwner(service, shardId);
+		String session = this.shards.sessionOfOwner(service, shardId);
 		return (session != null) ? this.bySession.get(session) : null;
 	}
 

@@ -16,6 +16,7 @@ import dev.sm.coordination.Transaction;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.runtime.ShardLookup;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.peer.Reply.Outcome;
 import dev.sm.internal.simulation.TestSettings;
@@ -102,7 +103,7 @@ class PeerDirectoryTests {
 
 	@Test
 	void instanceIsItsOwnPeerOnlyForShardsThatItOwns() {
-		await().until(() -> this.runtime.owns(SERVICE, "0"));
+		await().until(() -> new ShardLookup(this.runtime).owns(SERVICE, "0"));
 		assertThat(this.directory.ownerOf(SERVICE, "0")).hasToString("this instance");
 		assertThat(this.directory.ownerOf(SERVICE, "unassigned")).isNull();
 	}

@@ -2,6 +2,7 @@ package dev.sm.internal.call;
 
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.UnknownShardException;
+import dev.sm.internal.ownership.runtime.ShardLookup;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.peer.Peer;
 import dev.sm.internal.peer.PeerDirectory;
@@ -13,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegisteredOwners implements Owners {
 
-	private final ShardingRuntime runtime;
+	private final ShardLookup shards;
 
 	private final PeerDirectory directory;
 
 	public RegisteredOwners(ShardingRuntime runtime, PeerDirectory directory) {
-		this.runtime = runtime;
+		this.shards = new ShardLookup(runtime);
 		this.directory = directory;
 	}
 
@@ -29,7 +30,7 @@ public final class RegisteredOwners implements Owners {
 
 	@Override
 	public void checkOwnerExpected(String service, String shardId) {
-		if (this.runtime.hasNoSuccessor(service)) {
+		if (this.shards.hasNoSuccessor(service)) {
 			throw new OwnerUnavailableException("this instance stops, and no other one takes over");
 		}
 		checkExists(service, shardId);
@@ -38,13 +39,13 @@ public final class RegisteredOwners implements Owners {
 	@Override
 	public void checkWorthRepeating(String service, String shardId) {
 		checkExists(service, shardId);
-		this.runtime.failure(service, shardId).ifPresent((reason) -> {
+		this.shards.failure(service, shardId).ifPresent((reason) -> {
 			throw new OwnerUnavailableException("the shard is failing, because " + reason);
 		});
 	}
 
 	private void checkExists(String service, String shardId) {
-		if (!this.runtime.mayHave(service, shardId)) {
+		if (!this.shards.mayExistBlocking(service, shardId)) {
 			throw new UnknownShardException("The service '" + service + "' has no shard '" + shardId + "'");
 		}
 	}

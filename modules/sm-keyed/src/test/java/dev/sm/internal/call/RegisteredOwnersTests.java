@@ -17,6 +17,7 @@ import dev.sm.internal.ownership.LoadTrackingSettings;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.runtime.ShardLookup;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
@@ -56,7 +57,7 @@ class RegisteredOwnersTests {
 		this.runtime.start(null);
 		this.runtime.awaitReady(LONG);
 		this.runtime.manager(SERVICE).refresh();
-		await().until(() -> this.runtime.owns(SERVICE, "online"));
+		await().until(() -> new ShardLookup(this.runtime).owns(SERVICE, "online"));
 	}
 
 	@AfterEach
@@ -74,7 +75,7 @@ class RegisteredOwnersTests {
 
 	@Test
 	void callForAShardThatDoesNotExistFails() {
-		await().until(() -> !this.runtime.mayHave(SERVICE, "attic"));
+		await().until(() -> !new ShardLookup(this.runtime).mayExistBlocking(SERVICE, "attic"));
 		assertThatExceptionOfType(UnknownShardException.class)
 			.isThrownBy(() -> this.owners.checkOwnerExpected(SERVICE, "attic"));
 		assertThatExceptionOfType(UnknownShardException.class)

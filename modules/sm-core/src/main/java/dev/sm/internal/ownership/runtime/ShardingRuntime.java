@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -32,22 +31,16 @@ import dev.sm.internal.coordination.session.DuplicateParticipantException;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.coordination.session.SessionDriver;
 import dev.sm.internal.ownership.ForeignServiceException;
-import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Offer;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.ownership.ShardCallback;
-import dev.sm.internal.ownership.document.Registration;
-import dev.sm.internal.ownership.document.ServiceKeys;
-import dev.sm.internal.ownership.document.ShardCount;
 import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
 import dev.sm.internal.ownership.view.ServiceEvent;
 import dev.sm.manager.DropTimeoutPolicy;
-import dev.sm.manager.ParticipantState;
 import dev.sm.manager.ShardManager;
 import dev.sm.manager.ShardManagerException;
 import dev.sm.manager.ShardManagerException.Kind;
-import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,12 +61,6 @@ import org.springframework.util.Assert;
 public final class ShardingRuntime implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardingRuntime.class);
-
-	/**
-	 * For this long after the start, a service without specs may have any shard, because
-	 * its handler may not have listed them yet.
-	 */
-	private static final Duration FIRST_LISTING_GRACE_PERIOD = Duration.ofSeconds(3);
 
 	private final CoordinationStore store;
 
@@ -507,37 +494,6 @@ public final class ShardingRuntime implements AutoCloseable {
 	}
 
 	/**
-	 * Whether this instance owns a shard now. Unlike {@link ShardManager#held(String)},
-	 * this does not record that the calling job has seen the loss of its shard.
-	 */
-	public boolean owns(String service, String shardId) {
-		ServiceDriver driver = this.running.get(service);
-		ManagedShard shard = (driver != null) ? driver.owned().get(shardId) : null;
-		return shard != null && shard.isValid();
-	}
-
-	/**
-	 * Returns a live view of the shards that this instance has added or is adding, in no
-	 * order. Some may no longer be valid.
-	 */
-	public Collection<Shard> owned(String service) {
-		ServiceDriver driver = this.running.get(service);
-		return (driver != null) ? Collections.unmodifiableCollection(driver.owned().values()) : List.of();
-	}
-
-	/** Returns why a shard is failing at its owner, as last known. */
-	public Optional<String> failure(String service, String shardId) {
-		return Optional.ofNullable(this.running.get(service)).flatMap((driver) -> driver.published().failure(shardId));
-	}
-
-	/** Returns the session of a shard's owner as last known, or {@code null}. */
-	public @Nullable String sessionOfOwner(String service, String shardId) {
-		ServiceDriver driver = this.running.get(service);
-		Registration owner = (driver != null) ? driver.published().owner(shardId) : null;
-		return (owner != null) ? owner.sessionId() : null;
-	}
-
-	/**
 	 * Tells the participants of services which instances this one cannot call.
 	 * @param peers their descriptions by their sessions
 	 */
@@ -558,46 +514,30 @@ public final class ShardingRuntime implements AutoCloseable {
 		return this.running.values().stream().anyMatch((driver) -> driver.published().isUnreachable(participantId()));
 	}
 
-	/** Whether this instance is stopping, and knows no other one that takes shards. */
-	public boolean hasNoSuccessor(String service) {
-		Stage stage = this.stage;
-		return stage == Stage.STOPPED || (stage == Stage.HANDED_OFF && manager(service).describe()
-			.participants()
-			.stream()
-			.allMatch((each) -> each.state() == ParticipantState.DRAINING));
+	/** Returns the current driver of a service, or {@code null} before the start. */
+	@Nullable ServiceDriver driver(String service) {
+		return this.running.get(service);
 	}
 
-	/**
-	 * Returns whether a service has a shard, or may turn out to have it. Asks the store
-	 * before it says no, because the shard may just have been added by another instance.
-	 */
-	public boolean mayHave(String service, String shardId) {
-		ServiceDriver driver = this.running.get(service);
-		if (driver == null || !this.ready.isDone()) {
-			return true;
-		}
-		ServiceSnapshot known = driver.published();
-		boolean notListedYet = known.specs().isEmpty()
-				&& this.loop.now() - this.readyAt < FIRST_LISTING_GRACE_PERIOD.toNanos();
-		if (notListedYet || known.specs().containsKey(shardId)
-				|| ShardCount.isFixed(shardId, known.fixedShards().orElse(settings(service).count()))) {
-			return true;
-		}
-		if (Objects.requireNonNull(this.managers.get(service)).isRefreshing()) {
-			// The request that has created the shard's row may have returned already.
-			return true;
-		}
-		try {
-			return new StoreOperation(this.store, this.settings.requestTimeout(), "read a shard").begin()
-				.get(ServiceKeys.of(prefix(), service).spec(shardId)) != null;
-		}
-		catch (IllegalArgumentException ex) {
-			// The id is not valid in a key, so no shard can have it.
-			return false;
-		}
-		catch (ShardManagerException ex) {
-			return true;
-		}
+	Stage stage() {
+		return this.stage;
+	}
+
+	/** Whether {@link #awaitReady} would still have to wait. */
+	boolean isStarting() {
+		return !this.ready.isDone();
+	}
+
+	boolean becameReadyWithin(Duration period) {
+		return this.loop.now() - this.readyAt < period.toNanos();
+	}
+
+	boolean isRefreshing(String service) {
+		return Objects.requireNonNull(this.managers.get(service)).isRefreshing();
+	}
+
+	Duration requestTimeout() {
+		return this.settings.requestTimeout();
 	}
 
 	/** Moves on to a stage, or returns false if it was reached or passed already. */
@@ -630,7 +570,7 @@ public final class ShardingRuntime implements AutoCloseable {
 		return "this instance takes part in the services " + services() + ", not in '" + service + "'";
 	}
 
-	private enum Stage {
+	enum Stage {
 
 		NEW, RUNNING, HANDED_OFF, STOPPED
 

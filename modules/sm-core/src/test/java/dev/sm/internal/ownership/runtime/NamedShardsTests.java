@@ -135,12 +135,13 @@ class NamedShardsTests {
 
 		});
 		one.manager().add(ShardSpec.of("a"));
-		eventually(() -> !one.runtime.mayHave(Instances.SERVICE, "b"));
+		ShardLookup lookup = new ShardLookup(one.runtime);
+		eventually(() -> !lookup.mayExistBlocking(Instances.SERVICE, "b"));
 		CompletableFuture<Void> refresh = CompletableFuture.runAsync(one.manager()::refresh);
-		eventually(() -> one.runtime.mayHave(Instances.SERVICE, "b"));
+		eventually(() -> lookup.mayExistBlocking(Instances.SERVICE, "b"));
 		query.countDown();
 		refresh.join();
-		assertThat(one.runtime.mayHave(Instances.SERVICE, "b")).isFalse();
+		assertThat(lookup.mayExistBlocking(Instances.SERVICE, "b")).isFalse();
 	}
 
 	@Test

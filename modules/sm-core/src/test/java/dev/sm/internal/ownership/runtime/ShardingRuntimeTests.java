@@ -294,7 +294,8 @@ class ShardingRuntimeTests {
 			}
 
 		});
-		eventually(() -> interrupted.getCount() == 0 && one.runtime.failure(Instances.SERVICE, "3").isPresent());
+		eventually(() -> interrupted.getCount() == 0
+				&& new ShardLookup(one.runtime).failure(Instances.SERVICE, "3").isPresent());
 		eventually(() -> one.heldIds().containsAll(List.of("0", "1", "2", "4", "5", "6", "7")));
 	}
 
