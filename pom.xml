@@ -48,7 +48,7 @@
   </modules>
 
   <properties>
-    <!-- a placeholder: whoever publishes sets it once, here (CONTRIBUTING.md) -->
+    <!-- a placeholder: whoever publishes sets it once, here (RELEASING.md) -->
     <sm.project.url>https://example.org/sm</sm.project.url>
     <!-- A module's tests run in so many processes. Maven builds two modules at once (.mvn/maven.config), and each
          process warms up anew, so only a module that all others wait for sets more. -->
@@ -357,7 +357,7 @@
         <module>sm-benchmarks</module>
       </modules>
     </profile>
-    <!-- 'deploy' writes all that Maven Central asks for to target/staging, and uploads nothing (CONTRIBUTING.md) -->
+    <!-- 'deploy' writes all that Maven Central asks for to target/staging, and uploads nothing (RELEASING.md) -->
     <profile>
       <id>release</id>
       <properties>

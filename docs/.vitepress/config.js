@@ -38,7 +38,7 @@ const searchOptions = {
 
 // The search leaves out the pages for contributors, where a user would find designs that were rejected.
 function renderForSearch(source, env, markdown) {
-  const forContributors = /^(decisions\/|architecture\.md|reference\/formats\.md)/.test(env.relativePath)
+  const forContributors = /^(decisions\/|architecture\.md|formats\.md)/.test(env.relativePath)
   return forContributors ? '' : markdown.render(source, env)
 }
 

@@ -26,7 +26,7 @@ SYMPTOMS = {
     "delay a message": "messages.html#timers-delay-a-message",
     "connection pool exhausted": "scaling.html#when-the-connection-pool-is-exhausted",
 }
-FOR_CONTRIBUTORS = "decisions/", "architecture.html", "reference/formats.html"
+FOR_CONTRIBUTORS = "decisions/", "architecture.html", "formats.html"
 
 
 def pages():
