@@ -2,6 +2,7 @@ package dev.sm.internal.state;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -191,28 +192,28 @@ final class LiveObjects {
 	 * Returns what this thread must run if its transaction rolls back a write of a key.
 	 * That discards the objects which may have copied the written value: those that the
 	 * transaction has invoked by then, and those in whose action it runs.
+	 * @param before the row that the write replaces
 	 */
-	Runnable rollbackAction(Shard shard, StateKey key) {
-		Set<Slot> invoked = invokedInTransaction();
+	Runnable rollbackAction(Shard shard, StateKey key, StateRow before) {
+		TransactionUse use = transactionUse();
+		StateRow committed = use.committedRows.computeIfAbsent(key, (first) -> before);
 		return () -> {
-			discard(shard, key.key(), (slot) -> invoked.contains(slot) || Thread.currentThread().equals(slot.user));
-			// The other objects forget the written row. The next change would otherwise
-			// take its absence for a correction by SQL, and discard them after all.
-			slotsOf(shard, key.key()).forEach((slot) -> slot.knownRows.remove(key.state()));
+			discard(shard, key.key(), (slot) -> use.invoked.contains(slot) || Thread.currentThread().equals(slot.user));
+			// The other objects go back to the committed row. The next change would
+			// otherwise take the rollback for a correction by SQL, or miss a real one.
+			slotsOf(shard, key.key()).forEach((slot) -> slot.knownRows.put(key.state(), committed));
 		};
 	}
 
-	/** Returns the set in which this thread's transaction collects its objects. */
-	@SuppressWarnings("unchecked") // nobody else binds a resource to this key
-	private Set<Slot> invokedInTransaction() {
-		Set<Slot> invoked = (Set<Slot>) TransactionSynchronizationManager.getResource(this);
-		if (invoked == null) {
-			invoked = new HashSet<>();
+	private TransactionUse transactionUse() {
+		TransactionUse use = (TransactionUse) TransactionSynchronizationManager.getResource(this);
+		if (use == null) {
+			use = new TransactionUse();
 			if (TransactionSynchronizationManager.isSynchronizationActive()) {
-				TransactionSynchronizationManager.bindSynchronizedResource(this, invoked);
+				TransactionSynchronizationManager.bindSynchronizedResource(this, use);
 			}
 		}
-		return invoked;
+		return use;
 	}
 
 	/** Notes a row that the key's objects may copy, unless they know one already. */
@@ -350,7 +351,7 @@ final class LiveObjects {
 					slot.ownership.requireUsable(shard);
 				}
 				if (TransactionSynchronizationManager.isActualTransactionActive()) {
-					invokedInTransaction().add(slot);
+					transactionUse().invoked.add(slot);
 				}
 				return action.apply((T) slot.object);
 			}
@@ -443,6 +444,17 @@ final class LiveObjects {
 				throw new ShardNotHeldException(view.service(), view.id(), view.epoch());
 			}
 		}
+
+	}
+
+	/**
+	 * The objects that one transaction has invoked, and the rows that it has replaced.
+	 */
+	private static final class TransactionUse {
+
+		private final Set<Slot> invoked = new HashSet<>();
+
+		private final Map<StateKey, StateRow> committedRows = new HashMap<>();
 
 	}
 

@@ -127,7 +127,7 @@ final class WriteThrough implements WriteStrategy {
 	private StateRow resolveInDoubt(StateKey key, Shard shard) {
 		try {
 			return this.transactions.inTransaction(() -> {
-				PendingWrite pending = new PendingWrite(key, shard, this.fence.joinPrimaryTransaction(shard));
+				PendingWrite pending = new PendingWrite(key, this.fence.joinPrimaryTransaction(shard));
 				StateRow current = pending.lock(IN_DOUBT_WAIT_SECONDS);
 				pending.written = new CachedRow(shard, current, true);
 				return current;
@@ -324,7 +324,7 @@ final class WriteThrough implements WriteStrategy {
 		try (KeyLocks.Lock lock = this.locks.lock(key, Duration.ofSeconds(secondsLeft(transaction)))) {
 			this.groups.awaitGroups(key, shard, transaction, secondsLeft(transaction));
 			StateRow expected = this.cache.isBeingWritten(key) ? null : this.cache.getUnverified(key, shard);
-			pending = new PendingWrite(key, shard, transaction);
+			pending = new PendingWrite(key, transaction);
 			// Optimistic path: run the change on the cached row. That needs a row that
 			// exists and that no cleanup can delete. Otherwise lock and read it, below.
 			if (expected != null && expected.json != null && expiry.timeToLive() == null) {
@@ -383,7 +383,8 @@ final class WriteThrough implements WriteStrategy {
 
 		private final Access access;
 
-		private final Runnable discardUsedObjects;
+		/** Null before the write. */
+		private @Nullable Runnable onRollback;
 
 		/**
 		 * The row to cache after the commit. It is {@code null} before the write, and
@@ -396,11 +397,10 @@ final class WriteThrough implements WriteStrategy {
 		 * ends, readers ask the database, which shows an uncommitted row only to its
 		 * writer.
 		 */
-		PendingWrite(StateKey key, Shard shard, TransactionState transaction) {
+		PendingWrite(StateKey key, TransactionState transaction) {
 			StateCache cache = WriteThrough.this.cache;
 			this.key = key;
 			this.transaction = transaction;
-			this.discardUsedObjects = WriteThrough.this.liveObjects.rollbackAction(shard, key);
 			this.access = cache.beginWrite(key);
 			cache.invalidate(key);
 			transaction.outcomeListeners().add((outcome) -> cache.endWrite(this.access, outcome, this.written));
@@ -424,9 +424,11 @@ final class WriteThrough implements WriteStrategy {
 		 * seen the current value.
 		 */
 		StateRow replace(Shard shard, Write write) {
+			Runnable onRollback = WriteThrough.this.liveObjects.rollbackAction(shard, this.key, write.before());
+			this.onRollback = onRollback;
 			this.transaction.outcomeListeners().add((outcome) -> {
 				if (outcome != Outcome.COMMITTED) {
-					this.discardUsedObjects.run();
+					onRollback.run();
 				}
 			});
 			// Throws if the transaction has timed out while the change was running.
@@ -443,8 +445,8 @@ final class WriteThrough implements WriteStrategy {
 
 		@Override
 		public void savepointRollback(Object savepoint) {
-			if (this.written != null) {
-				this.discardUsedObjects.run();
+			if (this.written != null && this.onRollback != null) {
+				this.onRollback.run();
 			}
 			this.written = null;
 		}

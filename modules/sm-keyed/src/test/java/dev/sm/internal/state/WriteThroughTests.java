@@ -284,6 +284,21 @@ class WriteThroughTests {
 	}
 
 	@Test
+	void objectThatOutlivesARollbackDoesNotOverwriteALaterCorrection() {
+		KeyedObjects<String> copies = this.owner.live("copies", this.texts::get, Duration.ofDays(1));
+		copies.invoke("key", String::length);
+		this.owner.advance(Duration.ofMillis(1));
+		rollBack(() -> {
+			append("b");
+			append("c");
+		});
+		correctBySql();
+		assertThatExceptionOfType(OptimisticLockingFailureException.class)
+			.isThrownBy(() -> copies.invoke("key", (copy) -> this.texts.update("key", (old) -> copy)));
+		assertStored("A", 0);
+	}
+
+	@Test
 	void rollbackInsideAnActionDiscardsItsObject() {
 		KeyedObjects<AtomicInteger> room = counterAtOne("rooms");
 		room.invoke("key", (counter) -> {
