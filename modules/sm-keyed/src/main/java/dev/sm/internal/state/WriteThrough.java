@@ -427,8 +427,13 @@ final class WriteThrough implements WriteStrategy {
 			Runnable onRollback = WriteThrough.this.liveObjects.rollbackAction(shard, this.key, write.before());
 			this.onRollback = onRollback;
 			this.transaction.outcomeListeners().add((outcome) -> {
-				if (outcome != Outcome.COMMITTED) {
+				if (outcome == Outcome.ROLLED_BACK) {
 					onRollback.run();
+				}
+				else if (outcome == Outcome.UNKNOWN) {
+					// The value may be stored, but its writer gets an exception and tells
+					// no object. One with an older copy would later overwrite it.
+					WriteThrough.this.liveObjects.discard(shard, this.key.key());
 				}
 			});
 			// Throws if the transaction has timed out while the change was running.

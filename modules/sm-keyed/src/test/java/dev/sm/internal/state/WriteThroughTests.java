@@ -31,6 +31,8 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.TransactionTimedOutException;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -296,6 +298,37 @@ class WriteThroughTests {
 		assertThatExceptionOfType(OptimisticLockingFailureException.class)
 			.isThrownBy(() -> copies.invoke("key", (copy) -> this.texts.update("key", (old) -> copy)));
 		assertStored("A", 0);
+	}
+
+	@Test
+	void objectDoesNotMissACommitThatGotNoAnswer() {
+		KeyedObjects<String> copies = this.owner.live("copies", this.texts::get, Duration.ofDays(1));
+		copies.invoke("key", String::length);
+		this.database.loseAnswerToNext(Step.COMMIT);
+		assertThatExceptionOfType(DataAccessException.class)
+			.isThrownBy(() -> runAs(Caller.IN_A_TRANSACTION, () -> append("b")));
+		assertThat(copies.invoke("key", String::toString)).isEqualTo("ab");
+	}
+
+	@Test
+	void flushThatFailsBeforeTheCommitKeepsAnUnusedObject() {
+		KeyedObjects<AtomicInteger> cart = counterAtOne("carts");
+		TransactionSynchronization entities = new TransactionSynchronization() {
+
+			@Override
+			public void flush() {
+				throw new OptimisticLockingFailureException("an entity has another version");
+			}
+
+		};
+		assertThatExceptionOfType(OptimisticLockingFailureException.class)
+			.isThrownBy(() -> runAs(Caller.IN_A_TRANSACTION, () -> {
+				TransactionSynchronizationManager.registerSynchronization(entities);
+				append("b");
+			}));
+		append("c");
+		assertStored("ac", 0);
+		assertThat(increment(cart)).isEqualTo(2);
 	}
 
 	@Test
