@@ -3,10 +3,7 @@ package dev.sm.internal.backplane.cache;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.locks.LockSupport;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.sm.fixture.OpenInView;
@@ -26,9 +23,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.awaitility.Awaitility.await;
 
-/** Which loads one instance shares, waits for and keeps. */
+/** Which loads one instance shares and keeps. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LoadTests {
 
@@ -63,27 +59,6 @@ class LoadTests {
 	@AfterEach
 	void closeEntityManager() {
 		TransactionSynchronizationManager.unbindResourceIfPossible("entityManagerFactory");
-	}
-
-	@Test
-	void aCallerWithoutAConnectionWaitsForAnOutdatedLoad() {
-		assertThat(waitsForAnOutdatedLoad(() -> load("new"))).isTrue();
-	}
-
-	@Test
-	void aCallerInATransactionDoesNotWaitForAnOutdatedLoad() {
-		assertThat(waitsForAnOutdatedLoad(() -> this.transactions.execute((status) -> {
-			this.caches.onTransactionBegin();
-			return load("new");
-		}))).isFalse();
-	}
-
-	@Test
-	void aCallerWithAnOpenEntityManagerDoesNotWaitForAnOutdatedLoad() {
-		assertThat(waitsForAnOutdatedLoad(() -> {
-			TransactionSynchronizationManager.bindResource("entityManagerFactory", new OpenInView(true));
-			return load("new");
-		})).isFalse();
 	}
 
 	@Test
@@ -201,24 +176,6 @@ class LoadTests {
 		CompletableFuture.runAsync(this.cache::clear).join();
 		this.cache.putIfAbsent("k", "old");
 		assertThat(load("new")).isEqualTo("new");
-	}
-
-	private boolean waitsForAnOutdatedLoad(Callable<String> caller) {
-		this.cache.retrieve("k", () -> this.slowLoad);
-		this.cache.evict("k");
-		FutureTask<String> call = new FutureTask<>(caller);
-		Thread thread = new Thread(call);
-		thread.start();
-		await().until(() -> call.isDone() || waitsForAFuture(thread));
-		boolean waits = !call.isDone();
-		this.slowLoad.complete("old");
-		assertThat(call).succeedsWithin(Duration.ofSeconds(20)).isEqualTo("new");
-		return waits;
-	}
-
-	/** A thread's state would also show a short wait for a lock, as inside H2. */
-	private static boolean waitsForAFuture(Thread thread) {
-		return LockSupport.getBlocker(thread) instanceof CompletableFuture.AsynchronousCompletionTask;
 	}
 
 	private void beginRequestWithEntities() {

@@ -1,127 +1,208 @@
 package dev.sm.internal.backplane.cache;
 
+import java.io.IOException;
 import java.time.Duration;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.sm.fixture.OpenInView;
+import dev.sm.internal.backplane.TestInstances;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
+import org.springframework.cache.Cache;
 import org.springframework.cache.caffeine.CaffeineCache;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-/** Callers that miss a key while a load from before its eviction is running. */
+/**
+ * What callers of a cache get if a key is evicted while it is being loaded. Each test
+ * begins during that load, and decides when its query returns.
+ */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OutdatedLoadTests {
 
-	private final LocalCache cache = new LocalCache(new CaffeineCache("prices", Caffeine.newBuilder().build()), 0,
-			() -> 0);
+	private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-	private final ManuallyTimedFuture outdated = new ManuallyTimedFuture();
+	private final TestInstances instances = new TestInstances();
 
-	private final CompletableFuture<Object> first = new CompletableFuture<>();
+	private final CoherentCaches caches = CoherentCaches.on(this.instances.add("a").backplane, List.of("prices"));
 
-	private final CompletableFuture<Object> second = new CompletableFuture<>();
+	private final Cache cache = this.caches.decorate(new CaffeineCache("prices", Caffeine.newBuilder().build()), null);
+
+	private final CompletableFuture<String> firstQuery = new CompletableFuture<>();
+
+	private final CompletableFuture<String> secondQuery = new CompletableFuture<>();
+
+	private Future<String> firstCaller;
 
 	@BeforeEach
-	void clearDuringALoad() {
-		this.cache.joinLoad("k", this.outdated, 0);
-		this.cache.evict(null, 1);
+	void beginLoad() {
+		this.instances.stopClock();
+		this.firstCaller = this.cache.retrieve("k", () -> this.firstQuery);
+	}
+
+	@AfterEach
+	void stop() {
+		this.firstQuery.cancel(false);
+		this.secondQuery.cancel(false);
+		this.instances.close();
 	}
 
 	@Test
-	void callersWaitForItAndThenShareTheLoadOfTheLast() {
-		CompletableFuture<CompletableFuture<Object>> early = this.cache.joinNextLoad("k", this.first, 1);
-		this.cache.evict("k", 2);
-		CompletableFuture<CompletableFuture<Object>> late = this.cache.joinNextLoad("k", this.second, 2);
-		assertThat(early).isNotDone();
-		this.outdated.complete("old");
-		assertThat(early).isCompletedWithValue(this.second);
-		assertThat(late).isCompletedWithValue(this.second);
+	void aCallerWaitsForTheOutdatedLoadAndThenLoadsTheNewValue() {
+		this.cache.evict("k");
+		Future<String> caller = read(() -> "new");
+		assertThat(caller).isNotDone();
+		this.firstQuery.complete("old");
+		assertGets(caller, "new");
+		assertThat(cachedValue()).isEqualTo("new");
+	}
+
+	@Test
+	void callersThatHaveWaitedShareALoadThatIsNewEnoughForAll() {
+		this.cache.clear();
+		Future<String> early = read(() -> "after the first change");
+		this.cache.evict("k");
+		Future<String> late = read(() -> "after the second change");
+		this.firstQuery.complete("old");
+		assertGets(early, "after the second change");
+		assertGets(late, "after the second change");
+	}
+
+	@Test
+	void theNextLoadBeginsAsSoonAsTheOutdatedOneFails() {
+		this.cache.evict("k");
+		read(() -> "new");
+		this.firstQuery.completeExceptionally(new IOException());
+		assertGets(this.cache.retrieve("k", () -> CompletableFuture.completedFuture("a needless load")), "new");
 	}
 
 	@Test
 	void aCallerFromBeforeTheEvictionLoadsOnlyForItself() {
-		CompletableFuture<CompletableFuture<Object>> fresh = this.cache.joinNextLoad("k", this.first, 1);
-		assertThat(this.cache.joinNextLoad("k", this.second, 0)).isCompletedWithValue(this.second);
-		this.outdated.cancel(false);
-		assertThat(fresh).isCompletedWithValue(this.first);
+		assertThat(this.cache.get("k")).as("this thread's miss").isNull();
+		CompletableFuture.runAsync(() -> this.cache.evict("k")).join();
+		Future<String> later = read(() -> "new");
+		assertThat(this.cache.get("k", () -> "old too")).isEqualTo("old too");
+		this.firstQuery.complete("old");
+		assertGets(later, "new");
 	}
 
 	@Test
-	void aLoadThatIsOutdatedAtItsBeginDelaysTheNextToo() {
-		this.cache.joinNextLoad("k", this.first, 1);
-		this.cache.evict("k", 2);
-		this.outdated.complete("old");
-		CompletableFuture<CompletableFuture<Object>> late = this.cache.joinNextLoad("k", this.second, 2);
+	void frequentEvictionsDoNotPileUpLoads() {
+		this.cache.evict("k");
+		Future<String> early = read(this.secondQuery::get);
+		this.cache.evict("k");
+		this.firstQuery.complete("old");
+		Future<String> late = read(() -> "after the second change");
 		assertThat(late).isNotDone();
-		this.first.complete("old too");
-		assertThat(late).isCompletedWithValue(this.second);
+		this.secondQuery.complete("after the first change");
+		assertGets(early, "after the first change");
+		assertGets(late, "after the second change");
 	}
 
 	@Test
-	void aLoadThatHangsBlocksItsKeyForFiveSeconds() {
-		CompletableFuture<CompletableFuture<Object>> next = this.cache.joinNextLoad("k", this.first, 1);
-		this.outdated.hangFor(Duration.ofSeconds(5).minusMillis(1));
-		assertThat(next).isNotDone();
-		this.outdated.hangFor(Duration.ofSeconds(5));
-		assertThat(next).isCompletedWithValue(this.first);
-		assertThat(this.outdated).isNotDone();
+	@Tag("full")
+	void aLoadThatHangsDelaysOthersForFiveSecondsAndMayStillAnswerItsCaller() {
+		long start = System.nanoTime();
+		this.cache.evict("k");
+		assertGets(read(() -> "new"), "new");
+		assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofSeconds(5));
+		this.firstQuery.complete("old");
+		assertGets(this.firstCaller, "old");
+		assertThat(cachedValue()).isEqualTo("new");
 	}
 
 	@Test
 	void aCallerSharesANewerLoadInsteadOfWaiting() {
-		this.cache.joinLoad("k", this.first, 1);
-		assertThat(this.cache.joinNextLoad("k", this.second, 1)).isCompletedWithValue(this.first);
+		this.cache.evict("k");
+		this.cache.retrieve("k", () -> this.secondQuery);
+		Future<String> caller = read(() -> "a needless load");
+		// Otherwise a caller that has waited would find the same value in the cache.
+		this.cache.evict("k");
+		this.secondQuery.complete("new");
+		assertGets(caller, "new");
 	}
 
 	@Test
 	void aCallerThatHasWaitedTakesAValueThatWasStoredMeanwhile() {
-		CompletableFuture<CompletableFuture<Object>> next = this.cache.joinNextLoad("k", this.first, 1);
-		this.cache.store("k", "new", 1, Duration.ZERO);
-		this.outdated.complete("old");
-		assertThat(next.getNow(null)).isCompletedWithValue("new");
+		this.cache.evict("k");
+		Future<String> caller = read(() -> "a needless load");
+		this.cache.put("k", "new");
+		this.firstQuery.complete("old");
+		assertGets(caller, "new");
 	}
 
 	@Test
-	void aLoadIsNotKeptEvenIfItsEvictionIsNoLongerRemembered() {
-		this.cache.evict("k", 2);
-		int moreThanRemembered = 5000;
-		IntStream.range(0, moreThanRemembered).forEach((key) -> this.cache.evict("other " + key, 3 + key));
-		this.cache.store("k", "old", 1, Duration.ZERO);
-		assertThat(this.cache.target().get("k")).isNull();
+	void aCallerInATransactionDoesNotWait() {
+		TransactionTemplate transactions = new TransactionTemplate(
+				new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
+		this.cache.evict("k");
+		Future<String> caller = runUntilItEndsOrWaits(() -> transactions.execute((status) -> {
+			this.caches.onTransactionBegin();
+			return this.cache.get("k", () -> "new");
+		}));
+		assertThat(caller).isDone();
+		assertGets(caller, "new");
 	}
 
-	/** A future whose copies time out when the test says so, and not in real time. */
-	private static final class ManuallyTimedFuture extends CompletableFuture<Object> {
+	@Test
+	void aCallerWhoseEntityManagerHoldsAConnectionDoesNotWait() {
+		this.cache.evict("k");
+		Future<String> caller = runUntilItEndsOrWaits(() -> {
+			TransactionSynchronizationManager.bindResource("entityManagerFactory", new OpenInView(true));
+			return this.cache.get("k", () -> "new");
+		});
+		assertThat(caller).isDone();
+		assertGets(caller, "new");
+	}
 
-		private final Map<CompletableFuture<?>, Duration> timeouts = new HashMap<>();
+	@Test
+	void theOldValueIsNotCachedEvenAfterThousandsOfOtherEvictions() {
+		this.cache.evict("k");
+		IntStream.range(0, 5000).forEach((other) -> this.cache.evict("other " + other));
+		this.firstQuery.complete("old");
+		assertThat(cachedValue()).isNull();
+	}
 
-		@Override
-		public <U> CompletableFuture<U> newIncompleteFuture() {
-			return new CompletableFuture<>() {
-				@Override
-				public CompletableFuture<U> orTimeout(long timeout, TimeUnit unit) {
-					ManuallyTimedFuture.this.timeouts.put(this, Duration.of(timeout, unit.toChronoUnit()));
-					return this;
-				}
-			};
-		}
+	/** Reads the key on another thread, as {@code @Cacheable(sync = true)} does. */
+	private Future<String> read(Callable<String> loader) {
+		return runUntilItEndsOrWaits(() -> this.cache.get("k", loader));
+	}
 
-		void hangFor(Duration total) {
-			this.timeouts.forEach((copy, timeout) -> {
-				if (timeout.compareTo(total) <= 0) {
-					copy.completeExceptionally(new TimeoutException());
-				}
-			});
-		}
+	private String cachedValue() {
+		return this.cache.get("k", String.class);
+	}
 
+	private static void assertGets(Future<String> caller, String value) {
+		assertThat(caller).succeedsWithin(TIMEOUT).isEqualTo(value);
+	}
+
+	private static Future<String> runUntilItEndsOrWaits(Callable<String> caller) {
+		FutureTask<String> call = new FutureTask<>(caller);
+		Thread thread = new Thread(call);
+		thread.start();
+		await().until(() -> call.isDone() || waitsForAFuture(thread));
+		return call;
+	}
+
+	/** A thread's state would also show a short wait for a lock, as inside H2. */
+	private static boolean waitsForAFuture(Thread thread) {
+		return LockSupport.getBlocker(thread) instanceof CompletableFuture.AsynchronousCompletionTask;
 	}
 
 }
