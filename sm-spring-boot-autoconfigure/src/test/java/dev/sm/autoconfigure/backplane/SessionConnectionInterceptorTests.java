@@ -78,6 +78,14 @@ class SessionConnectionInterceptorTests {
 		});
 	}
 
+	@Test
+	void loadIsNotKeptIfTheRequestHasAnEntityAndNoConnection() {
+		assertKept(false, (session, eviction) -> {
+			session.persist(new Item());
+			eviction.run();
+		});
+	}
+
 	private static void query(EntityManager session) {
 		session.createNativeQuery("select 1").getSingleResult();
 	}

@@ -90,8 +90,19 @@ class LoadTests {
 	}
 
 	@Test
+	void aRequestThatHasGivenItsConnectionBackKeepsNoLoadFromItsOldEntities() {
+		this.caches.onRequestBegin();
+		TransactionSynchronizationManager.bindResource("entityManagerFactory", new OpenInView(false, 1));
+		CompletableFuture.runAsync(() -> this.cache.evict("k")).join();
+		load("from an old entity");
+		this.caches.onRequestEnd();
+		assertThat(load("new")).isEqualTo("new");
+	}
+
+	@Test
 	void aRequestWithoutEntitiesKeepsALoadOfAKeyThatWasEvictedSinceItBegan() {
 		this.caches.onRequestBegin();
+		TransactionSynchronizationManager.bindResource("entityManagerFactory", new OpenInView(false));
 		CompletableFuture.runAsync(() -> this.cache.evict("k")).join();
 		assertThat(List.of(load("new"), load("again"))).containsOnly("new");
 	}
