@@ -22,8 +22,13 @@ import dev.sm.internal.peer.Reply.Outcome;
 import dev.sm.internal.simulation.TestSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -121,10 +126,40 @@ class PeerDirectoryTests {
 				() -> assertThatIOException().isThrownBy(peer::connect).withMessage("its process has ended"));
 	}
 
+	@Test
+	@Tag("full")
+	@ExtendWith(OutputCaptureExtension.class)
+	void operatorsAreWarnedOfAnUnreachableInstanceOnlyIfItMayOwnShards(CapturedOutput output) {
+		registerUnreachable("task", Set.of(PeerDirectory.NO_SHARDS));
+		assertThat(awaitLine(output, "cannot reach the instance 'task'")).contains("INFO");
+		String laptop = registerUnreachable("laptop", Set.of());
+		assertThat(awaitLine(output, "cannot reach the instance 'laptop'")).contains("WARN",
+				"sm.participant.enabled=false");
+		await().untilAsserted(() -> assertThat(this.runtime.unreachablePeers()).containsOnlyKeys(laptop));
+	}
+
+	private static String awaitLine(CapturedOutput output, String text) {
+		await().until(() -> output.getAll().contains(text));
+		return output.getAll().lines().filter((line) -> line.contains(text)).findFirst().orElseThrow();
+	}
+
+	/**
+	 * Registers an instance with a port where nobody listens, and returns its session.
+	 */
+	private String registerUnreachable(String name, Set<String> features) {
+		String session = Futures.join(this.store.openSession(SESSION_TTL)).id();
+		register(new PeerRegistration(session, name, Identity.generate().fingerprint(),
+				List.of(LOOPBACK.getHostAddress()), 1, features));
+		return session;
+	}
+
 	private void registerOther() {
-		String registration = this.other.registration(this.otherSession).encode();
-		Transaction put = Transaction.builder().put(REGISTRATIONS + "/other", registration, this.otherSession).build();
-		Futures.join(this.store.commit(put));
+		register(this.other.registration(this.otherSession));
+	}
+
+	private void register(PeerRegistration peer) {
+		String key = REGISTRATIONS + "/" + peer.participant();
+		Futures.join(this.store.commit(Transaction.builder().put(key, peer.encode(), peer.session()).build()));
 	}
 
 	private List<Entry> registrations() {
