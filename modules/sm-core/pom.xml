@@ -174,7 +174,7 @@
           </archive>
         </configuration>
         <executions>
-          <!-- the fixtures that the tests of sm-spring-boot-autoconfigure use too -->
+          <!-- the fixtures that the tests of other modules use too -->
           <execution>
             <id>fixtures</id>
             <goals>
@@ -182,6 +182,7 @@
             </goals>
             <configuration>
               <includes>
+                <include>**/LosableShard.class</include>
                 <include>**/SwitchableStore*.class</include>
                 <include>**/TestShard.class</include>
               </includes>

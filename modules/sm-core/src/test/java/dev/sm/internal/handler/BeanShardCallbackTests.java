@@ -10,7 +10,6 @@ import dev.sm.handler.ShardHandler;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.Shard;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 @Timeout(30)
 class BeanShardCallbackTests {
 
-	private static final Shard SHARD = new HeldShard();
+	private static final Shard SHARD = TestShard.held("7");
 
 	@Test
 	void whatAddReturnsIsStartedAndStoppedBeforeTheDrop() throws Exception {
@@ -150,35 +149,6 @@ class BeanShardCallbackTests {
 		@Override
 		public void destroy() {
 			Containers.EVENTS.add("destroy " + this.name);
-		}
-
-	}
-
-	private record HeldShard() implements Shard {
-
-		@Override
-		public String id() {
-			return "7";
-		}
-
-		@Override
-		public String service() {
-			return "orders";
-		}
-
-		@Override
-		public @Nullable String task() {
-			return null;
-		}
-
-		@Override
-		public long epoch() {
-			return 1;
-		}
-
-		@Override
-		public boolean held() {
-			return true;
 		}
 
 	}

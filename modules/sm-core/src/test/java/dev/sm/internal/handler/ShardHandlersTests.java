@@ -11,6 +11,7 @@ import dev.sm.handler.OnShardPrepare;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardLoad;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.start.StartFailureException;
 import dev.sm.shard.Shard;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -29,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 class ShardHandlersTests {
 
-	static final Shard SHARD = new TestShard("7");
+	static final Shard SHARD = TestShard.held("7");
 
 	@Test
 	void serviceIsTheDefaultWhenNoneIsNamed() {
@@ -507,30 +508,6 @@ class ShardHandlersTests {
 
 		@OnShardAdd
 		void second(Shard shard) {
-		}
-
-	}
-
-	private record TestShard(String id) implements Shard {
-
-		@Override
-		public String service() {
-			return "orders";
-		}
-
-		@Override
-		public String task() {
-			return null;
-		}
-
-		@Override
-		public long epoch() {
-			return 1;
-		}
-
-		@Override
-		public boolean held() {
-			return true;
 		}
 
 	}

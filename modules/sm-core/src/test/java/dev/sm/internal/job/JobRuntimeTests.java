@@ -34,7 +34,7 @@ import dev.sm.fixture.SwitchableStore;
 import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.job.machine.Job;
 import dev.sm.internal.job.machine.Run;
-import dev.sm.internal.ownership.ManagedShard;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.simulation.SimulatedStore;
@@ -86,7 +86,7 @@ class JobRuntimeTests {
 
 	private final Reports job = new Reports();
 
-	private final LosableShard shard = new LosableShard(1);
+	private final LosableShard shard = new LosableShard("shop", "a", 1);
 
 	private final List<String> events = new CopyOnWriteArrayList<>();
 
@@ -354,7 +354,7 @@ class JobRuntimeTests {
 
 	private void regainTheShard() throws Exception {
 		this.callback.drop(this.shard);
-		this.callback.add(new LosableShard(2));
+		this.callback.add(new LosableShard("shop", "a", 2));
 		pass(A_WHILE);
 	}
 
@@ -398,31 +398,6 @@ class JobRuntimeTests {
 
 		@ShardScheduled(cron = "0 0 3 * * *", zone = "Europe/Berlin", missed = Missed.SKIP, concurrency = 2)
 		void send(Shard shard) {
-		}
-
-	}
-
-	private static final class LosableShard extends ManagedShard {
-
-		private volatile boolean valid = true;
-
-		LosableShard(long epoch) {
-			super("shop", "a", epoch);
-		}
-
-		void lose() {
-			this.valid = false;
-			signalLoss();
-		}
-
-		@Override
-		public String task() {
-			return null;
-		}
-
-		@Override
-		public boolean isValid() {
-			return this.valid;
 		}
 
 	}

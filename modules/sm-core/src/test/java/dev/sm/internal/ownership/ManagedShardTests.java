@@ -13,21 +13,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class ManagedShardTests {
 
-	private final LosableShard shard = new LosableShard("0");
+	private final LosableShard shard = new LosableShard("0", 1);
 
 	private final TrackedShard run = new TrackedShard(this.shard);
 
 	@Test
 	void lossThatNobodyHasAskedAboutIsNotSeen() {
 		assertThat(this.run.held()).isTrue();
-		this.shard.lose();
+		this.shard.expireUnnoticed();
 		assertThat(this.run.hasSeenLoss()).isFalse();
 	}
 
 	@Test
 	void lossThatACallSeesDoesNotConcernARun() {
 		TrackedShard call = new TrackedShard(this.shard);
-		this.shard.lose();
+		this.shard.expireUnnoticed();
 		Boolean held = CurrentShard.runFor(call, call::held);
 		assertThat(held).isFalse();
 		assertThat(call.hasSeenLoss()).isTrue();
@@ -37,7 +37,7 @@ class ManagedShardTests {
 	/** A run may have started that thread, and stop early because of the answer. */
 	@Test
 	void lossThatAnUnknownThreadSeesConcernsAllWork() {
-		this.shard.lose();
+		this.shard.expireUnnoticed();
 		ManagedShard.rememberIfLost(this.shard);
 		assertThat(this.run.hasSeenLoss()).isTrue();
 	}
@@ -47,7 +47,7 @@ class ManagedShardTests {
 		assertThat(ManagedShard.of(this.run)).isSameAs(this.shard);
 		assertThat(this.shard).isEqualTo(this.run)
 			.hasSameHashCodeAs(this.run)
-			.isNotEqualTo(new TrackedShard(new LosableShard("0")));
+			.isNotEqualTo(new TrackedShard(new LosableShard("0", 1)));
 	}
 
 	@ParameterizedTest
@@ -90,14 +90,7 @@ class ManagedShardTests {
 	}
 
 	private static ManagedShard oneOfTwo(String id) {
-		return new LosableShard(id) {
-
-			@Override
-			public int count() {
-				return 2;
-			}
-
-		};
+		return new LosableShard("orders", id, 1, () -> 0, 2, RetiredShards.NONE);
 	}
 
 }

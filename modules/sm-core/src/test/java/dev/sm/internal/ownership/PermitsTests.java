@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class PermitsTests {
 
-	private final LosableShard shard = new LosableShard("0");
+	private final LosableShard shard = new LosableShard("0", 1);
 
 	private final Permits permits = this.shard.calls();
 
@@ -81,7 +81,7 @@ class PermitsTests {
 	@Test
 	void lossOfTheShardInvalidatesPermitsAndAdmitsNothing() {
 		Permit running = call();
-		this.shard.lose();
+		this.shard.expireUnnoticed();
 		assertThat(running.shard().held()).isFalse();
 		assertNothingMayRun(running);
 	}

@@ -4,12 +4,17 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard that is always or never held.
+ * A shard as an application may implement it, which is always or never held. For one with
+ * permits, keys or an end, use {@link LosableShard}.
  */
 public record TestShard(String service, String id, long epoch, boolean held) implements Shard {
 
 	public static TestShard held(String id) {
-		return new TestShard("orders", id, 1, true);
+		return held(id, 1);
+	}
+
+	public static TestShard held(String id, long epoch) {
+		return new TestShard("orders", id, epoch, true);
 	}
 
 	public static TestShard lost(String id) {

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.concurrent.Futures;
-import dev.sm.internal.fence.AddingShard;
 import dev.sm.internal.ownership.LockWait;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
 import dev.sm.internal.peer.Reply;
@@ -75,10 +75,11 @@ class CallHandlerTests {
 
 	@Test
 	void shardTakesCallsOnlyOnceItsAddHasSucceeded() {
-		AddingShard adding = new AddingShard(KeyedBean.SERVICE, "b", 1);
+		CompletableFuture<Boolean> added = new CompletableFuture<>();
+		LosableShard adding = new LosableShard(KeyedBean.SERVICE, "b", 1).addedWhen(added);
 		TestOwner.announce(this.owner.shards, Event.ADD, adding);
 		assertNotRun(this.owner.call("run", "bob", Map.of()), Outcome.NOT_HERE);
-		adding.added().complete(true);
+		added.complete(true);
 		assertThat(this.owner.call("run", "bob", Map.of()).outcome()).isEqualTo(Outcome.RETURNED);
 	}
 

@@ -18,11 +18,11 @@ import dev.sm.call.OutcomeUnknownException;
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.ShardKey;
 import dev.sm.internal.concurrent.Futures;
-import dev.sm.internal.fence.HeldShard;
-import dev.sm.internal.fence.OwnedShard;
 import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.internal.ownership.RunningChange;
+import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.peer.Peer;
 import dev.sm.internal.peer.Reply;
 import dev.sm.internal.peer.Reply.Outcome;
@@ -180,7 +180,7 @@ class CallsTests {
 
 	@Test
 	void threadThatWorksForAnotherServiceCallsTheOwner() {
-		assertThat(whereFrom(new HeldShard("bills", "b", 1), REMOTE_KEY)).isEqualTo("shard b at b");
+		assertThat(whereFrom(new TestShard("bills", "b", 1, true), REMOTE_KEY)).isEqualTo("shard b at b");
 	}
 
 	@Test
@@ -284,7 +284,7 @@ class CallsTests {
 
 	@Test
 	void resultsOfDirectCallsFailWhenTheirLiveObjectIsClosed() {
-		OwnedShard shard = this.instances.shardOf("a");
+		LosableShard shard = this.instances.shardOf("a");
 		CompletableFuture<?> future = CurrentShard.runFor(shard, () -> this.shop.ask(LOCAL_KEY));
 		CompletableFuture<?> stream = CurrentShard.runFor(shard, () -> this.shop.watch(LOCAL_KEY).then().toFuture());
 		shard.openResults().cutOff(LOCAL_KEY);

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.sm.call.UnknownShardException;
-import dev.sm.internal.fence.OwnedShard;
 import dev.sm.internal.ownership.KeyTraffic;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
 import dev.sm.internal.peer.Peer;
@@ -60,13 +60,13 @@ final class LinkedInstances implements AutoCloseable {
 	}
 
 	private void assign(String shardId, String instance) {
-		TestOwner.announce(this.served.get(instance), Event.ADD, new OwnedShard(shardId, 1));
+		TestOwner.announce(this.served.get(instance), Event.ADD, new LosableShard(shardId, 1));
 		this.owners.put(shardId, this.peers.get(instance));
 	}
 
 	/** Returns the shard that an instance has started with. */
-	OwnedShard shardOf(String instance) {
-		return (OwnedShard) this.served.get(instance).find(KeyedBean.SERVICE, instance);
+	LosableShard shardOf(String instance) {
+		return (LosableShard) this.served.get(instance).find(KeyedBean.SERVICE, instance);
 	}
 
 	/** Moves the shard that an instance has started with, without a handoff. */

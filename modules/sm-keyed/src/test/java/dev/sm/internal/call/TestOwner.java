@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 import dev.sm.call.ShardKey;
-import dev.sm.internal.fence.OwnedShard;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
 import dev.sm.internal.peer.Reply;
@@ -49,7 +49,7 @@ final class TestOwner {
 
 	static final String OTHER_KEY = "alan";
 
-	final OwnedShard shard = new OwnedShard("a", 1);
+	final LosableShard shard = new LosableShard("a", 1);
 
 	final Shop shop = new Shop();
 

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.RetiredShards;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
@@ -104,9 +105,9 @@ class DatabaseMonitorTests {
 
 		@Test
 		void epochsThatAFailoverHasLostAreBackBeforeCachesForget() {
-			this.instance.add(new OwnedShard("0", 3));
-			new FencedInstance(this.database).add(new OwnedShard("1", 4));
-			this.instance.add(new OwnedShard("2", 9, new RetiredShards(2, 4)));
+			this.instance.add(new LosableShard("0", 3));
+			new FencedInstance(this.database).add(new LosableShard("1", 4));
+			this.instance.add(new LosableShard("2", 9, new RetiredShards(2, 4)));
 			List<Long> epochs = new ArrayList<>();
 			this.monitor.watch(() -> epochs.addAll(this.instance.epochs()));
 			this.database.admin.update("update sm_shard_epoch set epoch = 1");
@@ -117,7 +118,7 @@ class DatabaseMonitorTests {
 
 		@Test
 		void recoveryThatFailsEndsTheLeaseAndIsRepeated() {
-			this.instance.add(new OwnedShard("0", 1));
+			this.instance.add(new LosableShard("0", 1));
 			this.database.failOver();
 			this.database.failNext(Step.COMMIT);
 			this.monitor.tick();

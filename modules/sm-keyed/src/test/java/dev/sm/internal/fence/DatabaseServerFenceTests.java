@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.fixture.DatabaseServerFixture;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.ShardNotHeldException;
 import org.junit.jupiter.api.AfterEach;
@@ -117,7 +118,7 @@ class DatabaseServerFenceTests {
 		@Test
 		void newShardsDoNotDeadlock() throws Exception {
 			atOnce(300, (number) -> () -> {
-				OwnedShard shard = new OwnedShard("s" + number, 1);
+				LosableShard shard = new LosableShard("s" + number, 1);
 				if (number % 3 == 0) {
 					this.fenced.raise(shard, List::of);
 				}
@@ -133,7 +134,7 @@ class DatabaseServerFenceTests {
 		@Test
 		void runCreatesAMissingTable() {
 			this.jdbc.execute("drop table takeover_shard_epoch");
-			this.fenced.run(new OwnedShard("new", 3),
+			this.fenced.run(new LosableShard("new", 3),
 					() -> assertThat(this.jdbc.queryForList("select epoch from takeover_shard_epoch", Long.class))
 						.containsExactly(3L));
 		}
@@ -144,7 +145,7 @@ class DatabaseServerFenceTests {
 		void snapshotsHideNoEpoch(int isolation) {
 			this.jdbc.execute("drop table if exists takeover_written");
 			this.jdbc.execute("create table takeover_written (epoch bigint)");
-			OwnedShard former = new OwnedShard("s0", 1);
+			LosableShard former = new LosableShard("s0", 1);
 			this.fenced.raise(former, List::of);
 			TransactionTemplate transaction = new TransactionTemplate(this.manager);
 			transaction.setIsolationLevel(isolation);
@@ -152,7 +153,7 @@ class DatabaseServerFenceTests {
 				this.fenced.join(former);
 				this.jdbc.queryForList("select * from takeover_written");
 				this.jdbc.update("insert into takeover_written values (1)");
-				CompletableFuture.runAsync(() -> this.fenced.raise(new OwnedShard("s0", 2), List::of), this.threads)
+				CompletableFuture.runAsync(() -> this.fenced.raise(new LosableShard("s0", 2), List::of), this.threads)
 					.join();
 			})).isInstanceOfAny(ShardNotHeldException.class, this.refusal);
 			assertThat(this.jdbc.queryForList("select * from takeover_written")).isEmpty();

@@ -5,6 +5,7 @@ import java.util.List;
 
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.TrackedShard;
 import dev.sm.shard.ShardNotHeldException;
 import org.junit.jupiter.api.AfterEach;
@@ -33,9 +34,9 @@ class FenceCheckTests {
 
 	private final JdbcFencedTransactions fence = this.instance.fence;
 
-	private final OwnedShard shard = new OwnedShard("7", 1);
+	private final LosableShard shard = new LosableShard("7", 1);
 
-	private final OwnedShard next = new OwnedShard("7", 2);
+	private final LosableShard next = new LosableShard("7", 2);
 
 	@AfterEach
 	void close() throws SQLException {
@@ -79,7 +80,7 @@ class FenceCheckTests {
 
 	@Test
 	void everyShardOfATransactionIsChecked() {
-		assertNotHeld(() -> this.fence.run(new OwnedShard("6", 1), () -> {
+		assertNotHeld(() -> this.fence.run(new LosableShard("6", 1), () -> {
 			this.fence.run(this.shard, this.instance::write);
 			OtherThread.run(() -> this.instance.add(this.next));
 		}));

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import dev.sm.fixture.AwkwardIds;
+import dev.sm.internal.ownership.LosableShard;
+import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
@@ -74,7 +76,7 @@ class FencedTransactionsTests {
 		long epoch = AwkwardIds.ALL.size();
 		for (String id : AwkwardIds.ALL) {
 			// the epochs fall, so a shared row would reject this owner
-			this.fenced.run(new OwnedShard(id, epoch--), () -> write(1));
+			this.fenced.run(new LosableShard(id, epoch--), () -> write(1));
 		}
 		assertThat(written()).isEqualTo(AwkwardIds.ALL.size());
 	}
@@ -84,14 +86,14 @@ class FencedTransactionsTests {
 		this.jdbc.execute("alter table sm_shard_epoch alter column service set data type varchar_ignorecase(200)");
 		long epoch = AwkwardIds.SERVICES.size();
 		for (String service : AwkwardIds.SERVICES) {
-			this.fenced.run(new HeldShard(service, "7", epoch--), () -> write(1));
+			this.fenced.run(new TestShard(service, "7", epoch--, true), () -> write(1));
 		}
 		assertThat(written()).isEqualTo(AwkwardIds.SERVICES.size());
 	}
 
 	@Test
 	void interruptRollsBackTheTransactionUnderWayButNoLaterOne() {
-		OwnedShard shard = new OwnedShard("7", 5);
+		LosableShard shard = new LosableShard("7", 5);
 		try {
 			assertThatExceptionOfType(CancellationException.class).isThrownBy(() -> this.fenced.run(shard, () -> {
 				write(1);
@@ -107,7 +109,7 @@ class FencedTransactionsTests {
 
 	@Test
 	void commitsForTheOwner() {
-		OwnedShard shard = new OwnedShard("7", 5);
+		LosableShard shard = new LosableShard("7", 5);
 		this.fenced.raise(shard, List::of);
 		this.fenced.run(shard, () -> write(5));
 		assertThat(this.fenced.<String>call(shard, () -> "done")).isEqualTo("done");
@@ -116,7 +118,7 @@ class FencedTransactionsTests {
 
 	@Test
 	void oneAddRaisesTheEpochsOfAllShardsThatWaitForTheirs() {
-		List<Shard> held = List.of(new OwnedShard("1", 5), new OwnedShard("2", 6), new OwnedShard("3", 7));
+		List<Shard> held = List.of(new LosableShard("1", 5), new LosableShard("2", 6), new LosableShard("3", 7));
 		this.fenced.raise(held.get(1), () -> held);
 		assertThat(this.jdbc.queryForList("select epoch from sm_shard_epoch order by shard", Long.class))
 			.containsExactly(5L, 6L, 7L);
@@ -124,12 +126,12 @@ class FencedTransactionsTests {
 		// these need no statement, but a later epoch does
 		held.forEach((shard) -> this.fenced.raise(shard, () -> held));
 		assertThatExceptionOfType(DataAccessException.class)
-			.isThrownBy(() -> this.fenced.raise(new OwnedShard("1", 8), () -> held));
+			.isThrownBy(() -> this.fenced.raise(new LosableShard("1", 8), () -> held));
 	}
 
 	@Test
 	void ownerGivesUpAllShardsThatAnotherDeploymentHasTakenThoughItComparesOnlyASample() {
-		List<OwnedShard> held = IntStream.range(0, 200).mapToObj((id) -> new OwnedShard("d" + id, 5)).toList();
+		List<LosableShard> held = IntStream.range(0, 200).mapToObj((id) -> new LosableShard("d" + id, 5)).toList();
 		List<String> givenUp = new ArrayList<>();
 		held.forEach((shard) -> shard.whenFencedOff(() -> givenUp.add(shard.id())));
 		this.fenced.raise(held.get(0), () -> List.<Shard>copyOf(held));
@@ -143,7 +145,7 @@ class FencedTransactionsTests {
 	@ParameterizedTest
 	@ValueSource(ints = { 2, 4, 8 })
 	void rollsBackAtEveryIsolationLevel(int isolation) {
-		OwnedShard former = new OwnedShard("7", 5);
+		LosableShard former = new LosableShard("7", 5);
 		this.fenced.raise(former, List::of);
 		TransactionTemplate transaction = new TransactionTemplate(this.manager);
 		transaction.setIsolationLevel(isolation);
@@ -151,7 +153,7 @@ class FencedTransactionsTests {
 			.isThrownBy(() -> transaction.executeWithoutResult((status) -> {
 				this.fenced.join(former);
 				write(5);
-				elsewhere(() -> this.fenced.raise(new OwnedShard("7", 6), List::of));
+				elsewhere(() -> this.fenced.raise(new LosableShard("7", 6), List::of));
 				former.lose();
 			}));
 		assertThat(written()).isZero();
@@ -159,16 +161,16 @@ class FencedTransactionsTests {
 
 	@Test
 	void fencesFromTheFirstUseWhereNothingWasRaised() {
-		this.fenced.run(new OwnedShard("7", 6), () -> write(6));
+		this.fenced.run(new LosableShard("7", 6), () -> write(6));
 		assertThatExceptionOfType(ShardNotHeldException.class)
-			.isThrownBy(() -> this.fenced.run(new OwnedShard("7", 5), () -> write(5)));
-		this.fenced.run(new OwnedShard("8", 5), () -> write(5));
+			.isThrownBy(() -> this.fenced.run(new LosableShard("7", 5), () -> write(5)));
+		this.fenced.run(new LosableShard("8", 5), () -> write(5));
 		assertThat(written()).isEqualTo(2);
 	}
 
 	@Test
 	void joinsOnlyATransactionOfItsDatabase() {
-		OwnedShard shard = new OwnedShard("7", 5);
+		LosableShard shard = new LosableShard("7", 5);
 		assertThatIllegalStateException().isThrownBy(() -> this.fenced.join(shard))
 			.withMessageContaining("@Transactional");
 		JdbcDataSource other = new JdbcDataSource();
@@ -181,7 +183,7 @@ class FencedTransactionsTests {
 	@Test
 	void keepsTheInterruptThatEndedTheWork() {
 		assertThatExceptionOfType(UndeclaredThrowableException.class)
-			.isThrownBy(() -> this.fenced.call(new OwnedShard("7", 5), () -> {
+			.isThrownBy(() -> this.fenced.call(new LosableShard("7", 5), () -> {
 				throw new InterruptedException();
 			}));
 		assertThat(Thread.interrupted()).isTrue();
@@ -189,19 +191,19 @@ class FencedTransactionsTests {
 
 	@Test
 	void bindsTheTransactionThatIsUnderWay() {
-		OwnedShard former = new OwnedShard("7", 5);
+		LosableShard former = new LosableShard("7", 5);
 		assertThatExceptionOfType(ShardNotHeldException.class)
 			.isThrownBy(() -> new TransactionTemplate(this.manager).executeWithoutResult((status) -> {
 				write(5);
 				this.fenced.run(former, () -> write(5));
-				elsewhere(() -> this.fenced.raise(new OwnedShard("7", 6), List::of));
+				elsewhere(() -> this.fenced.raise(new LosableShard("7", 6), List::of));
 			}));
 		assertThat(written()).isZero();
 	}
 
 	@Test
 	void rollsBackWhenTheWorkFails() {
-		OwnedShard shard = new OwnedShard("7", 5);
+		LosableShard shard = new LosableShard("7", 5);
 		assertThatThrownBy(() -> this.fenced.call(shard, () -> {
 			write(5);
 			throw new IOException("disk full");
@@ -231,8 +233,8 @@ class FencedTransactionsTests {
 				new Schema("sm_", null), Duration.ofSeconds(5));
 		assertThatExceptionOfType(ShardNotHeldException.class)
 			.isThrownBy(() -> new TransactionTemplate(other).executeWithoutResult((status) -> {
-				both.run(new OwnedShard("7", 5), () -> there.update("insert into written values (5)"));
-				elsewhere(() -> next.raise(new OwnedShard("7", 6), List::of));
+				both.run(new LosableShard("7", 5), () -> there.update("insert into written values (5)"));
+				elsewhere(() -> next.raise(new LosableShard("7", 6), List::of));
 			}));
 		assertThat(there.queryForList("select * from written")).isEmpty();
 	}
@@ -244,18 +246,18 @@ class FencedTransactionsTests {
 
 	@Test
 	void checksATransactionThatIsJoinedJustBeforeItsCommitAndRefusesOneThatHasEnded() {
-		OwnedShard former = new OwnedShard("7", 5);
+		LosableShard former = new LosableShard("7", 5);
 		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> with(new TransactionSynchronization() {
 			@Override
 			public void beforeCommit(boolean readOnly) {
 				FencedTransactionsTests.this.fenced.run(former, () -> write(5));
-				elsewhere(() -> FencedTransactionsTests.this.fenced.raise(new OwnedShard("7", 6), List::of));
+				elsewhere(() -> FencedTransactionsTests.this.fenced.raise(new LosableShard("7", 6), List::of));
 			}
 		}));
 		assertThatIllegalStateException().isThrownBy(() -> with(new TransactionSynchronization() {
 			@Override
 			public void afterCommit() {
-				FencedTransactionsTests.this.fenced.run(new OwnedShard("8", 5), () -> write(5));
+				FencedTransactionsTests.this.fenced.run(new LosableShard("8", 5), () -> write(5));
 			}
 		}));
 		assertThat(written()).isZero();
@@ -277,7 +279,7 @@ class FencedTransactionsTests {
 	void doesNotCoverAnotherThread() {
 		loseTheShardAfter(() -> elsewhere(() -> {
 			write(5);
-			assertThatIllegalStateException().isThrownBy(() -> this.fenced.join(new OwnedShard("7", 5)));
+			assertThatIllegalStateException().isThrownBy(() -> this.fenced.join(new LosableShard("7", 5)));
 		}));
 		assertThat(written()).isOne();
 	}
@@ -286,7 +288,7 @@ class FencedTransactionsTests {
 	void doesNotCoverAnotherDataSourceEvenAfterAJoin() {
 		JdbcTemplate other = new JdbcTemplate(new DelegatingDataSource(this.dataSource));
 		loseTheShardAfter(() -> {
-			this.fenced.join(new OwnedShard("7", 5));
+			this.fenced.join(new LosableShard("7", 5));
 			other.update("insert into written values (5)");
 		});
 		assertThat(written()).isOne();
@@ -294,15 +296,15 @@ class FencedTransactionsTests {
 
 	private void loseTheShardAfter(Runnable work) {
 		assertThatExceptionOfType(ShardNotHeldException.class)
-			.isThrownBy(() -> this.fenced.run(new OwnedShard("7", 5), () -> {
+			.isThrownBy(() -> this.fenced.run(new LosableShard("7", 5), () -> {
 				work.run();
-				elsewhere(() -> this.fenced.raise(new OwnedShard("7", 6), List::of));
+				elsewhere(() -> this.fenced.raise(new LosableShard("7", 6), List::of));
 			}));
 	}
 
 	@Test
 	void listenerAfterTheCommitMayBeginANewTransaction() {
-		Runnable work = () -> this.fenced.run(new OwnedShard("7", 5), () -> write(5));
+		Runnable work = () -> this.fenced.run(new LosableShard("7", 5), () -> write(5));
 		with(new TransactionSynchronization() {
 			@Override
 			public void afterCommit() {
@@ -318,18 +320,18 @@ class FencedTransactionsTests {
 			@Override
 			public void flush() {
 				write(5);
-				elsewhere(() -> FencedTransactionsTests.this.fenced.raise(new OwnedShard("7", 6), List::of));
+				elsewhere(() -> FencedTransactionsTests.this.fenced.raise(new LosableShard("7", 6), List::of));
 			}
 		};
-		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> this.fenced.run(new OwnedShard("7", 5),
-				() -> TransactionSynchronizationManager.registerSynchronization(slowFlush)));
+		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> this.fenced
+			.run(new LosableShard("7", 5), () -> TransactionSynchronizationManager.registerSynchronization(slowFlush)));
 		assertThat(written()).isZero();
 	}
 
 	@Test
 	void readOnlyTransactionNeedsItsShardButNotTheTable() {
 		this.jdbc.execute("drop table sm_shard_epoch");
-		OwnedShard shard = new OwnedShard("7", 5);
+		LosableShard shard = new LosableShard("7", 5);
 		TransactionTemplate readOnly = new TransactionTemplate(this.manager);
 		readOnly.setReadOnly(true);
 		readOnly.executeWithoutResult((status) -> this.fenced.join(shard));
@@ -342,7 +344,7 @@ class FencedTransactionsTests {
 
 	@Test
 	void coversSavepointsAndLeavesSuspendingTransactionsToJoinThemselves() {
-		OwnedShard former = new OwnedShard("7", 5);
+		LosableShard former = new LosableShard("7", 5);
 		assertThatExceptionOfType(ShardNotHeldException.class)
 			.isThrownBy(() -> new TransactionTemplate(this.manager).executeWithoutResult((status) -> {
 				inner(TransactionDefinition.PROPAGATION_NESTED, (nested) -> {
@@ -353,7 +355,7 @@ class FencedTransactionsTests {
 				inner(TransactionDefinition.PROPAGATION_NOT_SUPPORTED,
 						(none) -> assertThatIllegalStateException().isThrownBy(() -> this.fenced.join(former)));
 				inner(TransactionDefinition.PROPAGATION_REQUIRES_NEW, (own) -> this.fenced.run(former, () -> write(2)));
-				elsewhere(() -> this.fenced.raise(new OwnedShard("7", 6), List::of));
+				elsewhere(() -> this.fenced.raise(new LosableShard("7", 6), List::of));
 				inner(TransactionDefinition.PROPAGATION_REQUIRES_NEW, (own) -> write(3));
 			}));
 		assertThat(this.jdbc.queryForList("select epoch from written", Long.class)).containsExactly(2L, 3L);
@@ -381,23 +383,23 @@ class FencedTransactionsTests {
 		Runnable write = () -> new JdbcTemplate(used).update("insert into written values (1)");
 		tenant.set("acme");
 		// the next owner has not used this database
-		OwnedShard first = new OwnedShard("7", 5);
+		LosableShard first = new LosableShard("7", 5);
 		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> fence.run(first, () -> {
 			write.run();
 			first.lose();
 		}));
 		// the former owner does not know
 		assertThatExceptionOfType(ShardNotHeldException.class)
-			.isThrownBy(() -> fence.run(new OwnedShard("7", 6), () -> {
+			.isThrownBy(() -> fence.run(new LosableShard("7", 6), () -> {
 				write.run();
-				elsewhere(() -> fence.run(new OwnedShard("7", 7), write));
+				elsewhere(() -> fence.run(new LosableShard("7", 7), write));
 			}));
 		assertThat(written()).isEqualTo(1);
 	}
 
 	@Test
 	void deletesTheRowsOfRemovedShardsOnceAllShardsAreKnown() {
-		List.of("Kept", "removed").forEach((id) -> this.fenced.run(new OwnedShard(id, 5), () -> write(5)));
+		List.of("Kept", "removed").forEach((id) -> this.fenced.run(new LosableShard(id, 5), () -> write(5)));
 		this.fenced.sweep("orders", (service) -> Optional.empty());
 		assertThat(this.jdbc.queryForList("select shard from sm_shard_epoch")).hasSize(2);
 		this.fenced.sweep("orders", (service) -> Optional.of(Stream.of("Kept")));
@@ -411,7 +413,7 @@ class FencedTransactionsTests {
 	@Test
 	void transactionExceptionBeforeTheCommitRollsBack() {
 		assertThatExceptionOfType(TransactionTimedOutException.class)
-			.isThrownBy(() -> this.fenced.run(new OwnedShard("0", 1), () -> {
+			.isThrownBy(() -> this.fenced.run(new LosableShard("0", 1), () -> {
 				write(1);
 				TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
 					@Override

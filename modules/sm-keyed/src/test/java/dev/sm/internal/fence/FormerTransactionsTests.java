@@ -16,6 +16,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.fixture.DatabaseServerFixture;
 import dev.sm.fixture.PgBouncer;
 import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.schema.Schema;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
@@ -54,14 +55,14 @@ class FormerTransactionsTests {
 	}
 
 	private static void runFor(String shard, Runnable work) {
-		CurrentShard.runFor(new HeldShard(shard), () -> {
+		CurrentShard.runFor(TestShard.held(shard), () -> {
 			work.run();
 			return null;
 		});
 	}
 
 	private static void runJob(String shard, Runnable work) {
-		CurrentShard.runJob(new HeldShard(shard), () -> {
+		CurrentShard.runJob(TestShard.held(shard), () -> {
 			work.run();
 			return null;
 		});
@@ -91,7 +92,7 @@ class FormerTransactionsTests {
 
 		@Test
 		void aFencedTransactionOfTheFormerOwnerIsEnded() throws Exception {
-			Future<?> fenced = this.former.hang(0, (work) -> this.former.fence().run(new HeldShard("moved"), work));
+			Future<?> fenced = this.former.hang(0, (work) -> this.former.fence().run(TestShard.held("moved"), work));
 			takeOver("moved", () -> this.next.add(0));
 			assertRolledBack(fenced);
 		}
@@ -130,7 +131,7 @@ class FormerTransactionsTests {
 		}
 
 		private void takeOver(String shard, Runnable firstWork) throws Exception {
-			this.next.listeners.shardReceived(new HeldShard(shard));
+			this.next.listeners.shardReceived(TestShard.held(shard));
 			FormerTransactionsTests.this.threads.submit(firstWork).get(30, TimeUnit.SECONDS);
 		}
 
@@ -146,7 +147,7 @@ class FormerTransactionsTests {
 
 		private void assertSurvivesTakeover(String shard, Future<?> transaction, Consumer<Runnable> laterWork)
 				throws Exception {
-			this.next.listeners.shardReceived(new HeldShard(shard));
+			this.next.listeners.shardReceived(TestShard.held(shard));
 			// Once the next owner has ended work of a shard that it received later, it
 			// has also searched for the transactions of the first shard.
 			this.former.hang(1, laterWork);
@@ -197,7 +198,7 @@ class FormerTransactionsTests {
 			Instance next = new Instance(DatabaseServerFixture.postgreSql(), bouncer.url() + "?prepareThreshold=0");
 			next.createRows();
 			former.hang(0, (work) -> runFor("call", work));
-			next.listeners.shardReceived(new HeldShard("call"));
+			next.listeners.shardReceived(TestShard.held("call"));
 			assertThat(FormerTransactionsTests.this.threads.submit(() -> next.add(0)).get(30, TimeUnit.SECONDS))
 				.isOne();
 		}
@@ -231,7 +232,7 @@ class FormerTransactionsTests {
 			this.transactions = new TransactionTemplate(manager);
 			this.listeners.listenTo(manager);
 			// the first shard makes it look at the database, and marks begin after that
-			this.listeners.shardReceived(new HeldShard("first"));
+			this.listeners.shardReceived(TestShard.held("first"));
 			await().atMost(Duration.ofSeconds(30))
 				.until(() -> manager.getTransactionExecutionListeners()
 					.stream()

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.schema.Schema;
 import dev.sm.json.ValueMapper;
 import dev.sm.shard.Shard;
@@ -73,7 +74,7 @@ class JpaFenceTests {
 	private final JdbcFencedTransactions fenced = new JdbcFencedTransactions(List.of(this.manager), null,
 			new Schema("sm_", null), Duration.ofSeconds(5));
 
-	private final Shard shard = new OwnedShard("7", 5);
+	private final Shard shard = new LosableShard("7", 5);
 
 	@BeforeAll
 	static void start() {
@@ -234,7 +235,7 @@ class JpaFenceTests {
 	}
 
 	private void takeOver() {
-		CompletableFuture.runAsync(() -> this.fenced.raise(new OwnedShard("7", 6), List::of)).join();
+		CompletableFuture.runAsync(() -> this.fenced.raise(new LosableShard("7", 6), List::of)).join();
 	}
 
 	/** What {@code spring.jpa.open-in-view} does for a request. */

@@ -3,6 +3,7 @@ package dev.sm.internal.fence;
 import java.sql.SQLException;
 
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.ownership.LosableShard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,7 @@ class OpenSessionTests {
 
 	@Test
 	void pendingChangeCommitsWithTheFencedWorkAndNotWithTheRaisedEpoch() {
-		this.instance.fence.run(new OwnedShard("7", 1), () -> {
+		this.instance.fence.run(new LosableShard("7", 1), () -> {
 			assertThat(this.instance.epochs()).containsExactly(1L);
 			assertThat(this.instance.written()).isZero();
 		});

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import dev.sm.internal.fence.OpenTransactions.Outcome;
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.ownership.LosableShard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,7 +130,7 @@ class OpenTransactionsTests {
 
 	private void inTransaction(Consumer<TransactionStatus> work) {
 		this.instance.transactions.executeWithoutResult((status) -> {
-			this.fence.joinPrimaryTransaction(new OwnedShard("7", 1)).outcomeListeners().add(this.outcomes::add);
+			this.fence.joinPrimaryTransaction(new LosableShard("7", 1)).outcomeListeners().add(this.outcomes::add);
 			work.accept(status);
 		});
 	}

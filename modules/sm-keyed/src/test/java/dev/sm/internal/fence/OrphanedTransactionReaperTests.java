@@ -12,6 +12,8 @@ import javax.sql.DataSource;
 
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.LosableShard;
+import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -33,11 +35,11 @@ class OrphanedTransactionReaperTests {
 	private static final String APPLICATION = "shop";
 
 	/** The shard that moves, as its former owner has it. */
-	private static final Shard MOVED = new HeldShard("moved");
+	private static final Shard MOVED = TestShard.held("moved");
 
-	private static final Shard KEPT = new HeldShard("kept");
+	private static final Shard KEPT = TestShard.held("kept");
 
-	private final OwnedShard received = new OwnedShard(MOVED.id(), 2);
+	private final LosableShard received = new LosableShard(MOVED.id(), 2);
 
 	private TestDatabase database;
 
@@ -66,7 +68,7 @@ class OrphanedTransactionReaperTests {
 	@Test
 	void transactionOfAnotherServiceWithTheSameShardIdSurvives() throws SQLException {
 		start(Dialect.POSTGRESQL);
-		assertThat(this.former.survives(callFor(new HeldShard("billing", MOVED.id(), 1)), this::takeOver)).isTrue();
+		assertThat(this.former.survives(callFor(new TestShard("billing", MOVED.id(), 1, true)), this::takeOver)).isTrue();
 	}
 
 	@Test
@@ -164,8 +166,8 @@ class OrphanedTransactionReaperTests {
 	@Test
 	void jobIsEndedOnlyIfTheAddOrATransactionOfItsShardIsSlow() throws SQLException {
 		start(Dialect.POSTGRESQL);
-		Shard slowAdd = new AddingShard("orders", "slow add", 2);
-		Shard slowCall = new HeldShard("slow call");
+		Shard slowAdd = new LosableShard("orders", "slow add", 2).addedWhen(new CompletableFuture<>());
+		Shard slowCall = TestShard.held("slow call");
 		assertThat(this.former.survives(jobFor(MOVED), () -> {
 			// a transaction that has ended must not count as a slow one later
 			this.next.survives(callFor(this.received), this.next.fenced::write);
@@ -254,7 +256,7 @@ class OrphanedTransactionReaperTests {
 			this.listeners.listenTo(manager);
 			this.fenced = new FencedInstance(manager);
 			// transactions are marked only after the first search
-			receive(new HeldShard("first"));
+			receive(TestShard.held("first"));
 			awaitEndOfSearch();
 		}
 

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeoutException;
 
 import javax.sql.DataSource;
 
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.ShardNotHeldException;
 
@@ -53,7 +54,7 @@ final class PausedOwners implements AutoCloseable {
 	/** Rows of earlier owners that an owner has seen when it added the shard. */
 	private final Map<Long, Long> seen = new TreeMap<>();
 
-	private OwnedShard owner = new OwnedShard("7", 1);
+	private LosableShard owner = new LosableShard("7", 1);
 
 	private int untilPause = -1;
 
@@ -82,7 +83,7 @@ final class PausedOwners implements AutoCloseable {
 	 */
 	long run(int transactions) {
 		for (int number = 0; number < transactions; number++) {
-			OwnedShard shard = this.owner;
+			LosableShard shard = this.owner;
 			this.untilPause = (this.random.nextInt(4) == 0) ? this.random.nextInt(5) : -1;
 			try {
 				write(shard);
@@ -104,7 +105,7 @@ final class PausedOwners implements AutoCloseable {
 		return this.pauses;
 	}
 
-	private void write(OwnedShard shard) {
+	private void write(LosableShard shard) {
 		JdbcTemplate inside = new JdbcTemplate(
 				this.plain.getTransactionManager() instanceof JdbcTransactionManager own ? own.getDataSource() : null);
 		Runnable work = () -> {
@@ -120,7 +121,7 @@ final class PausedOwners implements AutoCloseable {
 		}
 	}
 
-	private void add(OwnedShard shard) {
+	private void add(LosableShard shard) {
 		if (this.fence) {
 			this.fenced.raise(shard, List::of);
 		}
@@ -136,7 +137,7 @@ final class PausedOwners implements AutoCloseable {
 	 */
 	private void pause() {
 		this.pauses++;
-		OwnedShard next = new OwnedShard("7", this.owner.epoch() + 1);
+		LosableShard next = new LosableShard("7", this.owner.epoch() + 1);
 		this.takeover = CompletableFuture.runAsync(() -> add(next), this.others);
 		this.owner = next;
 		try {

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.RetiredShards;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.AfterEach;
@@ -33,8 +34,8 @@ class PrimaryDatabaseTests {
 
 	@Test
 	void shardsOfAFailedBatchAreRaisedOneByOne() {
-		Shard first = new OwnedShard("1", 5);
-		Shard second = new OwnedShard("2", 6);
+		Shard first = new LosableShard("1", 5);
+		Shard second = new LosableShard("2", 6);
 		this.database.failNext(Step.WRITE);
 		this.fence.raise(first, () -> List.of(first, second));
 		assertThat(this.fence.isRaisedInPrimary(first)).isTrue();
@@ -45,48 +46,48 @@ class PrimaryDatabaseTests {
 
 	@Test
 	void rowThatAnotherTransactionInsertsMeanwhileIsRaised() {
-		this.database.afterNext(Step.WRITE, () -> OtherThread.run(() -> this.instance.add(new OwnedShard("7", 4))));
-		assertThat(this.fence.call(new OwnedShard("7", 5), this.instance::epochs)).containsExactly(5L);
+		this.database.afterNext(Step.WRITE, () -> OtherThread.run(() -> this.instance.add(new LosableShard("7", 4))));
+		assertThat(this.fence.call(new LosableShard("7", 5), this.instance::epochs)).containsExactly(5L);
 	}
 
 	@Test
 	void addFailsIfItsEpochCannotBeInserted() {
 		this.database.admin.execute("alter table sm_shard_epoch add check epoch < 0");
 		assertThatExceptionOfType(DataAccessException.class)
-			.isThrownBy(() -> this.instance.add(new OwnedShard("7", 5)));
+			.isThrownBy(() -> this.instance.add(new LosableShard("7", 5)));
 	}
 
 	@Test
 	void epochIsStoredBeforeTheWorkEvenIfItsTableWasMissing() {
 		this.database.admin.execute("drop table sm_shard_epoch");
-		assertThat(this.fence.call(new OwnedShard("7", 5), this.instance::epochs)).containsExactly(5L);
+		assertThat(this.fence.call(new LosableShard("7", 5), this.instance::epochs)).containsExactly(5L);
 	}
 
 	@Test
 	void newNumberOfShardsFencesTheOwnersOfAllFormerShards() {
-		this.instance.add(new OwnedShard("0", 3));
-		this.instance.add(new OwnedShard("1", 4));
-		this.instance.add(new OwnedShard("2", 9, new RetiredShards(2, 4)));
+		this.instance.add(new LosableShard("0", 3));
+		this.instance.add(new LosableShard("1", 4));
+		this.instance.add(new LosableShard("2", 9, new RetiredShards(2, 4)));
 		assertThat(this.instance.epochs()).containsExactly(5L, 5L, 9L);
 	}
 
 	@Test
 	void shardDoesNotCountAsRaisedBeforeTheFormerShardsAreFenced() {
-		Shard resharded = new OwnedShard("2", 9, new RetiredShards(2, 4));
-		this.fence.raise(new OwnedShard("0", 3), () -> List.of(resharded));
+		Shard resharded = new LosableShard("2", 9, new RetiredShards(2, 4));
+		this.fence.raise(new LosableShard("0", 3), () -> List.of(resharded));
 		assertThat(this.fence.isRaisedInPrimary(resharded)).isFalse();
 	}
 
 	@Test
 	void sweepKeepsTheEpochOfAHeldShardThatAStaleListLacks() {
-		this.instance.add(new OwnedShard("new", 5));
+		this.instance.add(new LosableShard("new", 5));
 		sweepAllBut("old");
 		assertThat(this.instance.epochs()).containsExactly(5L);
 	}
 
 	@Test
 	void sweepKeepsAnEpochThatIsRaisedMeanwhile() {
-		this.fence.run(new OwnedShard("back", 5), this.instance::write);
+		this.fence.run(new LosableShard("back", 5), this.instance::write);
 		this.database.afterNext(Step.READ, () -> this.database.admin.update("update sm_shard_epoch set epoch = 6"));
 		sweepAllBut("old");
 		assertThat(this.instance.epochs()).containsExactly(6L);

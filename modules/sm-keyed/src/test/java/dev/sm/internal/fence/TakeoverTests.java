@@ -5,6 +5,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.ownership.LosableShard;
+import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.ShardNotHeldException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
@@ -72,9 +74,9 @@ class TakeoverTests {
 
 	abstract static class Contract {
 
-		final OwnedShard former = new OwnedShard("7", 1);
+		final LosableShard former = new LosableShard("7", 1);
 
-		final OwnedShard next = new OwnedShard("7", 2);
+		final LosableShard next = new LosableShard("7", 2);
 
 		final TestDatabase database;
 
@@ -138,7 +140,7 @@ class TakeoverTests {
 
 		@Test
 		void delayedAddDoesNotLowerTheEpoch() {
-			this.instance.add(new OwnedShard("7", 3));
+			this.instance.add(new LosableShard("7", 3));
 			this.instance.add(this.next);
 			assertThat(this.instance.epochs()).containsExactly(3L);
 		}
@@ -160,8 +162,8 @@ class TakeoverTests {
 
 		@Test
 		void takeoverOfAnotherShardOrServiceFencesNothing() {
-			this.instance.add(new OwnedShard("6", 2));
-			this.instance.add(new HeldShard("mails", "7", 2));
+			this.instance.add(new LosableShard("6", 2));
+			this.instance.add(new TestShard("mails", "7", 2, true));
 			this.instance.fence.run(this.former, this.instance::write);
 			assertThat(this.instance.written()).isOne();
 		}

@@ -6,6 +6,8 @@ import java.util.concurrent.CompletableFuture;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.LosableShard;
+import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -118,7 +120,7 @@ class TransactionLimiterTests {
 	@Test
 	void secondTransactionOfAThreadNeedsAPermitAgain() {
 		TransactionTemplate writes = onPoolOf(2);
-		OtherThread.run(() -> CurrentShard.runFor(new HeldShard("0"), () -> {
+		OtherThread.run(() -> CurrentShard.runFor(TestShard.held("0"), () -> {
 			writes.executeWithoutResult(TransactionStatus::flush);
 			writes.executeWithoutResult((status) -> OtherThread.run(() -> assertNoPermitIsFree(writes)));
 			return null;
@@ -132,7 +134,7 @@ class TransactionLimiterTests {
 			// opens a connection, for which an interrupted thread could not wait
 			writes.executeWithoutResult(TransactionStatus::flush);
 			Thread.currentThread().interrupt();
-			CurrentShard.runFor(new HeldShard("0"), () -> writes.execute((status) -> "begun"));
+			CurrentShard.runFor(TestShard.held("0"), () -> writes.execute((status) -> "begun"));
 		});
 	}
 
@@ -187,7 +189,7 @@ class TransactionLimiterTests {
 		// An interrupted thread takes a free permit, but does not wait for one.
 		Thread.currentThread().interrupt();
 		assertThatExceptionOfType(CannotCreateTransactionException.class)
-			.isThrownBy(() -> CurrentShard.runFor(new HeldShard("0"), () -> writes.execute((status) -> "begun")))
+			.isThrownBy(() -> CurrentShard.runFor(TestShard.held("0"), () -> writes.execute((status) -> "begun")))
 			.withMessageContaining("have them all");
 		assertThat(Thread.interrupted()).isTrue();
 	}
@@ -214,7 +216,7 @@ class TransactionLimiterTests {
 			TransactionTemplate transactions = new TransactionTemplate(manager);
 			inCall(transactions, () -> assertThat(CompletableFuture.supplyAsync(() -> {
 				tenant.set("other");
-				return CurrentShard.runFor(new HeldShard("1"), () -> transactions.execute((status) -> "begun"));
+				return CurrentShard.runFor(TestShard.held("1"), () -> transactions.execute((status) -> "begun"));
 			}, (task) -> new Thread(task).start()).join()).isEqualTo("begun"));
 		}
 	}
@@ -231,11 +233,11 @@ class TransactionLimiterTests {
 	}
 
 	private static void inAdd(TransactionTemplate transactions, Runnable work) {
-		runFor(new AddingShard("orders", "1", 1), transactions, work);
+		runFor(new LosableShard("orders", "1", 1).addedWhen(new CompletableFuture<>()), transactions, work);
 	}
 
 	private static void inCall(TransactionTemplate transactions, Runnable work) {
-		runFor(new HeldShard("0"), transactions, work);
+		runFor(TestShard.held("0"), transactions, work);
 	}
 
 	/** Runs a transaction for one key on another thread, and waits for it. */

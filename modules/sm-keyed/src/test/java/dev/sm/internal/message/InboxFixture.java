@@ -12,7 +12,6 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 import javax.sql.DataSource;
@@ -23,7 +22,8 @@ import dev.sm.internal.fence.DatabaseMonitor;
 import dev.sm.internal.fence.JdbcFencedTransactions;
 import dev.sm.internal.fence.ShortLimit;
 import dev.sm.internal.ownership.KeyTraffic;
-import dev.sm.internal.ownership.ManagedShard;
+import dev.sm.internal.ownership.LosableShard;
+import dev.sm.internal.ownership.RetiredShards;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
 import dev.sm.internal.schema.Schema;
@@ -79,7 +79,7 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 	Inboxes inboxes;
 
 	/** The shard that was added last. */
-	InboxShard shard;
+	LosableShard shard;
 
 	boolean losesNotices;
 
@@ -158,8 +158,9 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 	}
 
 	void addShard(int id, int count) {
-		this.shard = new InboxShard(id, count, ++this.lastEpoch, this);
-		this.shard.added = this.added;
+		this.shard = new LosableShard("orders", Integer.toString(id), ++this.lastEpoch, this::nanoTime, count,
+				RetiredShards.NONE);
+		this.shard.addedWhen(this.added);
 		tell(Event.ADD);
 	}
 
@@ -261,47 +262,6 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 	}
 
 	private record Task(long at, long number, Runnable action) {
-	}
-
-	/** A fixed shard that measures its background work in virtual time. */
-	static final class InboxShard extends ManagedShard {
-
-		private final int count;
-
-		private volatile boolean valid = true;
-
-		private CompletionStage<?> added = super.added();
-
-		InboxShard(int id, int count, long epoch, Ticker ticker) {
-			super("orders", Integer.toString(id), epoch, ticker::nanoTime);
-			this.count = count;
-		}
-
-		void lose() {
-			this.valid = false;
-			signalLoss();
-		}
-
-		@Override
-		public boolean isValid() {
-			return this.valid;
-		}
-
-		@Override
-		public CompletionStage<?> added() {
-			return this.added;
-		}
-
-		@Override
-		public int count() {
-			return this.count;
-		}
-
-		@Override
-		public String task() {
-			return null;
-		}
-
 	}
 
 }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 import dev.sm.fixture.Baggage;
-import dev.sm.internal.fence.HeldShard;
+import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,7 +46,7 @@ class MessageObservationsTests {
 		StringBuilder headers = new StringBuilder();
 		this.observations.send(new Address("mails", "ada", "hash", FixedShard.of("ada", 1), null), headers::append);
 		String stored = headers.toString();
-		Shard shard = new HeldShard("0");
+		Shard shard = TestShard.held("0");
 		StoredMessage message = new StoredMessage("mails", "hash", 1, "id", "ada", null, 0, 0, 0, false, 0, new byte[0],
 				stored, "", "", 0);
 		this.observations.startRun("mails", List.of(message), shard).stop();

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.internal.concurrent.InterruptScope;
 import dev.sm.internal.fence.OtherThread;
-import dev.sm.internal.fence.OwnedShard;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.message.Inbox;
 import dev.sm.state.KeyedState;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -127,7 +127,7 @@ class GroupCommitTests {
 
 	@Test
 	void laterOwnershipDoesNotBuildOnAnUncommittedGroup() {
-		OwnedShard later = new OwnedShard("0", 3);
+		LosableShard later = new LosableShard("0", 3);
 		this.owner.fence.raise(later, List::of);
 		takeConnections();
 		Update stale = begin(append("a"));

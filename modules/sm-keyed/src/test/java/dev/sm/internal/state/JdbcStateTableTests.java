@@ -5,11 +5,11 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-import dev.sm.internal.fence.HeldShard;
-import dev.sm.internal.fence.OwnedShard;
 import dev.sm.internal.fence.TestDatabase;
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.ownership.LosableShard;
+import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.state.StateTable.Change;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedState;
@@ -235,7 +235,7 @@ class JdbcStateTableTests {
 
 		final Owner owner;
 
-		final OwnedShard shard;
+		final LosableShard shard;
 
 		final JdbcStateTable table;
 
@@ -265,8 +265,8 @@ class JdbcStateTableTests {
 		void batchOfAFormerOwnerChangesNothing() {
 			takeOver();
 			// The former epoch remains in the rows of another shard and another service.
-			this.owner.fence.raise(new HeldShard("1"), List::of);
-			this.owner.fence.raise(new HeldShard("mails", "0", 1), List::of);
+			this.owner.fence.raise(TestShard.held("1"), List::of);
+			this.owner.fence.raise(new TestShard("mails", "0", 1, true), List::of);
 			assertThat(write(KEY, row("late"))).isFalse();
 			assertThat(write(KEY, StateRow.ABSENT)).isFalse();
 			assertThat(text(KEY)).isEqualTo("stored");
@@ -291,7 +291,7 @@ class JdbcStateTableTests {
 		}
 
 		final void takeOver() {
-			this.owner.fence.raise(new OwnedShard("0", 2), List::of);
+			this.owner.fence.raise(new LosableShard("0", 2), List::of);
 		}
 
 		final void assertNotHeld(Runnable write) {

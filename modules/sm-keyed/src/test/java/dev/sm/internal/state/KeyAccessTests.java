@@ -2,10 +2,10 @@ package dev.sm.internal.state;
 
 import java.util.Map;
 
-import dev.sm.internal.fence.HeldShard;
-import dev.sm.internal.fence.OwnedShard;
 import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.RetiredShards;
+import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedState;
@@ -22,7 +22,7 @@ class KeyAccessTests {
 
 	private final KeyedState<Integer> counts = this.owner.states.durable("counts", Integer.class);
 
-	private final Shard boiler = new HeldShard("devices", "boiler", 1);
+	private final Shard boiler = new TestShard("devices", "boiler", 1, true);
 
 	@Test
 	void stateIsRefusedOnAThreadThatRunsForNoShard() {
@@ -35,13 +35,13 @@ class KeyAccessTests {
 	@Test
 	void keyOfAnotherShardIsRefusedEvenOnASingleInstance() {
 		RetiredShards split = new RetiredShards(1, 0);
-		String foreignKey = Owner.keyOf(new OwnedShard("1", 1, split));
-		assertRefused(new OwnedShard("0", 1, split), this.counts, foreignKey, "Use the key of the call");
+		String foreignKey = Owner.keyOf(new LosableShard("1", 1, split));
+		assertRefused(new LosableShard("0", 1, split), this.counts, foreignKey, "Use the key of the call");
 	}
 
 	@Test
 	void stateIsRefusedInASingleJob() {
-		assertRefused(new HeldShard("jobs", "report", 1), this.counts, "key", "in a single job");
+		assertRefused(new TestShard("jobs", "report", 1, true), this.counts, "key", "in a single job");
 	}
 
 	@Test

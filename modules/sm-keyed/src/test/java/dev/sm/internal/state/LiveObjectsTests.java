@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import dev.sm.internal.fence.OtherThread;
-import dev.sm.internal.fence.OwnedShard;
 import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.OpenResults.OpenResult;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
 import dev.sm.shard.ShardNotHeldException;
@@ -129,7 +129,7 @@ class LiveObjectsTests {
 		play("a");
 		this.owner.shard.lose();
 		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> play("a"));
-		this.owner.shard = new OwnedShard("0", 2);
+		this.owner.shard = new LosableShard("0", 2);
 		assertThat(play("a")).isOne();
 		pass(Duration.ZERO);
 		assertThat(this.closed).containsExactly("a");
@@ -179,7 +179,7 @@ class LiveObjectsTests {
 		play("a");
 		Future<?> drop = startDrop();
 		OtherThread.waitUntil(() -> this.gate.getNumberOfDependents() > 0);
-		this.owner.shard = new OwnedShard("0", 2);
+		this.owner.shard = new LosableShard("0", 2);
 		Future<Integer> next = playAndBlock("a");
 		this.gate.complete(true);
 		assertThat(next).succeedsWithin(OtherThread.TIMEOUT).isEqualTo(1);
@@ -234,7 +234,7 @@ class LiveObjectsTests {
 		this.onClose = (game) -> this.gate.join();
 		play("a");
 		startDrop();
-		this.owner.shard = new OwnedShard("0", 2);
+		this.owner.shard = new LosableShard("0", 2);
 		play("b");
 		play("c");
 		startDrop();
@@ -303,7 +303,7 @@ class LiveObjectsTests {
 		OtherThread.waitUntil(() -> this.owner.runtime.liveObjectCount() == 50);
 		assertThat(this.closed).containsExactly("works");
 		assertThat(log).contains("broken").doesNotContain("secret");
-		this.owner.shard = new OwnedShard("0", 2);
+		this.owner.shard = new LosableShard("0", 2);
 		assertThat(play("secret")).isOne();
 		Future<Integer> next = playAndBlock("hangs0");
 		this.gate.complete(true);

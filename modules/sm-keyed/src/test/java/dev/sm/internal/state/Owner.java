@@ -17,8 +17,8 @@ import javax.sql.DataSource;
 import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.fence.DatabaseMonitor;
 import dev.sm.internal.fence.JdbcFencedTransactions;
-import dev.sm.internal.fence.OwnedShard;
 import dev.sm.internal.ownership.CurrentShard;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.internal.schema.Schema;
 import dev.sm.json.ValueMapper;
@@ -60,7 +60,7 @@ final class Owner implements Ticker {
 	/** Null without a database. */
 	DatabaseMonitor monitor;
 
-	volatile OwnedShard shard;
+	volatile LosableShard shard;
 
 	volatile Duration handlerTimeout = Duration.ofMinutes(1);
 
@@ -74,7 +74,7 @@ final class Owner implements Ticker {
 
 	Owner(PlatformTransactionManager manager, StateTable inMemory, long epoch, long cacheBytes) {
 		StateTable table = (manager == null) ? inMemory : jdbcTable(manager);
-		this.shard = new OwnedShard("0", epoch);
+		this.shard = new LosableShard("0", epoch);
 		this.transactions = (manager != null) ? new TransactionTemplate(manager) : null;
 		this.runtime = new StateRuntime(
 				new StateRuntime.Settings(SHARD_COUNTS, (service) -> this.handlerTimeout, cacheBytes, FLUSH_INTERVAL),
@@ -91,7 +91,7 @@ final class Owner implements Ticker {
 	}
 
 	/** Returns some key that belongs to a shard. */
-	static String keyOf(OwnedShard shard) {
+	static String keyOf(LosableShard shard) {
 		return Stream.iterate("k", (key) -> key + "k").filter(shard::contains).findFirst().orElseThrow();
 	}
 

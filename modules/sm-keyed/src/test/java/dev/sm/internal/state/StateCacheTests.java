@@ -1,7 +1,7 @@
 package dev.sm.internal.state;
 
 import dev.sm.internal.fence.OpenTransactions.Outcome;
-import dev.sm.internal.fence.OwnedShard;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.state.StateCache.Access;
 import dev.sm.internal.state.StateCache.CachedRow;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class StateCacheTests {
 
 	private final StateCache cache = new StateCache(CAPACITY_BYTES, () -> true);
 
-	private final OwnedShard shard = new OwnedShard("0", 1);
+	private final LosableShard shard = new LosableShard("0", 1);
 
 	private final StateRow older = row(VALUE_BYTES);
 
@@ -30,7 +30,7 @@ class StateCacheTests {
 	void laterOwnershipDoesNotSeeTheRowsOfAnEarlierOne() {
 		read(KEY, this.older);
 		assertThat(cached()).isSameAs(this.older);
-		OwnedShard later = new OwnedShard("0", 3);
+		LosableShard later = new LosableShard("0", 3);
 		assertThat(this.cache.get(KEY, later)).isNull();
 		assertThat(this.cache.getUnverified(KEY, later)).isNull();
 	}

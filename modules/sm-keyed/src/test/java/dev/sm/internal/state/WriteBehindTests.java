@@ -9,10 +9,10 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 
 import dev.sm.internal.fence.OtherThread;
-import dev.sm.internal.fence.OwnedShard;
 import dev.sm.internal.fence.TestDatabase;
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.RetiredShards;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
 import dev.sm.message.Inbox;
@@ -175,8 +175,8 @@ class WriteBehindTests {
 	@Test
 	void shardWithALaterOwnerDoesNotCostTheOthersOfItsBatchTheirChanges() {
 		like("taken");
-		this.owner.fence.raise(new OwnedShard("0", 2), List::of);
-		this.owner.shard = new OwnedShard("1", 3, new RetiredShards(1, 1));
+		this.owner.fence.raise(new LosableShard("0", 2), List::of);
+		this.owner.shard = new LosableShard("1", 3, new RetiredShards(1, 1));
 		String kept = Owner.keyOf(this.owner.shard);
 		like(kept);
 		this.owner.runPeriodicTasks();

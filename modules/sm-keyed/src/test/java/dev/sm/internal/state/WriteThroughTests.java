@@ -11,10 +11,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 import dev.sm.internal.fence.OtherThread;
-import dev.sm.internal.fence.OwnedShard;
 import dev.sm.internal.fence.TestDatabase;
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.OpenResults.OpenResult;
 import dev.sm.message.Inbox;
 import dev.sm.shard.ShardNotHeldException;
@@ -75,7 +75,7 @@ class WriteThroughTests {
 
 	@Test
 	void formerOwnerCommitsNeitherValueNorMessage() {
-		this.owner.fence.raise(new OwnedShard("0", 2), List::of);
+		this.owner.fence.raise(new LosableShard("0", 2), List::of);
 		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(this::appendAndSend);
 		assertStored("a", 0);
 	}

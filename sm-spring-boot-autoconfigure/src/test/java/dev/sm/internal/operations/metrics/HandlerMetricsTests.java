@@ -5,9 +5,9 @@ import java.util.List;
 
 import dev.sm.internal.ownership.InterceptedCallback;
 import dev.sm.internal.ownership.ShardCallback;
+import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.Shard;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,9 +29,9 @@ class HandlerMetricsTests {
 	@Test
 	void callsGoThroughAndAreTimed() throws Exception {
 		this.metrics.bindTo(this.registry);
-		this.timed.prepare(new OneShard());
-		this.timed.add(new OneShard());
-		assertThat(this.timed.load(new OneShard())).isEqualTo(4);
+		this.timed.prepare(TestShard.held("1"));
+		this.timed.add(TestShard.held("1"));
+		assertThat(this.timed.load(TestShard.held("1"))).isEqualTo(4);
 		assertThat(this.calls).containsExactly("prepare", "add");
 		assertThat(this.registry.get("sm.handler")
 			.tags("sm.service", "orders", "event", "add", "outcome", "success")
@@ -41,15 +41,15 @@ class HandlerMetricsTests {
 
 	@Test
 	void failuresAreTold() throws Exception {
-		this.timed.add(new OneShard());
+		this.timed.add(TestShard.held("1"));
 		this.metrics.bindTo(this.registry);
-		assertThatIllegalStateException().isThrownBy(() -> this.timed.drop(new OneShard()));
+		assertThatIllegalStateException().isThrownBy(() -> this.timed.drop(TestShard.held("1")));
 		assertThat(this.registry.get("sm.handler").tags("event", "drop", "outcome", "failure").timer().count()).isOne();
 	}
 
 	@Test
 	void worksWithoutARegistry() throws Exception {
-		this.timed.add(new OneShard());
+		this.timed.add(TestShard.held("1"));
 		assertThat(this.calls).containsExactly("add");
 	}
 
@@ -73,35 +73,6 @@ class HandlerMetricsTests {
 		@Override
 		public double load(Shard shard) {
 			return 4;
-		}
-
-	}
-
-	private record OneShard() implements Shard {
-
-		@Override
-		public String id() {
-			return "1";
-		}
-
-		@Override
-		public String service() {
-			return "orders";
-		}
-
-		@Override
-		public @Nullable String task() {
-			return null;
-		}
-
-		@Override
-		public long epoch() {
-			return 1;
-		}
-
-		@Override
-		public boolean held() {
-			return true;
 		}
 
 	}

@@ -13,7 +13,7 @@ import dev.sm.internal.cache.ReplicaSettings.Write;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.TrackedNodes;
 import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.internal.cache.template.FencedOperationsTests;
+import dev.sm.internal.ownership.TestShard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -131,7 +131,7 @@ class NearReplicasTests {
 		long before = hits();
 		this.nodes.silent.addAll(List.of("n1", "n2", "n3"));
 		this.writer.set("k", "2");
-		assertThat(this.reader.fencedBy(new FencedOperationsTests.TestShard(3)).get("k", String.class)).isEqualTo("2");
+		assertThat(this.reader.fencedBy(TestShard.held("17", 3)).get("k", String.class)).isEqualTo("2");
 		assertThat(hits()).isEqualTo(before);
 	}
 

@@ -8,7 +8,7 @@ import dev.sm.cache.ShardedTemplate;
 import dev.sm.internal.cache.ScriptedNodes;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.internal.cache.template.FencedOperationsTests;
+import dev.sm.internal.ownership.TestShard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -59,9 +59,9 @@ class CacheListenerTests {
 	void outcomesAreDistinguished() {
 		this.template.set("k", "x");
 		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> this.template.increment("k", 1));
-		this.template.fencedBy(new FencedOperationsTests.TestShard(2)).set("k", "v");
+		this.template.fencedBy(TestShard.held("17", 2)).set("k", "v");
 		assertThatExceptionOfType(DataAccessException.class)
-			.isThrownBy(() -> this.template.fencedBy(new FencedOperationsTests.TestShard(1)).set("k", "v"));
+			.isThrownBy(() -> this.template.fencedBy(TestShard.held("17", 1)).set("k", "v"));
 		this.nodes.down("n1");
 		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> this.template.delete("k"));
 		assertThat(this.reported).containsExactly("p n1 set SUCCESS 0", "p n1 increment ERROR 0", "p n1 set SUCCESS 0",

@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -25,7 +25,7 @@ import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.spring.PoolCacheWriter;
 import dev.sm.internal.cache.template.DefaultShardedTemplate;
-import dev.sm.internal.cache.template.FencedOperationsTests;
+import dev.sm.internal.ownership.TestShard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -213,7 +213,7 @@ class FailoverPoolTests {
 		String mine = TestPools.keyOn(template, "n1");
 		template.set(mine, 5);
 		leave(template, mine);
-		ShardedOperations owner = template.fencedBy(new FencedOperationsTests.TestShard(7));
+		ShardedOperations owner = template.fencedBy(TestShard.held("17", 7));
 		assertThatExceptionOfType(DataAccessResourceFailureException.class)
 			.isThrownBy(() -> template.increment(mine, 1))
 			.withMessageContainingAll("increment", mine, "'n1'", "'spare'");

@@ -13,7 +13,7 @@ import dev.sm.cache.StaleEpochException;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.internal.cache.template.FencedOperationsTests;
+import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,9 +120,9 @@ class RedisPoolFailuresTests {
 	@Test
 	void serverRefusesAnOlderOwnerInAnotherInstance() {
 		try (Pools elsewhere = openPools()) {
-			ShardedOperations old = elsewhere.get("p").fencedBy(new FencedOperationsTests.TestShard(7));
+			ShardedOperations old = elsewhere.get("p").fencedBy(TestShard.held("17", 7));
 			old.set("k", "old");
-			ShardedOperations owner = this.template.fencedBy(new FencedOperationsTests.TestShard(8));
+			ShardedOperations owner = this.template.fencedBy(TestShard.held("17", 8));
 			assertThat(owner.get("k", String.class)).isEqualTo("old");
 			assertThatExceptionOfType(StaleEpochException.class).isThrownBy(() -> old.set("k", "late"));
 			assertThatExceptionOfType(StaleEpochException.class).isThrownBy(() -> old.increment("k", 1));

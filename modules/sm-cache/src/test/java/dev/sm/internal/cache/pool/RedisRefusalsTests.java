@@ -20,7 +20,7 @@ import dev.sm.internal.cache.RedisServers;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.ReplicaSettings.Write;
 import dev.sm.internal.cache.TestPools;
-import dev.sm.internal.cache.template.FencedOperationsTests;
+import dev.sm.internal.ownership.TestShard;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -129,7 +129,7 @@ class RedisRefusalsTests {
 	void scriptsThatAServerForgetsAreSentAgain() {
 		this.template = servers.open(List.of(servers.get(0).url()),
 				(pool) -> pool.timeout(Duration.ofSeconds(10)).defaultTtl(Duration.ofMinutes(1)));
-		ShardedOperations owner = this.template.fencedBy(new FencedOperationsTests.TestShard(7));
+		ShardedOperations owner = this.template.fencedBy(TestShard.held("17", 7));
 		for (int round = 1; round <= 5; round++) {
 			List<CompletableFuture<Long>> sums = new ArrayList<>();
 			for (int i = 0; i < 40; i++) {

@@ -14,7 +14,7 @@ import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.internal.cache.template.FencedOperationsTests;
+import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -78,7 +78,7 @@ class ReadFromTests {
 			await().until(() -> "1".equals(replica.execute("GET", "c")));
 			replica.execute("DEL", "c");
 			assertThat(template.get("c", String.class)).isNull();
-			assertThat(template.fencedBy(new FencedOperationsTests.TestShard(7)).get("c", String.class)).isEqualTo("1");
+			assertThat(template.fencedBy(TestShard.held("17", 7)).get("c", String.class)).isEqualTo("1");
 			assertThat(template.getOrLoad("c", String.class, Duration.ofMinutes(1), () -> "loaded")).isEqualTo("1");
 		}
 	}

@@ -19,7 +19,7 @@ import dev.sm.internal.cache.ReplicaSettings.Write;
 import dev.sm.internal.cache.ScriptedNodes;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.internal.cache.template.FencedOperationsTests;
+import dev.sm.internal.ownership.TestShard;
 import dev.sm.storage.NodeCommand;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -77,7 +77,7 @@ class ReplicatedPoolFailuresTests {
 		template.set("k", "v");
 		assertThat(template.get("k", String.class)).isEqualTo("v");
 		assertThatExceptionOfType(InvalidDataAccessApiUsageException.class)
-			.isThrownBy(() -> template.fencedBy(new FencedOperationsTests.TestShard(7)).set("k", "v"));
+			.isThrownBy(() -> template.fencedBy(TestShard.held("17", 7)).set("k", "v"));
 	}
 
 	@Test
@@ -116,9 +116,9 @@ class ReplicatedPoolFailuresTests {
 	@Test
 	void formerOwnerIsRefused() {
 		ShardedTemplate template = open(Write.MAJORITY, 0);
-		template.fencedBy(new FencedOperationsTests.TestShard(8)).set("k", "new");
+		template.fencedBy(TestShard.held("17", 8)).set("k", "new");
 		assertThatExceptionOfType(StaleEpochException.class)
-			.isThrownBy(() -> template.fencedBy(new FencedOperationsTests.TestShard(7)).set("k", "old"));
+			.isThrownBy(() -> template.fencedBy(TestShard.held("17", 7)).set("k", "old"));
 		assertThat(template.get("k", String.class)).isEqualTo("new");
 	}
 

@@ -14,7 +14,7 @@ import dev.sm.cache.StaleEpochException;
 import dev.sm.internal.cache.ScriptedNodes;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.shard.Shard;
+import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.storage.Fence;
 import dev.sm.storage.NodeCommand;
@@ -45,9 +45,9 @@ public class FencedOperationsTests {
 
 	@Test
 	void writeOfAnOlderOwnerIsRefused() {
-		ShardedOperations old = this.template.fencedBy(new TestShard(7));
+		ShardedOperations old = this.template.fencedBy(TestShard.held("17", 7));
 		old.set("k", "old");
-		this.template.fencedBy(new TestShard(8)).set("k", "new");
+		this.template.fencedBy(TestShard.held("17", 8)).set("k", "new");
 		assertThatExceptionOfType(StaleEpochException.class).isThrownBy(() -> old.set("k", "late"))
 			.withMessageContainingAll("'k'", "'p'", "epoch 7", "orders/17");
 		assertThatExceptionOfType(StaleEpochException.class).isThrownBy(() -> old.increment("k", 1));
@@ -58,12 +58,12 @@ public class FencedOperationsTests {
 
 	@Test
 	void nodeIsNotifiedBeforeItIsFirstUsedAndOnce() {
-		ShardedOperations owner = this.template.fencedBy(new TestShard(7));
+		ShardedOperations owner = this.template.fencedBy(TestShard.held("17", 7));
 		String key = TestPools.keyOn(this.template, "n1");
 		owner.get(key, String.class);
 		owner.get(key, String.class);
 		owner.set(key, "v");
-		this.template.fencedBy(new TestShard(7)).set(key, "w");
+		this.template.fencedBy(TestShard.held("17", 7)).set(key, "w");
 		assertThat(this.nodes.sent().get(0)).isEqualTo(raise(7));
 		assertThat(this.nodes.sent(NodeCommand.RaiseFence.class)).containsExactly(raise(7));
 	}
@@ -72,9 +72,9 @@ public class FencedOperationsTests {
 	void readsNotifyTheNodesToo() {
 		String first = TestPools.keyOn(this.template, "n1");
 		String second = TestPools.keyOn(this.template, "n2");
-		this.template.fencedBy(new TestShard(7)).multiGet(List.of(first, second), String.class);
+		this.template.fencedBy(TestShard.held("17", 7)).multiGet(List.of(first, second), String.class);
 		assertThat(this.nodes.sent(NodeCommand.RaiseFence.class)).hasSize(2);
-		try (Stream<String> keys = this.template.fencedBy(new TestShard(8)).scan("")) {
+		try (Stream<String> keys = this.template.fencedBy(TestShard.held("17", 8)).scan("")) {
 			assertThat(keys).isEmpty();
 		}
 		assertThat(this.nodes.sent(NodeCommand.RaiseFence.class)).hasSize(5);
@@ -83,24 +83,24 @@ public class FencedOperationsTests {
 	@Test
 	void olderOwnerWritesToANodeThatTheNextHasNotUsed() {
 		String key = TestPools.keyOn(this.template, "n2");
-		this.template.fencedBy(new TestShard(8)).set(TestPools.keyOn(this.template, "n1"), "new");
-		this.template.fencedBy(new TestShard(7)).set(key, "late");
+		this.template.fencedBy(TestShard.held("17", 8)).set(TestPools.keyOn(this.template, "n1"), "new");
+		this.template.fencedBy(TestShard.held("17", 7)).set(key, "late");
 		assertThat(this.template.get(key, String.class)).isEqualTo("late");
 	}
 
 	@Test
 	void ownerThatOnlyReadsKeepsOlderWritersOut() {
-		ShardedOperations old = this.template.fencedBy(new TestShard(7));
+		ShardedOperations old = this.template.fencedBy(TestShard.held("17", 7));
 		old.set("k", "old");
-		this.template.fencedBy(new TestShard(8)).get("k", String.class);
+		this.template.fencedBy(TestShard.held("17", 8)).get("k", String.class);
 		assertThatExceptionOfType(StaleEpochException.class).isThrownBy(() -> old.set("k", "late"));
 	}
 
 	@Test
 	void multiSetReportsStaleKeys() {
-		ShardedOperations old = this.template.fencedBy(new TestShard(7));
+		ShardedOperations old = this.template.fencedBy(TestShard.held("17", 7));
 		old.set("k", "old");
-		this.template.fencedBy(new TestShard(8)).get("k", String.class);
+		this.template.fencedBy(TestShard.held("17", 8)).get("k", String.class);
 		assertThatExceptionOfType(PartialResultException.class).isThrownBy(() -> old.multiSet(Map.of("k", "v"), null))
 			.satisfies((ex) -> assertThat(ex.getFailures().get("k")).isInstanceOf(StaleEpochException.class));
 	}
@@ -110,7 +110,7 @@ public class FencedOperationsTests {
 		this.nodes.script("n1", (command) -> (command instanceof NodeCommand.RaiseFence)
 				? CompletableFuture.failedFuture(new NodeUnavailableException("away", null)) : null);
 		String key = TestPools.keyOn(this.template, "n1");
-		ShardedOperations owner = this.template.fencedBy(new TestShard(7));
+		ShardedOperations owner = this.template.fencedBy(TestShard.held("17", 7));
 		assertThatExceptionOfType(DataAccessResourceFailureException.class).isThrownBy(() -> owner.set(key, "v"));
 		assertThat(this.nodes.sent(NodeCommand.Put.class)).isEmpty();
 		this.nodes.heal("n1");
@@ -120,9 +120,9 @@ public class FencedOperationsTests {
 
 	@Test
 	void asyncWritesAreFencedToo() {
-		AsyncShardedOperations old = this.template.fencedBy(new TestShard(7)).async();
+		AsyncShardedOperations old = this.template.fencedBy(TestShard.held("17", 7)).async();
 		old.set("k", "old").join();
-		this.template.fencedBy(new TestShard(8)).async().set("k", "new").join();
+		this.template.fencedBy(TestShard.held("17", 8)).async().set("k", "new").join();
 		assertThat(old.set("k", "late")).failsWithin(Duration.ofSeconds(5))
 			.withThrowableThat()
 			.withCauseInstanceOf(StaleEpochException.class);
@@ -131,35 +131,11 @@ public class FencedOperationsTests {
 	@Test
 	void shardThatIsOnlyPreparedCannotWrite() {
 		assertThatExceptionOfType(ShardNotHeldException.class)
-			.isThrownBy(() -> this.template.fencedBy(new TestShard(0)));
+			.isThrownBy(() -> this.template.fencedBy(TestShard.held("17", 0)));
 	}
 
 	private static NodeCommand.RaiseFence raise(long epoch) {
 		return new NodeCommand.RaiseFence(new Fence("orders/17", epoch));
-	}
-
-	public record TestShard(long epoch) implements Shard {
-
-		@Override
-		public String id() {
-			return "17";
-		}
-
-		@Override
-		public String service() {
-			return "orders";
-		}
-
-		@Override
-		public String task() {
-			return null;
-		}
-
-		@Override
-		public boolean held() {
-			return true;
-		}
-
 	}
 
 }

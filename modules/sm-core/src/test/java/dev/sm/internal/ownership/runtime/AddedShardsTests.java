@@ -7,10 +7,9 @@ import java.util.List;
 import dev.sm.internal.coordination.session.SessionEvent;
 import dev.sm.internal.coordination.session.SessionStateMachine;
 import dev.sm.internal.coordination.session.SessionValidity;
-import dev.sm.internal.ownership.ManagedShard;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.shard.Shard;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,7 +22,10 @@ class AddedShardsTests {
 
 	private final SessionValidity session = validity();
 
-	private final Seven seven = new Seven();
+	private final LosableShard seven = new LosableShard("orders", "7", 1);
+
+	private Runnable whileAdding = () -> {
+	};
 
 	private long now = this.session.validUntil();
 
@@ -32,7 +34,7 @@ class AddedShardsTests {
 	@Test
 	void endOfTheSessionDropsAShardOnce() throws Exception {
 		this.shards.add(this.seven);
-		this.seven.held = false;
+		this.seven.expireUnnoticed();
 		this.shards.expire(this.session);
 		this.shards.expire(this.session);
 		this.drops.forEach(Runnable::run);
@@ -44,7 +46,7 @@ class AddedShardsTests {
 	@Test
 	void dropThatBeginsWhenAnotherInstanceMayHaveTheShardIsCounted() throws Exception {
 		this.shards.add(this.seven);
-		this.seven.held = false;
+		this.seven.expireUnnoticed();
 		this.shards.expire(this.session);
 		this.now = this.session.earliestExpiry();
 		this.drops.forEach(Runnable::run);
@@ -60,7 +62,7 @@ class AddedShardsTests {
 
 	@Test
 	void shardThatWasLostBeforeItsTurnIsNotAdded() throws Exception {
-		this.seven.held = false;
+		this.seven.expireUnnoticed();
 		this.shards.add(this.seven);
 		this.shards.drop(this.seven);
 		assertThat(this.calls).isEmpty();
@@ -68,8 +70,8 @@ class AddedShardsTests {
 
 	@Test
 	void shardThatIsLostWhileItIsAddedIsDroppedAfterwards() throws Exception {
-		this.seven.whileAdding = () -> {
-			this.seven.held = false;
+		this.whileAdding = () -> {
+			this.seven.expireUnnoticed();
 			this.shards.expire(this.session);
 		};
 		this.shards.add(this.seven);
@@ -79,11 +81,10 @@ class AddedShardsTests {
 
 	@Test
 	void endOfTheSessionSignalsTheLossBeforeTheDropHasAThread() throws Exception {
-		ManagedShard shard = ManagedShard.of(this.seven);
-		this.shards.add(shard);
-		this.seven.held = false;
+		this.shards.add(this.seven);
+		this.seven.expireUnnoticed();
 		this.shards.expire(this.session);
-		assertThat(shard.lost().toCompletableFuture()).isDone();
+		assertThat(this.seven.lost().toCompletableFuture()).isDone();
 	}
 
 	private static SessionValidity validity() {
@@ -98,47 +99,12 @@ class AddedShardsTests {
 		@Override
 		public void add(Shard shard) {
 			AddedShardsTests.this.calls.add("add");
-			AddedShardsTests.this.seven.whileAdding.run();
+			AddedShardsTests.this.whileAdding.run();
 		}
 
 		@Override
 		public void drop(Shard shard) {
 			AddedShardsTests.this.calls.add("drop");
-		}
-
-	}
-
-	/** A shard that can be lost. */
-	private static final class Seven implements Shard {
-
-		private boolean held = true;
-
-		private Runnable whileAdding = () -> {
-		};
-
-		@Override
-		public String id() {
-			return "7";
-		}
-
-		@Override
-		public String service() {
-			return "orders";
-		}
-
-		@Override
-		public @Nullable String task() {
-			return null;
-		}
-
-		@Override
-		public long epoch() {
-			return 1;
-		}
-
-		@Override
-		public boolean held() {
-			return this.held;
 		}
 
 	}
