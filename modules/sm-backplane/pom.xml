@@ -119,6 +119,25 @@
   </build>
 
   <profiles>
+    <!-- A build with maven.test.skip, such as the release, makes no test jars. It would fail if it asked for them. -->
+    <profile>
+      <id>test-jars</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.sm</groupId>
+          <artifactId>sm-core</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <id>mutation</id>
       <build>

@@ -183,6 +183,7 @@
             <configuration>
               <includes>
                 <include>**/LosableShard.class</include>
+                <include>**/ManualTicker*.class</include>
                 <include>**/SwitchableStore*.class</include>
                 <include>**/TestShard.class</include>
               </includes>

@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 import dev.sm.internal.concurrent.ThreadTicker;
-import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.peer.Instance;
 import dev.sm.internal.peer.Instances;
 import dev.sm.internal.peer.Peer;
@@ -18,9 +17,6 @@ import dev.sm.internal.peer.Reply;
 
 /** Instances in one JVM, whose ports are method calls that a test can cut. */
 public final class TestInstances implements AutoCloseable {
-
-	/** Replaces the backplane's own interval, for which each join would wait. */
-	private static final Duration TICK = Duration.ofMillis(5);
 
 	private final Map<String, Instance> listed = new ConcurrentHashMap<>();
 
@@ -71,42 +67,12 @@ public final class TestInstances implements AutoCloseable {
 		this.nodes.forEach((node) -> node.ticker.close());
 	}
 
-	/** Real threads with the clock of the test. */
-	private final class ClockTicker implements Ticker {
-
-		private final Ticker threads;
-
-		ClockTicker(Ticker threads) {
-			this.threads = threads;
-		}
-
-		@Override
-		public long nanoTime() {
-			return TestInstances.this.clock.getAsLong();
-		}
-
-		@Override
-		public void repeat(Duration interval, Runnable task) {
-			this.threads.repeat(TICK, task);
-		}
-
-		@Override
-		public void later(long nanos, Runnable task) {
-			this.threads.later(nanos, task);
-		}
-
-		@Override
-		public void execute(Runnable task) {
-			this.threads.execute(task);
-		}
-
-	}
-
 	public final class Node {
 
 		public final ThreadTicker ticker = new ThreadTicker("backplane", false, getClass().getClassLoader());
 
-		public final Backplane backplane = new Backplane(new ClockTicker(this.ticker));
+		public final Backplane backplane = new Backplane(
+				new ClockTicker(this.ticker, () -> TestInstances.this.clock.getAsLong()));
 
 		private final String name;
 

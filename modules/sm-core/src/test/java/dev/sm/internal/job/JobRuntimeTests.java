@@ -10,10 +10,8 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.function.BiConsumer;
@@ -31,7 +29,7 @@ import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchEvent;
 import dev.sm.coordination.WatchListener;
 import dev.sm.fixture.SwitchableStore;
-import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.concurrent.ManualTicker;
 import dev.sm.internal.job.machine.Job;
 import dev.sm.internal.job.machine.Run;
 import dev.sm.internal.ownership.LosableShard;
@@ -80,9 +78,10 @@ class JobRuntimeTests {
 
 	private static final Duration PATIENCE = ofSeconds(20);
 
-	private final VirtualTicker ticker = new VirtualTicker();
+	private final ManualTicker ticker = new ManualTicker();
 
-	private final SwitchableStore store = new SwitchableStore(new DirectStore(new SimulatedStore(this.ticker.time, 1)));
+	private final SwitchableStore store = new SwitchableStore(
+			new DirectStore(new SimulatedStore(new Timeline(0, false), 1)));
 
 	private final Reports job = new Reports();
 
@@ -129,14 +128,14 @@ class JobRuntimeTests {
 
 	@Test
 	void methodIsNotCalledIfTheShardIsLostBeforeItsThreadStarts() {
-		this.ticker.beforeExecute = this.shard::lose;
+		this.ticker.beforeExecute(this.shard::lose);
 		pass(A_WHILE);
 		assertThat(this.job.attempts).isEmpty();
 	}
 
 	@Test
 	void methodIsNotCalledIfItsRunIsInterruptedBeforeItsThreadStarts() {
-		this.ticker.beforeExecute = () -> pass(ofMinutes(Reports.TIMEOUT_MINUTES));
+		this.ticker.beforeExecute(() -> pass(ofMinutes(Reports.TIMEOUT_MINUTES)));
 		pass(MOMENT);
 		assertThat(this.job.attempts).isEmpty();
 	}
@@ -359,7 +358,7 @@ class JobRuntimeTests {
 	}
 
 	private void pass(Duration duration) {
-		this.ticker.pass(duration);
+		this.ticker.runFor(duration);
 	}
 
 	/** Returns when a timed wait of a thread has run out, and it waits again or ends. */
@@ -398,56 +397,6 @@ class JobRuntimeTests {
 
 		@ShardScheduled(cron = "0 0 3 * * *", zone = "Europe/Berlin", missed = Missed.SKIP, concurrency = 2)
 		void send(Shard shard) {
-		}
-
-	}
-
-	/** Takes tasks from any thread, and runs them on the one that lets time pass. */
-	private static final class VirtualTicker implements Ticker {
-
-		private final Timeline time = new Timeline(0, false);
-
-		private final Queue<Runnable> submissions = new ConcurrentLinkedQueue<>();
-
-		private Runnable beforeExecute = () -> {
-		};
-
-		void pass(Duration duration) {
-			long end = this.time.now() + duration.toNanos();
-			do {
-				while (!this.submissions.isEmpty()) {
-					this.submissions.remove().run();
-				}
-			}
-			while (this.time.step(end));
-		}
-
-		@Override
-		public long nanoTime() {
-			return this.time.now();
-		}
-
-		@Override
-		public void repeat(Duration interval, Runnable task) {
-			throw new UnsupportedOperationException();
-		}
-
-		@Override
-		public void later(long nanos, Runnable task) {
-			this.submissions.add(() -> this.time.after(nanos, task));
-		}
-
-		@Override
-		public void execute(Runnable task) {
-			later(0, () -> {
-				this.beforeExecute.run();
-				task.run();
-			});
-		}
-
-		@Override
-		public boolean isClockSettable() {
-			return false;
 		}
 
 	}

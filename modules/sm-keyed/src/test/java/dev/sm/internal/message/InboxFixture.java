@@ -5,11 +5,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -17,7 +14,7 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.concurrent.ManualTicker;
 import dev.sm.internal.fence.DatabaseMonitor;
 import dev.sm.internal.fence.JdbcFencedTransactions;
 import dev.sm.internal.fence.ShortLimit;
@@ -40,7 +37,6 @@ import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -50,18 +46,17 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
  * thread, when it calls {@link #runFor}. A listener that calls that method itself stands
  * for a slow one, beside which other work goes on.
  */
-final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseable {
+final class InboxFixture implements MessageRuntime.Cluster, AutoCloseable {
 
 	static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-	/** More tasks than this in one run are taken for a busy loop. */
-	private static final int MAX_TASKS = 500;
-
 	private static final ValueMapper MAPPER = new ValueMapper(ValueMapper.builder().build());
+
+	private final ManualTicker ticker = new ManualTicker();
 
 	final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
 
-	final KeyTraffic traffic = new KeyTraffic(this::nanoTime);
+	final KeyTraffic traffic = new KeyTraffic(this.ticker::nanoTime);
 
 	final List<String> notices = new ArrayList<>();
 
@@ -88,14 +83,7 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 
 	private final Map<String, Integer> ownWorkers;
 
-	private final Queue<Task> tasks = new PriorityQueue<>(
-			Comparator.comparingLong(Task::at).thenComparingLong(Task::number));
-
-	private long taskCount;
-
 	private long lastEpoch;
-
-	private long now;
 
 	/** Uses a pool of two connections. */
 	InboxFixture(Map<String, Integer> ownWorkers) {
@@ -122,7 +110,7 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 		Schema schema = new Schema("sm_", true);
 		JdbcFencedTransactions fence = new JdbcFencedTransactions(List.of(manager), null, schema,
 				Duration.ofSeconds(5));
-		this.monitor = new DatabaseMonitor(fence, schema, this::nanoTime);
+		this.monitor = new DatabaseMonitor(fence, schema, this.ticker::nanoTime);
 		this.table = new MessageTable(fence, this.monitor, schema, "orders");
 		start();
 	}
@@ -136,7 +124,7 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 
 	private void start() {
 		this.runtime = new MessageRuntime(new MessageRuntime.Settings("orders", POLL_INTERVAL, null, this.ownWorkers),
-				this, this, new ListeningShards());
+				this.ticker, this, new ListeningShards());
 		InstantSource time = this::now;
 		MessageRuntime.Resources resources = new MessageRuntime.Resources(this.table, this.traffic, MAPPER,
 				time.withZone(ZoneOffset.UTC), ObservationRegistry.NOOP, this.beans);
@@ -148,7 +136,7 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 	/** Replaces the instance by one that has declared no inbox yet. */
 	void restart() {
 		dropShard();
-		this.tasks.clear();
+		this.ticker.cancelTasks();
 		this.beans.destroySingletons();
 		start();
 	}
@@ -158,7 +146,7 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 	}
 
 	void addShard(int id, int count) {
-		this.shard = new LosableShard("orders", Integer.toString(id), ++this.lastEpoch, this::nanoTime, count,
+		this.shard = new LosableShard("orders", Integer.toString(id), ++this.lastEpoch, this.ticker::nanoTime, count,
 				RetiredShards.NONE);
 		this.shard.addedWhen(this.added);
 		tell(Event.ADD);
@@ -198,43 +186,16 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 
 	/** Lets virtual time pass, and runs the polls and deliveries that come due. */
 	void runFor(Duration duration) {
-		long end = this.now + duration.toNanos();
-		for (int count = 0; !this.tasks.isEmpty() && this.tasks.peek().at() <= Math.max(end, this.now); count++) {
-			Assert.state(count < MAX_TASKS, "The dispatcher is in a busy loop");
-			Task task = this.tasks.remove();
-			this.now = Math.max(this.now, task.at());
-			task.action().run();
-		}
-		this.now = Math.max(this.now, end);
+		this.ticker.runFor(duration);
 	}
 
 	/** Lets virtual time pass while nothing runs. */
 	void pauseFor(Duration duration) {
-		this.now += duration.toNanos();
+		this.ticker.pauseFor(duration);
 	}
 
 	Instant now() {
-		return Instant.EPOCH.plusNanos(this.now);
-	}
-
-	@Override
-	public long nanoTime() {
-		return this.now;
-	}
-
-	@Override
-	public void repeat(Duration interval, Runnable task) {
-		throw new UnsupportedOperationException();
-	}
-
-	@Override
-	public void later(long nanos, Runnable task) {
-		this.tasks.add(new Task(this.now + nanos, this.taskCount++, task));
-	}
-
-	@Override
-	public void execute(Runnable task) {
-		later(0, task);
+		return Instant.EPOCH.plusNanos(this.ticker.nanoTime());
 	}
 
 	@Override
@@ -259,9 +220,6 @@ final class InboxFixture implements Ticker, MessageRuntime.Cluster, AutoCloseabl
 		if (this.pool != null) {
 			this.pool.close();
 		}
-	}
-
-	private record Task(long at, long number, Runnable action) {
 	}
 
 }

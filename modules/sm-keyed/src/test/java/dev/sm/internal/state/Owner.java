@@ -6,15 +6,12 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
-import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.concurrent.ManualTicker;
 import dev.sm.internal.fence.DatabaseMonitor;
 import dev.sm.internal.fence.JdbcFencedTransactions;
 import dev.sm.internal.ownership.CurrentShard;
@@ -33,7 +30,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Instance that has one shard for all keys. Its time passes when the test says so. */
-final class Owner implements Ticker {
+final class Owner {
 
 	static final Schema SCHEMA = new Schema("DURABLE_", true);
 
@@ -46,6 +43,8 @@ final class Owner implements Ticker {
 
 	/** The shards of the second service have names. */
 	private static final Map<String, Integer> SHARD_COUNTS = Map.of("orders", 1, "devices", 0);
+
+	final ManualTicker ticker = new ManualTicker();
 
 	final StateRuntime runtime;
 
@@ -64,10 +63,6 @@ final class Owner implements Ticker {
 
 	volatile Duration handlerTimeout = Duration.ofMinutes(1);
 
-	private final List<PeriodicTask> tasks = new CopyOnWriteArrayList<>();
-
-	private final AtomicLong millis = new AtomicLong();
-
 	Owner(DataSource dataSource, long epoch, long cacheBytes) {
 		this(new JdbcTransactionManager(dataSource), null, epoch, cacheBytes);
 	}
@@ -78,15 +73,15 @@ final class Owner implements Ticker {
 		this.transactions = (manager != null) ? new TransactionTemplate(manager) : null;
 		this.runtime = new StateRuntime(
 				new StateRuntime.Settings(SHARD_COUNTS, (service) -> this.handlerTimeout, cacheBytes, FLUSH_INTERVAL),
-				this);
-		InstantSource time = () -> Instant.ofEpochMilli(this.millis.get());
+				this.ticker);
+		InstantSource time = () -> Instant.EPOCH.plusNanos(this.ticker.nanoTime());
 		this.states = this.runtime.states("orders", (service) -> table, MAPPER, time.withZone(ZoneOffset.UTC));
 	}
 
 	private StateTable jdbcTable(PlatformTransactionManager manager) {
 		this.fence = new JdbcFencedTransactions(List.of(manager), null, SCHEMA, Duration.ofSeconds(30));
-		this.monitor = new DatabaseMonitor(this.fence, SCHEMA, this::nanoTime);
-		repeat(DatabaseMonitor.TICK_INTERVAL, this.monitor::tick);
+		this.monitor = new DatabaseMonitor(this.fence, SCHEMA, this.ticker::nanoTime);
+		this.ticker.repeat(DatabaseMonitor.TICK_INTERVAL, this.monitor::tick);
 		return new JdbcStateTable(this.fence, this.monitor, SCHEMA);
 	}
 
@@ -122,40 +117,11 @@ final class Owner implements Ticker {
 
 	/** Lets time pass, without the periodic tasks. */
 	void advance(Duration time) {
-		this.millis.addAndGet(time.toMillis());
+		this.ticker.pauseFor(time);
 	}
 
 	void runPeriodicTasks() {
-		this.tasks.forEach((task) -> task.action().run());
-	}
-
-	void runTasksThatRepeatWithin(Duration time) {
-		this.tasks.stream()
-			.filter((task) -> task.interval().compareTo(time) <= 0)
-			.forEach((task) -> task.action().run());
-	}
-
-	@Override
-	public long nanoTime() {
-		return TimeUnit.MILLISECONDS.toNanos(this.millis.get());
-	}
-
-	@Override
-	public void repeat(Duration interval, Runnable task) {
-		this.tasks.add(new PeriodicTask(interval, task));
-	}
-
-	@Override
-	public void later(long nanos, Runnable task) {
-		throw new UnsupportedOperationException();
-	}
-
-	@Override
-	public void execute(Runnable task) {
-		throw new UnsupportedOperationException();
-	}
-
-	private record PeriodicTask(Duration interval, Runnable action) {
+		this.ticker.runPeriodicTasks();
 	}
 
 }

@@ -4,7 +4,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
 
-import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.concurrent.ManualTicker;
 import dev.sm.internal.message.ListeningShards;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.message.MessageTable;
@@ -15,38 +15,21 @@ import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 
 /** Gives an owner an inbox whose messages stay in the table, where a test counts them. */
-final class UndeliveredInbox implements Ticker, MessageRuntime.Cluster {
+final class UndeliveredInbox implements MessageRuntime.Cluster {
 
 	private UndeliveredInbox() {
 	}
 
 	static Inbox<String> of(Owner owner) {
-		UndeliveredInbox idle = new UndeliveredInbox();
+		ManualTicker idle = new ManualTicker();
 		MessageRuntime runtime = new MessageRuntime(
-				new MessageRuntime.Settings("orders", Duration.ofSeconds(1), null, Map.of()), idle, idle,
-				new ListeningShards());
+				new MessageRuntime.Settings("orders", Duration.ofSeconds(1), null, Map.of()), idle,
+				new UndeliveredInbox(), new ListeningShards());
 		MessageRuntime.Resources resources = new MessageRuntime.Resources(
 				new MessageTable(owner.fence, owner.monitor, Owner.SCHEMA, "orders"), new KeyTraffic(idle::nanoTime),
 				Owner.MAPPER, Clock.systemUTC(), ObservationRegistry.NOOP, new DefaultListableBeanFactory());
 		return runtime.inboxes(() -> resources).atLeastOnce("mails", String.class, (mail) -> {
 		});
-	}
-
-	@Override
-	public long nanoTime() {
-		return 0;
-	}
-
-	@Override
-	public void repeat(Duration interval, Runnable task) {
-	}
-
-	@Override
-	public void later(long nanos, Runnable task) {
-	}
-
-	@Override
-	public void execute(Runnable task) {
 	}
 
 	@Override

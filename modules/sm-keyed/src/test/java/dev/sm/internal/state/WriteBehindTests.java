@@ -62,7 +62,7 @@ class WriteBehindTests {
 	@Test
 	void updateIsWrittenWithinOneInterval() {
 		like("key");
-		this.owner.runTasksThatRepeatWithin(Owner.FLUSH_INTERVAL);
+		this.owner.ticker.runTasksThatRepeatWithin(Owner.FLUSH_INTERVAL);
 		assertThat(stored()).containsEntry("key", 1);
 	}
 

@@ -1,12 +1,10 @@
 package dev.sm.internal.operations.metrics;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.concurrent.ManualTicker;
 import dev.sm.internal.message.InboxStatus.Backlog;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -31,10 +29,10 @@ class InboxMetricsTests {
 	@Test
 	void instanceThatNoLongerCountsSendsNoQueryAndShowsOnlyItsWorkers() {
 		this.metrics.bindTo(this.registry, Set.of("mails"));
-		this.ticker.tasks.forEach(Runnable::run);
+		runTasks();
 		this.counts = false;
 		this.queries.set(0);
-		this.ticker.tasks.forEach(Runnable::run);
+		runTasks();
 		assertThat(this.queries).hasValue(0);
 		assertThat(value("sm.inbox.due")).isNaN();
 		assertThat(value("sm.inbox.workers.busy")).isEqualTo(3);
@@ -45,11 +43,11 @@ class InboxMetricsTests {
 		this.metrics.bindTo(this.registry, Set.of("mails"));
 		assertThat(value("sm.inbox.due")).isNaN();
 		assertThat(this.queries).hasValue(0);
-		this.ticker.tasks.forEach(Runnable::run);
+		runTasks();
 		assertThat(value("sm.inbox.due")).isEqualTo(12);
 		assertThat(value("sm.inbox.failing")).isEqualTo(2);
 		assertThat(value("sm.inbox.oldest.age")).isEqualTo(1.5);
-		this.ticker.now = Duration.ofSeconds(61).toNanos();
+		this.ticker.pauseFor(Duration.ofSeconds(61));
 		assertThat(value("sm.inbox.due")).isNaN();
 		assertThat(this.queries).hasValue(2);
 	}
@@ -57,39 +55,16 @@ class InboxMetricsTests {
 	@Test
 	void nothingRunsWithoutInboxes() {
 		this.metrics.bindTo(this.registry, Set.of());
-		assertThat(this.ticker.tasks).isEmpty();
+		assertThat(this.ticker.hasTasks()).isFalse();
 	}
 
 	private double value(String name) {
 		return this.registry.get(name).tag("inbox", "mails").gauge().value();
 	}
 
-	private static final class ManualTicker implements Ticker {
-
-		private final List<Runnable> tasks = new ArrayList<>();
-
-		private long now;
-
-		@Override
-		public long nanoTime() {
-			return this.now;
-		}
-
-		@Override
-		public void repeat(Duration interval, Runnable task) {
-			this.tasks.add(task);
-		}
-
-		@Override
-		public void later(long nanos, Runnable task) {
-			this.tasks.add(task);
-		}
-
-		@Override
-		public void execute(Runnable task) {
-			this.tasks.add(task);
-		}
-
+	private void runTasks() {
+		this.ticker.runFor(Duration.ZERO);
+		this.ticker.runPeriodicTasks();
 	}
 
 }

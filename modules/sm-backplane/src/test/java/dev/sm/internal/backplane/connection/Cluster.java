@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import dev.sm.internal.backplane.ClockTicker;
 import dev.sm.internal.concurrent.ThreadTicker;
-import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.peer.Instance;
 import dev.sm.internal.peer.Instances;
 import dev.sm.internal.peer.Peer;
@@ -56,7 +56,7 @@ final class Cluster implements AutoCloseable {
 	}
 
 	void tick() {
-		this.nodes.forEach((node) -> node.tick.run());
+		this.nodes.forEach((node) -> node.ticker.runPeriodicTasks());
 	}
 
 	<T> CompletableFuture<T> async(Supplier<T> task) {
@@ -69,10 +69,9 @@ final class Cluster implements AutoCloseable {
 		this.nodes.forEach(Node::thaw);
 	}
 
-	final class Node implements Ticker {
+	final class Node {
 
-		final DefaultClientConnections connections = new DefaultClientConnections(this,
-				new CommandObservations(() -> ObservationRegistry.NOOP));
+		final DefaultClientConnections connections;
 
 		/** The requests that have arrived since the port has frozen. */
 		final List<Envelope> held = new CopyOnWriteArrayList<>();
@@ -90,15 +89,15 @@ final class Cluster implements AutoCloseable {
 
 		private final String name;
 
-		private final long origin;
+		private final ClockTicker ticker;
 
 		private volatile CompletableFuture<Void> thawed = CompletableFuture.completedFuture(null);
 
-		private Runnable tick;
-
 		private Node(String name, long origin) {
 			this.name = name;
-			this.origin = origin;
+			this.ticker = new ClockTicker(Cluster.this.threads, () -> origin + Cluster.this.time.get());
+			this.connections = new DefaultClientConnections(this.ticker,
+					new CommandObservations(() -> ObservationRegistry.NOOP));
 		}
 
 		void start() {
@@ -151,27 +150,6 @@ final class Cluster implements AutoCloseable {
 				}
 				return reply;
 			};
-		}
-
-		@Override
-		public long nanoTime() {
-			return this.origin + Cluster.this.time.get();
-		}
-
-		@Override
-		public void repeat(Duration interval, Runnable task) {
-			this.tick = task;
-			Cluster.this.threads.repeat(Duration.ofMillis(10), task);
-		}
-
-		@Override
-		public void later(long nanos, Runnable task) {
-			throw new UnsupportedOperationException();
-		}
-
-		@Override
-		public void execute(Runnable task) {
-			Cluster.this.threads.execute(task);
 		}
 
 	}

@@ -3,11 +3,9 @@ package dev.sm.internal.backplane.stomp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.concurrent.ManualTicker;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -24,9 +22,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class StompSocketsTests {
 
-	private final Map<Long, Runnable> timers = new TreeMap<>();
+	private final ManualTicker ticker = new ManualTicker();
 
-	private final StompSockets sockets = new StompSockets(new RecordingTicker(this.timers));
+	private final StompSockets sockets = new StompSockets(this.ticker);
 
 	/** The sessions as Spring gets them. */
 	private final List<WebSocketSession> tracked = new ArrayList<>();
@@ -48,8 +46,8 @@ class StompSocketsTests {
 		List<Socket> before = List.of(open("a"), open("b"), open("c"));
 		this.sockets.closeGradually();
 		Socket after = open("d");
-		assertThat(this.timers).containsOnlyKeys(600_000_000L, 1_400_000_000L, 2_200_000_000L);
-		this.timers.values().forEach(Runnable::run);
+		assertThat(this.ticker.dueTimes()).containsExactly(600_000_000L, 1_400_000_000L, 2_200_000_000L);
+		this.ticker.runFor(Duration.ofSeconds(3));
 		for (Socket session : before) {
 			awaitClose(session);
 		}
@@ -64,7 +62,7 @@ class StompSocketsTests {
 			session.unstuck = unstuck;
 		}
 		this.sockets.closeGradually();
-		this.timers.values().forEach(Runnable::run);
+		this.ticker.runFor(Duration.ofSeconds(3));
 		for (Socket session : sessions) {
 			awaitClose(session);
 		}
@@ -146,30 +144,6 @@ class StompSocketsTests {
 		public void close(CloseStatus status) {
 			this.closed.complete(status);
 			this.unstuck.join();
-		}
-
-	}
-
-	private record RecordingTicker(Map<Long, Runnable> timers) implements Ticker {
-
-		@Override
-		public void later(long nanos, Runnable task) {
-			this.timers.put(nanos, task);
-		}
-
-		@Override
-		public long nanoTime() {
-			return 0;
-		}
-
-		@Override
-		public void repeat(Duration interval, Runnable task) {
-			throw new UnsupportedOperationException();
-		}
-
-		@Override
-		public void execute(Runnable task) {
-			throw new UnsupportedOperationException();
 		}
 
 	}
