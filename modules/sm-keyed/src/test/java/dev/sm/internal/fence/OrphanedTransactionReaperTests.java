@@ -39,6 +39,9 @@ class OrphanedTransactionReaperTests {
 
 	private static final Shard KEPT = TestShard.held("kept");
 
+	/** Part of the statement that searches for locks on PostgreSQL. */
+	private static final String SEARCH = "select pid";
+
 	private final LosableShard received = new LosableShard(MOVED.id(), 2);
 
 	private TestDatabase database;
@@ -68,7 +71,8 @@ class OrphanedTransactionReaperTests {
 	@Test
 	void transactionOfAnotherServiceWithTheSameShardIdSurvives() throws SQLException {
 		start(Dialect.POSTGRESQL);
-		assertThat(this.former.survives(callFor(new TestShard("billing", MOVED.id(), 1, true)), this::takeOver)).isTrue();
+		assertThat(this.former.survives(callFor(new TestShard("billing", MOVED.id(), 1, true)), this::takeOver))
+			.isTrue();
 	}
 
 	@Test
@@ -110,7 +114,7 @@ class OrphanedTransactionReaperTests {
 		start(dialect);
 		AtomicBoolean found = new AtomicBoolean();
 		AtomicBoolean reused = new AtomicBoolean();
-		this.locks.beforeNext(AdvisoryLockDatabase.KILL, (connection) -> {
+		this.database.beforeNext(killOn(dialect), (sql) -> {
 			found.set(true);
 			OtherThread.waitUntil(reused::get);
 		});
@@ -127,21 +131,21 @@ class OrphanedTransactionReaperTests {
 	@Test
 	void instanceThatLosesTheShardDuringItsSearchEndsNothing() throws SQLException {
 		start(Dialect.POSTGRESQL);
-		this.locks.beforeNext(AdvisoryLockDatabase.SEARCH, (connection) -> this.received.lose());
+		this.database.beforeNext(SEARCH, (sql) -> this.received.lose());
 		assertThat(this.former.survives(callFor(MOVED), this::takeOver)).isTrue();
 	}
 
 	@Test
 	void searchIsRepeatedAfterItsConnectionHasBroken() throws SQLException {
 		start(Dialect.POSTGRESQL);
-		this.locks.beforeNext(AdvisoryLockDatabase.SEARCH, Connection::close);
+		this.database.beforeNext(SEARCH, (sql) -> this.next.lastConnection.close());
 		assertThat(this.former.survives(callFor(MOVED), this::takeOver)).isFalse();
 	}
 
 	@Test
 	void searchIsRepeatedAfterTheKillOfASessionThatWasGone() throws SQLException {
 		start(Dialect.MYSQL);
-		this.locks.beforeNext(AdvisoryLockDatabase.KILL, (connection) -> {
+		this.database.beforeNext(killOn(Dialect.MYSQL), (sql) -> {
 			throw new SQLException("Unknown thread id", "HY000", 1094);
 		});
 		assertThat(this.former.survives(callFor(MOVED), this::takeOver)).isFalse();
@@ -150,7 +154,7 @@ class OrphanedTransactionReaperTests {
 	@Test
 	void searchIsGivenUpIfTheDatabaseForbidsTheKill() throws SQLException {
 		start(Dialect.POSTGRESQL);
-		this.locks.beforeNext(AdvisoryLockDatabase.KILL, (connection) -> {
+		this.database.beforeNext(killOn(Dialect.POSTGRESQL), (sql) -> {
 			throw new SQLException("permission denied", "42501");
 		});
 		assertThat(this.former.survives(callFor(MOVED), this::takeOver)).isTrue();
@@ -190,6 +194,11 @@ class OrphanedTransactionReaperTests {
 		if (this.locks.countInstanceNumbers() == 1) {
 			this.next = new Instance(this.locks, APPLICATION);
 		}
+	}
+
+	/** Returns a part of the statement that ends a session. */
+	private static String killOn(Dialect dialect) {
+		return (dialect == Dialect.MYSQL) ? "kill " : "pg_terminate_backend";
 	}
 
 	private Instance withAnotherResultOf(String getter) throws SQLException {
@@ -249,6 +258,8 @@ class OrphanedTransactionReaperTests {
 
 		private volatile CompletableFuture<Thread> searcher = new CompletableFuture<>();
 
+		private volatile Connection lastConnection;
+
 		Instance(DataSource target, String application) {
 			super(target);
 			JdbcTransactionManager manager = new JdbcTransactionManager(this);
@@ -263,7 +274,9 @@ class OrphanedTransactionReaperTests {
 		@Override
 		public Connection getConnection() throws SQLException {
 			this.searcher.complete(Thread.currentThread());
-			return super.getConnection();
+			Connection connection = super.getConnection();
+			this.lastConnection = connection;
+			return connection;
 		}
 
 		void receive(Shard shard) {

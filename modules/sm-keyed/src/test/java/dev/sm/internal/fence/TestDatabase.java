@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.internal.jdbc.Dialect;
@@ -24,6 +25,7 @@ import org.h2.jdbcx.JdbcDataSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.AbstractDataSource;
+import org.springframework.util.function.ThrowingConsumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -58,6 +60,9 @@ public final class TestDatabase extends AbstractDataSource implements AutoClosea
 
 	private volatile CompletableFuture<Void> blocked;
 
+	/** Gets each statement as sm has written it, and throws to fail it. */
+	private volatile ThrowingConsumer<String> beforeStatement;
+
 	public TestDatabase(Dialect dialect, Schema schema) {
 		this.dialect = dialect;
 		this.h2.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT="
@@ -66,6 +71,10 @@ public final class TestDatabase extends AbstractDataSource implements AutoClosea
 			schema.prepare(connection, Schema.Script.STATE);
 			return null;
 		});
+		if (dialect == Dialect.POSTGRESQL) {
+			this.admin.execute(schema.named(H2Translation.POSTGRESQL_SETUP));
+		}
+		acceptAll();
 		this.pool.setDataSource(this);
 		this.pool.setMinimumIdle(1);
 	}
@@ -77,6 +86,16 @@ public final class TestDatabase extends AbstractDataSource implements AutoClosea
 
 	public void beforeNext(Step step, Action action) {
 		this.before.put(step, action);
+	}
+
+	/** Runs an action once, before the next statement that contains a text. */
+	public void beforeNext(String text, ThrowingConsumer<String> action) {
+		this.beforeStatement = (sql) -> {
+			if (sql.contains(text)) {
+				acceptAll();
+				action.acceptWithException(sql);
+			}
+		};
 	}
 
 	public void afterNext(Step step, Action action) {
@@ -95,6 +114,27 @@ public final class TestDatabase extends AbstractDataSource implements AutoClosea
 
 	public static void breakConnection() throws SQLException {
 		throw new SQLException("the connection is broken", "08006");
+	}
+
+	/** Fails each statement that begins with one of some verbs. */
+	public void refuse(String... verbs) {
+		this.beforeStatement = (sql) -> {
+			if (Stream.of(verbs).anyMatch(sql::startsWith)) {
+				throw new SQLException("the disk is full\nin the row of a customer", "53100");
+			}
+		};
+	}
+
+	public void acceptAll() {
+		this.beforeStatement = (sql) -> {
+		};
+	}
+
+	/** Returns a list that gets the SQL of each further statement. */
+	public List<String> recordStatements() {
+		List<String> statements = new CopyOnWriteArrayList<>();
+		this.beforeStatement = statements::add;
+		return statements;
 	}
 
 	/** Runs work, and returns what it has sent to the database. */
@@ -170,31 +210,37 @@ public final class TestDatabase extends AbstractDataSource implements AutoClosea
 
 	private Statement translating(Statement statement, Server server) {
 		return proxy(Statement.class, (proxy, method, arguments) -> switch (method.getName()) {
-			case "executeQuery" -> statement.executeQuery(translate((String) arguments[0], server));
+			case "execute", "executeQuery", "executeUpdate" ->
+				invoke(statement, method, new Object[] { receive((String) arguments[0], server) });
 			default -> invoke(statement, method, arguments);
 		});
 	}
 
-	private PreparedStatement prepare(Connection connection, String sql, Server server) throws SQLException {
-		PreparedStatement statement = connection.prepareStatement(translate(sql, server));
+	private PreparedStatement prepare(Connection connection, String sql, Server server) throws Exception {
+		PreparedStatement statement = connection.prepareStatement(receive(sql, server));
 		Step step = sql.startsWith("select") ? Step.READ : Step.WRITE;
 		return proxy(PreparedStatement.class, (proxy, method, arguments) -> switch (method.getName()) {
 			case "execute", "executeQuery", "executeUpdate", "executeBatch" ->
 				perform(step, statement, method, arguments);
 			// H2 would keep a timeout for all later statements of the connection.
 			case "setQueryTimeout" -> null;
+			// sm skips the result of its planner settings, which H2 does not get.
+			case "getMoreResults" -> true;
 			default -> invoke(statement, method, arguments);
 		});
 	}
 
-	private String translate(String sql, Server server) {
+	/** Shows a statement to the test, and returns what H2 is to run for it. */
+	private String receive(String sql, Server server) throws Exception {
+		this.beforeStatement.acceptWithException(sql);
 		if (this.dialect.serverId() == null) {
 			return sql;
 		}
 		return H2Translation.of(this.dialect,
 				sql.replace(this.dialect.serverId(), Integer.toString(server.id()))
 					.replace(this.dialect.exactServerId(), Integer.toString(server.id()))
-					.replace(this.dialect.serverIsReadOnly(), server.readOnly().toString()));
+					.replace("pg_is_in_recovery()", server.readOnly().toString())
+					.replace("concat(@@global.read_only)", server.readOnly().get() ? "'ON'" : "'OFF'"));
 	}
 
 	private Object perform(Step step, Object target, Method method, Object[] arguments) throws Throwable {

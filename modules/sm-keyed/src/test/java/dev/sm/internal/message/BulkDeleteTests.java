@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
+import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.jdbc.Statements;
 import dev.sm.internal.message.DeclaredInbox.Kind;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,7 @@ class BulkDeleteTests extends InboxTestSupport {
 	private static final String BULK_DELETE = "ctid";
 
 	BulkDeleteTests() {
-		super(new EmulatedPostgreSql());
+		super(Dialect.POSTGRESQL);
 	}
 
 	@Test

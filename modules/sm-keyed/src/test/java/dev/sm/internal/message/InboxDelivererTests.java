@@ -68,7 +68,7 @@ class InboxDelivererTests extends InboxTestSupport {
 	@EnumSource(names = { "TRANSACTIONAL", "BATCHED" })
 	void newMessageWithTheNumberOfALostOneIsNotDeletedInItsPlace(Kind kind) {
 		declare(kind);
-		duringFirstDeliveryOf("lost", () -> this.database.direct
+		duringFirstDeliveryOf("lost", () -> this.database.admin
 			.update("update sm_message set id = 'new', payload = '\"new\"' where seq = 2"));
 		send("a", "lost");
 		this.instance.runDueTasks();

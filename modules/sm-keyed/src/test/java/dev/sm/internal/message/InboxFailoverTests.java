@@ -1,7 +1,9 @@
 package dev.sm.internal.message;
 
+import java.sql.SQLException;
 import java.util.List;
 
+import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.message.DeclaredInbox.Kind;
 import dev.sm.internal.schema.RowHash;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,16 +17,14 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 /** The order of messages after the database has failed over, or was imported. */
 class InboxFailoverTests extends InboxTestSupport {
 
-	private final EmulatedPostgreSql server = (EmulatedPostgreSql) this.database;
-
 	InboxFailoverTests() {
-		super(new EmulatedPostgreSql());
+		super(Dialect.POSTGRESQL);
 	}
 
 	@BeforeEach
 	void sendFirstMessage() {
 		declare(Kind.TRANSACTIONAL);
-		this.server.setNextNumber(500);
+		setNextNumber(500);
 		send("first");
 	}
 
@@ -33,7 +33,7 @@ class InboxFailoverTests extends InboxTestSupport {
 		send("second");
 		StoredMessage second = lastRow();
 		// the new server has missed the commit that deleted the first message
-		this.server.failOver();
+		this.database.failOver();
 		assertThat(deliver(stale(second))).isFalse();
 		this.instance.runDueTasks();
 		assertThat(committed()).containsExactly("first", "second");
@@ -44,7 +44,7 @@ class InboxFailoverTests extends InboxTestSupport {
 		send("second");
 		scheduleOverdue("timer");
 		StoredMessage first = stale(firstRow());
-		this.server.failOver();
+		this.database.failOver();
 		assertThat(deliver(first)).isTrue();
 	}
 
@@ -54,7 +54,7 @@ class InboxFailoverTests extends InboxTestSupport {
 		MessageReader reader = this.instance.table.reader();
 		StoredMessage row = firstRow();
 		assertThat(reader.mayHaveFailedOverSince(row)).isFalse();
-		this.server.failOver();
+		this.database.failOver();
 		if (monitorHasSeenIt) {
 			this.instance.pauseFor(A_WHILE);
 			this.instance.monitor.tick();
@@ -67,55 +67,62 @@ class InboxFailoverTests extends InboxTestSupport {
 		scheduleOverdue("timer");
 		String hash = RowHash.of(KEY);
 		StoredMessage timer = this.instance.table.reader().read(INBOX, List.of(hash), 1, 1, 0).get(hash).get(0);
-		this.server.failOver();
+		this.database.failOver();
 		deliver(stale(timer));
 		assertThat(committed()).containsExactly("timer");
 	}
 
 	@Test
 	void rowsOfADemotedPrimaryAreNotDelivered() {
-		this.server.demote();
+		this.database.setReadOnly(true);
 		this.instance.runDueTasks();
 		assertThat(delivered()).isEmpty();
 	}
 
 	@Test
 	void sendAdvancesASequenceThatWasSetBack() {
-		this.server.setNextNumber(1);
+		setNextNumber(1);
 		send("second");
 		assertThat(stored()).containsExactly("first", "second");
 	}
 
 	@Test
 	void sendAdvancesASequenceThatIsBehindTheRowsOfANewServer() {
-		this.server.direct.update("update sm_message set seq = 5000000");
-		this.server.failOver();
+		this.database.admin.update("update sm_message set seq = 5000000");
+		this.database.failOver();
 		send("second");
 		assertThat(stored()).containsExactly("first", "second");
 	}
 
 	@Test
 	void sendStopsConnectionsFromCachingNumbers() {
-		this.server.alterSequence("cache 2");
+		this.database.admin.execute("alter sequence numbers cache 2; comment on sequence numbers is 'another file'");
 		send("second");
-		assertThat(this.server.direct.queryForObject("select cache from information_schema.sequences", Long.class))
+		assertThat(this.database.admin.queryForObject("select cache from information_schema.sequences", Long.class))
 			.isOne();
 	}
 
 	@Test
 	void sendIsRefusedIfItMayNotRepairTheSequence() {
-		this.server.setNextNumber(1);
-		this.server.forbidChangesOfTheSequence();
+		setNextNumber(1);
+		this.database.beforeNext("setval", (sql) -> {
+			throw new SQLException("permission denied", "42501");
+		});
 		assertThatIllegalStateException().isThrownBy(() -> send("second"))
 			.withMessageContaining("Run this as its owner");
 	}
 
 	@Test
 	void sendThatWouldOvertakeAnImportedRowFailsAndTheNextRepairs() {
-		this.server.direct.update("update sm_message set seq = 1000");
+		this.database.admin.update("update sm_message set seq = 1000");
 		assertThatIllegalStateException().isThrownBy(() -> send("refused")).withMessageContaining("Send it again");
 		send("second");
 		assertThat(stored()).containsExactly("first", "second");
+	}
+
+	/** Does what {@code setval} does, which keeps the sequence's file. */
+	private void setNextNumber(long number) {
+		this.database.admin.execute("alter sequence numbers restart with " + number);
 	}
 
 }

@@ -48,6 +48,8 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
  */
 final class InboxFixture implements MessageRuntime.Cluster, AutoCloseable {
 
+	static final Schema SCHEMA = new Schema("sm_", true);
+
 	static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
 	private static final ValueMapper MAPPER = new ValueMapper(ValueMapper.builder().build());
@@ -66,7 +68,7 @@ final class InboxFixture implements MessageRuntime.Cluster, AutoCloseable {
 
 	final MessageTable table;
 
-	/** {@code null} if the test has brought its own database. */
+	/** {@code null} if the test has brought a database without a pool. */
 	final HikariDataSource pool;
 
 	MessageRuntime runtime;
@@ -94,7 +96,7 @@ final class InboxFixture implements MessageRuntime.Cluster, AutoCloseable {
 		this(poolOfTwo(), ownWorkers, managers);
 	}
 
-	InboxFixture(InterceptedDatabase database) {
+	InboxFixture(DataSource database) {
 		this(database, Map.of(), JdbcTransactionManager::new);
 	}
 
@@ -107,11 +109,10 @@ final class InboxFixture implements MessageRuntime.Cluster, AutoCloseable {
 			ShortLimit.addTo(manager, this.pool);
 		}
 		this.transactions = new TransactionTemplate(manager);
-		Schema schema = new Schema("sm_", true);
-		JdbcFencedTransactions fence = new JdbcFencedTransactions(List.of(manager), null, schema,
+		JdbcFencedTransactions fence = new JdbcFencedTransactions(List.of(manager), null, SCHEMA,
 				Duration.ofSeconds(5));
-		this.monitor = new DatabaseMonitor(fence, schema, this.ticker::nanoTime);
-		this.table = new MessageTable(fence, this.monitor, schema, "orders");
+		this.monitor = new DatabaseMonitor(fence, SCHEMA, this.ticker::nanoTime);
+		this.table = new MessageTable(fence, this.monitor, SCHEMA, "orders");
 		start();
 	}
 

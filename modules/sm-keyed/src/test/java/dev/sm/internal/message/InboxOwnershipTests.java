@@ -92,7 +92,7 @@ class InboxOwnershipTests extends InboxTestSupport {
 		declare(Kind.AT_LEAST_ONCE);
 		duringFirstDeliveryOf("0", () -> {
 			this.instance.dropShard();
-			this.database.direct.update("delete from sm_message");
+			this.database.admin.update("delete from sm_message");
 			this.instance.addShard();
 		});
 		this.instance.runFor(A_MOMENT);
@@ -279,8 +279,8 @@ class InboxOwnershipTests extends InboxTestSupport {
 	private List<String> recordSuspects() {
 		List<String> suspects = new ArrayList<>();
 		duringEachDelivery((delivery) -> {
-			String error = this.database.direct.queryForObject("select error from sm_message where id = ?",
-					String.class, delivery.id());
+			String error = this.database.admin.queryForObject("select error from sm_message where id = ?", String.class,
+					delivery.id());
 			if (StoredMessage.CRASH_MARKER.equals(error)) {
 				suspects.add(delivery.message());
 			}

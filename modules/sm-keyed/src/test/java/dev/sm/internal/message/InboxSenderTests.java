@@ -1,6 +1,5 @@
 package dev.sm.internal.message;
 
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +7,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import dev.sm.internal.fence.OpenTransactions.TransactionState;
+import dev.sm.internal.fence.TestDatabase;
+import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.message.DeclaredInbox.Kind;
 import dev.sm.internal.ownership.RunningChange;
 import dev.sm.message.Delivery;
@@ -67,9 +68,11 @@ class InboxSenderTests extends InboxTestSupport {
 	}
 
 	@Test
-	void sendWithoutATransactionCommitsThoughThePoolHasAutoCommitOff() {
-		try (InterceptedDatabase manual = new WithoutAutoCommit()) {
-			Inbox<String> mails = new InboxFixture(manual).inboxes.atLeastOnce("mails", String.class, this::handle);
+	void sendWithoutATransactionCommitsThoughThePoolHasAutoCommitOff() throws SQLException {
+		try (TestDatabase manual = new TestDatabase(Dialect.H2, InboxFixture.SCHEMA)) {
+			manual.pool().setAutoCommit(false);
+			Inbox<String> mails = new InboxFixture(manual.pool()).inboxes.atLeastOnce("mails", String.class,
+					this::handle);
 			mails.send(KEY, "a");
 			assertThat(mails.status(KEY).waiting()).isOne();
 		}
@@ -215,17 +218,6 @@ class InboxSenderTests extends InboxTestSupport {
 	}
 
 	static class Refund extends Payment {
-
-	}
-
-	private static final class WithoutAutoCommit extends InterceptedDatabase {
-
-		@Override
-		Connection connect() throws SQLException {
-			Connection connection = super.connect();
-			connection.setAutoCommit(false);
-			return connection;
-		}
 
 	}
 

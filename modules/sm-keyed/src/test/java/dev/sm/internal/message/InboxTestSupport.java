@@ -1,5 +1,6 @@
 package dev.sm.internal.message;
 
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,6 +12,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import dev.sm.internal.fence.TestDatabase;
+import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.message.DeclaredInbox.Kind;
 import dev.sm.internal.schema.RowHash;
 import dev.sm.message.Delivery;
@@ -45,7 +48,7 @@ abstract class InboxTestSupport {
 	/** Rows that were read so long ago may come from another server. */
 	private static final Duration STALE = Duration.ofMillis(200);
 
-	final InterceptedDatabase database;
+	final TestDatabase database;
 
 	final InboxFixture instance;
 
@@ -65,18 +68,18 @@ abstract class InboxTestSupport {
 	private final List<Consumer<Delivery<String>>> actions = new ArrayList<>();
 
 	InboxTestSupport() {
-		this(new InterceptedDatabase());
+		this(Dialect.H2);
 	}
 
-	InboxTestSupport(InterceptedDatabase database) {
-		this.database = database;
-		this.instance = new InboxFixture(database);
-		this.jdbc = new JdbcTemplate(database);
+	InboxTestSupport(Dialect dialect) {
+		this.database = new TestDatabase(dialect, InboxFixture.SCHEMA);
+		this.instance = new InboxFixture(this.database);
+		this.jdbc = new JdbcTemplate(this.database);
 		this.jdbc.execute("create table work (id int generated always as identity, message varchar)");
 	}
 
 	@AfterEach
-	void closeDatabase() {
+	void closeDatabase() throws SQLException {
 		this.database.close();
 	}
 
@@ -184,7 +187,7 @@ abstract class InboxTestSupport {
 
 	/** Deletes a row, as another owner does that has handled it. */
 	void deleteRowOf(String message) {
-		this.database.direct.update("delete from sm_message where utf8tostring(payload) = ?", '"' + message + '"');
+		this.database.admin.update("delete from sm_message where utf8tostring(payload) = ?", '"' + message + '"');
 	}
 
 	StoredMessage firstRow() {
@@ -211,12 +214,12 @@ abstract class InboxTestSupport {
 
 	/** Returns the messages for which the listener's write has committed. */
 	List<String> committed() {
-		return this.database.direct.queryForList("select message from work order by id", String.class);
+		return this.database.admin.queryForList("select message from work order by id", String.class);
 	}
 
 	/** Returns the timers and then the messages that wait in the table. */
 	List<String> stored() {
-		return this.database.direct
+		return this.database.admin
 			.queryForList("select trim('\"' from utf8tostring(payload)) from sm_message order by seq", String.class);
 	}
 
