@@ -1,8 +1,10 @@
 package dev.sm.internal.services.pushgateway;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -18,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * undo the client's next PUT or DELETE.
  * <p>
  * A gateway can only list all its groups. So the last inventory is kept, and only a group
- * that was misplaced then, or whose gateway has changed since, waits for a new one.
+ * that was misplaced then, or whose gateway has changed since, waits for a new one. All
+ * groups wait if it lacks a gateway that may be back, which could have any of them.
  * Thread-safe.
  */
 public final class GroupMover {
@@ -72,7 +75,7 @@ public final class GroupMover {
 	}
 
 	private boolean mayBeMisplaced(GroupKey key, Topology topology, Survey survey) {
-		return survey.misplaced.containsKey(key)
+		return survey.misplaced.containsKey(key) || !Collections.disjoint(survey.unlisted, topology.ring().reachable())
 				|| this.router.hasMovedSince(key, topology, survey.startedAt - this.settleTime.toNanos());
 	}
 
@@ -84,7 +87,9 @@ public final class GroupMover {
 				if (!topology.replaced().isDone()) {
 					Map<GroupKey, GroupCopy> misplaced = new ConcurrentHashMap<>();
 					inventory.misplaced().forEach((copy) -> misplaced.put(copy.key(), copy));
-					this.last = new Survey(topology, startedAt, misplaced);
+					Set<String> unlisted = topology.ring().all();
+					unlisted.removeAll(inventory.listed());
+					this.last = new Survey(topology, startedAt, misplaced, unlisted);
 				}
 			});
 		}
@@ -100,8 +105,12 @@ public final class GroupMover {
 		});
 	}
 
-	/** The misplaced groups of an inventory that have not been moved yet. */
-	private record Survey(Topology topology, long startedAt, Map<GroupKey, GroupCopy> misplaced) {
+	/**
+	 * The misplaced groups of an inventory that have not been moved yet.
+	 *
+	 * @param unlisted the gateways that were away or accepted no connection
+	 */
+	private record Survey(Topology topology, long startedAt, Map<GroupKey, GroupCopy> misplaced, Set<String> unlisted) {
 
 	}
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -154,6 +155,38 @@ class ProxyTests {
 		this.router.use(GatewayRing.of(Map.of(this.own.node(), 100), Set.of("127.0.0.1:1"), Set.of(this.other.node())),
 				2);
 		assertThat(post.get()).isEqualTo(200);
+	}
+
+	@Test
+	void aPostFindsItsEarlierMetricsOnAGatewayThatWasRestartingDuringTheLastLists() throws Exception {
+		Set<String> restarting = new CopyOnWriteArraySet<>(Set.of(this.other.node()));
+		RestClient lists = this.rest.mutate().requestInterceptor((request, body, execution) -> {
+			if (restarting.contains(request.getURI().getAuthority())) {
+				throw new ConnectException();
+			}
+			return execution.execute(request, body);
+		}).build();
+		this.mover = new GroupMover(this.router, new HttpGateways(this.rest, this.rest, lists), Duration.ZERO,
+				Duration.ofSeconds(30));
+		this.other.groups.put(this.job, 1);
+		useMembers(this.own, this.other);
+		assertThat(send("POST", "another")).isEqualTo(200);
+		restarting.clear();
+		send("POST", this.job);
+		assertThat(this.own.changes).singleElement().asString().startsWith("PUT " + this.job);
+	}
+
+	@Test
+	void theListsAreReadOnceMoreWhenARetiredGatewayReturns() throws Exception {
+		this.other.groups.put(this.job, 1);
+		this.router.use(GatewayRing.of(weights(this.own), Set.of(), Set.of(this.other.node())), 1);
+		send("POST", "another");
+		send("POST", "another");
+		this.router.use(GatewayRing.of(weights(this.own), Set.of(this.other.node()), Set.of()), 2);
+		send("POST", this.job);
+		send("POST", "another");
+		assertThat(this.own.changes).singleElement().asString().startsWith("PUT " + this.job);
+		assertThat(this.own.lists).hasValue(2);
 	}
 
 	@Test
