@@ -34,6 +34,12 @@ public final class GroupMover {
 
 	private final Duration timeout;
 
+	/**
+	 * Concurrent POSTs to a group share one move. A second move would write the old copy
+	 * again, over the metrics of the first POST.
+	 */
+	private final Map<GroupKey, CompletableFuture<Topology>> moves = new ConcurrentHashMap<>();
+
 	private volatile @Nullable Survey last;
 
 	private CompletableFuture<?> running = CompletableFuture.completedFuture(true);
@@ -54,10 +60,31 @@ public final class GroupMover {
 	 * Returns when no other gateway has a later copy of the group than its own.
 	 * @return the topology for which that holds. The POST must follow this one, even if
 	 * the ring has changed since, or it would arrive where the other metrics are not
-	 * @throws ExecutionException if a gateway has failed to list its groups
+	 * @throws ExecutionException if a gateway has failed to list its groups, or a shared
+	 * move has failed
 	 * @throws TimeoutException if the lists have not arrived in time
 	 */
 	Topology moveIfMisplaced(GroupKey key) throws InterruptedException, ExecutionException, TimeoutException {
+		CompletableFuture<Topology> move = new CompletableFuture<>();
+		CompletableFuture<Topology> earlier = this.moves.putIfAbsent(key, move);
+		if (earlier != null) {
+			return earlier.get();
+		}
+		try {
+			Topology topology = findAndMove(key);
+			move.complete(topology);
+			return topology;
+		}
+		catch (Throwable ex) {
+			move.completeExceptionally(ex);
+			throw ex;
+		}
+		finally {
+			this.moves.remove(key);
+		}
+	}
+
+	private Topology findAndMove(GroupKey key) throws InterruptedException, ExecutionException, TimeoutException {
 		long arrivedAt = System.nanoTime();
 		while (true) {
 			Topology topology = this.router.topology();
@@ -96,13 +123,13 @@ public final class GroupMover {
 		return this.running;
 	}
 
-	/** The map makes another POST to the same group wait until the move is over. */
 	private void move(GroupKey key, Survey survey) {
-		survey.misplaced.computeIfPresent(key, (same, copy) -> {
+		GroupCopy copy = survey.misplaced.get(key);
+		if (copy != null) {
 			this.gateways.put(Objects.requireNonNull(survey.topology.nodeFor(key)), copy);
 			this.gateways.delete(copy.node(), key);
-			return null;
-		});
+			survey.misplaced.remove(key);
+		}
 	}
 
 	/**

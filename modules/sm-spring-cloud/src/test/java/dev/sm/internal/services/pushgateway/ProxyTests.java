@@ -3,11 +3,11 @@ package dev.sm.internal.services.pushgateway;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
@@ -73,7 +73,7 @@ class ProxyTests {
 	private GroupMover mover = new GroupMover(this.router, this.gateways, Duration.ZERO, Duration.ofSeconds(30));
 
 	/** The gateways that the requests themselves were forwarded to. */
-	private final List<String> forwarded = new ArrayList<>();
+	private final List<String> forwarded = new CopyOnWriteArrayList<>();
 
 	/** Runs with the gateway that a request is being forwarded to. */
 	private Consumer<String> onForward = (node) -> {
@@ -87,6 +87,26 @@ class ProxyTests {
 		assertThat(this.own.changes).containsExactly("PUT " + this.job + " # TYPE m gauge\nm{shop=\"Köln\"} 7");
 		assertThat(this.other.groups).isEmpty();
 		assertThat(this.forwarded).containsExactly(this.own.node());
+	}
+
+	@Test
+	void twoPostsMoveTheirGroupOnceSoThatNeitherOverwritesTheOther() throws Exception {
+		FutureTask<Integer> secondPost = new FutureTask<>(() -> send("POST", this.job));
+		Thread second = new Thread(secondPost);
+		RestClient writes = this.rest.mutate().requestInterceptor((request, body, execution) -> {
+			if (second.getState() == Thread.State.NEW) {
+				second.start();
+				await().until(() -> secondPost.isDone() || second.getState() == Thread.State.WAITING);
+			}
+			return execution.execute(request, body);
+		}).build();
+		this.mover = new GroupMover(this.router, new HttpGateways(writes, writes, this.rest), Duration.ZERO,
+				Duration.ofSeconds(30));
+		this.other.groups.put(this.job, 1);
+		useMembers(this.own, this.other);
+		assertThat(send("POST", this.job)).isEqualTo(200);
+		assertThat(secondPost.get()).isEqualTo(200);
+		assertThat(this.own.changes).singleElement().asString().startsWith("PUT " + this.job);
 	}
 
 	@Test
