@@ -43,6 +43,10 @@ final class BackplaneChecker {
 
 	private static final long STALE_MILLIS = 2000;
 
+	private static final long SLOW_LOAD_MILLIS = 2000;
+
+	private static final long SLOW_LOAD_KEPT_MILLIS = 1000;
+
 	/** What a busy machine may add to these bounds. */
 	private static final long SLACK_MILLIS = 800;
 
@@ -194,8 +198,16 @@ final class BackplaneChecker {
 			.filter((change) -> quote.price().loadBegin() < change.begin() && change.begin() < quote.begin())
 			.filter((change) -> change.product().equals(quote.product()) && change.amount() > quote.price().amount())
 			.filter((change) -> staleUntil(change, quote) < quote.begin())
+			.filter((change) -> !isKeptSlowLoad(change, quote))
 			.findFirst()
 			.ifPresent((change) -> report(Guarantee.B3, quote.product(), quote + " lacks " + change));
+	}
+
+	/** B3 lets a slow load be kept briefly, even if a change has overlapped it. */
+	private static boolean isKeptSlowLoad(PriceChange change, Quote quote) {
+		Price price = quote.price();
+		return price.loadEnd() - price.loadBegin() >= SLOW_LOAD_MILLIS && change.begin() <= price.loadEnd()
+				&& quote.begin() <= price.loadEnd() + SLOW_LOAD_KEPT_MILLIS + SLACK_MILLIS;
 	}
 
 	private long staleUntil(PriceChange change, Quote quote) {

@@ -135,6 +135,16 @@ class BackplaneCheckerTests {
 	}
 
 	@Test
+	void onlyASlowLoadMayKeepAFormerPriceAndOnlyBriefly() {
+		commit(100);
+		Price slow = new Price(0, 50, 2300);
+		Price quick = new Price(0, 50, 1900);
+		assertThat(brokenBy(new Quote(2400, READER, "tea", slow))).isEmpty();
+		assertThat(brokenBy(new Quote(2400, READER, "tea", quick))).containsExactly(Guarantee.B3);
+		assertThat(brokenBy(new Quote(4200, READER, "tea", slow))).containsExactly(Guarantee.B3);
+	}
+
+	@Test
 	void anInstanceThatIsBehindMayHaveAFormerPriceForTwoSeconds() {
 		commit(100);
 		for (Event cause : List.of(outage(Fault.PAUSE), new Eviction(-150, 50, SENDER))) {
