@@ -224,6 +224,7 @@
                 <class>dev.sm.internal.ownership.participant.ParticipantStateMachine</class>
                 <class>dev.sm.internal.ownership.participant.ParticipantStateMachine$*</class>
                 <class>dev.sm.internal.ownership.participant.RunningCall</class>
+                <class>dev.sm.internal.ownership.runtime.ShardLookup</class>
                 <class>dev.sm.internal.peer.ReachabilityStateMachine</class>
                 <class>dev.sm.internal.peer.ReachabilityStateMachine$*</class>
               </targetClasses>
@@ -242,6 +243,7 @@
                 <test>dev.sm.internal.ownership.controller.AssignmentTransactionTests</test>
                 <test>dev.sm.internal.ownership.participant.LocalShardsTests</test>
                 <test>dev.sm.internal.ownership.runtime.HandlerActionsTests</test>
+                <test>dev.sm.internal.ownership.runtime.ShardLookupTests</test>
                 <test>dev.sm.internal.ownership.view.BusyShardTests</test>
                 <test>dev.sm.internal.ownership.view.ChunkedDocumentTests</test>
                 <test>dev.sm.internal.ownership.view.ColdStartTests</test>
