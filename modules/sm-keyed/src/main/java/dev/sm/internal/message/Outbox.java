@@ -45,6 +45,10 @@ public final class Outbox {
 		this.callerHasTransaction = callerHasTransaction;
 	}
 
+	public boolean callerHasTransaction() {
+		return this.callerHasTransaction;
+	}
+
 	/** Runs the change and returns its result. What it sends goes into this outbox. */
 	public <T> T collect(Supplier<T> change) {
 		CURRENT.set(this);

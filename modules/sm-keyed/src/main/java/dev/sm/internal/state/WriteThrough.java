@@ -383,9 +383,6 @@ final class WriteThrough implements WriteStrategy {
 
 		private final Access access;
 
-		/** Null before the write. */
-		private @Nullable Runnable onRollback;
-
 		/**
 		 * The row to cache after the commit. It is {@code null} before the write, and
 		 * after a rollback to a savepoint, which may have undone the write.
@@ -425,14 +422,14 @@ final class WriteThrough implements WriteStrategy {
 		 */
 		StateRow replace(Shard shard, Write write) {
 			Runnable onRollback = WriteThrough.this.liveObjects.rollbackAction(shard, this.key, write.before());
-			this.onRollback = onRollback;
 			this.transaction.outcomeListeners().add((outcome) -> {
-				if (outcome == Outcome.ROLLED_BACK) {
+				if (outcome == Outcome.ROLLED_BACK && write.outbox().callerHasTransaction()) {
 					onRollback.run();
 				}
-				else if (outcome == Outcome.UNKNOWN) {
-					// The value may be stored, but its writer gets an exception and tells
-					// no object. One with an older copy would later overwrite it.
+				else if (outcome != Outcome.COMMITTED) {
+					// Any object may differ from the row now. A commit without an answer
+					// may have stored the value. And a caller without a transaction has
+					// used its objects before sm began this one.
 					WriteThrough.this.liveObjects.discard(shard, this.key.key());
 				}
 			});
@@ -448,10 +445,14 @@ final class WriteThrough implements WriteStrategy {
 			return write.after();
 		}
 
+		/**
+		 * Discards all objects of the key. The write may have come before the savepoint
+		 * or after it, so none of them can know which row will commit.
+		 */
 		@Override
 		public void savepointRollback(Object savepoint) {
-			if (this.written != null && this.onRollback != null) {
-				this.onRollback.run();
+			if (this.written != null && this.written.shard() != null) {
+				WriteThrough.this.liveObjects.discard(this.written.shard(), this.key.key());
 			}
 			this.written = null;
 		}

@@ -8,6 +8,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 import dev.sm.internal.fence.OtherThread;
@@ -249,6 +250,19 @@ class WriteThroughTests {
 	}
 
 	@Test
+	void liveObjectIsDiscardedWhenASecondWriteInARowFails() {
+		this.database.failNext(Step.WRITE);
+		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> append("b"));
+		KeyedObjects<AtomicInteger> counter = counterAtOne("counters");
+		// The key is in doubt now, so sm begins a transaction for this update.
+		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> this.texts.update("key", (old) -> {
+			this.database.failNext(Step.WRITE);
+			return old + "c";
+		}));
+		assertThat(increment(counter)).isOne();
+	}
+
+	@Test
 	void rollbackDiscardsOnlyTheObjectsThatItsTransactionHasUsed() {
 		KeyedObjects<AtomicInteger> usedBefore = counterAtOne("before");
 		KeyedObjects<AtomicInteger> usedAfter = counterAtOne("after");
@@ -266,14 +280,20 @@ class WriteThroughTests {
 	}
 
 	@Test
-	void rollbackToASavepointKeepsAnObjectThatOnlyAnEarlierTransactionHasUsed() {
-		KeyedObjects<AtomicInteger> cart = this.owner.transactions.execute((status) -> counterAtOne("carts"));
+	void objectDoesNotOverwriteACorrectionOfAWriteThatOutlivedARollbackToASavepoint() {
+		KeyedObjects<AtomicReference<String>> copies = this.owner.live("copies",
+				(key) -> new AtomicReference<>(this.texts.get(key)), Duration.ofDays(1));
+		copies.invoke("key", AtomicReference::get);
+		this.owner.advance(Duration.ofMillis(1));
 		this.owner.transactions.executeWithoutResult((status) -> {
-			Object savepoint = status.createSavepoint();
-			append("b");
-			status.rollbackToSavepoint(savepoint);
+			String written = append("b");
+			status.rollbackToSavepoint(status.createSavepoint());
+			copies.invoke("key", (copy) -> copy.getAndSet(written));
 		});
-		assertThat(increment(cart)).isEqualTo(2);
+		correctBySql();
+		assertThatExceptionOfType(OptimisticLockingFailureException.class)
+			.isThrownBy(() -> copies.invoke("key", (copy) -> this.texts.update("key", (old) -> copy.get())));
+		assertStored("A", 0);
 	}
 
 	@Test
