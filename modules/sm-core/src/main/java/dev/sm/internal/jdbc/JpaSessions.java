@@ -51,11 +51,12 @@ public final class JpaSessions {
 
 	/**
 	 * Whether this thread may hold a connection or a row lock, which other threads may
-	 * need. It may in a transaction, even a suspended one, and with open-in-view once its
-	 * request has used JPA.
+	 * need. It may in a transaction, even a suspended one, in the callbacks after its
+	 * commit, and with open-in-view once its request has used JPA.
 	 */
 	public static boolean threadMayHoldConnection() {
-		return TransactionSynchronizationManager.isSynchronizationActive() || anyMayHoldConnection();
+		return TransactionSynchronizationManager.isSynchronizationActive()
+				|| TransactionSynchronizationManager.isActualTransactionActive() || anyMayHoldConnection();
 	}
 
 	/**

@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
@@ -23,6 +24,7 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.caffeine.CaffeineCache;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -43,6 +45,9 @@ class OutdatedLoadTests {
 	private final CoherentCaches caches = CoherentCaches.on(this.instances.add("a").backplane, List.of("prices"));
 
 	private final Cache cache = this.caches.decorate(new CaffeineCache("prices", Caffeine.newBuilder().build()), null);
+
+	private final TransactionTemplate transactions = new TransactionTemplate(
+			new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
 
 	private final CompletableFuture<String> firstQuery = new CompletableFuture<>();
 
@@ -149,13 +154,29 @@ class OutdatedLoadTests {
 
 	@Test
 	void aCallerInATransactionDoesNotWait() {
-		TransactionTemplate transactions = new TransactionTemplate(
-				new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
 		this.cache.evict("k");
-		Future<String> caller = runUntilItEndsOrWaits(() -> transactions.execute((status) -> {
+		Future<String> caller = runUntilItEndsOrWaits(() -> this.transactions.execute((status) -> {
 			this.caches.onTransactionBegin();
 			return this.cache.get("k", () -> "new");
 		}));
+		assertThat(caller).isDone();
+		assertGets(caller, "new");
+	}
+
+	@Test
+	void aCallbackAfterACommitDoesNotWaitWithItsConnection() {
+		this.cache.evict("k");
+		Future<String> caller = runUntilItEndsOrWaits(() -> {
+			AtomicReference<String> value = new AtomicReference<>();
+			this.transactions.executeWithoutResult((status) -> TransactionSynchronizationManager
+				.registerSynchronization(new TransactionSynchronization() {
+					@Override
+					public void afterCompletion(int outcome) {
+						value.set(OutdatedLoadTests.this.cache.get("k", () -> "new"));
+					}
+				}));
+			return value.get();
+		});
 		assertThat(caller).isDone();
 		assertGets(caller, "new");
 	}
