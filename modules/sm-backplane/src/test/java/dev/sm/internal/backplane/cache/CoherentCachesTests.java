@@ -126,6 +126,18 @@ class CoherentCachesTests {
 		assertThat(read.of(this.a.prices, () -> "new")).isEqualTo("new");
 	}
 
+	@ParameterizedTest
+	@EnumSource
+	void whatIsMadeFromTheValueOfASlowLoadIsNotKept(Read read) {
+		startAlone(CoherentCachesTests::asyncManager);
+		Supplier<String> page = () -> "page with " + read.of(this.a.prices, () -> "new");
+		read.of(this.a.prices, () -> evictedDuring(SLOW));
+		assertThat(this.a.prices.get("page", page)).isEqualTo("page with old");
+		this.instances.advanceClock(Duration.ofSeconds(1));
+		assertThat(this.a.prices.get("page", page)).isEqualTo("page with new");
+		assertThat(this.a.prices.get("page", () -> "unused")).isEqualTo("page with new");
+	}
+
 	@Test
 	void anEvictionOrAClearRemovesTheValueOfASlowLoad() {
 		startAlone(CaffeineCacheManager::new);
