@@ -1,5 +1,7 @@
 package dev.sm.autoconfigure.backplane;
 
+import java.util.List;
+
 import dev.sm.internal.backplane.cache.CoherentCaches;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -34,11 +36,15 @@ final class SessionConnectionInterceptor implements HandlerInterceptor, WebMvcCo
 
 	@Override
 	public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
-		for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
-			if (resource instanceof EntityManagerHolder holder
-					&& holder.getEntityManager().getDelegate() instanceof Session session) {
-				session.addEventListeners(new Listener(session, this.caches));
-			}
+		List<EntityManagerHolder> holders = TransactionSynchronizationManager.getResourceMap()
+			.values()
+			.stream()
+			.filter(EntityManagerHolder.class::isInstance)
+			.map(EntityManagerHolder.class::cast)
+			.toList();
+		// With two databases, one session may have old entities when the other connects.
+		if (holders.size() == 1 && holders.get(0).getEntityManager().getDelegate() instanceof Session session) {
+			session.addEventListeners(new Listener(session, this.caches));
 		}
 		return true;
 	}

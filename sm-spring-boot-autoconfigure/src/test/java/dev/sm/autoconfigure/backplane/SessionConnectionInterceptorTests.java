@@ -86,6 +86,21 @@ class SessionConnectionInterceptorTests {
 		});
 	}
 
+	@Test
+	void loadIsNotKeptIfTheRequestHadReadAnotherDatabaseBeforeTheEviction() {
+		try (EntityManager other = factory.createEntityManager()) {
+			TransactionSynchronizationManager.bindResource("other factory", new EntityManagerHolder(other));
+			assertKept(false, (session, eviction) -> {
+				query(other);
+				eviction.run();
+				query(session);
+			});
+		}
+		finally {
+			TransactionSynchronizationManager.unbindResource("other factory");
+		}
+	}
+
 	private static void query(EntityManager session) {
 		session.createNativeQuery("select 1").getSingleResult();
 	}
