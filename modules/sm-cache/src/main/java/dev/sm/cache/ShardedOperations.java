@@ -144,9 +144,9 @@ public interface ShardedOperations {
 	 * is, a checked one in a {@link CacheLoadException}.
 	 * <p>
 	 * A loaded value is not stored if its caller has given up waiting, if the key is
-	 * deleted during the load, or if it has a value at the end. In the first two cases, a
-	 * load of over two seconds is still kept for one second. A loader may call this
-	 * method itself.
+	 * deleted during the load, or if it then has a value with more than a second left. In
+	 * the first two cases, a load of over two seconds is still kept for one second. A
+	 * loader may call this method itself.
 	 * @param key the key
 	 * @param type the type of the value
 	 * @param ttl the TTL of a loaded value
@@ -171,9 +171,9 @@ public interface ShardedOperations {
 	 * is, a checked one in a {@link CacheLoadException}.
 	 * <p>
 	 * A loaded value is not stored if its caller has given up waiting, if the key is
-	 * deleted during the load, or if it has a value at the end. In the first two cases, a
-	 * load of over two seconds is still kept for one second. A loader may call this
-	 * method itself.
+	 * deleted during the load, or if it then has a value with more than a second left. In
+	 * the first two cases, a load of over two seconds is still kept for one second. A
+	 * loader may call this method itself.
 	 * @param key the key
 	 * @param type the type of the value
 	 * @param ttl the TTL of a loaded value
