@@ -6,6 +6,7 @@ import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Arrays;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLEngine;
@@ -114,9 +115,18 @@ final class RaftCertificates {
 			return keys().chooseClientAlias(keyTypes, issuers, socket);
 		}
 
+		/**
+		 * Prefers a key from an issuer that the bundle trusts. The other member names no
+		 * issuers, so any key of a shared keystore could be shown, such as the web
+		 * server's.
+		 */
 		@Override
 		public String chooseEngineClientAlias(String[] keyTypes, Principal[] issuers, SSLEngine engine) {
-			return keys().chooseEngineClientAlias(keyTypes, issuers, engine);
+			Principal[] trusted = Arrays.stream(RaftCertificates.this.current.trust.getAcceptedIssuers())
+				.map(X509Certificate::getSubjectX500Principal)
+				.toArray(Principal[]::new);
+			String alias = keys().chooseEngineClientAlias(keyTypes, trusted, engine);
+			return (alias != null) ? alias : keys().chooseEngineClientAlias(keyTypes, issuers, engine);
 		}
 
 		@Override

@@ -2,16 +2,20 @@ package dev.sm.autoconfigure;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.Principal;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 
 import dev.sm.fixture.Ports;
@@ -27,6 +31,7 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslManagerBundle;
+import org.springframework.boot.ssl.SslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -72,6 +77,30 @@ class RaftCertificatesTests {
 				await().atMost(Duration.ofSeconds(60)).until(() -> joining.members().size() == 2);
 			}
 		}
+	}
+
+	@Test
+	@Tag("full")
+	void aMemberWithASharedKeystoreShowsTheKeyThatItsBundleTrusts(@TempDir Path folder) throws Exception {
+		KeyStore shared = KeyStore.getInstance("PKCS12");
+		shared.load(null, null);
+		Map<String, KeyStore> truststores = Map.of("raft", KeyStore.getInstance("PKCS12"), "web",
+				KeyStore.getInstance("PKCS12"));
+		for (String alias : truststores.keySet()) {
+			X509KeyManager keys = (X509KeyManager) TestAuthority.create(folder, alias + "-ca")
+				.keys(alias, "ip:127.0.0.1");
+			X509Certificate[] chain = keys.getCertificateChain(alias);
+			shared.setKeyEntry(alias, keys.getPrivateKey(alias), "secret".toCharArray(), chain);
+			truststores.get(alias).load(null, null);
+			truststores.get(alias).setCertificateEntry("ca", chain[chain.length - 1]);
+		}
+		truststores.forEach((alias, truststore) -> {
+			SslBundle bundle = SslBundle.of(SslStoreBundle.of(shared, "secret", truststore));
+			X509ExtendedKeyManager keys = (X509ExtendedKeyManager) new RaftCertificates(
+					new DefaultSslBundleRegistry("raft", bundle), "raft")
+				.keyManager();
+			assertThat(keys.chooseEngineClientAlias(new String[] { "EC" }, new Principal[0], null)).isEqualTo(alias);
+		});
 	}
 
 	private static RaftCoordinationStore member(String address, String peer, SslBundles bundles, Path directory) {
