@@ -43,15 +43,20 @@ public final class WriteRefusals implements StoreDecorator {
 		return new ObservedStore(store);
 	}
 
-	/** Returns why the store refuses writes, or {@code null} if it does not. */
+	/**
+	 * Returns why the store refuses writes, or {@code null} if it does not. It must have
+	 * refused two in a row. After a single one, as in a failover, an idle instance would
+	 * report a store that has long recovered.
+	 */
 	@Nullable String reason() {
 		Refusal refusal = this.last;
-		return (refusal != null && this.clock.getAsLong() - refusal.at < MAX_AGE.toNanos()) ? refusal.reason : null;
+		return (refusal != null && refusal.repeated && this.clock.getAsLong() - refusal.at < MAX_AGE.toNanos())
+				? refusal.reason : null;
 	}
 
 	private void committed(Transaction transaction, @Nullable CommitResult result, @Nullable Throwable failure) {
 		if (failure != null && Futures.unwrap(failure) instanceof StoreAccessException refusal) {
-			this.last = new Refusal(Futures.reason(refusal), this.clock.getAsLong());
+			this.last = new Refusal(Futures.reason(refusal), this.clock.getAsLong(), this.last != null);
 		}
 		// A store that is full still accepts deletes.
 		else if (result != null && result.applied()
@@ -60,7 +65,7 @@ public final class WriteRefusals implements StoreDecorator {
 		}
 	}
 
-	private record Refusal(String reason, long at) {
+	private record Refusal(String reason, long at, boolean repeated) {
 
 	}
 

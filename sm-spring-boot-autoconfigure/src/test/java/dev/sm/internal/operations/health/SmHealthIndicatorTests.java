@@ -98,6 +98,8 @@ class SmHealthIndicatorTests {
 	@Test
 	void downWhileTheStoreRefusesWritesEvenIfItAcceptsDeletes() {
 		commit(PUT, CompletableFuture.failedFuture(new StoreAccessException("it is full. Compact it", null)));
+		assertThat(health().getStatus()).as("after a single refusal").isEqualTo(Status.UP);
+		commit(PUT, CompletableFuture.failedFuture(new StoreAccessException("it is full. Compact it", null)));
 		commit(Transaction.builder().delete("/k").build(),
 				CompletableFuture.completedFuture(new CommitResult(true, 1)));
 		commit(PUT, CompletableFuture.completedFuture(new CommitResult(false, 1)));
@@ -110,7 +112,9 @@ class SmHealthIndicatorTests {
 	@Test
 	void upAfterATimeoutOfTheStoreAndAMinuteAfterItsLastRefusal() {
 		commit(PUT, CompletableFuture.failedFuture(new CoordinationException("no response")));
+		commit(PUT, CompletableFuture.failedFuture(new CoordinationException("no response")));
 		assertThat(health().getStatus()).isEqualTo(Status.UP);
+		commit(PUT, CompletableFuture.failedFuture(new StoreAccessException("it is full", null)));
 		commit(PUT, CompletableFuture.failedFuture(new StoreAccessException("it is full", null)));
 		this.now += Duration.ofMinutes(1).toNanos();
 		assertThat(health().getStatus()).isEqualTo(Status.UP);
