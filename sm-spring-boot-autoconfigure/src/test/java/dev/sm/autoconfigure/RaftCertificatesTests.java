@@ -96,11 +96,21 @@ class RaftCertificatesTests {
 		}
 		truststores.forEach((alias, truststore) -> {
 			SslBundle bundle = SslBundle.of(SslStoreBundle.of(shared, "secret", truststore));
-			X509ExtendedKeyManager keys = (X509ExtendedKeyManager) new RaftCertificates(
-					new DefaultSslBundleRegistry("raft", bundle), "raft")
-				.keyManager();
-			assertThat(keys.chooseEngineClientAlias(new String[] { "EC" }, new Principal[0], null)).isEqualTo(alias);
+			assertThat(clientAlias(bundle)).isEqualTo(alias);
 		});
+	}
+
+	@Test
+	void aMemberShowsItsKeyEvenIfOnlyTheOthersTrustItsIssuer(@TempDir Path folder) throws Exception {
+		KeyManager own = selfSigned(folder.resolve("own")).getManagers().getKeyManagers()[0];
+		SslBundle bundle = bundle(own, TestAuthority.create(folder, "others").trust());
+		assertThat(clientAlias(bundle)).isNotNull();
+	}
+
+	private static String clientAlias(SslBundle bundle) {
+		RaftCertificates certificates = new RaftCertificates(new DefaultSslBundleRegistry("raft", bundle), "raft");
+		return ((X509ExtendedKeyManager) certificates.keyManager()).chooseEngineClientAlias(new String[] { "EC" },
+				new Principal[0], null);
 	}
 
 	private static RaftCoordinationStore member(String address, String peer, SslBundles bundles, Path directory) {
@@ -112,10 +122,14 @@ class RaftCertificatesTests {
 
 	private static SslBundle signedBy(String name, Path folder) throws Exception {
 		TestAuthority authority = TestAuthority.create(folder, name);
+		return bundle(authority.keys("member", "ip:127.0.0.1"), authority.trust());
+	}
+
+	private static SslBundle bundle(KeyManager keyManager, TrustManager trustManager) {
 		KeyManagerFactory keys = mock();
-		given(keys.getKeyManagers()).willReturn(new KeyManager[] { authority.keys("member", "ip:127.0.0.1") });
+		given(keys.getKeyManagers()).willReturn(new KeyManager[] { keyManager });
 		TrustManagerFactory trust = mock();
-		given(trust.getTrustManagers()).willReturn(new TrustManager[] { authority.trust() });
+		given(trust.getTrustManagers()).willReturn(new TrustManager[] { trustManager });
 		return SslBundle.of(null, null, null, null, SslManagerBundle.of(keys, trust));
 	}
 

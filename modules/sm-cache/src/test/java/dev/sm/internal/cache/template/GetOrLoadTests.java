@@ -256,6 +256,12 @@ class GetOrLoadTests {
 	}
 
 	@Test
+	void callbackAfterACommitLoadsForItselfAndStoresNothing() {
+		// Spring has ended the synchronization by then, but still holds the connection.
+		assertThatNoFormWaitsForTheLoad(() -> TransactionSynchronizationManager.setActualTransactionActive(true));
+	}
+
+	@Test
 	void requestThatHasUsedJpaLoadsForItselfAndStoresNothing() {
 		assertThatNoFormWaitsForTheLoad(
 				() -> TransactionSynchronizationManager.bindResource("factory", new OpenInView(true)));
