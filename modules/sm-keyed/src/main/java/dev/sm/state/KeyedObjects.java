@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <li>when its shard leaves this instance, and
  * <li>when state that it may have copied is out of date: after a database's failover,
  * when the write of a durable value of its key fails, or when a transaction that has used
- * the object rolls such a write back.
+ * the object rolls such a write back. A rollback to a savepoint after such a write drops
+ * all objects of the key.
  * </ul>
  * The streams of its key then end as in a handoff, and the next use makes a new object. A
  * crash closes nothing, so keep what must last in a {@link KeyedState}. Thread-safe.
