@@ -6,11 +6,11 @@ import java.util.Map;
 import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.cache.PoolRefresh;
 import dev.sm.internal.cache.bootstrap.Pools;
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.start.StartFailureException;
 
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.Environment;
 
 /**
@@ -54,7 +54,7 @@ final class ConfiguredPoolRefresh implements PoolRefresh {
 		}
 		catch (BindException ex) {
 			// only the cause names the property and its valid values
-			throw (NestedExceptionUtils.getRootCause(ex) instanceof StartFailureException invalid) ? invalid : ex;
+			throw (Causes.root(ex) instanceof StartFailureException invalid) ? invalid : ex;
 		}
 	}
 

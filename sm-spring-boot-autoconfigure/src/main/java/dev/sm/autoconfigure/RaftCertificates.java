@@ -14,6 +14,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.start.StartFailureException;
 import org.slf4j.Logger;
@@ -22,7 +23,6 @@ import org.slf4j.event.Level;
 
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.core.NestedExceptionUtils;
 
 /**
  * The key and the trusted certificates of a Raft member. Ratis takes its managers only
@@ -72,7 +72,7 @@ final class RaftCertificates {
 				.log("Raft refuses the certificate '{}' (serial {}, issued by '{}', valid until {}): {}. "
 						+ "Give its member a certificate that the SSL bundle '{}' accepts",
 						refused.getSubjectX500Principal(), serial, refused.getIssuerX500Principal(),
-						refused.getNotAfter().toInstant(), NestedExceptionUtils.getMostSpecificCause(ex).getMessage(),
+						refused.getNotAfter().toInstant(), Causes.root(ex).getMessage(),
 						this.name);
 			throw ex;
 		}

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import dev.sm.cache.ShardedRedisConnectionFactory;
+import dev.sm.internal.concurrent.Causes;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanCreationException;
@@ -53,7 +54,7 @@ final class ServerConnectionFactory {
 		}
 		catch (BeanCreationException ex) {
 			// its method only declares the interface, and it needs the bean that asks
-			if (ex.contains(BeanCurrentlyInCreationException.class)) {
+			if (Causes.contains(ex, BeanCurrentlyInCreationException.class)) {
 				return true;
 			}
 			throw ex;

@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.job.machine.Job;
 import dev.sm.job.JobRun;
 import dev.sm.job.ShardScheduled;
@@ -25,7 +26,6 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
-import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.util.Assert;
 
@@ -83,7 +83,7 @@ public final class JobMethod {
 			this.job = job(annotation, id(this.name), shardParameters == 0, this.schedules, enabled);
 		}
 		catch (RuntimeException ex) {
-			Throwable cause = NestedExceptionUtils.getMostSpecificCause(ex);
+			Throwable cause = Causes.root(ex);
 			throw new InvalidJobException(method,
 					"is invalid: " + Objects.requireNonNullElse(ex.getMessage(), cause.toString()), ex);
 		}

@@ -1,14 +1,12 @@
 package dev.sm.internal.job;
 
 import java.time.Instant;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.job.machine.Run;
@@ -185,8 +183,7 @@ final class JobRunner {
 	 * The database's fence may know of a new owner while the shard is still valid here.
 	 */
 	private static boolean isCausedByShardLoss(Shard shard, @Nullable Throwable error) {
-		Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-		for (Throwable cause = error; cause != null && seen.add(cause); cause = cause.getCause()) {
+		for (Throwable cause : Causes.of(error)) {
 			if (cause instanceof ShardNotHeldException lost && lost.getEpoch() == shard.epoch()
 					&& lost.getShardId().equals(shard.id()) && lost.getService().equals(shard.service())) {
 				return true;

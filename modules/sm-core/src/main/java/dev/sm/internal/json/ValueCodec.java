@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.json.ValueMapper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +25,6 @@ import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.exc.ValueInstantiationException;
 
 import org.springframework.core.KotlinDetector;
-import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -164,7 +164,7 @@ public final class ValueCodec {
 				? " in its constructor. Name each parameter like its field, or add a constructor without parameters"
 				: ". Use records of plain values, and keep the type of a field between releases";
 		String reason = (ex instanceof InvalidDefinitionException definition) ? definition.getOriginalMessage()
-				: NestedExceptionUtils.getMostSpecificCause(ex).getClass().getSimpleName() + cure;
+				: Causes.root(ex).getClass().getSimpleName() + cure;
 		return new IllegalArgumentException(this.subject + " " + problem + ", at value" + path(ex) + ": " + reason);
 	}
 

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.sm.call.OutcomeUnknownException;
 import dev.sm.call.OwnerUnavailableException;
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.ThrottledLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -109,9 +110,7 @@ final class ExceptionCodec {
 	 * {@linkplain #writeOfBegunMethod does not}.
 	 */
 	Throwable ofBegunMethod(Throwable exception) {
-		// the limit ends a circle of causes
-		Stream<Throwable> causes = Stream.iterate(exception, Objects::nonNull, Throwable::getCause).limit(MAX_DEPTH);
-		return causes.anyMatch(OwnerUnavailableException.class::isInstance) ? read(writeOfBegunMethod(exception))
+		return Causes.contains(exception, OwnerUnavailableException.class) ? read(writeOfBegunMethod(exception))
 				: exception;
 	}
 

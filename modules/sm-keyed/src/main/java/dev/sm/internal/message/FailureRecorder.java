@@ -7,15 +7,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.ExponentialBackoff;
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.message.Inbox;
 import dev.sm.message.RetryLaterException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
-
-import org.springframework.core.NestedExceptionUtils;
 
 import static dev.sm.internal.message.UnstoredOutcomeException.store;
 
@@ -104,11 +102,11 @@ final class FailureRecorder {
 
 	void recordFailure(StoredMessage message, Throwable failure) {
 		long backoff = ExponentialBackoff.delay(FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS, message.attempts());
-		Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
+		Throwable cause = Causes.root(failure);
 		// The first line of the error appears in the key's status, which applications may
 		// show to their users. A database's message may quote private data, so move it to
 		// the second line.
-		String error = (findCause(failure, SQLException.class) != null) ? cause.toString().replaceFirst(": ", "\n")
+		String error = Causes.contains(failure, SQLException.class) ? cause.toString().replaceFirst(": ", "\n")
 				: cause.toString();
 		long retryAt = this.clock.millis() + backoff;
 		AtomicBoolean gone = new AtomicBoolean();
@@ -131,8 +129,6 @@ final class FailureRecorder {
 					this.name, batch.size(), failure.toString());
 	}
 
-	static @Nullable Throwable findCause(@Nullable Throwable failure, Class<?> type) {
-		return (failure == null || type.isInstance(failure)) ? failure : findCause(failure.getCause(), type);
-	}
+	
 
 }

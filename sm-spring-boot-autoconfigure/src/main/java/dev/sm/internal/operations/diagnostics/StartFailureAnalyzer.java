@@ -3,6 +3,7 @@ package dev.sm.internal.operations.diagnostics;
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.StoreAccessException;
 import dev.sm.internal.cache.InvalidPoolException;
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.start.StartFailureException;
 import dev.sm.storage.InvalidNodeException;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ final class StartFailureAnalyzer extends AbstractFailureAnalyzer<CoordinationExc
 
 	@Override
 	public @Nullable FailureAnalysis analyze(Throwable failure) {
-		for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+		for (Throwable cause : Causes.of(failure)) {
 			if (cause instanceof StartFailureException start) {
 				return new FailureAnalysis(start.getMessage(), start.getAction(), start);
 			}

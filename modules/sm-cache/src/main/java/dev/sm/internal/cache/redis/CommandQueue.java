@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 import dev.sm.internal.cache.redis.Plan.Part;
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.RespValue;
 import io.lettuce.core.RedisCommandExecutionException;
@@ -15,7 +16,6 @@ import io.lettuce.core.output.MultiOutput;
 import io.lettuce.core.protocol.RedisCommand;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.core.NestedExceptionUtils;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.dao.InvalidDataAccessApiUsageException;
 import org.springframework.data.redis.RedisConnectionFailureException;
@@ -135,7 +135,7 @@ final class CommandQueue {
 	 * Fails a command with the exception that a single Redis server would have caused.
 	 */
 	private static void fail(RedisCommand<byte[], byte[], ?> command, Throwable failure) {
-		if (NestedExceptionUtils.getMostSpecificCause(failure) instanceof RedisCommandExecutionException error) {
+		if (Causes.root(failure) instanceof RedisCommandExecutionException error) {
 			command.completeExceptionally(error);
 		}
 		else {

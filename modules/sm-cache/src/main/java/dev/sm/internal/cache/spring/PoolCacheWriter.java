@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.concurrent.ThrottledLogger;
@@ -230,11 +231,11 @@ public final class PoolCacheWriter implements RedisCacheWriter {
 			change.run();
 		}
 		catch (DataAccessException ex) {
-			if (ex.contains(NodeFullException.class)) {
+			if (Causes.contains(ex, NodeFullException.class)) {
 				this.refusals.atLevel(Level.WARN, "full")
-					.log("A node refuses to cache entries: {}", ex.getMostSpecificCause().getMessage());
+					.log("A node refuses to cache entries: {}", Causes.root(ex).getMessage());
 			}
-			else if (!ex.contains(NodeUnavailableException.class) && !ex.contains(QueryTimeoutException.class)) {
+			else if (!Causes.contains(ex, NodeUnavailableException.class) && !Causes.contains(ex, QueryTimeoutException.class)) {
 				throw ex;
 			}
 		}

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.jdbc.Secrets;
 import dev.sm.storage.NodeCommandException;
@@ -17,8 +18,6 @@ import dev.sm.storage.NodeException;
 import dev.sm.storage.NodeFullException;
 import dev.sm.storage.NodeUnavailableException;
 import org.jspecify.annotations.Nullable;
-
-import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Translates database and driver errors into the exceptions of nodes. Messages have their
@@ -114,7 +113,7 @@ final class JdbcErrors {
 	}
 
 	NodeUnavailableException notConnected(Throwable error) {
-		Throwable root = NestedExceptionUtils.getMostSpecificCause(error);
+		Throwable root = Causes.root(error);
 		if (root instanceof SQLException sql && MISSING_TABLE.contains(state(sql))) {
 			return new NodeUnavailableException(String.valueOf(missingTable(sql).getMessage()), safeCause(error));
 		}
@@ -150,7 +149,7 @@ final class JdbcErrors {
 	}
 
 	private static Stream<Throwable> causes(Throwable error) {
-		return Stream.iterate(error, (cause) -> cause != null, Throwable::getCause).limit(10);
+		return Causes.of(error).stream();
 	}
 
 	private static String state(SQLException error) {

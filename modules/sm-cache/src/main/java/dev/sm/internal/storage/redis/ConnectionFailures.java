@@ -3,12 +3,11 @@ package dev.sm.internal.storage.redis;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
-import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 import javax.net.ssl.SSLException;
 
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.storage.NodeUnavailableException;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisConnectionException;
@@ -76,10 +75,10 @@ final class ConnectionFailures {
 		if (root instanceof UnknownHostException) {
 			return "unknown host (" + message + "): correct " + this.names.address();
 		}
-		if (hasCause(error, NotSslRecordException.class)) {
+		if (Causes.contains(error, NotSslRecordException.class)) {
 			return "the server does not use TLS on this port: " + disableTlsHint();
 		}
-		if (hasCause(error, SSLException.class)) {
+		if (Causes.contains(error, SSLException.class)) {
 			return "TLS failed (" + message + "): the certificate of the server must be valid, trusted by "
 					+ this.names.bundle() + " and for the host of " + this.names.address()
 					+ ", and the bundle must have one for the client if the server asks for it";
@@ -143,11 +142,7 @@ final class ConnectionFailures {
 	 * connect. If there is none, returns the innermost cause.
 	 */
 	private static Throwable root(Throwable error) {
-		Throwable root = error;
-		while (root.getCause() != null && root.getCause() != root && !givesReason(root)) {
-			root = root.getCause();
-		}
-		return root;
+		return Causes.of(error).stream().filter(ConnectionFailures::givesReason).findFirst().orElseGet(() -> Causes.root(error));
 	}
 
 	private static boolean givesReason(Throwable error) {
@@ -155,8 +150,6 @@ final class ConnectionFailures {
 				|| error instanceof ConnectException;
 	}
 
-	private static boolean hasCause(Throwable error, Class<?> type) {
-		return Stream.iterate(error, Objects::nonNull, Throwable::getCause).anyMatch(type::isInstance);
-	}
+	
 
 }

@@ -5,15 +5,13 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.StoreAccessException;
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.jdbc.Secrets;
 import dev.sm.internal.schema.SchemaException;
-
-import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Translator of the failures of drivers and pools. Each message quotes the database.
@@ -44,7 +42,7 @@ final class Failures {
 
 	static CoordinationException translate(Throwable failure) {
 		// the pool wraps the failure of a login
-		for (Throwable cause : chain(failure).toList()) {
+		for (Throwable cause : Causes.of(failure)) {
 			if (cause instanceof CoordinationException known) {
 				return known;
 			}
@@ -64,13 +62,13 @@ final class Failures {
 				return refusal(cause, "");
 			}
 		}
-		for (Throwable cause : chain(failure).toList()) {
+		for (Throwable cause : Causes.of(failure)) {
 			if (cause instanceof CertificateException || REFUSED_TEXT.matcher(quote(cause)).find()) {
 				return new StoreAccessException("the login to the coordination database is refused: " + quote(cause),
 						failure);
 			}
 		}
-		Throwable root = NestedExceptionUtils.getMostSpecificCause(failure);
+		Throwable root = Causes.root(failure);
 		String reason = quote(causes.isEmpty() ? root : causes.get(causes.size() - 1));
 		return new CoordinationException("the coordination database failed: " + reason
 				+ (reason.contains(quote(root)) ? "" : " (" + quote(root) + ")"), failure);
@@ -91,11 +89,11 @@ final class Failures {
 	}
 
 	static List<SQLException> causes(Throwable failure) {
-		return chain(failure).filter(SQLException.class::isInstance).map(SQLException.class::cast).toList();
-	}
-
-	private static Stream<Throwable> chain(Throwable failure) {
-		return Stream.iterate(failure, (cause) -> cause != null, Throwable::getCause).limit(10);
+		return Causes.of(failure)
+			.stream()
+			.filter(SQLException.class::isInstance)
+			.map(SQLException.class::cast)
+			.toList();
 	}
 
 	private static String state(SQLException failure) {

@@ -9,6 +9,7 @@ import java.util.function.Function;
 
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.StoreAccessException;
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.polling.PollingBackend.Deadline;
 import dev.sm.internal.jdbc.ApplicationPool;
@@ -18,7 +19,6 @@ import dev.sm.internal.schema.Schema;
 import dev.sm.internal.schema.SchemaException;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.core.NestedExceptionUtils;
 import org.springframework.dao.DataAccessException;
 
 /**
@@ -129,7 +129,7 @@ final class JdbcRequests implements AutoCloseable {
 		}
 		catch (SQLException | DataAccessException ex) {
 			if (Failures.isConnectionLost(ex) || Failures.translate(ex) instanceof StoreAccessException) {
-				reconnect(!(NestedExceptionUtils.getMostSpecificCause(ex) instanceof SocketTimeoutException));
+				reconnect(!(Causes.root(ex) instanceof SocketTimeoutException));
 			}
 			throw ex;
 		}

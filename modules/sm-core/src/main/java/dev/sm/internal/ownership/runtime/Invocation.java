@@ -2,14 +2,13 @@ package dev.sm.internal.ownership.runtime;
 
 import java.util.function.Consumer;
 
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.view.ServiceAction;
 import dev.sm.internal.ownership.view.ServiceEvent.InvocationDone;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
-
-import org.springframework.core.NestedExceptionUtils;
 
 /**
  * One call of a handler, which the event loop can interrupt when it times out. The thread
@@ -82,7 +81,7 @@ final class Invocation implements Runnable {
 		}
 		catch (Throwable ex) {
 			this.failed.accept(ex);
-			Throwable root = NestedExceptionUtils.getRootCause(ex);
+			Throwable root = (ex.getCause() != null) ? Causes.root(ex) : null;
 			String cause = (root != null) ? ", caused by " + root.getClass().getSimpleName() : "";
 			return new InvocationDone(id, ex.getClass().getSimpleName() + cause + ": "
 					+ Futures.reason((root != null && root.getMessage() != null) ? root : ex));

@@ -1,11 +1,10 @@
 package dev.sm.internal.coordination.etcd;
 
+import dev.sm.internal.concurrent.Causes;
 import io.etcd.jetcd.common.exception.EtcdException;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-
-import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Failure of a call, as reported by etcd or the connection.
@@ -19,7 +18,7 @@ record EtcdFailure(Status status) {
 
 	static EtcdFailure of(Throwable failure) {
 		Status status = Status.UNKNOWN.withCause(failure);
-		for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+		for (Throwable cause : Causes.of(failure)) {
 			if (cause instanceof StatusRuntimeException reported) {
 				status = reported.getStatus();
 			}
@@ -87,7 +86,7 @@ record EtcdFailure(Status status) {
 		if (this.status.getDescription() != null) {
 			text.append(": ").append(this.status.getDescription());
 		}
-		Throwable cause = NestedExceptionUtils.getRootCause(this.status.asException());
+		Throwable cause = (this.status.getCause() != null) ? Causes.root(this.status.getCause()) : null;
 		if (cause != null && cause.getMessage() != null) {
 			text.append(" (").append(cause.getMessage()).append(")");
 		}

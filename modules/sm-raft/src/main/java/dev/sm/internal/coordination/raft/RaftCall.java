@@ -5,13 +5,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 import dev.sm.coordination.CoordinationException;
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.Futures;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.jspecify.annotations.Nullable;
-
-import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Request to the presumed leader, repeated until there is a response or a timeout. It may
@@ -138,7 +137,7 @@ final class RaftCall {
 		if (problem == null) {
 			return "nothing";
 		}
-		Throwable root = NestedExceptionUtils.getMostSpecificCause(problem);
+		Throwable root = Causes.root(problem);
 		String text = (root.getMessage() != null) ? root.getMessage() : root.getClass().getSimpleName();
 		return text.lines().findFirst().orElse("");
 	}

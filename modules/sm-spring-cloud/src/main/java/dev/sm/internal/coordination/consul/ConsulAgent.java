@@ -22,14 +22,13 @@ import javax.net.ssl.SSLException;
 
 import dev.sm.coordination.CoordinationException;
 import dev.sm.coordination.StoreAccessException;
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.consul.ConsulCoordinationStore.Settings;
 import dev.sm.internal.coordination.polling.PollingBackend.Deadline;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-
-import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Client of an agent's endpoint for transactions, which Spring Cloud Consul does not
@@ -104,7 +103,7 @@ final class ConsulAgent {
 			catch (ExecutionException ex) {
 				Throwable cause = Objects.requireNonNullElse(ex.getCause(), ex);
 				if (cause instanceof SSLException
-						&& NestedExceptionUtils.getMostSpecificCause(cause) instanceof GeneralSecurityException) {
+						&& Causes.root(cause) instanceof GeneralSecurityException) {
 					throw new StoreAccessException("The certificate of " + this + " is not accepted: "
 							+ cause.getMessage() + ". Check 'spring.cloud.consul.tls'", cause);
 				}

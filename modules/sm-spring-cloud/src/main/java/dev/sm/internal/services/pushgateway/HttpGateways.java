@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
+import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.Threads;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
@@ -125,7 +126,7 @@ public final class HttpGateways {
 			});
 		}
 		catch (ResourceAccessException ex) {
-			if (ex.contains(ConnectException.class)) {
+			if (Causes.contains(ex, ConnectException.class)) {
 				return null;
 			}
 			throw ex;
