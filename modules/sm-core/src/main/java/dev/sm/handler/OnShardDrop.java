@@ -17,6 +17,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * The method may take the {@link dev.sm.shard.Shard}, or the shard's id as a
  * {@code String}, {@code long} or {@code UUID}. It must not be private. It returns
  * nothing: keep what the next owner needs in a {@code KeyedState}.
+ * <p>
+ * The handler must be a singleton. With Spring Cloud's {@code @RefreshScope}, the drop
+ * could reach another object than the add, so the application does not start.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.ownership.ApplicationClasses;
 import dev.sm.job.ShardScheduled;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -16,9 +17,11 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.ReflectionUtils.MethodFilter;
 import org.springframework.util.StringUtils;
 
 /**
@@ -88,13 +91,26 @@ final class ShardHandlerBeans {
 		for (String each : List.of(name, ScopedProxyUtils.getTargetBeanName(name))) {
 			BeanDefinition definition = this.factory.containsBeanDefinition(each)
 					? this.factory.getMergedBeanDefinition(each) : null;
-			if (definition != null && !definition.isSingleton() && !"refresh".equals(definition.getScope())) {
-				throw new InvalidShardHandlerException(Objects.requireNonNull(this.factory.getType(each)), null,
-						"must be a singleton (its scope was '" + definition.getScope()
-								+ "'), or other beans never see the object that sm calls");
+			if (definition != null && !definition.isSingleton()) {
+				checkScope(Objects.requireNonNull(this.factory.getType(each)), definition.getScope());
 			}
 		}
 		return this.factory.getBean(name);
+	}
+
+	/**
+	 * Allows only Spring Cloud's refresh scope, and only for a handler without a drop.
+	 */
+	private static void checkScope(Class<?> type, @Nullable String scope) {
+		String rule = "must be a singleton (its scope was '" + scope + "'), or ";
+		if (!"refresh".equals(scope)) {
+			throw new InvalidShardHandlerException(type, null, rule + "other beans never see the object that sm calls");
+		}
+		if (!MethodIntrospector.selectMethods(type, (MethodFilter) HandlerEvent.DROP::isOn).isEmpty()) {
+			throw new InvalidShardHandlerException(type, null, rule
+					+ "after a refresh, sm would call @OnShardDrop on a new object, "
+					+ "and the work that the former one has started would go on. Move the refreshed settings to another bean");
+		}
 	}
 
 	Class<?> type(Object bean) {
