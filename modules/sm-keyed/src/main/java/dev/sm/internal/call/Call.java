@@ -11,9 +11,11 @@ import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.KeyTraffic;
+import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.peer.Peer;
 import dev.sm.internal.peer.Reply;
 import dev.sm.internal.peer.Request;
+import dev.sm.shard.Shard;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,12 @@ final class Call {
 
 	private static final ThrottledLogger logger = new ThrottledLogger(LoggerFactory.getLogger(Calls.class),
 			Duration.ofSeconds(10));
+
+	/**
+	 * How long a call waits for an owner before its caller counts as blocked. A handoff
+	 * is usually much faster.
+	 */
+	static final Duration BLOCKED_AFTER = Duration.ofSeconds(2);
 
 	private final KeyedMethod method;
 
@@ -48,6 +56,11 @@ final class Call {
 
 	private final long startedAt = System.nanoTime();
 
+	/** The shard and the key whose code has made this call, if there is one. */
+	private final @Nullable Shard callerShard = CurrentShard.get();
+
+	private final CurrentShard.@Nullable Key callerKey = CurrentShard.key();
+
 	/** When the last attempt was sent, plus the time for which it queued at the owner. */
 	private long begunAt;
 
@@ -55,6 +68,8 @@ final class Call {
 	private @Nullable Long returnedAt;
 
 	private Stage stage = Stage.WAITING;
+
+	private boolean blocksCaller;
 
 	/**
 	 * Whether an attempt has ended with an unknown outcome, so the method may have run.
@@ -172,6 +187,15 @@ final class Call {
 		this.noAnswerReason = reply.reason();
 		if (this.stage == Stage.SENT) {
 			this.stage = Stage.WAITING;
+		}
+	}
+
+	/** Records that the call has found no owner that takes calls. */
+	synchronized void foundNoOwner(long nowNanos) {
+		if (!this.blocksCaller && this.callerShard != null && this.callerKey != null
+				&& nowNanos - this.startedAt >= BLOCKED_AFTER.toNanos()) {
+			this.blocksCaller = true;
+			ManagedShard.of(this.callerShard).blockedCallers().add(this.callerKey.text(), this.result);
 		}
 	}
 

@@ -209,6 +209,9 @@ final class CallClient {
 			if (end != null) {
 				return end;
 			}
+			if (reply.outcome() == Outcome.NOT_HERE) {
+				call.foundNoOwner(System.nanoTime());
+			}
 			if (owner != null && reply.outcome() == Outcome.NOT_HERE) {
 				this.owners.checkWorthRepeating(call.method().service(), call.shardId());
 			}

@@ -133,6 +133,10 @@ final class LiveObjects {
 		}
 	}
 
+	void awaitLateCloses(Duration timeout) {
+		this.closes.awaitLateDrops(timeout);
+	}
+
 	void reportUnclosed() {
 		this.closes.reportWaitingDrops();
 	}
@@ -494,7 +498,8 @@ final class LiveObjects {
 		Slot(Ownership ownership, StateKey id, Duration idleTimeout) {
 			this.ownership = ownership;
 			this.id = id;
-			this.closeTask = new CloseTasks.Task(id.state(), this::lockAndClose);
+			this.closeTask = new CloseTasks.Task(id.state(), this::lockAndClose,
+					() -> ownership.shard.blockedCallers().contains(id.key()));
 			this.idleTimeout = idleTimeout;
 		}
 

@@ -18,7 +18,9 @@ import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.ShardKey;
 import dev.sm.call.UnknownShardException;
 import dev.sm.internal.call.FutureServer.Completion;
+import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.KeyTraffic;
+import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.internal.peer.Peer;
 import dev.sm.internal.peer.Reply;
@@ -138,6 +140,20 @@ class CallClientTests {
 		this.owner.answers(Outcome.NOT_HERE).answersAfter(() -> moveShardTo(null), Outcome.NOT_HERE);
 		this.directory.whenWithoutOwner = () -> moveShardTo(this.nextOwner.pays());
 		assertPaid(call("charge"));
+	}
+
+	@Test
+	void callerCountsAsBlockedWhileItsCallIsTurnedAwayForLong() {
+		LosableShard caller = new LosableShard("0", 1);
+		List<Boolean> blocked = new ArrayList<>();
+		this.owner.answersAfter(() -> {
+			blocked.add(caller.blockedCallers().contains("room"));
+			long begin = System.nanoTime();
+			await().until(() -> System.nanoTime() - begin >= Call.BLOCKED_AFTER.toNanos());
+		}, Outcome.NOT_HERE).answersAfter(() -> blocked.add(caller.blockedCallers().contains("room")), Outcome.REFUSED);
+		CurrentShard.runCall(caller, "room", () -> call("charge"));
+		assertThat(blocked).containsExactly(false, true);
+		assertThat(caller.blockedCallers().contains("room")).isFalse();
 	}
 
 	@Test
