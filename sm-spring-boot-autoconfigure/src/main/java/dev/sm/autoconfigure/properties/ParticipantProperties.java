@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 
 import dev.sm.coordination.Keys;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
+import dev.sm.internal.start.HostAndPort;
 import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,7 @@ public record ParticipantProperties(@DefaultValue("true") boolean enabled, @Null
 	private static final int MAX_ID_BYTES = 200;
 
 	private static final Pattern HOST = Pattern
-		.compile("([\\p{Alnum}.\\-]+|\\[[\\p{XDigit}:]+])(:\\d{1,5})?|[\\p{XDigit}]*(?::[\\p{XDigit}]*){2,7}");
+		.compile("([\\w.\\-]+|\\[[\\p{XDigit}:]+])(:\\d{1,5})?|[\\p{XDigit}]*(?::[\\p{XDigit}]*){2,7}");
 
 	public ParticipantProperties {
 		if (StringUtils.hasLength(id)) {
@@ -92,8 +93,8 @@ public record ParticipantProperties(@DefaultValue("true") boolean enabled, @Null
 	private static boolean isUri(String address) {
 		try {
 			URI uri = new URI(address);
-			return uri.getHost() != null && uri.getRawUserInfo() == null
-					&& (uri.getPort() == -1 || isPort(uri.getPort()));
+			HostAndPort server = HostAndPort.of(uri);
+			return server != null && !HostAndPort.hasUserInfo(uri) && (server.port() == -1 || isPort(server.port()));
 		}
 		catch (URISyntaxException ex) {
 			return false;

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
+import dev.sm.internal.start.HostAndPort;
 import dev.sm.storage.InvalidNodeException;
 import dev.sm.storage.NodeConfig;
 import io.lettuce.core.RedisURI;
@@ -19,8 +20,9 @@ import org.springframework.util.StringUtils;
 
 /**
  * The URL of a Redis node. Lettuce's {@link RedisURI} reads it, but is lenient: it takes
- * {@code my_host:7000} for a host on the default port, and skips unknown parameters. Such
- * URLs are refused here. Neither errors nor {@link #toString()} contain secrets.
+ * {@code my_host:7000} for a host on the default port, and skips unknown parameters. So
+ * the address is read here, and unknown parameters are refused. Neither errors nor
+ * {@link #toString()} contain secrets.
  *
  * @param addresses the server, or its sentinels
  * @param primary the name by which sentinels know the server, or {@code null} without
@@ -44,8 +46,7 @@ record RedisUrl(List<Address> addresses, @Nullable String primary, int database,
 	static RedisUrl of(NodeConfig config) {
 		URI uri = toUri(config);
 		RedisURI parsed = parse(config, uri);
-		List<Address> addresses = hasSentinels(config) ? sentinels(config, uri, parsed)
-				: List.of(server(config, uri, parsed));
+		List<Address> addresses = hasSentinels(config) ? sentinels(config, uri, parsed) : List.of(server(config, uri));
 
 		// RedisURI's credentials would log in as someone else. It drops a user whose
 		// password is configured separately, and splits at an encoded colon.
@@ -100,18 +101,19 @@ record RedisUrl(List<Address> addresses, @Nullable String primary, int database,
 		}
 	}
 
-	private static Address server(NodeConfig config, URI uri, RedisURI parsed) {
-		if (uri.getHost() == null) {
+	private static Address server(NodeConfig config, URI uri) {
+		HostAndPort server = HostAndPort.of(uri);
+		if (server == null) {
 			throw invalid(config, BAD_HOST);
 		}
-		if (uri.getPort() == 0) {
+		if (server.port() == 0 || server.port() > 65_535) {
 			throw invalid(config, BAD_PORT);
 		}
 		if (uri.getQuery() != null || uri.getFragment() != null) {
 			throw invalid(config, "parameters are not supported");
 		}
-		String withoutBrackets = StringUtils.deleteAny(parsed.getHost(), "[]");
-		return new Address(withoutBrackets, parsed.getPort());
+		String withoutBrackets = StringUtils.deleteAny(server.host(), "[]");
+		return new Address(withoutBrackets, (server.port() > 0) ? server.port() : RedisURI.DEFAULT_REDIS_PORT);
 	}
 
 	private static List<Address> sentinels(NodeConfig config, URI uri, RedisURI parsed) {
@@ -135,7 +137,7 @@ record RedisUrl(List<Address> addresses, @Nullable String primary, int database,
 
 	private static boolean isHost(String text) {
 		try {
-			return new URI("redis", text, null, null).getHost() != null;
+			return text.matches("[\\w.-]*_[\\w.-]*") || new URI("redis", text, null, null).getHost() != null;
 		}
 		catch (URISyntaxException ex) {
 			return false;

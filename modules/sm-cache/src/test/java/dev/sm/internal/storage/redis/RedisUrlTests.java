@@ -67,7 +67,7 @@ class RedisUrlTests {
 	@ValueSource(strings = { "redis:", "redis://", "redis:///3", "http://:hidden@cache", "redis://:hidden@cache/x",
 			"redis://:hidden@cache?timeout=1s", "redis://:hid#den@cache", "redis://:hid den@cache",
 			"redis://:hidden%2@cache", "redis://:hidden%zz@cache", "redis://u:hidden@a_b@cache",
-			"redis://:hidden@cache:99999999999", "redis://:hidden@cache:70000", "redis://:hidden@my_cache:7000",
+			"redis://:hidden@cache:99999999999", "redis://:hidden@cache:70000", "redis://:hidden@my_cache:70000",
 			"redis://:hidden@cache:0", "redis://:hidden@one,two", "redis://me:1/hidden@cache",
 			"redis://:hidden@cache/-1", "redis://:hidden@cache#main", "" })
 	void badUrlIsRefusedWithoutShowingIt(String url) {
@@ -85,6 +85,15 @@ class RedisUrlTests {
 
 	private static RedisUrl url(String url) {
 		return RedisUrl.of(new NodeConfig("n1", url, null, null, Duration.ofSeconds(1), null));
+	}
+
+	@Test
+	void hostMayContainUnderscores() {
+		assertThat(url("redis://:secret@shop_redis:7000/2")).isEqualTo(
+				new RedisUrl(List.of(new Address("shop_redis", 7000)), null, 2, null, "secret", "secret", false));
+		assertThat(url("redis://shop_redis").addresses()).containsExactly(new Address("shop_redis", 6379));
+		assertThat(url("redis-sentinel://shop_one:26379,shop_two:26380#main").addresses())
+			.containsExactly(new Address("shop_one", 26379), new Address("shop_two", 26380));
 	}
 
 }

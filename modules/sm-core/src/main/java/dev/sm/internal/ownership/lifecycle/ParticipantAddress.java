@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
+import dev.sm.internal.start.HostAndPort;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,7 +70,8 @@ public final class ParticipantAddress {
 	public static List<String> hosts(@Nullable String configured, Environment environment) {
 		URI address = StringUtils.hasText(configured) ? of(configured, environment, 1) : null;
 		return Optional.ofNullable(address)
-			.map(URI::getHost)
+			.map(HostAndPort::of)
+			.map(HostAndPort::host)
 			.or(() -> serverHost(environment))
 			.map(List::of)
 			.orElseGet(ParticipantAddress::ownHosts);

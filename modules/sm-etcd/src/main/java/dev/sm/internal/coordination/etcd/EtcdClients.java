@@ -1,14 +1,18 @@
 package dev.sm.internal.coordination.etcd;
 
+import java.net.URI;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 
 import javax.net.ssl.SSLContext;
 
 import com.google.common.util.concurrent.MoreExecutors;
+import dev.sm.internal.start.HostAndPort;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
+import io.etcd.jetcd.resolver.IPNameResolver;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
@@ -37,7 +41,7 @@ final class EtcdClients {
 	 */
 	static Client open(EtcdCoordinationStore.Settings settings, boolean anonymous) {
 		ClientBuilder builder = Client.builder()
-			.endpoints(settings.endpoints())
+			.target(target(settings.endpoints()))
 			.maxInboundMessageSize(MAX_MESSAGE_BYTES)
 			.connectTimeout(settings.requestTimeout())
 			.keepaliveTime(KEEP_ALIVE)
@@ -56,6 +60,18 @@ final class EtcdClients {
 		// loads most classes, which would otherwise delay the first request
 		client.getKVClient();
 		return client;
+	}
+
+	/**
+	 * Returns the endpoints as a gRPC target. jetcd would build the same one from their
+	 * URIs, but refuses hosts with underscores.
+	 */
+	private static String target(List<URI> endpoints) {
+		return endpoints.stream()
+			.map(HostAndPort::of)
+			.map(String::valueOf)
+			.distinct()
+			.collect(Collectors.joining(",", IPNameResolver.SCHEME + ":///", ""));
 	}
 
 	private static SslContext sslContext(@Nullable SSLContext configured) {

@@ -24,6 +24,7 @@ import dev.sm.coordination.Transaction;
 import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchListener;
 import dev.sm.internal.coordination.StoreSession;
+import dev.sm.internal.start.HostAndPort;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.options.GetOption;
@@ -210,11 +211,13 @@ public final class EtcdCoordinationStore implements CoordinationStore {
 
 		private static void check(URI endpoint) {
 			boolean http = "http".equals(endpoint.getScheme()) || "https".equals(endpoint.getScheme());
-			if (endpoint.getUserInfo() != null) {
-				throw new IllegalArgumentException("endpoint of etcd at host '" + endpoint.getHost()
-						+ "' must not contain a user: set 'username' and 'password'");
+			HostAndPort member = HostAndPort.of(endpoint);
+			if (HostAndPort.hasUserInfo(endpoint)) {
+				throw new IllegalArgumentException(
+						"endpoint of etcd at host '" + ((member != null) ? member.host() : "")
+								+ "' must not contain a user: set 'username' and 'password'");
 			}
-			if (!http || endpoint.getHost() == null || endpoint.getPort() < 0) {
+			if (!http || member == null || member.port() < 0) {
 				throw new IllegalArgumentException(
 						"endpoint '" + endpoint + "' of etcd must be a URL with scheme http or https, host and port");
 			}
