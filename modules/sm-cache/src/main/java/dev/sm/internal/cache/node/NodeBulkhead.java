@@ -21,6 +21,8 @@ public final class NodeBulkhead {
 
 	private final int maxInFlight;
 
+	private final LongSupplier clock;
+
 	/** Whether {@link NodeProbes} has a probe loop running for the node. */
 	private boolean probing;
 
@@ -42,6 +44,7 @@ public final class NodeBulkhead {
 		this.circuit = new CircuitBreaker(settings);
 		this.timeout = timeout;
 		this.maxInFlight = settings.maxInFlight();
+		this.clock = clock;
 		this.respondedAt = clock.getAsLong();
 	}
 
@@ -92,6 +95,15 @@ public final class NodeBulkhead {
 				this.failing = this.circuit.failures() > 0;
 			}
 		}
+	}
+
+	/**
+	 * Records that this node has answered for a key that is moving away. The operation is
+	 * attributed to this node, so a failure of the key's new node would otherwise open
+	 * this circuit breaker, and stop the keys that stay.
+	 */
+	public void onResponseAsOldNode() {
+		onSuccess(this.clock.getAsLong());
 	}
 
 	/**

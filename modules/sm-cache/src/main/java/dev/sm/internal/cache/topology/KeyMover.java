@@ -59,16 +59,17 @@ public final class KeyMover {
 	 */
 	public CompletableFuture<Result> move(long migrationId, PoolNode source, PoolNode target, List<byte[]> keys) {
 		Guard guard = new Guard(this.pool, migrationId);
-		return source.send(new Peek(guard, keys), null)
-			.thenCompose((peeked) -> move(guard, source, target, keys, peeked))
-			.exceptionallyCompose((failure) -> {
-				Throwable cause = Futures.unwrap(failure);
-				if (!(cause instanceof NodeCommandException)) {
-					return CompletableFuture.failedFuture(cause);
-				}
-				return (keys.size() > 1) ? moveOneByOne(migrationId, source, target, keys, 0, Result.NOTHING)
-						: CompletableFuture.completedFuture(Result.refused(cause));
-			});
+		return source.send(new Peek(guard, keys), null).thenCompose((peeked) -> {
+			source.bulkhead().onResponseAsOldNode();
+			return move(guard, source, target, keys, peeked);
+		}).exceptionallyCompose((failure) -> {
+			Throwable cause = Futures.unwrap(failure);
+			if (!(cause instanceof NodeCommandException)) {
+				return CompletableFuture.failedFuture(cause);
+			}
+			return (keys.size() > 1) ? moveOneByOne(migrationId, source, target, keys, 0, Result.NOTHING)
+					: CompletableFuture.completedFuture(Result.refused(cause));
+		});
 	}
 
 	/**

@@ -144,6 +144,7 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 	private CompletableFuture<R> onSourceResponse(Topology topology, PoolNode source, PoolNode target,
 			StepResult response) {
 		if (response.kind() == StepResult.Kind.REDIRECT) {
+			source.bulkhead().onResponseAsOldNode();
 			return isOverdue() ? CompletableFuture.failedFuture(timedOut(null))
 					: executeOn(topology, target, response.token());
 		}

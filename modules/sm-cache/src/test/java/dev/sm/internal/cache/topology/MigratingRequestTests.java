@@ -6,10 +6,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
+import dev.sm.cache.PoolDescription.NodeState;
 import dev.sm.internal.cache.ManualNode;
 import dev.sm.internal.cache.ManualPool;
+import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.SimulatedTime;
 import dev.sm.internal.cache.migration.Phase;
+import dev.sm.internal.cache.node.NodeBulkhead;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.storage.Utf8;
@@ -84,6 +88,23 @@ class MigratingRequestTests {
 		assertThat(send(INCREMENT)).isCompletedWithValue(11L);
 		assertThat(this.oldNode.get(KEY)).isEqualTo("11");
 		assertThat(this.hooks.usedOnOldNode).containsExactly(KEY);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void newNodeThatIsDownDoesNotOpenTheCircuitBreakerOfTheOldNode(boolean rawCommand) {
+		letKeysMove();
+		this.pool.moveHalfway(MIGRATION, KEY);
+		Pool instance = this.pool.open(new TopologyHistory(withCircuitBreakers(), false), this.hooks);
+		for (int i = 0; i < PoolSettingsBuilder.HEALTH.failures(); i++) {
+			this.newNode.failNext(rawCommand ? MigrationCommand.Promote.class : MigrationCommand.Step.class,
+					new NodeUnavailableException("down", null));
+			NodeCommand<?> command = rawCommand ? RAW_COMMAND : INCREMENT;
+			assertThat(instance.dispatcher()
+				.async(instance.requests().request(Operation.INCREMENT, Utf8.bytes(KEY), (key) -> command)))
+				.isCompletedExceptionally();
+		}
+		assertThat(instance.describe().nodes()).allMatch((node) -> node.state() == NodeState.SERVING);
 	}
 
 	@Test
@@ -264,6 +285,18 @@ class MigratingRequestTests {
 
 	private static void assertFailed(CompletableFuture<?> request, Class<? extends Throwable> rootCause) {
 		assertThatException().isThrownBy(() -> request.getNow(null)).withRootCauseInstanceOf(rootCause);
+	}
+
+	/** The nodes of a {@link ManualPool} have circuit breakers that never open. */
+	private Topology withCircuitBreakers() {
+		Topology moving = this.pool.topology(MOVING);
+		List<PoolNode> nodes = moving.nodes()
+			.stream()
+			.map((node) -> new PoolNode(node.settings(), node.position(), node.storage(),
+					new NodeBulkhead(PoolSettingsBuilder.HEALTH, TIMEOUT.toNanos(), () -> 0), List.of()))
+			.toList();
+		return new Topology(MIGRATION, moving.continuum(), this.pool.topology(MOVED).continuum(), nodes,
+				MOVING.from().weights(), MOVING.to().weights());
 	}
 
 	private static final class Hooks implements MigrationHooks {
