@@ -5,8 +5,6 @@ import dev.sm.cache.ShardedTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 @Service
 class UserEdits {
@@ -24,17 +22,7 @@ class UserEdits {
 	@Transactional
 	void rename(long id, String name) {
 		this.database.sql("update users set name = ? where id = ?").params(name, id).update();
-		evict("user:" + id);
-	}
-
-	private void evict(String key) {
-		this.cache.delete(key); // a failure rolls the edit back
-		TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-			@Override
-			public void afterCommit() {
-				UserEdits.this.cache.delete(key); // a failure reaches the caller
-			}
-		});
+		this.cache.evict("user:" + id);
 	}
 	// end::edit[]
 

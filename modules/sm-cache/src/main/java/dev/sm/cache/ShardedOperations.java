@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.dao.DataAccessException;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * The operations of a {@link ShardedTemplate}. Each goes to the node, that is the server,
@@ -105,6 +107,32 @@ public interface ShardedOperations {
 	 * @return whether it existed
 	 */
 	boolean delete(String key);
+
+	/**
+	 * Removes a key whose data the current transaction changes. It {@linkplain #delete
+	 * deletes} the key now, and again after the transaction has committed, because
+	 * another caller can load the old data until then. Without a transaction, it deletes
+	 * the key once.
+	 * <p>
+	 * If the first delete fails, this method throws, which usually rolls the transaction
+	 * back. If the second one fails, the transaction stays committed, and the caller of
+	 * the commit gets the exception. Spring then skips later {@code afterCommit}
+	 * callbacks, including the second deletes of other keys.
+	 * @param key the key
+	 */
+	default void evict(String key) {
+		delete(key);
+		if (TransactionSynchronizationManager.isSynchronizationActive()) {
+			TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+
+				@Override
+				public void afterCommit() {
+					delete(key);
+				}
+
+			});
+		}
+	}
 
 	/**
 	 * Removes keys as {@link #delete} does, on all nodes in parallel.
