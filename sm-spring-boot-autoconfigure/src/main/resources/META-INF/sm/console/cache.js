@@ -87,11 +87,12 @@ function moving(one, migration) {
   const { moved, remaining, rate } = migration;
   const done = remaining === 0;
   const passive = migration.mode === 'passive';
-  const next = done ? [h('b', {}, 'All keys have moved.'), ' Finish makes the new shares final.']
+  const next = migration.problem ? [h('b', {}, 'The migration has a problem: '), migration.problem]
+    : done ? [h('b', {}, 'All keys have moved.'), ' Finish makes the new shares final.']
     : remaining === null ? passive ? [h('b', {}, `${count(moved)} keys moved.`), ' Values move when they are read or written. Finish when the old ones have expired.'] : [h('b', {}, `${count(moved)} keys moved.`), ' The keys are being counted.']
       : [h('b', {}, `${count(moved)} of ${count(moved + remaining)} keys moved.`), rate > 0 ? ` ${amount(rate)} a second, ${duration(1000 * remaining / rate)} left.` : ''];
   return h('div', { class: 'migration' }, h('div', { class: 'head' }, h('h2', {}, title(moves)), migration.startedAt ? h('span', { class: 'soft push' }, `since ${duration(now() - migration.startedAt)}`) : null),
-    flow(moves, !done),
+    flow(moves, !done && !migration.problem),
     remaining === null ? null : h('div', { class: 'done', role: 'progressbar', 'aria-valuenow': Math.round(100 * progress(migration)), 'aria-label': 'Keys moved' }, h('i', { css: { width: `${100 * progress(migration)}%` } })),
     h('div', { class: 'row' }, h('p', { class: 'soft' }, next),
       permissions.operator ? [h('button', { 'data-back': one.name }, 'Take back'), h('button', { class: 'main', 'data-finish': one.name, disabled: !done && !passive, title: done || passive ? null : 'When all keys have moved' }, 'Finish')] : null));

@@ -35,7 +35,7 @@ function verdict() {
   if (model.cutSince) {
     return cutOff();
   }
-  const issues = [...controllers(), ...nodes()];
+  const issues = [...controllers(), ...nodes(), ...migrations()];
   if (!model.session.valid) {
     return storeAway(issues);
   }
@@ -133,6 +133,12 @@ function nodes() {
       soft: `${entry ? `Since ${duration(now() - entry.at)}. ` : ''}It is used again as soon as it answers.`,
     };
   });
+}
+
+function migrations() {
+  return model.migrations.filter((migration) => migration.problem).map(({ pool, problem }) => ({
+    level: '', what: [h('b', {}, `The migration of pool ${pool}`), ' has a problem:'], code: problem, part: 'cache',
+  }));
 }
 
 function unreadable() {

@@ -273,7 +273,7 @@ class ConsolePageTests {
 			await().until(() -> browser.text("#timeline").contains("<img"));
 			assertThat(browser.text(".issue")).contains(MARKUP);
 			assertThat(browser.text("#lanes")).contains(MARKUP);
-			assertThat(browser.text(".migration")).contains("<img");
+			assertThat(browser.text(".migration")).contains("The migration has a problem: " + MARKUP);
 			browser.find("#find").sendKeys(MARKUP);
 			await().until(() -> browser.text("#answer").contains("<img"));
 			browser.find("#find").sendKeys(Keys.ESCAPE);

@@ -65,7 +65,8 @@ final class Views {
 						new NodeInfo(text + "2", 100, 0.5, false, NodeState.CIRCUIT_OPEN)),
 				0.5);
 		MigrationStatus migration = new MigrationStatus(MigrationPhase.RUN, MigrationMode.ACTIVE, Map.of(text, 100),
-				Map.of(text, 100, text + "2", 100), 1L, 2L, 0.5, java.time.Instant.ofEpochMilli(1_700_000_000_000L));
+				Map.of(text, 100, text + "2", 100), 1L, 2L, 0.5, java.time.Instant.ofEpochMilli(1_700_000_000_000L),
+				text);
 		return view(Map.of(text, new ServiceDescription(text, turn, text, participants, shards)), Map.of(text, pool),
 				Map.of(text, migration), List.of(new TimelineEntry(1, TimelineEntry.Kind.NOT_SERVED, 1, 0,
 						TimelineEntry.Level.WARN, text, text, text, text, text, 1, 2, 0)));

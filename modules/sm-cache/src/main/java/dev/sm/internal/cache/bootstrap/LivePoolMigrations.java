@@ -272,15 +272,17 @@ final class LivePoolMigrations implements PoolMigrations {
 		Phase phase = known.phase();
 		Map<String, Integer> to = this.planner.forAllNodes(pool, phase.to().weights());
 		if (phase.step() == MigrationPhase.STABLE) {
-			return new MigrationStatus(MigrationPhase.STABLE, null, to, to, 0, 0L, 0, null);
+			return new MigrationStatus(MigrationPhase.STABLE, null, to, to, 0, 0L, 0, null, participant.problem());
 		}
 		Progress progress = (known.progress().migrationId() == phase.migrationId()) ? known.progress()
 				: Progress.none(phase.migrationId());
 		Map<String, Integer> from = this.planner.forAllNodes(pool, phase.from().weights());
+		String problem = participant.problem();
 		Long remaining = (phase.mode() == MigrationMode.PASSIVE) ? null : progress.remaining();
 		return new MigrationStatus(phase.step(), phase.mode(), from, to, progress.moved(), remaining,
 				this.planner.share(pool, phase.from(), phase.to()),
-				(phase.startedAt() > 0) ? Instant.ofEpochMilli(phase.startedAt()) : null);
+				(phase.startedAt() > 0) ? Instant.ofEpochMilli(phase.startedAt()) : null,
+				(problem != null) ? problem : progress.problem());
 	}
 
 	private Progress progress(String pool) {

@@ -150,8 +150,8 @@ final class PoolFactory {
 		// instance. So a migration waits for every confirmation, without a timeout.
 		boolean memory = settings.nodes().stream().anyMatch((node) -> "memory".equals(node.scheme()));
 		ConfiguredNodes configured = new ConfiguredNodes(settings, nodes);
-		MigrationContext context = new MigrationContext(settings.name(), names, this.runtime.connections(names),
-				this.coordination.store(),
+		MigrationContext context = new MigrationContext(settings.name(), this.coordination.participantId(), names,
+				this.runtime.connections(names), this.coordination.store(),
 				new TopologyHistory(topology(configured.state(), start.phase().view()),
 						settings.migrationFence() == MigrationFence.SCRIPT),
 				(view) -> topology(configured.state(), view), configured,

@@ -1,5 +1,6 @@
 package dev.sm.internal.cache.migration;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.topology.KeyMover;
 import dev.sm.internal.cache.topology.Topology;
+import dev.sm.internal.concurrent.ExponentialBackoff;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.KeyMove;
 import dev.sm.storage.ReservedKeys;
@@ -40,6 +42,14 @@ final class CopyJob {
 	 */
 	private static final long RETRY_STEP_NANOS = 10_000;
 
+	/**
+	 * The backoff between passes in which a node has rejected keys. Such a cause rarely
+	 * goes away by itself.
+	 */
+	private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(1);
+
+	private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
+
 	private final long migrationId;
 
 	private final Topology topology;
@@ -58,8 +68,15 @@ final class CopyJob {
 	/** How many keys to move the current pass has found. */
 	private long foundInPass;
 
-	/** Why a node has rejected a key in the current pass, or {@code null}. */
+	/**
+	 * Why a node has rejected a key. It is kept until a whole pass has had no rejection.
+	 */
 	private @Nullable String problem;
+
+	private boolean rejectedInPass;
+
+	/** How many passes in a row have had a rejection. */
+	private int rejectedPasses;
 
 	private volatile boolean stopped;
 
@@ -94,8 +111,12 @@ final class CopyJob {
 			return CompletableFuture.failedFuture(new IllegalStateException("stopped"));
 		}
 		this.foundInPass = 0;
-		this.problem = null;
+		this.rejectedInPass = false;
 		return Futures.each(this.topology.owners(), this::copy).thenCompose((done) -> {
+			if (!this.rejectedInPass) {
+				this.problem = null;
+				this.rejectedPasses = 0;
+			}
 			this.estimatedTotal = this.moved + ((this.problem != null) ? Math.max(this.foundInPass, 1) : 0);
 			boolean emptyPass = this.foundInPass == 0 && this.problem == null;
 			int emptyPasses = emptyPass ? emptyPassesBefore + 1 : 0;
@@ -105,6 +126,10 @@ final class CopyJob {
 				return CompletableFuture.completedFuture(null);
 			}
 			long pauseNanos = emptyPass ? 0 : 1_000_000L;
+			if (this.rejectedInPass) {
+				pauseNanos = ExponentialBackoff.delay(INITIAL_BACKOFF.toNanos(), MAX_BACKOFF.toNanos(),
+						this.rejectedPasses++);
+			}
 			return this.support.later().pause(pauseNanos).thenCompose((paused) -> runPass(emptyPasses));
 		});
 	}
@@ -196,19 +221,25 @@ final class CopyJob {
 			return this.support.mover()
 				.move(this.migrationId, source, target, batch)
 				.thenCompose((result) -> this.support.onLoop(() -> {
-					onBatchDone(result, started);
+					onBatchDone(source, target, result, started);
 					changed.addAll(result.changed());
 					return moveInBatches(source, target, keys, changed);
 				}));
 		});
 	}
 
-	private void onBatchDone(KeyMover.Result result, long started) {
+	private void onBatchDone(PoolNode source, PoolNode target, KeyMover.Result result, long started) {
 		long now = this.support.clock().getAsLong();
 		this.rateLimiter.onBatchDone(now - started, now);
 		this.moved += result.moved();
 		if (result.reason() != null) {
-			this.problem = result.reason();
+			// Each new text is logged, so it changes at most once in a pass, and only for
+			// another reason.
+			if (this.problem == null || (!this.rejectedInPass && !this.problem.endsWith(result.reason()))) {
+				this.problem = "keys cannot move from node '" + source.id() + "' to node '" + target.id() + "': "
+						+ result.reason();
+			}
+			this.rejectedInPass = true;
 		}
 		report(false);
 	}

@@ -4,11 +4,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 import dev.sm.internal.cache.InvalidPoolException;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettings.OnChange;
+import dev.sm.internal.start.RelaxedNames;
 
 /**
  * The weights that a pool uses after a start or a refresh. The first start stores the
@@ -59,12 +61,27 @@ public record InitialWeights(Map<String, Integer> weights, List<String> warnings
 		Map<String, Integer> configured = configured(settings);
 		stored.forEach((node, weight) -> {
 			if (weight > 0 && !configured.containsKey(node)) {
-				throw new InvalidPoolException(pool,
-						"node '" + node + "' has a stored weight of " + weight
-								+ ", so it holds keys and must be configured. Configured nodes: "
-								+ new TreeMap<>(configured).keySet());
+				throw new InvalidPoolException(pool, "node '" + node + "' has a stored weight of " + weight
+						+ ", so it holds keys and must be configured until a migration has removed it. Configured nodes: "
+						+ new TreeMap<>(configured).keySet(), stepsToReplace(pool, node, configured.keySet()));
 			}
 		});
+	}
+
+	private static String stepsToReplace(String pool, String node, Set<String> configured) {
+		String key = "sm.cache.pools." + pool;
+		String startEmpty = "stop all instances, and set '" + key + ".key-prefix' to a new value.";
+		String spelling = RelaxedNames.spellingAmong(configured, node);
+		if (!spelling.equals(node)) {
+			// Spring Boot binds both spellings as one node, so it cannot be added.
+			return "'" + node + "' is another spelling of the node '" + spelling
+					+ "'. If you have renamed the node, restore its name. Otherwise start with an empty cache: "
+					+ startEmpty;
+		}
+		return "Set '" + key + ".nodes." + node
+				+ ".url' again. If its server is gone or never existed, use an empty server, or an unused database"
+				+ " such as redis://HOST:6379/1. Then run a migration whose 'nodes' omit '" + node
+				+ "', and remove it from the configuration. To start with an empty cache instead, " + startEmpty;
 	}
 
 	private static List<String> warnings(String pool, Map<String, Integer> stored, Map<String, Integer> configured) {

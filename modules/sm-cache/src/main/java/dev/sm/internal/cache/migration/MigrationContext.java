@@ -13,6 +13,7 @@ import dev.sm.internal.cache.topology.TopologyHistory;
 /**
  * What a {@link MigrationParticipant} needs to know about its pool.
  *
+ * @param instance the participant id of this instance
  * @param names the keys of the pool's documents
  * @param connections the name of this instance's connections
  * @param topology creates the topology of a view
@@ -22,8 +23,8 @@ import dev.sm.internal.cache.topology.TopologyHistory;
  * in nanoseconds
  * @param addressCheck fails while instances disagree about the address of a node
  */
-public record MigrationContext(String pool, PoolNames names, String connections, CoordinationStore store,
-		TopologyHistory topologies, Function<Phase.View, Topology> topology, ConfiguredNodes nodes,
-		long confirmationTimeout, long rejoinTime, Supplier<CompletableFuture<?>> addressCheck) {
+public record MigrationContext(String pool, String instance, PoolNames names, String connections,
+		CoordinationStore store, TopologyHistory topologies, Function<Phase.View, Topology> topology,
+		ConfiguredNodes nodes, long confirmationTimeout, long rejoinTime, Supplier<CompletableFuture<?>> addressCheck) {
 
 }

@@ -43,6 +43,8 @@ final class MigrationExecutor {
 
 	private final MigrationStateMachine machine;
 
+	private final Runnable onFailureChanged;
+
 	/**
 	 * A message for each node whose record does not match the pool, by node id. Health
 	 * checks read it from other threads.
@@ -63,10 +65,15 @@ final class MigrationExecutor {
 
 	private boolean stopped;
 
-	/** The last warning, so that a job that keeps failing is logged only once. */
-	private String lastFailure = "";
+	/** The last warning, so that a problem that lasts is logged only once. */
+	private String lastWarning = "";
 
-	MigrationExecutor(MigrationContext context, MigrationSupport support, NodeRecords records) {
+	/** The failure that holds up the current phase, or {@code null}. */
+	private @Nullable Failure failure;
+
+	MigrationExecutor(MigrationContext context, MigrationSupport support, NodeRecords records,
+			Runnable onFailureChanged) {
+		this.onFailureChanged = onFailureChanged;
 		this.records = records;
 		this.context = context;
 		this.support = support;
@@ -82,6 +89,10 @@ final class MigrationExecutor {
 		if (event instanceof ControllerEvent.Seen seen && !Objects.equals(seen.phase(), this.phase)) {
 			this.phase = seen.phase();
 			this.mismatches.clear();
+			setFailure(null);
+		}
+		else if (event instanceof ControllerEvent.Ended) {
+			setFailure(null);
 		}
 		long now = this.support.clock().getAsLong();
 		this.machine.on(event, now).forEach(this::perform);
@@ -133,16 +144,47 @@ final class MigrationExecutor {
 
 	private void onJobEnded(ControllerAction.Job job, @Nullable Throwable failure) {
 		if (failure == null) {
+			clearFailureOf(job.kind());
 			on(new ControllerEvent.Done(job));
 			return;
 		}
-		String text = "Migration " + job.phase().migrationId() + " of pool '" + this.context.pool()
-				+ "' cannot continue at " + job.phase().step() + ": " + Futures.unwrap(failure).getMessage();
-		if (!text.equals(this.lastFailure) && !this.stopped) {
-			this.lastFailure = text;
-			logger.warn("{}; trying again", text);
+		if (this.machine.isRunning(job) && !this.stopped) {
+			String reason = String.valueOf(Futures.unwrap(failure).getMessage());
+			warn(job.phase(), reason);
+			setFailure(new Failure(job.kind(), reason));
 		}
 		on(new ControllerEvent.Failed(job));
+	}
+
+	private void warn(Phase phase, String reason) {
+		String text = "Migration " + phase.migrationId() + " of pool '" + this.context.pool() + "' cannot continue at "
+				+ phase.step() + ": " + reason;
+		if (!text.equals(this.lastWarning)) {
+			this.lastWarning = text;
+			logger.warn("{}; trying again", text);
+		}
+	}
+
+	/** Returns why the controller's current job keeps failing, or {@code null}. */
+	@Nullable String failure() {
+		return (this.failure != null) ? this.failure.reason() : null;
+	}
+
+	/**
+	 * The success of another kind of job proves nothing: records are written between two
+	 * attempts to copy.
+	 */
+	private void clearFailureOf(ControllerAction.Kind kind) {
+		if (this.failure != null && this.failure.kind() == kind) {
+			setFailure(null);
+		}
+	}
+
+	private void setFailure(@Nullable Failure failure) {
+		if (!Objects.equals(failure, this.failure)) {
+			this.failure = failure;
+			this.onFailureChanged.run();
+		}
 	}
 
 	private void logNewPhase(Transaction transaction) {
@@ -201,7 +243,7 @@ final class MigrationExecutor {
 				reportAgain(migrationId);
 				yield this.records.raise(nodes, phase);
 			}
-			case COPY -> copy(topology);
+			case COPY -> copy(topology, phase);
 			case CLOSE -> this.records.raise(topology.owners(), phase);
 			case FINISH -> this.records.raise(nodes, phase.finished());
 			case CANCEL -> this.records.raise(nodes, phase.cancelled());
@@ -222,8 +264,8 @@ final class MigrationExecutor {
 				: Futures.each(nodes, (node) -> node.send(close, null));
 	}
 
-	private CompletableFuture<?> copy(Topology topology) {
-		CopyJob job = new CopyJob(topology, this.support, this::report);
+	private CompletableFuture<?> copy(Topology topology, Phase phase) {
+		CopyJob job = new CopyJob(topology, this.support, (progress) -> onProgress(phase, progress));
 		this.copyJob = job;
 		return job.run();
 	}
@@ -262,10 +304,27 @@ final class MigrationExecutor {
 		}
 	}
 
-	/** Publishes the progress at intervals, but at once when no key is left. */
+	private void onProgress(Phase phase, Progress progress) {
+		String problem = progress.problem();
+		if (problem != null) {
+			warn(phase, problem);
+		}
+		if (problem != null || progress.moved() > 0) {
+			clearFailureOf(ControllerAction.Kind.COPY);
+		}
+		report(progress);
+	}
+
+	/**
+	 * Publishes the progress at intervals, but immediately if no key is left or the
+	 * problem has changed.
+	 */
 	private void report(Progress progress) {
 		long now = this.support.clock().getAsLong();
-		if (!progress.clean() && now - this.reportedAt < PROGRESS_INTERVAL.toNanos() && this.reportedAt != 0) {
+		boolean sameProblem = Objects.equals(progress.problem(),
+				(this.reported != null) ? this.reported.problem() : null);
+		if (!progress.clean() && sameProblem && now - this.reportedAt < PROGRESS_INTERVAL.toNanos()
+				&& this.reportedAt != 0) {
 			return;
 		}
 		this.reportedAt = now;
@@ -287,6 +346,10 @@ final class MigrationExecutor {
 	private void writeProgress(Progress progress) {
 		Futures.send(() -> this.context.store()
 			.commit(Transaction.builder().put(this.context.names().progress(), progress.format()).build()));
+	}
+
+	/** A job's failure, with a text for operators. */
+	private record Failure(ControllerAction.Kind kind, String reason) {
 	}
 
 }

@@ -70,6 +70,8 @@ public final class MigrationParticipant implements MigrationHooks {
 
 	private final MoveQueue moves;
 
+	private final ProblemReports problems;
+
 	/** Where this instance writes its confirmation in the store. */
 	private final String confirmationKey;
 
@@ -86,6 +88,9 @@ public final class MigrationParticipant implements MigrationHooks {
 
 	/** When the next tick is due, or {@code Long.MAX_VALUE} if none is scheduled. */
 	private long wakeUpAt = Long.MAX_VALUE;
+
+	/** Why this instance cannot follow the stored phase, or {@code null} if it can. */
+	private @Nullable String obstacle;
 
 	private boolean refreshing;
 
@@ -109,10 +114,11 @@ public final class MigrationParticipant implements MigrationHooks {
 		this.records = new NodeRecords(context.nodes(),
 				(recorded) -> support.loop().execute(() -> syncPhase(recorded)));
 		this.latest = first;
-		this.controller = new MigrationExecutor(context, support, this.records);
+		this.controller = new MigrationExecutor(context, support, this.records, this::reportProblem);
 		this.moves = new MoveQueue(support);
-		this.confirmationKey = context.names().participants() + "/"
-				+ PoolNames.encode(context.connections().substring(context.names().connections().length()));
+		String name = PoolNames.encode(context.connections().substring(context.names().connections().length()));
+		this.confirmationKey = context.names().participants() + "/" + name;
+		this.problems = new ProblemReports(context, support, this.storeCache, context.names().problems() + "/" + name);
 		this.known = new Known(first, Progress.none(first.migrationId()));
 	}
 
@@ -123,10 +129,12 @@ public final class MigrationParticipant implements MigrationHooks {
 	void began(String session) {
 		dispatch(new FollowerEvent.Began(session));
 		this.controller.on(new ControllerEvent.Began(session));
+		this.problems.setSession(session);
 	}
 
 	void ended() {
 		dispatch(new FollowerEvent.Ended());
+		this.problems.setSession(null);
 		this.controller.on(new ControllerEvent.Ended());
 	}
 
@@ -150,6 +158,19 @@ public final class MigrationParticipant implements MigrationHooks {
 		this.stopped = true;
 		this.storeCache.stop();
 		this.controller.stop();
+		this.problems.setSession(null);
+	}
+
+	/**
+	 * Returns why an instance cannot follow the migration, or why the controller's job
+	 * fails. It is {@code null} if no instance reports a problem.
+	 */
+	public @Nullable String problem() {
+		return this.problems.first();
+	}
+
+	private void reportProblem() {
+		this.problems.update((this.obstacle != null) ? this.obstacle : this.controller.failure());
 	}
 
 	/** Returns the last known state of the migration. */
@@ -183,8 +204,10 @@ public final class MigrationParticipant implements MigrationHooks {
 		if (entry == null || (read != null && read.precedes(this.latest))) {
 			restorePhase();
 		}
-		Phase phase = (read != null && !read.precedes(this.known.phase()) && this.phases.obstacle(read) == null) ? read
-				: null;
+		boolean current = read != null && !read.precedes(this.known.phase());
+		Exception obstacle = (read != null && current) ? this.phases.obstacle(read) : null;
+		this.obstacle = (obstacle != null) ? obstacle.getMessage() : null;
+		Phase phase = (current && obstacle == null) ? read : null;
 		if (entry != null && phase != null) {
 			Entry progress = storeCache.get(this.context.names().progress());
 			Phase before = this.known.phase();
@@ -206,6 +229,7 @@ public final class MigrationParticipant implements MigrationHooks {
 		this.controller.on(new ControllerEvent.Seen(storeCache.revision(), phase,
 				(entry != null) ? entry.revision() : 0, (entry != null) ? entry.value() : "",
 				storeCache.get(this.context.names().controller()), confirmations));
+		reportProblem();
 	}
 
 	private void follow(Phase phase, Entry entry) {

@@ -1,5 +1,8 @@
 package dev.sm.internal.cache.migration;
 
+import java.util.Set;
+import java.util.TreeSet;
+
 import dev.sm.coordination.Entry;
 import dev.sm.internal.cache.InvalidPoolException;
 import org.jspecify.annotations.Nullable;
@@ -49,17 +52,20 @@ final class PhaseReader {
 		}
 		else if (!phase.equals(this.logged)) {
 			this.logged = phase;
-			logger.error("{}. This instance cannot follow the migration, and nodes will reject its connections. "
-					+ "Refresh its configuration, or restart it", obstacle.getMessage());
+			logger.error("This instance cannot follow a migration, and nodes will reject its connections: {}",
+					obstacle.getMessage());
 		}
 		return obstacle;
 	}
 
 	private @Nullable CannotFollowException findObstacle(Phase phase) {
-		String migration = "migration " + phase.migrationId() + " of pool '" + this.context.pool() + "' is ";
-		if (!this.context.nodes().containsAll(phase.nodes())) {
-			return new CannotFollowException(migration + "between the nodes " + phase.nodes() + ", and only "
-					+ this.context.nodes().nodes() + " are configured here", null);
+		String instance = "instance '" + this.context.instance() + "' ";
+		String ofMigration = " of migration " + phase.migrationId() + " of pool '" + this.context.pool() + "'";
+		Set<String> missing = new TreeSet<>(phase.nodes());
+		this.context.nodes().nodes().forEach((node) -> missing.remove(node.id()));
+		if (!missing.isEmpty()) {
+			return new CannotFollowException(instance + "lacks the nodes " + missing + ofMigration
+					+ ". Add them to its configuration, and refresh or restart it", null);
 		}
 		try {
 			// Building the topology is the check: it fails for an unusable continuum.
@@ -69,7 +75,7 @@ final class PhaseReader {
 		}
 		catch (InvalidPoolException ex) {
 			return new CannotFollowException(
-					migration + "to a continuum that this instance cannot use: " + ex.getMessage(), ex);
+					instance + "cannot use the continuum" + ofMigration + ": " + ex.getMessage(), ex);
 		}
 	}
 

@@ -1,7 +1,6 @@
 package dev.sm.internal.cache.node;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 
 import dev.sm.internal.cache.PoolSettings;
@@ -33,11 +32,6 @@ public final class ConfiguredNodes {
 	 */
 	public State state() {
 		return this.state;
-	}
-
-	/** Whether all of these nodes are configured. */
-	public boolean containsAll(Collection<String> ids) {
-		return nodes().stream().map(PoolNode::id).toList().containsAll(ids);
 	}
 
 	public void change(PoolSettings settings, List<PoolNode> added) {

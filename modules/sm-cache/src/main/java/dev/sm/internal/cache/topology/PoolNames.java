@@ -87,6 +87,13 @@ public record PoolNames(String root, String encoded) {
 		return Keys.child(this.root, "participants");
 	}
 
+	/**
+	 * Returns the key prefix under which instances say why a migration cannot advance.
+	 */
+	public String problems() {
+		return Keys.child(this.root, "problems");
+	}
+
 	/** Returns the prefix of the names of all connections of the pool. */
 	public String connections() {
 		return "sm:" + this.encoded + ":";

@@ -83,6 +83,12 @@ final class RedisErrors {
 		if (FULL.matcher(message).find()) {
 			return new NodeFullException(response, error);
 		}
+		if (message.contains("DUMP payload version")) {
+			return new NodeCommandException(
+					"node '" + node + "' cannot read the dump of a value (DUMP payload version or checksum are wrong). "
+							+ "To move types other than strings, use servers of compatible versions",
+					error);
+		}
 		if (CLUSTER_REDIRECT.matcher(message).find()) {
 			return new NodeCommandException("node '" + node + "' is one server of a Redis Cluster, and the key is on"
 					+ " another one (" + message + "): configure servers without cluster mode, or remove the pool and"

@@ -143,10 +143,27 @@ class CopyJobTests {
 		this.newNode.failNext(MigrationCommand.Stage.class, new NodeCommandException("too large", null));
 		CompletableFuture<Void> copied = this.job.run();
 		this.pool.pass(Duration.ZERO);
-		assertThat(this.reports).endsWith(new Progress(MIGRATION, 0, 1L, false, "too large"));
-		this.pool.pass(A_WHILE);
+		assertThat(this.reports)
+			.endsWith(new Progress(MIGRATION, 0, 1L, false, "keys cannot move from node 'n1' to node 'n2': too large"));
+		this.pool.pass(A_WHILE.multipliedBy(2));
 		assertThat(copied).isCompleted();
 		assertThat(keysOn(this.newNode)).containsExactly("a");
+	}
+
+	@Test
+	void passesBackOffWhileANodeRejectsKeysAndTheProblemStaysUntilItIsSolved() {
+		store("a");
+		for (int i = 0; i < 6; i++) {
+			this.newNode.failNext(MigrationCommand.Stage.class, new NodeCommandException("too large", null));
+		}
+		CompletableFuture<Void> copied = this.job.run();
+		this.pool.pass(Duration.ofSeconds(60));
+		// after 0, 1, 3, 7, 15 and 31 seconds
+		assertThat(this.newNode.received(MigrationCommand.Stage.class)).hasSize(6);
+		assertThat(this.reports.subList(1, this.reports.size())).allMatch((report) -> report.problem() != null);
+		this.pool.pass(Duration.ofSeconds(2));
+		assertThat(copied).isCompleted();
+		assertThat(this.reports).endsWith(new Progress(MIGRATION, 1, 0L, true, null));
 	}
 
 	@Test

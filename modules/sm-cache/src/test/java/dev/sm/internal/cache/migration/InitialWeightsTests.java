@@ -80,4 +80,19 @@ class InitialWeightsTests {
 			.build();
 	}
 
+	@Test
+	void missingNodeComesWithTheStepsToReplaceIt() {
+		PoolSettings pool = PoolSettingsBuilder.named("p")
+			.node(NodeSettingsBuilder.of("redis-a", "memory:", 100))
+			.build();
+		assertThatExceptionOfType(InvalidPoolException.class)
+			.isThrownBy(() -> InitialWeights.requireNodes(pool, Map.of("gone", 100)))
+			.satisfies(
+					(ex) -> assertThat(ex.getAction()).contains("'sm.cache.pools.p.nodes.gone.url'", "never existed"));
+		assertThatExceptionOfType(InvalidPoolException.class)
+			.isThrownBy(() -> InitialWeights.requireNodes(pool, Map.of("redisa", 100)))
+			.satisfies((ex) -> assertThat(ex.getAction()).contains("another spelling of the node 'redis-a'",
+					"key-prefix"));
+	}
+
 }

@@ -84,8 +84,8 @@ final class ManualMigration {
 
 	Instance startUnaware(String name, CoordinationStore client, Executor loop) {
 		TopologyHistory topologies = new TopologyHistory(this.pool.topology(phase().view()), false);
-		MigrationContext context = new MigrationContext(ManualPool.NAME, NAMES, NAMES.connections() + name, client,
-				topologies, this.pool::topology, this.pool.configured(), CONFIRMATION_TIMEOUT.toNanos(), 0,
+		MigrationContext context = new MigrationContext(ManualPool.NAME, name, NAMES, NAMES.connections() + name,
+				client, topologies, this.pool::topology, this.pool.configured(), CONFIRMATION_TIMEOUT.toNanos(), 0,
 				() -> CompletableFuture.completedFuture(true));
 		MigrationSupport support = new MigrationSupport(ManualPool.NAME, new KeyMover(ManualPool.NAME, name),
 				KeyspaceScan.of(ManualPool.NAME, new byte[0], null, this.time::after), null, loop, this.time::after,

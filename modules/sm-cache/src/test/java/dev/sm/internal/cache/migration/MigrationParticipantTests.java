@@ -21,10 +21,12 @@ import dev.sm.internal.cache.ManualPool;
 import dev.sm.internal.cache.SimulatedCoordination;
 import dev.sm.internal.cache.migration.ManualMigration.Instance;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
+import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.MigrationCommand.RaiseRecord;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeRecord;
 import dev.sm.storage.NodeRecord.Stage;
+import dev.sm.storage.NodeUnavailableException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +124,29 @@ class MigrationParticipantTests {
 		assertThat(connectToNodeIn(TO_AN_UNKNOWN_NODE, instance)).isCompletedExceptionally();
 		assertThat(connectToEmptyNode(instance)).isCompletedExceptionally();
 		assertThat(instance.pool().topology().isMigrating()).isFalse();
+	}
+
+	@Test
+	void instanceThatLacksANodeSaysSo() {
+		Instance instance = this.migration.start("a");
+		this.migration.enter(TO_AN_UNKNOWN_NODE);
+		assertThat(instance.participant().problem()).startsWith("instance 'a' lacks the nodes [n3]");
+	}
+
+	@Test
+	void allInstancesKnowWhyTheControllerCannotContinueUntilItCan() {
+		Instance controller = this.migration.start("a");
+		Instance follower = this.migration.start("b");
+		for (int i = 0; i < 8; i++) {
+			this.pool.second()
+				.failNext(MigrationCommand.ScanKeys.class, new NodeUnavailableException("n2 is down", null));
+		}
+		this.migration.enter(active(MigrationPhase.PURGE));
+		assertThat(controller.participant().problem()).isEqualTo("n2 is down");
+		assertThat(follower.participant().problem()).isEqualTo("n2 is down");
+		this.pool.pass(Duration.ofSeconds(5));
+		assertThat(controller.participant().problem()).isNull();
+		assertThat(follower.participant().problem()).isNull();
 	}
 
 	@Test

@@ -513,8 +513,8 @@ final class MigrationWorld {
 
 			};
 			long timeout = this.world.faults.is(Fault.NO_BARRIER) ? 0 : 6_000 * MS;
-			MigrationContext parts = new MigrationContext("p", NAMES, name(), client, topologies, this::topology,
-					new ConfiguredNodes(this.world.settings, this.poolNodes), timeout, TTL / 2,
+			MigrationContext parts = new MigrationContext("p", name(), NAMES, name(), client, topologies,
+					this::topology, new ConfiguredNodes(this.world.settings, this.poolNodes), timeout, TTL / 2,
 					() -> CompletableFuture.completedFuture(true));
 			MigrationSupport support = new MigrationSupport("p", new KeyMover("p", this.id),
 					new KeyspaceScan("p", new byte[0], 8, 0, this::later), null, (Executor) this::soon, this::later,
