@@ -4,7 +4,6 @@ import java.util.List;
 
 import dev.sm.cache.ShardedTemplate;
 
-import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.stereotype.Component;
 
 // tag::pools[]
@@ -15,7 +14,7 @@ class Sessions {
 
 	private final ShardedTemplate pages;
 
-	Sessions(@Qualifier("sessions") ShardedTemplate sessions, ShardedTemplate pages) {
+	Sessions(ShardedTemplate sessions, ShardedTemplate pages) {
 		this.sessions = sessions;
 		this.pages = pages; // the pool "default"
 	}

@@ -33,7 +33,14 @@ final class ApplicationRedis {
 			.bind("spring.data.redis", Bindable.mapOf(String.class, String.class))
 			.orElse(Map.of());
 		return properties.keySet().stream().anyMatch((key) -> CONNECTION_PROPERTIES.contains(key.split("\\.", 2)[0]))
-				|| defines(beans, DataRedisConnectionDetails.class) || defines(beans, RedisConnectionFactory.class);
+				|| isConfiguredInCode(beans);
+	}
+
+	/**
+	 * Whether the application has connection details or a connection factory of its own.
+	 */
+	static boolean isConfiguredInCode(ConfigurableListableBeanFactory beans) {
+		return defines(beans, DataRedisConnectionDetails.class) || defines(beans, RedisConnectionFactory.class);
 	}
 
 	private static boolean defines(ConfigurableListableBeanFactory beans, Class<?> type) {

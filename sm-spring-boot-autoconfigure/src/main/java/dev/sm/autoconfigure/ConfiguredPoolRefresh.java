@@ -10,6 +10,7 @@ import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.start.StartFailureException;
 
 import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
@@ -50,7 +51,8 @@ final class ConfiguredPoolRefresh implements PoolRefresh {
 
 	private CacheProperties bind() {
 		try {
-			return Binder.get(this.environment).bindOrCreate("sm.cache", CacheProperties.class);
+			return Binder.get(this.environment)
+				.bindOrCreate("sm.cache", Bindable.of(CacheProperties.class), new MapKeyBindHandler());
 		}
 		catch (BindException ex) {
 			// only the cause names the property and its valid values

@@ -32,15 +32,19 @@ class EtcdCoordinationConfiguration {
 	}
 
 	@Bean(destroyMethod = "close")
-	EtcdCoordinationStore smCoordinationStore(SmProperties properties, ObjectProvider<EtcdConnectionDetails> details) {
+	EtcdCoordinationStore smCoordinationStore(SmProperties properties, ObjectProvider<EtcdConnectionDetails> details,
+			ObjectProvider<SslBundles> sslBundles) {
 		List<EtcdConnectionDetails> members = details.orderedStream().toList();
 		EtcdConnectionDetails first = members.get(0);
 		List<URI> endpoints = members.stream().flatMap((member) -> member.getEndpoints().stream()).toList();
 		SslBundle ssl = first.getSslBundle();
 		try {
-			return new EtcdCoordinationStore(new EtcdCoordinationStore.Settings(endpoints, first.getUsername(),
-					first.getPassword(), (ssl != null) ? ssl.createSslContext() : null,
-					RequestTimeout.of(properties.coordination().sessionTtl())));
+			return new EtcdCoordinationStore(
+					new EtcdCoordinationStore.Settings(endpoints, first.getUsername(), first.getPassword(),
+							(ssl != null) ? ReloadingCertificates
+								.sslContext("The etcd client", ssl, sslBundles.getIfAvailable())
+								.get() : null,
+							RequestTimeout.of(properties.coordination().sessionTtl())));
 		}
 		catch (IllegalArgumentException ex) {
 			throw new StartFailureException(StartFailureException.sentence(ex),

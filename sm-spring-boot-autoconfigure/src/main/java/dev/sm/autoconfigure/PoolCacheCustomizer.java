@@ -3,7 +3,9 @@ package dev.sm.autoconfigure;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.properties.CacheProperties;
 import dev.sm.cache.ShardedTemplates;
@@ -11,7 +13,10 @@ import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.spring.PoolCacheWriter;
 import dev.sm.internal.cache.template.DefaultShardedTemplate;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
+import dev.sm.internal.start.RelaxedNames;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -32,6 +37,8 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class PoolCacheCustomizer implements RedisCacheManagerBuilderCustomizer,
 		CacheManagerCustomizer<RedisCacheManager>, SmartInitializingSingleton, Ordered {
+
+	private static final Logger logger = LoggerFactory.getLogger(PoolCacheCustomizer.class);
 
 	/**
 	 * Looked up late. JPA waits for the cache manager, and the pools wait for the
@@ -63,7 +70,26 @@ final class PoolCacheCustomizer implements RedisCacheManagerBuilderCustomizer,
 		String configured = properties.spring().pool();
 		String common = StringUtils.hasText(configured) ? configured : DefaultPool.nameAmong(templates.names());
 		Pool commonPool = pool(templates, "sm.cache.spring.pool", common);
-		return (cache) -> others.getOrDefault(cache, commonPool);
+		Stream.concat(Stream.of(commonPool), others.values().stream())
+			.distinct()
+			.forEach(PoolCacheCustomizer::warnOfUnusedSettings);
+		Map<String, Pool> byCache = new ConcurrentHashMap<>();
+		return others.isEmpty() ? (cache) -> commonPool : (cache) -> byCache.computeIfAbsent(cache,
+				(name) -> others.getOrDefault(RelaxedNames.spellingAmong(others.keySet(), name), commonPool));
+	}
+
+	private static void warnOfUnusedSettings(Pool pool) {
+		String key = PoolSettingsMapper.PREFIX + pool.name();
+		if (pool.settings().values().compressAbove() != null) {
+			logger.warn(
+					"'{}.values.compress-above' applies only to ShardedTemplate. To compress the entries of Spring's caches, use a serializer that does so",
+					key);
+		}
+		if (pool.settings().load().negativeTtl() != null) {
+			logger.warn(
+					"'{}.load.negative-ttl' applies only to getOrLoad. For Spring's caches, use 'spring.cache.redis.cache-null-values'",
+					key);
+		}
 	}
 
 	private static Pool pool(ShardedTemplates templates, String key, @Nullable String name) {

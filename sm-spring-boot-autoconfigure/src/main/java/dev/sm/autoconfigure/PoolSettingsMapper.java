@@ -20,6 +20,8 @@ import dev.sm.internal.cache.ValueSettings;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -36,6 +38,8 @@ import org.springframework.util.unit.DataSize;
 final class PoolSettingsMapper {
 
 	static final String PREFIX = "sm.cache.pools.";
+
+	private static final Logger logger = LoggerFactory.getLogger(PoolSettingsMapper.class);
 
 	private final ObjectProvider<SslBundles> sslBundles;
 
@@ -64,12 +68,57 @@ final class PoolSettingsMapper {
 		Map<String, NodeConnectionDetails> details = this.connected.of(name, pool);
 		checkUrls(name, pool.nodes(), details.keySet());
 		List<NodeSettings> nodes = new ArrayList<>();
-		pool.nodes().forEach((id, node) -> nodes.add(node(name, id, pool, node, details.get(id))));
+		pool.nodes().forEach((id, node) -> nodes.add(node(name, id, node, details.get(id))));
 		if (pool.nodes().isEmpty()) {
-			details
-				.forEach((id, detail) -> nodes.add(node(name, id, pool, defaults(CacheProperties.Node.class), detail)));
+			details.forEach((id, detail) -> nodes.add(node(name, id, defaults(CacheProperties.Node.class), detail)));
 		}
+		checkNodes(name, pool, nodes);
+		warnOfUnusedSettings(name, pool);
 		return settings(name, pool, nodes);
+	}
+
+	private void checkNodes(String name, CacheProperties.Pool pool, List<NodeSettings> nodes) {
+		boolean hasServers = nodes.stream().anyMatch(NodeSettings::isServer);
+		for (int i = 0; i < nodes.size(); i++) {
+			NodeSettings node = nodes.get(i);
+			if (node.isPrivate() && !pool.allowPrivateNodes() && (this.sharedCoordination || hasServers)) {
+				throw privateNode(name, node.id(), this.sharedCoordination ? "the instances share a coordination store"
+						: "the pool's other nodes are servers");
+			}
+			for (NodeSettings earlier : nodes.subList(0, i)) {
+				if (earlier.hasSameDatabase(node)) {
+					throw sameDatabase(name, earlier, node);
+				}
+			}
+		}
+	}
+
+	/**
+	 * Warns of settings that belong to another type of pool, or to a feature that is off.
+	 */
+	private static void warnOfUnusedSettings(String name, CacheProperties.Pool pool) {
+		CacheProperties.Pool defaults = defaults(CacheProperties.Pool.class);
+		String key = PREFIX + name + ".";
+		if (pool.type() == CacheProperties.PoolType.SHARDED) {
+			String reason = "the pool is sharded, and has each key on only one node. Set its 'type' to replicated";
+			warnIfChanged(key + "write", pool.write(), defaults.write(), reason);
+			warnIfChanged(key + "read", pool.read(), defaults.read(), reason);
+		}
+		else {
+			String reason = "a replicated pool does not migrate. Set its 'type' to sharded";
+			warnIfChanged(key + "on-change", pool.onChange(), defaults.onChange(), reason);
+			warnIfChanged(key + "migration", pool.migration(), defaults.migration(), reason);
+		}
+		if (!StringUtils.hasText(pool.failoverPool())) {
+			warnIfChanged(key + "failover-ttl", pool.failoverTtl(), defaults.failoverTtl(),
+					"the pool has no failover pool. Set its 'failover-pool'");
+		}
+	}
+
+	private static void warnIfChanged(String key, Object value, Object defaultValue, String reason) {
+		if (!value.equals(defaultValue)) {
+			logger.warn("'{}' has no effect, because {}, or remove the setting", key, reason);
+		}
 	}
 
 	private static void checkUrls(String pool, Map<String, CacheProperties.Node> nodes, Set<String> connected) {
@@ -129,43 +178,48 @@ final class PoolSettingsMapper {
 				repair.ttl(), repair.warmUp(), repair.maxMissed(), repair.directory());
 	}
 
-	private NodeSettings node(String pool, String id, CacheProperties.Pool settings, CacheProperties.Node node,
+	private NodeSettings node(String pool, String id, CacheProperties.Node node,
 			@Nullable NodeConnectionDetails details) {
-		NodeSettings mapped = (details != null) ? connected(id, node, details) : configured(pool, id, node);
-		if (this.sharedCoordination && !settings.allowPrivateNodes() && mapped.isPrivate()) {
-			throw privateNode(pool, id);
-		}
-		return mapped;
+		return (details != null) ? connected(pool, id, node, details) : configured(pool, id, node);
 	}
 
 	private NodeSettings configured(String pool, String id, CacheProperties.Node node) {
 		return new NodeSettings(id, String.valueOf(node.url()).trim(), node.weight(), node.label(), node.index(),
 				node.username(), node.password(),
-				ssl(PREFIX + pool + ".nodes." + id + ".ssl.bundle", node.ssl().bundle()), node.zone(),
+				ssl(pool, id, bundle(PREFIX + pool + ".nodes." + id + ".ssl.bundle", node.ssl().bundle())), node.zone(),
 				node.readFrom().stream().map(String::trim).toList());
 	}
 
-	private static NodeSettings connected(String id, CacheProperties.Node node, NodeConnectionDetails details) {
-		SslBundle bundle = details.getSslBundle();
+	private NodeSettings connected(String pool, String id, CacheProperties.Node node, NodeConnectionDetails details) {
 		return new NodeSettings(id, details.getUrl().trim(), node.weight(), node.label(), node.index(),
-				details.getUsername(), details.getPassword(), (bundle != null) ? bundle::createSslContext : null,
-				node.zone(), List.of());
+				details.getUsername(), details.getPassword(), ssl(pool, id, details.getSslBundle()), node.zone(),
+				List.of());
 	}
 
-	private @Nullable Supplier<SSLContext> ssl(String key, @Nullable String bundle) {
+	private @Nullable SslBundle bundle(String key, @Nullable String bundle) {
 		if (!StringUtils.hasText(bundle)) {
 			return null;
 		}
-		SslBundles bundles = PropertyChecks.requireBundle(key, bundle, this.sslBundles.getIfAvailable());
-		return () -> bundles.getBundle(bundle).createSslContext();
+		return PropertyChecks.requireBundle(key, bundle, this.sslBundles.getIfAvailable()).getBundle(bundle);
 	}
 
-	private static StartFailureException privateNode(String pool, String node) {
+	private @Nullable Supplier<SSLContext> ssl(String pool, String node, @Nullable SslBundle bundle) {
+		return (bundle != null) ? ReloadingCertificates.sslContext("Node '" + node + "' of pool '" + pool + "'", bundle,
+				this.sslBundles.getIfAvailable()) : null;
+	}
+
+	private static StartFailureException sameDatabase(String pool, NodeSettings first, NodeSettings second) {
+		return new StartFailureException(
+				"The nodes '" + first.id() + "' and '" + second.id() + "' of the pool '" + pool
+						+ "' have the same server and database (" + second.address() + ").",
+				"Set '" + PREFIX + pool + ".nodes." + second.id() + ".url' to another server or database.");
+	}
+
+	private static StartFailureException privateNode(String pool, String node, String conflict) {
 		String key = PREFIX + pool;
 		return new StartFailureException(
-				"The node '" + node + "' of the pool '" + pool
-						+ "' is local to each JVM, but the instances share a coordination store. "
-						+ "Each instance would see different values.",
+				"The node '" + node + "' of the pool '" + pool + "' is local to each JVM, but " + conflict
+						+ ". Each instance would see different values.",
 				"Set '" + key + ".nodes." + node
 						+ ".url' to a server that all instances share, such as redis://HOST:6379, or set '" + key
 						+ ".allow-private-nodes' to true.");

@@ -23,6 +23,7 @@ import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.cache.command.PlainCodec;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
+import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.storage.memory.MemoryNodeFactory;
 import dev.sm.storage.NodeFactory;
 
@@ -35,6 +36,9 @@ import org.springframework.util.ClassUtils;
  * Factory of the pools, from the properties and the beans of the application.
  */
 final class PoolsFactory {
+
+	private static final String MEMORY_FALLBACK = "Pool 'default' is in the memory of this instance, because no server is configured. "
+			+ "Each instance sees its own values. Set 'spring.data.redis.host' or 'sm.cache.pools.default.nodes.n1.url' (to 'memory:' if there is only one instance)";
 
 	private final SmProperties properties;
 
@@ -55,9 +59,9 @@ final class PoolsFactory {
 
 	Pools create() {
 		CoordinationProperties coordination = this.properties.coordination();
-		String participantId = Identity.participantId(this.properties.participant().id(),
-				this.context.getEnvironment());
-		return new Pools(settings(),
+		String participantId = this.context.getBean(OwnershipSettings.class).participantId();
+		List<PoolSettings> settings = settings();
+		return new Pools(settings, isMemoryFallback(settings) ? MEMORY_FALLBACK : null,
 				new PoolCoordination(this.store, coordination.prefix(), isShared(), coordination.startTimeout(),
 						this.context.getEnvironment().getProperty("spring.application.name", "application"),
 						this.properties.determineService(this.context.getEnvironment()), participantId,
@@ -89,6 +93,15 @@ final class PoolsFactory {
 		// instances that share a store or a Redis would each have their own pool in
 		// memory
 		return (isShared() || hasRedis()) ? List.of() : List.of(PoolSettingsMapper.inMemory(DefaultPool.NAME));
+	}
+
+	/**
+	 * Whether the default pool is in memory, although the application has not asked for
+	 * that.
+	 */
+	private boolean isMemoryFallback(List<PoolSettings> settings) {
+		return this.properties.cache().pools().isEmpty()
+				&& settings.equals(List.of(PoolSettingsMapper.inMemory(DefaultPool.NAME)));
 	}
 
 	private boolean hasRedis() {

@@ -107,7 +107,7 @@ class RaftCoordinationConfiguration {
 		if (!StringUtils.hasText(bundle)) {
 			return null;
 		}
-		RaftCertificates certificates = new RaftCertificates(
+		ReloadingCertificates certificates = new ReloadingCertificates("Raft",
 				PropertyChecks.requireBundle(PREFIX + ".ssl.bundle", bundle, sslBundles), bundle);
 		return new RaftCoordinationStore.Tls(certificates.keyManager(), certificates.trustManager());
 	}

@@ -33,7 +33,8 @@ class RedisCoordinationConfiguration {
 							+ " A ShardedRedisConnectionFactory does not count: declare a LettuceConnectionFactory bean beside it.");
 		}
 		if (ClassUtils.isPresent("io.lettuce.core.RedisClient", beans.getBeanClassLoader())) {
-			redis = LettuceAddress.withExplicitAddress(redis, environment);
+			redis = LettuceCertificates.reloading(LettuceAddress.withExplicitAddress(redis, environment), beans,
+					environment);
 		}
 		if (redis == null) {
 			throw new StartFailureException(

@@ -25,6 +25,7 @@ import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Configuration of Redis nodes, and of the default pool on the application's own Redis.
@@ -44,8 +45,9 @@ class RedisNodesConfiguration {
 	@Bean
 	@Order(Ordered.LOWEST_PRECEDENCE)
 	ApplicationRedisFactory smApplicationRedisFactory(ConfigurableListableBeanFactory beans, Environment environment) {
-		return new ApplicationRedisFactory(
-				() -> LettuceAddress.withExplicitAddress(ServerConnectionFactory.find(beans), environment));
+		return new ApplicationRedisFactory(SingletonSupplier.ofNullable(() -> LettuceCertificates.reloading(
+				LettuceAddress.withExplicitAddress(ServerConnectionFactory.find(beans), environment), beans,
+				environment)));
 	}
 
 	@Bean

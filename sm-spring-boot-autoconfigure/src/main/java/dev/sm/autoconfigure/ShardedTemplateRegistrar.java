@@ -58,10 +58,29 @@ final class ShardedTemplateRegistrar implements ImportBeanDefinitionRegistrar {
 					|| !pools.contains(DefaultPool.NAME);
 			register(pool, unqualified, false, registry);
 		}
+		if (pools.size() > 1) {
+			registry.registerBeanDefinition("smPoolNameResolverInstaller",
+					new RootBeanDefinition(PoolNameAutowireCandidateResolver.Installer.class));
+		}
 	}
 
 	static Set<String> configuredPools(Environment environment) {
-		return new LinkedHashSet<>(Binder.get(environment).bind("sm.cache.pools", POOLS).orElse(Map.of()).keySet());
+		Map<String, Object> pools = Binder.get(environment)
+			.bind("sm.cache.pools", POOLS, new MapKeyBindHandler())
+			.orElse(Map.of());
+		Set<String> names = new LinkedHashSet<>(pools.keySet());
+		names.removeIf((name) -> isStartOfAnotherName(name, pools));
+		return names;
+	}
+
+	/**
+	 * Spring Boot also binds the variables {@code SM_CACHE_POOLS_USER_SESSIONS_*} to the
+	 * pool {@code user-sessions}. In the untyped map, they look like a pool {@code user}.
+	 */
+	private static boolean isStartOfAnotherName(String name, Map<String, Object> pools) {
+		return pools.get(name) instanceof Map<?, ?> properties && properties.keySet()
+			.stream()
+			.allMatch((key) -> pools.keySet().stream().anyMatch((other) -> other.startsWith(name + "-" + key)));
 	}
 
 	private String[] names(Class<?> type) {
@@ -81,7 +100,7 @@ final class ShardedTemplateRegistrar implements ImportBeanDefinitionRegistrar {
 		definition.addQualifier(new AutowireCandidateQualifier(Qualifier.class, pool));
 		definition.setFallback(!unqualified);
 		definition.setLazyInit(lazy);
-		registry.registerBeanDefinition(taken ? "sm.cache.pools." + pool : pool, definition);
+		registry.registerBeanDefinition(taken ? PoolSettingsMapper.PREFIX + pool : pool, definition);
 	}
 
 	/** Factory for the template beans. */

@@ -56,8 +56,8 @@ final class StartChecks {
 	private static void warnOfUnknownProperties(Environment environment) {
 		try {
 			Binder.get(environment)
-				.bind("sm", Bindable.of(SmProperties.class),
-						new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
+				.bind("sm", Bindable.of(SmProperties.class), new MapKeyBindHandler(
+						new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter())));
 		}
 		catch (BindException ex) {
 			// any other failure is for the binding of the bean to report

@@ -3,10 +3,12 @@ package dev.sm.autoconfigure;
 import java.util.Map;
 import java.util.Set;
 
+import dev.sm.autoconfigure.operations.SmMetricsAutoConfiguration;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.PoolRefresh;
 import dev.sm.cache.PoolRefresh.Result;
 import dev.sm.internal.start.StartFailureException;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -48,6 +50,19 @@ class PoolRefreshWiringTests {
 			assertThat(refresh.refresh().get("p").result()).isEqualTo(Result.MIGRATING);
 			await().until(() -> Integer.valueOf(100).equals(weights(context).get("n2")));
 		});
+	}
+
+	@Test
+	void nodeThatARefreshAddsGetsItsGauges() {
+		this.runner.withConfiguration(AutoConfigurations.of(SmMetricsAutoConfiguration.class))
+			.withBean(SimpleMeterRegistry.class)
+			.run((context) -> {
+				change(context, Map.of(NODES + "n2.url", "memory:"));
+				context.getBean(PoolRefresh.class).refresh();
+				assertThat(context.getBean(SimpleMeterRegistry.class).get("sm.cache.node.up").gauges())
+					.map((gauge) -> gauge.getId().getTag("node"))
+					.containsExactlyInAnyOrder("n1", "n2");
+			});
 	}
 
 	@Test

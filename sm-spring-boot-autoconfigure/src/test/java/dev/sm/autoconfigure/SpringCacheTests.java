@@ -13,6 +13,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -23,6 +24,8 @@ import org.springframework.boot.cache.autoconfigure.metrics.CacheMetricsAutoConf
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
@@ -109,6 +112,28 @@ class SpringCacheTests {
 					assertThat(cache.get(key + 2)).isNull();
 				}
 			});
+	}
+
+	@Test
+	void cacheFindsItsPoolUnderTheSpellingOfAVariable() {
+		this.caching
+			.withPropertyValues("sm.cache.pools.default.nodes.n1.url=memory:",
+					"sm.cache.pools.other.nodes.n1.url=memory:", "sm.cache.caches.pricelist.pool=other")
+			.run((context) -> {
+				context.getBean(CacheManager.class).getCache("priceList").put("tea", "3");
+				assertThat(context.getBean(ShardedTemplates.class).get("other").scan(""))
+					.containsExactly("priceList::tea");
+			});
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void settingsThatDoNotApplyToSpringsCachesAreReported(CapturedOutput output) {
+		this.caching
+			.withPropertyValues("sm.cache.pools.p.nodes.n1.url=memory:", "sm.cache.pools.p.values.compress-above=1KB",
+					"sm.cache.pools.p.load.negative-ttl=1s")
+			.run((context) -> assertThat(output).contains("compress-above' applies only",
+					"negative-ttl' applies only"));
 	}
 
 	@Test

@@ -78,14 +78,14 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	 * @param keyPrefix Prefix added to every key, at most 256 characters.
 	 * @param ownsAllKeys Whether the Redis nodes of a pool without a key prefix hold no
 	 * other data, so that migrations and repairs may move or delete every key there.
-	 * @param defaultTtl Default TTL of values, 1ms or more. Values do not expire by
-	 * default.
+	 * @param defaultTtl TTL of values and of entries of Spring's caches that have none of
+	 * their own, 1ms or more. They do not expire by default.
 	 * @param timeout Maximum time of an operation, 1ms or more.
 	 * @param onChange What to do at startup if the configured weights differ from the
 	 * stored ones: keep the stored ones, migrate, or fail.
 	 * @param nodes Nodes by id. Their order does not matter.
 	 * @param allowPrivateNodes Whether to allow memory nodes, which each instance has for
-	 * itself, although instances share a coordination store.
+	 * itself, although instances share a coordination store or other nodes are servers.
 	 * @param write Number of nodes of a replicated pool that must store a value before
 	 * the write succeeds.
 	 * @param read Reads of a replicated pool.

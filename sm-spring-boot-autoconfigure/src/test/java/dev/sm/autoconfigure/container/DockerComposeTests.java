@@ -67,8 +67,10 @@ class DockerComposeTests {
 
 	@Test
 	void applicationUsesThem() throws Exception {
-		try (RedisServerFixture redis = RedisServerFixture.start()) {
+		try (RedisServerFixture redis = RedisServerFixture.start();
+				RedisServerFixture second = RedisServerFixture.start()) {
 			Map<String, NodeConnectionDetails> nodes = details(NodeConnectionDetails.class, redis.port());
+			nodes.put("n2", details(NodeConnectionDetails.class, second.port()).get("n2"));
 			ApplicationContextRunner runner = new ApplicationContextRunner()
 				.withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class))
 				.withPropertyValues("sm.cache.pools.default.timeout=30s", "sm.cache.pools.sessions.timeout=30s",
@@ -82,8 +84,9 @@ class DockerComposeTests {
 				ShardedTemplate template = context.getBean(ShardedTemplate.class);
 				List.of("a", "b", "c", "d").forEach((key) -> template.set(key, "v"));
 				context.getBean(ShardedTemplates.class).get("sessions").set("e", "w");
-				assertThat(List.of("a", "b", "c", "d"))
-					.allSatisfy((key) -> assertThat(redis.execute("GET", key)).isEqualTo("v"));
+				assertThat(List.of("a", "b", "c", "d")).allSatisfy(
+						(key) -> assertThat((template.nodeFor(key).equals("n1") ? redis : second).execute("GET", key))
+							.isEqualTo("v"));
 				assertThat(redis.execute("GET", "s:e")).isEqualTo("w");
 			});
 		}

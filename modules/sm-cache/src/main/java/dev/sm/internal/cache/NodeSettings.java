@@ -2,7 +2,9 @@ package dev.sm.internal.cache;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import javax.net.ssl.SSLContext;
@@ -39,6 +41,17 @@ public record NodeSettings(String id, String url, int weight, @Nullable String l
 	private static final Pattern SCHEME = Pattern.compile("[a-z][a-z0-9+.-]*");
 
 	private static final String H2_MEMORY = "jdbc:h2:mem:";
+
+	private static final String REDIS_SCHEMES = "rediss?";
+
+	private static final String HOST = "(?:[\\w.-]+|\\[[\\w:.%]+])(?::\\d+)?";
+
+	/**
+	 * The parts of a URL that hold no secret. Credentials and options are matched, but
+	 * left out of the groups.
+	 */
+	private static final Pattern SERVER_URL = Pattern.compile("(?<scheme>[\\w:+.-]+://)(?:[^/?#]*@)?(?<hosts>" + HOST
+			+ "(?:," + HOST + ")*)(?<path>/[\\w./~-]*)?(?:[?;][^#]*)?(?<fragment>#[\\w.%-]+)?");
 
 	/** Returns the settings of one of the read replicas. */
 	public NodeSettings readReplica(int number) {
@@ -85,6 +98,48 @@ public record NodeSettings(String id, String url, int weight, @Nullable String l
 	 */
 	public boolean isPrivate() {
 		return "memory".equals(scheme()) || this.url.regionMatches(true, 0, H2_MEMORY, 0, H2_MEMORY.length());
+	}
+
+	/** Whether the URL of the node names a host. */
+	public boolean isServer() {
+		return !isPrivate() && this.url.contains("//");
+	}
+
+	/**
+	 * Returns the URL without credentials and options, for the log. Of a URL in another
+	 * form, it returns only the scheme, because any other part could be a password.
+	 */
+	public String address() {
+		Matcher parts = SERVER_URL.matcher(this.url);
+		if (!parts.matches()) {
+			return scheme() + ":";
+		}
+		// Only after sentinels does '#' begin a name. Elsewhere it may be part of a
+		// password.
+		return parts.replaceFirst("${scheme}${hosts}${path}" + (scheme().endsWith("-sentinel") ? "${fragment}" : ""));
+	}
+
+	/**
+	 * Whether two nodes have the same server and database, as far as their URLs show.
+	 * Only the URLs of single Redis servers are normalized. In other URLs, the user and
+	 * the options may select another schema or primary.
+	 */
+	public boolean hasSameDatabase(NodeSettings other) {
+		if (scheme().matches(REDIS_SCHEMES) && other.scheme().matches(REDIS_SCHEMES)) {
+			return redisDatabase().equals(other.redisDatabase());
+		}
+		return isServer() && this.url.equals(other.url) && Objects.equals(this.username, other.username);
+	}
+
+	/** Returns the address of a Redis node without the parts that are defaults. */
+	private String redisDatabase() {
+		Matcher parts = SERVER_URL.matcher(this.url);
+		if (!parts.matches()) {
+			return this.url;
+		}
+		String hosts = parts.group("hosts").toLowerCase(Locale.ROOT).replaceFirst(":6379$", "");
+		String database = Objects.requireNonNullElse(parts.group("path"), "").replaceFirst("^/0*", "");
+		return hosts.replaceFirst("^localhost(?=:|$)", "127.0.0.1") + "/" + database;
 	}
 
 	@Override

@@ -116,7 +116,7 @@ public final class PoolsBuilder {
 	public Pools build() {
 		List<NodeFactory> all = new ArrayList<>(this.factories);
 		all.add(new MemoryNodeFactory());
-		return new Pools(this.settings,
+		return new Pools(this.settings, null,
 				new PoolCoordination(this.store, this.prefix, true, this.startTimeout, this.application,
 						this.application, this.participant, this.sessionTtl),
 				new PoolComponents(all, List.of(), this.codec, this.listener, this.near, NodeDecorator.NONE,

@@ -18,8 +18,8 @@ public final class Causes {
 	}
 
 	/**
-	 * Returns an exception and its causes, each once, from the outermost to the innermost.
-	 * The list is empty for {@code null}.
+	 * Returns an exception and its causes, each once, from the outermost to the
+	 * innermost. The list is empty for {@code null}.
 	 */
 	public static List<Throwable> of(@Nullable Throwable failure) {
 		List<Throwable> chain = new ArrayList<>();

@@ -129,6 +129,4 @@ final class FailureRecorder {
 					this.name, batch.size(), failure.toString());
 	}
 
-	
-
 }

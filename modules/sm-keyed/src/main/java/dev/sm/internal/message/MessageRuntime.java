@@ -21,6 +21,7 @@ import dev.sm.internal.message.MessageSearch.FailingRow;
 import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor;
+import dev.sm.internal.start.RelaxedNames;
 import dev.sm.json.ValueMapper;
 import dev.sm.message.Delivery;
 import dev.sm.message.Inbox;
@@ -143,7 +144,8 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 				() -> new Dispatcher(this.settings, resources, this.shards, this.ticker));
 		DeclaredInbox<M> inbox = new DeclaredInbox<>(name, kind, listener, resources, new OwnerNotifier(this.cluster,
 				resources.table().database(), this.ticker, resources.clock(), this.settings.pollInterval()));
-		dispatcher.add(name, inbox, this.settings.ownWorkers().get(name));
+		Map<String, Integer> ownWorkers = this.settings.ownWorkers();
+		dispatcher.add(name, inbox, ownWorkers.get(RelaxedNames.spellingAmong(ownWorkers.keySet(), name)));
 		this.dispatcher = dispatcher;
 		if (this.started) {
 			logger.warn("The inbox '{}' was declared only after the start. Its messages and timers wait at each "
@@ -173,7 +175,7 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 
 	private void warnOfUnknownInboxes() {
 		for (String name : this.settings.ownWorkers().keySet()) {
-			if (!names().contains(name)) {
+			if (!names().contains(RelaxedNames.spellingAmong(names(), name))) {
 				logger.warn(
 						"'sm.messages.inboxes.{}.concurrency' has no effect, because no inbox has that name. Use one of {}",
 						name, names());

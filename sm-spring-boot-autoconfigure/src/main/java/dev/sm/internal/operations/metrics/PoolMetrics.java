@@ -1,5 +1,8 @@
 package dev.sm.internal.operations.metrics;
 
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
@@ -11,6 +14,7 @@ import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.event.MigrationPhase;
+import dev.sm.internal.cache.bootstrap.Pools;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -36,9 +40,31 @@ public final class PoolMetrics implements MeterBinder {
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
+		Set<List<String>> boundNodes = ConcurrentHashMap.newKeySet();
+		bindNodes(registry, boundNodes);
+		if (this.templates instanceof Pools pools) {
+			pools.addRefreshListener(() -> bindNodes(registry, boundNodes));
+		}
+		for (String pool : this.templates.names()) {
+			ShardedTemplate template = this.templates.get(pool);
+			template.near().ifPresent((counts) -> near(registry, template));
+			if (this.migrations != null) {
+				migration(registry, this.migrations, pool);
+			}
+		}
+	}
+
+	/**
+	 * Registers the gauges of the nodes that have none yet.
+	 * @param boundNodes the pool and the name of each node that has its gauges
+	 */
+	private void bindNodes(MeterRegistry registry, Set<List<String>> boundNodes) {
 		for (String pool : this.templates.names()) {
 			ShardedTemplate template = this.templates.get(pool);
 			for (NodeInfo node : template.describe().nodes()) {
+				if (!boundNodes.add(List.of(pool, node.name()))) {
+					continue;
+				}
 				gauge(registry, template, node.name(), "sm.cache.node.up",
 						"Whether the node responded to the last command: 1 or 0", (info) -> info.up() ? 1 : 0);
 				gauge(registry, template, node.name(), "sm.cache.node.serving",
@@ -47,10 +73,6 @@ public final class PoolMetrics implements MeterBinder {
 				gauge(registry, template, node.name(), "sm.cache.node.share", "Share of the keys: 0 to 1",
 						NodeInfo::share);
 				gauge(registry, template, node.name(), "sm.cache.node.weight", "Weight of the node", NodeInfo::weight);
-			}
-			template.near().ifPresent((counts) -> near(registry, template));
-			if (this.migrations != null) {
-				migration(registry, this.migrations, pool);
 			}
 		}
 	}

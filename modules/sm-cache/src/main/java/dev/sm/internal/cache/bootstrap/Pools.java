@@ -1,17 +1,24 @@
 package dev.sm.internal.cache.bootstrap;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import dev.sm.cache.MigrationRefusedException;
+import dev.sm.cache.PoolDescription.NodeInfo;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.PoolRefresh;
 import dev.sm.cache.ShardedTemplate;
@@ -23,6 +30,7 @@ import dev.sm.internal.cache.node.PoolTimer;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.template.DefaultShardedTemplate;
 import dev.sm.internal.concurrent.Futures;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,14 +56,21 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 
 	private final CompletableFuture<Void> warmUp;
 
+	private final @Nullable String warning;
+
+	private final List<Runnable> refreshListeners = new CopyOnWriteArrayList<>();
+
 	/**
 	 * Creates the pools. Waits for the store, and briefly for the nodes if the store is
 	 * shared.
+	 * @param warning what the log and health say about these settings, or {@code null}
 	 * @throws InvalidPoolException if a pool cannot start with its settings
 	 * @throws dev.sm.coordination.CoordinationException if the store did not respond in
 	 * time
 	 */
-	public Pools(List<PoolSettings> settings, PoolCoordination coordination, PoolComponents components) {
+	public Pools(List<PoolSettings> settings, @Nullable String warning, PoolCoordination coordination,
+			PoolComponents components) {
+		this.warning = warning;
 		this.timer = new PoolTimer(components.clock());
 		this.runtime = new MigrationRuntime(coordination.store(), coordination.participantId(),
 				coordination.sessionTtl());
@@ -81,10 +96,30 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 		for (Pool pool : this.pools.values()) {
 			this.templates.put(pool.name(), new DefaultShardedTemplate(pool));
 			pool.dispatcher().start();
+			logNodes(pool);
+		}
+		if (warning != null) {
+			logger.warn(warning);
 		}
 		this.warmUp = Futures.each(this.pools.values(), (pool) -> pool.warmUp()
 			.completeOnTimeout(null, pool.settings().timeout().toMillis(), TimeUnit.MILLISECONDS));
 		settings.forEach(this::migrateToConfigured);
+	}
+
+	private static void logNodes(Pool pool) {
+		List<String> nodes = new ArrayList<>();
+		Map<String, String> addresses = new HashMap<>();
+		pool.settings().nodes().forEach((node) -> addresses.put(node.id(), node.address()));
+		for (NodeInfo node : pool.describe().nodes()) {
+			// Shares only order the nodes of a replicated pool, each of which has all
+			// keys.
+			double share = (pool.settings().type() == PoolSettings.Type.REPLICATED) ? Math.min(node.weight(), 1)
+					: node.share();
+			nodes.add(String.format(Locale.ROOT, "%s (%s, %.1f%% of the keys)", node.name(), addresses.get(node.name()),
+					100 * share));
+		}
+		logger.info("Pool '{}' is {}, and has the nodes {}", pool.name(),
+				pool.settings().type().name().toLowerCase(Locale.ROOT), String.join(", ", nodes));
 	}
 
 	/**
@@ -143,12 +178,23 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 		}
 		gone.forEach((name) -> outcomes.put(name, PoolRefresher.refused(name,
 				"it was removed from the configuration. Restart the instances to remove it")));
+		this.refreshListeners.forEach(Runnable::run);
 		return outcomes;
 	}
 
-	/** Describes, for operators, the nodes that were used with another placement. */
+	/** Adds a listener that runs after each refresh, which may have added nodes. */
+	public void addRefreshListener(Runnable listener) {
+		this.refreshListeners.add(listener);
+	}
+
+	/**
+	 * Describes what an operator should correct, although the pool may serve all keys.
+	 */
 	public List<String> problems(String pool) {
-		return this.migrations.problems(pool);
+		return Stream
+			.concat(Stream.of(this.warning, this.migrations.status(pool).problem()).filter(Objects::nonNull),
+					this.migrations.problems(pool).stream())
+			.toList();
 	}
 
 	/** Closes all nodes. Operations in flight fail, as do all later ones. */

@@ -1,10 +1,16 @@
 package dev.sm.internal.cache.redis;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.pool.Pool;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.connection.lettuce.LettuceConnection;
@@ -12,6 +18,8 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnection.Pipel
 
 /** Creates the connections of a {@code ShardedRedisConnectionFactory}. Thread-safe. */
 public final class PoolConnections implements Supplier<Object> {
+
+	private static final Logger logger = LoggerFactory.getLogger(PoolConnections.class);
 
 	private final Pool pool;
 
@@ -35,9 +43,28 @@ public final class PoolConnections implements Supplier<Object> {
 						+ " (was '" + scheme + "'). Give ShardedRedisConnectionFactory a pool of Redis nodes");
 			}
 		}
+		warnOfUnusedSettings(pool.settings());
 		this.pool = pool;
 		this.sender = new Sender(pool);
 		this.planner = new Planner(pool, this.sender);
+	}
+
+	/**
+	 * Redis commands are sent as they are, so settings that concern values do not apply.
+	 */
+	private static void warnOfUnusedSettings(PoolSettings pool) {
+		Map<String, @Nullable Object> settings = new LinkedHashMap<>();
+		settings.put("default-ttl", pool.defaultTtl());
+		settings.put("values.max-size", pool.values().maxBytes());
+		settings.put("values.compress-above", pool.values().compressAbove());
+		settings.put("near-cache", pool.near());
+		settings.put("failover-pool", pool.failover());
+		settings.values().removeIf(Objects::isNull);
+		if (!settings.isEmpty()) {
+			logger.warn(
+					"The settings {} of pool '{}' do not apply to the commands of a ShardedRedisConnectionFactory, such as those of RedisTemplate",
+					settings.keySet(), pool.name());
+		}
 	}
 
 	@Override

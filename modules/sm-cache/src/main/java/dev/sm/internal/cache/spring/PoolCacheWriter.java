@@ -235,7 +235,8 @@ public final class PoolCacheWriter implements RedisCacheWriter {
 				this.refusals.atLevel(Level.WARN, "full")
 					.log("A node refuses to cache entries: {}", Causes.root(ex).getMessage());
 			}
-			else if (!Causes.contains(ex, NodeUnavailableException.class) && !Causes.contains(ex, QueryTimeoutException.class)) {
+			else if (!Causes.contains(ex, NodeUnavailableException.class)
+					&& !Causes.contains(ex, QueryTimeoutException.class)) {
 				throw ex;
 			}
 		}

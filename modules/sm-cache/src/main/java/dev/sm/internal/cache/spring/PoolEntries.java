@@ -41,7 +41,7 @@ import org.springframework.dao.InvalidDataAccessApiUsageException;
 /**
  * The entries of Spring's caches in one pool. Values are stored just as Spring's own
  * writer stores them, so that instances with either writer can share them. They are not
- * compressed, and expire only if their TTL is positive.
+ * compressed. An entry without a positive TTL gets the pool's default, if there is one.
  * <p>
  * A put or an eviction that fails is {@linkplain FailedEvictions repeated} as a delete.
  */
@@ -102,7 +102,7 @@ final class PoolEntries {
 
 	/** Renews the TTL, without waiting. If that fails, the entry only expires earlier. */
 	void touch(byte[] key, @Nullable Duration ttl) {
-		Duration expiry = expiry(ttl);
+		Duration expiry = positive(ttl);
 		if (expiry != null) {
 			this.pool.dispatcher()
 				.async(request(Operation.EXPIRE, key, (stored) -> new NodeCommand.Expire(stored, expiry, null)));
@@ -261,7 +261,12 @@ final class PoolEntries {
 		return ByteArrays.concat(Arrays.copyOf(key, this.maxKeyBytes - digest.length), digest);
 	}
 
-	private static @Nullable Duration expiry(@Nullable Duration ttl) {
+	/** Returns the TTL to store an entry with, or {@code null} if it does not expire. */
+	private @Nullable Duration expiry(@Nullable Duration ttl) {
+		return (positive(ttl) != null) ? ttl : this.pool.settings().defaultTtl();
+	}
+
+	private static @Nullable Duration positive(@Nullable Duration ttl) {
 		return (ttl == null || ttl.isZero() || ttl.isNegative()) ? null : ttl;
 	}
 

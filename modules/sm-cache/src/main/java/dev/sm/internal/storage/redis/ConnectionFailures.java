@@ -142,14 +142,16 @@ final class ConnectionFailures {
 	 * connect. If there is none, returns the innermost cause.
 	 */
 	private static Throwable root(Throwable error) {
-		return Causes.of(error).stream().filter(ConnectionFailures::givesReason).findFirst().orElseGet(() -> Causes.root(error));
+		return Causes.of(error)
+			.stream()
+			.filter(ConnectionFailures::givesReason)
+			.findFirst()
+			.orElseGet(() -> Causes.root(error));
 	}
 
 	private static boolean givesReason(Throwable error) {
 		return error instanceof RedisCommandExecutionException || error instanceof UnknownHostException
 				|| error instanceof ConnectException;
 	}
-
-	
 
 }

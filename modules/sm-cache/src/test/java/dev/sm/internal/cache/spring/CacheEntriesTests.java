@@ -106,6 +106,20 @@ class CacheEntriesTests {
 		assertThat(keys).allMatch((key) -> this.pool.first().get(key) == null);
 	}
 
+	@Test
+	void entryWithoutATtlOfItsOwnGetsThatOfThePool() {
+		try (ManualPool pool = new ManualPool((settings) -> settings.timeout(Duration.ofSeconds(20)).defaultTtl(TTL))) {
+			PoolCacheWriter writer = writerOf(pool);
+			writer.put(CACHE, Utf8.bytes("put"), NEW, Duration.ZERO);
+			writer.putIfAbsent(CACHE, Utf8.bytes("added"), NEW, null);
+			writer.get(CACHE, Utf8.bytes("loaded"), () -> NEW, Duration.ZERO, false);
+			writer.put(CACHE, Utf8.bytes("own"), NEW, TTL.multipliedBy(2));
+			pool.pass(TTL.plusSeconds(1));
+			assertThat(List.of("put", "added", "loaded", "own")).filteredOn((key) -> pool.first().get(key) != null)
+				.containsExactly("own");
+		}
+	}
+
 	@ParameterizedTest
 	@ValueSource(ints = { 0, -1 })
 	void entryWithoutAPositiveTtlStays(int seconds) {

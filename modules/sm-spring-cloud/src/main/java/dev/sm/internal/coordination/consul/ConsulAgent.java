@@ -102,8 +102,7 @@ final class ConsulAgent {
 			}
 			catch (ExecutionException ex) {
 				Throwable cause = Objects.requireNonNullElse(ex.getCause(), ex);
-				if (cause instanceof SSLException
-						&& Causes.root(cause) instanceof GeneralSecurityException) {
+				if (cause instanceof SSLException && Causes.root(cause) instanceof GeneralSecurityException) {
 					throw new StoreAccessException("The certificate of " + this + " is not accepted: "
 							+ cause.getMessage() + ". Check 'spring.cloud.consul.tls'", cause);
 				}

@@ -1,14 +1,17 @@
 package dev.sm.autoconfigure;
 
 import java.net.Socket;
+import java.security.GeneralSecurityException;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.function.Supplier;
 
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -17,23 +20,28 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.start.StartFailureException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.util.ObjectUtils;
 
 /**
- * The key and the trusted certificates of a Raft member. Ratis takes its managers only
- * once, so these ask the latest version of the SSL bundle at each handshake. Otherwise no
- * member could connect after the certificate of the start had expired. Thread-safe.
+ * The key and the trusted certificates of an SSL bundle, which follow its reloads. The
+ * clients of etcd, Redis and Raft take their managers only once, so these ask the latest
+ * version of the bundle at each handshake. Otherwise a client could not connect again
+ * after its first certificate had expired. Thread-safe.
  */
-final class RaftCertificates {
+final class ReloadingCertificates {
 
-	private static final Logger logger = LoggerFactory.getLogger(RaftCertificates.class);
+	private static final Logger logger = LoggerFactory.getLogger(ReloadingCertificates.class);
 
 	private final ThrottledLogger refusals = new ThrottledLogger(logger, Duration.ofMinutes(1));
+
+	private final String client;
 
 	private final String name;
 
@@ -41,15 +49,44 @@ final class RaftCertificates {
 
 	/**
 	 * Reads a bundle, and follows its updates.
+	 * @param client what uses the bundle, as the subject of log messages
 	 * @throws StartFailureException if it lacks a key or trusted certificates
 	 */
-	RaftCertificates(SslBundles bundles, String name) {
+	ReloadingCertificates(String client, SslBundles bundles, String name) {
+		this.client = client;
 		this.name = name;
 		this.current = Managers.of(bundles.getBundle(name), name);
 		bundles.addBundleUpdateHandler(name, (updated) -> {
 			this.current = Managers.of(updated, name);
-			logger.info("Raft uses the updated SSL bundle '{}' for new connections", name);
+			logger.info("{} uses the updated SSL bundle '{}' for new connections", client, name);
 		});
+	}
+
+	/**
+	 * Returns a supplier of TLS contexts for a bundle. They follow its reloads if it is
+	 * one of the application's bundles, also if connection details have provided it.
+	 */
+	static Supplier<SSLContext> sslContext(String client, SslBundle bundle, @Nullable SslBundles bundles) {
+		if (bundles != null) {
+			for (String name : bundles.getBundleNames()) {
+				if (bundles.getBundle(name).equals(bundle)) {
+					return () -> new ReloadingCertificates(client, bundles, name).sslContext(bundle.getProtocol());
+				}
+			}
+		}
+		return bundle::createSslContext;
+	}
+
+	private SSLContext sslContext(String protocol) {
+		try {
+			SSLContext context = SSLContext.getInstance(protocol);
+			context.init(new KeyManager[] { keyManager() }, new TrustManager[] { trustManager() }, null);
+			return context;
+		}
+		catch (GeneralSecurityException ex) {
+			throw new IllegalStateException("Could not create a TLS context from the SSL bundle '" + this.name + "'",
+					ex);
+		}
 	}
 
 	KeyManager keyManager() {
@@ -60,7 +97,9 @@ final class RaftCertificates {
 		return new CurrentTrust();
 	}
 
-	/** Logs a refusal, because gRPC reports only that the connection has failed. */
+	/**
+	 * Logs a refusal, because a client may report only that the connection has failed.
+	 */
 	private void check(X509Certificate[] chain, Check check) throws CertificateException {
 		try {
 			check.run(this.current.trust);
@@ -69,11 +108,10 @@ final class RaftCertificates {
 			X509Certificate refused = chain[0];
 			String serial = refused.getSerialNumber().toString(16);
 			this.refusals.atLevel(Level.WARN, serial)
-				.log("Raft refuses the certificate '{}' (serial {}, issued by '{}', valid until {}): {}. "
-						+ "Give its member a certificate that the SSL bundle '{}' accepts",
+				.log("{} refuses the certificate '{}' (serial {}, issued by '{}', valid until {}): {}. "
+						+ "Give its owner a certificate that the SSL bundle '{}' accepts", this.client,
 						refused.getSubjectX500Principal(), serial, refused.getIssuerX500Principal(),
-						refused.getNotAfter().toInstant(), Causes.root(ex).getMessage(),
-						this.name);
+						refused.getNotAfter().toInstant(), Causes.root(ex).getMessage(), this.name);
 			throw ex;
 		}
 	}
@@ -90,8 +128,8 @@ final class RaftCertificates {
 			KeyManager[] keys = bundle.getManagers().getKeyManagers();
 			TrustManager[] trust = bundle.getManagers().getTrustManagers();
 			if (keys == null || keys.length == 0 || trust == null || trust.length == 0) {
-				throw new StartFailureException("The SSL bundle '" + name
-						+ "' that 'sm.coordination.raft.ssl.bundle' names must have a key and trusted certificates.",
+				throw new StartFailureException(
+						"The SSL bundle '" + name + "' must have a key and trusted certificates.",
 						"Add a keystore and a truststore to the bundle '" + name + "'.");
 			}
 			return new Managers((X509ExtendedKeyManager) keys[0], (X509ExtendedTrustManager) trust[0]);
@@ -102,7 +140,7 @@ final class RaftCertificates {
 	private final class CurrentKeys extends X509ExtendedKeyManager {
 
 		private X509ExtendedKeyManager keys() {
-			return RaftCertificates.this.current.keys;
+			return ReloadingCertificates.this.current.keys;
 		}
 
 		@Override
@@ -116,13 +154,16 @@ final class RaftCertificates {
 		}
 
 		/**
-		 * Prefers a key from an issuer that the bundle trusts. The other member names no
-		 * issuers, so any key of a shared keystore could be shown, such as the web
-		 * server's.
+		 * Prefers a key from an issuer that the bundle trusts, if the server names no
+		 * issuers. A Raft member names none, so any key of a shared keystore could be
+		 * shown, such as the web server's.
 		 */
 		@Override
 		public String chooseEngineClientAlias(String[] keyTypes, Principal[] issuers, SSLEngine engine) {
-			Principal[] trusted = Arrays.stream(RaftCertificates.this.current.trust.getAcceptedIssuers())
+			if (!ObjectUtils.isEmpty(issuers)) {
+				return keys().chooseEngineClientAlias(keyTypes, issuers, engine);
+			}
+			Principal[] trusted = Arrays.stream(ReloadingCertificates.this.current.trust.getAcceptedIssuers())
 				.map(X509Certificate::getSubjectX500Principal)
 				.toArray(Principal[]::new);
 			String alias = keys().chooseEngineClientAlias(keyTypes, trusted, engine);

@@ -44,13 +44,13 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
 @ExtendWith(OutputCaptureExtension.class)
-class RaftCertificatesTests {
+class ReloadingCertificatesTests {
 
 	@Test
 	void theKeyAndTheTrustFollowTheBundleAndARefusalIsLogged(@TempDir Path folder, CapturedOutput output)
 			throws Exception {
 		DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("raft", selfSigned(folder.resolve("first")));
-		RaftCertificates certificates = new RaftCertificates(bundles, "raft");
+		ReloadingCertificates certificates = new ReloadingCertificates("Raft", bundles, "raft");
 		X509ExtendedKeyManager keys = (X509ExtendedKeyManager) certificates.keyManager();
 		X509TrustManager trust = (X509TrustManager) certificates.trustManager();
 		X509Certificate[] first = shownBy(keys);
@@ -108,13 +108,14 @@ class RaftCertificatesTests {
 	}
 
 	private static String clientAlias(SslBundle bundle) {
-		RaftCertificates certificates = new RaftCertificates(new DefaultSslBundleRegistry("raft", bundle), "raft");
+		ReloadingCertificates certificates = new ReloadingCertificates("Raft",
+				new DefaultSslBundleRegistry("raft", bundle), "raft");
 		return ((X509ExtendedKeyManager) certificates.keyManager()).chooseEngineClientAlias(new String[] { "EC" },
 				new Principal[0], null);
 	}
 
 	private static RaftCoordinationStore member(String address, String peer, SslBundles bundles, Path directory) {
-		RaftCertificates certificates = new RaftCertificates(bundles, "raft");
+		ReloadingCertificates certificates = new ReloadingCertificates("Raft", bundles, "raft");
 		return new RaftCoordinationStore(new RaftCoordinationStore.Settings(address, List.of(peer), directory,
 				new RaftCoordinationStore.Tls(certificates.keyManager(), certificates.trustManager()), false,
 				Duration.ofSeconds(3), Duration.ofSeconds(1)));
