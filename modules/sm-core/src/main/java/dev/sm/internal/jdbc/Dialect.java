@@ -1,7 +1,9 @@
 package dev.sm.internal.jdbc;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Set;
@@ -72,6 +74,20 @@ public enum Dialect {
 	/** Looks at the server's version, because MySQL's driver calls MariaDB "MySQL". */
 	public static boolean isMariaDb(Connection connection) throws SQLException {
 		return connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
+	}
+
+	/**
+	 * Whether the database is PostgreSQL without the extension Citus, which refuses some
+	 * statements on distributed tables. On PostgreSQL, this runs a query.
+	 */
+	public static boolean isPostgreSqlWithoutCitus(Connection connection) throws SQLException {
+		if (of(connection) != POSTGRESQL) {
+			return false;
+		}
+		try (Statement statement = connection.createStatement();
+				ResultSet citus = statement.executeQuery("select 1 from pg_extension where extname = 'citus'")) {
+			return !citus.next();
+		}
 	}
 
 	/**

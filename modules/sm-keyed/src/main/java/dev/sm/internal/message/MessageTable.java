@@ -2,7 +2,6 @@ package dev.sm.internal.message;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 
 import javax.sql.DataSource;
 
@@ -10,7 +9,6 @@ import dev.sm.internal.fence.DatabaseMonitor;
 import dev.sm.internal.fence.EpochTable;
 import dev.sm.internal.fence.JdbcFencedTransactions;
 import dev.sm.internal.jdbc.Dialect;
-import dev.sm.internal.jdbc.Statements;
 import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.internal.schema.Schema;
 
@@ -29,8 +27,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * creates the objects that have the statements for each subject. Thread-safe.
  */
 public final class MessageTable {
-
-	private static final String FIND_CITUS = "select 1 from pg_extension where extname = 'citus'";
 
 	private final MessageDatabase database;
 
@@ -67,8 +63,7 @@ public final class MessageTable {
 			String table = schema.qualified(connection, "sm_message");
 			EpochTable epochs = new EpochTable(schema.qualified(connection, "sm_shard_epoch"));
 			boolean postgreSql = dialect == Dialect.POSTGRESQL;
-			boolean lateralJoins = postgreSql
-					&& Statements.query(connection, 0, FIND_CITUS, List.of(), (row, number) -> true).isEmpty();
+			boolean lateralJoins = Dialect.isPostgreSqlWithoutCitus(connection);
 			MessageSequence sequence = postgreSql ? new MessageSequence(connection, table, storedService, !lateralJoins)
 					: null;
 			sql = new MessageSql(table, storedService, dialect, lateralJoins);
