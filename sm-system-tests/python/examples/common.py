@@ -11,7 +11,8 @@ CLOUD = "<bom> dev.sm:sm-spring-cloud"
 BOOTS = tuple(App.CLOUD_FOR_BOOT)
 DATABASE = "jdbc org.postgresql:postgresql"
 SHARED = "--sm.jdbc.initialize-schema=always"
-SCHEMA = ROOT / "modules/sm-core/src/main/resources/dev/sm/jdbc/postgresql/V1__sm.sql"
+SCRIPTS = [each.read_text() for each in sorted((ROOT / "modules/sm-core/src/main/resources/dev/sm/jdbc/postgresql").glob("V*.sql"))]
+SCHEMA = "".join(SCRIPTS)
 CACHE = "getBean(T(dev.sm.cache.ShardedTemplate))"
 JOBS = "getBean(T(dev.sm.job.Jobs))"
 MANAGER = "getBean(T(dev.sm.manager.ShardManager))"

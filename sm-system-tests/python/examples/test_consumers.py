@@ -32,7 +32,7 @@ def transfers_keep_their_order(run, app, send, *settings, tables=""):
 def rabbitmq(run, app):
     port = run.rabbitmq([f"account.{account}" for account in range(4)])
     transfers_keep_their_order(run, app, "@rabbitTemplate.convertAndSend('account.' + #this, '%s')",
-                               f"--spring.rabbitmq.addresses=127.0.0.1:{port}", tables=SCHEMA.read_text())
+                               f"--spring.rabbitmq.addresses=127.0.0.1:{port}", tables=SCHEMA)
     equal(run.sql("select count(*) from sm_shard_epoch where service = 'accounts'"), "4")
 
 

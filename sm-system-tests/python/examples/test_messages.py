@@ -3,14 +3,14 @@ import os
 import sys
 
 from entries import example
-from examples.common import SCHEMA, build_project
+from examples.common import SCRIPTS, build_project
 from pages import ROOT
 
 
 @example(ROOT / "docs/examples/webhooks")
 def webhooks(run, files):
-    copy = files / "src/main/resources/db/postgresql/V2__sm.sql"
-    assert copy.read_text() == SCHEMA.read_text(), f"{copy} must be a copy of {SCHEMA}"
+    copies = files / "src/main/resources/db/postgresql"
+    assert [each.read_text() for each in sorted(copies.glob("V*__sm.sql"))] == SCRIPTS, f"{copies} must have a copy of each of sm's scripts"
     project = files.relative_to(ROOT)
     build_project(run, files, f"./mvnw -q -f {project} package")
     # unlike a kill, the signal of timeout lets the check stop its servers

@@ -35,5 +35,5 @@ def operations(run, app, run_job, drain):
              f"{SM} actuator webmvc security io.micrometer:micrometer-registry-prometheus {DATABASE}",
              own="flyway org.flywaydb:flyway-database-postgresql"))
 def console(run, app):
-    run.write(app.folder / "target/classes/db/migration/V1__sm.sql", SCHEMA.read_text())
+    run.write(app.folder / "target/classes/db/migration/V1__sm.sql", SCHEMA)
     incident.check(run, app)

@@ -13,8 +13,8 @@ from pages import block, code
          App("coordination-stores reference/stores", "Outbox", f"{SM} {DATABASE}", own="liquibase"))
 def own_tables(run, flyway, liquibase):
     change = code("upgrading", "<sqlFile")
-    run.write(flyway.folder / "target/classes" / code("upgrading", "db/postgresql/"), SCHEMA.read_text())
-    run.write(liquibase.folder / "target/classes" / re.search('path="(.*?)"', change)[1], SCHEMA.read_text())
+    run.write(flyway.folder / "target/classes" / code("upgrading", "db/postgresql/"), SCHEMA)
+    run.write(liquibase.folder / "target/classes" / re.search('path="(.*?)"', change)[1], SCHEMA)
     schema = "http://www.liquibase.org/xml/ns/dbchangelog"
     run.write(liquibase.folder / "target/classes/changes.xml", f"""<databaseChangeLog xmlns="{schema}"
         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="{schema} {schema}/dbchangelog-latest.xsd">

@@ -138,6 +138,7 @@ class JdbcCoordinationTests {
 	void startThatIsRefusedAfterTheSessionHasOpenedWaitsForNoHandoff() {
 		JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(this.url));
 		jdbc.execute("runscript from 'classpath:/dev/sm/jdbc/h2/V1__sm.sql'");
+		jdbc.execute("runscript from 'classpath:/dev/sm/jdbc/h2/V2__sm.sql'");
 		jdbc.execute(
 				"create trigger refuse before insert on sm_key for each row call '" + Refusal.class.getName() + "'");
 		this.runner.withUserConfiguration(OwnershipTests.Handlers.class)
@@ -157,7 +158,9 @@ class JdbcCoordinationTests {
 		ApplicationContextRunner handler = unused.withUserConfiguration(OwnershipTests.Handlers.class);
 		handler.run((context) -> assertThat(context).hasNotFailed());
 
-		new ResourceDatabasePopulator(new ClassPathResource("dev/sm/jdbc/postgresql/V1__sm.sql")).execute(database);
+		new ResourceDatabasePopulator(new ClassPathResource("dev/sm/jdbc/postgresql/V1__sm.sql"),
+				new ClassPathResource("dev/sm/jdbc/postgresql/V2__sm.sql"))
+			.execute(database);
 
 		handler.run((context) -> assertThat(context).getFailure()
 			.hasStackTraceContaining("no coordination store is configured"));

@@ -30,6 +30,8 @@ final class SchemaCheck {
 
 	private static final String COLUMN_OF_VERSION_1 = "select timer_name from sm_message where 1 = 0";
 
+	private static final String TABLE_OF_VERSION_2 = "select 1 from sm_receipt where 1 = 0";
+
 	private static final String TABLE_OF_ANY_VERSION = "select 1 from sm_keyed_state where 1 = 0";
 
 	private static final String IN_SAVEPOINT = "savepoint probe; %s; release probe";
@@ -73,8 +75,7 @@ final class SchemaCheck {
 		if (problem != null && mayRunScripts) {
 			try (SchemaLock lock = SchemaLock.take(this.statement, this.schema)) {
 				this.inTransaction = this.dialect == Dialect.POSTGRESQL;
-				runMissingScripts();
-				problem = findProblem();
+				problem = runMissingScripts();
 			}
 			catch (SQLException ex) {
 				boolean mayPass = ex instanceof SQLTransientException
@@ -92,14 +93,22 @@ final class SchemaCheck {
 		}
 	}
 
-	private void runMissingScripts() throws SQLException {
-		// another instance may have run them while this one waited for the lock
+	/**
+	 * Runs the missing scripts, each at most once, and returns the problem that remains.
+	 * It checks the tables again before each script. Another instance may have run it
+	 * while this one waited for the lock, and the first script may have found tables that
+	 * cannot be upgraded.
+	 */
+	private @Nullable Problem runMissingScripts() throws SQLException {
+		Set<String> executed = new HashSet<>();
 		Problem problem = findProblem();
-		for (String location : (problem != null) ? problem.scripts() : List.<String>of()) {
-			for (String sql : STATEMENT_END.split(this.schema.named(read(location)), 0)) {
+		while (problem != null && executed.add(problem.scripts().get(0))) {
+			for (String sql : STATEMENT_END.split(this.schema.named(read(problem.scripts().get(0))), 0)) {
 				this.statement.execute(sql);
 			}
+			problem = findProblem();
 		}
+		return problem;
 	}
 
 	private @Nullable Problem findProblem() throws SQLException {
@@ -111,16 +120,20 @@ final class SchemaCheck {
 		Set<Integer> versions = (noVersions == null && this.script != Script.NODE) ? readVersions() : Set.of();
 		if (noVersions != null && this.script.needsVersion() && failureOf(COLUMN_OF_VERSION_1) == null) {
 			return problem("'sm_schema_version' is missing or may not be read", noVersions, "Make the tables match",
-					this.locations.subList(0, 1));
+					this.locations);
+		}
+		int createdIn = this.script.createdInVersion();
+		if (unusable != null && versions.contains(createdIn)) {
+			// A script that creates tables may run again, and restores a dropped one.
+			return problem("a table, a column or a right is missing", unusable, "Make the tables match",
+					List.of(this.locations.get(createdIn - 1)));
 		}
 		List<String> missing = IntStream.range(0, this.locations.size())
 			.filter((index) -> !versions.contains(index + 1))
 			.mapToObj(this.locations::get)
 			.toList();
 		if (missing.isEmpty()) {
-			// the first script may run again, and brings back a table that was dropped
-			return (unusable == null) ? null : problem("a table, a column or a right is missing", unusable,
-					"Make the tables match", this.locations.subList(0, 1));
+			return null;
 		}
 		if (!versions.contains(1) && this.script.needsVersion() && failureOf(TABLE_OF_ANY_VERSION) == null) {
 			return problem("it finds no sign of version 1", noVersions,
@@ -148,9 +161,13 @@ final class SchemaCheck {
 				versions.add(row.getInt(1));
 			}
 		}
-		// A copy of the schema alone, or a test that empties all tables, loses the row.
-		if (!versions.contains(0) && failureOf(COLUMN_OF_VERSION_1) == null) {
+		// A copy of the schema alone, or a test that empties all tables, loses the rows.
+		// The versions are then recognized by what their scripts have created.
+		if (!versions.contains(0) && !versions.contains(1) && failureOf(COLUMN_OF_VERSION_1) == null) {
 			versions.add(1);
+			if (failureOf(TABLE_OF_VERSION_2) == null) {
+				versions.add(2);
+			}
 		}
 		return versions;
 	}
