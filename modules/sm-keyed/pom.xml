@@ -139,10 +139,15 @@
                 <class>dev.sm.internal.message.TaskRunner</class>
                 <class>dev.sm.internal.message.TransactionAdvice</class>
                 <class>dev.sm.internal.message.TransactionAdvice$*</class>
+                <class>dev.sm.internal.state.AnswerCodec</class>
                 <class>dev.sm.internal.state.GroupCommit</class>
                 <class>dev.sm.internal.state.GroupCommit$*</class>
                 <class>dev.sm.internal.state.JdbcStateTable</class>
                 <class>dev.sm.internal.state.JdbcStateTable$*</class>
+                <class>dev.sm.internal.state.ReceiptFinder</class>
+                <class>dev.sm.internal.state.ReceiptFinder$*</class>
+                <class>dev.sm.internal.state.ReceiptTable</class>
+                <class>dev.sm.internal.state.RequestDeduplicator</class>
                 <class>dev.sm.internal.state.StateCache</class>
                 <class>dev.sm.internal.state.StateCache$*</class>
                 <class>dev.sm.internal.state.WriteThrough</class>
@@ -177,8 +182,10 @@
                 <test>dev.sm.internal.message.TransactionAdviceTests</test>
                 <test>dev.sm.internal.state.DurableStatesTests*</test>
                 <test>dev.sm.internal.state.GroupCommitTests</test>
+                <test>dev.sm.internal.state.InvokeOnceContractTests*</test>
                 <test>dev.sm.internal.state.JdbcStateTableTests*</test>
                 <test>dev.sm.internal.state.KeyedStateContractTests*</test>
+                <test>dev.sm.internal.state.RequestDeduplicatorTests</test>
                 <test>dev.sm.internal.state.StateCacheTests</test>
                 <test>dev.sm.internal.state.StateFailoverTests*</test>
                 <test>dev.sm.internal.state.WriteBehindTests</test>

@@ -24,7 +24,7 @@ BLOCKS_RUN_ELSEWHERE = {
     block("messages", "record DeadLetter"): "ReceiptsTests#aDeadLetterFreesItsKeyAndIsSentOnceItsCauseIsGone",
     block("messages", "class Orders {"): "OrdersTests#anUnpaidOrderExpiresThoughItsOwnerHasCrashed",
     block("messages", "class OrdersTests"): "OrdersTests#anUnpaidOrderExpiresThoughItsOwnerHasCrashed",
-    block("state", "class Accounts {"): "AccountsTests#aRetriedBookingCountsOnce",
+    block("state", "class Accounts {"): "AccountsTests#onlyAcceptedBookingsReachTheJournal",
     block("state", "class Games {"): "GamesTests#theScoreOutlastsItsGame",
     block("backplane", "caches.names"): "BackplaneGuideTests#cachesAreInStepAndKeepTheirMeters",
     block("backplane", "void reprice"): "BackplaneGuideTests#aNewPriceReachesTheOtherInstance",

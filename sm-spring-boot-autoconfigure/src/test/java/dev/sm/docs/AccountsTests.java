@@ -1,8 +1,6 @@
 package dev.sm.docs;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.sm.docs.Accounts.Booking;
-import dev.sm.docs.Accounts.Receipt;
 import dev.sm.testkit.SimulatedCluster;
 import dev.sm.testkit.SmTest;
 import org.junit.jupiter.api.Tag;
@@ -14,7 +12,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 @SmTest(value = Accounts.class, participants = 2)
 @SpringBootTest(classes = AccountsTests.Database.class)
@@ -22,27 +19,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 class AccountsTests {
 
 	@Test
-	void aRetriedBookingCountsOnce(SimulatedCluster cluster, @Autowired JdbcTemplate jdbc) {
+	void onlyAcceptedBookingsReachTheJournal(SimulatedCluster cluster, @Autowired JdbcTemplate jdbc) {
 		Accounts accounts = cluster.ownerOfKey("shop").bean(Accounts.class);
-		accounts.book("shop", new Booking("north", 1, 100));
-		Receipt receipt = accounts.book("shop", new Booking("south", 1, -30));
-		accounts.book("shop", new Booking("north", 2, -20));
-		assertThat(accounts.book("shop", new Booking("south", 1, -30))).isEqualTo(receipt);
-		assertThatIllegalStateException().isThrownBy(() -> accounts.book("shop", new Booking("north", 1, 100)));
+		assertThat(accounts.book("shop", 100)).isTrue();
+		assertThat(accounts.book("shop", -130)).isFalse();
+		assertThat(accounts.book("shop", -100)).isTrue();
 		cluster.settle();
 		assertThat(jdbc.queryForList("select cents from journal where account = 'shop'", Integer.class))
-			.containsExactlyInAnyOrder(100, -30, -20);
-	}
-
-	@Test
-	void aRefusedBookingStaysRefusedAfterADeposit(SimulatedCluster cluster, @Autowired JdbcTemplate jdbc) {
-		Accounts accounts = cluster.ownerOfKey("bar").bean(Accounts.class);
-		assertThat(accounts.book("bar", new Booking("south", 1, -30)).accepted()).isFalse();
-		accounts.book("bar", new Booking("north", 1, 100));
-		assertThat(accounts.book("bar", new Booking("south", 1, -30)).accepted()).isFalse();
-		assertThat(accounts.book("bar", new Booking("south", 2, -100)).accepted()).isTrue();
-		cluster.settle();
-		assertThat(jdbc.queryForList("select cents from journal where account = 'bar'", Integer.class))
 			.containsExactlyInAnyOrder(100, -100);
 	}
 

@@ -23,6 +23,7 @@ import dev.sm.internal.operations.observation.CommandMeterBypass;
 import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
+import dev.sm.internal.state.RequestCounters;
 import dev.sm.internal.state.StateLosses;
 import dev.sm.internal.state.StateRuntime;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -93,6 +94,12 @@ public final class SmMetricsAutoConfiguration {
 		return (registry) -> {
 			FunctionCounter.builder("sm.state.losses", states.losses(), StateLosses::count)
 				.description("Shards whose former owner may not have written its last write-behind updates")
+				.register(registry);
+			FunctionCounter.builder("sm.state.requests.repeated", states.requestCounters(), RequestCounters::repeated)
+				.description("Requests that got the stored answer of an earlier request with the same id")
+				.register(registry);
+			FunctionCounter.builder("sm.state.requests.reused", states.requestCounters(), RequestCounters::reused)
+				.description("Requests that were refused, because their id had committed with another fingerprint")
 				.register(registry);
 			Gauge.builder("sm.state.live.objects", states, StateRuntime::liveObjectCount)
 				.description("Live objects on this instance")

@@ -13,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
+import dev.sm.call.ShardKey;
 import dev.sm.fixture.DatabaseBeans;
 import dev.sm.fixture.DatabaseServerFixture;
 import dev.sm.fixture.Programs;
@@ -86,6 +87,9 @@ class DumpTests {
 			assertMessagesChangeTheStoredState(shop);
 			assertTimersAreFoundByName(shop);
 			assertJobsKnowTheirLastRun(present.getBean(Jobs.class), shop, start);
+			assertThat(present.getBean(Checkout.class).pay(KEY, "present"))
+				.as("the answer to a request whose receipt is in the dumps since version 2")
+				.isEqualTo((version >= 2) ? "former" : "present");
 		}
 	}
 
@@ -129,6 +133,7 @@ class DumpTests {
 			former.getBean(ShardManager.class).add(ShardSpec.of("tenant/acme"));
 			shop.open.complete(true);
 			shop.orders.send(KEY, "tea");
+			former.getBean(Checkout.class).pay(KEY, "former");
 			// a job's progress reaches the store a moment after its run
 			eventually.during(Duration.ofSeconds(5))
 				.until(() -> shop.runs.size() == Instances.SHARDS + 2 && shop.carts.scan().count() == 1);
@@ -165,11 +170,26 @@ class DumpTests {
 	}
 
 	private static ApplicationContext start(Instances instances, String id, String url) {
-		return instances.start(id, List.of(DatabaseBeans.class, Shop.class), "database=" + url,
-				"sm.jdbc.initialize-schema=always", "sm.coordination.prefix=/sm", "sm.coordination.session-ttl=6s");
+		return instances.start(id, List.of(DatabaseBeans.class, Shop.class, Checkout.class), "database=" + url,
+				"sm.jdbc.initialize-schema=always", "sm.coordination.prefix=/sm", "sm.coordination.session-ttl=6s",
+				"sm.state.request-retention=65000d");
 	}
 
 	record Cart(String items) {
+
+	}
+
+	static class Checkout {
+
+		private final KeyedState<Long> payments;
+
+		Checkout(KeyedStates states) {
+			this.payments = states.durable("payments", Long.class);
+		}
+
+		String pay(@ShardKey String key, String answer) {
+			return this.payments.invokeOnce(key, "id of " + KEY, "pay 5 €", String.class, (entry) -> answer);
+		}
 
 	}
 

@@ -1,21 +1,30 @@
 package dev.sm.internal.state;
 
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 
 import javax.sql.DataSource;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.SmTransactionAutoConfiguration;
+import dev.sm.autoconfigure.operations.SmMetricsAutoConfiguration;
 import dev.sm.autoconfigure.routing.SmCallsAutoConfiguration;
 import dev.sm.call.ShardKey;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
+import dev.sm.state.RequestIdReusedException;
 import dev.sm.testkit.SimulatedCluster;
 import dev.sm.testkit.SimulatedParticipant;
 import dev.sm.testkit.SmTest;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
@@ -34,6 +43,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
@@ -99,6 +109,36 @@ class StateApplicationTests {
 	}
 
 	@Test
+	void requestsWithIdsHaveTheConfiguredRetentionAndAreCounted() {
+		this.runner.withUserConfiguration(Database.class)
+			.withConfiguration(AutoConfigurations.of(SmMetricsAutoConfiguration.class))
+			.withBean(SimpleMeterRegistry.class)
+			.withBean(Clock.class, () -> Clock.fixed(Instant.EPOCH, ZoneOffset.UTC))
+			.withPropertyValues("sm.service=requests", "sm.shards.count=1", "sm.state.request-retention=90m")
+			.run((context) -> {
+				MeterRegistry meters = context.getBean(MeterRegistry.class);
+				context.getBean("smStateMetrics", MeterBinder.class).bindTo(meters);
+				Visits visits = context.getBean(Visits.class);
+				for (int attempt = 0; attempt < 3; attempt++) {
+					assertThat(visits.addOnce("ada", "a", 1)).isOne();
+				}
+				assertThatExceptionOfType(RequestIdReusedException.class)
+					.isThrownBy(() -> visits.addOnce("ada", "a", 2));
+				assertThat(meters.get("sm.state.requests.repeated").functionCounter().count()).isEqualTo(2);
+				assertThat(meters.get("sm.state.requests.reused").functionCounter().count()).isOne();
+				assertThat(new JdbcTemplate(context.getBean(DataSource.class))
+					.queryForList("select expires_at from sm_receipt", Long.class))
+					.containsExactly(Duration.ofMinutes(90).toMillis());
+			});
+	}
+
+	@Test
+	void retentionBelowOneSecondIsRefused() {
+		this.runner.withPropertyValues("sm.state.request-retention=999ms")
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("1s or more"));
+	}
+
+	@Test
 	void oneInstanceNeedsNoDatabase() {
 		this.runner.withPropertyValues("sm.shards.count=1")
 			.run((context) -> assertThat(context.getBean(Visits.class).add("ada")).isOne());
@@ -151,6 +191,16 @@ class StateApplicationTests {
 				.queryForList("select 1 from sm_test_keyed_state where service = 'test'")).hasSize(1);
 		}
 
+		@RepeatedTest(2)
+		void beginsWithoutReceiptsAndKeepsThemThroughACrash(SimulatedCluster cluster) {
+			cluster.ownerOfKey("ada").bean(Visits.class).addOnce("ada", "a", 5);
+			cluster.ownerOfKey("ada").kill();
+			cluster.settle();
+			Visits visits = cluster.ownerOfKey("ada").bean(Visits.class);
+			assertThat(visits.addOnce("ada", "a", 5)).isEqualTo(5);
+			assertThat(visits.add("ada")).isEqualTo(6);
+		}
+
 	}
 
 	static class Visits {
@@ -167,6 +217,13 @@ class StateApplicationTests {
 
 		int add(@ShardKey String name) {
 			return this.visits.update(name, (old) -> (old != null) ? old + 1 : 1);
+		}
+
+		int addOnce(@ShardKey(idempotent = true) String name, String requestId, int count) {
+			return this.visits.invokeOnce(name, requestId, "add " + count, int.class, (entry) -> {
+				entry.setValue(Objects.requireNonNullElse(entry.getValue(), 0) + count);
+				return entry.getValue();
+			});
 		}
 
 	}

@@ -4,6 +4,7 @@
  * in memory. {@code DeclaredState} has the rules that all states share. A
  * {@code WriteStrategy} decides when an update reaches the table: {@code WriteThrough}
  * writes it at once, and {@code WriteBehind} later, in a batch.
+ * {@code RequestDeduplicator} lets a request with an id commit only once.
  */
 @NullMarked
 package dev.sm.internal.state;

@@ -33,6 +33,9 @@ final class H2Translation {
 	private static final Pattern INSERT_FROM_DERIVED_TABLE = Pattern
 		.compile("insert into (?<table>\\S+)(?: as \\w+)? \\((?<columns>.*?)\\) select \\* from \\((?<rows>.*?)\\) v ");
 
+	private static final Pattern WRITE_AND_INSERT = Pattern.compile(
+			"with written as \\((?<write>.*) returning 1\\) (?<insert>insert .*) select v\\.\\* (?<rows>from .* v), written");
+
 	/** A table's comment stands for its file or its time of creation. */
 	private static final String TABLE_ID = "(select remarks from information_schema.tables where table_name = upper('$1'))";
 
@@ -43,6 +46,10 @@ final class H2Translation {
 		assertThat(sql).as("SQL for %s", dialect)
 			.doesNotContain((dialect == Dialect.MYSQL) ? POSTGRESQL_CLAUSES : MYSQL_CLAUSES);
 		String translated = withoutPlannerSettings(sql.replaceAll("\\s+", " "));
+		Matcher combined = WRITE_AND_INSERT.matcher(translated);
+		if (combined.matches()) {
+			return translateWriteAndInsert(combined);
+		}
 		translated = translateCatalogQueries(translated);
 		translated = translateSequence(translated);
 		translated = translateAdvisoryLocks(translated);
@@ -50,6 +57,14 @@ final class H2Translation {
 		translated = translateUpsert(translated);
 		translated = translateLateralJoins(translated);
 		return translateClauses(translated);
+	}
+
+	/** H2 writes in a subquery only as a {@code final table}. */
+	private static String translateWriteAndInsert(Matcher statement) {
+		String write = of(Dialect.POSTGRESQL, statement.group("write"));
+		String insert = translateDerivedTable(statement.group("insert") + " select * " + statement.group("rows") + " ");
+		return insert.replace("select * from", "select v.* from final table (" + write + ") written left join")
+				+ "on true";
 	}
 
 	private static String withoutPlannerSettings(String sql) {
