@@ -35,6 +35,20 @@ sealed interface Event {
 
 	}
 
+	/**
+	 * One attempt of the {@link Payers} to get the answer to a payment.
+	 *
+	 * @param answer {@code null} if the attempt has failed
+	 */
+	record Payment(long begin, long end, String wallet, int id, Wallets.@Nullable Booking answer) implements Event {
+
+		@Override
+		public boolean concerns(String account) {
+			return this.wallet.equals(account);
+		}
+
+	}
+
 	/** A keyed method has begun at an owner. */
 	record Execution(long begin, int request, String account, String method, String ownership) implements Event {
 

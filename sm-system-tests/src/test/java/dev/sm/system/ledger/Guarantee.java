@@ -27,6 +27,8 @@ enum Guarantee {
 
 	S7("a live object has one ownership, its actions do not overlap, and none follows its close"),
 
+	S8("a request with an id commits at most once, and every answer is that commit's"),
+
 	M1("a message exists if, and only if, its transaction has committed"),
 
 	M2("what a transactional listener writes commits once"),

@@ -23,6 +23,7 @@ import dev.sm.system.ledger.Event.Call;
 import dev.sm.system.ledger.Event.Command;
 import dev.sm.system.ledger.Event.Firing;
 import dev.sm.system.ledger.Event.Outage;
+import dev.sm.system.ledger.Event.Payment;
 import dev.sm.system.ledger.Event.Quote;
 import dev.sm.system.ledger.Event.Use;
 import dev.sm.system.ledger.InvoiceChecker.Invoice;
@@ -74,7 +75,8 @@ class LedgerTests {
 			printCounts("Repairs", repairs.repairs().stream().map((repair) -> repair.step() + " " + repair.outcome()));
 			verify(new Checker(history, tables, cluster.fleet().hasLogged("may have lost their last updates")),
 					List.of(checkInvoices(cluster, tables), repairs.check(), new HarmChecker(history).check(),
-							BackplaneChecker.of(history, cluster.jdbc()).check()));
+							BackplaneChecker.of(history, cluster.jdbc()).check(),
+							PaymentChecker.of(history, cluster.jdbc()).check()));
 			assertThat(finished).as("M6 and J2: after the faults, no message waits, and the job runs for each shard")
 				.isTrue();
 			if (this.earlierSm == null) {
@@ -84,6 +86,8 @@ class LedgerTests {
 					.as("the repairs that were confirmed")
 					.contains(Step.APPEND, Step.SET, Step.REMOVE, Step.CORRECT, Step.CANCEL, Step.RETRY, Step.DISCARD);
 				assertBackplaneWasUsed(history);
+				assertThat(answersByPayment(history)).as("some payment was answered more than once")
+					.anyMatch((count) -> count > 1);
 			}
 			assertThat(timersTogether(history)).as("some batch had several timers of one account")
 				.anyMatch((count) -> count > 1);
@@ -94,10 +98,12 @@ class LedgerTests {
 	private boolean run(Cluster cluster, Journal journal) {
 		try (Operators operators = new Operators(cluster, journal)) {
 			try (Clients clients = new Clients(cluster.fleet(), this.seed, journal);
-					Shoppers shoppers = new Shoppers(cluster.fleet())) {
+					Shoppers shoppers = new Shoppers(cluster.fleet());
+					Payers payers = new Payers(cluster.fleet(), journal)) {
 				if (this.earlierSm == null) {
 					operators.start();
 					shoppers.start();
+					payers.start();
 				}
 				injectFaults(cluster, clients, operators, journal);
 				operators.finish();
@@ -207,6 +213,13 @@ class LedgerTests {
 		return history.stream().filter(type::isInstance).map(type::cast);
 	}
 
+	private static Stream<Long> answersByPayment(List<Event> history) {
+		return all(history, Payment.class).filter((payment) -> payment.answer() != null)
+			.collect(Collectors.groupingBy(Payment::id, Collectors.counting()))
+			.values()
+			.stream();
+	}
+
 	private static Stream<Long> timersTogether(List<Event> history) {
 		return history.stream().filter(Firing.class::isInstance).map((firing) -> ((Firing) firing).together());
 	}
@@ -220,6 +233,9 @@ class LedgerTests {
 		printCounts("Timers by their number in a batch", timersTogether(history));
 		printCounts("Cached reads", all(history, Quote.class).map((quote) -> quote.hit() ? "hit" : "miss"));
 		printCounts("Commands", all(history, Command.class).map(Command::outcome));
+		printCounts("Attempts to pay",
+				all(history, Payment.class).map((payment) -> (payment.answer() != null) ? "answered" : "failed"));
+		printCounts("Payments by their number of answers", answersByPayment(history));
 		System.out.println("Runs of the job: " + tables.audits().size());
 	}
 
