@@ -39,7 +39,8 @@ class ThroughputApplication {
 
 	static final String TABLES = """
 			create table counter (id text primary key, n bigint not null);
-			create table entry (id text, n bigint)""";
+			create table entry (id text, n bigint);
+			create table request (counter text, id text, answer bigint, primary key (counter, id))""";
 
 	/** The table that listeners and tasks write to. */
 	static class Entries {
@@ -93,6 +94,14 @@ class ThroughputApplication {
 
 		void add(@ShardKey String key) {
 			add(key, 1);
+		}
+
+		void addOnce(@ShardKey(idempotent = true) String key, String requestId) {
+			this.counters.invokeOnce(key, requestId, "add 1", Long.class, (entry) -> {
+				long n = Objects.requireNonNull(entry.getValue()) + 1;
+				entry.setValue(n);
+				return n;
+			});
 		}
 
 		void addInTransaction(@ShardKey String key) {
@@ -199,9 +208,31 @@ class ThroughputApplication {
 			this.jdbc.update("update counter set n = n + 1 where id = ?", key);
 		}
 
-		private long lockAndAdd(String key) {
-			long n = 1 + Objects.requireNonNull(
+		/** Inserts the id first, so the row is locked no longer than without an id. */
+		void addOnce(String key, String requestId) {
+			this.transactions.executeWithoutResult((status) -> {
+				this.jdbc.update("insert into request (counter, id) values (?, ?)", key, requestId);
+				long n = lockAndRead(key) + 1;
+				this.jdbc.update("""
+						with added as (update counter set n = ? where id = ?)
+						update request set answer = ? where counter = ? and id = ?""", n, key, n, key, requestId);
+			});
+		}
+
+		/** A duplicate would violate the primary key, and then read the first answer. */
+		void addOnceInOneStatement(String key, String requestId) {
+			this.jdbc.queryForObject("""
+					with added as (update counter set n = n + 1 where id = ? returning n)
+					insert into request select ?, ?, n from added returning answer""", Long.class, key, key, requestId);
+		}
+
+		private long lockAndRead(String key) {
+			return Objects.requireNonNull(
 					this.jdbc.queryForObject("select n from counter where id = ? for update", Long.class, key));
+		}
+
+		private long lockAndAdd(String key) {
+			long n = lockAndRead(key) + 1;
 			this.jdbc.update("update counter set n = ? where id = ?", n, key);
 			return n;
 		}

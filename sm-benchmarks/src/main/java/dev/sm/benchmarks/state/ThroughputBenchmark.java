@@ -7,9 +7,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
@@ -109,6 +111,10 @@ public final class ThroughputBenchmark {
 		};
 		String lock = "Durable updates, against select for update and update";
 		String sql = "Durable updates, against update set n = n + 1";
+		String lockWithIds = "With request ids, against a row lock and a table of ids";
+		String sqlWithIds = "With request ids, against one SQL statement";
+		DoubleSupplier hotOnce = callsWithIds(1, sm::addOnce);
+		DoubleSupplier hotStatement = callsWithIds(1, peer::addOnceInOneStatement);
 		String tasks = "Messages, against db-scheduler";
 		return List.of(
 				new Case("hot", lock, "one hot key", 10, hot(sm::add, Effect.COUNTER), hot(peer::add, Effect.COUNTER)),
@@ -133,6 +139,14 @@ public final class ThroughputBenchmark {
 						hot(peer::addInOneStatement, Effect.COUNTER)),
 				new Case("many-sql", sql, "10,000 keys", 0, calls(CALLERS, KEYS, sm::add, Effect.COUNTER),
 						calls(CALLERS, KEYS, peer::addInOneStatement, Effect.COUNTER)),
+				new Case("hot-id", lockWithIds, "one hot key", 5, hotOnce, callsWithIds(1, peer::addOnce)),
+				new Case("many-id", lockWithIds, "10,000 keys", 0.75, callsWithIds(KEYS, sm::addOnce),
+						callsWithIds(KEYS, peer::addOnce)),
+				new Case("hot-id-sql", sqlWithIds, "one hot key", 1.5, hotOnce, hotStatement),
+				new Case("no-flush-sql", sqlWithIds, "hot key, commits without a flush", 0, withoutFlushes(hotOnce),
+						withoutFlushes(hotStatement)),
+				new Case("many-id-sql", sqlWithIds, "10,000 keys", 0, callsWithIds(KEYS, sm::addOnce),
+						callsWithIds(KEYS, peer::addOnceInOneStatement)),
 				new Case("single", tasks, "one at a time", 0.6, backlog(2000, 1, otherSm::send, Effect.ENTRY),
 						backlog(2000, 1, otherPeer::send, Effect.ENTRY)),
 				new Case("batch-1", tasks, "in batches, one for each key", 1.5,
@@ -228,6 +242,34 @@ public final class ThroughputBenchmark {
 		};
 	}
 
+	/** A turn in which each operation has a new request id. */
+	private DoubleSupplier callsWithIds(int keys, BiConsumer<String, String> operation) {
+		return calls(CALLERS, keys, (key) -> {
+			// UUID.randomUUID() would make the callers share one secure generator.
+			ThreadLocalRandom random = ThreadLocalRandom.current();
+			operation.accept(key, new UUID(random.nextLong(), random.nextLong()).toString());
+		}, Effect.REQUEST);
+	}
+
+	/** Runs a turn on a database whose commits do not wait for its disk. */
+	private DoubleSupplier withoutFlushes(DoubleSupplier turn) {
+		return () -> {
+			String former = this.jdbc.queryForObject("show fsync", String.class);
+			setFsync("off");
+			double rate = turn.getAsDouble();
+			setFsync(Objects.requireNonNull(former));
+			return rate;
+		};
+	}
+
+	/** Waits for the change, because the server reloads its settings asynchronously. */
+	private void setFsync(String value) {
+		this.jdbc.execute("alter system set fsync = " + value);
+		this.jdbc.execute("select pg_reload_conf()");
+		Waits.until("fsync is " + value, PATIENCE,
+				() -> value.equals(this.jdbc.queryForObject("show fsync", String.class)));
+	}
+
 	/** A turn that handles messages, which are all waiting when the clock starts. */
 	private DoubleSupplier backlog(int keys, int each, ObjLongConsumer<String> send, Effect effect) {
 		int count = keys * each;
@@ -247,7 +289,7 @@ public final class ThroughputBenchmark {
 	}
 
 	private void clear() {
-		this.jdbc.execute("truncate entry, sm_message, scheduled_tasks");
+		this.jdbc.execute("truncate entry, request, sm_receipt, sm_message, scheduled_tasks");
 		this.entries.inserted.set(0);
 	}
 
@@ -269,6 +311,8 @@ public final class ThroughputBenchmark {
 		check("select count(distinct (id, n)) from entry", entries);
 		check("select count(*) from sm_message", (effect == Effect.TIMER) ? operations : 0);
 		check("select count(*) from scheduled_tasks", 0);
+		check("select (select count(answer) from request) + count(*) from sm_receipt",
+				(effect == Effect.REQUEST) ? operations : 0);
 		return rate;
 	}
 
@@ -306,6 +350,9 @@ public final class ThroughputBenchmark {
 
 		/** A counter is one higher, and there is one more entry. */
 		BOTH,
+
+		/** A counter is one higher, and one more answer is stored under its id. */
+		REQUEST,
 
 		/** A counter is one higher, and one more timer waits. */
 		TIMER
