@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
+import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.storage.redis.RedisNodeFactory;
 import dev.sm.storage.NodeConfig;
@@ -60,7 +61,7 @@ class RedisNodesConfiguration {
 	/** Node factory for the application's own Redis, with Boot's connection settings. */
 	static final class ApplicationRedisFactory implements NodeFactory {
 
-		private static final String SCHEME = "sm-connection-factory";
+		private static final String SCHEME = NodeSettings.APPLICATION_REDIS_SCHEME;
 
 		/** Looks the bean up when a pool needs it, so that it is not created early. */
 		private final Supplier<@Nullable RedisConnectionFactory> factory;
@@ -89,10 +90,23 @@ class RedisNodesConfiguration {
 		/**
 		 * Returns the node's URL. Instances compare it to notice that they use different
 		 * servers. Nothing connects to it: {@link #create} takes the address and the
-		 * credentials from the connection factory.
+		 * credentials from the connection factory. The query, which instances do not
+		 * compare, names the servers for the log, because the host of a cluster or of
+		 * sentinels is only a default.
 		 */
 		private static String url(LettuceConnectionFactory redis) {
-			return SCHEME + "://" + redis.getHostName() + ":" + redis.getPort() + "/" + redis.getDatabase();
+			return SCHEME + "://" + redis.getHostName() + ":" + redis.getPort() + "/" + redis.getDatabase() + "?"
+					+ servers(redis);
+		}
+
+		private static String servers(LettuceConnectionFactory redis) {
+			if (redis.getClusterConfiguration() != null) {
+				return "the cluster of " + redis.getClusterConfiguration().getClusterNodes();
+			}
+			if (redis.getSentinelConfiguration() != null) {
+				return "the sentinels " + redis.getSentinelConfiguration().getSentinels();
+			}
+			return "redis://" + redis.getHostName() + ":" + redis.getPort() + "/" + redis.getDatabase();
 		}
 
 		@Override

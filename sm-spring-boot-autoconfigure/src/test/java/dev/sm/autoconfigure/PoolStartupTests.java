@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -39,6 +40,17 @@ class PoolStartupTests {
 				.contains("Pool 'default' is sharded", "a (redis://127.0.0.1:1/2, 100.0% of the keys)",
 						"b (memory:, 0.0% of the keys)")
 				.doesNotContain("hidden", "has no effect"));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "port=1, redis://localhost:1/0", "cluster.nodes=127.0.0.1:1, the cluster of [127.0.0.1:1]" })
+	void logNamesTheApplicationsOwnRedis(String property, String address, CapturedOutput output) {
+		this.runner.withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
+			.withPropertyValues("spring.data.redis." + property)
+			.run((context) -> {
+				context.getBean(ShardedTemplate.class);
+				assertThat(output).contains("has the nodes redis (" + address + ",");
+			});
 	}
 
 	@Test

@@ -38,6 +38,12 @@ public record NodeSettings(String id, String url, int weight, @Nullable String l
 
 	public static final int MAX_WEIGHT = 1_000_000;
 
+	/**
+	 * The scheme of the node on the application's own Redis. The query of its URL names
+	 * the servers.
+	 */
+	public static final String APPLICATION_REDIS_SCHEME = "sm-connection-factory";
+
 	private static final Pattern SCHEME = Pattern.compile("[a-z][a-z0-9+.-]*");
 
 	private static final String H2_MEMORY = "jdbc:h2:mem:";
@@ -110,6 +116,9 @@ public record NodeSettings(String id, String url, int weight, @Nullable String l
 	 * form, it returns only the scheme, because any other part could be a password.
 	 */
 	public String address() {
+		if (APPLICATION_REDIS_SCHEME.equals(scheme())) {
+			return this.url.substring(this.url.indexOf('?') + 1);
+		}
 		Matcher parts = SERVER_URL.matcher(this.url);
 		if (!parts.matches()) {
 			return scheme() + ":";

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
+import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.pool.Pool;
@@ -38,7 +39,7 @@ public final class PoolConnections implements Supplier<Object> {
 		}
 		for (PoolNode node : Sender.nodes(pool.topology())) {
 			String scheme = node.settings().scheme();
-			if (!scheme.startsWith("redis") && !scheme.equals("sm-connection-factory")) {
+			if (!scheme.startsWith("redis") && !scheme.equals(NodeSettings.APPLICATION_REDIS_SCHEME)) {
 				throw new IllegalArgumentException("Node '" + node.id() + "' of pool '" + pool.name() + "' is not Redis"
 						+ " (was '" + scheme + "'). Give ShardedRedisConnectionFactory a pool of Redis nodes");
 			}
