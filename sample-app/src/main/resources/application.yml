@@ -27,6 +27,8 @@ logging:
   level:
     # the handler, CountShards, logs each add and drop itself
     dev.sm.internal.ownership.runtime.ShardingRuntime: warn
+    # without a profile, the sample is a single instance, whose cache is meant to be in memory
+    dev.sm.autoconfigure.PoolsFactory: error
 ---
 # The profile raft also starts without Redis, to show ownership with only a JDK. Each instance then counts in its own
 # memory, and a shard that moves leaves its counts behind. So nothing is imported: the totals would be wrong at once.

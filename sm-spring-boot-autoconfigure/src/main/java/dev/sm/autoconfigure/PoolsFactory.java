@@ -26,6 +26,8 @@ import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.storage.memory.MemoryNodeFactory;
 import dev.sm.storage.NodeFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.thread.Threading;
@@ -36,6 +38,8 @@ import org.springframework.util.ClassUtils;
  * Factory of the pools, from the properties and the beans of the application.
  */
 final class PoolsFactory {
+
+	private static final Logger logger = LoggerFactory.getLogger(PoolsFactory.class);
 
 	private static final String MEMORY_FALLBACK = "Pool 'default' is in the memory of this instance, because no server is configured. "
 			+ "Each instance sees its own values. Set 'spring.data.redis.host' or 'sm.cache.pools.default.nodes.n1.url' (to 'memory:' if there is only one instance)";
@@ -61,7 +65,11 @@ final class PoolsFactory {
 		CoordinationProperties coordination = this.properties.coordination();
 		String participantId = this.context.getBean(OwnershipSettings.class).participantId();
 		List<PoolSettings> settings = settings();
-		return new Pools(settings, isMemoryFallback(settings) ? MEMORY_FALLBACK : null,
+		String warning = isMemoryFallback(settings) ? MEMORY_FALLBACK : null;
+		if (warning != null) {
+			logger.warn(warning);
+		}
+		return new Pools(settings, warning,
 				new PoolCoordination(this.store, coordination.prefix(), isShared(), coordination.startTimeout(),
 						this.context.getEnvironment().getProperty("spring.application.name", "application"),
 						this.properties.determineService(this.context.getEnvironment()), participantId,

@@ -63,7 +63,7 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 	/**
 	 * Creates the pools. Waits for the store, and briefly for the nodes if the store is
 	 * shared.
-	 * @param warning what the log and health say about these settings, or {@code null}
+	 * @param warning what health says about these settings, or {@code null}
 	 * @throws InvalidPoolException if a pool cannot start with its settings
 	 * @throws dev.sm.coordination.CoordinationException if the store did not respond in
 	 * time
@@ -98,9 +98,7 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 			pool.dispatcher().start();
 			logNodes(pool);
 		}
-		if (warning != null) {
-			logger.warn(warning);
-		}
+
 		this.warmUp = Futures.each(this.pools.values(), (pool) -> pool.warmUp()
 			.completeOnTimeout(null, pool.settings().timeout().toMillis(), TimeUnit.MILLISECONDS));
 		settings.forEach(this::migrateToConfigured);
