@@ -129,7 +129,7 @@ class PoolCacheWriterTests {
 		byte[] value = bytes("\u0000\u00ffsz" + "v".repeat(1_000));
 		writer.put("c", key, value, Duration.ZERO);
 		assertThat(this.ofSpring.get("c", key)).isEqualTo(value);
-		assertThat(ttl(key)).isEqualTo(-1);
+		assertThat(ttl(key)).isBetween(1L, HOUR.toSeconds());
 		this.ofSpring.put("c", key, value, HOUR);
 		assertThat(writer.get("c", key, Duration.ofDays(1))).isEqualTo(value);
 		await().until(() -> ttl(key) > HOUR.toSeconds());
