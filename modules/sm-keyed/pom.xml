@@ -186,6 +186,7 @@
                 <test>dev.sm.internal.state.JdbcStateTableTests*</test>
                 <test>dev.sm.internal.state.KeyedStateContractTests*</test>
                 <test>dev.sm.internal.state.RequestDeduplicatorTests</test>
+                <test>dev.sm.internal.state.SharedUpdateTests</test>
                 <test>dev.sm.internal.state.StateCacheTests</test>
                 <test>dev.sm.internal.state.StateFailoverTests*</test>
                 <test>dev.sm.internal.state.WriteBehindTests</test>

@@ -116,8 +116,8 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 		if (!this.context.getEnvironment().containsProperty("local.server.port")) {
 			logger.info("sm keeps this process running, because it can own shards. "
 					+ "For a task that should end by itself, set 'sm.participant.enabled=false'");
+			Threads.createLikeCaller("sm-keep-alive", () -> await(stopped)).start();
 		}
-		Threads.createLikeCaller("sm-keep-alive", () -> await(stopped)).start();
 	}
 
 	private static void await(CountDownLatch stopped) {

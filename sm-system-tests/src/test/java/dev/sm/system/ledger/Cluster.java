@@ -130,12 +130,21 @@ final class Cluster implements AutoCloseable {
 			// Flyway runs a script without a version after all others
 			Files.writeString(migrations().resolve("R__setup.sql"), setup);
 		}
+		if (recordsSharedStatements()) {
+			Files.writeString(migrations().resolve("R__shared_statements.sql"),
+					CounterChecker.RECORD_SHARED_STATEMENTS);
+		}
 		this.proxy.delayAnswers(USUAL_DELAY);
 		String proxy = this.proxy.wayTo(() -> new InetSocketAddress(address().getHost(), address().getPort()));
 		this.proxyUrl = this.url.replace(address().getAuthority(), proxy);
 		this.settings.add("--spring.datasource.url=" + this.proxyUrl);
 		this.archive.createIfMissing(arguments(), this.directory);
 		this.fleet.start(arguments());
+	}
+
+	/** Only PostgreSQL shares them, and someone else's server may have Citus. */
+	boolean recordsSharedStatements() {
+		return this.product == Product.POSTGRESQL;
 	}
 
 	private Path migrations() {

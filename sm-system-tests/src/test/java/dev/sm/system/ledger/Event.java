@@ -49,6 +49,19 @@ sealed interface Event {
 
 	}
 
+	/**
+	 * A change of one of the {@link Counters} has found a lower count than an earlier
+	 * update had returned. It begins with that update, and ends with the change.
+	 */
+	record Setback(long begin, long end, String key, long confirmed, long found) implements Event {
+
+		@Override
+		public boolean concerns(String account) {
+			return this.key.equals(account);
+		}
+
+	}
+
 	/** A keyed method has begun at an owner. */
 	record Execution(long begin, int request, String account, String method, String ownership) implements Event {
 

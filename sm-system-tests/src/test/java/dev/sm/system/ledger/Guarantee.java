@@ -3,6 +3,8 @@ package dev.sm.system.ledger;
 /** What sm promises, and the {@link Checker} verifies. */
 enum Guarantee {
 
+	O2("a former owner commits nothing once the next one has begun"),
+
 	O3("work resumes within 30 seconds after a fault"),
 
 	O5("no call is refused because of a planned handoff or a slow listener"),

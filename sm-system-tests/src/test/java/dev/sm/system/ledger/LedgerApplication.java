@@ -36,7 +36,8 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @EnableAutoConfiguration
 @Import({ Accounts.class, Sessions.class, Invoices.class, Workshop.class, SlowWork.class, Bursts.class, Probes.class,
-		Prices.class, Terminals.class, Wallets.class, LedgerApplication.Relay.class, LedgerApplication.Audits.class })
+		Prices.class, Terminals.class, Wallets.class, Counters.class, LedgerApplication.Relay.class,
+		LedgerApplication.Audits.class })
 class LedgerApplication {
 
 	private final Accounts accounts;

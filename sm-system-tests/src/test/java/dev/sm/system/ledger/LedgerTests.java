@@ -76,7 +76,8 @@ class LedgerTests {
 			verify(new Checker(history, tables, cluster.fleet().hasLogged("may have lost their last updates")),
 					List.of(checkInvoices(cluster, tables), repairs.check(), new HarmChecker(history).check(),
 							BackplaneChecker.of(history, cluster.jdbc()).check(),
-							PaymentChecker.of(history, cluster.jdbc()).check()));
+							PaymentChecker.of(history, cluster.jdbc()).check(),
+							CounterChecker.of(history, cluster.jdbc()).check()));
 			assertThat(finished).as("M6 and J2: after the faults, no message waits, and the job runs for each shard")
 				.isTrue();
 			if (this.earlierSm == null) {
@@ -88,6 +89,12 @@ class LedgerTests {
 				assertBackplaneWasUsed(history);
 				assertThat(answersByPayment(history)).as("some payment was answered more than once")
 					.anyMatch((count) -> count > 1);
+			}
+			if (cluster.recordsSharedStatements()) {
+				List<Integer> sizes = cluster.jdbc()
+					.queryForList("select updates from shared_statement", Integer.class);
+				printCounts("Shared statements by their number of counters", sizes.stream());
+				assertThat(sizes).as("the statements that several updates have shared").isNotEmpty();
 			}
 			assertThat(timersTogether(history)).as("some batch had several timers of one account")
 				.anyMatch((count) -> count > 1);

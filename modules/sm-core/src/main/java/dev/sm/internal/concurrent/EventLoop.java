@@ -28,15 +28,25 @@ public final class EventLoop implements Executor, AutoCloseable {
 	private volatile @Nullable Thread thread;
 
 	/**
-	 * Creates a loop; its thread starts with the first task.
+	 * Creates a loop. Its thread ends after a few seconds in which no task is waiting or
+	 * scheduled, and the next task starts a new one.
 	 * @param threadName the name of the thread, which is a daemon
 	 */
 	public EventLoop(String threadName) {
+		ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
 		this.executor = new ScheduledThreadPoolExecutor(1, (task) -> {
 			Thread thread = Threads.create(threadName, task);
+			// The thread that submits a task may be a library's, whose class loader lacks
+			// the application's classes.
+			thread.setContextClassLoader(classLoader);
 			this.thread = thread;
 			return thread;
 		}, new ThreadPoolExecutor.DiscardPolicy());
+		this.executor.setKeepAliveTime(Threads.IDLE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+		this.executor.allowCoreThreadTimeOut(true);
+		// Without a maximum, a task that arrives just as the thread ends could start two
+		// new ones, which would run tasks concurrently.
+		this.executor.setMaximumPoolSize(1);
 		this.executor.setRemoveOnCancelPolicy(true);
 		this.executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
 	}

@@ -39,7 +39,7 @@ public final class ThreadTicker implements Ticker, AutoCloseable {
 			Thread thread = threads.newThread(task);
 			thread.setContextClassLoader(classLoader);
 			return thread;
-		}, Duration.ofMinutes(virtual ? 0 : 1));
+		}, virtual ? Duration.ZERO : Threads.IDLE_TIMEOUT);
 		this.workers.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
 		// virtual threads inherit from the thread that starts them, and the timer has
 		// nothing

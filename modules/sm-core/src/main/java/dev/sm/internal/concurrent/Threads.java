@@ -19,6 +19,9 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
  */
 public final class Threads {
 
+	/** How long a pool keeps a thread without work. Starting one takes about 0.1 ms. */
+	public static final Duration IDLE_TIMEOUT = Duration.ofSeconds(5);
+
 	private Threads() {
 	}
 
@@ -57,9 +60,9 @@ public final class Threads {
 		return scheduler;
 	}
 
-	/** Creates a pool without a limit, whose threads end after an idle minute. */
+	/** Creates a pool without a limit, whose threads end when they are idle. */
 	public static ExecutorService cachedPool(String name) {
-		return cachedPool(named(name), Duration.ofMinutes(1));
+		return cachedPool(named(name), IDLE_TIMEOUT);
 	}
 
 	/** Creates a pool without a limit: it starts a thread whenever none is idle. */

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,6 +33,23 @@ class EventLoopTests {
 		assertThat(one).isSameAs(two);
 		assertThat(one.isDaemon()).isTrue();
 		assertThat(one.getName()).isEqualTo("sm-loop-test");
+	}
+
+	@Test
+	void threadHasTheClassLoaderOfTheLoopsCreatorWhoeverStartsIt() {
+		CompletableFuture<Thread> loopThread = new CompletableFuture<>();
+		Thread foreign = new Thread(() -> this.loop.execute(() -> loopThread.complete(Thread.currentThread())));
+		foreign.setContextClassLoader(ClassLoader.getPlatformClassLoader());
+		foreign.start();
+		assertThat(loopThread.join().getContextClassLoader()).isSameAs(Thread.currentThread().getContextClassLoader());
+	}
+
+	@Test
+	@Tag("full")
+	void idleThreadEndsAndTheNextTaskStartsAnother() {
+		Thread first = CompletableFuture.supplyAsync(Thread::currentThread, this.loop).join();
+		Awaitility.await().atMost(Threads.IDLE_TIMEOUT.multipliedBy(4)).until(() -> !first.isAlive());
+		assertThat(CompletableFuture.supplyAsync(this.loop::isCurrent, this.loop).join()).isTrue();
 	}
 
 	@Test

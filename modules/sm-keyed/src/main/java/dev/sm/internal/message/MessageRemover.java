@@ -1,6 +1,8 @@
 package dev.sm.internal.message;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 import dev.sm.internal.fence.OpenTransactions.TransactionState;
 import dev.sm.internal.jdbc.IndexedStatements;
@@ -43,10 +45,12 @@ final class MessageRemover {
 	/**
 	 * Deletes rows of one inbox with one statement that waits for no lock. Only call it
 	 * if {@link #canRemoveUnlocked()}.
-	 * @return the ids of the deleted rows; the others are gone or locked
+	 * @return the deleted rows; the others are gone or locked
 	 */
-	List<String> removeUnlocked(List<StoredMessage> rows) {
-		return this.bulk.deleteUnlocked(rows.get(0).inbox(), rows.stream().map(StoredMessage::rowId).toList());
+	Set<StoredMessage> removeUnlocked(List<StoredMessage> rows) {
+		Set<String> ids = Set
+			.copyOf(this.bulk.deleteUnlocked(rows.get(0).inbox(), rows.stream().map(StoredMessage::rowId).toList()));
+		return rows.stream().filter((row) -> ids.contains(row.id())).collect(Collectors.toSet());
 	}
 
 	/**

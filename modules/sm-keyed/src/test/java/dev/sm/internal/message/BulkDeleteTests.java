@@ -110,7 +110,7 @@ class BulkDeleteTests extends InboxTestSupport {
 			locker.setAutoCommit(false);
 			Statements.execute(locker, 0, "update sm_message set wake_ups = 1", List.of());
 			this.database.beforeNext("seq = ? and id = ?", (singleDelete) -> locker.commit());
-			new GroupDelete(this.instance.table.remover()).remove(row);
+			this.instance.runtime.inbox(INBOX).deliverer().deliver(row, this.instance.shard, false, () -> true);
 		}
 		assertThat(stored()).isEmpty();
 	}

@@ -67,7 +67,7 @@ final class JdbcBackend implements PollingBackend {
 
 	@Override
 	public boolean renewSession(String id, Deadline deadline) {
-		return this.requests.statement(deadline, (tables) -> tables.update(RENEW_SESSION, id)) > 0;
+		return this.requests.renewal(deadline, (tables) -> tables.update(RENEW_SESSION, id) > 0);
 	}
 
 	@Override

@@ -13,7 +13,6 @@ import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.polling.PollingBackend.Deadline;
 import dev.sm.internal.jdbc.ApplicationPool;
-import dev.sm.internal.jdbc.ConnectionPool;
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.schema.Schema;
 import dev.sm.internal.schema.SchemaException;
@@ -31,12 +30,6 @@ import org.springframework.dao.DataAccessException;
  */
 final class JdbcRequests implements AutoCloseable {
 
-	/** One for each thread of the poller: two requests, the renewal and the poll. */
-	private static final int CONNECTIONS = 4;
-
-	/** Short, so that a refused login is reported at once. The request tries again. */
-	private static final Duration CONNECTION_WAIT = Duration.ofMillis(250);
-
 	/** These statements change nothing, but fail if the user lacks the right. */
 	private static final List<String> RIGHTS_PROBES = List.of("update sm_store set revision = 0 where 1 = 0",
 			"update sm_key set revision = 0 where 1 = 0", "delete from sm_key where 1 = 0",
@@ -46,7 +39,7 @@ final class JdbcRequests implements AutoCloseable {
 
 	private final PhysicalConnections physical;
 
-	private final @Nullable ConnectionPool pool;
+	private final @Nullable StorePool pool;
 
 	private volatile Runnable changed = () -> {
 	};
@@ -63,21 +56,8 @@ final class JdbcRequests implements AutoCloseable {
 	JdbcRequests(JdbcCoordinationStore.Settings settings) {
 		this.settings = settings;
 		this.physical = new PhysicalConnections(settings.dataSource(), settings.requestTimeout());
-		this.pool = ApplicationPool.isHikari(settings.dataSource()) ? createPool(settings.requestTimeout()) : null;
-	}
-
-	/**
-	 * Creates a pool that avoids logins. A login takes about ten round trips, so on a
-	 * slow database the session would end while its renewal waits for one. Hence all
-	 * connections stay open, and a validation may take as long as any other request.
-	 */
-	private ConnectionPool createPool(Duration timeout) {
-		ConnectionPool pool = new ConnectionPool("sm-store", this::login, CONNECTIONS, CONNECTION_WAIT, timeout);
-		pool.setMinimumIdle(CONNECTIONS);
-		// Hikari warns of an idle timeout in a pool of fixed size
-		pool.setIdleTimeout(0);
-		pool.setValidationTimeout(Math.max(pool.getValidationTimeout(), timeout.toMillis()));
-		return pool;
+		this.pool = ApplicationPool.isHikari(settings.dataSource())
+				? new StorePool(this::login, settings.requestTimeout()) : null;
 	}
 
 	/** Registers a callback for changes, if the database supports notifications. */
@@ -87,29 +67,45 @@ final class JdbcRequests implements AutoCloseable {
 
 	/** Executes one statement that may be executed twice. */
 	<T> T statement(Deadline deadline, Function<Tables, T> statement) {
-		return repeat(deadline, new boolean[1], (connection) -> statement
-			.apply((this.pool != null && this.sessionsLimited) ? connection.tables() : connection.limited()));
+		return repeat(deadline, new boolean[1], () -> run(single(statement)));
+	}
+
+	/**
+	 * Like {@link #statement}, but waits for no other request.
+	 * @param statement renews a session, and returns whether it has found it
+	 */
+	boolean renewal(Deadline deadline, Function<Tables, Boolean> statement) {
+		StorePool pool = this.pool;
+		return (pool != null)
+				? repeat(deadline, new boolean[1], () -> pool.renew((connection) -> run(single(statement), connection)))
+				: statement(deadline, statement);
+	}
+
+	private <T> Request<T> single(Function<Tables, T> statement) {
+		return (connection) -> statement
+			.apply((this.pool != null && this.sessionsLimited) ? connection.tables() : connection.limited());
 	}
 
 	/** Executes statements together or not at all. */
 	<T> T transaction(Deadline deadline, Function<Tables, T> statements) {
 		boolean[] sent = new boolean[1];
-		return repeat(deadline, sent, (connection) -> connection.transaction((tables) -> {
+		Request<T> request = (connection) -> connection.transaction((tables) -> {
 			T result = statements.apply(tables);
 			if (deadline.left().isNegative()) {
 				throw new CoordinationException("the transaction timed out and was rolled back");
 			}
 			sent[0] = true;
 			return result;
-		}));
+		});
+		return repeat(deadline, sent, () -> run(request));
 	}
 
-	private <T> T repeat(Deadline deadline, boolean[] sent, Request<T> request) {
+	private <T> T repeat(Deadline deadline, boolean[] sent, Attempt<T> attempt) {
 		while (true) {
 			Duration before = deadline.left();
 			CoordinationException reason;
 			try {
-				return run(request, (this.pool != null) ? this.pool.getConnection() : borrow());
+				return attempt.run();
 			}
 			catch (SQLException | DataAccessException | SchemaException ex) {
 				reason = Failures.translate(ex);
@@ -121,6 +117,11 @@ final class JdbcRequests implements AutoCloseable {
 				throw reason;
 			}
 		}
+	}
+
+	private <T> T run(Request<T> request) throws SQLException {
+		return (this.pool != null) ? this.pool.request((connection) -> run(request, connection))
+				: run(request, borrow());
 	}
 
 	private <T> T run(Request<T> request, Connection taken) throws SQLException {
@@ -243,6 +244,13 @@ final class JdbcRequests implements AutoCloseable {
 		if (this.pool != null) {
 			this.pool.close();
 		}
+	}
+
+	/** One attempt of a request, which includes getting its connection. */
+	private interface Attempt<T> {
+
+		T run() throws SQLException;
+
 	}
 
 	/** Work on one connection. */

@@ -97,7 +97,7 @@ final class StorePoller {
 		this.timeout = timeout;
 		this.pollInterval = pollInterval;
 		this.requests = Threads.boundedPool(Threads.named("sm-store-request"), MAX_CONCURRENT_REQUESTS,
-				Duration.ofMinutes(1));
+				Threads.IDLE_TIMEOUT);
 		this.renewals = Threads.boundedPool(Threads.named("sm-store-renewal"), 1, Duration.ofMinutes(1));
 		this.threads = Threads.cachedPool("sm-store-watch");
 		this.feed = new ChangeFeed(name);
