@@ -242,7 +242,7 @@ final class BackplaneChecker {
 	/** An eviction that ends with the pause may have run on the frozen instance. */
 	private void checkWait(Eviction eviction) {
 		boolean besidePause = this.crashes.stream()
-			.anyMatch((outage) -> outage.fault() == Fault.PAUSE && outage.begin() <= eviction.begin()
+			.anyMatch((outage) -> outage.fault().isPause() && outage.begin() <= eviction.begin()
 					&& eviction.end() < outage.end() - SLACK_MILLIS);
 		if (besidePause && eviction.millis() > BEHIND_MILLIS + SLACK_MILLIS) {
 			report(Guarantee.B3, "", "a frozen instance has held up " + eviction);

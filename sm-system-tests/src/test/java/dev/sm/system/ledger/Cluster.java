@@ -130,9 +130,8 @@ final class Cluster implements AutoCloseable {
 			// Flyway runs a script without a version after all others
 			Files.writeString(migrations().resolve("R__setup.sql"), setup);
 		}
-		if (recordsSharedStatements()) {
-			Files.writeString(migrations().resolve("R__shared_statements.sql"),
-					CounterChecker.RECORD_SHARED_STATEMENTS);
+		if (watchesCounters()) {
+			Files.writeString(migrations().resolve("R__counters.sql"), CounterChecker.TRIGGER);
 		}
 		this.proxy.delayAnswers(USUAL_DELAY);
 		String proxy = this.proxy.wayTo(() -> new InetSocketAddress(address().getHost(), address().getPort()));
@@ -142,8 +141,10 @@ final class Cluster implements AutoCloseable {
 		this.fleet.start(arguments());
 	}
 
-	/** Only PostgreSQL shares them, and someone else's server may have Citus. */
-	boolean recordsSharedStatements() {
+	/**
+	 * Whether the database has {@link CounterChecker#TRIGGER}, which Citus would refuse.
+	 */
+	boolean watchesCounters() {
 		return this.product == Product.POSTGRESQL;
 	}
 
@@ -170,6 +171,7 @@ final class Cluster implements AutoCloseable {
 		else {
 			// the profile "upgrade" lacks their beans
 			faults.removeAll(Fault.SLOWDOWNS);
+			faults.remove(Fault.PAUSE_WITH_FULL_POOL);
 		}
 		return faults;
 	}
@@ -194,6 +196,7 @@ final class Cluster implements AutoCloseable {
 			case KILL -> this.fleet.killAndRestart(random.nextInt(Fleet.SIZE));
 			// some pauses end before the session of ten seconds does, and some after it
 			case PAUSE -> this.fleet.pause(random.nextInt(Fleet.SIZE), Duration.ofSeconds(random.nextInt(5, 17)));
+			case PAUSE_WITH_FULL_POOL -> this.slowdowns.pauseWithFullPool(random.nextInt(Fleet.SIZE));
 			case ROLLING_RESTART -> this.fleet.rollingRestart(arguments());
 			case RESHARDING -> {
 				this.shards = (this.shards == 8) ? 11 : 8;

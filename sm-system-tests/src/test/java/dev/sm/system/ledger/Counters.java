@@ -1,10 +1,8 @@
 package dev.sm.system.ledger;
 
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import dev.sm.call.ShardKey;
 import dev.sm.routing.ShardRouter;
@@ -24,10 +22,8 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
  * Keeps each instance updating more of its own keys at the same moment than it has
  * connections, so that those updates share statements.
  * <p>
- * Each update waits inside its change for the next wave. A pause of the instance
- * therefore nearly always hits updates that have passed all checks in memory, and only
- * the statement's check of the epoch can stop them. No other process writes the same
- * keys, because the check of the row's version would then stop them too.
+ * No other process writes the same keys. The check of a row's version would otherwise
+ * stop a former owner's late write, and hide a missing check of the epoch.
  */
 @Import(Counters.Waves.class)
 class Counters {
@@ -35,9 +31,6 @@ class Counters {
 	private static final int THREADS = 16;
 
 	private static final int WAVE_MILLIS = 500;
-
-	/** No shard changes its owner during an update that is quicker than this. */
-	private static final int SLOW_MILLIS = 5000;
 
 	private final KeyedState<Counter> counters;
 
@@ -54,14 +47,14 @@ class Counters {
 	void increment(@ShardKey String key, @Nullable Shard shard) {
 		long begin = Journal.now();
 		Counter stored = this.counters.update(key, (previous) -> {
-			long changeBegin = Journal.now();
-			Counter counter = (previous != null) ? previous : new Counter(0, List.of());
+			long count = (previous != null) ? previous.count() : 0;
 			Confirmation last = this.confirmed.get(key);
-			if (last != null && counter.count() < last.count()) {
-				this.journal.add(new Setback(last.begin(), changeBegin, key, last.count(), counter.count()));
+			if (last != null && count < last.count()) {
+				this.journal.add(new Setback(last.begin(), Journal.now(), key, last.count(), count));
 			}
+			// All changes end together, so that their writes meet.
 			awaitWave();
-			return counter.after(new Change(changeBegin, Journal.now(), shard.id(), shard.epoch()));
+			return new Counter(count + 1, shard.id(), shard.epoch());
 		});
 		this.confirmed.put(key, new Confirmation(begin, stored.count()));
 	}
@@ -116,21 +109,8 @@ class Counters {
 
 	}
 
-	/**
-	 * A stored value: the number of committed changes, and those of them that were slow.
-	 */
-	record Counter(long count, List<Change> slowChanges) {
-
-		Counter after(Change change) {
-			boolean slow = change.end() - change.begin() > SLOW_MILLIS;
-			return new Counter(this.count + 1,
-					slow ? Stream.concat(this.slowChanges.stream(), Stream.of(change)).toList() : this.slowChanges);
-		}
-
-	}
-
-	/** One run of a change function. Its write was sent after its end. */
-	record Change(long begin, long end, String shard, long epoch) {
+	/** A stored value, with the ownership under which it was written. */
+	record Counter(long count, String shard, long epoch) {
 	}
 
 	private record Confirmation(long begin, long count) {

@@ -8,6 +8,13 @@ enum Fault {
 
 	KILL, PAUSE, ROLLING_RESTART,
 
+	/**
+	 * An instance is paused until its session has ended, while its writes wait for a
+	 * connection. They have passed all checks in memory, so only the database can stop
+	 * them.
+	 */
+	PAUSE_WITH_FULL_POOL,
+
 	/** A rolling restart that changes the number of shards. */
 	RESHARDING,
 
@@ -69,6 +76,10 @@ enum Fault {
 	 */
 	boolean isPlanned() {
 		return this == ROLLING_RESTART || this == RESHARDING || this == RELEASE_CHANGE;
+	}
+
+	boolean isPause() {
+		return this == PAUSE || this == PAUSE_WITH_FULL_POOL;
 	}
 
 	/** Whether an owner may lose its session, which is a crash for its shards. */

@@ -77,7 +77,7 @@ class LedgerTests {
 					List.of(checkInvoices(cluster, tables), repairs.check(), new HarmChecker(history).check(),
 							BackplaneChecker.of(history, cluster.jdbc()).check(),
 							PaymentChecker.of(history, cluster.jdbc()).check(),
-							CounterChecker.of(history, cluster.jdbc()).check()));
+							CounterChecker.of(history, cluster).check()));
 			assertThat(finished).as("M6 and J2: after the faults, no message waits, and the job runs for each shard")
 				.isTrue();
 			if (this.earlierSm == null) {
@@ -90,7 +90,7 @@ class LedgerTests {
 				assertThat(answersByPayment(history)).as("some payment was answered more than once")
 					.anyMatch((count) -> count > 1);
 			}
-			if (cluster.recordsSharedStatements()) {
+			if (cluster.watchesCounters()) {
 				List<Integer> sizes = cluster.jdbc()
 					.queryForList("select updates from shared_statement", Integer.class);
 				printCounts("Shared statements by their number of counters", sizes.stream());

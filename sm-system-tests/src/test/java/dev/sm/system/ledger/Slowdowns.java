@@ -86,6 +86,15 @@ final class Slowdowns {
 			.join());
 	}
 
+	void pauseWithFullPool(int instance) {
+		CompletableFuture<Void> reports = Fleet.inParallel(SlowWork.POOL_SIZE,
+				(request) -> post(instance, "/slow/report"));
+		// Meanwhile the reports take all connections, and a wave of counters queues up.
+		Waits.sleep(1500);
+		this.fleet.pause(instance, Duration.ofSeconds(14));
+		reports.join();
+	}
+
 	/**
 	 * Keeps the live objects in use during a fault. The clients cannot do that, because
 	 * they all wait for the database.
