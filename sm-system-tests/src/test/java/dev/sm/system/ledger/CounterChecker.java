@@ -19,7 +19,8 @@ record CounterChecker(List<Event> history, List<Map.Entry<String, String>> lateW
 	/**
 	 * Makes PostgreSQL record two things that no client can see: each statement that
 	 * updates several counters, and each counter that is written although the fenced job
-	 * has already committed under a later epoch of its shard.
+	 * has already committed under a later epoch of its shard. An update that keeps the
+	 * value does not count, because a later owner locks a row in that way.
 	 */
 	static final String TRIGGER = """
 			create table shared_statement (updates int not null);
@@ -30,11 +31,13 @@ record CounterChecker(List<Event> history, List<Map.Entry<String, String>> lateW
 			  insert into shared_statement select count(*) from written where state = 'counters' having count(*) > 1;
 			  insert into late_write select convert_from(entry_key, 'UTF8'), stored
 			  from (select entry_key, convert_from(entry_value, 'UTF8')::json as stored from written
-			    where state = 'counters' offset 0) as counters
+			    where state = 'counters' and (key_hash, entry_value) not in (select key_hash, entry_value from replaced)
+			    offset 0) as counters
 			  where (select max(epoch) from audit where shard = stored ->> 'shard') > (stored ->> 'epoch')::bigint;
 			  return null;
 			end $$;
-			create trigger watch_counters after update on sm_keyed_state referencing new table as written
+			create trigger watch_counters after update on sm_keyed_state
+			referencing old table as replaced new table as written
 			for each statement execute function watch_counters();
 			""";
 
