@@ -1,4 +1,4 @@
-package dev.sm.internal.jdbc;
+package dev.sm.internal.concurrent;
 
 import java.time.Duration;
 import java.util.List;

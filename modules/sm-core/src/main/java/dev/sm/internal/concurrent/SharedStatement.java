@@ -1,4 +1,4 @@
-package dev.sm.internal.jdbc;
+package dev.sm.internal.concurrent;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,8 +6,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-
-import dev.sm.internal.concurrent.Futures;
 
 /**
  * Writes the rows of several threads with one statement and one commit. While a statement
