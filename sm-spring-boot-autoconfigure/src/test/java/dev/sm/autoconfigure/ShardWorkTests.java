@@ -95,6 +95,15 @@ class ShardWorkTests {
 			});
 	}
 
+	@Test
+	void applicationWithAWebServerNeedsNoThreadThatKeepsItAlive() {
+		Set<Thread> before = keepingAlive();
+		this.runner.withUserConfiguration(Regions.class).withPropertyValues("local.server.port=8080").run((context) -> {
+			assertThat(context).hasNotFailed();
+			assertThat(keepingAlive()).isSubsetOf(before);
+		});
+	}
+
 	private static Set<Thread> keepingAlive() {
 		return Thread.getAllStackTraces()
 			.keySet()

@@ -73,6 +73,17 @@ class StorePoolTests {
 		await().until(this.reserved::isClosed);
 	}
 
+	/** Only a lower bound is checked, which a slow machine cannot break. */
+	@Test
+	void requestWaitsForThePreviousOneBeforeItTakesAnotherConnection() throws SQLException {
+		renew(false);
+		this.pool.request((first) -> {
+			long startNanos = System.nanoTime();
+			return this.pool.request((second) -> assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+				.isGreaterThanOrEqualTo(Duration.ofMillis(50)));
+		});
+	}
+
 	@Test
 	void busyStoreOpensMoreConnections() {
 		this.maxLogins = Integer.MAX_VALUE;
