@@ -8,6 +8,13 @@ import java.util.concurrent.CompletableFuture;
  * as a Redis or a database, is a <em>node</em>, and together they are a <em>pool</em>. A
  * key's hash decides which node has it, and a node's <em>weight</em> decides its share of
  * the keys. Each pool has a bean of this type, which works on any instance. Thread-safe.
+ *
+ * <pre>
+ * Product product(String id) {
+ *     return this.cache.getOrLoad("product:" + id, Product.class, Duration.ofHours(1),
+ *             () -&gt; this.repository.load(id));
+ * }
+ * </pre>
  */
 public interface ShardedTemplate extends ShardedOperations {
 

@@ -14,7 +14,20 @@ import org.springframework.stereotype.Component;
  * work, such as one device or a part of all users, which one instance of the application
  * owns at a time. A <em>service</em> is a named set of shards. It has a fixed number of
  * them, unless you name them with {@link ShardIds}.
- * <p>
+ *
+ * <pre>
+ * &#64;ShardHandler
+ * class Worker {
+ *
+ *     &#64;OnShardAdd
+ *     void start(Shard shard) { ... }
+ *
+ *     &#64;OnShardDrop
+ *     void stop(Shard shard) { ... }
+ *
+ * }
+ * </pre>
+ *
  * sm calls the {@link OnShardAdd} method when this instance gains a shard, and the
  * {@link OnShardDrop} method when it loses it. {@link OnShardPrepare} can get a shard
  * ready beforehand. These calls never overlap for one shard. Those for different shards

@@ -15,7 +15,14 @@ import org.springframework.aot.hint.annotation.Reflective;
  * that takes a string. They have the same meaning as in Spring's {@code @Scheduled}, but
  * sm stores the schedule. So it goes on after a restart, or when the job moves to another
  * instance, and an overdue run starts at once.
- * <p>
+ *
+ * <pre>
+ * &#64;ShardScheduled(name = "invoices", cron = "0 0 3 * * *")
+ * void sendInvoices() {
+ *     // runs at 3:00 on one instance
+ * }
+ * </pre>
+ *
  * A method without a shard parameter is a <em>single job</em>, which runs once among all
  * instances. A method that takes a {@link dev.sm.shard.Shard}, or its id as a
  * {@code String}, {@code long} or {@code UUID}, runs for each shard on its owner. The

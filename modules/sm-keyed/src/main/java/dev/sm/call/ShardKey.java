@@ -12,7 +12,18 @@ import java.lang.annotation.Target;
  * <em>keyed method</em> runs at the owner of its key, whichever instance calls it. The
  * method must belong to a singleton bean, and be called through Spring's proxy, as with
  * {@code @Transactional}.
- * <p>
+ *
+ * <pre>
+ * &#64;Service
+ * class Carts {
+ *
+ *     Cart add(&#64;ShardKey String user, String item) {
+ *         // runs on the instance that owns this user
+ *     }
+ *
+ * }
+ * </pre>
+ *
  * The parameter is a {@code String}, a whole number, a {@code UUID} or an enum, and the
  * key is {@code String.valueOf} of its argument. A parameter of type
  * {@link dev.sm.shard.Shard} is filled in at the owner; callers pass {@code null}. All
