@@ -286,7 +286,7 @@ class Incident:
 
     def replay_the_failures(self):
         self.page.press("#key a[href='#top']")
-        self.page.shows("#timeline", "Set a value of state concerts", "Reload state concerts", "Cancel a timer of inbox expiries", "Asked by operator")
+        self.page.shows("#timeline", "Set a value of state concerts", "Reload state concerts", "Cancel a timer of inbox expiries", "Requested by operator")
         equal(PERSONAL.findall(self.page.sees("#timeline")), [])
         self.page.shows(".says", "150 messages are failing.")
         self.page.press(".says a[href='#failures']")

@@ -18,7 +18,7 @@ def check(run, demo, console):
     tour.look_around()
     tour.find_the_hot_key()
     tour.read_the_error()
-    tour.migrate_the_ring()
+    tour.add_a_cache_node()
     tour.stop_and_unplug()
     tour.retry_the_message()  # only now, so that the message has to survive the takeovers
     tour.start_again()
@@ -62,11 +62,17 @@ class Tour:
             return total
         return eventually(read)
 
+    def lowest_share_served(self):
+        """Reads the chart of "Keys served", which draws 100% at the height 3 and 0% at 24."""
+        path = self.page.script("return document.querySelector('#served path').getAttribute('d')")
+        return (24 - max(map(float, re.findall(r" ([\d.]+)", path)))) / 21
+
     def look_around(self):
         equal(re.findall("Tomcat|LoadBalancer|Coordination is|Exception", self.demo.log()), [])
         self.owners_are(1, 2, 3)
         eventually(lambda: {"rank-names", "update-chart", "running"} <= set(self.page.texts("#job-list td")))
         eventually(lambda: self.page.texts("#services button"), ["sample 64", "single jobs 1"])
+        assert max(map(int, re.findall(r"(\d+) shards of sample moved", self.page.shows("#timeline", "shards of sample moved")))) <= 64
         self.page.type("#find", "react")
         self.page.shows("#answer", "A request for this key goes to")
         self.page.type("#find", ESCAPE)
@@ -93,24 +99,25 @@ class Tour:
         self.page.shows("#key .messages", "left-pad has reached 100 downloads", "The mailbox of left-pad@example.org is full")
         self.page.fits("demo-message")
 
-    def migrate_the_ring(self):
+    def add_a_cache_node(self):
         self.control("Add n4")
         self.page.shows("#cache", "of the keys to n4")
         self.page.shows("#cache [role=progressbar]:not([aria-valuenow='0']) + .row", "moved.")
-        self.page.fits("demo-migration", 1436)
-        self.confirm("[data-finish]:enabled", "has its new shares")
-        self.page.shows("#demo-ring", "4 nodes")
+        self.page.fits("demo-migration", 1460)
+        self.confirm("[data-end]:enabled", "has its new shares")
+        self.page.shows("#demo-cache", "4 nodes")
         self.control("Remove n4")
         self.page.shows("#cache", "of the keys off n4")
-        self.confirm("[data-back]", "go back")
-        self.press("#demo-ring a")
-        self.page.shows("#demo-ring", "4 nodes")
+        self.confirm("[data-abort]", "are moving back")
+        self.press("#demo-cache a")
+        self.page.shows("#demo-cache", "4 nodes")
 
     def stop_and_unplug(self):
         self.press("#demo-instances a")
         before = self.downloads()
         self.control("Stop instance-3")
         self.owners_are(1, 2)
+        equal(self.lowest_share_served(), 1)
         self.control("Unplug instance-2")
         # Its shards' runs are due, while the other shards go on succeeding.
         eventually(lambda: "due" in self.page.texts("#job-list td:nth-child(5)"))
@@ -119,6 +126,8 @@ class Tour:
         self.owners_are(1)
         # The console reports the gap, which lasts a little longer than the session timeout of ten seconds.
         eventually(lambda: any(re.match(r"1\d(\.\d)? s", text) for text in self.page.texts("#verdict dd")))
+        # The lost instance had about half of the shards.
+        eventually(lambda: 0.4 < self.lowest_share_served() < 0.6)
         after = self.downloads()
         assert after >= before, f"{before} downloads have become {after}"
         eventually(lambda: self.downloads() > after)
@@ -130,7 +139,7 @@ class Tour:
         self.page.shows("#demo-message", "Now press Retry.")
         self.confirm("#key [data-action=retry]", "The message is delivered again")
         self.page.shows("#demo-message", "The mail has arrived.")
-        self.page.shows("#key", "Nothing waits for this key in", "Messages and timers")
+        self.page.shows("#key", "This key has no messages or timers in", "Messages and timers")
 
     def start_again(self):
         self.press("#demo-instances a")

@@ -39,11 +39,11 @@ const hotKeyStep = () => step('demo-key', 'Find the hot key',
   ['One package gets most downloads. Click it in ', link('#busiest', 'Busiest keys'), ' to see its owner, and watch its state change.']);
 
 const messageStep = () => step('demo-message', 'Retry the message',
-  ['See why a ', link('#key=left-pad', 'mail for left-pad'), ' fails. Remove the cause, and press ', bold('Retry'), ' beside the mail, or sm retries within five minutes.'],
+  ['See why a ', link('#key=left-pad', 'mail for left-pad'), ' fails. Remove the cause, and press ', bold('Retry'), ' beside the mail, or sm retries within 5 minutes.'],
   h('div', { class: 'control' }, note(MAILBOX_NOTES[status.mailbox]), button('Empty mailbox', status.mailbox === 'FULL', () => send('DELETE', 'mails'))));
 
 const instanceStep = () => step('demo-instances', 'Stop an instance',
-  [bold('Stop'), ' hands its ', link('#top', 'shards'), ' over. ', bold('Unplug'), ' simulates a lost host, so its keys wait about ten seconds. State and messages survive both.'],
+  [bold('Stop'), ' hands its ', link('#top', 'shards'), ' over. ', bold('Unplug'), ' simulates a lost host, which sm notices only after 10 seconds. Then watch ', bold('Longest gap'), ' and ', bold('Keys served'), '. No data is lost.'],
   Object.entries(status.peers).map(([id, state]) => instance(id, state)));
 
 function instance(id, state) {
@@ -56,7 +56,7 @@ function instance(id, state) {
       : action('Start', ['STOPPED', 'EXPIRED'].includes(state), 'PUT'));
 }
 
-function ringStep() {
+function cacheStep() {
   const nodes = model.pools[0]?.nodes.filter((node) => node.share > 0) ?? [];
   const added = nodes.some((node) => node.name === 'n4');
   const migrating = model.migrations.some((migration) => migration.phase !== 'STABLE');
@@ -64,8 +64,8 @@ function ringStep() {
     await send(added ? 'DELETE' : 'PUT', 'nodes/n4');
     location.assign('#cache');
   };
-  return step('demo-ring', 'Migrate the ring',
-    ['Add a node to the ', link('#cache', 'cache'), ' while it is in use. Press ', bold('Finish'), ' there when the keys have moved.'],
+  return step('demo-cache', 'Add a cache node',
+    ['Add a node to the ', link('#cache', 'cache'), ' while it is in use. Press ', bold('End'), ' there when the keys have moved.'],
     h('div', { class: 'control' }, note(migrating ? 'migrating' : `${nodes.length} nodes`), button(added ? 'Remove n4' : 'Add n4', nodes.length > 0 && !migrating, migrate)));
 }
 
@@ -73,7 +73,7 @@ async function refresh() {
   const answer = await fetch('demo').then((response) => (response.ok ? response.json() : null)).catch(() => null);
   responds = answer !== null;
   status = answer ?? status;
-  put(steps, hotKeyStep(), messageStep(), instanceStep(), ringStep());
+  put(steps, hotKeyStep(), messageStep(), instanceStep(), cacheStep());
 }
 
 async function follow() {
@@ -83,7 +83,7 @@ async function follow() {
 
 byId('verdict').before(h('section', { id: 'demo', class: 'card wide', 'aria-label': 'Demo' },
   h('div', {}, h('h2', {}, 'Four things to try'), ' ',
-    h('span', { class: 'soft' }, 'Three instances in one JVM count the downloads of packages. The first serves this page, so it stays.')), steps));
+    h('span', { class: 'soft' }, 'Three instances in one JVM count the downloads of packages. The first serves this page, so you cannot stop it.')), steps));
 // The shards come first, so that they are in sight of Stop and Unplug.
 byId('top').append(...['busiest', 'cache', 'inboxes', 'jobs'].map(byId));
 document.querySelector('nav').append(...['to-busiest', 'to-cache', 'to-inboxes', 'to-jobs'].map(byId));

@@ -43,7 +43,7 @@ export function prepareBusiest(changed) {
 export function showBusiest() {
   const { busiest, calls, missing } = model.work;
   byId('busiest').hidden = byId('to-busiest').hidden = busiest.length === 0 && calls.total === 0 && missing.length === 0 && !problem;
-  put(byId('busiest-note'), outdated(problem) ?? ['in the last minute', missing.length > 0 && h('em', { class: 'warn' }, `, without ${list(missing)}, which did not answer`)]);
+  put(byId('busiest-note'), outdated(problem) ?? ['in the last minute', missing.length > 0 && h('em', { class: 'warn' }, `, without ${list(missing)}, which did not respond`)]);
   byId('busiest-more').hidden = busiest.length <= FIRST_ROWS;
   put(byId('busiest-more'), expanded ? 'Show fewer' : `Show all ${busiest.length}`);
   // The short list has the three highest rates, and then prefers keys with trouble, because a key that is stuck has a low rate.
@@ -86,7 +86,7 @@ export function callIssues() {
     },
     callsAreSlow() && {
       level: '', headline: 'Calls are slow.', part: 'busiest',
-      what: [h('b', {}, `${count(slow)} of ${plural(total, 'call')}`), ` in the last minute took a second or more, and the slowest took ${latency(maxMillis)}.`],
+      what: [h('b', {}, `${count(slow)} of ${plural(total, 'call')}`), ` in the last minute took 1 second or more, and the slowest took ${latency(maxMillis)}.`],
       soft: slowest && ['Key ', keyLink(slowest), ` had ${count(slowest.slow)} of them. Its work waits ${latency(slowest.waitMillis)} and runs ${latency(slowest.runMillis)} on average.`],
     },
   ].filter(Boolean);

@@ -2,7 +2,7 @@
 import { h, svg, byId, put, count, amount, percent, duration, list } from './dom.js';
 import { model, now } from './model.js';
 import { part } from './verdict.js';
-import { permissions, finish, takeBack } from './operations.js';
+import { permissions, endMigration, abortMigration } from './operations.js';
 
 const MAX_NODES = 200;
 
@@ -11,8 +11,8 @@ const STABLE = 'STABLE';
 export function showCache() {
   byId('to-cache').hidden = model.pools.length === 0;
   put(byId('cache'), model.pools.map(pool));
-  byId('cache').querySelectorAll('[data-finish]').forEach((button) => { button.onclick = () => finish(button.dataset.finish); });
-  byId('cache').querySelectorAll('[data-back]').forEach((button) => { button.onclick = () => takeBack(button.dataset.back); });
+  byId('cache').querySelectorAll('[data-end]').forEach((button) => { button.onclick = () => endMigration(button.dataset.end); });
+  byId('cache').querySelectorAll('[data-abort]').forEach((button) => { button.onclick = () => abortMigration(button.dataset.abort); });
 }
 
 function pool(one) {
@@ -88,14 +88,14 @@ function moving(one, migration) {
   const done = remaining === 0;
   const passive = migration.mode === 'passive';
   const next = migration.problem ? [h('b', {}, 'The migration has a problem: '), migration.problem]
-    : done ? [h('b', {}, 'All keys have moved.'), ' Finish makes the new shares final.']
-    : remaining === null ? passive ? [h('b', {}, `${count(moved)} keys moved.`), ' Values move when they are read or written. Finish when the old ones have expired.'] : [h('b', {}, `${count(moved)} keys moved.`), ' The keys are being counted.']
-      : [h('b', {}, `${count(moved)} of ${count(moved + remaining)} keys moved.`), rate > 0 ? ` ${amount(rate)} a second, ${duration(1000 * remaining / rate)} left.` : ''];
-  return h('div', { class: 'migration' }, h('div', { class: 'head' }, h('h2', {}, title(moves)), migration.startedAt ? h('span', { class: 'soft push' }, `since ${duration(now() - migration.startedAt)}`) : null),
+    : done ? [h('b', {}, 'All keys have moved.'), ' End the migration to make the new shares final.']
+    : remaining === null ? passive ? [h('b', {}, `${count(moved)} keys moved.`), ' Values move when they are read or written. End the migration when the old ones have expired.'] : [h('b', {}, `${count(moved)} keys moved.`), ' The keys are being counted.']
+      : [h('b', {}, `${count(moved)} of ${count(moved + remaining)} keys moved.`), rate > 0 ? ` ${amount(rate)} per second, ${duration(1000 * remaining / rate)} left.` : ''];
+  return h('div', { class: 'migration' }, h('div', { class: 'head' }, h('h2', {}, title(moves)), migration.startedAt ? h('span', { class: 'soft push' }, `began ${duration(now() - migration.startedAt)} ago`) : null),
     flow(moves, !done && !migration.problem),
     remaining === null ? null : h('div', { class: 'done', role: 'progressbar', 'aria-valuenow': Math.round(100 * progress(migration)), 'aria-label': 'Keys moved' }, h('i', { css: { width: `${100 * progress(migration)}%` } })),
     h('div', { class: 'row' }, h('p', { class: 'soft' }, next),
-      permissions.operator ? [h('button', { 'data-back': one.name }, 'Take back'), h('button', { class: 'main', 'data-finish': one.name, disabled: !done && !passive, title: done || passive ? null : 'When all keys have moved' }, 'Finish')] : null));
+      permissions.operator ? [h('button', { 'data-abort': one.name }, 'Abort'), h('button', { class: 'main', 'data-end': one.name, disabled: !done && !passive, title: done || passive ? null : 'Available when all keys have moved' }, 'End')] : null));
 }
 
 const WIDE = 620;

@@ -24,7 +24,7 @@ function about(service, shard, at) {
     since: at ? `${clock(at)}, for ${duration(now() - at)}` : null,
     state: shard.state === 'H' ? null : STATES[shard.state],
     load: heat(service, shard) > 0 ? `${amount(shard.load)}, ${amount(heat(service, shard))} times the mean` : null,
-    [isServed(shard) ? 'why here' : 'why']: shard.reason,
+    reason: shard.reason,
     epoch: shard.epoch ? `\u2026${epoch.slice(-4)}` : null,
   };
 }
@@ -83,10 +83,10 @@ export function openParticipant(service, id) {
   const drains = participant.state === 'DRAINING';
   const here = id === model.session?.participant;
   dialog(id, facts({
-    service: service.name, state: drains ? shards.length > 0 ? 'draining' : 'drained: it can be stopped now' : 'takes part', role: id === service.controller ? 'controller' : null,
+    service: service.name, state: drains ? shards.length > 0 ? 'draining' : 'drained: it can be stopped now' : 'active', role: id === service.controller ? 'controller' : null,
     address: participant.address, zone: participant.zone, weight: participant.weight === 1 ? null : participant.weight, shards: count(shards.length),
     'version of sm': participant.smVersion, 'protocol level': participant.protocol,
-    load: participant.load > 0 ? amount(participant.load) : null, page: here ? 'this page comes from it' : null,
+    load: participant.load > 0 ? amount(participant.load) : null, page: here ? 'serves this page' : null,
   }), shards.length > 0 ? h('p', { class: 'path' }, shards.slice(0, 200).map((shard) => h('span', { class: 'own', css: { background: color(service, id) } }, shard.id)),
     shards.length > 200 ? h('span', {}, `and ${some(shards.length - 200)} more`) : null) : null,
   h('div', { class: 'acts end' },

@@ -1,4 +1,4 @@
-// What happened: the entries of the timeline, the latest first.
+// The events: the entries of the timeline, the latest first.
 import { h, byId, put, clock, duration, count, dialog, facts, choose, closeButton } from './dom.js';
 import { get } from './api.js';
 import { model, now, isSingleJobs } from './model.js';
@@ -29,7 +29,7 @@ export function prepareEvents() {
 export function showEvents() {
   const entries = merged([...model.timeline.values()].filter((entry) => !only || entry.who)).reverse();
   put(byId('timeline'), entries.length > 0 ? entries.map((entry) => line(entry))
-    : h('li', { class: 'soft' }, h('i', {}), h('div', {}, only ? 'No operator actions yet.' : 'Nothing since this instance started.')));
+    : h('li', { class: 'soft' }, h('i', {}), h('div', {}, only ? 'No operator actions yet.' : 'Nothing has happened since this instance started.')));
 }
 
 // Each service reports by itself that a participant has come or gone. To a reader, that is one event.
@@ -74,7 +74,7 @@ function text(entry, moves) {
     parts[0] = `${count(entry.done)} of ${count(entry.total)} shards handed over${left > 0 ? `, about ${duration(left)} left` : ''}`;
   }
   if (entry.who) {
-    parts.push(`Asked by ${entry.who}`);
+    parts.push(`Requested by ${entry.who}`);
   }
   return parts.filter(Boolean).join('. ');
 }
@@ -83,7 +83,7 @@ async function open(number) {
   const { moves, problem } = await get('timeline', { entry: number }).catch((error) => ({ moves: [], problem: error.message }));
   const entry = model.timeline.get(number);
   dialog(entry.title, h('p', { class: 'soft' }, text(entry, false)),
-    facts({ began: clock(entry.at, true), 'was over': entry.until ? clock(entry.until, true) : 'it goes on', 'longest gap': entry.gap ? duration(entry.gap) : null }),
+    facts({ began: clock(entry.at, true), ended: entry.until ? clock(entry.until, true) : 'still in progress', 'longest gap': entry.gap ? duration(entry.gap) : null }),
     problem ? h('p', {}, h('em', { class: 'bad' }, `Could not load the details: ${problem}`)) : null,
     moves.length > 0 ? h('table', {}, h('thead', {}, h('tr', {}, ['Shard', 'From', 'To', 'Gap'].map((head) => h('th', { scope: 'col' }, head)))),
       h('tbody', {}, moves.map((move) => h('tr', { title: move.reason }, h('td', {}, h('b', {}, move.shard)), h('td', {}, move.from || 'none'), h('td', {}, move.to || 'none'), h('td', {}, move.gap ? duration(move.gap) : 'none'))))) : null,

@@ -85,7 +85,7 @@ export function showFound() {
     participants.map(([service, one]) => [h('p', { class: 'soft' }, `Participant of ${service.name}`), h('div', { class: 'path' }, owner(service, one.id), h('span', {}, some(service.held.get(one.id)?.length ?? 0)))]),
     shards.map(([service, shard]) => [h('p', { class: 'soft' }, `Shard of ${service.name}`), path(service, shard, []), hasNamedShards(service, key) && toKey(text, service)]),
     key ? inServices(key, text) : null, key ? inPools(key) : null,
-    key?.problem ? h('p', { role: 'alert' }, h('em', { class: 'bad' }, key.problem)) : key ? why(key, open) : h('p', { class: 'soft' }, 'Looking'));
+    key?.problem ? h('p', { role: 'alert' }, h('em', { class: 'bad' }, key.problem)) : key ? why(key, open) : h('p', { class: 'soft' }, 'Loading'));
   ring([...shards.map(([service]) => `${service.name}/${text}`), ...(key && shards.length === 0 ? Object.entries(key.services).map(([service, one]) => `${service}/${one.shard}`) : [])]);
 }
 
@@ -94,7 +94,7 @@ const matches = (text) => services().flatMap((service) => service.participants.f
 const owner = (service, id) => h('span', { class: 'own', css: { background: color(service, id) } }, id);
 
 function path(service, shard, before) {
-  const end = !shard ? h('span', {}, 'not there') : isServed(shard) ? owner(service, shard.owner) : h('span', { class: 'warn' }, 'no owner');
+  const end = !shard ? h('span', {}, 'not found') : isServed(shard) ? owner(service, shard.owner) : h('span', { class: 'warn' }, 'no owner');
   return h('div', { class: 'path' }, before.map((step) => [h('span', {}, step), h('span', { class: 'to' }, '\u2192')]), h('span', {}, `shard ${shard?.id ?? '?'}`), h('span', { class: 'to' }, '\u2192'), end);
 }
 

@@ -102,7 +102,7 @@ export const inboxIssues = () => [...inboxes.filter((one) => one.overdue).map(ov
 const failingIssue = ({ inbox, failing, due }) => ({
   level: '', headline: `${plural(totalFailing(), 'message is', 'messages are')} failing.`, part: 'failures',
   what: [h('b', {}, `Inbox ${inbox}`), ` fails for ${plural(failing, 'message')}.`, due > failing && ` ${plural(due - failing, 'more is', 'more are')} due.`],
-  soft: 'Later messages of the same key wait. All other keys go on.',
+  soft: 'Later messages of the same key wait. All other keys continue.',
 });
 
 function overdueIssue({ inbox, due, oldestAgeMillis, overdue: { key, ageMillis } }) {

@@ -106,7 +106,7 @@ function note() {
     return h('div', { class: 'issue bad' }, h('div', {}, shown ? outdated(problem) : `Could not load this key: ${problem}`));
   }
   if (!shown) {
-    return h('p', { class: 'soft' }, 'Looking');
+    return h('p', { class: 'soft' }, 'Loading');
   }
   return !permissions.operator && h('p', { class: 'soft' }, 'Repairs need ', h('code', {}, 'sm.console.read-only=false'), '.');
 }
@@ -121,7 +121,7 @@ function values() {
   const states = Object.entries(shown.states).map(([state, found]) => ({ ...found, value: found.value ?? null, state, key: shown.key, service: shown.service }))
     .sort((one, other) => (one.value === null) - (other.value === null));
   return h('section', { class: 'card', id: 'values' }, h('div', { class: 'head' }, h('h2', {}, 'Values')),
-    shown.statesError ? h('p', { class: 'empty', role: 'alert' }, h('em', { class: 'bad' }, `The owner gave no values: ${shown.statesError}`))
+    shown.statesError ? h('p', { class: 'empty', role: 'alert' }, h('em', { class: 'bad' }, `The owner returned no values: ${shown.statesError}`))
       : states.length === 0 && h('p', { class: 'empty' }, `The service ${shown.service} has no state.`),
     states.map(value));
 }
@@ -148,7 +148,7 @@ function waiting({ id, inbox, kind, total, offset, overdue, rows }) {
     h('div', { class: 'head' }, h('h2', {}, `${timers ? 'Timers' : 'Messages'} in ${inbox}`), h('p', { class: 'soft' }, count(total)),
       overdue > 0 && h('span', { class: 'pill warn' }, `${count(overdue)} overdue`)),
     h('div', { class: 'rows' },
-      table([timers ? 'Name' : 'Place', 'Due', 'Payload', actions('Actions')], rows.map((row, place) => (timers ? timer(inbox, row) : message(inbox, row, offset + place)))),
+      table([timers ? 'Name' : 'Position', 'Due', 'Payload', actions('Actions')], rows.map((row, place) => (timers ? timer(inbox, row) : message(inbox, row, offset + place)))),
       pager(offset, PAGE, total, turnTo)));
 }
 
@@ -175,7 +175,7 @@ function content({ payload, truncated, error, attempts, nextAttempt, due: dueAt 
 
 function idleInboxes() {
   const idle = Object.keys(shown.inboxes).filter((inbox) => !shown.lists.some((one) => one.inbox === inbox));
-  const text = `Nothing waits for this key in ${list(idle, 10)}.`;
+  const text = `This key has no messages or timers in ${list(idle, 10)}.`;
   return idle.length > 0 && (shown.lists.length > 0 ? h('p', { class: 'soft' }, text)
     : h('section', { class: 'card' }, h('div', { class: 'head' }, h('h2', {}, 'Messages and timers')), h('p', { class: 'empty' }, text)));
 }

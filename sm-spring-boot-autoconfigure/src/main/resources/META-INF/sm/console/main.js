@@ -66,7 +66,7 @@ function connection() {
   const old = model.cutSince || (model.session && !model.session.valid ? model.session.respondedAt : 0);
   const state = model.cutSince || (model.session && !model.session.valid) ? 'old' : model.session ? 'live' : 'connecting';
   place.dataset.state = state;
-  const text = state === 'connecting' ? 'Connecting' : state === 'live' ? `Live${seen}` : `Old${old ? ` since ${clock(old, true)}` : ''}${seen}`;
+  const text = state === 'connecting' ? 'Connecting' : state === 'live' ? `Live${seen}` : `Stale${old ? ` since ${clock(old, true)}` : ''}${seen}`;
   if (place.lastElementChild.textContent !== text) {
     place.lastElementChild.textContent = text;
   }

@@ -3,7 +3,7 @@ import { h, say, dialog, closeButton, block, count, plural, shortened, shards as
 import { get, bodyOf, refreshAll } from './api.js';
 import { model } from './model.js';
 
-// These actions delete something for good.
+// These actions delete something permanently.
 const DESTRUCTIVE = new Set(['discard', 'cancel']);
 
 // Retrying or discarding a large backlog can take minutes.
@@ -97,16 +97,16 @@ export function changeJob(action, job, shard) {
   const what = shard === undefined ? job : `${job} for shard ${shard}`;
   const [label, title, text, done] = {
     run: ['Run now', `Run ${what} now?`, `It runs once${shard === undefined ? ' for each of its shards' : ''}, even if it is paused. A run in progress ends first.`, `${what} will run`],
-    pause: ['Pause', `Pause ${what}?`, 'Runs in progress go on. No scheduled run starts until you resume it, even after a restart.', `${what} is paused`],
-    resume: ['Resume', `Resume ${what}?`, 'It runs by its schedule again. Times of a cron that passed during the pause are skipped.', `${what} is resumed`],
+    pause: ['Pause', `Pause ${what}?`, 'Runs in progress continue. No scheduled run starts until you resume it, even after a restart.', `${what} is paused`],
+    resume: ['Resume', `Resume ${what}?`, 'It runs on its schedule again. Cron times that passed during the pause are skipped.', `${what} is resumed`],
   }[action];
   confirmFirst(title, text, label, { action, job, shard, all: shard === undefined }, done);
 }
 
 export function changeMessage(action, inbox, id, key) {
   const [label, text, done] = {
-    retry: ['Retry', 'Its listener gets it again now, without the rest of its pause.', 'The message is delivered again'],
-    discard: ['Discard', 'It is deleted for good, and the later messages of its key go on.', 'The message is discarded'],
+    retry: ['Retry', 'Delivers the message now, instead of waiting for the next retry.', 'The message is delivered again'],
+    discard: ['Discard', 'Deletes the message permanently. The later messages of its key are then delivered.', 'The message is discarded'],
   }[action];
   confirmFirst(`${label} the message for ${shortened(key)} in ${inbox}?`, text, label, { action, inbox, id }, done);
 }
@@ -114,8 +114,8 @@ export function changeMessage(action, inbox, id, key) {
 // Changes the failures of one group, or without a group all of the inbox.
 export function changeFailures(action, inbox, number, version, group) {
   const [label, text, done] = {
-    retry: ['Retry', 'The listener gets them again now, without the rest of their pause.', 'delivered again'],
-    discard: ['Discard', 'They are deleted for good, and the later messages of their keys go on.', 'discarded'],
+    retry: ['Retry', 'Delivers the messages now, instead of waiting for their next retry.', 'delivered again'],
+    discard: ['Discard', 'Deletes the messages permanently. The later messages of their keys are then delivered.', 'discarded'],
   }[action];
   const which = group ? { group: group.group } : { all: true };
   // Without the version, a discard would also delete the messages that begin to fail while the question is open.
@@ -125,14 +125,14 @@ export function changeFailures(action, inbox, number, version, group) {
 }
 
 export function discardOrphan(inbox, rows) {
-  confirmFirst(`Discard ${plural(rows, 'row')} of ${inbox}?`, 'All its messages and timers are deleted for good. If you keep them, a release that declares this inbox can still deliver them.',
+  confirmFirst(`Discard ${plural(rows, 'row')} of ${inbox}?`, 'All its messages and timers are deleted permanently. If you keep them, a release that declares this inbox can still deliver them.',
     `Discard ${count(rows)}`, { action: 'discard', inbox, all: true, version: rows }, (answer) => `${plural(answer.count, 'row is', 'rows are')} discarded`);
 }
 
-export function finish(pool) {
-  confirmFirst(`Finish moving keys of pool ${pool}?`, 'The new shares become final. Keys are no longer read from their old nodes.', 'Finish', { action: 'end', pool }, `Pool ${pool} has its new shares`);
+export function endMigration(pool) {
+  confirmFirst(`End the migration of pool ${pool}?`, 'The new shares become final. Keys are no longer read from their old nodes.', 'End', { action: 'end', pool }, `Pool ${pool} has its new shares`);
 }
 
-export function takeBack(pool) {
-  confirmFirst(`Take back the move of pool ${pool}?`, 'Keys that have moved go back to where they were. All of them can be read meanwhile.', 'Take back', { action: 'abort', pool }, `Keys of pool ${pool} go back`);
+export function abortMigration(pool) {
+  confirmFirst(`Abort the migration of pool ${pool}?`, 'The keys that have moved return to their old nodes. All keys stay readable meanwhile.', 'Abort', { action: 'abort', pool }, `The keys of pool ${pool} are moving back`);
 }

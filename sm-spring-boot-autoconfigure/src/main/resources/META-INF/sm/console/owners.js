@@ -212,7 +212,7 @@ function burden(service, participant, known, shards, even, drains) {
   const share = (loaded ? even : service.shards.size / Math.max(1, service.participants.filter((one) => one.state !== 'DRAINING').reduce((total, one) => total + one.weight, 0))) * (known?.weight ?? 0);
   const most = 1.35 * Math.max(share, ...[...service.held.values()].map((one) => sum(one) / 1.35), 1e-9);
   const own = isOld() ? 0 : sum(served);
-  return [h('p', {}, h('b', {}, isOld() || (served.length === 0 && shards.length > 0) ? 'holds none' : some(shards.length)), loaded && !isOld() ? h('span', {}, `load ${amount(own)}`) : null),
+  return [h('p', {}, h('b', {}, isOld() || (served.length === 0 && shards.length > 0) ? 'no shards' : some(shards.length)), loaded && !isOld() ? h('span', {}, `load ${amount(own)}`) : null),
     h('div', { class: 'meter' }, h('i', { css: { width: `${Math.min(100, 100 * own / most)}%`, background: color(service, participant) } }),
       drains || service.participants.length < 2 || share === 0 ? null : h('u', { css: { left: `${Math.min(99, 100 * share / most)}%` } }))];
 }

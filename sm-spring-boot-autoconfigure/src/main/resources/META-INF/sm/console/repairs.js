@@ -24,7 +24,7 @@ export function editValue(entry) {
 export function removeValue(entry) {
   changeValue(entry, {
     title: `Remove the value of ${shortened(entry.key)} in ${entry.state}?`,
-    body: h('p', {}, 'This one value is deleted for good, and the live objects of the key are closed. Its messages and timers stay.'),
+    body: h('p', {}, 'This one value is deleted permanently, and the live objects of the key are closed. Its messages and timers stay.'),
     label: 'Remove', style: 'main danger', fields: () => ({ action: 'remove' }), done: 'The value is removed',
   });
 }
@@ -42,7 +42,7 @@ function changeValue({ service, state, key, version }, { title, body, label, sty
     sending = true;
     // A change can wait long behind the calls of a hot key, and nothing takes it back meanwhile.
     cancel.disabled = true;
-    put(refusal, h('p', { class: 'soft' }, 'Waiting for the owner. The change is sent, and cannot be cancelled.'));
+    put(refusal, h('p', { class: 'soft' }, 'Waiting for the owner. The change has been sent, and cannot be cancelled.'));
     const error = await send({ ...fields(), service, state, key, version: seenVersion }).then(() => null, (failure) => failure);
     const present = error?.status === CONFLICT && await presentValue();
     sending = cancel.disabled = false;
@@ -66,8 +66,8 @@ function changeValue({ service, state, key, version }, { title, body, label, sty
     if (present?.version === version) {
       return null;
     }
-    return !present ? h('p', {}, `Could not load the present value: ${statesError}`) : [
-      present.value ? [h('p', {}, present.truncated ? 'You would overwrite a newer value, which begins with:' : 'You would overwrite this newer value:'), block('Present value', indented(present.value))] : h('p', {}, 'The key has no value now.'),
+    return !present ? h('p', {}, `Could not load the current value: ${statesError}`) : [
+      present.value ? [h('p', {}, present.truncated ? 'You would overwrite a newer value, which begins with:' : 'You would overwrite this newer value:'), block('Current value', indented(present.value))] : h('p', {}, 'The key has no value now.'),
       button('overwrite', `${label} anyway`, () => submit(present.version))];
   }
 
@@ -83,6 +83,6 @@ export function reloadState({ service, state }) {
 }
 
 export function cancelTimer(inbox, key, timer) {
-  confirmFirst(`Cancel the ${timer ? `timer ${shortened(timer)}` : 'unnamed timer'} of ${shortened(key)}?`, `The timer of this name is deleted for good from the inbox ${inbox}, even if the application has just set it to another time.`,
+  confirmFirst(`Cancel the ${timer ? `timer ${shortened(timer)}` : 'unnamed timer'} of ${shortened(key)}?`, `The timer of this name is deleted permanently from the inbox ${inbox}, even if the application has just set it to another time.`,
     'Cancel the timer', { action: 'cancel', inbox, key, timer }, 'The timer is cancelled');
 }

@@ -7,6 +7,8 @@ import { inboxIssues } from './inboxes.js';
 
 const MAX_ISSUES = 4;
 
+const SAMPLE_MILLIS = 5000;
+
 export function showVerdict() {
   if (!model.session) {
     if (model.cutSince) {
@@ -80,14 +82,14 @@ function cutOff() {
   const others = [...new Map(services().flatMap((service) => service.participants)
     .filter((one) => one.id !== here && /^https?:/.test(one.address ?? '')).map((one) => [one.id, one])).values()].slice(0, 4);
   return {
-    level: 'bad', text: [h('em', {}, `Cut off from ${here}.`), ` This is how it was at ${clock(model.cutSince, true)}.`],
+    level: 'bad', text: [h('em', {}, `Lost the connection to ${here}.`), ` The page shows the state at ${clock(model.cutSince, true)}.`],
     issues: others.length === 0 ? [] : [{ level: 'bad', what: 'Reconnecting. Other instances may have newer data: ', links: others.map((one, place) => [place ? ', ' : '', h('a', { href: new URL(location.pathname, one.address).href }, one.id)]) }],
   };
 }
 
 function storeAway(issues) {
   const { participant, store, respondedAt, error, affinity } = model.session;
-  const silent = respondedAt ? `last answered ${duration(now() - respondedAt)} ago` : 'has not answered yet';
+  const silent = respondedAt ? `last responded ${duration(now() - respondedAt)} ago` : 'has not responded yet';
   const what = [h('b', {}, `The coordination store (${store})`), ` ${silent}${error ? ':' : ''}`];
   if (affinity) {
     return { level: 'warn', text: [h('em', {}, 'The coordination store does not respond.'), ' Shards stay where they are.'], issues: [{ level: '', what, code: error, soft: 'Nothing moves until it responds. This page shows the last known state.' }, ...issues] };
@@ -110,8 +112,8 @@ function byReason(service, unserved) {
     const since = Math.min(...[...model.timeline.values()].filter((entry) => entry.kind === 'NOT_SERVED' && entry.service === service.name && !entry.until).map((entry) => entry.at), Infinity);
     return {
       level: '', what: [h('b', {}, `${service.name} ${list(shards.map((shard) => shard.id))}`), failed ? ` ${shards.length === 1 ? 'is' : 'are'} failing:` : shards.length === 1 ? ' has no owner:' : ' have no owner:'],
-      code: reason || 'the controller has not said why yet',
-      soft: [since < Infinity ? `Since ${duration(now() - since)}.` : '', failed ? "Retried automatically. The owner's log has the message." : ''].join(' ').trim(),
+      code: reason || 'no reason is known yet',
+      soft: [since < Infinity ? `This began ${duration(now() - since)} ago.` : '', failed ? "sm retries automatically. The owner's log has the message." : ''].join(' ').trim(),
       details: () => dialog(`${service.name}: ${some(shards.length)} not served`, h('p', {}, h('code', {}, reason || 'no reason is known yet')),
         facts({ shards: list(shards.map((shard) => shard.id), 200) }), h('div', { class: 'acts end' }, closeButton())),
     };
@@ -130,7 +132,7 @@ function nodes() {
     const entry = [...model.timeline.values()].findLast((one) => one.kind === 'NODE_DOWN' && one.subject === node.name && !one.until);
     return {
       level: '', what: [h('b', {}, `Node ${node.name}`), ` of pool ${pool.name} does not respond. `, node.share > 0 ? `It has ${percent(node.share)} of the keys.` : 'It has no keys.'],
-      soft: `${entry ? `Since ${duration(now() - entry.at)}. ` : ''}It is used again as soon as it answers.`,
+      soft: `${entry ? `This began ${duration(now() - entry.at)} ago. ` : ''}It is used again as soon as it responds.`,
     };
   });
 }
@@ -171,17 +173,34 @@ function thin(values) {
   return values.length <= 60 ? values : Array.from({ length: Math.ceil(values.length / step) }, (_, place) => Math.max(...values.slice(place * step, (place + 1) * step)));
 }
 
+// The share of the shards that was served during a sample. It is computed from the timeline, because the loss of a host
+// becomes known only when its session has expired, and then also applies to the samples before that.
+function shardsServedIn(sample, total) {
+  const unserved = [...model.timeline.values()]
+    .filter((entry) => entry.at - (entry.kind === 'LOSS' ? entry.gap : 0) < sample.at && (entry.until || Infinity) > sample.at - SAMPLE_MILLIS)
+    .reduce((sum, entry) => sum + ({ LOSS: entry.total, NOT_SERVED: entry.total, STORE_DOWN: model.session.affinity ? 0 : total }[entry.kind] ?? 0), 0);
+  return Math.max(0, 1 - unserved / total);
+}
+
+// A key is not served if its shard has no owner, or if its cache node does not respond. The figure shows the worse of both.
+function keysServed() {
+  const total = Math.max(1, services().reduce((sum, service) => sum + service.shards.size, 0));
+  const unserved = model.session.valid || model.session.affinity ? services().reduce((sum, service) => sum + missing(service).length, 0) : total;
+  const known = model.cutSince === 0;
+  const served = known ? 1 - Math.max(unreadable().share, unserved / total) : 0;
+  const history = model.samples.map((sample) => Math.min(sample.served, shardsServedIn(sample, total)));
+  return h('div', { id: 'served', class: served < 1 ? 'warn' : 'good' }, h('dt', {}, 'Keys served'), h('dd', {}, known ? percent(served) : 'not known', spark(history, 1)));
+}
+
 function figures() {
   const samples = model.samples;
   const handoffs = samples.map((sample) => sample.handoffs);
   const gaps = samples.map((sample) => sample.gap / 1000);
-  const known = model.cutSince === 0;
-  const served = known ? 1 - unreadable().share : 0;
   const minutes = samples.length < 170 ? Math.max(1, Math.round(samples.length / 12)) : 15;
   const { calls } = model.work;
   put(byId('figures'),
     calls.total > 0 && h('div', { class: callsAreSlow() && 'warn' }, h('dt', {}, 'Slowest call'), h('dd', {}, latency(calls.maxMillis), h('small', {}, `of ${count(calls.total)} in 1 min`))),
     h('div', {}, h('dt', {}, `Handoffs, ${minutes} min`), h('dd', {}, count(handoffs.reduce((sum, one) => sum + one, 0)), spark(thin(handoffs), 1))),
     h('div', {}, h('dt', {}, 'Longest gap'), h('dd', {}, gaps.some((gap) => gap > 0) ? duration(1000 * Math.max(...gaps)) : 'none', spark(thin(gaps), 0.1))),
-    model.pools.length > 0 && h('div', { class: served < 1 ? 'warn' : 'good' }, h('dt', {}, 'Keys served'), h('dd', {}, known ? percent(served) : 'not known', spark(samples.map((sample) => sample.served), 1))));
+    keysServed());
 }

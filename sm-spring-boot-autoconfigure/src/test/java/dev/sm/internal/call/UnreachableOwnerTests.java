@@ -156,7 +156,7 @@ class UnreachableOwnerTests {
 	@Test
 	void aClosedPortIsAllowedOnlyWithoutKeyedMethods(CapturedOutput output) {
 		Instances.awaitEven(this.instances.start("a", List.of(Handler.class, Distant.class), "sm.peers.port=-1"));
-		assertThat(output).doesNotContain("listens for the others");
+		assertThat(output).doesNotContain("listens for other instances");
 		assertThatException().isThrownBy(() -> start("b", "sm.peers.port=-1"))
 			.withStackTraceContaining("'sm.peers.port' is -1, but the application has keyed methods");
 	}

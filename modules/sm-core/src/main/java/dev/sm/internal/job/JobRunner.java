@@ -94,9 +94,9 @@ final class JobRunner {
 			}
 			else if (run.outcome(error != null, held) == Run.Outcome.ABORTED) {
 				outcome = "interrupted";
-				logger.info("A run of {} for shard '{}' was cut off, because {}", this.method, run.shard().id(),
-						(interruption == Run.Interruption.SHUTDOWN) ? "the application stops"
-								: "the shard is no longer held");
+				logger.info("A run of {} for shard '{}' was interrupted, because {}", this.method, run.shard().id(),
+						(interruption == Run.Interruption.SHUTDOWN) ? "the application is shutting down"
+								: "this instance no longer owns the shard");
 			}
 			else if (error != null) {
 				outcome = "failure";

@@ -148,7 +148,7 @@ public final class JobRuntime implements AutoCloseable {
 	}
 
 	private void logDisabled() {
-		logger.info("This instance starts no scheduled run, because 'sm.jobs.enabled' is false");
+		logger.info("This instance does not run scheduled jobs, because 'sm.jobs.enabled' is false");
 		List<String> perShard = methods().stream()
 			.filter((method) -> !method.job().single())
 			.map(JobMethod::name)

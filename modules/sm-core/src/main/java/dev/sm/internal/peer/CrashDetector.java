@@ -85,7 +85,7 @@ final class CrashDetector {
 		try {
 			if (!peer.awaitProcessExit(() -> this.watched.contains(peer))) {
 				logger.info("A proxy or a port mapping lies between this instance and {}. "
-						+ "So a crash of that one is noticed only when its session expires", peer);
+						+ "A crash of that instance is therefore noticed only when its session expires", peer);
 				return;
 			}
 		}

@@ -135,8 +135,8 @@ public final class PeerDirectory implements AutoCloseable {
 		directory.loop.execute(directory.registrations::read);
 		directory.loop.execute(directory::keepRegistered);
 		directory.loop.execute(directory::tick);
-		logger.info("This instance listens for the others on port {}. They know it as {}", directory.server.port(),
-				directory.registration(""));
+		logger.info("This instance listens for other instances on port {}, and is registered as {}",
+				directory.server.port(), directory.registration(""));
 		return directory;
 	}
 
@@ -253,7 +253,7 @@ public final class PeerDirectory implements AutoCloseable {
 					+ "connect to that port, or correct its 'sm.peers.address'", peer, reason);
 		}
 		else if (failure == null) {
-			logger.info("This instance reaches {} again", peer);
+			logger.info("This instance can reach {} again", peer);
 		}
 		reportUnreachable();
 	}
@@ -273,7 +273,7 @@ public final class PeerDirectory implements AutoCloseable {
 	}
 
 	private void onCrash(RemotePeer peer) {
-		logger.info("The process of {} has ended without a handoff. Its shards move now", peer);
+		logger.info("The process of {} has ended without a handoff. Its shards are being reassigned", peer);
 		endSession(peer.registration);
 		Transaction delete = Transaction.builder().delete(key(peer.registration.session()) + CRASH_SUFFIX).build();
 		this.loop.later(CRASH_RETENTION.toNanos(), () -> Futures.send(() -> this.runtime.store().commit(delete)));

@@ -50,7 +50,7 @@ final class HeldCounts {
 			if (count.isUnlogged() && now - count.changedAt >= SETTLE_TIME.toMillis()) {
 				StringJoiner changes = new StringJoiner(", ");
 				if (count.taken > 0) {
-					changes.add("took " + count.taken);
+					changes.add("gained " + count.taken);
 				}
 				if (count.dropped > 0) {
 					changes.add("handed over " + count.dropped);

@@ -28,8 +28,9 @@ public final class PublishedOperatorLog implements OperatorLog {
 		Level level = (action.outcome() == OperatorAction.Outcome.DONE) ? Level.INFO : Level.WARN;
 		String reason = action.reason().isEmpty() ? "" : ": " + action.reason();
 		logger.atLevel(level)
-			.log("Operator '{}' by {}: {} {}: {}{}", action.who(), action.where().name().toLowerCase(Locale.ROOT),
-					action.action(), action.details(), action.outcome(), reason);
+			.log("Request of operator '{}' through '{}': {} {}: {}{}", action.who(),
+					action.where().name().toLowerCase(Locale.ROOT), action.action(), action.details(), action.outcome(),
+					reason);
 		this.publisher.publishEvent(action);
 	}
 

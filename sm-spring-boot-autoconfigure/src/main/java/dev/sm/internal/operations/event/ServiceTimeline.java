@@ -71,6 +71,12 @@ final class ServiceTimeline {
 	/** The participants that have received the shards of {@link #moves}. */
 	private final Set<String> receivers = new HashSet<>();
 
+	/**
+	 * The shards of {@link #moves}. A shard can move several times within one entry, and
+	 * counting each move would report more shards than the service has.
+	 */
+	private final Set<String> movedShards = new HashSet<>();
+
 	private boolean handoffInProgress;
 
 	private long handoffs;
@@ -174,7 +180,7 @@ final class ServiceTimeline {
 		String id = event.participant();
 		Activity drain = this.drains.remove(id);
 		switch (event.kind()) {
-			case JOINED -> note(Kind.PARTICIPANT, id, id + " joined", "It takes part in " + this.service);
+			case JOINED -> note(Kind.PARTICIPANT, id, id + " joined", "It can now own shards of " + this.service);
 			case DRAINING -> {
 				Activity started = this.open.apply(Kind.DRAIN, id);
 				started.total = shards;
@@ -184,7 +190,7 @@ final class ServiceTimeline {
 				if (drain != null) {
 					end(drain.describe("Drain of " + id + " ended", handedOver(drain)), now);
 				}
-				note(Kind.PARTICIPANT, id, id + " resumed", "It takes shards of " + this.service + " again");
+				note(Kind.PARTICIPANT, id, id + " resumed", "It can own shards of " + this.service + " again");
 			}
 			case LEFT -> {
 				if (drain != null) {
@@ -196,14 +202,23 @@ final class ServiceTimeline {
 					end(drain.describe(id + " stopped", handedOver(drain)), now);
 				}
 				else if (shards > 0) {
-					this.lost.add(id);
-					note(Kind.LOSS, id, id + " was lost", "Its session ended while it had " + shards(shards));
+					participantLost(id, shards, now);
 				}
 				else {
-					note(Kind.PARTICIPANT, id, id + " stopped", "It had no shards of " + this.service);
+					note(Kind.PARTICIPANT, id, id + " stopped", "It owned no shards of " + this.service);
 				}
 			}
 		}
+	}
+
+	private void participantLost(String id, int shards, long now) {
+		this.lost.add(id);
+		Activity loss = this.open.apply(Kind.LOSS, id);
+		loss.total = shards;
+		loss.gap = now - this.lastAlive.applyAsLong(id, now);
+		loss.describe(id + " was lost",
+				"It owned " + shards(shards) + ", and was last seen " + Activity.duration(loss.gap) + " earlier");
+		end(loss, loss.at);
 	}
 
 	private void drainProgressed(Activity drain, int remaining, long now) {
@@ -223,7 +238,7 @@ final class ServiceTimeline {
 
 	private String handedOver(Activity drain) {
 		if (drain.total == 0) {
-			return "It had no shards of " + this.service;
+			return "It owned no shards of " + this.service;
 		}
 		if (drain.done < drain.total) {
 			return "Handed over " + drain.done + " of its " + shards(drain.total);
@@ -237,7 +252,7 @@ final class ServiceTimeline {
 		}
 		if (this.lastController != null && !controller.equals(this.lastController)) {
 			note(Kind.ELECTION, controller, controller + " is the controller",
-					"It takes over " + this.service + " from " + this.lastController);
+					"It replaces " + this.lastController + " as the controller of " + this.service);
 		}
 		this.lastController = controller;
 	}
@@ -265,8 +280,11 @@ final class ServiceTimeline {
 		if (this.moves == null) {
 			this.moves = this.open.apply(Kind.MOVES, "");
 			this.receivers.clear();
+			this.movedShards.clear();
 		}
 		this.moves.add(new Move(now, shard.id(), (from != null) ? from : "", owner, gap, shard.reason()));
+		this.movedShards.add(shard.id());
+		this.moves.done = this.movedShards.size();
 		this.receivers.add(owner);
 		this.ownedSince.put(shard.id(), now);
 	}
@@ -296,12 +314,12 @@ final class ServiceTimeline {
 		String reason = reasons.entrySet()
 			.stream()
 			.max(Map.Entry.comparingByValue())
-			.map((most) -> ": " + most.getKey() + ((reasons.size() > 1) ? ", among other reasons" : ""))
+			.map((most) -> " (" + most.getKey() + ((reasons.size() > 1) ? ", among other reasons)" : ")"))
 			.orElse("");
 		String to = (this.receivers.size() == 1) ? this.receivers.iterator().next()
 				: this.receivers.size() + " participants";
-		moves.describe(shards(moves.done) + " moved",
-				"To " + to + " in " + Activity.duration(Math.max(moves.progressAt - moves.at, moves.gap)) + reason);
+		moves.describe(shards(moves.done) + " moved", "The move to " + to + " took "
+				+ Activity.duration(Math.max(moves.progressAt - moves.at, moves.gap)) + reason);
 	}
 
 	/**
@@ -417,7 +435,7 @@ final class ServiceTimeline {
 			}
 			else if (shard.state() == ShardState.DROPPING || shard.reason().isEmpty()) {
 				this.grace = HANDOFF_GRACE;
-				this.reason = "It waits for a new owner";
+				this.reason = "It is waiting for a new owner";
 			}
 			else {
 				this.grace = UNPLACED_GRACE;

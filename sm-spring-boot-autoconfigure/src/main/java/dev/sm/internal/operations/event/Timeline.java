@@ -164,7 +164,7 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 		}
 		else {
 			this.running.computeIfAbsent(key, (any) -> open(Kind.MIGRATION, "", event.pool()))
-				.describe("Keys of pool " + event.pool() + " move", "");
+				.describe("Migration of pool " + event.pool(), "");
 		}
 	}
 

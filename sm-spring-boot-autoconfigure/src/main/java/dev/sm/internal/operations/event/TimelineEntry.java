@@ -3,17 +3,18 @@ package dev.sm.internal.operations.event;
 import java.util.List;
 
 /**
- * One line of "What happened". All times are in milliseconds, and points in time count
- * from 1970.
+ * One line of the console's events. All times are in milliseconds, and points in time
+ * count from 1970.
  *
  * @param number counts entries, from 1
  * @param until when it ended, or 0 while it is in progress
  * @param service the service, or {@code ""} if it concerns no service
  * @param subject the participant, node or pool that it is about, or {@code ""}
  * @param who the operator who requested it, or {@code ""}
- * @param done the number of shards that have moved
+ * @param done the number of different shards that have moved
  * @param total the number of shards that have to move, or 0 if that is unknown
- * @param gap the longest time that a shard had no owner
+ * @param gap the longest time that a shard had no owner. For a lost participant, it is
+ * the time from its last sign of life until the entry
  */
 public record TimelineEntry(long number, Kind kind, long at, long until, Level level, String service, String subject,
 		String who, String title, String text, int done, int total, long gap) {

@@ -104,7 +104,7 @@ class ConsolePageTests {
 			await().until(() -> !browser.find("#dialog").isDisplayed());
 			assertThat(loadedFromElsewhere(application.url())).isEmpty();
 		}
-		await().until(() -> browser.text(".says").startsWith("Cut off from me. This is how it was at"));
+		await().until(() -> browser.text(".says").startsWith("Lost the connection to me. The page shows the state at"));
 		browser.picture("cut-off");
 		// only that the application is gone
 		assertThat(browser.errors()).allMatch((error) -> error.contains("ERR_") && error.contains("/api/"));
@@ -116,10 +116,10 @@ class ConsolePageTests {
 			browser.open(application.url() + "/sm/console/");
 			await().until(() -> browser.text(".says")
 				.equals("No shard is served here. The coordination store does not respond."));
-			assertThat(browser.text(".issue")).contains("The coordination store (etcd) last answered",
+			assertThat(browser.text(".issue")).contains("The coordination store (etcd) last responded",
 					"no route to host");
-			assertThat(browser.text("#connection")).startsWith("Old since");
-			assertThat(browser.text("#lanes")).contains("holds none").doesNotContain("2 shards");
+			assertThat(browser.text("#connection")).startsWith("Stale since");
+			assertThat(browser.text("#lanes")).contains("no shards").doesNotContain("2 shards");
 			assertThat(browser.run("return document.querySelectorAll('.tile:not(.unserved)').length")).isEqualTo(0L);
 			browser.picture("away");
 			assertThat(browser.errors()).isEmpty();
@@ -175,7 +175,7 @@ class ConsolePageTests {
 			}
 			await().untilAsserted(() -> assertThat(browser.text(place))
 				.contains(request.equals("events") ? "cannot connect" : "status 500")
-				.doesNotContain("Looking"));
+				.doesNotContain("Loading"));
 		}
 	}
 

@@ -233,7 +233,8 @@ class KeysEndpointTests {
 	void theLogNamesARepairWithoutItsData(CapturedOutput log) {
 		set("durable", "{\"note\":\"secret value\"}", 0);
 		assertThat(log)
-			.contains("Operator 'anonymous' by keys: set {keyHash=" + RowHash.of(this.key) + ", state=durable}: DONE")
+			.contains("Request of operator 'anonymous' through 'keys': set {keyHash=" + RowHash.of(this.key)
+					+ ", state=durable}: DONE")
 			.doesNotContain("secret");
 	}
 

@@ -64,7 +64,7 @@ class TimelineTests {
 		List<TimelineEntry> entries = settled();
 		assertThat(entries).extracting(TimelineEntry::title).containsExactly("4 shards of s moved", "p3 joined");
 		TimelineEntry entry = entries.get(0);
-		assertThat(entry.text()).isEqualTo("To p3 in 0.4 s: for balance");
+		assertThat(entry.text()).isEqualTo("The move to p3 took 0.4 s (for balance)");
 		assertThat(entry.until()).isPositive();
 		assertThat(this.timeline.details(entry.number()).moves()).hasSize(4)
 			.allMatch((move) -> move.to().equals("p3") && move.reason().equals("for balance"));
@@ -84,9 +84,19 @@ class TimelineTests {
 		assertThat(this.timeline.settle()).isEmpty();
 		this.now += 2000;
 		assertThat(this.timeline.settle()).extracting(TimelineEntry::text)
-			.containsExactly("To 2 participants in 10 s: for balance, among other reasons");
+			.containsExactly("The move to 2 participants took 10 s (for balance, among other reasons)");
 		assertThat(this.timeline.settle()).isEmpty();
 		assertThat(this.timeline.isBusy()).isFalse();
+	}
+
+	@Test
+	void shardThatMovesTwiceInOneEntryIsCountedOnce() {
+		own(0, SHARDS, "p1", ShardState.HELD, "for balance");
+		observe();
+		own(0, SHARDS, "p2", ShardState.HELD, "for balance");
+		observeAfter(100);
+		assertThat(settled()).extracting(TimelineEntry::title).containsExactly("12 shards of s moved");
+		assertThat(this.timeline.handoffs().count()).isEqualTo(18);
 	}
 
 	@Test
@@ -95,7 +105,8 @@ class TimelineTests {
 		observe();
 		own(0, 1, "p1", ShardState.HELD, "pinned to 'p1'");
 		observeAfter(100);
-		assertThat(settled()).extracting(TimelineEntry::text).containsExactly("To p1 in 0.1 s: pinned to 'p1'");
+		assertThat(settled()).extracting(TimelineEntry::text)
+			.containsExactly("The move to p1 took 0.1 s (pinned to 'p1')");
 	}
 
 	@Test
@@ -104,6 +115,9 @@ class TimelineTests {
 		own(0, SHARDS / 2, "p1", ShardState.HELD, "participant 'p2' is gone");
 		observe();
 		assertThat(this.timeline.handoffs().longestGap()).isEqualTo(10_000);
+		assertThat(settled()).filteredOn(TimelineEntry::kind, TimelineEntry.Kind.LOSS)
+			.extracting(TimelineEntry::total, TimelineEntry::gap)
+			.containsExactly(tuple(6, 10_000L));
 	}
 
 	@Test
@@ -124,8 +138,9 @@ class TimelineTests {
 		own(0, SHARDS / 2, "p1", ShardState.HELD, "participant 'p2' is gone");
 		observeAfter(900);
 		assertThat(settled()).extracting(TimelineEntry::title, TimelineEntry::text, TimelineEntry::level)
-			.containsExactly(tuple("6 shards of s moved", "To p1 in 1.2 s: participant 'p2' is gone", Level.INFO),
-					tuple("p2 was lost", "Its session ended while it had 6 shards of s", Level.WARN));
+			.containsExactly(
+					tuple("6 shards of s moved", "The move to p1 took 1.2 s (participant 'p2' is gone)", Level.INFO),
+					tuple("p2 was lost", "It owned 6 shards of s, and was last seen 0.3 s earlier", Level.WARN));
 		assertThat(this.timeline.handoffs().longestGap()).isEqualTo(1200);
 	}
 
@@ -168,7 +183,7 @@ class TimelineTests {
 		this.states.remove("p2");
 		observeAfter(100);
 		assertThat(settled()).extracting(TimelineEntry::title, TimelineEntry::text)
-			.containsExactly(tuple("6 shards of s moved", "To p1 in 0.1 s: 'p2' is draining"),
+			.containsExactly(tuple("6 shards of s moved", "The move to p1 took 0.1 s ('p2' is draining)"),
 					tuple("p2 stopped", "Handed over its 6 shards of s"));
 	}
 

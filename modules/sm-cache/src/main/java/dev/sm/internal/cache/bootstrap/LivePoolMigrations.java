@@ -212,7 +212,8 @@ final class LivePoolMigrations implements PoolMigrations {
 				return null;
 			}
 			if (phase.step() != MigrationPhase.RUN) {
-				throw refused("the migration of pool '" + pool + "' has only started (" + phase.step() + ")");
+				throw refused("the migration of pool '" + pool + "' has only started (" + phase.step()
+						+ "); end it when its phase is RUN");
 			}
 			this.instances.apply(pool).checkAddresses(store());
 			Progress progress = progress(pool);

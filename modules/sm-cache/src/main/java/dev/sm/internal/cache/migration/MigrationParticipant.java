@@ -270,7 +270,7 @@ public final class MigrationParticipant implements MigrationHooks {
 
 	private void adopt(Phase.View view) {
 		this.context.topologies().adopt(this.context.topology().apply(view));
-		logger.info("Pool '{}' uses the state of migration {}{}", this.context.pool(), view.migrationId(),
+		logger.info("Pool '{}' now routes keys according to migration {}{}", this.context.pool(), view.migrationId(),
 				view.isMigrating() ? ", which is running" : "");
 	}
 

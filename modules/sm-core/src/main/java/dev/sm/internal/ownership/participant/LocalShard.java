@@ -260,7 +260,7 @@ final class LocalShard {
 		if (oldest != null && oldest.isLong() && !this.waitsFor.equals(this.loggedWaitsFor)) {
 			this.loggedWaitsFor = this.waitsFor;
 			this.out.notice("the move of shard '" + this.id + "' waits for " + this.waitsFor
-					+ ". Its calls and its shorter work go on here");
+					+ ". Its calls and its shorter work continue on this instance");
 		}
 		return !this.waitsFor.equals(before);
 	}

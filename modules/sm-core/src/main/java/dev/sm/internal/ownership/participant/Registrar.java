@@ -142,7 +142,7 @@ final class Registrar {
 					+ "Their logs name the address that they try. Open that port, or correct 'sm.peers.address'");
 		}
 		else if (before && !this.unreachable) {
-			this.out.notice("takes shards again");
+			this.out.notice("can own shards again");
 		}
 	}
 
@@ -184,7 +184,8 @@ final class Registrar {
 		if (!sessionId.equals(this.otherSession)) {
 			this.otherSession = sessionId;
 			this.otherSessionSince = now;
-			this.out.notice("waiting until session '" + sessionId + "' expires, which uses the same participant id");
+			this.out
+				.notice("waiting for the expiry of session '" + sessionId + "', which uses the same participant id");
 		}
 		if (!this.duplicateReported && now - this.otherSessionSince - maxSessionLifetime() >= 0) {
 			this.duplicateReported = true;

@@ -233,7 +233,7 @@ final class RaftGroupManager {
 			throw problem;
 		}
 		this.server.belongsTo(group.getGroupId());
-		logger.info("Raft member {} {} group {}", this.self, membership.founder() ? "founds" : "joins",
+		logger.info("Raft member {} {} group {}", this.self, membership.founder() ? "is creating" : "is joining",
 				membership.group());
 	}
 
