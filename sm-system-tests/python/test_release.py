@@ -1,6 +1,6 @@
 """Stages the last commit with a throwaway key, and checks the files. .ci/check-release starts this.
 
-A new project with an empty local repository then runs the README's first example from them: alone, on PostgreSQL and on etcd.
+A new project with an empty local repository then runs the device handler of docs/ownership.md from them: alone, on PostgreSQL and on etcd.
 Needs gpg, and the servers that .ci/setup installs.
 """
 import collections

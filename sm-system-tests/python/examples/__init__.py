@@ -6,7 +6,7 @@ from pathlib import Path
 from entries import Suite
 
 # They start in this order. The long ones with a browser come first, so that neither runs alone at the end.
-BEFORE_MERGE = "tutorial", "demo", "readme_alone", "readme_configured", "readme_boot_4_0", "readme_boot_4_2", "readme_boot_3"
+BEFORE_MERGE = "tutorial", "demo", "readme_alone", "quick_start", "readme_boot_4_0", "readme_boot_4_2", "readme_boot_3"
 
 
 def all_tests(loader=unittest.TestLoader()):

@@ -21,7 +21,7 @@ def verbs(instance):
     equal(instance.ask(f"{CACHE}.get('state:leader', T(String))"), '{"name":"Grace"}')
 
 
-@example(App("cache", "Books CacheSnippets Leader", f"{SM} cache data-redis jackson {DATABASE}",
+@example(App("cache reference/cache", "Books CacheSnippets Leader", f"{SM} cache data-redis jackson {DATABASE}",
              own="data-jpa com.github.ben-manes.caffeine:caffeine"))
 def cache_in_database(run, app):
     # with this, the database waits for JPA, and JPA for the cache manager
@@ -29,7 +29,7 @@ def cache_in_database(run, app):
     a = run.start(app, *settings, "--sm.participant.id=a")
     write(a, "connected")
     verbs(a)
-    b = run.start(app, *settings, f"--{code('cache', 'spring.cache.redis.enable')}=true")
+    b = run.start(app, *settings, f"--{code('reference/cache', 'spring.cache.redis.enable')}=true")
     books_are_shared(a, b)
     assert int(b.ask("@cacheManager.getCache('books').statistics.hits")) > 0
     a.ask(f"{MANAGER}.forService('leader').drain('a')")
@@ -38,7 +38,7 @@ def cache_in_database(run, app):
     fails(lambda: a.ask("@cacheSnippets.verbs(#shard)"), "StaleEpochException")
 
 
-@example(App("cache", "UserEdits", f"{SM} data-redis jackson {DATABASE}", idle=True))
+@example(App("cache", "UserEdits", f"{SM} data-redis jackson", own=DATABASE, idle=True))
 def edit_of_cached_data(run, app):
     redis = run.redis("cache")
     a = run.start(app, f"--spring.data.redis.port={redis.port}", *run.database("create table users (id, name) as values (1, 'Ada')"))

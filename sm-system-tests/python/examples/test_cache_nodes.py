@@ -23,7 +23,7 @@ def database_nodes(run, app):
     assert all(rows) and sum(rows) == len(KEYS), rows
 
 
-@example(App("README cache-nodes", "database-and-cache.yml", f"{SM} data-redis actuator webmvc {DATABASE}"), *migration_commands("cache-nodes"))
+@example(App("setup cache cache-nodes", "database-and-cache.yml", f"{SM} data-redis actuator webmvc {DATABASE}"), *migration_commands("cache-nodes"))
 def new_node(run, app, *commands):
     *_, new = run.nodes(1, 2, 3, 4)
     default = "--sm.cache.pools.default"

@@ -4,20 +4,18 @@ import re
 
 from entries import example
 from examples import tour
-from examples.common import BOOTS, CACHE, DATABASE, DEVICES, KEYS, each_holds, job_moves, printed, reads, sender, write
+from examples.common import BOOTS, CACHE, DATABASE, DEVICES, KEYS, each_holds, job_moves, printed, sender
 from harness import App, equal, eventually
 from pages import PAGES, ROOT, block
 
 
-@example(block("README", "active=demo"), block("README", "curl"))
-def demo(run, build_and_start, count):
+@example(block("README", "active=demo"))
+def demo(run, build_and_start):
     (run.folder / "sample-app").symlink_to(ROOT / "sample-app")
     a = run.terminal(run.text(build_and_start).split("&&")[1], run.port("demo"), SERVER_PORT=str(run.port("demo"))).listening()
     console = re.search(r"Open <http://127.0.0.1:8080(.*?)>", PAGES["README"])[1]
     eventually(lambda: printed(f"http://127.0.0.1:{a.port}{console}", a))
     eventually(lambda: json.loads(a.http("/counts"))["names"], 5000)
-    before = json.loads(a.http("/counts/@types/node"))["count"]
-    equal(json.loads(*run.shell(run.text(count), at=a))["count"], before + 3)
     tour.check(run, a, f"http://127.0.0.1:{a.port}{console}")
 
 
@@ -30,16 +28,6 @@ def readme_alone(run, job, request, cache):
     assert "NoClassDefFoundError" not in a.log()
     a = run.start(cache)
     product_is_cached(a, a)
-
-
-@example(App("README", "Outbox database-and-cache.yml", f"<xml> data-redis {DATABASE}"))
-def readme_configured(run, app):
-    nodes = run.nodes(1, 2, 3)
-    a, b = run.two(app, *run.database())
-    write(a, "v")
-    reads(b, "v")
-    assert all(node("keys", "orders:key*") for node in nodes)
-    job_moves(a, b)
 
 
 def product_is_cached(loading, reading):
@@ -59,6 +47,8 @@ def readme_together(run, app):
     eventually(lambda: [printed("Connected to", each) - printed("Disconnected from", each) for each in (a, b)], [1, 1])
     a.ask("@reminders.remind('ada', 'Time for tea', T(java.time.Instant).now())")
     eventually(lambda: printed("Time for tea", a, b), 1)
+    a.ask("@payments.pay('7')")
+    eventually(lambda: printed("Confirming order 7", a, b), 1)
     eventually(lambda: b.ask("@watchdog.status('attic')"), "21.5 degrees")
     last = job_moves(a, b)
     eventually(lambda: printed("Connected to", last) - printed("Disconnected from", last), 2)
@@ -66,7 +56,7 @@ def readme_together(run, app):
 
 
 for boot in BOOTS:
-    example(App("setup README", "DeviceConnections PrintingClient Gateways Outbox Likes Reminders Products database.yml "
+    example(App("setup README", "DeviceConnections PrintingClient Gateways Outbox Likes Confirmations Payments Reminders Products database.yml "
                 "Watchdog DevicePoller Thermometers DeviceOwner", f"<xml> webmvc {DATABASE}", boot=boot),
             name=f"readme_boot_{boot[:3].replace('.', '_')}")(readme_together)
 

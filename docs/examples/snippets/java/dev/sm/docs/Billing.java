@@ -10,7 +10,7 @@ class Billing {
 
 	@ShardScheduled(cron = "0 0 3 * * *")
 	void sendInvoices() {
-		System.out.println("Sending invoices"); // at three, on one instance
+		System.out.println("Sending invoices"); // at 3:00, on one instance
 	}
 
 }

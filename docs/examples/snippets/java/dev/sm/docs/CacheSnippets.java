@@ -21,9 +21,7 @@ class CacheSnippets {
 	}
 
 	User user(long id) {
-		// tag::load[]
 		return this.cache.getOrLoad("user:" + id, User.class, Duration.ofMinutes(10), () -> findUser(id));
-		// end::load[]
 	}
 
 	private User findUser(long id) {

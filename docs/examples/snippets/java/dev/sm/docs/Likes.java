@@ -15,7 +15,7 @@ class Likes {
 	private final KeyedState<Integer> likes;
 
 	Likes(KeyedStates states) {
-		this.likes = states.writeBehind("likes", Integer.class); // or durable
+		this.likes = states.durable("likes", Integer.class);
 	}
 
 	@PostMapping("/likes/{post}")

@@ -6,6 +6,7 @@ import dev.sm.cache.ShardedTemplate;
 
 import org.springframework.stereotype.Service;
 
+// tag::cache[]
 @Service
 class Products {
 
@@ -15,14 +16,13 @@ class Products {
 		this.cache = cache;
 	}
 
-	// tag::cache[]
-	String description(String id) { // callers on all instances share a load
+	String description(String id) {
 		return this.cache.getOrLoad("product:" + id, String.class, Duration.ofHours(1), () -> load(id));
 	}
-	// end::cache[]
 
 	private String load(String id) {
 		return "All about " + id; // your slow query
 	}
 
 }
+// end::cache[]

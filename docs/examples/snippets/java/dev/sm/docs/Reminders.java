@@ -7,6 +7,7 @@ import dev.sm.message.Inboxes;
 
 import org.springframework.stereotype.Service;
 
+// tag::timer[]
 @Service
 class Reminders {
 
@@ -21,3 +22,4 @@ class Reminders {
 	}
 
 }
+// end::timer[]
