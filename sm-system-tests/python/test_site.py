@@ -23,7 +23,7 @@ SYMPTOMS = {
     "customer was charged two times": "choosing.html#a-repeated-request-is-processed-twice",
     "kubernetes": "production.html#deploy-on-kubernetes-or-docker-compose",
     "turn off in tests": "testing.html#turn-off-jobs-or-sm-in-tests",
-    "delay a message": "messages.html#timers-delay-a-message",
+    "delay a message": "messages.html#delay-a-message-with-a-timer",
     "connection pool exhausted": "scaling.html#when-the-connection-pool-is-exhausted",
 }
 FOR_CONTRIBUTORS = "decisions/", "architecture.html", "formats.html"

@@ -189,7 +189,7 @@ function keysServed() {
   const known = model.cutSince === 0;
   const served = known ? 1 - Math.max(unreadable().share, unserved / total) : 0;
   const history = model.samples.map((sample) => Math.min(sample.served, shardsServedIn(sample, total)));
-  return h('div', { id: 'served', class: served < 1 ? 'warn' : 'good' }, h('dt', {}, 'Keys served'), h('dd', {}, known ? percent(served) : 'not known', spark(history, 1)));
+  return h('div', { id: 'served', class: served < 1 ? 'warn' : 'good' }, h('dt', {}, 'Keys served'), h('dd', {}, known ? percent(served) : 'not known', spark(history.length > 1 ? history : [served, served], 1)));
 }
 
 function figures() {

@@ -11,8 +11,9 @@ import dev.sm.handler.ShardIds;
 import org.springframework.context.annotation.Profile;
 
 /**
- * The handler of docs/ownership.md. It prints when it would connect and disconnect, so that the
- * record outlasts a kill. All hosts share one kernel, and so the clock of these lines.
+ * The handler of docs/ownership.md. It prints when it would connect and disconnect, so that
+ * the record outlasts a kill. All hosts share one kernel, and so the clock of these
+ * lines.
  */
 @Profile("connections")
 @ShardHandler("connections")

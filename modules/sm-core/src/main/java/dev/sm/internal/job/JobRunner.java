@@ -94,7 +94,7 @@ final class JobRunner {
 			}
 			else if (run.outcome(error != null, held) == Run.Outcome.ABORTED) {
 				outcome = "interrupted";
-				logger.info("A run of {} for shard '{}' was interrupted, because {}", this.method, run.shard().id(),
+				logger.info("A run of {} for shard '{}' was aborted, because {}", this.method, run.shard().id(),
 						(interruption == Run.Interruption.SHUTDOWN) ? "the application is shutting down"
 								: "this instance no longer owns the shard");
 			}
