@@ -122,7 +122,8 @@ class MigrationSimulationTests {
 			case MOVER_DOES_NOT_COMPARE -> 274;
 			case ABORT_AFTER_CLOSED -> 79;
 			case TOKEN_IGNORED_BY_CLIENTS, PROMOTE_AFTER_UNMARK -> 22;
-			case NO_SETTLE, CLIENTS_DO_NOT_COMPARE -> 18;
+			case NO_SETTLE -> 147;
+			case CLIENTS_DO_NOT_COMPARE -> 18;
 			default -> 1;
 		};
 		Sort sort = (fault == Fault.MOVER_DOES_NOT_COMPARE || fault == Fault.ABORT_AFTER_CLOSED) ? Sort.SLEEPY
