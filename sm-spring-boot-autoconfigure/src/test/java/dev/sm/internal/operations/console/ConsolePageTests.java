@@ -83,6 +83,7 @@ class ConsolePageTests {
 			assertThat(browser.text("#application")).isEqualTo("orders");
 			await().until(() -> browser.text(".says").equals("7 of 8 shards are served. 1 is not."));
 			assertThat(browser.text(".issue")).contains("orders 5 is failing", "IllegalStateException");
+			assertThat(browser.text("#served")).contains("Keys served 87.5 %");
 			await().until(() -> browser.text("#timeline").contains("orders 5 not served"));
 			await().until(() -> browser.text("[data-pool=default]").contains("every key can be read"));
 
@@ -119,6 +120,7 @@ class ConsolePageTests {
 			assertThat(browser.text(".issue")).contains("The coordination store (etcd) last responded",
 					"no route to host");
 			assertThat(browser.text("#connection")).startsWith("Stale since");
+			assertThat(browser.text("#served")).contains("Keys served 0 %");
 			assertThat(browser.text("#lanes")).contains("no shards").doesNotContain("2 shards");
 			assertThat(browser.run("return document.querySelectorAll('.tile:not(.unserved)').length")).isEqualTo(0L);
 			browser.picture("away");
