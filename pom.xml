@@ -50,7 +50,7 @@
   <properties>
     <!-- a placeholder: whoever publishes sets it once, here (RELEASING.md) -->
     <sm.project.url>https://example.org/sm</sm.project.url>
-    <!-- A module's tests run in so many processes. Maven builds two modules at once (.mvn/maven.config), and each
+    <!-- A module's tests run in so many processes. Maven builds two modules in parallel (.mvn/maven.config), and each
          process warms up anew, so only a module that all others wait for sets more. -->
     <test.forks>1</test.forks>
     <!-- the short tests spend much of their time on loading classes; the profile 'full' verifies their bytecode -->

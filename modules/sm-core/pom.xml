@@ -99,11 +99,6 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>context-propagation</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-core</artifactId>
       <optional>true</optional>
@@ -183,7 +178,7 @@
             <configuration>
               <includes>
                 <include>**/LosableShard.class</include>
-                <include>**/ManualTicker*.class</include>
+                <include>**/ManualScheduler*.class</include>
                 <include>**/SwitchableStore*.class</include>
                 <include>**/TestShard.class</include>
               </includes>

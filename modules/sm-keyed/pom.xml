@@ -38,6 +38,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>context-propagation</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-core</artifactId>
       <optional>true</optional>
@@ -51,11 +56,6 @@
     <dependency>
       <groupId>com.zaxxer</groupId>
       <artifactId>HikariCP</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>context-propagation</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -128,13 +128,15 @@
                 <class>dev.sm.internal.fence.EpochTable</class>
                 <class>dev.sm.internal.fence.EpochTable$*</class>
                 <class>dev.sm.internal.fence.JdbcFencedTransactions</class>
+                <class>dev.sm.internal.keyed.sql.SharedStatement</class>
+                <class>dev.sm.internal.keyed.sql.SharedStatement$*</class>
                 <class>dev.sm.internal.message.BatchDeliverer</class>
                 <class>dev.sm.internal.message.BatchDeliverer$*</class>
                 <class>dev.sm.internal.message.Dispatcher</class>
                 <class>dev.sm.internal.message.InboxDeliverer</class>
                 <class>dev.sm.internal.message.InboxSender</class>
                 <class>dev.sm.internal.message.KeyDeliverer</class>
-                <class>dev.sm.internal.message.MessageRemover</class>
+                <class>dev.sm.internal.message.table.MessageRemover</class>
                 <class>dev.sm.internal.message.PoisonMessageGuard</class>
                 <class>dev.sm.internal.message.TaskRunner</class>
                 <class>dev.sm.internal.message.TransactionAdvice</class>
@@ -150,6 +152,8 @@
                 <class>dev.sm.internal.state.RequestDeduplicator</class>
                 <class>dev.sm.internal.state.StateCache</class>
                 <class>dev.sm.internal.state.StateCache$*</class>
+                <class>dev.sm.internal.state.StateSql</class>
+                <class>dev.sm.internal.state.StateSql$*</class>
                 <class>dev.sm.internal.state.WriteThrough</class>
                 <class>dev.sm.internal.state.WriteThrough$*</class>
               </targetClasses>
@@ -166,6 +170,7 @@
                 <test>dev.sm.internal.fence.OpenTransactionsTests</test>
                 <test>dev.sm.internal.fence.PrimaryDatabaseTests</test>
                 <test>dev.sm.internal.fence.TakeoverTests*</test>
+                <test>dev.sm.internal.keyed.sql.SharedStatementTests</test>
                 <test>dev.sm.internal.message.BacklogTests</test>
                 <test>dev.sm.internal.message.BatchedInboxTests</test>
                 <test>dev.sm.internal.message.BulkDeleteTests</test>

@@ -215,7 +215,7 @@ class Instance(Host):
         self.process.wait()
 
     def terminate(self, grace=30):
-        """As Kubernetes without a preStop hook: out of the balancer and SIGTERM at once, SIGKILL after the grace. Returns the seconds."""
+        """As Kubernetes without a preStop hook: out of the balancer and SIGTERM together, SIGKILL after the grace. Returns the seconds."""
         start, self.listed = now(), False
         self.process.terminate()
         wait(lambda: self.process.poll() is not None, grace, 0.1)

@@ -93,7 +93,7 @@ class Load:
         return op
 
     def write(self, instance, keys):
-        """Appends to all `keys` at once, and repeats each with a new number until it is confirmed. Returns a future of the time when all are."""
+        """Appends to all `keys` concurrently, and retries each with a new number until it is confirmed. Returns a future of the time when all are."""
         async def one(key):
             while self.watching and (await self.request(instance, *key, append=True, counted=False))["type"] != "ok":
                 await asyncio.sleep(0.05)

@@ -112,7 +112,7 @@ class SiteTests(unittest.TestCase):
                 self.open("")
                 self.window.press(".DocSearch-Button")
                 eventually(lambda: self.window.texts("#localsearch-input"))
-                # All words arrive at once, so that no results for a part of them can appear.
+                # All words arrive together, so that no results for a part of them can appear.
                 self.window.script("""const field = document.getElementById('localsearch-input');
                     field.value = arguments[0]; field.dispatchEvent(new Event('input'))""", words)
                 results = eventually(lambda: self.links("a.result"))

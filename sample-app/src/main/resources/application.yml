@@ -31,7 +31,7 @@ logging:
     dev.sm.autoconfigure.PoolsFactory: error
 ---
 # The profile raft also starts without Redis, to show ownership with only a JDK. Each instance then counts in its own
-# memory, and a shard that moves leaves its counts behind. So nothing is imported: the totals would be wrong at once.
+# memory, and a shard that moves leaves its counts behind. So nothing is imported: the totals would soon be wrong.
 spring.config.activate.on-profile: "raft & !redis"
 sample:
   import: none

@@ -21,7 +21,7 @@ function connect() {
   socket.onclose = () => {
     document.body.className = "";
     show("connection", "Reconnecting…");
-    // a random delay keeps the clients of a crashed instance from all returning at once
+    // a random delay keeps the clients of a crashed instance from reconnecting together
     setTimeout(connect, 200 + Math.random() * 1000);
   };
 }

@@ -2,7 +2,7 @@ package dev.sm.autoconfigure;
 
 import java.time.Duration;
 
-import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.concurrent.BackgroundScheduler;
 import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.ownership.Offer.Stage;
@@ -36,13 +36,14 @@ final class ApplicationReadiness implements ApplicationListener<AvailabilityChan
 
 	private final MessageRuntime messages;
 
-	private final Ticker ticker;
+	private final BackgroundScheduler scheduler;
 
-	ApplicationReadiness(ShardingRuntime runtime, JobRuntime jobs, MessageRuntime messages, Ticker ticker) {
+	ApplicationReadiness(ShardingRuntime runtime, JobRuntime jobs, MessageRuntime messages,
+			BackgroundScheduler scheduler) {
 		this.runtime = runtime;
 		this.jobs = jobs;
 		this.messages = messages;
-		this.ticker = ticker;
+		this.scheduler = scheduler;
 	}
 
 	/**
@@ -51,8 +52,10 @@ final class ApplicationReadiness implements ApplicationListener<AvailabilityChan
 	void await(ApplicationContext context) {
 		// only a SpringApplication, which registers this bean, reports that it is ready
 		if (context.containsLocalBean("springApplicationArguments")) {
+			// Guarantee O8: the instance counts as starting until Spring Boot reports it
+			// ready. Otherwise, it could get work before its runners have finished.
 			starting(true);
-			this.ticker.later(WARN_AFTER.toNanos(), this::warnIfStarting);
+			this.scheduler.later(WARN_AFTER.toNanos(), this::warnIfStarting);
 			context.getBeanProvider(ApplicationAvailability.class)
 				.ifAvailable((availability) -> refuseTrafficWhileCutOff(context, availability));
 		}
@@ -64,7 +67,7 @@ final class ApplicationReadiness implements ApplicationListener<AvailabilityChan
 	 * the application's.
 	 */
 	private void refuseTrafficWhileCutOff(ApplicationContext context, ApplicationAvailability availability) {
-		this.ticker.later(CHECK_INTERVAL.toNanos(), () -> refuseTrafficWhileCutOff(context, availability));
+		this.scheduler.later(CHECK_INTERVAL.toNanos(), () -> refuseTrafficWhileCutOff(context, availability));
 		boolean cutOff = !this.runtime.unreachablePeers().isEmpty() && this.runtime.isEvacuated();
 		ReadinessState wanted = cutOff ? ReadinessState.REFUSING_TRAFFIC : ReadinessState.ACCEPTING_TRAFFIC;
 		AvailabilityChangeEvent<ReadinessState> last = availability.getLastChangeEvent(ReadinessState.class);
@@ -90,9 +93,9 @@ final class ApplicationReadiness implements ApplicationListener<AvailabilityChan
 	}
 
 	private void starting(boolean starting) {
-		this.jobs.starting(starting);
-		this.messages.starting(starting);
-		this.runtime.startup(starting ? Stage.LOADING : Stage.READY);
+		this.jobs.setStarting(starting);
+		this.messages.setStarting(starting);
+		this.runtime.setStartupStage(starting ? Stage.LOADING : Stage.READY);
 	}
 
 }

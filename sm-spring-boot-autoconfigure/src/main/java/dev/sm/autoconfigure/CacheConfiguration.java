@@ -35,8 +35,8 @@ class CacheConfiguration {
 	Pools smShardedTemplates(SmProperties properties, CoordinationStore store, ConfigurableApplicationContext context) {
 		Pools pools = new PoolsFactory(properties, store, context).create();
 		if (context.isRunning()) {
-			// an operation follows at once, and loading the client must not use up its
-			// timeout
+			// an operation follows immediately, and loading the client must not use up
+			// its timeout
 			pools.awaitWarmUp();
 		}
 		return pools;

@@ -12,7 +12,7 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Lifecycle bean that waits for Consul before the web server opens. After that, Spring
- * Cloud Consul registers the application, and fails the start at once if Consul is
+ * Cloud Consul registers the application, and fails the start immediately if Consul is
  * unavailable.
  */
 final class ConsulStart extends UnpausedLifecycle {

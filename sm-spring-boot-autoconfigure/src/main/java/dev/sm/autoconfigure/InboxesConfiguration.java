@@ -5,12 +5,12 @@ import java.time.Clock;
 import dev.sm.autoconfigure.properties.MessagesProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.call.Notifier;
-import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.concurrent.BackgroundScheduler;
+import dev.sm.internal.keyed.KeyTraffic;
 import dev.sm.internal.message.InboxListenerFactory;
 import dev.sm.internal.message.ListeningShards;
 import dev.sm.internal.message.MessageRuntime;
-import dev.sm.internal.message.MessageTable;
-import dev.sm.internal.ownership.KeyTraffic;
+import dev.sm.internal.message.table.MessageTable;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.start.StartFailureException;
 import dev.sm.json.ValueMapper;
@@ -40,9 +40,9 @@ class InboxesConfiguration {
 	}
 
 	@Bean
-	MessageRuntime smMessageRuntime(MessageRuntime.Settings settings, ShardingRuntime runtime, Ticker ticker,
-			ObjectProvider<Notifier> notifier) {
-		return new MessageRuntime(settings, ticker,
+	MessageRuntime smMessageRuntime(MessageRuntime.Settings settings, ShardingRuntime runtime,
+			BackgroundScheduler scheduler, ObjectProvider<Notifier> notifier) {
+		return new MessageRuntime(settings, scheduler,
 				new RunningCluster(runtime, settings.service(), SingletonSupplier.ofNullable(notifier::getIfAvailable)),
 				new ListeningShards());
 	}

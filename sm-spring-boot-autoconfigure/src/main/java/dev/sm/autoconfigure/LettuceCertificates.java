@@ -25,8 +25,8 @@ final class LettuceCertificates {
 
 	/**
 	 * Returns a copy of Spring Boot's factory that follows the bundle, and is never
-	 * started. A factory without a bundle, or one that the application has configured in
-	 * code, is returned as it is.
+	 * started. A factory without a supported bundle, or one that the application has
+	 * configured in code, is returned as it is.
 	 */
 	static @Nullable RedisConnectionFactory reloading(@Nullable RedisConnectionFactory factory,
 			ConfigurableListableBeanFactory beans, Environment environment) {
@@ -35,8 +35,12 @@ final class LettuceCertificates {
 				|| !lettuce.isUseSsl() || ApplicationRedis.isConfiguredInCode(beans)) {
 			return factory;
 		}
+		SslBundles bundles = beans.getBean(SslBundles.class);
+		if (!ReloadingCertificates.supports(bundles.getBundle(bundle))) {
+			return factory;
+		}
 		LettuceClientConfiguration client = client(lettuce.getClientConfiguration(),
-				new ReloadingCertificates("sm's Redis client", beans.getBean(SslBundles.class), bundle));
+				new ReloadingCertificates("sm's Redis client", bundles, bundle));
 		if (lettuce.getClusterConfiguration() != null) {
 			return new LettuceConnectionFactory(lettuce.getClusterConfiguration(), client);
 		}

@@ -5,15 +5,15 @@ import java.time.Duration;
 import dev.sm.autoconfigure.properties.ParticipantProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
-import dev.sm.internal.concurrent.ThreadTicker;
+import dev.sm.internal.concurrent.BackgroundScheduler;
+import dev.sm.internal.concurrent.ThreadScheduler;
 import dev.sm.internal.concurrent.Threads;
-import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.coordination.StoreDecorator;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.coordination.polling.PollingCoordinationStore;
 import dev.sm.internal.job.JobRuntime;
+import dev.sm.internal.keyed.KeyTraffic;
 import dev.sm.internal.message.MessageRuntime;
-import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -98,14 +98,14 @@ class OwnershipConfiguration {
 	 * messages.
 	 */
 	@Bean(defaultCandidate = false)
-	ThreadTicker smJobTicker(Environment environment) {
-		return new ThreadTicker("sm-job", Threading.VIRTUAL.isActive(environment), this.context.getClassLoader());
+	ThreadScheduler smJobTicker(Environment environment) {
+		return new ThreadScheduler("sm-job", Threading.VIRTUAL.isActive(environment), this.context.getClassLoader());
 	}
 
 	@Bean(ShardCallbacks.JOB_RUNTIME)
-	JobRuntime smJobRuntime(OwnershipSettings settings, @Qualifier("smJobTicker") Ticker ticker,
+	JobRuntime smJobRuntime(OwnershipSettings settings, @Qualifier("smJobTicker") BackgroundScheduler scheduler,
 			ShardingRuntime runtime) {
-		return new JobRuntime(runtime.store(), settings, ticker, (service) -> runtime.manager(service).known(),
+		return new JobRuntime(runtime.store(), settings, scheduler, (service) -> runtime.manager(service).known(),
 				this.properties.jobs().enabled());
 	}
 
@@ -116,8 +116,8 @@ class OwnershipConfiguration {
 
 	@Bean
 	ApplicationReadiness smApplicationReadiness(ShardingRuntime runtime, JobRuntime jobs, MessageRuntime messages,
-			Ticker ticker) {
-		return new ApplicationReadiness(runtime, jobs, messages, ticker);
+			BackgroundScheduler scheduler) {
+		return new ApplicationReadiness(runtime, jobs, messages, scheduler);
 	}
 
 	@Bean

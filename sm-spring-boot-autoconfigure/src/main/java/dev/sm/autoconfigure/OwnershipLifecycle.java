@@ -174,9 +174,9 @@ final class OwnershipLifecycle implements SmartLifecycle, SmartInitializingSingl
 	public void stop() {
 		try {
 			Duration budget = ShutdownPhases.budget(this.context.getEnvironment());
-			long begin = System.nanoTime();
+			long startNanos = System.nanoTime();
 			this.jobs.stop(budget, () -> this.runtime.handOff(budget));
-			this.states.awaitLateCloses(budget.minusNanos(System.nanoTime() - begin));
+			this.states.awaitLateCloses(budget.minusNanos(System.nanoTime() - startNanos));
 			this.refreshTimers.forEach(ShardRefreshTimer::close);
 		}
 		finally {

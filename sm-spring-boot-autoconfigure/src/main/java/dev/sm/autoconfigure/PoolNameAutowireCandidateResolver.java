@@ -1,6 +1,9 @@
 package dev.sm.autoconfigure;
 
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -22,7 +25,8 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Resolver that gives a parameter or a field the template of the pool that it is named
- * after, and leaves every other decision to the application's resolver.
+ * after, and leaves every other decision to the application's resolver. As usual in
+ * Spring, a primary bean takes precedence over the name.
  * <p>
  * Bean definitions cannot express this. Spring prefers the pool {@code default} before it
  * compares names, so a parameter {@code sessions} would silently get the wrong pool. And
@@ -46,16 +50,17 @@ final class PoolNameAutowireCandidateResolver implements AutowireCandidateResolv
 	@Override
 	public boolean isAutowireCandidate(BeanDefinitionHolder candidate, DependencyDescriptor descriptor) {
 		String named = namedTemplate(descriptor);
-		return (named == null || candidate.matchesName(named))
+		return (named == null || candidate.matchesName(named) || candidate.getBeanDefinition().isPrimary())
 				&& this.delegate.isAutowireCandidate(candidate, descriptor);
 	}
 
 	/**
 	 * Returns the name of the template bean that an injection point is named after, or
-	 * {@code null} if it has a qualifier or names no pool.
+	 * {@code null} if it has a qualifier, takes several beans, or names no pool.
 	 */
 	private @Nullable String namedTemplate(DependencyDescriptor descriptor) {
-		if (!ShardedOperations.class.isAssignableFrom(descriptor.getDependencyType()) || hasQualifier(descriptor)) {
+		if (!ShardedOperations.class.isAssignableFrom(descriptor.getDependencyType()) || hasQualifier(descriptor)
+				|| takesSeveralBeans(descriptor)) {
 			return null;
 		}
 		String name = nameOf(descriptor);
@@ -69,14 +74,21 @@ final class PoolNameAutowireCandidateResolver implements AutowireCandidateResolv
 			.orElse(null);
 	}
 
+	/** Spring also asks for each element of an array, a collection or a map. */
+	private static boolean takesSeveralBeans(DependencyDescriptor descriptor) {
+		Class<?> type = descriptor.getDeclaredType();
+		return type.isArray() || Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
+	}
+
 	/**
-	 * Returns the name of an injection point, or the qualifier of the field with that
-	 * name. Lombok does not copy a qualifier from a field to its constructor parameter.
+	 * Returns the name of an injection point. For a constructor's parameter, it returns
+	 * the qualifier of the field with that name, if there is one, because Lombok does not
+	 * copy a qualifier from a field to its parameter.
 	 */
 	private static @Nullable String nameOf(DependencyDescriptor descriptor) {
 		String name = descriptor.getDependencyName();
-		Field field = (name != null) ? ReflectionUtils.findField(descriptor.getMember().getDeclaringClass(), name)
-				: null;
+		Field field = (name != null && descriptor.getMember() instanceof Constructor)
+				? ReflectionUtils.findField(descriptor.getMember().getDeclaringClass(), name) : null;
 		Qualifier qualifier = (field != null) ? field.getAnnotation(Qualifier.class) : null;
 		return (qualifier != null) ? qualifier.value() : name;
 	}

@@ -63,18 +63,33 @@ final class ReloadingCertificates {
 	}
 
 	/**
-	 * Returns a supplier of TLS contexts for a bundle. They follow its reloads if it is
-	 * one of the application's bundles, also if connection details have provided it.
+	 * Returns a supplier of TLS contexts for a bundle. They follow its reloads if it is a
+	 * {@linkplain #supports supported} bundle of the application, also if connection
+	 * details have provided it.
 	 */
 	static Supplier<SSLContext> sslContext(String client, SslBundle bundle, @Nullable SslBundles bundles) {
 		if (bundles != null) {
 			for (String name : bundles.getBundleNames()) {
 				if (bundles.getBundle(name).equals(bundle)) {
-					return () -> new ReloadingCertificates(client, bundles, name).sslContext(bundle.getProtocol());
+					return () -> supports(bundle)
+							? new ReloadingCertificates(client, bundles, name).sslContext(bundle.getProtocol())
+							: bundle.createSslContext();
 				}
 			}
 		}
 		return bundle::createSslContext;
+	}
+
+	/**
+	 * Whether a bundle has the extended managers that this class delegates to. Bundles
+	 * from key stores and PEM files always do. One that an application has registered
+	 * with its own managers may not, and must then be used as it is.
+	 */
+	static boolean supports(SslBundle bundle) {
+		KeyManager[] keys = bundle.getManagers().getKeyManagers();
+		TrustManager[] trust = bundle.getManagers().getTrustManagers();
+		return !ObjectUtils.isEmpty(keys) && keys[0] instanceof X509ExtendedKeyManager && !ObjectUtils.isEmpty(trust)
+				&& trust[0] instanceof X509ExtendedTrustManager;
 	}
 
 	private SSLContext sslContext(String protocol) {

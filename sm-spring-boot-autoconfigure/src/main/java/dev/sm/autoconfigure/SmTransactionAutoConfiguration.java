@@ -8,14 +8,14 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 import dev.sm.autoconfigure.properties.SmProperties;
-import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.concurrent.BackgroundScheduler;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.fence.DatabaseMonitor;
 import dev.sm.internal.fence.JdbcFencedTransactions;
 import dev.sm.internal.fence.StoredNames;
 import dev.sm.internal.fence.TransactionListeners;
 import dev.sm.internal.message.MessageRuntime;
-import dev.sm.internal.message.MessageTable;
+import dev.sm.internal.message.table.MessageTable;
 import dev.sm.internal.operations.diagnostics.Orphans;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor;
@@ -117,9 +117,9 @@ public final class SmTransactionAutoConfiguration {
 	@Bean
 	@Lazy
 	@ConditionalOnBean(Fence.class)
-	DatabaseMonitor smDatabaseMonitor(Fence fence, Schema schema, Ticker ticker) {
-		DatabaseMonitor monitor = new DatabaseMonitor(fence.transactions(), schema, ticker::nanoTime);
-		ticker.repeat(DatabaseMonitor.TICK_INTERVAL, monitor::tick);
+	DatabaseMonitor smDatabaseMonitor(Fence fence, Schema schema, BackgroundScheduler scheduler) {
+		DatabaseMonitor monitor = new DatabaseMonitor(fence.transactions(), schema, scheduler::nanoTime);
+		scheduler.repeat(DatabaseMonitor.TICK_INTERVAL, monitor::tick);
 		return monitor;
 	}
 
@@ -128,11 +128,11 @@ public final class SmTransactionAutoConfiguration {
 	@Lazy
 	@ConditionalOnBean(Fence.class)
 	Orphans smOrphans(Fence fence, Schema schema, ShardingRuntime runtime, StateRuntime states, MessageRuntime messages,
-			ObjectProvider<MessageTable> messageTable, Ticker ticker, SmProperties properties,
+			ObjectProvider<MessageTable> messageTable, BackgroundScheduler scheduler, SmProperties properties,
 			Environment environment) {
 		Orphans orphans = new Orphans(runtime, states, messages, new StoredNames(fence.transactions(), schema),
 				messageTable::getObject, properties.determineService(environment));
-		ticker.repeat(Orphans.TICK_INTERVAL, orphans::tick);
+		scheduler.repeat(Orphans.TICK_INTERVAL, orphans::tick);
 		return orphans;
 	}
 
@@ -141,16 +141,16 @@ public final class SmTransactionAutoConfiguration {
 	@Lazy
 	@ConditionalOnBean(Fence.class)
 	@DependsOn("smOrphans")
-	StateTable smStateTable(Fence fence, DatabaseMonitor monitor, Schema schema, OwnedServices services, Ticker ticker,
-			SmProperties properties, ConfigurableEnvironment environment) {
+	StateTable smStateTable(Fence fence, DatabaseMonitor monitor, Schema schema, OwnedServices services,
+			BackgroundScheduler scheduler, SmProperties properties, ConfigurableEnvironment environment) {
 		refuseFenceSuffix("Keyed states", properties, environment);
 		// States are read from memory, without a fence. Without this check, they would
 		// stay stale if a misconfigured instance with another coordination store wrote to
 		// the same database under a higher epoch.
-		ticker.repeat(EPOCH_CHECK_INTERVAL,
+		scheduler.repeat(EPOCH_CHECK_INTERVAL,
 				() -> services.settings()
 					.forEach((each) -> fence.transactions()
-						.compareEpochs(each.service() + properties.coordination().fenceSuffix())));
+						.giveUpOvertakenShards(each.service() + properties.coordination().fenceSuffix())));
 		return requireTable("Keyed states", () -> new JdbcStateTable(fence.transactions(), monitor, schema));
 	}
 

@@ -24,7 +24,7 @@ export async function get(path, parameters) {
 }
 
 // Reads now and after each interval, and calls done(result, null) or done(null, problem). A read may query the database,
-// so a hidden page repeats none. Returns a function that reads again at once.
+// so a hidden page repeats none. Returns a function that reads again immediately.
 export function poll(interval, read, done) {
   let round = 0;
   let timer = 0;

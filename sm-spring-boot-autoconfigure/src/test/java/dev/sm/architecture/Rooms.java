@@ -17,7 +17,7 @@ final class Rooms {
 	 */
 	static final List<List<String>> FLOORS = List.of(List.of("operations"), List.of("services"),
 			List.of("call", "routing", "loadbalancer", "handler", "job", "state", "backplane"),
-			List.of("cache", "message"), List.of("fence", "peer"), List.of("ownership"),
+			List.of("cache", "message"), List.of("fence", "peer"), List.of("keyed"), List.of("ownership"),
 			List.of("coordination", "storage"), List.of("schema", "json"), List.of("concurrent", "jdbc", "start"));
 
 	/** Packages with one adapter each. Only the wiring uses them. */
@@ -42,9 +42,9 @@ final class Rooms {
 			entry("com.zaxxer..", List.of("internal.jdbc", "internal.*.jdbc")),
 			entry("org.springframework.jdbc..",
 					List.of("internal.jdbc", "internal.*.jdbc", "internal.fence", "internal.state",
-							"internal.message")),
+							"internal.message..", "internal.keyed.sql")),
 			entry("org.springframework.security..", List.of("internal.call", "internal.concurrent")),
-			entry("io.micrometer.context..", List.of("internal.json")),
+			entry("io.micrometer.context..", List.of("internal.keyed")),
 			entry("com.github.benmanes..", List.of("internal.cache.near", "internal.backplane.cache")),
 			entry("org.springframework.messaging..", List.of("internal.backplane.stomp")),
 			entry("org.springframework.web.socket..", List.of("internal.backplane.stomp")),

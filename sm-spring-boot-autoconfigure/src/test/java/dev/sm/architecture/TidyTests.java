@@ -54,12 +54,24 @@ class TidyTests {
 	/** The module path refuses such a package, and its private parts would cross jars. */
 	@Test
 	void noPackageLiesInTwoModules() {
-		List<Path> folders = new ArrayList<>(SourceTree.libraryFolders("src/main/java"));
-		folders.add(SourceTree.ROOT.resolve("modules/sm-spring-boot-starter-test/src/main/java"));
-		Stream<Path> packages = folders.stream()
+		Stream<Path> packages = libraryAndTestKit().stream()
 			.flatMap(
 					(folder) -> SourceTree.files(folder).map((file) -> folder.relativize(file.getParent())).distinct());
 		assertThat(packages).contains(Path.of("dev/sm/shard")).doesNotHaveDuplicates();
+	}
+
+	/** Otherwise a stack trace or a search would not say which class is meant. */
+	@Test
+	void noTwoTopLevelClassesShareAName() {
+		Stream<String> names = libraryAndTestKit().stream().flatMap(SourceTree::files).map(TidyTests::name);
+		assertThat(names.filter((name) -> !name.equals("package-info.java"))).contains("Shard.java")
+			.doesNotHaveDuplicates();
+	}
+
+	private static List<Path> libraryAndTestKit() {
+		List<Path> folders = new ArrayList<>(SourceTree.libraryFolders("src/main/java"));
+		folders.add(SourceTree.ROOT.resolve("modules/sm-spring-boot-starter-test/src/main/java"));
+		return folders;
 	}
 
 	private static List<String> offenders(Stream<Path> files, Predicate<Path> offends) {

@@ -116,7 +116,7 @@ public class ConsulCoordinationTests {
 
 	@Test
 	@Tag("full")
-	void tokenWithoutThePolicyFailsTheStartAtOnce(CapturedOutput output) {
+	void startupFailsImmediatelyIfTheTokenLacksThePolicy(CapturedOutput output) {
 		ConsulServerFixture consul = ConsulServerFixture.shared();
 		assertThat(FailedStart.of(output, "--sm.coordination.type=consul", "--spring.cloud.consul.host=127.0.0.1",
 				"--spring.cloud.consul.port=" + consul.port(), "--spring.cloud.consul.token=" + consul.discoveryToken(),

@@ -148,7 +148,7 @@ class JdbcCoordinationTests {
 
 	@Test
 	@Tag("full")
-	void tablesFromAMigrationNeedAChoiceOfTheStore() {
+	void startupRequiresACoordinationTypeIfMigrationScriptsCreatedTheTables() {
 		DatabaseServerFixture server = DatabaseServerFixture.postgreSql();
 		server.execute("create database migrated");
 		DataSource database = new DriverManagerDataSource("jdbc:postgresql://127.0.0.1:" + server.port() + "/migrated",
@@ -189,7 +189,7 @@ class JdbcCoordinationTests {
 	// https://github.com/brettwooldridge/HikariCP/issues/639
 	@Test
 	@Tag("full")
-	void valuesAreInTheDatabaseIfItsPoolHasAnotherKindOfUrlOrNone() {
+	void cacheUsesTheDatabaseEvenIfTheJdbcUrlIsUnrecognizedOrMissing() {
 		for (String url : new String[] { "jdbc:p6spy:h2:mem:spied", null }) {
 			this.plain.withBean(DataSource.class, () -> {
 				HikariDataSource pool = new HikariDataSource();
@@ -220,7 +220,7 @@ class JdbcCoordinationTests {
 	}
 
 	@Test
-	void missingTablesFailTheStartAtOnceWithTheRemedy() {
+	void startupFailsImmediatelyWithTheRemedyIfTablesAreMissing() {
 		this.runner.withPropertyValues("sm.jdbc.initialize-schema=never", "sm.coordination.start-timeout=1h")
 			.run((context) -> assertThat(context).getFailure()
 				.hasRootCauseInstanceOf(SQLException.class)

@@ -14,7 +14,7 @@ import dev.sm.autoconfigure.operations.SmEndpointAutoConfiguration;
 import dev.sm.autoconfigure.operations.SmMetricsAutoConfiguration;
 import dev.sm.handler.ShardHandler;
 import dev.sm.handler.ShardIds;
-import dev.sm.internal.concurrent.ThreadTicker;
+import dev.sm.internal.concurrent.ThreadScheduler;
 import dev.sm.job.JobRun;
 import dev.sm.job.Jobs;
 import dev.sm.job.ShardScheduled;
@@ -104,7 +104,7 @@ class JobContextTests {
 	@Test
 	void runInheritsNothingFromTheThreadThatAsksForIt() throws Exception {
 		InheritableThreadLocal<String> tenant = new InheritableThreadLocal<>();
-		try (ThreadTicker threads = new ThreadTicker("jobs", false, null)) {
+		try (ThreadScheduler threads = new ThreadScheduler("jobs", false, null)) {
 			threads.later(0, () -> {
 			});
 			tenant.set("acme");

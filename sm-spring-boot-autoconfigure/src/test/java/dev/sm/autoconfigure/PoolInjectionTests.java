@@ -1,16 +1,21 @@
 package dev.sm.autoconfigure;
 
 import java.util.List;
+import java.util.Map;
 
 import dev.sm.cache.ShardedOperations;
 import dev.sm.cache.ShardedTemplate;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Primary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -53,6 +58,27 @@ class PoolInjectionTests {
 		});
 	}
 
+	@Test
+	void qualifierOfAFieldDoesNotCountForTheParameterOfABeanMethod() {
+		this.runner.withUserConfiguration(FieldAndBeanMethod.class)
+			.run((context) -> assertThat(context.getBean("poolName")).isEqualTo("default"));
+	}
+
+	@Test
+	void collectionGetsAllPoolsEvenIfItHasTheNameOfOne() {
+		this.runner.withBean(Several.class).run((context) -> {
+			assertThat(context.getBean(Several.class).sessions()).hasSize(3);
+			assertThat(context.getBean(Several.class).priceLists()).hasSize(3);
+		});
+	}
+
+	@Test
+	void primaryBeanWinsOverTheName() {
+		this.runner.withUserConfiguration(PrimaryTemplate.class)
+			.withBean(Shop.class)
+			.run((context) -> assertThat(context.getBean(Shop.class).sessions().name()).isEqualTo("price-lists"));
+	}
+
 	private static void assertPools(Shop shop) {
 		assertThat(shop.sessions().name()).isEqualTo("sessions");
 		assertThat(((ShardedTemplate) shop.priceLists()).name()).isEqualTo("price-lists");
@@ -68,6 +94,34 @@ class PoolInjectionTests {
 	}
 
 	record Late(ObjectProvider<ShardedTemplate> sessions, @Lazy ShardedTemplate priceLists) {
+	}
+
+	record Several(List<ShardedTemplate> sessions, Map<String, ShardedTemplate> priceLists) {
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class FieldAndBeanMethod {
+
+		@Autowired
+		@Qualifier("sessions")
+		ShardedTemplate template;
+
+		@Bean
+		String poolName(ShardedTemplate template) {
+			return template.name();
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class PrimaryTemplate {
+
+		@Bean
+		@Primary
+		ShardedTemplate primaryTemplate(ShardedTemplate priceLists) {
+			return priceLists;
+		}
+
 	}
 
 	static class AsLombokWritesIt {

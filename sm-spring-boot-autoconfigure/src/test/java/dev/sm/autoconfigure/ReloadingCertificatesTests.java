@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
@@ -36,9 +37,14 @@ import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
@@ -105,6 +111,27 @@ class ReloadingCertificatesTests {
 		KeyManager own = selfSigned(folder.resolve("own")).getManagers().getKeyManagers()[0];
 		SslBundle bundle = bundle(own, TestAuthority.create(folder, "others").trust());
 		assertThat(clientAlias(bundle)).isNotNull();
+	}
+
+	@Test
+	void bundleWithAPlainTrustManagerStillGivesATlsContext() {
+		SslBundle bundle = withPlainTrustManager();
+		SslBundles bundles = new DefaultSslBundleRegistry("pinned", bundle);
+		assertThatNoException().isThrownBy(ReloadingCertificates.sslContext("The etcd client", bundle, bundles)::get);
+	}
+
+	@Test
+	void redisFactoryWhoseBundleHasAPlainTrustManagerIsUsedAsItIs() {
+		DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
+		MockEnvironment environment = new MockEnvironment().withProperty("spring.data.redis.ssl.bundle", "pinned");
+		beans.registerSingleton("sslBundles", new DefaultSslBundleRegistry("pinned", withPlainTrustManager()));
+		LettuceConnectionFactory factory = new LettuceConnectionFactory(new RedisStandaloneConfiguration(),
+				LettuceClientConfiguration.builder().useSsl().build());
+		assertThat(LettuceCertificates.reloading(factory, beans, environment)).isSameAs(factory);
+	}
+
+	private static SslBundle withPlainTrustManager() {
+		return SslBundle.of(null, null, null, null, SslManagerBundle.from(mock(X509TrustManager.class)));
 	}
 
 	private static String clientAlias(SslBundle bundle) {

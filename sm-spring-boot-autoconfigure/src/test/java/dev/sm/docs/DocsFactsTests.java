@@ -1,14 +1,21 @@
 package dev.sm.docs;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import dev.sm.fixture.SourceTree;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,6 +61,31 @@ class DocsFactsTests {
 				assertThat(read(ROOT.resolve(link.group(1)))).contains("void " + method);
 			}
 		});
+	}
+
+	@Test
+	void everyGuaranteeLinksToTheClassesThatCiteIt() {
+		Map<String, Set<String>> citing = new TreeMap<>();
+		for (Path file : SourceTree.libraryFolders("src/main/java").stream().flatMap(SourceTree::files).toList()) {
+			for (String id : groups("Guarantee[\\s*/]+([A-Z]\\d+)", read(file))) {
+				citing.computeIfAbsent(id, (absent) -> new TreeSet<>())
+					.add(ROOT.relativize(file).toString().replace(File.separatorChar, '/'));
+			}
+		}
+		Map<String, Set<String>> linked = new TreeMap<>();
+		Stream.of(read(ROOT.resolve("docs/guarantees.md")).split("(?m)^- \\*\\*(?=[A-Z]\\d)"))
+			.skip(1)
+			.forEach((guarantee) -> linked.put(guarantee.substring(0, guarantee.indexOf('.')),
+					groups("\\(\\.\\./(\\S+/src/main/\\S+\\.java)\\)", guarantee)));
+		assertThat(linked).isNotEmpty().isEqualTo(citing);
+	}
+
+	private static Set<String> groups(String regex, String text) {
+		return Pattern.compile(regex)
+			.matcher(text)
+			.results()
+			.map((match) -> match.group(1))
+			.collect(Collectors.toSet());
 	}
 
 	private static void assertIsFastAndInAModule(MatchResult link) {

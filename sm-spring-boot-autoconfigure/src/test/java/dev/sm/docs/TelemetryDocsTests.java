@@ -29,8 +29,8 @@ import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.OnShardDrop;
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.cache.CacheListener.Event;
-import dev.sm.internal.concurrent.Ticker;
-import dev.sm.internal.message.InboxStatus;
+import dev.sm.internal.concurrent.BackgroundScheduler;
+import dev.sm.internal.message.table.InboxStatus;
 import dev.sm.internal.operations.metrics.CacheMetrics;
 import dev.sm.internal.operations.metrics.InboxMetrics;
 import dev.sm.internal.operations.metrics.PushgatewayMetrics;
@@ -132,7 +132,7 @@ class TelemetryDocsTests {
 		await(() -> registry.find("sm.handoff.gap").timer() != null);
 		new PushgatewayMetrics(() -> new PushgatewayStatus(false, List.of(), 0, 0, 0)).bindTo(registry);
 		new InboxMetrics(() -> true, (inbox) -> new InboxStatus.Backlog(0, 0, Duration.ZERO), (inbox) -> 0,
-				context.getBean(Ticker.class))
+				context.getBean(BackgroundScheduler.class))
 			.bindTo(registry, Set.of("mails"));
 		Map<String, String> found = new TreeMap<>();
 		Set<String> observed = TelemetryPage.rows("Observations").keySet();

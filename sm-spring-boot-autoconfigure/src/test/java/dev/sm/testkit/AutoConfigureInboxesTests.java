@@ -124,7 +124,7 @@ class AutoConfigureInboxesTests {
 		}
 
 		@Test
-		void singleSendIsDeliveredAtOnce() {
+		void singleSendIsDeliveredImmediately() {
 			events.publishEvent(new Mail("hello"));
 			verify(mailer).accept("hello");
 		}

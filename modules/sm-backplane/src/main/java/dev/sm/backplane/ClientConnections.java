@@ -11,8 +11,8 @@ import org.springframework.util.function.ThrowingConsumer;
  * A command is written to the newest open connection of its key, once at most. Nothing is
  * stored. Thread-safe.
  * <p>
- * A command leaves at once, also in a transaction, and a rollback does not undo it. The
- * commands that one thread gives reach a connection in that order.
+ * A command is sent immediately, also in a transaction, and a rollback does not undo it.
+ * The commands that one thread gives reach a connection in that order.
  * <p>
  * A future fails with a {@link NotConnectedException} only if the command was not written
  * and never will be, and otherwise with a {@link CommandOutcomeUnknownException}. It

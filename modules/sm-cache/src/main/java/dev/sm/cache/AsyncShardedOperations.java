@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * Asynchronous variant of {@link ShardedOperations}. Arguments are checked at once; any
- * other failure completes the future with the exception that the blocking method throws.
- * Futures may complete on a thread of a client library: switch to your own executor
- * before you block. Implementations are thread-safe.
+ * Asynchronous variant of {@link ShardedOperations}. Arguments are checked immediately;
+ * any other failure completes the future with the exception that the blocking method
+ * throws. Futures may complete on a thread of a client library: switch to your own
+ * executor before you block. Implementations are thread-safe.
  */
 public interface AsyncShardedOperations {
 

@@ -5,7 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Hash functions of libmemcached and twemproxy that process several bytes at once, in
+ * Hash functions of libmemcached and twemproxy that process several bytes at a time, in
  * little-endian order.
  */
 final class WordHashes {

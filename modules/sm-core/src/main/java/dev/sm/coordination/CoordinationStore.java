@@ -41,9 +41,9 @@ public interface CoordinationStore extends AutoCloseable {
 	CompletionStage<Session> openSession(Duration ttl);
 
 	/**
-	 * Ends a session and removes the keys that are bound to it, at once. Another instance
-	 * may have opened it, and is not told. So end such a session only with proof that its
-	 * process has ended, or its shards will have two owners.
+	 * Ends a session and removes the keys that are bound to it, immediately. Another
+	 * instance may have opened it, and is not told. So end such a session only with proof
+	 * that its process has ended, or its shards will have two owners.
 	 * @param id the {@linkplain Session#id() id} of a session of this store
 	 * @return completes when the store has responded; also if it had ended already
 	 */

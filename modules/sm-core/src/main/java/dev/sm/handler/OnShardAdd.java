@@ -25,8 +25,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@link org.springframework.beans.factory.DisposableBean}, or a collection of these. sm
  * starts a {@code Lifecycle} that is not running, after its {@code afterPropertiesSet()}
  * if it has one. It stops and closes these objects when the shard leaves, before it calls
- * the {@link OnShardDrop} method, or at once if one of them fails. So each shard needs
- * objects of its own. A singleton bean is only started and stopped.
+ * the {@link OnShardDrop} method, or immediately if one of them fails. So each shard
+ * needs objects of its own. A singleton bean is only started and stopped.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

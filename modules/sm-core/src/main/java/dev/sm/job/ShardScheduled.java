@@ -14,7 +14,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@link #cron()}, {@link #fixedDelay()} and {@link #fixedRate()}, or the variant of it
  * that takes a string. They have the same meaning as in Spring's {@code @Scheduled}, but
  * sm stores the schedule. So it goes on after a restart, or when the job moves to another
- * instance, and an overdue run starts at once.
+ * instance, and an overdue run starts immediately.
  *
  * <pre>
  * &#64;ShardScheduled(name = "invoices", cron = "0 0 3 * * *")
@@ -140,16 +140,16 @@ public @interface ShardScheduled {
 	String name() default "";
 
 	/**
-	 * The most runs of this job at once on an instance. Other shards wait their turn. The
-	 * default leaves most of a default connection pool to other work. Runs that ignore
-	 * their interrupt or have lost their shard do not count, up to four times this number
-	 * in all.
+	 * The maximum number of concurrent runs of this job on an instance. Other shards wait
+	 * their turn. The default leaves most of a default connection pool to other work.
+	 * Runs that ignore their interrupt or have lost their shard do not count, up to four
+	 * times this number in all.
 	 * @return 1 or more
 	 */
 	int concurrency() default 4;
 
 	/**
-	 * The most runs of this job at once on an instance, in place of
+	 * The maximum number of concurrent runs of this job on an instance, in place of
 	 * {@link #concurrency()}.
 	 * @return a number; may have placeholders
 	 */

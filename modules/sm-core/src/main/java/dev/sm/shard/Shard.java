@@ -66,9 +66,9 @@ public interface Shard {
 	 * add, jobs and calls. If the shard is restarted again within ten seconds of its add,
 	 * it pauses before the next add, for at most ten seconds.
 	 * <p>
-	 * Returns at once, and may be called on any thread. Does nothing if this ownership is
-	 * ending or has ended, so a connection may call it whenever it closes. The default
-	 * does nothing either, which suits a shard that you implement for a test.
+	 * Returns immediately, and may be called on any thread. Does nothing if this
+	 * ownership is ending or has ended, so a connection may call it whenever it closes.
+	 * The default does nothing either, which suits a shard that you implement for a test.
 	 */
 	default void restart() {
 	}

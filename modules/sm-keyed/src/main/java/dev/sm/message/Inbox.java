@@ -5,14 +5,14 @@ import java.time.Instant;
 /**
  * Stores messages and timers in your database, and delivers each to a listener on the
  * instance that owns its key. You can use it on any instance and thread. Each method
- * joins the transaction that is under way, and otherwise commits at once. What the change
- * of a durable state sends or schedules is written with its new value. A transaction that
- * began inside that change is refused with an {@link IllegalStateException}, because it
- * would commit by itself. A failure of the database throws Spring's
- * {@code DataAccessException}. A write in a transaction that is read-only or belongs to
- * another database throws an {@code IllegalStateException}. A message that is sent after
- * the commit, as in a {@code @TransactionalEventListener}, commits by itself, and the
- * first one logs a warning.
+ * joins the transaction that is under way, and otherwise commits immediately. What the
+ * change of a durable state sends or schedules is written with its new value. A
+ * transaction that began inside that change is refused with an
+ * {@link IllegalStateException}, because it would commit by itself. A failure of the
+ * database throws Spring's {@code DataAccessException}. A write in a transaction that is
+ * read-only or belongs to another database throws an {@code IllegalStateException}. A
+ * message that is sent after the commit, as in a {@code @TransactionalEventListener},
+ * commits by itself, and the first one logs a warning.
  * <p>
  * The values of the application's {@code ThreadLocalAccessor} beans, such as a tenant,
  * are stored with each message and timer, and its listener runs with them. Thread-safe.
@@ -36,8 +36,8 @@ public interface Inbox<M> {
 	 * {@link #schedule(String, String, Object, Instant)} does.
 	 * @param key decides which instance handles the timer
 	 * @param message the listener gets what Jackson reads back from its JSON
-	 * @param due the timer fires then or later, by the clock of the key's owner; at once
-	 * if that time has passed
+	 * @param due the timer fires then or later, by the clock of the key's owner;
+	 * immediately if that time has passed
 	 * @throws IllegalArgumentException if the message cannot be written and read back
 	 */
 	default void schedule(String key, M message, Instant due) {
@@ -58,8 +58,8 @@ public interface Inbox<M> {
 	 * @param timer any text that tells it from the key's other timers. The listener gets
 	 * it as {@link Delivery#timer()}
 	 * @param message the listener gets what Jackson reads back from its JSON
-	 * @param due the timer fires then or later, by the clock of the key's owner; at once
-	 * if that time has passed
+	 * @param due the timer fires then or later, by the clock of the key's owner;
+	 * immediately if that time has passed
 	 * @throws IllegalArgumentException if the message cannot be written and read back
 	 */
 	void schedule(String key, String timer, M message, Instant due);
@@ -98,9 +98,9 @@ public interface Inbox<M> {
 	/**
 	 * Ends the wait of a key's first message and of its timers, after a failure or a
 	 * {@link RetryLaterException}. If the listener of that message is running and then
-	 * throws, it gets the message again at once. A timer that is not due yet stays as it
-	 * is. In a transaction, all this holds from its commit on. Attempts count on, and so
-	 * does the backoff after a further failure.
+	 * throws, it gets the message again immediately. A timer that is not due yet stays as
+	 * it is. In a transaction, all this holds from its commit on. Attempts count on, and
+	 * so does the backoff after a further failure.
 	 * @param key the key whose listener should try again
 	 * @return whether anything was waiting for a retry
 	 */

@@ -13,25 +13,20 @@ import org.springframework.context.event.EventListener;
  * is stored with the publisher's transaction, and reaches the method after the commit, on
  * the instance that owns its key. If the method throws, it gets the event again, as
  * {@link Inboxes} describes. Each inbox that listens for an event gets its own copy.
- *
- * <pre>
- * &#64;InboxListener(name = "stock", key = "#event.productCode")
- * &#64;Transactional
- * void on(OrderCreated event) { ... }
- * </pre>
- *
- * The method belongs to a singleton bean, whose advice runs in its usual order, and
- * returns {@code void}. Its first parameter is the event, of a class without type
- * parameters. A second may be its {@link Delivery}. It runs for several keys at once.
- * Another signature, a wrong expression, an event class that Jackson cannot read, or
- * {@code @Async} or a second listener annotation beside this one fails the start.
+ * <pre> &#64;InboxListener(name = "stock", key = "#event.productCode") &#64;Transactional
+ * void on(OrderCreated event) { ... } </pre> The method belongs to a singleton bean,
+ * whose advice runs in its usual order, and returns {@code void}. Its first parameter is
+ * the event, of a class without type parameters. A second may be its {@link Delivery}. It
+ * runs for several keys concurrently. Another signature, a wrong expression, an event
+ * class that Jackson cannot read, or {@code @Async} or a second listener annotation
+ * beside this one fails the start.
  * <p>
  * The method gets a copy of the event. An event class that holds a JPA entity fails the
  * start, so publish the id. Reactive transactions are not supported.
  * <p>
  * The publisher gets an {@link IllegalArgumentException} if the key is {@code null}, or
  * if the event cannot be read back from JSON as an object of the same class. In a context
- * without sm, such as a test slice, the method is called at once on the publisher's
+ * without sm, such as a test slice, the method is called immediately on the publisher's
  * thread.
  */
 @Documented

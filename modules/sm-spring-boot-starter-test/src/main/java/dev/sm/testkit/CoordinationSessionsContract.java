@@ -58,12 +58,12 @@ abstract class CoordinationSessionsContract extends CoordinationKeysContract {
 	@Test
 	@Tag("full")
 	void sessionThatIsNotRenewedEndsWithItsKeysAndNotBefore() {
-		long start = System.nanoTime();
+		long startNanos = System.nanoTime();
 		Session session = openSession();
 		put("/bound", "v", session.id());
 		put("/free", "v");
 		eventually().until(() -> get("/bound") == null);
-		assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(session.ttl().toNanos());
+		assertThat(System.nanoTime() - startNanos).isGreaterThanOrEqualTo(session.ttl().toNanos());
 		assertThat(get("/free")).isNotNull();
 	}
 
@@ -72,14 +72,14 @@ abstract class CoordinationSessionsContract extends CoordinationKeysContract {
 	void renewedSessionOutlivesItsTimeToLive() {
 		Session session = openSession();
 		put("/bound", "v", session.id());
-		long end = System.nanoTime() + session.ttl().multipliedBy(5).dividedBy(2).toNanos();
+		long endNanos = System.nanoTime() + session.ttl().multipliedBy(5).dividedBy(2).toNanos();
 		Awaitility.await()
 			.atMost(session.ttl().multipliedBy(4))
 			.pollDelay(Duration.ZERO)
 			.pollInterval(session.ttl().dividedBy(5))
 			.until(() -> {
 				answer(session.renew());
-				return System.nanoTime() - end > 0;
+				return System.nanoTime() - endNanos > 0;
 			});
 		assertThat(get("/bound")).isNotNull();
 	}

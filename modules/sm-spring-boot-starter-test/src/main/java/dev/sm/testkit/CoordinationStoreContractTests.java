@@ -226,9 +226,9 @@ public abstract class CoordinationStoreContractTests extends CoordinationSession
 		CoordinationStore other = another();
 		answer(other.openSession(ttl()));
 		new StoreMirror(other, this.root).start();
-		long start = System.nanoTime();
+		long startNanos = System.nanoTime();
 		other.close();
-		assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
+		assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(Duration.ofSeconds(5));
 	}
 
 }

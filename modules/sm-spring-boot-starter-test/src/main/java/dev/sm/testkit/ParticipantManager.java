@@ -18,8 +18,8 @@ import dev.sm.shard.Shard;
 import dev.sm.shard.ShardSpec;
 
 /**
- * The shard manager of one simulated participant: what it holds and knows, and wishes
- * that the simulated store has at once.
+ * The shard manager of one simulated participant. It reports the shards that the
+ * participant holds and knows, and its requests reach the simulated store immediately.
  */
 final class ParticipantManager implements ShardManager {
 

@@ -22,8 +22,8 @@ import dev.sm.coordination.WatchListener;
 import dev.sm.internal.simulation.SimulatedStore;
 
 /**
- * A simulated store as the jobs of one participant see it: it answers at once, or fails
- * while the participant cannot reach it.
+ * A simulated store as the jobs of one participant see it: it responds immediately, or
+ * fails while the participant cannot reach it.
  */
 final class ParticipantStore implements CoordinationStore {
 

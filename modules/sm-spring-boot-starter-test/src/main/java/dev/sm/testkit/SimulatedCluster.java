@@ -29,8 +29,8 @@ import dev.sm.internal.ownership.view.ServiceAction.Invoke;
 import dev.sm.internal.simulation.SimulatedNetwork;
 import dev.sm.internal.simulation.SimulatedSite;
 import dev.sm.internal.simulation.SimulatedStore;
+import dev.sm.internal.simulation.SimulationTimeline;
 import dev.sm.internal.simulation.TestSettings;
-import dev.sm.internal.simulation.Timeline;
 import dev.sm.internal.state.InMemoryStateTable;
 import dev.sm.internal.state.StateTable;
 import dev.sm.internal.storage.memory.MemoryNodeFactory;
@@ -81,7 +81,7 @@ public final class SimulatedCluster implements AutoCloseable {
 
 	private static final String START = "Set 'participants' of @SmTest, or call cluster.start(\"p1\")";
 
-	private final Timeline time;
+	private final SimulationTimeline time;
 
 	private final SimulatedSite site;
 
@@ -132,9 +132,9 @@ public final class SimulatedCluster implements AutoCloseable {
 	private boolean failuresAllowed;
 
 	SimulatedCluster(ClusterBuilder builder) {
-		this.time = new Timeline(builder.seed, false);
+		this.time = new SimulationTimeline(builder.seed, false);
 		SimulatedNetwork network = new SimulatedNetwork(this.time);
-		network.reliable();
+		network.makeReliable();
 		SimulatedStore store = new SimulatedStore(this.time, 1);
 		this.site = new SimulatedSite(this.time, store, network);
 		this.clock = new VirtualClock(this.time);
@@ -228,8 +228,8 @@ public final class SimulatedCluster implements AutoCloseable {
 				"The test has a transaction open, which all handlers and jobs would join. Remove @Transactional "
 						+ "from the test, or add @Transactional(propagation = Propagation.NOT_SUPPORTED)");
 		this.driver = Thread.currentThread();
-		long until = this.time.now() + time.toNanos();
-		while (step(until)) {
+		long untilNanos = this.time.nowNanos() + time.toNanos();
+		while (step(untilNanos)) {
 			if (this.checkDue) {
 				this.checkDue = false;
 				runningServices().forEach(this::check);
@@ -286,8 +286,8 @@ public final class SimulatedCluster implements AutoCloseable {
 	 */
 	public void settle() {
 
-		long until = this.time.now() + SETTLE_TIMEOUT.plus(this.builder.sessionTtl).toNanos();
-		long retriedAt = this.time.now() + RETRY_TIME.toNanos();
+		long untilNanos = this.time.nowNanos() + SETTLE_TIMEOUT.plus(this.builder.sessionTtl).toNanos();
+		long retriedAtNanos = this.time.nowNanos() + RETRY_TIME.toNanos();
 		long generation = -1;
 		int quiet = 0;
 		while (quiet < QUIET_STEPS) {
@@ -296,13 +296,14 @@ public final class SimulatedCluster implements AutoCloseable {
 				.map(this::seen)
 				.flatMap(Optional::stream)
 				.toList();
-			long before = generation;
+			long previousGeneration = generation;
 			generation = seen.stream().mapToLong(ServiceDescription::generation).sum();
-			boolean settled = generation == before && this.all.stream().noneMatch(SimulatedParticipant::busy)
-					&& seen.stream().allMatch((service) -> isSettled(service, this.time.now() >= retriedAt));
+			boolean settled = generation == previousGeneration
+					&& this.all.stream().noneMatch(SimulatedParticipant::busy)
+					&& seen.stream().allMatch((service) -> isSettled(service, this.time.nowNanos() >= retriedAtNanos));
 			quiet = settled ? quiet + 1 : 0;
 
-			if (this.time.now() > until) {
+			if (this.time.nowNanos() > untilNanos) {
 				throw new AssertionError("not settled after " + SETTLE_TIMEOUT.toSeconds() + " s"
 						+ (this.site.network().isDown() ? ", because the store is away: " : ": ") + this.all + ", "
 						+ seen.stream().map(ServiceDescription::shards).toList());
@@ -495,7 +496,7 @@ public final class SimulatedCluster implements AutoCloseable {
 	 */
 	public void storeAway(boolean away) {
 		note("store", away ? "is away" : "is back");
-		this.site.network().down(away);
+		this.site.network().setDown(away);
 	}
 
 	/**
@@ -526,7 +527,7 @@ public final class SimulatedCluster implements AutoCloseable {
 	}
 
 	void note(String who, String what) {
-		this.history.add(String.format(Locale.ROOT, "%.3f %s %s", this.time.now() / 1e9, who, what));
+		this.history.add(String.format(Locale.ROOT, "%.3f %s %s", this.time.nowNanos() / 1e9, who, what));
 	}
 
 	/**
@@ -535,7 +536,7 @@ public final class SimulatedCluster implements AutoCloseable {
 	void notifyOwner(String shardId, String notice) {
 		this.notices.add(() -> this.all.stream()
 			.filter((participant) -> participant.held(services().own()).contains(shardId))
-			.forEach((owner) -> owner.run(() -> owner.bean(MessageRuntime.class).noticed(notice))));
+			.forEach((owner) -> owner.run(() -> owner.bean(MessageRuntime.class).onNotice(notice))));
 	}
 
 	/**
@@ -546,11 +547,11 @@ public final class SimulatedCluster implements AutoCloseable {
 	}
 
 	/** Passes the notices on, and returns whether an event was due until a time. */
-	private boolean step(long until) {
+	private boolean step(long untilNanos) {
 		for (Runnable notice = this.notices.poll(); notice != null; notice = this.notices.poll()) {
 			notice.run();
 		}
-		return this.time.step(until);
+		return this.time.step(untilNanos);
 	}
 
 	SimulatedCalls calls() {
@@ -617,7 +618,7 @@ public final class SimulatedCluster implements AutoCloseable {
 			this.cache.close();
 		}
 		reportFailures();
-		if (this.all.isEmpty() && this.time.now() > 0) {
+		if (this.all.isEmpty() && this.time.nowNanos() > 0) {
 			throw new AssertionError("No job or handler has run, because no participant was started. " + START);
 		}
 	}
@@ -640,7 +641,7 @@ public final class SimulatedCluster implements AutoCloseable {
 
 		private SimulatedParticipant asked;
 
-		private long refreshAt;
+		private long refreshAtNanos;
 
 		private NamedShards(String service) {
 			this.service = service;
@@ -648,12 +649,12 @@ public final class SimulatedCluster implements AutoCloseable {
 
 		/** What the controller does as soon as it is one, and now and then. */
 		private void refresh() {
-			Timeline time = SimulatedCluster.this.time;
+			SimulationTimeline time = SimulatedCluster.this.time;
 			String controller = seen(this.service).map(ServiceDescription::controller).orElse(null);
 			if (controller != null && participant(controller).connected()
-					&& (!participant(controller).equals(this.asked) || time.now() >= this.refreshAt)) {
+					&& (!participant(controller).equals(this.asked) || time.nowNanos() >= this.refreshAtNanos)) {
 				this.asked = participant(controller);
-				this.refreshAt = time.now() + REFRESH_INTERVAL.toNanos();
+				this.refreshAtNanos = time.nowNanos() + REFRESH_INTERVAL.toNanos();
 				try {
 					participant(controller).refresh(manager(this.service));
 				}

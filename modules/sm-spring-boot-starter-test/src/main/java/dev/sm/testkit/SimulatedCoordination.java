@@ -15,7 +15,8 @@ import dev.sm.coordination.WatchListener;
 import dev.sm.internal.simulation.SimulatedStore;
 
 /**
- * A simulated store as people who ask for something see it: it answers at once.
+ * A simulated store for callers that send requests to it directly. It responds
+ * immediately.
  */
 final class SimulatedCoordination implements CoordinationStore {
 

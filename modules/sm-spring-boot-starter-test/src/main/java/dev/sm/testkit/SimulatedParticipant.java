@@ -140,8 +140,8 @@ public final class SimulatedParticipant {
 	}
 
 	/**
-	 * Ends it at once, as the loss of its host does. The others notice when its session
-	 * expires.
+	 * Ends this participant immediately, as the loss of its host does. The others notice
+	 * when its session expires.
 	 */
 	public void kill() {
 		this.cluster.note(this.id, "is killed");
@@ -289,8 +289,8 @@ public final class SimulatedParticipant {
 		 * have ended.
 		 */
 		@Override
-		public long clock() {
-			return super.clock() + (running() ? 0 : Duration.ofDays(365).toNanos());
+		public long clockNanos() {
+			return super.clockNanos() + (running() ? 0 : Duration.ofDays(365).toNanos());
 		}
 
 		@Override
@@ -318,7 +318,7 @@ public final class SimulatedParticipant {
 		private Calls(OwnershipSettings settings, ServiceSettings service, ShardCallback callback) {
 			Process process = SimulatedParticipant.this.process;
 			OwnershipStateMachine machine = new OwnershipStateMachine(settings, service, true, callback.prepares(),
-					callback.offered(), process::clock);
+					callback.offered(), process::clockNanos);
 			this.callback = callback;
 			this.service = process.add(machine, this);
 			this.service.deliver(new ServiceEvent.WatchAll());
@@ -339,7 +339,7 @@ public final class SimulatedParticipant {
 		}
 
 		/** Whether a drop must wait for the progress of jobs. */
-		private boolean defers(Invoke invoke) {
+		private boolean tryDeferDrop(Invoke invoke) {
 			Shard shard = invoke.shard();
 			CompletableFuture<?> quiet = this.callback.quiesce(shard).toCompletableFuture();
 			if (quiet.isDone()) {
@@ -352,7 +352,7 @@ public final class SimulatedParticipant {
 
 		@Override
 		public void invoke(Invoke invoke) {
-			if (invoke.deferrable() && defers(invoke)) {
+			if (invoke.deferrable() && tryDeferDrop(invoke)) {
 				return;
 			}
 			Shard shard = invoke.shard();
@@ -366,7 +366,7 @@ public final class SimulatedParticipant {
 			}
 			SimulatedParticipant.this.cluster.told(SimulatedParticipant.this, invoke);
 			this.running.put(invoke.invocationId(), invoke);
-			ServiceEvent.InvocationDone done = resultOf(invoke);
+			ServiceEvent.InvocationDone done = runHandler(invoke);
 			SimulatedParticipant.this.cluster
 				.beforeNextStep(() -> this.service.deliver(new ServiceEvent.InvocationStarted(invoke.invocationId())));
 
@@ -376,7 +376,7 @@ public final class SimulatedParticipant {
 						() -> SimulatedParticipant.this.process.run(() -> done(done)));
 		}
 
-		private ServiceEvent.InvocationDone resultOf(Invoke invoke) {
+		private ServiceEvent.InvocationDone runHandler(Invoke invoke) {
 			try {
 				watch("The handler's " + invoke.call(), invoke.shard(), () -> call(invoke, invoke.shard()));
 				return new ServiceEvent.InvocationDone(invoke.invocationId(), null);

@@ -7,11 +7,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
+import dev.sm.internal.keyed.sql.RowHash;
 import dev.sm.internal.message.ListeningShards;
 import dev.sm.internal.message.MessageRuntime;
-import dev.sm.internal.message.StoredMessage;
+import dev.sm.internal.message.table.StoredMessage;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
-import dev.sm.internal.schema.RowHash;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +40,7 @@ final class TestDeliveries implements MessageRuntime.Cluster {
 
 	private final String service;
 
-	private final PausableTicker ticker;
+	private final PausableScheduler scheduler;
 
 	private final Supplier<TestRows> rows;
 
@@ -55,14 +55,14 @@ final class TestDeliveries implements MessageRuntime.Cluster {
 	/** Whether this test may have committed a row. Other tests cost no statement. */
 	private volatile boolean mayHaveRows;
 
-	TestDeliveries(MessageRuntime.Settings settings, ShardingRuntime sharding, PausableTicker ticker,
+	TestDeliveries(MessageRuntime.Settings settings, ShardingRuntime sharding, PausableScheduler scheduler,
 			Supplier<TestRows> rows, Supplier<Clock> clock) {
 		this.sharding = sharding;
 		this.service = settings.service();
-		this.ticker = ticker;
+		this.scheduler = scheduler;
 		this.rows = rows;
 		this.clock = clock;
-		this.runtime = new MessageRuntime(settings, ticker, this, this.shards);
+		this.runtime = new MessageRuntime(settings, scheduler, this, this.shards);
 	}
 
 	MessageRuntime runtime() {
@@ -83,17 +83,17 @@ final class TestDeliveries implements MessageRuntime.Cluster {
 	 * @return whether the listener has handled one
 	 */
 	boolean deliverNext(String inbox, String key) {
-		ListeningShards.Ownership ownership = this.shards.find(key, this.shards.addCount());
-		if (ownership == null) {
+		ListeningShards.ListeningShard listeningShard = this.shards.find(key, this.shards.addCount());
+		if (listeningShard == null) {
 			return false;
 		}
 		String hash = RowHash.of(key);
-		long now = clock().millis();
-		List<StoredMessage> next = rows().table().reader().read(inbox, List.of(hash), 1, 1, now).get(hash);
-		if (next == null || !next.get(0).isReady(now)) {
+		long nowEpochMillis = clock().millis();
+		List<StoredMessage> next = rows().table().reader().read(inbox, List.of(hash), 1, 1, nowEpochMillis).get(hash);
+		if (next == null || !next.get(0).isReady(nowEpochMillis)) {
 			return false;
 		}
-		return this.runtime.inbox(inbox).deliverer().deliver(next.get(0), ownership.view, false, () -> false);
+		return this.runtime.inbox(inbox).deliverer().deliver(next.get(0), listeningShard.view, false, () -> false);
 	}
 
 	@Override
@@ -108,7 +108,7 @@ final class TestDeliveries implements MessageRuntime.Cluster {
 
 	@Override
 	public void notifyOwner(String shardId, String notice) {
-		this.runtime.noticed(notice);
+		this.runtime.onNotice(notice);
 		this.notices.incrementAndGet();
 	}
 
@@ -128,7 +128,7 @@ final class TestDeliveries implements MessageRuntime.Cluster {
 	}
 
 	private void awaitIdle(BooleanSupplier condition) {
-		if (!this.ticker.awaitIdle(condition, TIMEOUT)) {
+		if (!this.scheduler.awaitIdle(condition, TIMEOUT)) {
 			logger.warn("The listeners of inboxes have not finished within {} s, so the test goes on without them",
 					TIMEOUT.toSeconds());
 		}
@@ -148,7 +148,7 @@ final class TestDeliveries implements MessageRuntime.Cluster {
 
 	@AfterTestExecution
 	void stopListeners() {
-		this.ticker.pause();
+		this.scheduler.pause();
 		if (this.mayHaveRows) {
 			awaitIdle(() -> true);
 		}
@@ -180,7 +180,7 @@ final class TestDeliveries implements MessageRuntime.Cluster {
 			}
 		}
 		finally {
-			this.ticker.resume();
+			this.scheduler.resume();
 		}
 	}
 

@@ -2,9 +2,9 @@ package dev.sm.testkit;
 
 import java.time.Clock;
 
-import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.concurrent.BackgroundScheduler;
+import dev.sm.internal.keyed.KeyTraffic;
 import dev.sm.internal.message.MessageRuntime;
-import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.json.ValueMapper;
 import dev.sm.message.Inboxes;
@@ -32,9 +32,9 @@ class TestInboxesConfiguration {
 	}
 
 	@Bean
-	TestDeliveries smTestDeliveries(MessageRuntime.Settings settings, ShardingRuntime sharding, Ticker ticker,
-			ObjectProvider<Clock> clock, BeanFactory beans) {
-		return new TestDeliveries(settings, sharding, new PausableTicker(ticker),
+	TestDeliveries smTestDeliveries(MessageRuntime.Settings settings, ShardingRuntime sharding,
+			BackgroundScheduler scheduler, ObjectProvider<Clock> clock, BeanFactory beans) {
+		return new TestDeliveries(settings, sharding, new PausableScheduler(scheduler),
 				SingletonSupplier.of(() -> TestRows.of(beans)),
 				SingletonSupplier.of(() -> clock.getIfUnique(Clock::systemUTC)));
 	}

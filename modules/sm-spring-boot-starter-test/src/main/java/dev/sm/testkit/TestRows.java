@@ -10,7 +10,7 @@ import javax.sql.DataSource;
 import dev.sm.internal.fence.DatabaseMonitor;
 import dev.sm.internal.fence.JdbcFencedTransactions;
 import dev.sm.internal.jdbc.Statements;
-import dev.sm.internal.message.MessageTable;
+import dev.sm.internal.message.table.MessageTable;
 import dev.sm.internal.schema.Schema;
 import dev.sm.transaction.FencedTransactions;
 
@@ -82,7 +82,7 @@ final class TestRows {
 		this.jdbc.update("delete " + this.from + " and seq > ?", seq);
 	}
 
-	/** Commits at once, so this thread's transaction must have ended. */
+	/** Commits immediately, so this thread's transaction must have ended. */
 	void deleteAll() {
 		this.jdbc.execute(Statements
 			.autoCommitted((connection) -> Statements.execute(connection, 0, "delete " + this.from, List.of())));

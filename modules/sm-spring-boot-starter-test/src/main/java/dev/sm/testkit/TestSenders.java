@@ -37,8 +37,8 @@ import org.springframework.transaction.support.TransactionTemplate;
  * <p>
  * A <em>unit</em> is the outermost call of a transactional or keyed method, or else a
  * single send. When it ends, its thread waits for the listeners. In the transaction of a
- * test, it runs them itself, because nothing commits there. Doing so at once would be too
- * early: a method may publish an event before it saves, or fail afterwards. Spring
+ * test, it runs them itself, because nothing commits there. Doing so immediately would be
+ * too early: a method may publish an event before it saves, or fail afterwards. Spring
  * reports no end of a method that has only joined a transaction, so this class adds
  * advice to those beans. Thread-safe.
  */

@@ -7,7 +7,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 
 import dev.sm.internal.simulation.SimulatedProcess;
-import dev.sm.internal.simulation.Timeline;
+import dev.sm.internal.simulation.SimulationTimeline;
 
 /**
  * The time of a {@link SimulatedCluster}: it passes only when the test advances the
@@ -15,15 +15,15 @@ import dev.sm.internal.simulation.Timeline;
  */
 public final class VirtualClock extends Clock {
 
-	private final Timeline time;
+	private final SimulationTimeline time;
 
 	private ZoneId zone;
 
-	VirtualClock(Timeline time) {
+	VirtualClock(SimulationTimeline time) {
 		this(time, ZoneOffset.UTC);
 	}
 
-	private VirtualClock(Timeline time, ZoneId zone) {
+	private VirtualClock(SimulationTimeline time, ZoneId zone) {
 		this.time = time;
 		this.zone = zone;
 	}
@@ -44,7 +44,7 @@ public final class VirtualClock extends Clock {
 
 	@Override
 	public Instant instant() {
-		return Instant.ofEpochMilli(SimulatedProcess.WALL_MILLIS).plus(elapsed());
+		return Instant.ofEpochMilli(SimulatedProcess.START_EPOCH_MILLIS).plus(elapsed());
 	}
 
 	/**
@@ -52,7 +52,7 @@ public final class VirtualClock extends Clock {
 	 * @return the time since it was made
 	 */
 	public Duration elapsed() {
-		return Duration.ofNanos(this.time.now());
+		return Duration.ofNanos(this.time.nowNanos());
 	}
 
 }

@@ -173,7 +173,7 @@ class Peers {
 	/**
 	 * Ends an instance as the loss of its host would, as far as the others can tell.
 	 * Without its store it can neither hand off a shard nor end its session, and without
-	 * time for a shutdown it stops serving at once.
+	 * time for a shutdown it stops serving immediately.
 	 */
 	private static void disconnect(ConfigurableApplicationContext context) {
 		context.getEnvironment()

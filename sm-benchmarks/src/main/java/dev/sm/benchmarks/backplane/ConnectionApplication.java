@@ -28,7 +28,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Holds numbered devices that have no sockets, and answer each command at once. */
+/** Holds numbered devices that have no sockets, and answer each command immediately. */
 @RestController
 @EnableAutoConfiguration
 @Import(ConnectionApplication.Echo.class)

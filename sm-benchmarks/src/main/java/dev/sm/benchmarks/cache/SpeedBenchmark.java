@@ -19,7 +19,7 @@ import org.springframework.boot.logging.LoggingSystem;
 /**
  * What reading through a pool of three Redis servers costs, beside Lettuce and Jedis by
  * hand and Redis Cluster: one value, by 1 and 16 threads, many in flight, and a hundred
- * at once. The clients run in this process and take turns, against real servers on
+ * in one call. The clients run in this process and take turns, against real servers on
  * loopback.
  */
 public final class SpeedBenchmark {
@@ -111,7 +111,7 @@ public final class SpeedBenchmark {
 		SpeedTable few = new SpeedTable("GET, 16 threads", Figure.RATE, this.contenders);
 		SpeedTable later = new SpeedTable("GET without waiting, 256 in flight", Figure.RATE,
 				this.contenders.stream().filter(Contender::hasLater).toList());
-		SpeedTable many = new SpeedTable("100 keys at once", Figure.P50, this.contenders);
+		SpeedTable many = new SpeedTable("100 keys per call", Figure.P50, this.contenders);
 		for (int turn = -2; turn < turns; turn++) {
 			one.turn(turn, (contender) -> Turn.one(contender, keys, nanos));
 			few.turn(turn, (contender) -> Turn.threads(contender, keys, nanos, THREADS));

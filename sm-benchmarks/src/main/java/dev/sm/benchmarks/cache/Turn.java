@@ -78,8 +78,8 @@ record Turn(double rate, double p50, double p99, double bytes) {
 	}
 
 	/**
-	 * Many threads read at once, each one value after the other. What they allocate is
-	 * not measured.
+	 * Many threads read concurrently, each one value after the other. What they allocate
+	 * is not measured.
 	 */
 	static Turn threads(Contender contender, List<String> keys, long nanos, int count) {
 		Phaser start = new Phaser(count);

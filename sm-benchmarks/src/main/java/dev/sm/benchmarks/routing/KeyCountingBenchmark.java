@@ -12,9 +12,9 @@ import java.util.stream.IntStream;
 import dev.sm.autoconfigure.SmAutoConfiguration;
 import dev.sm.autoconfigure.routing.SmCallsAutoConfiguration;
 import dev.sm.call.ShardKey;
+import dev.sm.internal.keyed.KeyTraffic;
 import dev.sm.internal.ownership.BusyTime;
 import dev.sm.internal.ownership.CurrentShard;
-import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.manager.ShardManager;
 
@@ -77,7 +77,7 @@ final class KeyCountingBenchmark {
 			long started = System.nanoTime();
 			long sent = System.nanoTime();
 			busy.end(busy.begin());
-			traffic.called(new CurrentShard.Key("calls", key), "echo.echo", (sent - started) / 1e6,
+			traffic.recordCall(new CurrentShard.Key("calls", key), "echo.echo", (sent - started) / 1e6,
 					(System.nanoTime() - sent) / 1e6, true, false);
 		};
 	}

@@ -71,7 +71,10 @@ class BacklogApplication {
 			});
 		}
 
-		/** What a change sends commits at once, with many rows in each statement. */
+		/**
+		 * The messages that one change sends are committed together, with many rows in
+		 * each statement.
+		 */
 		private void inOneChange(String key, Runnable send) {
 			this.counters.invoke(key, (entry) -> {
 				send.run();

@@ -1,9 +1,9 @@
 package dev.sm.autoconfigure.backplane;
 
 import dev.sm.backplane.ClientConnections;
-import dev.sm.internal.backplane.connection.CommandObservations;
+import dev.sm.internal.backplane.connection.ClientCommandObservations;
 import dev.sm.internal.backplane.connection.DefaultClientConnections;
-import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.concurrent.BackgroundScheduler;
 import dev.sm.internal.operations.metrics.ConnectionMetrics;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.observation.ObservationRegistry;
@@ -21,16 +21,17 @@ import org.springframework.util.function.SingletonSupplier;
 class ClientConnectionsConfiguration {
 
 	@Bean
-	CommandObservations smCommandObservations(ObjectProvider<ObservationRegistry> registry) {
-		return new CommandObservations(
+	ClientCommandObservations smCommandObservations(ObjectProvider<ObservationRegistry> registry) {
+		return new ClientCommandObservations(
 				SingletonSupplier.of(() -> registry.getIfUnique(() -> ObservationRegistry.NOOP))::obtain);
 	}
 
 	@Bean
 	@ConditionalOnMissingBean(ClientConnections.class)
-	DefaultClientConnections smClientConnections(@Qualifier(SmBackplaneAutoConfiguration.TICKER) Ticker ticker,
-			CommandObservations observations) {
-		return new DefaultClientConnections(ticker, observations);
+	DefaultClientConnections smClientConnections(
+			@Qualifier(SmBackplaneAutoConfiguration.SCHEDULER) BackgroundScheduler scheduler,
+			ClientCommandObservations observations) {
+		return new DefaultClientConnections(scheduler, observations);
 	}
 
 	@Configuration(proxyBeanMethods = false)
@@ -40,7 +41,7 @@ class ClientConnectionsConfiguration {
 		/** sm's own connections are missing if a test has replaced them with a mock. */
 		@Bean
 		ConnectionMetrics smConnectionMetrics(ObjectProvider<DefaultClientConnections> connections,
-				CommandObservations observations) {
+				ClientCommandObservations observations) {
 			DefaultClientConnections own = connections.getIfAvailable();
 			return new ConnectionMetrics(() -> (own != null) ? own.count() : 0, observations.counts());
 		}

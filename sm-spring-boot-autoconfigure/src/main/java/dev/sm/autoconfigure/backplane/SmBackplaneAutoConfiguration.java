@@ -6,8 +6,8 @@ import dev.sm.backplane.Broadcasts;
 import dev.sm.internal.backplane.Backplane;
 import dev.sm.internal.backplane.CommitPostProcessor;
 import dev.sm.internal.backplane.DefaultBroadcasts;
-import dev.sm.internal.concurrent.ThreadTicker;
-import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.concurrent.BackgroundScheduler;
+import dev.sm.internal.concurrent.ThreadScheduler;
 import dev.sm.internal.operations.health.SmBackplaneHealthIndicator;
 import dev.sm.internal.operations.metrics.BackplaneMetrics;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -38,20 +38,20 @@ import org.springframework.core.env.Environment;
 @Import({ CachesConfiguration.class, StompConfiguration.class, ClientConnectionsConfiguration.class })
 public final class SmBackplaneAutoConfiguration {
 
-	static final String TICKER = "smBackplaneTicker";
+	static final String SCHEDULER = "smBackplaneTicker";
 
 	/**
 	 * Has platform threads, because busy virtual threads of the application would delay
 	 * polls until this instance counts as behind.
 	 */
-	@Bean(name = TICKER, defaultCandidate = false)
-	ThreadTicker smBackplaneTicker(ApplicationContext context) {
-		return new ThreadTicker("sm-backplane", false, context.getClassLoader());
+	@Bean(name = SCHEDULER, defaultCandidate = false)
+	ThreadScheduler smBackplaneTicker(ApplicationContext context) {
+		return new ThreadScheduler("sm-backplane", false, context.getClassLoader());
 	}
 
 	@Bean
-	Backplane smBackplane(@Qualifier(TICKER) Ticker ticker) {
-		return new Backplane(ticker);
+	Backplane smBackplane(@Qualifier(SCHEDULER) BackgroundScheduler scheduler) {
+		return new Backplane(scheduler);
 	}
 
 	@Bean

@@ -6,7 +6,7 @@ import dev.sm.internal.backplane.Backplane;
 import dev.sm.internal.backplane.stomp.StompBridge;
 import dev.sm.internal.backplane.stomp.StompShutdown;
 import dev.sm.internal.backplane.stomp.StompSockets;
-import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.concurrent.BackgroundScheduler;
 import dev.sm.internal.start.StartFailureException;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -29,8 +29,9 @@ import org.springframework.web.socket.config.annotation.WebSocketMessageBrokerCo
 class StompConfiguration {
 
 	@Bean
-	StompSockets smStompSockets(@Qualifier(SmBackplaneAutoConfiguration.TICKER) Ticker ticker) {
-		return new StompSockets(ticker);
+	StompSockets smStompSockets(
+			@Qualifier(SmBackplaneAutoConfiguration.SCHEDULER) BackgroundScheduler backgroundScheduler) {
+		return new StompSockets(backgroundScheduler);
 	}
 
 	@Bean

@@ -85,9 +85,10 @@ public final class SmConsoleAutoConfiguration {
 	 */
 	private static SessionState session(MembershipStatus status, String participant, String store, boolean affinity) {
 		Duration silence = status.silence();
-		long respondedAt = (status.valid() || silence == null) ? 0
+		long respondedAtEpochMillis = (status.valid() || silence == null) ? 0
 				: Math.round((System.currentTimeMillis() - silence.toMillis()) / 1000.0) * 1000;
-		return new SessionState(participant, store, status.valid(), respondedAt, status.lastError(), affinity);
+		return new SessionState(participant, store, status.valid(), respondedAtEpochMillis, status.lastError(),
+				affinity);
 	}
 
 	private static Map<String, String> addresses(SmProperties properties) {

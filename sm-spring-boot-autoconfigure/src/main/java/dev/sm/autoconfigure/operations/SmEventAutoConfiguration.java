@@ -62,7 +62,7 @@ public final class SmEventAutoConfiguration {
 	OwnershipEvents smOwnershipEvents(ShardingRuntime runtime, AsyncEventPublisher publisher, Timeline timeline,
 			ObjectProvider<HandoffListener> listeners) {
 		OwnershipEvents events = new OwnershipEvents(runtime, publisher, timeline, listeners.orderedStream().toList());
-		runtime.addListener(events::changed);
+		runtime.addListener(events::onChange);
 		return events;
 	}
 

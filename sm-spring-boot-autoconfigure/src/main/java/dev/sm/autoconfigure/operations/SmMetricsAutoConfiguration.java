@@ -7,8 +7,9 @@ import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.services.SmPushgatewayAutoConfiguration;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.internal.cache.bootstrap.Pools;
-import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.concurrent.BackgroundScheduler;
 import dev.sm.internal.job.JobRuntime;
+import dev.sm.internal.keyed.KeyTraffic;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.operations.metrics.CacheMetrics;
 import dev.sm.internal.operations.metrics.HandlerMetrics;
@@ -20,7 +21,6 @@ import dev.sm.internal.operations.metrics.PoolMetrics;
 import dev.sm.internal.operations.metrics.PushgatewayMetrics;
 import dev.sm.internal.operations.metrics.StoreMetrics;
 import dev.sm.internal.operations.observation.CommandMeterBypass;
-import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
 import dev.sm.internal.state.RequestCounters;
@@ -65,9 +65,9 @@ public final class SmMetricsAutoConfiguration {
 
 	/** A binder bean would be bound before jobs, their service and inboxes are found. */
 	@Bean
-	ApplicationListener<ContextRefreshedEvent> smLateMetrics(JobRuntime jobs, MessageRuntime messages, Ticker ticker,
-			ShardingRuntime runtime, OwnershipMetrics ownership, ObjectProvider<MeterRegistry> registries,
-			ApplicationContext context) {
+	ApplicationListener<ContextRefreshedEvent> smLateMetrics(JobRuntime jobs, MessageRuntime messages,
+			BackgroundScheduler scheduler, ShardingRuntime runtime, OwnershipMetrics ownership,
+			ObjectProvider<MeterRegistry> registries, ApplicationContext context) {
 		return (event) -> registries.ifUnique((registry) -> {
 			// a child context, such as that of the management port, reports here too
 			if (!event.getApplicationContext().equals(context)) {
@@ -75,7 +75,7 @@ public final class SmMetricsAutoConfiguration {
 			}
 			new JobMetrics(jobs, () -> runtime.status().valid()).bindTo(registry);
 			new InboxMetrics(messages::countsBacklogs, messages::backlog, (inbox) -> messages.workers(inbox).busy(),
-					ticker)
+					scheduler)
 				.bindTo(registry, messages.names());
 			ownership.bindServices(registry);
 			new HandoffMetrics(runtime.services()).bindTo(registry);

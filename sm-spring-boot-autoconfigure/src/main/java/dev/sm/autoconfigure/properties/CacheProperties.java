@@ -199,7 +199,7 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	 * @param enabled Whether to cache values inside this instance.
 	 * @param maxEntries Maximum number of cached values, 1 or more.
 	 * @param maxStaleness Maximum staleness of cached values, 10ms or more. Normally a
-	 * change invalidates the value at once.
+	 * change invalidates the value immediately.
 	 */
 	public record NearCache(@DefaultValue("false") boolean enabled, @DefaultValue("10000") int maxEntries,
 			@DefaultValue("1s") Duration maxStaleness) {
@@ -215,7 +215,7 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	 * is open, 1ms or more. It doubles with each probe.
 	 * @param maxProbeInterval Maximum delay between two probes, probe-interval or more.
 	 * @param maxInFlight Maximum number of operations in flight per node, 1 or more.
-	 * Further operations fail at once. It limits the memory for a node that does not
+	 * Further operations fail immediately. It limits the memory for a node that does not
 	 * respond.
 	 */
 	public record Health(@DefaultValue("5") int failures, @DefaultValue("200ms") Duration probeInterval,

@@ -30,7 +30,7 @@ public record JdbcProperties(@DefaultValue("embedded") InitializeSchema initiali
 		NEVER;
 
 		/**
-		 * Returns the mode as stores take it.
+		 * Converts this mode to the nullable flag that the stores expect.
 		 * @return whether to create missing tables, or {@code null} for embedded
 		 * databases only
 		 */

@@ -29,10 +29,10 @@ import dev.sm.internal.call.Startup;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.job.JobRuntime;
+import dev.sm.internal.keyed.KeyTraffic;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.operations.event.Timeline;
 import dev.sm.internal.operations.operator.KeyCommandHandler;
-import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.lifecycle.ParticipantAddress;
 import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -58,7 +58,7 @@ import org.springframework.core.env.Environment;
  * Starts and stops the calls of keyed methods, and their port, with the application.
  * Calls work before the web server takes its first request, and until it has finished its
  * last one. An application with only handlers and jobs opens the port too, so that the
- * other instances notice its crash at once.
+ * other instances notice its crash immediately.
  */
 final class CallsLifecycle implements SmartLifecycle, Notifier, Peers {
 
@@ -191,7 +191,7 @@ final class CallsLifecycle implements SmartLifecycle, Notifier, Peers {
 						Threading.VIRTUAL.isActive(this.context.getEnvironment()), this.context.getClassLoader(),
 						new Startup(runtime::startupStage, runtime::markCalling)),
 				this.context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP),
-				this.context.getBean(KeyTraffic.class), messages::noticed,
+				this.context.getBean(KeyTraffic.class), messages::onNotice,
 				(self, threads) -> new RegisteredOwners(runtime, join(runtime, settings, self, threads)));
 		this.calls = calls;
 		this.closer = calls::close;
@@ -228,7 +228,7 @@ final class CallsLifecycle implements SmartLifecycle, Notifier, Peers {
 		Optional<Timeline> timeline = Optional
 			.ofNullable(this.context.getBeanProvider(Timeline.class).getIfAvailable());
 		Consumer<Map<String, String>> crashListener = (participants) -> {
-			jobs.crashed(participants.keySet());
+			jobs.setCrashedSessions(participants.keySet());
 			timeline.ifPresent((each) -> each.crashed(participants, PeerDirectory.CRASH_CONFIRMATION_TIMEOUT));
 		};
 		Set<String> features = services().stream()

@@ -23,7 +23,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
  */
 final class LateExecutorsLifecycle implements SmartLifecycle {
 
-	private static final long POLL_INTERVAL = Duration.ofMillis(20).toNanos();
+	private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(20).toNanos();
 
 	private static final Logger logger = LoggerFactory.getLogger(LateExecutorsLifecycle.class);
 
@@ -56,8 +56,8 @@ final class LateExecutorsLifecycle implements SmartLifecycle {
 	/** Looks twice, because a pool seems idle for a moment between two tasks. */
 	private void awaitPools() {
 		Duration budget = ShutdownPhases.budget(this.context.getEnvironment());
-		long deadline = System.nanoTime() + budget.toNanos();
-		for (boolean wasIdle = false;; LockSupport.parkNanos(POLL_INTERVAL)) {
+		long deadlineNanos = System.nanoTime() + budget.toNanos();
+		for (boolean wasIdle = false;; LockSupport.parkNanos(POLL_INTERVAL_NANOS)) {
 			List<String> busy = Stream.of(this.context.getBeanFactory().getSingletonNames())
 				.filter(this::isBusy)
 				.toList();
@@ -65,7 +65,7 @@ final class LateExecutorsLifecycle implements SmartLifecycle {
 				return;
 			}
 			wasIdle = busy.isEmpty();
-			if (!wasIdle && System.nanoTime() - deadline > 0) {
+			if (!wasIdle && System.nanoTime() - deadlineNanos > 0) {
 				logger.warn(
 						"The executors {} still have tasks after {} s of the shutdown, and these can no longer reach other instances. End loops on ContextClosedEvent, or raise 'spring.lifecycle.timeout-per-shutdown-phase'",
 						busy, budget.toSeconds());

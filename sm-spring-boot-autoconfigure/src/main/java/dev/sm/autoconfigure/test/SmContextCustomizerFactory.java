@@ -102,28 +102,28 @@ final class SmContextCustomizerFactory implements ContextCustomizerFactory {
 	private static void awaitShards(ShardingRuntime runtime, String service, Duration timeout) {
 		ShardManager manager = runtime.manager(service);
 		Set<String> named = refresh(runtime, manager);
-		long begun = System.nanoTime();
-		long expectedAt = begun;
+		long startNanos = System.nanoTime();
+		long expectedAtNanos = startNanos;
 		while (true) {
 			ServiceDescription description = manager.describe();
 			List<ShardInfo> missing = description.shards()
 				.stream()
 				.filter((shard) -> shard.state() != ShardState.HELD)
 				.toList();
-			long now = System.nanoTime();
+			long nowNanos = System.nanoTime();
 			if (!shows(description, runtime.participantId(), named)
 					|| missing.stream().anyMatch(SmContextCustomizerFactory::isExpected)) {
-				expectedAt = now;
+				expectedAtNanos = nowNanos;
 			}
 			else if (missing.isEmpty()) {
 				return;
 			}
-			else if (now - expectedAt > PATIENCE.toNanos()) {
+			else if (nowNanos - expectedAtNanos > PATIENCE.toNanos()) {
 				logger.warn("The test begins without {} shards of service '{}': {}", missing.size(), service,
 						describe(missing));
 				return;
 			}
-			Assert.state(now - begun < timeout.toNanos() && !Thread.currentThread().isInterrupted(),
+			Assert.state(nowNanos - startNanos < timeout.toNanos() && !Thread.currentThread().isInterrupted(),
 					() -> "The test waited " + timeout.toMillis() + " ms for the shards of service '" + service
 							+ "', but " + describe(missing)
 							+ ". Let each @OnShardAdd return, or raise 'sm.coordination.start-timeout'");

@@ -86,7 +86,7 @@ class SmContextCustomizerFactoryTests {
 
 	@Test
 	@Tag("full")
-	void contextsHoldAllShardsAtOnceAndDoNotFenceEachOther() {
+	void eachContextHoldsAllShardsImmediatelyAndDoesNotFenceTheOthers() {
 		ApplicationContext first = contextOf(First.class);
 		assertThat(write(first, "shared")).isEqualTo(1);
 		ApplicationContext second = contextOf(Second.class);

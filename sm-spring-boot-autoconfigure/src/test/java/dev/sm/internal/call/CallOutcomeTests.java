@@ -95,7 +95,7 @@ class CallOutcomeTests {
 	}
 
 	@Test
-	void theLastInstanceRefusesCallsAtOnceWhileItStops() {
+	void theLastInstanceRejectsCallsImmediatelyDuringShutdown() {
 		ConfigurableApplicationContext a = this.instances.start("a",
 				List.of(Work.class, Gate.class, LastRequest.class));
 		LastRequest request = a.getBean(LastRequest.class);

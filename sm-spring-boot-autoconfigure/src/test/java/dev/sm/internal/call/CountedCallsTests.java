@@ -7,8 +7,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 
 import dev.sm.call.ShardKey;
-import dev.sm.internal.ownership.KeyTraffic;
-import dev.sm.internal.ownership.KeyTraffic.BusyKey;
+import dev.sm.internal.keyed.KeyTraffic;
+import dev.sm.internal.keyed.KeyTraffic.BusyKey;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
 import org.junit.jupiter.api.AfterEach;

@@ -40,7 +40,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
 
-/** Streams and futures that wait in a live object, for a caller on another instance. */
+/**
+ * Tests streams and futures that a live object keeps open for a caller on another
+ * instance.
+ * <p>
+ * All tests share three applications, because starting them for each test would be slow:
+ * the participants "a" and "b", and the caller "web", which owns no shards. To stay
+ * independent, each test uses its own key, checks only the events of that key, and looks
+ * up the key's current owner. With {@code sm.calls.concurrency=4}, the caller has one
+ * permit for each key.
+ */
 @Timeout(90)
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("full")
@@ -77,7 +86,10 @@ class LiveResultsTests {
 			.getBean(Rooms.class);
 	}
 
-	/** Pins all shards, or a test's move would make the balancer move another test's. */
+	/**
+	 * Pins the shards of an instance to that instance. Otherwise, when one test moves a
+	 * shard, the balancer could move the shard of another test to compensate.
+	 */
 	private static void pinShards(ConfigurableApplicationContext instance, String id) {
 		ShardManager manager = instance.getBean(ShardManager.class);
 		manager.held().forEach((shard) -> manager.move(shard.id(), id));
@@ -89,10 +101,12 @@ class LiveResultsTests {
 	}
 
 	@Test
-	void aHandoffAdmitsTheAnswerAndKeepsNewCommandsForTheNextOwner() {
+	void handoffLetsPendingFutureCompleteAndDefersNewFuturesToTheNextOwner() {
 		CompletableFuture<String> first = ask();
 		ManagedShard former = beginHandoff();
-		// The key has one permit, which this call would keep while it is turned away.
+		// The former owner rejects this call, so it waits for the next owner. Meanwhile
+		// it must release the key's only permit, or the call of answer() would be
+		// blocked.
 		CompletableFuture<String> second = rooms.ask(this.key);
 		assertThat(rooms.answer(this.key, "one").block()).isEqualTo(1);
 		assertThat(first).succeedsWithin(SOON).isEqualTo("one");
@@ -103,7 +117,7 @@ class LiveResultsTests {
 	}
 
 	@Test
-	void aStreamKeepsItsObjectAndItsCancellationMayUseIt() {
+	void openStreamKeepsItsObjectAliveAndCancellationCallbacksCanInvokeIt() {
 		Disposable stream = rooms.join(this.key).subscribe();
 		await().until(() -> events().contains("joined"));
 		awaitSweep();
@@ -112,7 +126,7 @@ class LiveResultsTests {
 	}
 
 	@Test
-	void aHandoffEndsStreamsQuietlyBeforeTheClose(CapturedOutput log) {
+	void handoffFailsStreamsBeforeClosingTheObjectWithoutLoggingShardNotHeld(CapturedOutput log) {
 		CompletableFuture<?> stream = rooms.join(this.key).then().toFuture();
 		await().until(() -> events().contains("joined"));
 		ManagedShard former = beginHandoff();
@@ -123,7 +137,7 @@ class LiveResultsTests {
 	}
 
 	@Test
-	void resultsThatAreCutOffEndAndTheirCallbacksReachNoObject() {
+	void abortedStreamAndFutureFailAndStreamCallbacksCannotInvokeTheObject() {
 		CompletableFuture<?> stream = rooms.join(this.key).then().toFuture();
 		await().until(() -> events().contains("joined"));
 		CompletableFuture<String> asked = ask();
@@ -134,7 +148,7 @@ class LiveResultsTests {
 	}
 
 	@Test
-	void theStreamOfADirectCallKeepsItsObjectAndEndsWithIt() {
+	void streamOfADirectCallKeepsItsObjectAliveAndFailsOnHandoff() {
 		ManagedShard shard = shard();
 		Rooms local = (a.getBean(ShardRouter.class).isOwner(this.key) ? a : b).getBean(Rooms.class);
 		CompletableFuture<?> stream = CurrentShard.runFor(shard, () -> local.watch(this.key).then().toFuture());
@@ -146,12 +160,17 @@ class LiveResultsTests {
 
 	private CompletableFuture<String> ask() {
 		CompletableFuture<String> asked = rooms.ask(this.key);
-		// This call gets the key's one permit only when the future waits at the owner.
+		// The key has only one permit, which ask() releases once its future is pending on
+		// the owner. When this second call returns, ask() has therefore run.
 		assertThat(rooms.questions(this.key)).isPositive();
 		return asked;
 	}
 
-	/** Waits until a younger object of the same shard was closed as idle. */
+	/**
+	 * Waits until the check for idle objects has run. It creates an object for another
+	 * key of the same shard, and waits until that object is closed as idle. The test's
+	 * object is older, so it would have been closed too if it counted as idle.
+	 */
 	private void awaitSweep() {
 		String other = Stream.generate(() -> "other" + keys.incrementAndGet())
 			.filter(shard()::contains)
@@ -242,7 +261,8 @@ class LiveResultsTests {
 					this.live.invoke(key, (room) -> room.note("finally"));
 				}
 				catch (ShardNotHeldException ex) {
-					// as the reference advises, because Reactor would log it
+					// Ignored, as the reference documentation advises. Reactor would
+					// otherwise log the exception.
 				}
 			});
 		}

@@ -79,7 +79,7 @@ class UnreachableOwnerTests {
 	}
 
 	@Test
-	void withoutARouteCallsFailAtOnceAndOnlyTheOwnerIsReady(CapturedOutput output) {
+	void withoutARouteCallsFailImmediatelyAndOnlyTheOwnerIsReady(CapturedOutput output) {
 		String[] noRoute = { "sm.peers.address=127.0.0.1:1", "sm.calls.timeout=10m",
 				"sm.coordination.session-ttl=10m" };
 		ConfigurableApplicationContext a = start("a", noRoute);

@@ -112,7 +112,7 @@ class SlowWorkTests {
 		Office next = moveWaitsFor("inbox 'mails'", output);
 		ManagedShard shard = ManagedShard.of(this.owner.shards.held().iterator().next());
 		CompletableFuture<Void> shutdown = CompletableFuture.runAsync(this.owner.context::close);
-		await().atMost(Duration.ofSeconds(30)).until(() -> shard.backgroundWork().admissionDelay("any").isEmpty());
+		await().atMost(Duration.ofSeconds(30)).until(() -> shard.backgroundWork().admissionDelayNanos("any").isEmpty());
 		shutdown.join();
 		await().until(() -> next.ticks.get() > 0);
 	}
@@ -131,7 +131,7 @@ class SlowWorkTests {
 	private Office moveWaitsFor(String work, CapturedOutput output) {
 		Office next = start("b");
 		next.released.complete(true);
-		// by then the work counts as long, so the log names it at once
+		// by then the work counts as long, so the log names it immediately
 		int ticks = this.owner.ticks.get();
 		await().until(() -> this.owner.ticks.get() > ticks + 10);
 		this.owner.shards.drain("a");

@@ -233,7 +233,7 @@ class TransactionEdgeTests {
 			assertThat(received()).containsExactly("committed first", "began first");
 		}
 
-		/** Registering a cache makes the monitor check at once. */
+		/** Registering a cache makes the monitor check immediately. */
 		void checkDatabase() {
 			this.application.context.getBean(DatabaseMonitor.class).watch(() -> {
 			});

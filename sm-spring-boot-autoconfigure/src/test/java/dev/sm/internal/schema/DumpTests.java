@@ -113,7 +113,9 @@ class DumpTests {
 		assertThat(shop.reminders.cancel(KEY, "renewal")).isTrue();
 	}
 
-	/** Without its progress, a job would run at once, and know of no earlier success. */
+	/**
+	 * Without its progress, a job would run immediately, and know of no earlier success.
+	 */
 	private static void assertJobsKnowTheirLastRun(Jobs jobs, Shop shop, Instant start) {
 		jobs.runNow("report");
 		jobs.runNow("audit", "3");

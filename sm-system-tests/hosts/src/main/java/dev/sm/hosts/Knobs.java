@@ -36,8 +36,9 @@ class Knobs {
 	}
 
 	/**
-	 * Fills the heap until an {@link OutOfMemoryError}, and frees it at once. The pieces
-	 * are large, because with tiny ones the collector stops the process for minutes.
+	 * Fills the heap until an {@link OutOfMemoryError}, and frees it immediately. The
+	 * pieces are large, because with tiny ones the collector stops the process for
+	 * minutes.
 	 */
 	@PostMapping("/fill-heap")
 	String fillHeap() {

@@ -8,7 +8,7 @@ import java.util.List;
  */
 enum Fault {
 
-	/** A participant ends at once, as by {@code kill -9}. */
+	/** A participant ends immediately, as by {@code kill -9}. */
 	KILL("a participant is killed"),
 
 	/** So does the one that plans. */

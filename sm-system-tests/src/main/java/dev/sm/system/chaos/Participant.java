@@ -81,7 +81,7 @@ final class Participant implements AutoCloseable {
 		this.life = next;
 	}
 
-	/** Ends the process at once. */
+	/** Ends the process immediately. */
 	void kill() {
 		this.life.harmed = true;
 		this.process.kill();

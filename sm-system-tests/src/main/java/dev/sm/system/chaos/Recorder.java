@@ -20,7 +20,8 @@ final class Recorder {
 	private static final int RECENT = 40;
 
 	/**
-	 * The number of shards of one life above which not every probe is compared at once.
+	 * The number of shards of one life above which not every probe is compared
+	 * immediately.
 	 */
 	private static final int MANY = 1000;
 
@@ -182,7 +183,7 @@ final class Recorder {
 				Holding first = (holding.from < other.from) ? holding : other;
 				Holding second = (first == holding) ? other : holding;
 				this.report.violation("O1",
-						"shard " + first.shard + " was held by " + first.life + " and " + second.life + " at once",
+						"shard " + first.shard + " was held by " + first.life + " and " + second.life + " concurrently",
 						List.of(first.describe(this.report), second.describe(this.report)));
 			}
 		}

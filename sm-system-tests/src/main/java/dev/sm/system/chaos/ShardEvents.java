@@ -103,7 +103,7 @@ class ShardEvents implements ShardLifecycleInterceptor, DisposableBean {
 		long after = System.nanoTime();
 		try {
 			this.out.write(System.currentTimeMillis() + " " + before + " " + after + " " + event + " " + rest + "\n");
-			// at once: whoever is killed has said what it did
+			// Flush immediately, so that a killed process has reported what it did.
 			this.out.flush();
 		}
 		catch (IOException ex) {

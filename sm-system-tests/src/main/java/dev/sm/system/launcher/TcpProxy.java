@@ -20,9 +20,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * One process's ways to servers: proxies that can be cut in either direction, all at
- * once. What is sent into a cut is not lost but late: it arrives when the cut is healed,
- * unless the connection was given up meanwhile. Thread-safe.
+ * One process's ways to servers: proxies that can be cut in either direction, all
+ * together. What is sent into a cut is not lost but late: it arrives when the cut is
+ * healed, unless the connection was given up meanwhile. Thread-safe.
  */
 public class TcpProxy implements AutoCloseable {
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * answer may have happened at any later time, or never. A value may vanish once its time
  * to live can be over, and not before; it need not.
  * <p>
- * All explanations are carried along at once, answer by answer: the search of Wing and
+ * All explanations are carried along together, answer by answer: the search of Wing and
  * Gong with the states remembered as by Lowe ("Testing for linearizability", 2017).
  */
 final class Linearizability {

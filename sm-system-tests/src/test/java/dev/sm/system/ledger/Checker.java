@@ -201,7 +201,7 @@ final class Checker {
 	/** Checks the receipts of one message within one ownership. */
 	private void checkRepeats(List<Receipt> receipts) {
 		Operation operation = receipts.get(0).operation();
-		// the messages of a batch that has failed come again at once, one by one
+		// the messages of a batch that has failed are retried immediately, one by one
 		int distance = (operation.channel() == Channel.BATCHED) ? 2 : 1;
 		for (int i = distance; i < receipts.size(); i++) {
 			long former = receipts.get(i - distance).begin();

@@ -278,7 +278,7 @@ class CheckerTests {
 	}
 
 	@Test
-	void aFailureThatIsRepeatedAtOnce() {
+	void aFailureThatIsRetriedImmediately() {
 		Message mail = pay(Channel.AT_LEAST_ONCE);
 		this.history.add(new Failure(this.now, "id", KEY, "first owner"));
 		receive(mail, "first owner");

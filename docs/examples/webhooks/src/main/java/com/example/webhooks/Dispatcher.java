@@ -44,7 +44,7 @@ class Dispatcher {
 
 	/**
 	 * Call it in the transaction that resumes or removes the endpoint. A listener that is
-	 * running may have missed that change, so if it throws, sm calls it again at once.
+	 * running may have missed that change, so if it throws, sm retries it immediately.
 	 */
 	void wake(Endpoint endpoint) {
 		this.events.retryNow(endpoint.id.toString());

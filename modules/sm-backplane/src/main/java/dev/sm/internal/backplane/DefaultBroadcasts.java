@@ -142,6 +142,8 @@ public final class DefaultBroadcasts implements Broadcasts {
 				// With JPA, Spring reports each failed commit as a rollback, even if only
 				// the database's answer was lost.
 				this.rolledBack |= status == STATUS_ROLLED_BACK && !this.mayHaveCommitted;
+				// Guarantee B1: a message from a transaction that has rolled back would
+				// announce a change that never happened.
 				if (!this.rolledBack) {
 					// if the outcome is unknown, the empty message reports a gap
 					DefaultBroadcasts.this.backplane.publish(this.topic,

@@ -6,10 +6,10 @@ import java.util.Deque;
 import java.util.function.Consumer;
 
 import dev.sm.internal.backplane.protocol.Broadcast;
+import dev.sm.internal.concurrent.BackgroundScheduler;
 import dev.sm.internal.concurrent.ExponentialBackoff;
 import dev.sm.internal.concurrent.PooledThreads;
 import dev.sm.internal.concurrent.ThrottledLogger;
-import dev.sm.internal.concurrent.Ticker;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -22,9 +22,9 @@ final class QueuedSubscriber implements Subscriber {
 	/** Stands for a gap in the queue, whose handler must run after earlier messages. */
 	private static final byte[] GAP = {};
 
-	private static final long FIRST_RETRY_DELAY = Duration.ofMillis(100).toNanos();
+	private static final long FIRST_RETRY_DELAY_NANOS = Duration.ofMillis(100).toNanos();
 
-	private static final long MAX_RETRY_DELAY = Duration.ofSeconds(5).toNanos();
+	private static final long MAX_RETRY_DELAY_NANOS = Duration.ofSeconds(5).toNanos();
 
 	private final ThrottledLogger logger = new ThrottledLogger(LoggerFactory.getLogger(QueuedSubscriber.class),
 			Duration.ofMinutes(1));
@@ -37,7 +37,7 @@ final class QueuedSubscriber implements Subscriber {
 
 	private final Gaps gaps;
 
-	private final Ticker ticker;
+	private final BackgroundScheduler scheduler;
 
 	private final Deque<Broadcast> queue = new ArrayDeque<>();
 
@@ -48,12 +48,13 @@ final class QueuedSubscriber implements Subscriber {
 
 	private boolean paused = true;
 
-	QueuedSubscriber(String topic, Consumer<byte[]> listener, Runnable onGap, Gaps gaps, Ticker ticker) {
+	QueuedSubscriber(String topic, Consumer<byte[]> listener, Runnable onGap, Gaps gaps,
+			BackgroundScheduler scheduler) {
 		this.topic = topic;
 		this.listener = listener;
 		this.onGap = onGap;
 		this.gaps = gaps;
-		this.ticker = ticker;
+		this.scheduler = scheduler;
 	}
 
 	@Override
@@ -70,7 +71,7 @@ final class QueuedSubscriber implements Subscriber {
 	@Override
 	public synchronized void onGap() {
 		if (this.queue.isEmpty() || this.queue.getLast().body() != GAP) {
-			add(new Broadcast(0, this.topic, this.ticker.nanoTime(), GAP));
+			add(new Broadcast(0, this.topic, this.scheduler.nanoTime(), GAP));
 		}
 	}
 
@@ -87,27 +88,27 @@ final class QueuedSubscriber implements Subscriber {
 	}
 
 	private void startIfIdle() {
-		Broadcast first = (this.current == null) ? next() : null;
+		Broadcast first = (this.current == null) ? takeNext() : null;
 		if (first != null) {
-			this.ticker.execute(() -> drain(first, 0));
+			this.scheduler.execute(() -> drain(first, 0));
 		}
 	}
 
-	private synchronized @Nullable Broadcast next() {
+	private synchronized @Nullable Broadcast takeNext() {
 		this.current = this.paused ? null : this.queue.poll();
 		this.queuedBytes -= (this.current != null) ? this.current.size() : 0;
 		return this.current;
 	}
 
 	private void drain(Broadcast first, int retries) {
-		for (Broadcast entry = first; entry != null; entry = next()) {
+		for (Broadcast entry = first; entry != null; entry = takeNext()) {
 			if (entry.body() != GAP) {
 				callListener(entry);
 			}
 			else if (!callGapHandler()) {
 				Broadcast gap = entry;
-				this.ticker.later(ExponentialBackoff.delay(FIRST_RETRY_DELAY, MAX_RETRY_DELAY, retries),
-						() -> this.ticker.execute(() -> drain(gap, retries + 1)));
+				this.scheduler.later(ExponentialBackoff.delay(FIRST_RETRY_DELAY_NANOS, MAX_RETRY_DELAY_NANOS, retries),
+						() -> this.scheduler.execute(() -> drain(gap, retries + 1)));
 				return;
 			}
 			PooledThreads.clear();
@@ -142,7 +143,8 @@ final class QueuedSubscriber implements Subscriber {
 
 	/** Returns the age of the message or gap that is being handled, or zero. */
 	synchronized Duration lag() {
-		return Duration.ofNanos((this.current != null) ? this.ticker.nanoTime() - this.current.publishedAt() : 0);
+		return Duration
+			.ofNanos((this.current != null) ? this.scheduler.nanoTime() - this.current.publishedAtNanos() : 0);
 	}
 
 }

@@ -24,29 +24,29 @@ final class Subscriptions implements BroadcastStateMachine.Listener {
 		this.gaps = gaps;
 	}
 
-	void add(String topic, Subscriber subscriber, long now) {
-		this.byTopic.computeIfAbsent(topic, (same) -> new ArrayList<>()).add(new Subscription(subscriber, now));
+	void add(String topic, Subscriber subscriber, long nowNanos) {
+		this.byTopic.computeIfAbsent(topic, (same) -> new ArrayList<>()).add(new Subscription(subscriber, nowNanos));
 	}
 
 	@Override
 	public void onMessage(Broadcast message) {
 		if (message.body().length == 0) {
-			onGap(message.topic(), message.publishedAt(),
+			onGap(message.topic(), message.publishedAtNanos(),
 					"a publisher does not know whether its transaction has committed");
 			return;
 		}
 		for (Subscription subscription : this.byTopic.getOrDefault(message.topic(), List.of())) {
-			if (message.publishedAt() >= subscription.since) {
+			if (message.publishedAtNanos() >= subscription.sinceNanos) {
 				subscription.subscriber.onMessage(message);
 			}
 		}
 	}
 
 	@Override
-	public void onGap(@Nullable String topic, long until, String reason) {
+	public void onGap(@Nullable String topic, long untilNanos, String reason) {
 		for (String name : (topic != null) ? Set.of(topic) : this.byTopic.keySet()) {
 			for (Subscription subscription : this.byTopic.getOrDefault(name, List.of())) {
-				if (until >= subscription.since) {
+				if (untilNanos >= subscription.sinceNanos) {
 					this.gaps.record(name, reason);
 					subscription.subscriber.onGap();
 				}
@@ -68,20 +68,20 @@ final class Subscriptions implements BroadcastStateMachine.Listener {
 	 * Reports a gap after a pause, and lets all subscriptions begin again. The others'
 	 * logs are then read from their start, which would otherwise repeat messages.
 	 */
-	void restart(long now) {
-		onGap(null, now, "this instance was paused");
-		this.byTopic.values().forEach((all) -> all.forEach((subscription) -> subscription.since = now));
+	void restart(long nowNanos) {
+		onGap(null, nowNanos, "this instance was paused");
+		this.byTopic.values().forEach((all) -> all.forEach((subscription) -> subscription.sinceNanos = nowNanos));
 	}
 
 	private static final class Subscription {
 
 		private final Subscriber subscriber;
 
-		private long since;
+		private long sinceNanos;
 
-		Subscription(Subscriber subscriber, long since) {
+		Subscription(Subscriber subscriber, long sinceNanos) {
 			this.subscriber = subscriber;
-			this.since = since;
+			this.sinceNanos = sinceNanos;
 		}
 
 	}

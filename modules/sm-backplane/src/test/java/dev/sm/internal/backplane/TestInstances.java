@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
-import dev.sm.internal.concurrent.ThreadTicker;
+import dev.sm.internal.concurrent.ThreadScheduler;
 import dev.sm.internal.peer.Instance;
 import dev.sm.internal.peer.Instances;
 import dev.sm.internal.peer.Peer;
@@ -64,15 +64,15 @@ public final class TestInstances implements AutoCloseable {
 		resumeClock();
 		this.nodes.forEach((node) -> node.setReachable(true));
 		this.nodes.forEach(Node::stop);
-		this.nodes.forEach((node) -> node.ticker.close());
+		this.nodes.forEach((node) -> node.scheduler.close());
 	}
 
 	public final class Node {
 
-		public final ThreadTicker ticker = new ThreadTicker("backplane", false, getClass().getClassLoader());
+		public final ThreadScheduler scheduler = new ThreadScheduler("backplane", false, getClass().getClassLoader());
 
 		public final Backplane backplane = new Backplane(
-				new ClockTicker(this.ticker, () -> TestInstances.this.clock.getAsLong()));
+				new ClockScheduler(this.scheduler, () -> TestInstances.this.clock.getAsLong()));
 
 		private final String name;
 

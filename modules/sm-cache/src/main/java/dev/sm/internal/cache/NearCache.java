@@ -20,7 +20,8 @@ public interface NearCache {
 	 * Wraps a node so that some of its reads are served from memory.
 	 * @param node the node, which must not have been used yet
 	 * @param replica whether the node is one of a replicated pool. Its responses may be
-	 * copied to other nodes, so it serves cached values only in {@link NearStorage#kept}
+	 * copied to other nodes, so it serves cached values only in
+	 * {@link NearStorage#getIfPresent}
 	 * @return the node to use instead; closing it closes the given one
 	 */
 	NearStorage of(TrackingStorage node, boolean replica);
@@ -52,7 +53,7 @@ public interface NearCache {
 		 * Returns cached values without a request to the node.
 		 * @return the value of each key, or {@code null} if it is not cached
 		 */
-		List<byte @Nullable []> kept(List<byte[]> keys);
+		List<byte @Nullable []> getIfPresent(List<byte[]> keys);
 
 	}
 

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens and reopens a node's connection, which is whatever its commands need, such as a
- * socket or a writer lease. The first command opens it. A lost connection is reopened at
- * once, and then with exponential backoff of at most a second.
+ * socket or a writer lease. The first command opens it. A lost connection is reopened
+ * immediately, and then with exponential backoff of at most a second.
  * <p>
  * Commands wait during the first attempt, and for a while after a loss. From then on they
  * fail fast until an attempt succeeds. Waiting commands get the connection in the order
@@ -55,7 +55,7 @@ public final class Reconnector<T> {
 
 	private int failures;
 
-	private long waitUntil = System.nanoTime();
+	private long waitUntilNanos = System.nanoTime();
 
 	private boolean started;
 
@@ -80,16 +80,16 @@ public final class Reconnector<T> {
 	}
 
 	/** Returns the connection, once the attempt in progress has succeeded. */
-	public CompletionStage<T> connected() {
-		return connected(System.nanoTime());
+	public CompletionStage<T> getOrConnect() {
+		return getOrConnect(System.nanoTime());
 	}
 
 	/**
 	 * Returns the connection once it is open. A command that was already sent on the lost
 	 * connection passes its original start time, and so keeps its place in the order.
-	 * @param began when it began, by {@link System#nanoTime()}
+	 * @param startedAtNanos when it began, by {@link System#nanoTime()}
 	 */
-	public synchronized CompletionStage<T> connected(long began) {
+	public synchronized CompletionStage<T> getOrConnect(long startedAtNanos) {
 		if (this.closed) {
 			return CompletableFuture.failedFuture(NodeErrors.closed(this.node));
 		}
@@ -104,12 +104,12 @@ public final class Reconnector<T> {
 			connectNow();
 		}
 		CompletableFuture<T> waiter = new CompletableFuture<>();
-		this.waiters.add(new Waiter<>(began, waiter));
+		this.waiters.add(new Waiter<>(startedAtNanos, waiter));
 		return waiter;
 	}
 
 	private boolean isWithinReconnectWait() {
-		return System.nanoTime() - this.waitUntil < 0;
+		return System.nanoTime() - this.waitUntilNanos < 0;
 	}
 
 	/** Returns why the last attempt failed, or {@code null} if it did not. */
@@ -117,15 +117,15 @@ public final class Reconnector<T> {
 		return this.lastFailure;
 	}
 
-	/** Replaces a connection at once, unless it was replaced already. */
-	public void lost(T connection) {
+	/** Replaces a connection immediately, unless it was replaced already. */
+	public void onConnectionLost(T connection) {
 		synchronized (this) {
 			if (this.current != connection) {
 				return;
 			}
 			this.current = null;
 			this.failures = 0;
-			this.waitUntil = System.nanoTime() + this.reconnectWait.toNanos();
+			this.waitUntilNanos = System.nanoTime() + this.reconnectWait.toNanos();
 		}
 		this.connector.release(connection);
 		connectNow();
@@ -228,7 +228,7 @@ public final class Reconnector<T> {
 
 	private void onFailure(Throwable error) {
 		List<CompletableFuture<T>> failed;
-		long delay;
+		long delayMillis;
 		synchronized (this) {
 			if (this.closed) {
 				return;
@@ -239,19 +239,19 @@ public final class Reconnector<T> {
 			this.lastFailure = error;
 			boolean keepWaiting = isWithinReconnectWait();
 			failed = keepWaiting ? List.of() : takeWaiters();
-			delay = keepWaiting ? FIRST_RETRY_DELAY.toMillis() : ExponentialBackoff.delay(FIRST_RETRY_DELAY.toMillis(),
-					MAX_RETRY_DELAY.toMillis(), this.failures++);
+			delayMillis = keepWaiting ? FIRST_RETRY_DELAY.toMillis() : ExponentialBackoff
+				.delay(FIRST_RETRY_DELAY.toMillis(), MAX_RETRY_DELAY.toMillis(), this.failures++);
 		}
 		NodeUnavailableException reason = this.connector.notConnected(error);
 		failed.forEach((waiter) -> waiter.completeExceptionally(reason));
 		// Add jitter, so that the instances that lost the node together do not all retry
 		// at the same moment.
-		connectAfter(delay / 2 + ThreadLocalRandom.current().nextLong(delay / 2 + 1));
+		connectAfter(delayMillis / 2 + ThreadLocalRandom.current().nextLong(delayMillis / 2 + 1));
 	}
 
 	private List<CompletableFuture<T>> takeWaiters() {
 		List<CompletableFuture<T>> taken = this.waiters.stream()
-			.sorted(Comparator.comparingLong(Waiter::began))
+			.sorted(Comparator.comparingLong(Waiter::startedAtNanos))
 			.map(Waiter::connection)
 			.toList();
 		this.waiters.clear();
@@ -259,7 +259,7 @@ public final class Reconnector<T> {
 	}
 
 	/** Command that waits for a connection. */
-	private record Waiter<T>(long began, CompletableFuture<T> connection) {
+	private record Waiter<T>(long startedAtNanos, CompletableFuture<T> connection) {
 	}
 
 	/**

@@ -15,8 +15,8 @@ import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumSpec;
 import dev.sm.internal.cache.ReplicaSettings.Write;
 import dev.sm.internal.cache.command.PlainCodec;
-import dev.sm.internal.cache.command.Request;
 import dev.sm.internal.cache.command.RequestFactory;
+import dev.sm.internal.cache.command.SingleKeyRequest;
 import dev.sm.internal.cache.command.ValueSerializer;
 import dev.sm.internal.cache.node.NodeBulkhead;
 import dev.sm.internal.cache.node.PoolNode;
@@ -245,7 +245,8 @@ final class ReplicaWorld {
 	private void judge() {
 		for (Instance instance : this.instances) {
 			for (Replica replica : instance.dispatcher.replicas().all()) {
-				if (replica.writes().missed() > 0 || replica.stage(this.time.now()) != Replica.Stage.SERVING) {
+				if (replica.writes().missed() > 0
+						|| replica.updateAndGetStage(this.time.now()) != Replica.Stage.SERVING) {
 					fail("i" + instance.number + " still holds " + replica.writes().missed() + " missed keys of "
 							+ replica.node().id() + ", which is " + replica.stage());
 				}
@@ -392,7 +393,7 @@ final class ReplicaWorld {
 			});
 		}
 
-		private <R, T> CompletableFuture<T> send(Request<R, T> request) {
+		private <R, T> CompletableFuture<T> send(SingleKeyRequest<R, T> request) {
 			this.pending++;
 			CompletableFuture<R> sent = this.dispatcher.send(request).future();
 			// nodes that have not answered yet are waited for, as long as they can be

@@ -36,37 +36,37 @@ class ReconnectorTests {
 	@Test
 	void waitingCommandsComeInOrderAndBeforeLaterOnes() {
 		List<String> sent = new ArrayList<>();
-		this.reconnector.connected().thenRun(() -> {
+		this.reconnector.getOrConnect().thenRun(() -> {
 			sent.add("first");
-			this.reconnector.connected().thenRun(() -> sent.add("third"));
+			this.reconnector.getOrConnect().thenRun(() -> sent.add("third"));
 		});
-		this.reconnector.connected().thenRun(() -> sent.add("second"));
+		this.reconnector.getOrConnect().thenRun(() -> sent.add("second"));
 		this.attempts.remove().complete("a");
 		assertThat(sent).containsExactly("first", "second", "third");
 		assertThat(this.reconnector.current()).isEqualTo("a");
 	}
 
 	@Test
-	void commandsFailAtOnceUntilARetrySucceeds() throws InterruptedException {
-		CompletionStage<String> waiting = this.reconnector.connected();
+	void commandsFailImmediatelyUntilARetrySucceeds() throws InterruptedException {
+		CompletionStage<String> waiting = this.reconnector.getOrConnect();
 		this.attempts.remove().completeExceptionally(new IllegalStateException("refused"));
 		assertThat(waiting).isCompletedExceptionally();
-		assertThat(this.reconnector.connected()).isCompletedExceptionally();
+		assertThat(this.reconnector.getOrConnect()).isCompletedExceptionally();
 		this.attempts.poll(20, TimeUnit.SECONDS).complete("a");
-		await().untilAsserted(() -> assertThat(this.reconnector.connected()).isCompletedWithValue("a"));
+		await().untilAsserted(() -> assertThat(this.reconnector.getOrConnect()).isCompletedWithValue("a"));
 	}
 
 	@Test
 	void commandsWaitThroughFailedAttemptsAfterALossAndKeepTheirOrder() throws InterruptedException {
 		Reconnector<String> waiting = new Reconnector<>("n", new ManualConnector(), Runnable::run, Duration.ofHours(1));
-		waiting.connected();
+		waiting.getOrConnect();
 		this.attempts.remove().complete("a");
-		waiting.lost("a");
+		waiting.onConnectionLost("a");
 		List<String> sent = new ArrayList<>();
-		waiting.connected(2).thenRun(() -> sent.add("new"));
+		waiting.getOrConnect(2).thenRun(() -> sent.add("new"));
 		this.attempts.remove().completeExceptionally(new IllegalStateException("refused"));
-		waiting.connected(1).thenRun(() -> sent.add("sent before"));
-		CompletionStage<String> last = waiting.connected(3);
+		waiting.getOrConnect(1).thenRun(() -> sent.add("sent before"));
+		CompletionStage<String> last = waiting.getOrConnect(3);
 		this.attempts.poll(20, TimeUnit.SECONDS).complete("b");
 		assertThat(last).succeedsWithin(Duration.ofSeconds(20)).isEqualTo("b");
 		assertThat(sent).containsExactly("sent before", "new");
@@ -74,18 +74,18 @@ class ReconnectorTests {
 
 	@Test
 	void commandThatArrivesWhileAConnectionIsReleasedStartsNoSecondAttempt() {
-		this.reconnector.connected();
+		this.reconnector.getOrConnect();
 		this.attempts.remove().complete("a");
-		this.onRelease = this.reconnector::connected;
-		this.reconnector.lost("a");
-		this.reconnector.lost("a");
+		this.onRelease = this.reconnector::getOrConnect;
+		this.reconnector.onConnectionLost("a");
+		this.reconnector.onConnectionLost("a");
 		assertThat(this.released).containsExactly("a");
 		assertThat(this.attempts).hasSize(1);
 	}
 
 	@Test
 	void connectionThatOpensAfterTheCloseIsReleased() {
-		CompletionStage<String> waiting = this.reconnector.connected();
+		CompletionStage<String> waiting = this.reconnector.getOrConnect();
 		this.reconnector.close();
 		assertThat(waiting).isCompletedExceptionally();
 		this.attempts.remove().complete("a");

@@ -52,7 +52,7 @@ public final class EventLoop implements Executor, AutoCloseable {
 	}
 
 	/** Returns the monotonic time in nanoseconds. */
-	public long now() {
+	public long nowNanos() {
 		return System.nanoTime();
 	}
 
@@ -67,7 +67,7 @@ public final class EventLoop implements Executor, AutoCloseable {
 	 * @param nanos the delay in nanoseconds
 	 */
 	public void later(long nanos, Runnable task) {
-		execute(() -> wakeUp(task).set(OptionalLong.of(now() + nanos), 0));
+		execute(() -> wakeUp(task).set(OptionalLong.of(nowNanos() + nanos), 0));
 	}
 
 	/** Whether the caller runs on the loop, and so must not wait for it. */
@@ -113,7 +113,7 @@ public final class EventLoop implements Executor, AutoCloseable {
 
 		private @Nullable ScheduledFuture<?> scheduled;
 
-		private long at;
+		private long scheduledAtNanos;
 
 		private WakeUp(Runnable task) {
 			this.task = task;
@@ -121,21 +121,22 @@ public final class EventLoop implements Executor, AutoCloseable {
 
 		/**
 		 * Sets or clears the instant.
-		 * @param instant when to run the task, in nanoseconds of {@link #now()}; empty to
-		 * clear it
-		 * @param minDelay the minimum delay from now, in nanoseconds
+		 * @param requestedAtNanos when to run the task, in nanoseconds of
+		 * {@link #nowNanos()}; empty to clear it
+		 * @param minDelayNanos the minimum delay from now, in nanoseconds
 		 */
-		public void set(OptionalLong instant, long minDelay) {
-			if (instant.isEmpty()) {
+		public void set(OptionalLong requestedAtNanos, long minDelayNanos) {
+			if (requestedAtNanos.isEmpty()) {
 				cancel();
 				return;
 			}
-			long now = now();
-			long due = now + Math.max(instant.getAsLong() - now, minDelay);
-			if (this.scheduled == null || this.at != due) {
+			long nowNanos = nowNanos();
+			long dueNanos = nowNanos + Math.max(requestedAtNanos.getAsLong() - nowNanos, minDelayNanos);
+			if (this.scheduled == null || this.scheduledAtNanos != dueNanos) {
 				cancel();
-				this.at = due;
-				this.scheduled = EventLoop.this.executor.schedule(this::fire, due - now, TimeUnit.NANOSECONDS);
+				this.scheduledAtNanos = dueNanos;
+				this.scheduled = EventLoop.this.executor.schedule(this::fire, dueNanos - nowNanos,
+						TimeUnit.NANOSECONDS);
 			}
 		}
 

@@ -53,7 +53,9 @@ public final class Threads {
 		return (task) -> create(name + "-" + count.incrementAndGet(), task);
 	}
 
-	/** Creates a scheduler with one thread. A cancelled task leaves its queue at once. */
+	/**
+	 * Creates a scheduler with one thread. A cancelled task leaves its queue immediately.
+	 */
 	public static ScheduledThreadPoolExecutor scheduler(String name) {
 		ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1, named(name));
 		scheduler.setRemoveOnCancelPolicy(true);

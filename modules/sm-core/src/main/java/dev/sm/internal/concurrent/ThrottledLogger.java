@@ -20,7 +20,7 @@ public final class ThrottledLogger {
 
 	private final long intervalNanos;
 
-	private final Map<String, Long> loggedAt = new HashMap<>();
+	private final Map<String, Long> loggedAtNanos = new HashMap<>();
 
 	/** Creates a logger that lets each kind through only once. */
 	public ThrottledLogger(Logger logger) {
@@ -38,7 +38,7 @@ public final class ThrottledLogger {
 	 * @param kind what equal messages have in common, without data that differs each time
 	 */
 	public LoggingEventBuilder atLevel(Level level, String kind) {
-		return this.logger.atLevel(isFirst(kind) ? level : Level.DEBUG);
+		return this.logger.atLevel(markIfFirst(kind) ? level : Level.DEBUG);
 	}
 
 	/**
@@ -53,13 +53,13 @@ public final class ThrottledLogger {
 	/**
 	 * Counts a message, and returns whether it is the first of its kind in the interval.
 	 */
-	public synchronized boolean isFirst(String kind) {
-		long now = System.nanoTime();
-		this.loggedAt.values().removeIf((at) -> now - at >= this.intervalNanos);
-		if (this.loggedAt.size() >= MAX_KINDS) {
+	public synchronized boolean markIfFirst(String kind) {
+		long nowNanos = System.nanoTime();
+		this.loggedAtNanos.values().removeIf((lastLoggedAtNanos) -> nowNanos - lastLoggedAtNanos >= this.intervalNanos);
+		if (this.loggedAtNanos.size() >= MAX_KINDS) {
 			return false;
 		}
-		return this.loggedAt.putIfAbsent(kind, now) == null;
+		return this.loggedAtNanos.putIfAbsent(kind, nowNanos) == null;
 	}
 
 }

@@ -21,13 +21,13 @@ public final class TimeoutQueue {
 	}
 
 	/** Removes ended operations, and ends those that have reached their deadline. */
-	void expire(long now) {
+	void expire(long nowNanos) {
 		for (Iterator<Expiring> iterator = this.pending.iterator(); iterator.hasNext();) {
 			Expiring expiring = iterator.next();
 			if (expiring.isDone()) {
 				iterator.remove();
 			}
-			else if (expiring.deadline() - now <= 0) {
+			else if (expiring.deadlineNanos() - nowNanos <= 0) {
 				iterator.remove();
 				expiring.expire();
 			}
@@ -51,7 +51,7 @@ public final class TimeoutQueue {
 		/**
 		 * Returns the deadline, by the clock that {@link TimeoutQueue#expire(long)} uses.
 		 */
-		long deadline();
+		long deadlineNanos();
 
 		void expire();
 

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 public final class TimeoutScheduler implements AutoCloseable {
 
 	/** How often deadlines are checked, in nanoseconds. */
-	public static final long TICK = 20_000_000;
+	public static final long TICK_NANOS = 20_000_000;
 
 	private static final Logger logger = LoggerFactory.getLogger(TimeoutScheduler.class);
 
@@ -36,11 +36,11 @@ public final class TimeoutScheduler implements AutoCloseable {
 	}
 
 	/** Returns the time that deadlines refer to, in nanoseconds. */
-	public long now() {
+	public long nowNanos() {
 		return this.clock.getAsLong();
 	}
 
-	/** Ends an operation at its deadline, at most one {@link #TICK} late. */
+	/** Ends an operation at its deadline, at most one {@link #TICK_NANOS} late. */
 	public void add(TimeoutQueue.Expiring expiring) {
 		this.deadlines.add(expiring);
 		if (this.closed) {
@@ -69,7 +69,7 @@ public final class TimeoutScheduler implements AutoCloseable {
 				LockSupport.park(this);
 			}
 			this.idle = false;
-			LockSupport.parkNanos(this, TICK);
+			LockSupport.parkNanos(this, TICK_NANOS);
 			try {
 				this.deadlines.expire(this.clock.getAsLong());
 			}

@@ -27,8 +27,8 @@ public interface GroupAccess {
 	Session session(String id, Duration ttl);
 
 	/**
-	 * Returns the TTL of a session.
-	 * @return the TTL; {@code null} if the session has ended
+	 * Returns the time that remains until a session expires, unless it is renewed.
+	 * @return the remaining time; {@code null} if the session has ended
 	 */
 	CompletionStage<@Nullable Duration> timeToLive(String id);
 

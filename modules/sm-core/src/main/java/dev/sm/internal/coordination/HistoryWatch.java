@@ -56,7 +56,7 @@ public final class HistoryWatch implements Watch {
 	}
 
 	/**
-	 * Signals that there may be new changes. Returns at once, without calling the
+	 * Signals that there may be new changes. Returns immediately, without calling the
 	 * listener on this thread.
 	 */
 	public void signal() {

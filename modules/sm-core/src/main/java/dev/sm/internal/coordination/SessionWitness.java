@@ -21,7 +21,7 @@ public interface SessionWitness {
 
 	/**
 	 * Adds a listener for newly confirmed sessions.
-	 * @param listener returns at once
+	 * @param listener returns immediately
 	 */
 	default void addListener(Runnable listener) {
 	}

@@ -27,7 +27,10 @@ public final class ShardRefreshTimer implements Runnable, AutoCloseable {
 
 	private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
-	/** Calls that ignore their interrupt keep a thread, and perhaps a connection. */
+	/**
+	 * The maximum number of concurrent calls of the {@code @ShardIds} method. A call that
+	 * hangs and ignores its interrupt holds a thread, and perhaps a connection.
+	 */
 	private static final int MAX_CALLS = 4;
 
 	private final ShardManager manager;

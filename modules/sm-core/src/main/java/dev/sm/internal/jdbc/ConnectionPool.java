@@ -74,8 +74,8 @@ public final class ConnectionPool extends HikariDataSource {
 
 	/**
 	 * Wraps a connection, so that all are replaced when it fails Hikari's validation. A
-	 * firewall forgets all idle connections at once, and Hikari would wait for the
-	 * timeout of one after the other.
+	 * firewall forgets all idle connections at the same time, and Hikari would wait for
+	 * the timeout of one after the other.
 	 */
 	private Connection watchValidation(Connection connection) {
 		InvocationHandler handler = (proxy, method, arguments) -> {

@@ -6,7 +6,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 import org.jspecify.annotations.Nullable;
@@ -26,11 +25,6 @@ public enum Dialect {
 
 	/** Any other product. Only fenced transactions work there, with standard SQL. */
 	OTHER;
-
-	private static final Set<String> READ_ONLY_STATES = Set.of("25006", "90097");
-
-	/** MySQL's codes for a read-only server, for which it has no SQL state. */
-	private static final Set<Integer> READ_ONLY_CODES = Set.of(1290, 1836);
 
 	/**
 	 * The server's id and start time. The time and the uptime are both those of the
@@ -133,15 +127,6 @@ public enum Dialect {
 			case MYSQL -> "(concat(@@global.read_only) not in ('0', 'OFF'))";
 			case H2, OTHER -> "false";
 		};
-	}
-
-	/**
-	 * Whether a statement has failed because the server, its transaction or its file is
-	 * read-only.
-	 */
-	public static boolean isReadOnly(SQLException failure) {
-		return READ_ONLY_STATES.contains(String.valueOf(failure.getSQLState()))
-				|| READ_ONLY_CODES.contains(failure.getErrorCode());
 	}
 
 	/**

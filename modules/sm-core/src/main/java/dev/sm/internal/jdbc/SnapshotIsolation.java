@@ -23,15 +23,16 @@ final class SnapshotIsolation {
 
 	/**
 	 * Returns a statement that runs without the setting.
-	 * @param timeout the query timeout that the statement will get; 0 for none of its own
+	 * @param timeoutSeconds the query timeout that the statement will get; 0 for none of
+	 * its own
 	 */
-	static String turnOff(Connection connection, int timeout, String sql) throws SQLException {
+	static String turnOff(Connection connection, int timeoutSeconds, String sql) throws SQLException {
 		if (!exists(connection)) {
 			return sql;
 		}
 		// MariaDB's driver sends a timeout as a 'set statement' in front of this one, and
 		// the server obeys only the last. So this one must repeat it.
-		int seconds = (timeout > 0) ? timeout : defaultTimeout(connection);
+		int seconds = (timeoutSeconds > 0) ? timeoutSeconds : defaultTimeoutSeconds(connection);
 		boolean repeats = seconds > 0 && connection.getMetaData().getDriverName().startsWith("MariaDB");
 		String limit = repeats ? ", max_statement_time = " + seconds : "";
 		// In a comment that only MariaDB executes, because MySQL's driver refuses a query
@@ -42,7 +43,7 @@ final class SnapshotIsolation {
 	/**
 	 * The connections of a JdbcTemplate give each statement its transaction's timeout.
 	 */
-	private static int defaultTimeout(Connection connection) throws SQLException {
+	private static int defaultTimeoutSeconds(Connection connection) throws SQLException {
 		try (Statement statement = connection.createStatement()) {
 			return statement.getQueryTimeout();
 		}

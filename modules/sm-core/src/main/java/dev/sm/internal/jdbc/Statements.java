@@ -46,18 +46,18 @@ public final class Statements {
 
 	/**
 	 * Executes an insert, update or delete, and returns how many rows it has found.
-	 * @param timeout in seconds; 0 for none
+	 * @param timeoutSeconds in seconds; 0 for none
 	 */
-	public static int execute(Connection connection, int timeout, String sql, List<Object> parameters)
+	public static int execute(Connection connection, int timeoutSeconds, String sql, List<Object> parameters)
 			throws SQLException {
-		try (PreparedStatement statement = prepare(connection, timeout, sql, parameters)) {
+		try (PreparedStatement statement = prepare(connection, timeoutSeconds, sql, parameters)) {
 			return statement.executeUpdate();
 		}
 	}
 
-	public static <T> List<T> query(Connection connection, int timeout, String sql, List<Object> parameters,
+	public static <T> List<T> query(Connection connection, int timeoutSeconds, String sql, List<Object> parameters,
 			RowMapper<T> mapper) throws SQLException {
-		try (PreparedStatement statement = prepare(connection, timeout, sql, parameters)) {
+		try (PreparedStatement statement = prepare(connection, timeoutSeconds, sql, parameters)) {
 			return new RowMapperResultSetExtractor<>(mapper).extractData(statement.executeQuery());
 		}
 	}
@@ -66,14 +66,15 @@ public final class Statements {
 	 * Prepares a statement. Each one that can lock a row in a transaction must come from
 	 * here, or it fails under MariaDB's {@link SnapshotIsolation}. In a serializable
 	 * transaction, a plain query locks too.
-	 * @param timeout in seconds; 0 for none. It must not be set later. H2 gets none,
-	 * because it would keep it for all later statements on the connection
+	 * @param timeoutSeconds in seconds; 0 for none. It must not be set later. H2 gets
+	 * none, because it would keep it for all later statements on the connection
 	 */
-	public static PreparedStatement prepare(Connection connection, int timeout, String sql, List<Object> parameters)
-			throws SQLException {
-		PreparedStatement statement = connection.prepareStatement(SnapshotIsolation.turnOff(connection, timeout, sql));
-		if (timeout > 0 && Dialect.of(connection) != Dialect.H2) {
-			statement.setQueryTimeout(timeout);
+	public static PreparedStatement prepare(Connection connection, int timeoutSeconds, String sql,
+			List<Object> parameters) throws SQLException {
+		PreparedStatement statement = connection
+			.prepareStatement(SnapshotIsolation.turnOff(connection, timeoutSeconds, sql));
+		if (timeoutSeconds > 0 && Dialect.of(connection) != Dialect.H2) {
+			statement.setQueryTimeout(timeoutSeconds);
 		}
 		for (int i = 0; i < parameters.size(); i++) {
 			statement.setObject(i + 1, parameters.get(i));

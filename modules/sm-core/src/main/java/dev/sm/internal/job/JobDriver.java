@@ -19,9 +19,9 @@ import java.util.function.Supplier;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Transaction;
+import dev.sm.internal.concurrent.BackgroundScheduler;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.ThrottledLogger;
-import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.coordination.session.StoreCache;
 import dev.sm.internal.job.machine.Job;
 import dev.sm.internal.job.machine.JobActions;
@@ -50,7 +50,7 @@ final class JobDriver implements ShardLifecycleInterceptor {
 	/**
 	 * How often an idle machine is woken, so that it notices a jump of the wall clock.
 	 */
-	private static final long CLOCK_CHECK_INTERVAL = Duration.ofSeconds(1).toNanos();
+	private static final long CLOCK_CHECK_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
 	/**
 	 * How long a drop waits for interrupted runs before it checks again whether the shard
@@ -64,7 +64,7 @@ final class JobDriver implements ShardLifecycleInterceptor {
 
 	private final CoordinationStore store;
 
-	private final Ticker ticker;
+	private final BackgroundScheduler scheduler;
 
 	private final Clock wallClock;
 
@@ -89,30 +89,31 @@ final class JobDriver implements ShardLifecycleInterceptor {
 
 	private final List<Run> runsToStart = new ArrayList<>();
 
-	/** The monotonic time of the earliest pending timer, or {@link Time#NEVER}. */
-	private long tickAt = Time.NEVER;
+	/** The monotonic time of the earliest pending timer, or {@link Time#NEVER_NANOS}. */
+	private long tickAtNanos = Time.NEVER_NANOS;
 
 	private volatile boolean closed;
 
 	JobDriver(String root, String participant, List<JobMethod> methods, ObservationRegistry observations,
-			CoordinationStore store, Ticker ticker, Clock wallClock, Duration maxHandoffTime,
+			CoordinationStore store, BackgroundScheduler scheduler, Clock wallClock, Duration maxHandoffTime,
 			Supplier<@Nullable Map<String, Long>> shardEpochs) {
 		this.root = root;
 		this.store = store;
-		this.ticker = ticker;
+		this.scheduler = scheduler;
 		this.wallClock = wallClock;
 		this.shardEpochs = shardEpochs;
-		methods.forEach((method) -> this.runners.put(method.job().id(), new JobRunner(method, observations, ticker)));
+		methods
+			.forEach((method) -> this.runners.put(method.job().id(), new JobRunner(method, observations, scheduler)));
 		this.machine = new JobStateMachine(root, UUID.randomUUID().toString(), participant,
 				methods.stream().map(JobMethod::job).toList(), maxHandoffTime, new Actions());
-		this.schedules = new ShardSchedules(methods, ticker,
+		this.schedules = new ShardSchedules(methods, scheduler,
 				(shard, schedules) -> dispatch((machine) -> machine.reschedule(shard, schedules)));
-		this.cache = new StoreCache(store, root, (task) -> ticker.later(0, task),
-				(task) -> ticker.later(CLOCK_CHECK_INTERVAL, task), this::onSnapshot);
+		this.cache = new StoreCache(store, root, (task) -> scheduler.later(0, task),
+				(task) -> scheduler.later(CLOCK_CHECK_INTERVAL_NANOS, task), this::onSnapshot);
 	}
 
 	void start() {
-		this.ticker.later(0, this.cache::read);
+		this.scheduler.later(0, this.cache::read);
 	}
 
 	private void onSnapshot(StoreCache cache) {
@@ -133,9 +134,9 @@ final class JobDriver implements ShardLifecycleInterceptor {
 	public void intercept(Event event, Shard shard, Call call) throws Exception {
 		switch (event) {
 			case ADD -> {
-				long ownedAt = this.ticker.nanoTime();
+				long ownedAtNanos = this.scheduler.nanoTime();
 				call.proceed();
-				add(shard, ownedAt);
+				add(shard, ownedAtNanos);
 			}
 			case DROP -> {
 				drop(shard);
@@ -145,11 +146,14 @@ final class JobDriver implements ShardLifecycleInterceptor {
 		}
 	}
 
-	private void add(Shard shard, long ownedAt) {
-		this.schedules.add(shard, (same, schedules) -> dispatch((machine) -> machine.add(shard, ownedAt, schedules)));
-		// The runs are interrupted at once, because their drop may have to wait for a
+	private void add(Shard shard, long ownedAtNanos) {
+		this.schedules.add(shard,
+				(same, schedules) -> dispatch((machine) -> machine.add(shard, ownedAtNanos, schedules)));
+		// The runs are interrupted immediately, because their drop may have to wait for a
 		// thread.
-		ManagedShard.of(shard).lost().thenRun(() -> this.ticker.later(0, () -> dispatch(JobStateMachine::checkRuns)));
+		ManagedShard.of(shard)
+			.lost()
+			.thenRun(() -> this.scheduler.later(0, () -> dispatch(JobStateMachine::checkRuns)));
 	}
 
 	@Override
@@ -160,7 +164,7 @@ final class JobDriver implements ShardLifecycleInterceptor {
 		}
 		// The drain may end inside a step of the machine, which must not be entered
 		// twice.
-		return drained.thenComposeAsync((done) -> stopJobs(shard), (task) -> this.ticker.later(0, task));
+		return drained.thenComposeAsync((done) -> stopJobs(shard), (task) -> this.scheduler.later(0, task));
 	}
 
 	private CompletableFuture<Boolean> stopJobs(Shard shard) {
@@ -193,9 +197,9 @@ final class JobDriver implements ShardLifecycleInterceptor {
 		dispatch((machine) -> machine.drop(shard));
 	}
 
-	CompletableFuture<Boolean> awaitOrphans() {
+	CompletableFuture<Boolean> whenOrphansEnded() {
 		CompletableFuture<Boolean> ended = new CompletableFuture<>();
-		dispatch((machine) -> machine.awaitOrphans(() -> this.deferredActions.add(() -> ended.complete(true))));
+		dispatch((machine) -> machine.whenOrphansEnded(() -> this.deferredActions.add(() -> ended.complete(true))));
 		return ended;
 	}
 
@@ -216,13 +220,13 @@ final class JobDriver implements ShardLifecycleInterceptor {
 		List<Run> runsToStart;
 		this.lock.lock();
 		try {
-			long wakeUpAt = Time.NEVER;
+			long wakeUpAtNanos = Time.NEVER_NANOS;
 			try {
-				wakeUpAt = this.machine.on(new Time(this.ticker.nanoTime(), this.wallClock.instant()),
+				wakeUpAtNanos = this.machine.on(new Time(this.scheduler.nanoTime(), this.wallClock.instant()),
 						() -> event.accept(this.machine));
 			}
 			finally {
-				setTimer(wakeUpAt);
+				setTimer(wakeUpAtNanos);
 			}
 			deferredActions = List.copyOf(this.deferredActions);
 			runsToStart = List.copyOf(this.runsToStart);
@@ -236,15 +240,16 @@ final class JobDriver implements ShardLifecycleInterceptor {
 		return runsToStart;
 	}
 
-	private void setTimer(long wakeUpAt) {
-		long now = this.ticker.nanoTime();
-		boolean needsChecks = this.ticker.isClockSettable() || this.machine.hasRuns();
-		long at = Math.min(wakeUpAt, needsChecks ? now + CLOCK_CHECK_INTERVAL : Time.NEVER);
-		if (at < this.tickAt && !this.closed) {
-			this.tickAt = at;
-			this.ticker.later(Math.max(at - now, 0), () -> dispatch((machine) -> {
-				if (this.tickAt == at) {
-					this.tickAt = Time.NEVER;
+	private void setTimer(long wakeUpAtNanos) {
+		long nowNanos = this.scheduler.nanoTime();
+		boolean needsChecks = this.scheduler.isClockSettable() || this.machine.hasRuns();
+		long nextTickAtNanos = Math.min(wakeUpAtNanos,
+				needsChecks ? nowNanos + CLOCK_CHECK_INTERVAL_NANOS : Time.NEVER_NANOS);
+		if (nextTickAtNanos < this.tickAtNanos && !this.closed) {
+			this.tickAtNanos = nextTickAtNanos;
+			this.scheduler.later(Math.max(nextTickAtNanos - nowNanos, 0), () -> dispatch((machine) -> {
+				if (this.tickAtNanos == nextTickAtNanos) {
+					this.tickAtNanos = Time.NEVER_NANOS;
 					machine.checkRuns();
 				}
 			}));
@@ -252,7 +257,7 @@ final class JobDriver implements ShardLifecycleInterceptor {
 	}
 
 	private void launch(Run first) {
-		this.ticker.execute(() -> {
+		this.scheduler.execute(() -> {
 			for (Run run = first; run != null;) {
 				run = execute(run);
 			}
@@ -287,7 +292,7 @@ final class JobDriver implements ShardLifecycleInterceptor {
 	void close() {
 		this.closed = true;
 		this.runners.values().forEach(JobRunner::logSummary);
-		this.ticker.later(0, this.cache::stop);
+		this.scheduler.later(0, this.cache::stop);
 	}
 
 	/** Collects what the machine asks for, to carry it out after the lock is released. */
@@ -320,9 +325,9 @@ final class JobDriver implements ShardLifecycleInterceptor {
 		 */
 		@Override
 		public void commit(Transaction transaction, LongConsumer done) {
-			Ticker ticker = JobDriver.this.ticker;
-			ticker.later(0, () -> Futures.send(() -> JobDriver.this.store.commit(transaction))
-				.whenComplete((result, error) -> ticker.later(0, () -> {
+			BackgroundScheduler scheduler = JobDriver.this.scheduler;
+			scheduler.later(0, () -> Futures.send(() -> JobDriver.this.store.commit(transaction))
+				.whenComplete((result, error) -> scheduler.later(0, () -> {
 					if (error != null && !JobDriver.this.closed) {
 						JobDriver.this.failures.atLevel(Level.WARN, "commit")
 							.log("The progress of jobs could not be stored. Retrying: {}", Futures.reason(error));

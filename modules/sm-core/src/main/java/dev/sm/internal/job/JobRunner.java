@@ -6,9 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 
+import dev.sm.internal.concurrent.BackgroundScheduler;
 import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.ThrottledLogger;
-import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.job.machine.Run;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.FailureSummary;
@@ -44,17 +44,17 @@ final class JobRunner {
 
 	private final Map<Run, Call> calls = new ConcurrentHashMap<>();
 
-	private final Ticker ticker;
+	private final BackgroundScheduler scheduler;
 
 	private final ThrottledLogger failureLog = new ThrottledLogger(logger, FailureSummary.INTERVAL);
 
 	/** The failures that the log has left out. Guarded by this. */
 	private final FailureSummary unlogged = new FailureSummary();
 
-	JobRunner(JobMethod method, ObservationRegistry observations, Ticker ticker) {
+	JobRunner(JobMethod method, ObservationRegistry observations, BackgroundScheduler scheduler) {
 		this.method = method;
 		this.observations = observations;
-		this.ticker = ticker;
+		this.scheduler = scheduler;
 	}
 
 	/** Executes a run on the caller's thread. */
@@ -125,11 +125,11 @@ final class JobRunner {
 	 * error. The others are summed up, and logged one by one at debug level.
 	 */
 	private synchronized LoggingEventBuilder logFailure(Run run, String kind, String error) {
-		if (this.failureLog.isFirst(kind)) {
+		if (this.failureLog.markIfFirst(kind)) {
 			return logger.atError();
 		}
 		if (this.unlogged.isEmpty()) {
-			this.ticker.later(FailureSummary.INTERVAL.toNanos(), this::logSummary);
+			this.scheduler.later(FailureSummary.INTERVAL.toNanos(), this::logSummary);
 		}
 		this.unlogged.add(run.shard().id(), error);
 		return logger.atDebug();

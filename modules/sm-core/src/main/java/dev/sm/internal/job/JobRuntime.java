@@ -23,10 +23,10 @@ import dev.sm.coordination.CommitResult;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.Transaction;
+import dev.sm.internal.concurrent.BackgroundScheduler;
 import dev.sm.internal.concurrent.Futures;
-import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.coordination.session.BlockingStore;
-import dev.sm.internal.job.machine.Command;
+import dev.sm.internal.job.machine.JobCommand;
 import dev.sm.internal.job.machine.JobKey;
 import dev.sm.internal.job.machine.JobStateMachine;
 import dev.sm.internal.ownership.InterceptedCallback;
@@ -71,7 +71,7 @@ public final class JobRuntime implements AutoCloseable {
 
 	private final OwnershipSettings settings;
 
-	private final Ticker ticker;
+	private final BackgroundScheduler scheduler;
 
 	private final Function<String, Optional<ServiceDescription>> descriptions;
 
@@ -96,11 +96,11 @@ public final class JobRuntime implements AutoCloseable {
 	 * @param descriptions returns what is known of a service, without blocking
 	 * @param enabled whether this instance starts scheduled runs
 	 */
-	public JobRuntime(CoordinationStore store, OwnershipSettings settings, Ticker ticker,
+	public JobRuntime(CoordinationStore store, OwnershipSettings settings, BackgroundScheduler scheduler,
 			Function<String, Optional<ServiceDescription>> descriptions, boolean enabled) {
 		this.store = store;
 		this.settings = settings;
-		this.ticker = ticker;
+		this.scheduler = scheduler;
 		this.descriptions = descriptions;
 		this.enabled = enabled;
 	}
@@ -179,16 +179,16 @@ public final class JobRuntime implements AutoCloseable {
 	/**
 	 * Sets whether the application is still starting, which holds scheduled runs back.
 	 */
-	public void starting(boolean starting) {
-		dispatchToAll((machine) -> machine.starting(starting));
+	public void setStarting(boolean starting) {
+		dispatchToAll((machine) -> machine.setStarting(starting));
 	}
 
 	/**
 	 * Reports the store sessions of processes that have recently crashed. Their long runs
 	 * cannot be going on, so the next owners need not wait for them. Does not block.
 	 */
-	public void crashed(Set<String> sessions) {
-		this.ticker.later(0, () -> dispatchToAll((machine) -> machine.setCrashedSessions(sessions)));
+	public void setCrashedSessions(Set<String> sessions) {
+		this.scheduler.later(0, () -> dispatchToAll((machine) -> machine.setCrashedSessions(sessions)));
 	}
 
 	private void dispatchToAll(Consumer<JobStateMachine> event) {
@@ -201,7 +201,7 @@ public final class JobRuntime implements AutoCloseable {
 			this.services.values().forEach((service) -> service.driver.start());
 		}
 		this.started = true;
-		dispatchToAll((machine) -> machine.stopping(false));
+		dispatchToAll((machine) -> machine.setStopping(false));
 	}
 
 	/**
@@ -210,13 +210,14 @@ public final class JobRuntime implements AutoCloseable {
 	 * of the time budget is left, which they get for ending.
 	 */
 	public void stop(Duration budget, Runnable handOff) {
-		long deadline = this.ticker.nanoTime() + budget.toNanos();
-		dispatchToAll((machine) -> machine.stopping(true));
+		long deadlineNanos = this.scheduler.nanoTime() + budget.toNanos();
+		dispatchToAll((machine) -> machine.setStopping(true));
 		handOff.run();
-		CompletableFuture<?> ended = Futures.each(this.services.values(), (service) -> service.driver.awaitOrphans());
-		Futures.await(ended, Duration.ofNanos(deadline - this.ticker.nanoTime()).minus(budget.dividedBy(10)));
+		CompletableFuture<?> ended = Futures.each(this.services.values(),
+				(service) -> service.driver.whenOrphansEnded());
+		Futures.await(ended, Duration.ofNanos(deadlineNanos - this.scheduler.nanoTime()).minus(budget.dividedBy(10)));
 		dispatchToAll(JobStateMachine::interruptOrphans);
-		Futures.await(ended, Duration.ofNanos(deadline - this.ticker.nanoTime()));
+		Futures.await(ended, Duration.ofNanos(deadlineNanos - this.scheduler.nanoTime()));
 	}
 
 	/** Returns how many runs so far were still executing long after their interrupt. */
@@ -229,13 +230,13 @@ public final class JobRuntime implements AutoCloseable {
 		return new DefaultJobs();
 	}
 
-	private void commandForShard(Command.Kind kind, String job, String shardId) {
+	private void commandForShard(JobCommand.Kind kind, String job, String shardId) {
 		// Reject null here, because command() would take it to mean all shards.
 		Assert.notNull(shardId, "'shardId' must not be null");
 		command(kind, job, shardId);
 	}
 
-	private void command(Command.Kind kind, String job, @Nullable String shardId) {
+	private void command(JobCommand.Kind kind, String job, @Nullable String shardId) {
 		JobMethod method = method(job);
 		if (shardId != null) {
 			epoch(method, shardId);
@@ -243,11 +244,11 @@ public final class JobRuntime implements AutoCloseable {
 		String id = method.job().id();
 		JobKey target = (shardId == null || method.job().single()) ? JobKey.allShards(id) : new JobKey(id, shardId);
 		JobDriver driver = service(method).driver;
-		Command command = new Command(kind, target, this.clock.instant(), 0);
+		JobCommand command = new JobCommand(kind, target, this.clock.instant(), 0);
 		Transaction transaction = Transaction.builder().put(command.key(driver.root()), command.encode()).build();
 		CommitResult result = blockingStore(method).await(() -> this.store.commit(transaction));
-		driver.dispatch(
-				(machine) -> machine.onCommandStored(new Command(kind, target, command.issued(), result.revision())));
+		driver.dispatch((machine) -> machine
+			.onCommandStored(new JobCommand(kind, target, command.issued(), result.revision())));
 	}
 
 	private List<JobStatus> statuses(JobMethod method, Map<String, Long> shards) {
@@ -331,32 +332,32 @@ public final class JobRuntime implements AutoCloseable {
 
 		@Override
 		public void runNow(String job) {
-			command(Command.Kind.RUN, job, null);
+			command(JobCommand.Kind.RUN, job, null);
 		}
 
 		@Override
 		public void runNow(String job, String shardId) {
-			commandForShard(Command.Kind.RUN, job, shardId);
+			commandForShard(JobCommand.Kind.RUN, job, shardId);
 		}
 
 		@Override
 		public void pause(String job) {
-			command(Command.Kind.PAUSE, job, null);
+			command(JobCommand.Kind.PAUSE, job, null);
 		}
 
 		@Override
 		public void pause(String job, String shardId) {
-			commandForShard(Command.Kind.PAUSE, job, shardId);
+			commandForShard(JobCommand.Kind.PAUSE, job, shardId);
 		}
 
 		@Override
 		public void resume(String job) {
-			command(Command.Kind.RESUME, job, null);
+			command(JobCommand.Kind.RESUME, job, null);
 		}
 
 		@Override
 		public void resume(String job, String shardId) {
-			commandForShard(Command.Kind.RESUME, job, shardId);
+			commandForShard(JobCommand.Kind.RESUME, job, shardId);
 		}
 
 		@Override
@@ -413,14 +414,15 @@ public final class JobRuntime implements AutoCloseable {
 			// The progress is stored next to the service's keys and not below them, so
 			// that the service's watchers are not woken by each write of progress.
 			this.driver = new JobDriver(Keys.child(runtime.settings.prefix(), name + ".progress"),
-					runtime.settings.participantId(), jobs, observations, runtime.store, runtime.ticker, runtime.clock,
-					runtime.settings.sessionTtl(), this::shardEpochs);
+					runtime.settings.participantId(), jobs, observations, runtime.store, runtime.scheduler,
+					runtime.clock, runtime.settings.sessionTtl(), this::shardEpochs);
 		}
 
 		private Duration knownFor(String shardId) {
 			KnownShards known = this.shards;
-			long now = JobRuntime.this.ticker.nanoTime();
-			return Duration.ofNanos((known != null) ? now - known.firstSeenAt().getOrDefault(shardId, now) : 0);
+			long nowNanos = JobRuntime.this.scheduler.nanoTime();
+			return Duration
+				.ofNanos((known != null) ? nowNanos - known.firstSeenAtNanos().getOrDefault(shardId, nowNanos) : 0);
 		}
 
 		private static Set<String> ids(Stream<JobMethod> methods) {
@@ -434,11 +436,12 @@ public final class JobRuntime implements AutoCloseable {
 			if (description != null && (known == null || known.description() != description)) {
 				Map<String, Long> epochs = new LinkedHashMap<>();
 				description.shards().forEach((shard) -> epochs.put(shard.id(), shard.epoch()));
-				Map<String, Long> before = (known != null) ? known.firstSeenAt() : Map.of();
-				Long now = JobRuntime.this.ticker.nanoTime();
-				Map<String, Long> firstSeenAt = new HashMap<>();
-				epochs.keySet().forEach((id) -> firstSeenAt.put(id, before.getOrDefault(id, now)));
-				known = new KnownShards(description, epochs, firstSeenAt);
+				Map<String, Long> previouslySeenAtNanos = (known != null) ? known.firstSeenAtNanos() : Map.of();
+				Long nowNanos = JobRuntime.this.scheduler.nanoTime();
+				Map<String, Long> firstSeenAtNanos = new HashMap<>();
+				epochs.keySet()
+					.forEach((id) -> firstSeenAtNanos.put(id, previouslySeenAtNanos.getOrDefault(id, nowNanos)));
+				known = new KnownShards(description, epochs, firstSeenAtNanos);
 				this.shards = known;
 			}
 			return (description != null && known != null) ? known.epochs() : null;
@@ -449,10 +452,11 @@ public final class JobRuntime implements AutoCloseable {
 	/**
 	 * What is derived from one description of a service, cached until that changes.
 	 *
-	 * @param firstSeenAt the monotonic time at which this instance first saw each shard
+	 * @param firstSeenAtNanos the monotonic time at which this instance first saw each
+	 * shard
 	 */
 	private record KnownShards(ServiceDescription description, Map<String, Long> epochs,
-			Map<String, Long> firstSeenAt) {
+			Map<String, Long> firstSeenAtNanos) {
 	}
 
 }

@@ -33,8 +33,8 @@ final class Results {
 	}
 
 	/**
-	 * Waits for a future or a publisher, and cancels it at an interrupt. Returns at once
-	 * for any other value.
+	 * Waits for a future or a publisher, and cancels it at an interrupt. Returns
+	 * immediately for any other value.
 	 * @param observation the run's observation, which is put into Reactor's context as
 	 * the parent of the publisher's own
 	 * @param interrupted completes when the run is interrupted. It cancels a publisher

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.concurrent.BackgroundScheduler;
 import dev.sm.internal.job.machine.Job;
 import dev.sm.internal.job.machine.Schedule;
 import dev.sm.job.ShardScheduled;
@@ -35,7 +35,7 @@ final class ShardSchedules {
 
 	private final List<JobMethod> methods;
 
-	private final Ticker ticker;
+	private final BackgroundScheduler scheduler;
 
 	private final BiConsumer<Shard, Function<Job, Schedule>> onChanged;
 
@@ -43,9 +43,10 @@ final class ShardSchedules {
 
 	private final AtomicBoolean pollingStarted = new AtomicBoolean();
 
-	ShardSchedules(List<JobMethod> methods, Ticker ticker, BiConsumer<Shard, Function<Job, Schedule>> onChanged) {
+	ShardSchedules(List<JobMethod> methods, BackgroundScheduler scheduler,
+			BiConsumer<Shard, Function<Job, Schedule>> onChanged) {
 		this.methods = methods;
-		this.ticker = ticker;
+		this.scheduler = scheduler;
 		this.onChanged = onChanged;
 	}
 
@@ -59,7 +60,7 @@ final class ShardSchedules {
 		if (evaluation.failed()) {
 			this.failed.add(shard);
 			if (this.pollingStarted.compareAndSet(false, true)) {
-				this.ticker.repeat(RETRY_INTERVAL, () -> this.failed.forEach(this::retry));
+				this.scheduler.repeat(RETRY_INTERVAL, () -> this.failed.forEach(this::retry));
 			}
 		}
 	}

@@ -28,8 +28,9 @@ import org.springframework.core.KotlinDetector;
 import org.springframework.util.ClassUtils;
 
 /**
- * Writes and reads the values of one declared type. A value is what Jackson reads back.
- * Messages name types and fields, and never contents. Thread-safe.
+ * Writes and reads the values of one declared type. Only what survives a round trip
+ * through Jackson is preserved. Error messages name types and fields, but never include
+ * their values. Thread-safe.
  */
 public final class ValueCodec {
 
@@ -96,7 +97,7 @@ public final class ValueCodec {
 		byte[] json = write(value);
 		Object copy = read(json);
 		for (String path : Differences.between(value, copy, this.copies.getAndIncrement() < DEEP_COMPARISONS)) {
-			if (isFirstWarning(path)) {
+			if (markIfFirstWarning(path)) {
 				logger
 					.warn("{} is not equal to its copy from JSON at value{}, and sm uses the copy. Jackson ignores that "
 							+ "field, formats it, or reads it as another type. Give it a plain type, or make it transient",
@@ -106,7 +107,7 @@ public final class ValueCodec {
 		return new Copy(copy, json);
 	}
 
-	private boolean isFirstWarning(String field) {
+	private boolean markIfFirstWarning(String field) {
 		return this.warned.size() < MAX_WARNINGS && this.warned.add(field);
 	}
 
@@ -194,7 +195,7 @@ public final class ValueCodec {
 		public boolean handleUnknownProperty(DeserializationContext context, JsonParser parser,
 				ValueDeserializer<?> deserializer, Object beanOrClass, String field) {
 			String type = ((beanOrClass instanceof Class<?> named) ? named : beanOrClass.getClass()).getName();
-			if (isFirstWarning(type + "." + field)) {
+			if (markIfFirstWarning(type + "." + field)) {
 				logger.warn("{} was stored with the field '{}', which {} lacks, so its content is dropped. If you have "
 						+ "renamed the field, keep its stored name with @JsonProperty. If you have removed it, name it in @JsonIgnoreProperties",
 						ValueCodec.this.subject, field, type);

@@ -38,7 +38,7 @@ public final class BackgroundWork {
 	 * only grows, because sources with mixed durations could otherwise take turns for
 	 * ever.
 	 */
-	private final Map<String, Long> durations = new HashMap<>(2);
+	private final Map<String, Long> durationsNanos = new HashMap<>(2);
 
 	private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
 
@@ -63,14 +63,14 @@ public final class BackgroundWork {
 	}
 
 	public synchronized boolean admits(String source) {
-		return !this.draining || admissionDelay(source).equals(OptionalLong.of(0));
+		return !this.draining || admissionDelayNanos(source).equals(OptionalLong.of(0));
 	}
 
 	/**
 	 * Returns the nanoseconds until a source gets a permit at the earliest, or nothing if
 	 * it will get none.
 	 */
-	public synchronized OptionalLong admissionDelay(String source) {
+	public synchronized OptionalLong admissionDelayNanos(String source) {
 		if (!this.draining) {
 			return OptionalLong.of(0);
 		}
@@ -78,12 +78,14 @@ public final class BackgroundWork {
 		if (oldest == null || this.drained.isDone() || this.admitsNothingInDrain) {
 			return OptionalLong.empty();
 		}
-		long duration = this.running.stream()
+		long durationNanos = this.running.stream()
 			.filter((permit) -> permit.source.equals(source))
-			.mapToLong(Permit::age)
-			.reduce(this.durations.getOrDefault(source, 0L), Math::max);
-		long requiredAge = Math.max(LONG_WORK_NANOS, 2 * duration);
-		return OptionalLong.of(Math.max(0, requiredAge - oldest.age()));
+			.mapToLong(Permit::ageNanos)
+			.reduce(this.durationsNanos.getOrDefault(source, 0L), Math::max);
+		// Guarantee O9: admit shorter work while the drain waits for long work. Otherwise
+		// one long job would block all other listeners and jobs of its shard.
+		long requiredAgeNanos = Math.max(LONG_WORK_NANOS, 2 * durationNanos);
+		return OptionalLong.of(Math.max(0, requiredAgeNanos - oldest.ageNanos()));
 	}
 
 	/** Returns the permit of the work that has been running longest, if any runs. */
@@ -117,8 +119,8 @@ public final class BackgroundWork {
 
 	private synchronized void release(Permit permit) {
 		if (this.running.remove(permit)) {
-			long atLeast = this.draining ? this.durations.getOrDefault(permit.source, 0L) : 0;
-			this.durations.put(permit.source, Math.max(atLeast, permit.age()));
+			long minDurationNanos = this.draining ? this.durationsNanos.getOrDefault(permit.source, 0L) : 0;
+			this.durationsNanos.put(permit.source, Math.max(minDurationNanos, permit.ageNanos()));
 		}
 	}
 
@@ -138,11 +140,11 @@ public final class BackgroundWork {
 
 		private final String source;
 
-		private final long acquiredAt;
+		private final long acquiredAtNanos;
 
-		private Permit(String source, long acquiredAt) {
+		private Permit(String source, long acquiredAtNanos) {
 			this.source = source;
-			this.acquiredAt = acquiredAt;
+			this.acquiredAtNanos = acquiredAtNanos;
 		}
 
 		public String source() {
@@ -150,11 +152,11 @@ public final class BackgroundWork {
 		}
 
 		public boolean isLong() {
-			return age() >= LONG_WORK_NANOS;
+			return ageNanos() >= LONG_WORK_NANOS;
 		}
 
-		private long age() {
-			return BackgroundWork.this.nanoTime.getAsLong() - this.acquiredAt;
+		private long ageNanos() {
+			return BackgroundWork.this.nanoTime.getAsLong() - this.acquiredAtNanos;
 		}
 
 		@Override

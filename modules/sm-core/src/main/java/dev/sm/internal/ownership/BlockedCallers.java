@@ -1,27 +1,43 @@
 package dev.sm.internal.ownership;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import dev.sm.shard.Shard;
+
 /**
- * The keys of a shard that have called another shard, and have long been waiting for it
- * to get an owner. A drop must not wait for such a key, because the other shard's drop
- * may be waiting for this one in the same way. Thread-safe.
+ * The threads that work for a shard, and whose calls are waiting for the called shard to
+ * get an owner. A drop uses them to detect that it is part of a deadlock. Thread-safe.
  */
 public final class BlockedCallers {
 
-	/** Contains a key once for each of its blocked calls. */
-	private final List<String> keys = new CopyOnWriteArrayList<>();
+	private final List<BlockedCall> calls = new CopyOnWriteArrayList<>();
 
-	/** Counts a key as blocked until its call has a result. */
-	public void add(String key, CompletableFuture<?> call) {
-		this.keys.add(key);
-		call.whenComplete((value, failure) -> this.keys.remove(key));
+	/**
+	 * Counts a thread as blocked until its call has a result.
+	 * @param service the service of the called shard
+	 * @param shardId the id of the called shard
+	 */
+	public void add(Thread thread, String service, String shardId, CompletableFuture<?> result) {
+		BlockedCall call = new BlockedCall(thread, service, shardId);
+		this.calls.add(call);
+		result.whenComplete((value, failure) -> this.calls.remove(call));
 	}
 
-	public boolean contains(String key) {
-		return this.keys.contains(key);
+	/** Whether a thread has a blocked call to one of the given shards. */
+	public boolean waitsForAny(Thread thread, Collection<Shard> shards) {
+		return this.calls.stream()
+			.anyMatch((call) -> call.thread.equals(thread) && shards.stream().anyMatch(call::isFor));
+	}
+
+	private record BlockedCall(Thread thread, String service, String shardId) {
+
+		boolean isFor(Shard shard) {
+			return shard.service().equals(this.service) && shard.id().equals(this.shardId);
+		}
+
 	}
 
 }

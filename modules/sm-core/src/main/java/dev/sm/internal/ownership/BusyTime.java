@@ -12,51 +12,52 @@ import java.util.function.LongSupplier;
 public final class BusyTime {
 
 	/** The start times of the runs in progress. */
-	private final List<Long> running = new ArrayList<>();
+	private final List<Long> runningSinceNanos = new ArrayList<>();
 
 	private final LongSupplier clock;
 
-	private long sampledAt;
+	private long sampledAtNanos;
 
 	/** The busy nanoseconds since the last sample. */
-	private double sum;
+	private double busyNanos;
 
 	private double sumOfSquares;
 
 	BusyTime(LongSupplier clock) {
 		this.clock = clock;
-		this.sampledAt = clock.getAsLong();
+		this.sampledAtNanos = clock.getAsLong();
 	}
 
 	/** Begins a run, and returns the argument for {@link #end}. */
 	public synchronized long begin() {
-		long now = this.clock.getAsLong();
-		this.running.add(now);
-		return now;
+		long nowNanos = this.clock.getAsLong();
+		this.runningSinceNanos.add(nowNanos);
+		return nowNanos;
 	}
 
-	public synchronized void end(long beganAt) {
-		this.running.remove(Long.valueOf(beganAt));
-		count(beganAt, this.clock.getAsLong());
+	public synchronized void end(long beganAtNanos) {
+		this.runningSinceNanos.remove(Long.valueOf(beganAtNanos));
+		count(beganAtNanos, this.clock.getAsLong());
 	}
 
 	/** Adds the part of a run that falls after the last sample. */
-	private void count(long beganAt, long now) {
-		double nanos = (double) Math.min(now - beganAt, now - this.sampledAt);
-		this.sum += nanos;
+	private void count(long beganAtNanos, long nowNanos) {
+		double nanos = (double) Math.min(nowNanos - beganAtNanos, nowNanos - this.sampledAtNanos);
+		this.busyNanos += nanos;
 		// The noise uses the run's whole duration, and not only this part. Otherwise a
 		// few long runs would look like a lasting overload.
-		this.sumOfSquares += nanos * (now - beganAt);
+		this.sumOfSquares += nanos * (nowNanos - beganAtNanos);
 	}
 
 	/** Returns the load since the last sample, and begins the next one. */
 	public synchronized Sample sample() {
-		long now = this.clock.getAsLong();
-		this.running.forEach((beganAt) -> count(beganAt, now));
-		double scale = 1e6 / Math.max(1, now - this.sampledAt);
-		Sample sample = new Sample(Math.round(this.sum * scale), Math.round(Math.sqrt(this.sumOfSquares) * scale));
-		this.sampledAt = now;
-		this.sum = 0;
+		long nowNanos = this.clock.getAsLong();
+		this.runningSinceNanos.forEach((beganAtNanos) -> count(beganAtNanos, nowNanos));
+		double scale = 1e6 / Math.max(1, nowNanos - this.sampledAtNanos);
+		Sample sample = new Sample(Math.round(this.busyNanos * scale),
+				Math.round(Math.sqrt(this.sumOfSquares) * scale));
+		this.sampledAtNanos = nowNanos;
+		this.busyNanos = 0;
 		this.sumOfSquares = 0;
 		return sample;
 	}

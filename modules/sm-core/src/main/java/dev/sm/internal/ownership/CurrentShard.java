@@ -42,12 +42,12 @@ public final class CurrentShard {
 	/** Like {@link #runCall}, and counts the time as the shard's load. */
 	public static <T, E extends Throwable> @Nullable T runTimed(Shard shard, String key, Action<T, E> action) throws E {
 		BusyTime busy = ManagedShard.of(shard).busyTime();
-		long beganAt = busy.begin();
+		long beganAtNanos = busy.begin();
 		try {
 			return runCall(shard, key, action);
 		}
 		finally {
-			busy.end(beganAt);
+			busy.end(beganAtNanos);
 		}
 	}
 

@@ -24,7 +24,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Parses SpEL expressions, such as those in a job's schedule, and checks the names in
- * them. A typo is then reported at once, and not at the first evaluation.
+ * them. A typo is then reported immediately, and not at the first evaluation.
  */
 public final class Expressions {
 

@@ -13,24 +13,24 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One ownership of a shard: the time during which this instance owns it with one epoch.
- * sm's own code has three ways to deal with its end:
+ * One ownership of a shard: the period during which this instance owns the shard with one
+ * epoch. Code inside sm has three ways to handle the end of an ownership:
  * <ul>
- * <li>{@link #isValid()} asks the clock. Ask it before an action that only the owner may
- * take, because a paused JVM gets no signal in time.
- * <li>{@link #lost()} signals the end, so that nothing needs to poll for it.
- * <li>A permit of {@link #calls()} or {@link #backgroundWork()} makes a planned drop wait
- * for work in progress.
+ * <li>{@link #isValid()} checks the clock. Call it before an action that only the owner
+ * may perform, because a paused JVM is not notified of the loss in time.
+ * <li>{@link #lost()} completes when the ownership has ended, so callers need not poll.
+ * <li>A permit from {@link #calls()} or {@link #backgroundWork()} makes a planned handoff
+ * wait for the work in progress.
  * </ul>
- * {@link #held()} is for the application, and sm's own code must not call it. It
- * remembers a negative answer, so that a job which has stopped early because of that
- * answer is repeated. Thread-safe.
+ * {@link #held()} is reserved for the application, and code inside sm must not call it.
+ * That method records when it returns {@code false}, so that a job that has stopped early
+ * for this reason is run again. This class is thread-safe.
  */
 public abstract class ManagedShard implements Shard {
 
 	/**
-	 * The mappings from keys to shards, by the number of shards. That number can change
-	 * while an instance runs.
+	 * Caches the mapping from keys to shards for each shard count, because the shard
+	 * count can change while an instance is running.
 	 */
 	private static final Map<Integer, Continuum> MAPPINGS = new ConcurrentHashMap<>();
 
@@ -73,8 +73,9 @@ public abstract class ManagedShard implements Shard {
 	}
 
 	/**
-	 * Returns the ownership behind a shard. An application's own implementation of
-	 * {@link Shard}, as in its tests, gets an adapter that never signals a loss.
+	 * Returns the {@code ManagedShard} that backs a {@link Shard}. An implementation
+	 * supplied by the application, such as a test stub, is wrapped in an adapter that
+	 * never signals a loss.
 	 */
 	public static ManagedShard of(Shard shard) {
 		if (shard instanceof TrackedShard view) {
@@ -84,8 +85,10 @@ public abstract class ManagedShard implements Shard {
 	}
 
 	/**
-	 * Returns the id of the fixed shard that has a key. This mapping must not change
-	 * between versions, because another one would send every key elsewhere.
+	 * Returns the id of the fixed shard that a key belongs to.
+	 * <p>
+	 * Guarantee U2: this mapping must never change, or two releases would send the same
+	 * key to different shards.
 	 * @param count the number of fixed shards, 1 or more
 	 */
 	public static String idFor(String key, int count) {
@@ -117,18 +120,18 @@ public abstract class ManagedShard implements Shard {
 
 	@Override
 	public final boolean held() {
-		return answerHeld(this);
+		return checkHeldAndRecordLoss(this);
 	}
 
 	/**
-	 * Answers {@code held()} for this object or one of its {@link TrackedShard} views. If
-	 * the object that was asked is the thread's {@link CurrentShard}, a negative answer
-	 * concerns only that thread's work. Otherwise the caller is unknown, and could be a
-	 * thread that a job has started. All work on the shard then counts as having seen the
-	 * loss.
+	 * Implements {@code held()} for this object and for its {@link TrackedShard} views.
+	 * If {@code asked} is the {@link CurrentShard} of the calling thread, a result of
+	 * {@code false} affects only the work of that thread. Otherwise the caller is
+	 * unknown, and could be a thread that a job has started. In that case, all work on
+	 * the shard is treated as having seen the loss.
 	 */
 	@SuppressWarnings("ReferenceEquality")
-	final boolean answerHeld(Shard asked) {
+	final boolean checkHeldAndRecordLoss(Shard asked) {
 		boolean valid = isValid();
 		if (!valid && CurrentShard.get() != asked) {
 			this.lossSeen = true;
@@ -137,20 +140,23 @@ public abstract class ManagedShard implements Shard {
 	}
 
 	/**
-	 * Records that the application has seen the loss of a shard, if it is lost. Call this
-	 * when sm reveals a loss in another way than through {@link #held()}. Otherwise a job
-	 * that stops early because of it would count as done.
+	 * If the shard is lost, records that the application has seen the loss. Call this
+	 * method whenever sm reveals a loss other than through {@link #held()}. Otherwise a
+	 * job that stops early because of the loss would count as completed.
 	 */
 	public static void rememberIfLost(Shard shard) {
 		shard.held();
 	}
 
-	/** Whether any work on this shard may have been told that the ownership has ended. */
+	/** Whether any work on this shard may have seen that the ownership has ended. */
 	boolean hasSeenLoss() {
 		return this.lossSeen;
 	}
 
-	/** Whether this instance owns the shard now. Once that is false, it stays false. */
+	/**
+	 * Whether this instance currently owns the shard. Once this method has returned
+	 * {@code false}, it never returns {@code true} again.
+	 */
 	public abstract boolean isValid();
 
 	/**
@@ -162,14 +168,16 @@ public abstract class ManagedShard implements Shard {
 		return this.lost;
 	}
 
-	/** Completes {@link #lost()}. Call it only once the shard is no longer valid. */
+	/**
+	 * Completes {@link #lost()}. Must be called only after the shard has become invalid.
+	 */
 	public final void signalLoss() {
 		this.lost.complete(true);
 	}
 
 	/**
-	 * Returns a stage that completes when the handler has added the shard, and never if
-	 * the add fails. Dependent actions must not block.
+	 * Returns a stage that completes when the handler has added the shard. The stage
+	 * never completes if the add callback fails. Dependent actions must not block.
 	 */
 	public CompletionStage<?> added() {
 		return CompletableFuture.completedFuture(true);
@@ -180,7 +188,10 @@ public abstract class ManagedShard implements Shard {
 		return added().toCompletableFuture().isDone();
 	}
 
-	/** Returns the permits of keyed calls, which are admitted until the drop begins. */
+	/**
+	 * Returns the permits for keyed calls. New calls are admitted until this instance
+	 * begins to drop the shard.
+	 */
 	public final Permits calls() {
 		return this.calls;
 	}
@@ -202,48 +213,56 @@ public abstract class ManagedShard implements Shard {
 	}
 
 	/**
-	 * Returns the number of fixed shards under which this one was assigned, or 0 if it is
-	 * not a fixed shard. Under another number, the same id has other keys.
+	 * Returns the number of fixed shards that the service had when this shard was
+	 * assigned, or 0 if this is not a fixed shard. With a different shard count, the same
+	 * shard id covers different keys.
 	 */
 	public int count() {
 		return 0;
 	}
 
-	/** Whether this is the fixed shard that has a key. */
+	/** Whether this is a fixed shard, and the given key belongs to it. */
 	public final boolean contains(String key) {
 		return count() > 0 && idFor(key, count()).equals(this.id);
 	}
 
-	/** Returns the shards that had the keys of this one before the number changed. */
+	/**
+	 * Returns the shards that this shard's keys belonged to before the shard count last
+	 * changed.
+	 */
 	public RetiredShards retired() {
 		return RetiredShards.NONE;
 	}
 
 	/**
-	 * Returns the name that fences use for the service, which includes {@code
-	 * sm.coordination.fence-suffix}.
+	 * Returns the service name that fences use, including
+	 * {@code sm.coordination.fence-suffix}.
 	 */
 	public String fencedService() {
 		return this.service;
 	}
 
 	/**
-	 * Returns the session that the ownership ends with, or an empty string if it has
-	 * none.
+	 * Returns the id of the session that this ownership is bound to, or an empty string
+	 * if the ownership does not depend on a session.
 	 */
 	public String sessionId() {
 		return "";
 	}
 
 	/**
-	 * Notes that a fence has a higher epoch. If the shard is still valid, it is given up
-	 * and assigned again, because the fence would otherwise refuse its writes for ever.
+	 * Records that a fence has a higher epoch than this ownership. If the shard is still
+	 * valid, it is released and assigned again with a new epoch. Otherwise the fence
+	 * would reject its writes permanently.
 	 */
-	public final void fencedOff() {
+	public final void markFencedOff() {
 		this.fencedOff.complete(true);
 	}
 
-	/** Runs an action, which must not block, at the first {@link #fencedOff()}. */
+	/**
+	 * Registers an action that runs when {@link #markFencedOff()} is first called. The
+	 * action must not block.
+	 */
 	public final void whenFencedOff(Runnable action) {
 		this.fencedOff.thenRun(action);
 	}
@@ -254,30 +273,35 @@ public abstract class ManagedShard implements Shard {
 	}
 
 	/**
-	 * Runs an action, which must not block, once {@link #restart()} was called and the
-	 * add has succeeded. A failed add is repeated anyway.
+	 * Registers an action that runs once {@link #restart()} has been called and the add
+	 * callback has succeeded. If that callback fails, no restart is needed, because sm
+	 * retries the callback anyway. The action must not block.
 	 */
 	public final void whenRestartRequested(Runnable action) {
 		this.restartRequested.thenRun(() -> added().thenRun(action));
 	}
 
-	/** Notes that this ownership ends for a restart or a deletion, and not for a move. */
+	/**
+	 * Records that this ownership is ending because the shard is restarted or deleted,
+	 * rather than moved.
+	 */
 	public final void markObsolete() {
 		this.obsolete = true;
 	}
 
 	/**
-	 * Whether this ownership ends for a restart or a deletion. Its drop then need not
-	 * wait for a run that is past its timeout, because no other instance will repeat that
-	 * run.
+	 * Whether this ownership is ending because the shard is restarted or deleted. The
+	 * shard can then be dropped without waiting for a job run that has timed out, because
+	 * no other instance will retry that run.
 	 */
 	public final boolean isObsolete() {
 		return this.obsolete;
 	}
 
 	/**
-	 * Lets a shard that was deleted or edited start nothing while its drop waits for
-	 * work.
+	 * Stops admitting new calls, listeners and jobs. Called when the shard has been
+	 * deleted or its task has changed, so that no new work starts while sm waits for the
+	 * running work to finish.
 	 */
 	@SuppressWarnings("FutureReturnValueIgnored")
 	public final void refuseNewWork() {
@@ -286,8 +310,8 @@ public abstract class ManagedShard implements Shard {
 	}
 
 	/**
-	 * A shard equals itself and its {@link TrackedShard} views, so that they are
-	 * interchangeable as keys of a map.
+	 * A shard is equal to itself and to its {@link TrackedShard} views, so that the shard
+	 * and its views are interchangeable as map keys.
 	 */
 	@Override
 	public final boolean equals(@Nullable Object other) {

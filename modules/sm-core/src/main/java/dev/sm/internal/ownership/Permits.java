@@ -7,9 +7,9 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permits of keyed calls for one ownership of a shard. A planned drop
- * {@linkplain #drain() drains} them: new work goes to the next owner, and the drop waits
- * for the work in progress. Thread-safe.
+ * Issues the permits for keyed calls during one ownership of a shard. Before the shard is
+ * dropped, the permits are {@linkplain #drain() drained}: new calls go to the next owner,
+ * and the drop callback waits for the calls in progress. This class is thread-safe.
  */
 public final class Permits {
 
@@ -19,10 +19,10 @@ public final class Permits {
 
 	private volatile State state = State.OPEN;
 
-	/** The permits that are not closed yet. */
+	/** The number of permits that have not been closed yet. */
 	private int active;
 
-	/** Those of the active permits that were acquired before the drain began. */
+	/** The number of active permits that were acquired before the drain began. */
 	private int activeFromBeforeDrain;
 
 	Permits(ManagedShard shard) {
@@ -30,17 +30,19 @@ public final class Permits {
 	}
 
 	/**
-	 * Acquires a permit for a piece of work.
-	 * @param nested whether other work that holds a permit is waiting for this work.
-	 * Nested work is admitted during a drain, for as long as the drain waits for older
-	 * work anyway. Otherwise two draining shards whose methods call each other would
+	 * Tries to acquire a permit for a call.
+	 * @param nested whether another call that holds a permit is waiting for this call.
+	 * During a drain, a nested call is still admitted as long as a permit from before the
+	 * drain is open. Otherwise two draining shards whose methods call each other would
 	 * deadlock
-	 * @return the permit, to be closed when the work ends, or {@code null} if the work
-	 * must not run here
+	 * @return the permit, which must be closed when the call ends, or {@code null} if the
+	 * call must not run on this instance
 	 */
 	public synchronized @Nullable Permit tryAcquire(boolean nested) {
 		boolean beforeDrain = this.state == State.OPEN;
 		boolean admitted = beforeDrain || (nested && this.activeFromBeforeDrain > 0);
+		// Guarantee O5: a draining shard rejects new calls, so that they wait for the
+		// next owner. Otherwise the running calls might never all finish.
 		if (!admitted || !isValid()) {
 			return null;
 		}
@@ -48,9 +50,9 @@ public final class Permits {
 	}
 
 	/**
-	 * Acquires a permit for work that the drain depends on, such as a call that may
-	 * complete an open future. Returns {@code null} if no work is in progress any more,
-	 * or the permits are no longer valid.
+	 * Tries to acquire a permit for a call that the drain depends on, such as a call that
+	 * may complete a pending future. Returns {@code null} if no permit is open any more,
+	 * if the permits have been revoked, or if the shard is lost.
 	 */
 	public synchronized @Nullable Permit tryAcquireInDrain() {
 		return (this.active > 0 && isValid()) ? acquire(false) : null;
@@ -75,7 +77,8 @@ public final class Permits {
 	}
 
 	/**
-	 * Admits no new work, and returns a future that completes when all work has ended.
+	 * Stops admitting new calls, and returns a future that completes when all permits
+	 * have been closed.
 	 */
 	public synchronized CompletableFuture<Boolean> drain() {
 		if (this.state == State.OPEN) {
@@ -87,7 +90,10 @@ public final class Permits {
 		return this.drained;
 	}
 
-	/** Makes all permits invalid, because the drop does not wait for them any longer. */
+	/**
+	 * Invalidates all permits. Called when sm stops waiting for the running calls, just
+	 * before the handler drops the shard.
+	 */
 	public synchronized void revoke() {
 		this.state = State.REVOKED;
 	}
@@ -102,7 +108,7 @@ public final class Permits {
 
 	}
 
-	/** Permit of one piece of work. It delays a planned drop until it is closed. */
+	/** The permit for one call. A planned handoff waits for the permit to be closed. */
 	public final class Permit implements AutoCloseable {
 
 		private final Shard view = new TrackedShard(Permits.this.shard);
@@ -115,7 +121,7 @@ public final class Permits {
 			this.beforeDrain = beforeDrain;
 		}
 
-		/** Returns the view of the shard to pass to the application for this work. */
+		/** Returns the view of the shard that the application receives in this call. */
 		public Shard shard() {
 			return this.view;
 		}
@@ -130,8 +136,8 @@ public final class Permits {
 		}
 
 		/**
-		 * Returns a second permit, for a part of the work that goes on after this permit
-		 * is closed. Call it only while this permit is open.
+		 * Returns a second permit, for a part of the call that continues after this
+		 * permit has been closed. Must be called while this permit is still open.
 		 */
 		public Permit duplicate() {
 			return acquire(this.beforeDrain);

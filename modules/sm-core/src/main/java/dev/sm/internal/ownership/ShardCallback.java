@@ -22,8 +22,8 @@ public interface ShardCallback {
 
 	/**
 	 * Returns all shards of the service, if this callback knows them. The controller
-	 * calls this method periodically, and {@link ShardManager#refresh()} calls it at
-	 * once.
+	 * calls this method periodically, and {@link ShardManager#refresh()} calls it
+	 * immediately.
 	 * @return all shards, or {@code null} if the settings and {@link ShardManager#add}
 	 * define them
 	 * @throws Exception if they are currently unknown; the shards stay unchanged

@@ -46,7 +46,7 @@ public final class TrackedShard implements Shard {
 
 	@Override
 	public boolean held() {
-		if (this.shard.answerHeld(this)) {
+		if (this.shard.checkHeldAndRecordLoss(this)) {
 			return true;
 		}
 		this.lossSeen = true;

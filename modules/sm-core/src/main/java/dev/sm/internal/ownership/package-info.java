@@ -90,6 +90,8 @@
  * {@code ControllerStateMachine} with {@code RebalanceExecutor} and
  * {@code AssignmentTransaction}. In the tests, {@code Mutation} lists the conditions that
  * safety depends on.
+ * <p>
+ * The reasons for the design are in {@code docs/decisions/0001-machines-and-drivers.md}.
  */
 @NullMarked
 package dev.sm.internal.ownership;

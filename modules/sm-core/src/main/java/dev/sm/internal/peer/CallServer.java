@@ -81,7 +81,7 @@ final class CallServer implements AutoCloseable {
 	 * @param port {@code null} for the first free one from 7600
 	 * @param isRegistered whether a fingerprint is that of a registered instance
 	 */
-	CallServer(@Nullable InetAddress host, @Nullable Integer port, Identity identity, Predicate<String> isRegistered,
+	CallServer(@Nullable InetAddress host, @Nullable Integer port, TlsIdentity identity, Predicate<String> isRegistered,
 			Peer handler, Executor threads) {
 		this.listener = (port != null) ? listen(host, port, port)
 				: listen(host, DEFAULT_PORT, DEFAULT_PORT + PORTS_TO_TRY - 1);
@@ -179,16 +179,18 @@ final class CallServer implements AutoCloseable {
 		socket.setSoTimeout((int) Wire.CONNECT_TIMEOUT.toMillis());
 		SSLSocket secure = (SSLSocket) this.tls.createSocket(socket, null, true);
 		secure.setEnabledProtocols(Wire.PROTOCOLS);
+		// Guarantee R2: without a client certificate, anyone who can reach the port could
+		// make calls. TLS also keeps calls from being read, changed or replayed.
 		secure.setNeedClientAuth(true);
 		secure.startHandshake();
-		String caller = Identity.fingerprint(secure.getSession().getPeerCertificates()[0]);
+		String caller = TlsIdentity.fingerprint(secure.getSession().getPeerCertificates()[0]);
 		this.handshakes.remove(socket);
 		socket.setSoTimeout((int) IDLE_TIMEOUT.toMillis());
 		DefaultBHttpServerConnection connection = new DefaultBHttpServerConnection("https", Wire.HTTP);
 		connection.bind(secure);
 		for (Request request = Wire.receive(connection); request != null; request = Wire.receive(connection)) {
-			// Check the caller for each request, because a connection may stay open after
-			// its caller's registration has ended.
+			// Guarantee R2: the caller is checked for each request, because a connection
+			// may stay open after the caller's registration has ended.
 			if (this.listener.isClosed() || !this.isRegistered.test(caller)) {
 				Wire.send(connection, Reply.of(Outcome.NOT_HERE, "its owner stops, or does not know this instance"),
 						true);

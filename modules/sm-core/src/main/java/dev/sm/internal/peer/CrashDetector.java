@@ -95,8 +95,9 @@ final class CrashDetector {
 			this.loop.execute(() -> this.connected.remove(peer));
 			return;
 		}
-		// The lifeline was closed with a FIN. A transparent proxy could have sent that,
-		// so ping the peer, and report a crash only if it does not answer in time.
+		// Guarantee O1: a false crash report would give the peer's shards a second owner.
+		// The lifeline was closed with a FIN, but a transparent proxy could have sent
+		// that. So ping the peer, and report a crash only if it does not respond in time.
 		CompletableFuture<Boolean> alive = CompletableFuture.supplyAsync(() -> peer.ping() == null, this.threads);
 		this.loop.later(PeerDirectory.CRASH_CONFIRMATION_TIMEOUT.toNanos(), () -> {
 			if (!alive.getNow(false)) {

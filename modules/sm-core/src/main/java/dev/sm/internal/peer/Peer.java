@@ -19,7 +19,7 @@ public interface Peer {
 
 	/**
 	 * Whether the instance is known to be unreachable, and its shards are not expected to
-	 * move. A call then fails at once, because waiting would not help.
+	 * move. A call then fails immediately, because waiting would not help.
 	 */
 	default boolean isKnownUnreachable() {
 		return false;

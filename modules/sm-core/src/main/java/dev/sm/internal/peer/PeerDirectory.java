@@ -82,7 +82,7 @@ public final class PeerDirectory implements AutoCloseable {
 
 	private final Peer self;
 
-	private final Identity identity = Identity.generate();
+	private final TlsIdentity identity = TlsIdentity.generate();
 
 	private final EventLoop loop = new EventLoop("sm-peers");
 
@@ -217,7 +217,7 @@ public final class PeerDirectory implements AutoCloseable {
 		// watched for crashes. Their lifelines are opened after a successful probe.
 		Set<String> probed = this.settings.keyedServices().isEmpty() ? watched : others.keySet();
 		this.loggedAsUnreachable.retainAll(others.keySet());
-		for (String due : this.reachability.tick(session, probed, this.loop.now())) {
+		for (String due : this.reachability.tick(session, probed, this.loop.nowNanos())) {
 			RemotePeer peer = Objects.requireNonNull(others.get(due));
 			this.threads.execute(() -> {
 				Exception failure = peer.probe();
@@ -228,7 +228,7 @@ public final class PeerDirectory implements AutoCloseable {
 	}
 
 	private void onProbeResult(String session, RemotePeer peer, @Nullable Exception failure) {
-		this.reachability.probed(session, failure == null, this.runtime.isEvacuated(), this.loop.now());
+		this.reachability.probed(session, failure == null, this.runtime.isEvacuated(), this.loop.nowNanos());
 		if (failure == null) {
 			this.crashDetector.onProbeAnswered(peer);
 		}
@@ -291,13 +291,15 @@ public final class PeerDirectory implements AutoCloseable {
 		}
 		CoordinationStore store = this.runtime.store();
 		Transaction put = Transaction.builder().put(key(peer.session()) + CRASH_SUFFIX, peer.encode(), own).build();
+		// Guarantee O3: without ending the session, the crashed process would keep its
+		// shards until the session expires.
 		Futures.send(() -> store.commit(put).thenCompose((stored) -> store.endSession(peer.session())))
 			.whenComplete((result, failure) -> this.loop.later(RETRY_DELAY.toNanos(), () -> endSession(peer)));
 	}
 
 	/**
 	 * Tells the runtime which possible owners this instance cannot reach, and marks the
-	 * peers to which calls are to fail at once.
+	 * peers to which calls are to fail immediately.
 	 */
 	private void reportUnreachable() {
 		Set<String> sessions = this.reachability.unreachable();
@@ -308,13 +310,16 @@ public final class PeerDirectory implements AutoCloseable {
 			.forEach((peer) -> unreachable.put(peer.session(), peer.toString()));
 		// Only services with keyed methods move shards away from such a peer. The others
 		// must keep working on platforms that allow no connections between instances.
+		// Guarantee R5: without this report, an owner that still has its session but
+		// cannot be called would keep its shards.
 		this.runtime.reportUnreachable(this.settings.keyedServices(), unreachable);
 		// For one session TTL, calls wait for an unreachable owner, because its session
-		// may expire or it may give up its shards. After that they fail at once. If this
-		// instance is the evacuated one, the owner will stay, so they do not wait at all.
+		// may expire or it may give up its shards. After that they fail immediately. If
+		// this instance is the evacuated one, the owner will stay, so they do not wait at
+		// all.
 		Duration wait = this.runtime.isEvacuated() ? Duration.ZERO : this.settings.sessionTtl();
-		this.peers.forEach((registration, peer) -> peer
-			.setKnownUnreachable(this.reachability.isUnreachableFor(registration.session(), wait, this.loop.now())));
+		this.peers.forEach((registration, peer) -> peer.setKnownUnreachable(
+				this.reachability.isUnreachableFor(registration.session(), wait, this.loop.nowNanos())));
 	}
 
 	/** Updates the peers and the known crashes from the entries in the store. */
@@ -330,7 +335,7 @@ public final class PeerDirectory implements AutoCloseable {
 			}
 			else if (registration != null) {
 				gone.remove(registration);
-				bySession.put(registration.session(), peer(registration));
+				bySession.put(registration.session(), getOrCreatePeer(registration));
 			}
 		}
 		gone.forEach((registration, peer) -> {
@@ -346,7 +351,7 @@ public final class PeerDirectory implements AutoCloseable {
 		probeAll();
 	}
 
-	private Peer peer(PeerRegistration registration) {
+	private Peer getOrCreatePeer(PeerRegistration registration) {
 		// The socket's timeout is only a last resort. It is longer than the timeouts of
 		// calls and of the polls of streams, so that those apply first.
 		Duration replyTimeout = this.settings.timeout().plus(Wire.CONNECT_TIMEOUT);

@@ -12,44 +12,49 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * State machine that concludes from probes which other instances this one cannot reach. A
- * verdict changes only after probes have contradicted it for several seconds, because
- * each change may move shards. Peers are identified by their session ids. Not
- * thread-safe.
+ * State machine that uses the results of probes to determine which other instances are
+ * unreachable from this instance. A peer's status changes only after probes have
+ * contradicted it for several seconds, because each change may move shards. Peers are
+ * identified by their session ids. Not thread-safe.
  */
 public final class ReachabilityStateMachine {
 
 	/** The time between two ticks. */
 	public static final Duration INTERVAL = Duration.ofSeconds(1);
 
-	/** How long all probes of a peer must fail before it counts as unreachable. */
-	private static final long FAILURE_TIMEOUT = Duration.ofSeconds(5).toNanos();
+	/** How long all probes must fail before a peer counts as unreachable. */
+	private static final long FAILURE_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
 	/**
-	 * How long all probes of an unreachable peer must succeed before it counts as
-	 * reachable again. Each relapse doubles this probation, to damp a flapping link.
+	 * How long all probes must succeed before an unreachable peer counts as reachable
+	 * again. The period doubles each time that the peer becomes unreachable soon after a
+	 * recovery, so that a flapping link does not keep moving shards.
 	 */
-	private static final long FIRST_PROBATION = Duration.ofSeconds(8).toNanos();
+	private static final long INITIAL_RECOVERY_PERIOD_NANOS = Duration.ofSeconds(8).toNanos();
 
-	private static final long LONGEST_PROBATION = Duration.ofMinutes(2).toNanos();
+	private static final long MAX_RECOVERY_PERIOD_NANOS = Duration.ofMinutes(2).toNanos();
 
-	/** How long after a recovery another failure counts as a relapse. */
-	private static final long RELAPSE_WINDOW = Duration.ofMinutes(5).toNanos();
+	/**
+	 * If a peer becomes unreachable again within this time after a recovery, its link
+	 * counts as flapping.
+	 */
+	private static final long FLAPPING_WINDOW_NANOS = Duration.ofMinutes(5).toNanos();
 
 	private final Map<String, Link> links = new TreeMap<>();
 
 	private @Nullable String session;
 
 	/**
-	 * Returns the peers to probe now: those without a probe under way. The caller must
-	 * report each result to {@link #probed}, or that peer is never probed again.
-	 * @param session this instance's session id, or {@code null} while it is not
-	 * registered with the others
+	 * Returns the peers to probe now, which are all peers without a probe in progress.
+	 * The caller must report each result to {@link #probed}, or that peer is never probed
+	 * again.
+	 * @param session this instance's session id, or {@code null} while this instance is
+	 * not registered in the store
 	 */
-	public List<String> tick(@Nullable String session, Set<String> peers, long now) {
+	public List<String> tick(@Nullable String session, Set<String> peers, long nowNanos) {
 		if (session == null || !session.equals(this.session)) {
-			// Forget all results. Peers refuse an instance whose session is not
-			// registered, so its failed probes say nothing about them.
+			// Discard all results. Peers reject an instance whose session is not
+			// registered, so probes may have failed although the peers were reachable.
 			this.links.clear();
 		}
 		this.session = session;
@@ -57,8 +62,8 @@ public final class ReachabilityStateMachine {
 		List<String> due = new ArrayList<>();
 		for (String peer : (session != null) ? peers : Set.<String>of()) {
 			Link link = this.links.computeIfAbsent(peer, (added) -> new Link());
-			if (link.probeStartedAt == null) {
-				link.probeStartedAt = now;
+			if (link.probeStartedAtNanos == null) {
+				link.probeStartedAtNanos = nowNanos;
 				due.add(peer);
 			}
 		}
@@ -66,30 +71,35 @@ public final class ReachabilityStateMachine {
 	}
 
 	/**
-	 * Records the result of a probe, and changes the verdict on the peer if probes have
-	 * contradicted it for long enough.
-	 * @param evacuated whether this instance has given up its shards, because most others
-	 * cannot reach it
+	 * Records the result of a probe, and changes the peer's status if probes have
+	 * contradicted that status for long enough.
+	 * @param evacuated whether this instance has given up its shards because most other
+	 * instances cannot reach it
 	 */
-	public void probed(String peer, boolean answered, boolean evacuated, long now) {
+	public void probed(String peer, boolean answered, boolean evacuated, long nowNanos) {
 		Link link = this.links.get(peer);
-		if (link == null || link.probeStartedAt == null) {
+		if (link == null || link.probeStartedAtNanos == null) {
 			return;
 		}
-		// an answer agrees with "reachable", and a failure with "unreachable"
+		// A successful probe confirms the status "reachable", and a failed probe confirms
+		// the status "unreachable".
 		if (answered != link.unreachable) {
-			link.contradictedSince = null;
+			link.contradictedSinceNanos = null;
 		}
-		else if (link.contradictedSince == null) {
-			link.contradictedSince = answered ? now : link.probeStartedAt;
+		else if (link.contradictedSinceNanos == null) {
+			link.contradictedSinceNanos = answered ? nowNanos : link.probeStartedAtNanos;
 		}
-		link.probeStartedAt = null;
-		// An evacuated instance halves the probation. When a partition between two
-		// instances heals, it must withdraw its report first. Otherwise only that report
-		// would be left, and the other instance would be evacuated in turn.
-		long needed = !answered ? FAILURE_TIMEOUT : evacuated ? link.probation / 2 : link.probation;
-		if (link.contradictedSince != null && now - link.contradictedSince >= needed) {
-			link.flipVerdict(now);
+		link.probeStartedAtNanos = null;
+		// An instance that has given up its shards uses half the recovery period. When a
+		// partition between two instances heals, that instance must be the first to stop
+		// reporting the other as unreachable. Otherwise only its report would remain, and
+		// the other instance would give up its shards in turn.
+		long neededNanos = !answered ? FAILURE_TIMEOUT_NANOS
+				: evacuated ? link.recoveryPeriodNanos / 2 : link.recoveryPeriodNanos;
+		// Guarantee R5: a peer whose probes keep failing must be marked as unreachable,
+		// or it would keep shards that cannot be called.
+		if (link.contradictedSinceNanos != null && nowNanos - link.contradictedSinceNanos >= neededNanos) {
+			link.toggleStatus(nowNanos);
 		}
 	}
 
@@ -100,39 +110,44 @@ public final class ReachabilityStateMachine {
 	}
 
 	/**
-	 * Whether a peer has counted as unreachable for at least the given time, and its last
-	 * probe has failed too.
+	 * Whether a peer has been unreachable for at least the given time, and its latest
+	 * probe has also failed.
 	 */
-	public boolean isUnreachableFor(String peer, Duration time, long now) {
+	public boolean isUnreachableFor(String peer, Duration time, long nowNanos) {
 		Link link = this.links.get(peer);
-		return link != null && link.unreachable && link.contradictedSince == null
-				&& now - Objects.requireNonNull(link.changedAt) >= time.toNanos();
+		return link != null && link.unreachable && link.contradictedSinceNanos == null
+				&& nowNanos - Objects.requireNonNull(link.changedAtNanos) >= time.toNanos();
 	}
 
-	/** The verdict on one peer, and the state of its probes. */
+	/** The reachability status of one peer, and the state of its probes. */
 	private static final class Link {
 
 		private boolean unreachable;
 
-		/** When the running probe began; {@code null} if none is running. */
-		private @Nullable Long probeStartedAt;
+		/** When the probe in progress started, or {@code null} if there is none. */
+		private @Nullable Long probeStartedAtNanos;
 
-		/** Since when every probe has said the opposite of {@link #unreachable}. */
-		private @Nullable Long contradictedSince;
+		/**
+		 * When the current series of probes that contradict {@link #unreachable} began,
+		 * or {@code null} if there is no such series.
+		 */
+		private @Nullable Long contradictedSinceNanos;
 
-		/** When the verdict last changed; {@code null} if it never has. */
-		private @Nullable Long changedAt;
+		/** When the status last changed, or {@code null} if it has never changed. */
+		private @Nullable Long changedAtNanos;
 
-		private long probation = FIRST_PROBATION;
+		private long recoveryPeriodNanos = INITIAL_RECOVERY_PERIOD_NANOS;
 
-		void flipVerdict(long now) {
+		void toggleStatus(long nowNanos) {
 			this.unreachable = !this.unreachable;
 			if (this.unreachable) {
-				boolean relapse = this.changedAt != null && now - this.changedAt < RELAPSE_WINDOW;
-				this.probation = relapse ? Math.min(2 * this.probation, LONGEST_PROBATION) : FIRST_PROBATION;
+				boolean flapping = this.changedAtNanos != null
+						&& nowNanos - this.changedAtNanos < FLAPPING_WINDOW_NANOS;
+				this.recoveryPeriodNanos = flapping ? Math.min(2 * this.recoveryPeriodNanos, MAX_RECOVERY_PERIOD_NANOS)
+						: INITIAL_RECOVERY_PERIOD_NANOS;
 			}
-			this.contradictedSince = null;
-			this.changedAt = now;
+			this.contradictedSinceNanos = null;
+			this.changedAtNanos = nowNanos;
 		}
 
 	}

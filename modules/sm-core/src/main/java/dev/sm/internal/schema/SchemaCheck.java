@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLTransientException;
 import java.sql.Statement;
 import java.util.HashSet;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.jdbc.SqlErrors;
 import dev.sm.internal.schema.Schema.Script;
 import org.jspecify.annotations.Nullable;
 
@@ -37,12 +37,6 @@ final class SchemaCheck {
 	private static final String IN_SAVEPOINT = "savepoint probe; %s; release probe";
 
 	private static final Pattern STATEMENT_END = Pattern.compile(";\\s*(\\n|$)");
-
-	/** The SQL states of a lost connection, a deadlock, and a server that stops. */
-	private static final Pattern TRANSIENT = Pattern.compile("(08|40|57)...");
-
-	/** MySQL's driver gives this error the state of a deadlock. */
-	private static final int LOCK_WAIT_TIMEOUT = 1205;
 
 	private final Schema schema;
 
@@ -78,14 +72,14 @@ final class SchemaCheck {
 				problem = runMissingScripts();
 			}
 			catch (SQLException ex) {
-				boolean mayPass = ex instanceof SQLTransientException
-						|| TRANSIENT.matcher(String.valueOf(ex.getSQLState())).matches();
-				if (problem == null || (mayPass && ex.getErrorCode() != LOCK_WAIT_TIMEOUT)) {
+				if (problem == null || SqlErrors.isTransient(ex)) {
 					throw ex;
 				}
 				throw new SchemaException(problem.message() + ". sm's own attempt failed: " + ex.getMessage(), ex);
 			}
 		}
+		// Guarantee U1: fail at startup and name the scripts to run. Otherwise the
+		// instance would start, and fail later when it uses the tables.
 		if (problem != null) {
 			throw new SchemaException(problem.message()
 					+ (mayRunScripts ? "" : ". To let sm run its scripts, set 'sm.jdbc.initialize-schema' to 'always'"),
@@ -152,6 +146,8 @@ final class SchemaCheck {
 		Set<Integer> versions = new HashSet<>();
 		try (ResultSet row = this.statement.executeQuery(this.schema.named(VERSIONS))) {
 			while (row.next()) {
+				// Guarantee U1: a later release has changed the tables incompatibly, so
+				// this release could misread or damage their data.
 				if (row.getInt(2) > this.locations.size()) {
 					throw new SchemaException(
 							"sm's tables have version %s, and this release of sm is made for version %s. Deploy one that is made for version %s or later"
@@ -180,7 +176,7 @@ final class SchemaCheck {
 			return null;
 		}
 		catch (SQLException ex) {
-			if (!Schema.isUnusable(ex)) {
+			if (!SqlErrors.isMissingOrForbidden(ex)) {
 				throw ex;
 			}
 			if (this.inTransaction) {

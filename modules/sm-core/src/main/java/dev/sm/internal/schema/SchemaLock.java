@@ -73,9 +73,9 @@ interface SchemaLock extends AutoCloseable {
 			if (!row.next() || row.getInt(1) != 1) {
 				throw new SQLTransientException("another instance is still running sm's scripts");
 			}
-			long timeout = row.getLong(2);
+			long previousTimeoutSeconds = row.getLong(2);
 			statement.execute("set lock_wait_timeout = 2");
-			return () -> statement.execute(UNLOCK_ON_MYSQL.formatted(timeout));
+			return () -> statement.execute(UNLOCK_ON_MYSQL.formatted(previousTimeoutSeconds));
 		}
 	}
 

@@ -1,5 +1,6 @@
 /**
- * The exception with which any package stops the start, and says what to change.
+ * The exception with which any package makes the startup fail and says what to change,
+ * and the parsing of names and hosts in the configuration.
  */
 @NullMarked
 package dev.sm.internal.start;

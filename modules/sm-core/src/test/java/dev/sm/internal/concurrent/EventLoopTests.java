@@ -79,18 +79,18 @@ class EventLoopTests {
 
 	@Test
 	void wakeUpRunsWhenItIsTime() {
-		long at = this.loop.now() + TimeUnit.MILLISECONDS.toNanos(20);
+		long at = this.loop.nowNanos() + TimeUnit.MILLISECONDS.toNanos(20);
 		CompletableFuture<Long> firedAt = new CompletableFuture<>();
-		EventLoop.WakeUp wakeUp = this.loop.wakeUp(() -> firedAt.complete(this.loop.now()));
+		EventLoop.WakeUp wakeUp = this.loop.wakeUp(() -> firedAt.complete(this.loop.nowNanos()));
 		this.loop.execute(() -> wakeUp.set(OptionalLong.of(at), 0));
 		assertThat(firedAt.join() - at).isNotNegative();
 	}
 
 	@Test
 	void wakeUpInThePastKeepsTheLeastDelay() {
-		long before = this.loop.now();
+		long before = this.loop.nowNanos();
 		CompletableFuture<Long> firedAt = new CompletableFuture<>();
-		EventLoop.WakeUp wakeUp = this.loop.wakeUp(() -> firedAt.complete(this.loop.now()));
+		EventLoop.WakeUp wakeUp = this.loop.wakeUp(() -> firedAt.complete(this.loop.nowNanos()));
 		this.loop.execute(() -> wakeUp.set(OptionalLong.of(before - 1), TimeUnit.MILLISECONDS.toNanos(20)));
 		assertThat(firedAt.join() - before).isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(20));
 	}
@@ -100,8 +100,8 @@ class EventLoopTests {
 		EventLoop.WakeUp cleared = this.loop.wakeUp(() -> this.ran.add("cleared"));
 		EventLoop.WakeUp later = this.loop.wakeUp(() -> this.ran.add("later"));
 		this.loop.execute(() -> {
-			cleared.set(OptionalLong.of(this.loop.now() + TimeUnit.MILLISECONDS.toNanos(20)), 0);
-			later.set(OptionalLong.of(this.loop.now() + TimeUnit.MILLISECONDS.toNanos(40)), 0);
+			cleared.set(OptionalLong.of(this.loop.nowNanos() + TimeUnit.MILLISECONDS.toNanos(20)), 0);
+			later.set(OptionalLong.of(this.loop.nowNanos() + TimeUnit.MILLISECONDS.toNanos(40)), 0);
 			cleared.set(OptionalLong.empty(), 0);
 		});
 		Awaitility.await().until(() -> this.ran.contains("later"));

@@ -48,7 +48,7 @@ class TimeoutQueueTests {
 	}
 
 	@Test
-	void everythingEndsAtOnce() {
+	void expireAllExpiresOperationsBeforeTheirDeadline() {
 		Thing thing = new Thing(10);
 		this.deadlines.add(thing);
 		this.deadlines.expireAll();
@@ -73,7 +73,7 @@ class TimeoutQueueTests {
 		}
 
 		@Override
-		public long deadline() {
+		public long deadlineNanos() {
 			return this.deadline;
 		}
 

@@ -46,7 +46,7 @@ class ElectionTests {
 	}
 
 	@Test
-	void strangerEndsTheTerm() {
+	void leadershipEndsIfTheElectionKeyIsOverwrittenWithoutASession() {
 		this.election.begin("s1");
 		this.election.see(entry(7, "s1"));
 		assertThat(this.election.see(entry(8, null))).isTrue();

@@ -10,7 +10,7 @@ public record FixedDeadline(Duration left, boolean allowsRetries) implements Pol
 	public static final FixedDeadline DISTANT = new FixedDeadline(Duration.ofMinutes(1), false);
 
 	@Override
-	public boolean pause() {
+	public boolean backOff() {
 		return this.allowsRetries;
 	}
 

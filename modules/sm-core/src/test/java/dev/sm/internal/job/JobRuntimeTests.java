@@ -29,15 +29,15 @@ import dev.sm.coordination.Watch;
 import dev.sm.coordination.WatchEvent;
 import dev.sm.coordination.WatchListener;
 import dev.sm.fixture.SwitchableStore;
-import dev.sm.internal.concurrent.ManualTicker;
+import dev.sm.internal.concurrent.ManualScheduler;
 import dev.sm.internal.job.machine.Job;
 import dev.sm.internal.job.machine.Run;
 import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.simulation.SimulatedStore;
+import dev.sm.internal.simulation.SimulationTimeline;
 import dev.sm.internal.simulation.TestSettings;
-import dev.sm.internal.simulation.Timeline;
 import dev.sm.job.JobRun;
 import dev.sm.job.ShardScheduled;
 import dev.sm.job.ShardScheduled.Missed;
@@ -78,10 +78,10 @@ class JobRuntimeTests {
 
 	private static final Duration PATIENCE = ofSeconds(20);
 
-	private final ManualTicker ticker = new ManualTicker();
+	private final ManualScheduler scheduler = new ManualScheduler();
 
 	private final SwitchableStore store = new SwitchableStore(
-			new DirectStore(new SimulatedStore(new Timeline(0, false), 1)));
+			new DirectStore(new SimulatedStore(new SimulationTimeline(0, false), 1)));
 
 	private final Reports job = new Reports();
 
@@ -89,14 +89,14 @@ class JobRuntimeTests {
 
 	private final List<String> events = new CopyOnWriteArrayList<>();
 
-	private final JobRuntime runtime = new JobRuntime(this.store, TestSettings.participant("/sm", "p1"), this.ticker,
+	private final JobRuntime runtime = new JobRuntime(this.store, TestSettings.participant("/sm", "p1"), this.scheduler,
 			(service) -> Optional.empty(), true);
 
 	private ShardCallback callback;
 
 	@BeforeEach
 	void addTheShard() throws Exception {
-		InstantSource wall = () -> Instant.parse("2026-01-01T00:00:00Z").plusNanos(this.ticker.nanoTime());
+		InstantSource wall = () -> Instant.parse("2026-01-01T00:00:00Z").plusNanos(this.scheduler.nanoTime());
 		DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
 		beans.registerSingleton("reports", this.job);
 		beans.registerSingleton("clock", wall.withZone(ZoneOffset.UTC));
@@ -117,7 +117,7 @@ class JobRuntimeTests {
 	}
 
 	@Test
-	void lossOfTheShardInterruptsTheThreadOfARunAtOnce() {
+	void lossOfTheShardInterruptsTheThreadOfARunImmediately() {
 		duringTheFirstRun((run) -> {
 			this.shard.lose();
 			pass(Duration.ZERO);
@@ -128,14 +128,14 @@ class JobRuntimeTests {
 
 	@Test
 	void methodIsNotCalledIfTheShardIsLostBeforeItsThreadStarts() {
-		this.ticker.beforeExecute(this.shard::lose);
+		this.scheduler.beforeExecute(this.shard::lose);
 		pass(A_WHILE);
 		assertThat(this.job.attempts).isEmpty();
 	}
 
 	@Test
 	void methodIsNotCalledIfItsRunIsInterruptedBeforeItsThreadStarts() {
-		this.ticker.beforeExecute(() -> pass(ofMinutes(Reports.TIMEOUT_MINUTES)));
+		this.scheduler.beforeExecute(() -> pass(ofMinutes(Reports.TIMEOUT_MINUTES)));
 		pass(MOMENT);
 		assertThat(this.job.attempts).isEmpty();
 	}
@@ -275,10 +275,10 @@ class JobRuntimeTests {
 
 	@Test
 	void jobWaitsUntilTheApplicationHasStarted() {
-		this.runtime.starting(true);
+		this.runtime.setStarting(true);
 		pass(A_WHILE);
 		assertThat(this.job.attempts).isEmpty();
-		this.runtime.starting(false);
+		this.runtime.setStarting(false);
 		pass(MOMENT);
 		assertThat(this.job.attempts).hasSize(1);
 	}
@@ -301,7 +301,7 @@ class JobRuntimeTests {
 	}
 
 	@Test
-	void fourRunsExecuteAtOnceByDefault() throws Exception {
+	void fourRunsExecuteConcurrentlyByDefault() throws Exception {
 		for (String id : List.of("b", "c", "d", "e", "f")) {
 			this.callback.add(TestShard.held(id));
 		}
@@ -358,7 +358,7 @@ class JobRuntimeTests {
 	}
 
 	private void pass(Duration duration) {
-		this.ticker.runFor(duration);
+		this.scheduler.runFor(duration);
 	}
 
 	/** Returns when a timed wait of a thread has run out, and it waits again or ends. */

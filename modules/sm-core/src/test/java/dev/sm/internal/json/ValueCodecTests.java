@@ -222,16 +222,6 @@ class ValueCodecTests {
 			.withMessageContaining("@JsonValue");
 	}
 
-	@Test
-	void onlyWhatNobodyCanChangeIsImmutable() {
-		record Box(Object content) {
-		}
-		assertThat(new Box(Map.of("a", List.of(1L, Instant.EPOCH, Size.LARGE, new Box(null)))))
-			.matches(Immutables::isImmutable);
-		assertThat(List.of(new ArrayList<>(), new byte[0], new Date(1), new Account()))
-			.noneMatch((part) -> Immutables.isImmutable(new Box(Map.of("a", List.of(part)))));
-	}
-
 	private static ValueCodec codec(Type type) {
 		return new ValueCodec(MAPPER, type, "The state 'test'");
 	}

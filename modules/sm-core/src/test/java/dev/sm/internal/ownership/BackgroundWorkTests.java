@@ -40,7 +40,7 @@ class BackgroundWorkTests {
 		this.millis = 3000;
 		mail.close();
 		assertThat(this.work.admits("ping")).isTrue();
-		assertThat(this.work.admissionDelay("mail")).hasValue(Duration.ofSeconds(3).toNanos());
+		assertThat(this.work.admissionDelayNanos("mail")).hasValue(Duration.ofSeconds(3).toNanos());
 		this.millis = 6000;
 		assertThat(this.work.admits("mail")).isTrue();
 		assertThat(this.work.admits("export")).isFalse();

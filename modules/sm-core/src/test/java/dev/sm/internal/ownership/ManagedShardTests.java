@@ -18,14 +18,14 @@ class ManagedShardTests {
 	private final TrackedShard run = new TrackedShard(this.shard);
 
 	@Test
-	void lossThatNobodyHasAskedAboutIsNotSeen() {
+	void lossIsNotRecordedUntilHeldReturnsFalse() {
 		assertThat(this.run.held()).isTrue();
 		this.shard.expireUnnoticed();
 		assertThat(this.run.hasSeenLoss()).isFalse();
 	}
 
 	@Test
-	void lossThatACallSeesDoesNotConcernARun() {
+	void lossSeenByACallIsNotRecordedForAJobRun() {
 		TrackedShard call = new TrackedShard(this.shard);
 		this.shard.expireUnnoticed();
 		Boolean held = CurrentShard.runFor(call, call::held);
@@ -36,14 +36,14 @@ class ManagedShardTests {
 
 	/** A run may have started that thread, and stop early because of the answer. */
 	@Test
-	void lossThatAnUnknownThreadSeesConcernsAllWork() {
+	void lossSeenByAnUnknownThreadIsRecordedForAllWork() {
 		this.shard.expireUnnoticed();
 		ManagedShard.rememberIfLost(this.shard);
 		assertThat(this.run.hasSeenLoss()).isTrue();
 	}
 
 	@Test
-	void viewStandsForItsOwnershipAndNoOther() {
+	void trackedShardEqualsOnlyTheOwnershipThatItWraps() {
 		assertThat(ManagedShard.of(this.run)).isSameAs(this.shard);
 		assertThat(this.shard).isEqualTo(this.run)
 			.hasSameHashCodeAs(this.run)
@@ -52,12 +52,12 @@ class ManagedShardTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void applicationsOwnShardIsValidIfItSaysThatItIsHeld(boolean held) {
+	void customShardImplementationIsValidOnlyIfItIsHeld(boolean held) {
 		assertThat(ManagedShard.of(new TestShard("orders", "0", 1, held)).isValid()).isEqualTo(held);
 	}
 
 	@Test
-	void applicationsOwnShardIsFencedUnderItsServiceAndHasNoKeys() {
+	void customShardImplementationIsFencedByServiceNameAndContainsNoKeys() {
 		ManagedShard adapter = ManagedShard.of(TestShard.held("0"));
 		assertThat(adapter.service()).isEqualTo("orders");
 		assertThat(adapter.fencedService()).isEqualTo("orders");
@@ -77,7 +77,7 @@ class ManagedShardTests {
 	}
 
 	@Test
-	void cuttingOffAKeyEndsOnlyItsResultsAndWaitsUntilTheyAreClosed() {
+	void cutOffAffectsOnlyTheResultsOfItsKeyAndCompletesWhenTheyAreClosed() {
 		OpenResult stream = this.shard.openResults().open("ada");
 		OpenResult other = this.shard.openResults().open("bob");
 		CompletableFuture<?> closed = this.shard.openResults().cutOff("ada");

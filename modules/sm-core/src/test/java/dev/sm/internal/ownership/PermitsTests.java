@@ -27,12 +27,12 @@ class PermitsTests {
 	}
 
 	@Test
-	void drainOfAnIdleShardEndsAtOnce() {
+	void drainOfAnIdleShardCompletesImmediately() {
 		assertThat(this.permits.drain()).isDone();
 	}
 
 	@Test
-	void idleMomentBeforeTheDrainDoesNotEndIt() {
+	void drainWaitsForARunningCallEvenIfTheShardWasIdleEarlier() {
 		call().close();
 		call();
 		assertThat(this.permits.drain()).isNotDone();
@@ -69,7 +69,7 @@ class PermitsTests {
 	}
 
 	@Test
-	void duplicateDelaysTheDrainLikeItsOriginal() {
+	void duplicatedPermitDelaysTheDrainAfterTheOriginalIsClosed() {
 		Permit original = call();
 		CompletableFuture<Boolean> drained = this.permits.drain();
 		Permit duplicate = original.duplicate();

@@ -50,14 +50,14 @@ class CallSecurityTests {
 
 	private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
-	/** More than the server allows to be in their handshake at once. */
+	/** More than the server allows to be in their handshake concurrently. */
 	private static final int MANY_STRANGERS = 300;
 
 	private final ExecutorService threads = Executors.newCachedThreadPool();
 
-	private final Identity owner = Identity.generate();
+	private final TlsIdentity owner = TlsIdentity.generate();
 
-	private final Identity caller = Identity.generate();
+	private final TlsIdentity caller = TlsIdentity.generate();
 
 	private final Set<String> registered = ConcurrentHashMap.newKeySet();
 
@@ -120,9 +120,9 @@ class CallSecurityTests {
 
 	@Test
 	void aStrangerIsRefusedWithAKeyWithoutOneAndWithoutTls() throws IOException {
-		assertThatIOException().isThrownBy(peer(Identity.generate(), this.owner, this.server.port())::connect);
+		assertThatIOException().isThrownBy(peer(TlsIdentity.generate(), this.owner, this.server.port())::connect);
 		assertThatIOException()
-			.isThrownBy(peer(new Identity(new KeyManager[0], ""), this.owner, this.server.port())::connect);
+			.isThrownBy(peer(new TlsIdentity(new KeyManager[0], ""), this.owner, this.server.port())::connect);
 		assertThat(
 				play("POST /bank.pay(String) HTTP/1.1\r\nContent-Length: 0\r\n\r\n".getBytes(StandardCharsets.UTF_8)))
 			.doesNotContain("HTTP");
@@ -131,7 +131,7 @@ class CallSecurityTests {
 
 	@Test
 	void aCallerTalksOnlyToTheKeyThatWasRegistered() {
-		assertThatIOException().isThrownBy(peer(this.caller, Identity.generate(), this.server.port())::connect);
+		assertThatIOException().isThrownBy(peer(this.caller, TlsIdentity.generate(), this.server.port())::connect);
 	}
 
 	@Test
@@ -226,7 +226,7 @@ class CallSecurityTests {
 		int port = this.server.port();
 		try (ServerSocket silent = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.2"));
 				CallServer stranger = new CallServer(InetAddress.getByName("127.0.0.4"), silent.getLocalPort(),
-						Identity.generate(), (fingerprint) -> true, () -> (request) -> Reply.of(Outcome.THREW, ""),
+						TlsIdentity.generate(), (fingerprint) -> true, () -> (request) -> Reply.of(Outcome.THREW, ""),
 						this.threads)) {
 			stranger.start();
 			RemotePeer peer = new RemotePeer(
@@ -247,7 +247,7 @@ class CallSecurityTests {
 		}
 	}
 
-	private RemotePeer peer(Identity self, Identity expected, int port) {
+	private RemotePeer peer(TlsIdentity self, TlsIdentity expected, int port) {
 		RemotePeer peer = new RemotePeer(new PeerRegistration("", "b", expected.fingerprint(),
 				List.of(LOOPBACK.getHostAddress()), port, Set.of()), self, Duration.ofSeconds(10), this.threads);
 		this.peers.add(peer);

@@ -39,7 +39,7 @@ class CrashDetectorTests {
 	@BeforeEach
 	void start() throws IOException {
 		this.process = new MortalPeer();
-		this.peer = new RemotePeer(this.process.registration("b"), Identity.generate(), Duration.ofMinutes(1),
+		this.peer = new RemotePeer(this.process.registration("b"), TlsIdentity.generate(), Duration.ofMinutes(1),
 				this.threads);
 		this.loop.execute(() -> {
 			this.detector.chooseWatched("a", Map.of("b", this.peer));

@@ -30,9 +30,9 @@ class LifelineTests {
 
 	private final ExecutorService threads = Executors.newCachedThreadPool();
 
-	private final Identity holder = Identity.generate();
+	private final TlsIdentity holder = TlsIdentity.generate();
 
-	private final Identity watcher = Identity.generate();
+	private final TlsIdentity watcher = TlsIdentity.generate();
 
 	private final CallServer server = new CallServer(LOOPBACK, 0, this.holder, (fingerprint) -> true, () -> {
 		throw new IOException("takes no calls");

@@ -31,7 +31,7 @@ final class MortalPeer implements AutoCloseable {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-	final Identity identity = Identity.generate();
+	final TlsIdentity identity = TlsIdentity.generate();
 
 	private final ExecutorService threads = Executors.newCachedThreadPool();
 

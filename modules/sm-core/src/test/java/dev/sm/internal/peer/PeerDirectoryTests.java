@@ -148,7 +148,7 @@ class PeerDirectoryTests {
 	 */
 	private String registerUnreachable(String name, Set<String> features) {
 		String session = Futures.join(this.store.openSession(SESSION_TTL)).id();
-		register(new PeerRegistration(session, name, Identity.generate().fingerprint(),
+		register(new PeerRegistration(session, name, TlsIdentity.generate().fingerprint(),
 				List.of(LOOPBACK.getHostAddress()), 1, features));
 		return session;
 	}

@@ -30,7 +30,7 @@ class ProbeTests {
 
 	private final ExecutorService pings = Executors.newSingleThreadExecutor();
 
-	private final Identity identity = Identity.generate();
+	private final TlsIdentity identity = TlsIdentity.generate();
 
 	/** The server answers a ping only when this is complete. */
 	private volatile CompletableFuture<Boolean> resumed = CompletableFuture.completedFuture(true);
@@ -43,7 +43,7 @@ class ProbeTests {
 			}, this::serve);
 
 	private final RemotePeer peer = new RemotePeer(new PeerRegistration("", "b", this.identity.fingerprint(),
-			List.of(LOOPBACK.getHostAddress()), this.server.port(), Set.of()), Identity.generate(),
+			List.of(LOOPBACK.getHostAddress()), this.server.port(), Set.of()), TlsIdentity.generate(),
 			Duration.ofMinutes(1), this.pings);
 
 	@BeforeEach

@@ -19,7 +19,7 @@ class ReachabilityStateMachineTests {
 	private boolean evacuated;
 
 	@Test
-	void shortFailuresDoNotAddUp() {
+	void intermittentProbeFailuresDoNotMakeAPeerUnreachable() {
 		for (int i = 0; i < 40; i++) {
 			probe(i % 5 == 0);
 			assertThat(this.machine.unreachable()).isEmpty();
@@ -27,7 +27,7 @@ class ReachabilityStateMachineTests {
 	}
 
 	@Test
-	void oneProbeThatTimesOutIsEnough() {
+	void peerIsUnreachableIfASingleProbeTimesOutAfterFiveSeconds() {
 		assertThat(this.machine.tick("a", Set.of("b"), 0)).containsExactly("b");
 		assertThat(this.machine.tick("a", Set.of("b"), SECOND)).isEmpty();
 		this.machine.probed("b", false, false, 5 * SECOND);
@@ -35,7 +35,7 @@ class ReachabilityStateMachineTests {
 	}
 
 	@Test
-	void eachRelapseDoublesTheTimeOfRecovery() {
+	void recoveryPeriodDoublesEachTimeTheLinkFlaps() {
 		for (int seconds : List.of(8, 16, 32, 64, 120, 120)) {
 			assertThat(secondsUntilItFollows(false)).isEqualTo(5);
 			assertThat(secondsUntilItFollows(true)).isEqualTo(seconds);
@@ -46,14 +46,14 @@ class ReachabilityStateMachineTests {
 	}
 
 	@Test
-	void anEvacuatedInstanceTakesBackItsReportFirst() {
+	void instanceThatGaveUpItsShardsUsesHalfTheRecoveryPeriod() {
 		secondsUntilItFollows(false);
 		this.evacuated = true;
 		assertThat(secondsUntilItFollows(true)).isEqualTo(4);
 	}
 
 	@Test
-	void theFirstAnswerEndsTheTimeWithoutOne() {
+	void isUnreachableForIsFalseAfterOneSuccessfulProbe() {
 		secondsUntilItFollows(false);
 		assertThat(this.machine.isUnreachableFor("b", Duration.ZERO, this.now)).isTrue();
 		assertThat(this.machine.isUnreachableFor("b", Duration.ofSeconds(1), this.now)).isFalse();
@@ -64,7 +64,7 @@ class ReachabilityStateMachineTests {
 	}
 
 	@Test
-	void reportsEndWithTheOwnSession() {
+	void unreachablePeersAreClearedWhenThisInstanceLosesItsSession() {
 		secondsUntilItFollows(false);
 		assertThat(this.machine.tick(null, Set.of("b"), this.now)).isEmpty();
 		assertThat(this.machine.unreachable()).isEmpty();
@@ -77,7 +77,7 @@ class ReachabilityStateMachineTests {
 	}
 
 	@Test
-	void aNewSessionStartsWithoutReports() {
+	void unreachablePeersAreClearedWhenANewSessionBegins() {
 		secondsUntilItFollows(false);
 		this.machine.tick("next", Set.of("b"), this.now);
 		assertThat(this.machine.unreachable()).isEmpty();
@@ -91,7 +91,7 @@ class ReachabilityStateMachineTests {
 	}
 
 	@Test
-	void aPeerThatAnswersIsNotUnreachableForAnyTime() {
+	void isUnreachableForIsFalseForAPeerThatResponds() {
 		probe(true);
 		assertThat(this.machine.isUnreachableFor("b", Duration.ZERO, this.now)).isFalse();
 	}

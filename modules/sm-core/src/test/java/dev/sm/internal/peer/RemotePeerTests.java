@@ -34,7 +34,7 @@ class RemotePeerTests {
 
 	private final ExecutorService threads = Executors.newCachedThreadPool();
 
-	private final Identity identity = Identity.generate();
+	private final TlsIdentity identity = TlsIdentity.generate();
 
 	private volatile Peer.Connection handler = (request) -> Reply.of(Outcome.RETURNED, "");
 
@@ -126,7 +126,7 @@ class RemotePeerTests {
 	}
 
 	private RemotePeer peer(PeerRegistration registration) {
-		return new RemotePeer(registration, Identity.generate(), Duration.ofMinutes(1), this.threads);
+		return new RemotePeer(registration, TlsIdentity.generate(), Duration.ofMinutes(1), this.threads);
 	}
 
 }

@@ -24,7 +24,7 @@ class SilentConnectionTests {
 
 	private final ExecutorService threads = Executors.newCachedThreadPool();
 
-	private final Identity identity = Identity.generate();
+	private final TlsIdentity identity = TlsIdentity.generate();
 
 	private final CompletableFuture<Reply> reply = new CompletableFuture<>();
 
@@ -42,7 +42,7 @@ class SilentConnectionTests {
 	void aRequestWithItsOwnTimeoutDoesNotWaitForThatOfCalls() throws IOException {
 		this.server.start();
 		RemotePeer peer = new RemotePeer(new PeerRegistration("", "b", this.identity.fingerprint(),
-				List.of(LOOPBACK.getHostAddress()), this.server.port(), Set.of()), Identity.generate(),
+				List.of(LOOPBACK.getHostAddress()), this.server.port(), Set.of()), TlsIdentity.generate(),
 				Duration.ofHours(1), this.threads);
 		try (Peer.Connection connection = peer.connect()) {
 			assertThatExceptionOfType(SocketTimeoutException.class).isThrownBy(

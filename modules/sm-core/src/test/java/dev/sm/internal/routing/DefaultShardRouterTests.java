@@ -46,7 +46,7 @@ class DefaultShardRouterTests {
 	}
 
 	@Test
-	void anotherCountMovesOnlyTheKeysOfTheNewShards() {
+	void increasingTheShardCountMovesKeysOnlyToTheNewShards() {
 		ShardRouter before = router(64);
 		ShardRouter after = router(80);
 		List<String> moved = IntStream.range(0, 5000)
@@ -58,7 +58,7 @@ class DefaultShardRouterTests {
 	}
 
 	@Test
-	void keysNeedFixedShards() {
+	void shardForFailsIfTheServiceHasNoFixedShards() {
 		assertThatIllegalStateException().isThrownBy(() -> router(0).shardFor("a"))
 			.withMessageContaining("'orders'")
 			.withMessageContaining("fixed shards");
@@ -82,7 +82,7 @@ class DefaultShardRouterTests {
 	}
 
 	@Test
-	void shardWithoutOwnerHasNone() {
+	void ownerOfAnUnassignedShardIsEmpty() {
 		assertThat(router(64).ownerOfShard("7")).isEmpty();
 	}
 
@@ -93,7 +93,7 @@ class DefaultShardRouterTests {
 	}
 
 	@Test
-	void laterAssignmentIsSeen() {
+	void routerReturnsTheNewOwnerAfterAReassignment() {
 		ShardRouter router = router(64);
 		this.manager.own("7", "p1", 12).participant("p1", null);
 		router.ownerOfShard("7");
@@ -105,19 +105,19 @@ class DefaultShardRouterTests {
 	}
 
 	@Test
-	void addressThatIsNoUriIsNone() {
+	void ownerAddressIsNullIfItIsNotAValidUri() {
 		this.manager.own("7", "p1", 12).participant("p1", "not a uri");
 		assertThat(router(64).ownerOfShard("7")).hasValueSatisfying((owner) -> assertThat(owner.address()).isNull());
 	}
 
 	@Test
-	void otherServiceHasItsOwnCount() {
+	void routerForAnotherServiceUsesThatServicesShardCount() {
 		ShardRouter other = new DefaultShardRouter(this.manager, Map.of("orders", 64, "bills", 1)).forService("bills");
 		assertThat(other.shardFor("any")).isEqualTo("0");
 	}
 
 	@Test
-	void routerOfAServiceIsMadeOnce() {
+	void routerOfEachServiceIsCached() {
 		ShardRouter router = new DefaultShardRouter(this.manager, Map.of("orders", 64, "bills", 1));
 		assertThat(router.forService("orders")).isSameAs(router);
 		assertThat(router.forService("bills")).isSameAs(router.forService("bills"));
@@ -125,7 +125,7 @@ class DefaultShardRouterTests {
 	}
 
 	@Test
-	void unknownServiceIsRefused() {
+	void unknownServiceIsRejected() {
 		assertThatIllegalArgumentException().isThrownBy(() -> router(64).forService("nope"))
 			.withMessageContaining("orders")
 			.withMessageContaining("'nope'");

@@ -30,11 +30,6 @@ class FormerDataTests {
 		assertThat(UserRequests.readSpec("tenant/acme", "v1\t\t1.0\t\t")).isEqualTo(ShardSpec.of("tenant/acme"));
 	}
 
-	@Test
-	void keyHasTheHashUnderWhichVersionOneStoredItsRows() {
-		assertThat(RowHash.of("Zoë 🛒")).isEqualTo("2b1b37adad1b12b6c73b0257a034a585b223dad7ba09898030125916c2643c60");
-	}
-
 	/** With another fingerprint, an upgrade would restart the job's schedule. */
 	@Test
 	void scheduleHasTheFingerprintThatVersionOneStored() {

@@ -31,15 +31,15 @@ final class Bulkhead<T> {
 
 	private final int backlog;
 
-	private final long minStallTimeout;
+	private final long minStallTimeoutNanos;
 
-	private final long maxWait;
+	private final long maxWaitNanos;
 
 	/** The waiting calls, oldest first, each with the time of its arrival. */
-	private final Map<T, Long> queue = new LinkedHashMap<>();
+	private final Map<T, Long> queuedSinceNanos = new LinkedHashMap<>();
 
 	/** The calls that hold a permit, each with the time at which it got it. */
-	private final Map<T, Long> running = new HashMap<>();
+	private final Map<T, Long> runningSinceNanos = new HashMap<>();
 
 	/**
 	 * The duration of the slowest recent call. It decays with each call that ends, so
@@ -48,7 +48,7 @@ final class Bulkhead<T> {
 	private long slowestCallNanos;
 
 	/** When a permit was last taken or released. */
-	private long lastProgressAt;
+	private long lastProgressAtNanos;
 
 	/**
 	 * @param backlog how many calls at the head of the queue are never refused
@@ -60,42 +60,46 @@ final class Bulkhead<T> {
 	Bulkhead(int permits, int backlog, Duration minStallTimeout, Duration maxWait) {
 		this.permits = permits;
 		this.backlog = backlog;
-		this.minStallTimeout = minStallTimeout.toNanos();
-		this.maxWait = maxWait.toNanos();
+		this.minStallTimeoutNanos = minStallTimeout.toNanos();
+		this.maxWaitNanos = maxWait.toNanos();
 	}
 
 	/** Gives a new call a permit, queues it, or refuses it. */
-	Admission admit(T call, long now) {
-		if (this.running.size() < this.permits) {
-			this.running.put(call, now);
-			this.lastProgressAt = now;
+	Admission admit(T call, long nowNanos) {
+		if (this.runningSinceNanos.size() < this.permits) {
+			this.runningSinceNanos.put(call, nowNanos);
+			this.lastProgressAtNanos = nowNanos;
 			return Admission.RUN;
 		}
-		if (this.queue.size() >= this.backlog && hasStalled(now)) {
+		// Guarantee R4: each queued call may block a thread of the application, so the
+		// queue of a frozen owner must not grow beyond the backlog.
+		if (this.queuedSinceNanos.size() >= this.backlog && hasStalled(nowNanos)) {
 			return Admission.REFUSE;
 		}
-		this.queue.put(call, now);
+		this.queuedSinceNanos.put(call, nowNanos);
 		return Admission.WAIT;
 	}
 
 	/** Releases a permit, and returns the waiting call that gets it, if any. */
-	@Nullable T release(T call, long now) {
-		long took = Math.min(now - Objects.requireNonNull(this.running.remove(call)), MAX_STALL_TIMEOUT.toNanos());
-		this.slowestCallNanos = Math.max(took, this.slowestCallNanos - this.slowestCallNanos / this.permits);
-		this.lastProgressAt = now;
-		T next = this.queue.keySet().stream().findFirst().orElse(null);
+	@Nullable T release(T call, long nowNanos) {
+		long tookNanos = Math.min(nowNanos - Objects.requireNonNull(this.runningSinceNanos.remove(call)),
+				MAX_STALL_TIMEOUT.toNanos());
+		this.slowestCallNanos = Math.max(tookNanos, this.slowestCallNanos - this.slowestCallNanos / this.permits);
+		this.lastProgressAtNanos = nowNanos;
+		T next = this.queuedSinceNanos.keySet().stream().findFirst().orElse(null);
 		if (next != null) {
-			this.queue.remove(next);
-			this.running.put(next, now);
+			this.queuedSinceNanos.remove(next);
+			this.runningSinceNanos.put(next, nowNanos);
 		}
 		return next;
 	}
 
 	/** Removes and returns the calls beyond the backlog that must not wait any longer. */
-	List<T> shed(long now) {
-		Predicate<T> overdue = (call) -> hasStalled(now) || now - this.queue.getOrDefault(call, now) >= this.maxWait;
-		List<T> refused = this.queue.keySet().stream().skip(this.backlog).takeWhile(overdue).toList();
-		refused.forEach(this.queue::remove);
+	List<T> shed(long nowNanos) {
+		Predicate<T> overdue = (call) -> hasStalled(nowNanos)
+				|| nowNanos - this.queuedSinceNanos.getOrDefault(call, nowNanos) >= this.maxWaitNanos;
+		List<T> refused = this.queuedSinceNanos.keySet().stream().skip(this.backlog).takeWhile(overdue).toList();
+		refused.forEach(this.queuedSinceNanos::remove);
 		return refused;
 	}
 
@@ -104,12 +108,12 @@ final class Bulkhead<T> {
 	 * least as long as the slowest recent call: an overloaded owner answers in bursts,
 	 * and the gaps between them would otherwise look like a stall.
 	 */
-	private boolean hasStalled(long now) {
-		return now - this.lastProgressAt >= Math.max(this.minStallTimeout, this.slowestCallNanos);
+	private boolean hasStalled(long nowNanos) {
+		return nowNanos - this.lastProgressAtNanos >= Math.max(this.minStallTimeoutNanos, this.slowestCallNanos);
 	}
 
 	boolean isEmpty() {
-		return this.running.isEmpty();
+		return this.runningSinceNanos.isEmpty();
 	}
 
 	/** What a new call does: run with a permit, wait in the queue, or fail. */

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import dev.sm.call.OutcomeUnknownException;
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.concurrent.ThrottledLogger;
+import dev.sm.internal.keyed.KeyTraffic;
 import dev.sm.internal.ownership.CurrentShard;
-import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.peer.Peer;
 import dev.sm.internal.peer.Reply;
@@ -22,21 +22,15 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * One call of a keyed method on the caller's side, across all its attempts. It tracks
- * whether the method may have run at an owner. That decides whether a call without an
- * answer fails with {@link OutcomeUnknownException} or, if it has certainly not run, with
- * {@link OwnerUnavailableException}. Thread-safe.
+ * One call of a keyed method on the caller's side, across all its attempts. This class
+ * tracks whether the method may have run at an owner. If so, a call without a response
+ * fails with {@link OutcomeUnknownException}. If the method has certainly not run, the
+ * call fails with {@link OwnerUnavailableException}. Thread-safe.
  */
 final class Call {
 
 	private static final ThrottledLogger logger = new ThrottledLogger(LoggerFactory.getLogger(Calls.class),
 			Duration.ofSeconds(10));
-
-	/**
-	 * How long a call waits for an owner before its caller counts as blocked. A handoff
-	 * is usually much faster.
-	 */
-	static final Duration BLOCKED_AFTER = Duration.ofSeconds(2);
 
 	private final KeyedMethod method;
 
@@ -46,7 +40,7 @@ final class Call {
 
 	private final int depth;
 
-	private final long deadline;
+	private final long deadlineNanos;
 
 	private final Observation observation;
 
@@ -54,45 +48,49 @@ final class Call {
 
 	private final KeyTraffic traffic;
 
-	private final long startedAt = System.nanoTime();
+	private final long startedAtNanos = System.nanoTime();
 
-	/** The shard and the key whose code has made this call, if there is one. */
+	/** The shard that the calling thread was running for, if any. */
 	private final @Nullable Shard callerShard = CurrentShard.get();
 
-	private final CurrentShard.@Nullable Key callerKey = CurrentShard.key();
+	private final Thread callerThread = Thread.currentThread();
 
-	/** When the last attempt was sent, plus the time for which it queued at the owner. */
-	private long begunAt;
+	/**
+	 * When the method is assumed to have started: the time at which the last attempt was
+	 * sent, plus the time that it waited for locks at the owner.
+	 */
+	private long begunAtNanos;
 
-	/** When the method returned a future that waits, or else {@code null}. */
-	private @Nullable Long returnedAt;
+	/** When the method returned an incomplete future, or {@code null} if it has not. */
+	private @Nullable Long returnedAtNanos;
 
 	private Stage stage = Stage.WAITING;
 
 	private boolean blocksCaller;
 
-	/**
-	 * Whether an attempt has ended with an unknown outcome, so the method may have run.
-	 */
+	/** Whether any attempt had an unknown outcome, so that the method may have run. */
 	private boolean mayHaveRun;
 
-	/** The first owner at which an attempt has had an unknown outcome. */
+	/** The first owner at which an attempt had an unknown outcome. */
 	private @Nullable Peer unknownOutcomeOwner;
 
-	/** Why the call has no answer yet, for the exception's message if it is given up. */
+	/**
+	 * Why the call has no response yet. If the call is abandoned, this text becomes part
+	 * of the exception's message.
+	 */
 	private String noAnswerReason = "it was waiting for its turn, or for a connection to its owner";
 
 	/**
-	 * @param depth how many other calls this one is nested in; 0 for one from outside
-	 * @param deadline when the call times out, in nanoseconds of the monotonic clock
+	 * @param depth how many other calls this call is nested in, or 0 if it is not nested
+	 * @param deadlineNanos when the call times out, in nanoseconds of the monotonic clock
 	 */
-	Call(KeyedMethod method, String key, Request request, int depth, long deadline, Observation observation,
+	Call(KeyedMethod method, String key, Request request, int depth, long deadlineNanos, Observation observation,
 			KeyTraffic traffic) {
 		this.method = method;
 		this.key = key;
 		this.request = request;
 		this.depth = depth;
-		this.deadline = deadline;
+		this.deadlineNanos = deadlineNanos;
 		this.observation = observation;
 		this.traffic = traffic;
 	}
@@ -117,19 +115,19 @@ final class Call {
 		return this.depth;
 	}
 
-	boolean isOverdue(long now) {
-		return now - this.deadline >= 0;
+	boolean isOverdue(long nowNanos) {
+		return nowNanos - this.deadlineNanos >= 0;
 	}
 
 	/**
-	 * Returns the future of the call's result. If the caller cancels it, a request that
-	 * has not been sent yet is never sent.
+	 * Returns the future of the call's result. If the caller cancels the future, a
+	 * request that has not been sent yet is never sent.
 	 */
 	CompletableFuture<@Nullable Object> result() {
 		return this.result;
 	}
 
-	/** Waits for the result, and throws what the call has ended with. */
+	/** Waits for the call to end, and returns its result or throws its exception. */
 	@Nullable Object await() throws Throwable {
 		try {
 			return this.result.get();
@@ -137,7 +135,7 @@ final class Call {
 		catch (InterruptedException ex) {
 			giveUp("its caller was interrupted");
 			try {
-				// returns or throws at once, because the call has ended now
+				// The call has ended now, so this returns or throws immediately.
 				return await();
 			}
 			finally {
@@ -147,7 +145,7 @@ final class Call {
 		catch (ExecutionException ex) {
 			Throwable failure = Objects.requireNonNull(ex.getCause());
 			// Append this thread's stack trace. The exception was created at the owner or
-			// on one of sm's threads, so its own trace does not show the caller.
+			// on one of sm's threads, so its stack trace does not show the caller.
 			failure.setStackTrace(Stream.concat(Stream.of(failure.getStackTrace()), Stream.of(ex.getStackTrace()))
 				.toArray(StackTraceElement[]::new));
 			throw failure;
@@ -155,34 +153,40 @@ final class Call {
 	}
 
 	/**
-	 * Records that the request is about to be sent. Returns {@code false} if the call has
-	 * ended or was cancelled, and then the request must not be sent.
+	 * Records that the request is about to be sent.
+	 * <p>
+	 * Guarantee R6: a call that has timed out may already have been reported as not
+	 * executed. If it were still sent, a retry by the caller would run the method twice.
+	 * @return {@code false} if the call has ended or was cancelled, in which case the
+	 * request must not be sent
 	 */
 	synchronized boolean beginAttempt() {
 		if (isPending()) {
 			this.stage = Stage.SENT;
-			this.begunAt = (this.returnedAt != null) ? this.begunAt : System.nanoTime();
+			this.begunAtNanos = (this.returnedAtNanos != null) ? this.begunAtNanos : System.nanoTime();
 		}
 		return isPending();
 	}
 
-	/** Counts a part of the last attempt as waiting, and not as running. */
-	synchronized void waitedAtOwner(long nanos) {
-		this.begunAt += nanos;
+	/**
+	 * Records how long the last attempt waited for locks at the owner. The statistics
+	 * count this as waiting time instead of running time.
+	 */
+	synchronized void recordWaitAtOwner(long nanos) {
+		this.begunAtNanos += nanos;
 	}
 
 	/**
-	 * Records that the method has returned a future that waits. The time from here on
-	 * does not make the call slow, even if it is repeated at another owner.
+	 * Records that the method has returned an incomplete future. The statistics ignore
+	 * the time after this point, even if the call is retried at another owner, so that
+	 * waiting for the future does not count as a slow call.
 	 */
-	synchronized void futureWaits() {
-		this.returnedAt = Objects.requireNonNullElseGet(this.returnedAt, System::nanoTime);
+	synchronized void recordIncompleteFuture() {
+		this.returnedAtNanos = Objects.requireNonNullElseGet(this.returnedAtNanos, System::nanoTime);
 	}
 
-	/**
-	 * Records why an attempt has brought no result, and whether the method may have run.
-	 */
-	synchronized void attemptFailed(Reply reply) {
+	/** Records why an attempt has failed, and whether the method may have run. */
+	synchronized void recordFailedAttempt(Reply reply) {
 		this.mayHaveRun |= reply.outcome() == Reply.Outcome.UNKNOWN;
 		this.noAnswerReason = reply.reason();
 		if (this.stage == Stage.SENT) {
@@ -190,21 +194,29 @@ final class Call {
 		}
 	}
 
-	/** Records that the call has found no owner that takes calls. */
-	synchronized void foundNoOwner(long nowNanos) {
-		if (!this.blocksCaller && this.callerShard != null && this.callerKey != null
-				&& nowNanos - this.startedAt >= BLOCKED_AFTER.toNanos()) {
+	/**
+	 * Records that no owner currently accepts the call. The calling thread is reported as
+	 * blocked, so that the drop of the caller's shard can detect a deadlock with the drop
+	 * of the called shard.
+	 */
+	synchronized void recordNoOwner() {
+		// A future or a stream does not count, because its caller need not wait for it.
+		boolean synchronous = this.method.kind() == KeyedMethod.Kind.VALUE;
+		if (synchronous && !this.blocksCaller && this.callerShard != null) {
 			this.blocksCaller = true;
-			ManagedShard.of(this.callerShard).blockedCallers().add(this.callerKey.text(), this.result);
+			ManagedShard.of(this.callerShard)
+				.blockedCallers()
+				.add(this.callerThread, this.method.service(), shardId(), this.result);
 		}
 	}
 
 	/**
-	 * Returns whether to retry after an unknown outcome at an owner. Only an idempotent
-	 * call is retried, and only until a second owner gives an unknown outcome too: the
-	 * call itself may be what crashes its owners, and would crash all in turn.
+	 * Records an unknown outcome at an owner, and returns whether the call may be
+	 * retried. Only an idempotent call is retried, and only until its outcome is unknown
+	 * at a second owner too. The call itself may be causing the crashes, and further
+	 * retries would crash one instance after another.
 	 */
-	synchronized boolean mayRepeat(@Nullable Peer owner) {
+	synchronized boolean recordUnknownOutcomeAndCheckRetry(@Nullable Peer owner) {
 		this.unknownOutcomeOwner = (this.unknownOutcomeOwner != null) ? this.unknownOutcomeOwner : owner;
 		return this.method.isIdempotent() && Objects.equals(this.unknownOutcomeOwner, owner);
 	}
@@ -213,7 +225,7 @@ final class Call {
 		return this.stage != Stage.ENDED && !this.result.isCancelled();
 	}
 
-	/** Ends the call with what its method has returned, or with an exception. */
+	/** Ends the call with the method's result, or with an exception. */
 	void complete(@Nullable Object value, @Nullable Throwable failure) {
 		Stage last = end();
 		if (last != Stage.ENDED) {
@@ -222,8 +234,9 @@ final class Call {
 	}
 
 	/**
-	 * Ends the call without an answer. No attempt begins afterwards.
-	 * @param reason why, or {@code null} to report only the failure of the last attempt
+	 * Abandons the call without a response. No further attempt is made.
+	 * @param reason why the call is abandoned, or {@code null} to report only the failure
+	 * of the last attempt
 	 */
 	void giveUp(@Nullable String reason) {
 		Stage last = end();
@@ -233,6 +246,8 @@ final class Call {
 		String subject = "The call of " + this.method.name() + " for shard '" + shardId() + "'";
 		String noAnswer = (last == Stage.SENT) ? "its owner had not answered" : this.noAnswerReason;
 		String why = (reason != null) ? reason + "; " + noAnswer : noAnswer;
+		// Guarantee R3: report "not executed" only if no attempt can have run the method.
+		// Otherwise a retry by the caller could run it twice.
 		RuntimeException failure = (last == Stage.SENT || this.mayHaveRun)
 				? new OutcomeUnknownException(subject + " may have run: " + why)
 				: new OwnerUnavailableException(subject + " was not executed: " + why);
@@ -244,8 +259,9 @@ final class Call {
 	}
 
 	/**
-	 * Marks the call as ended, and returns its previous stage. If that is {@code ENDED},
-	 * another thread was first, and completes the result.
+	 * Marks the call as ended, and returns its previous stage. A previous stage of
+	 * {@code ENDED} means that another thread has already ended the call, and is
+	 * responsible for completing the result.
 	 */
 	private synchronized Stage end() {
 		Stage last = this.stage;
@@ -254,37 +270,38 @@ final class Call {
 	}
 
 	/**
-	 * Stops the observation and completes the future. That runs the caller's callbacks,
-	 * which may block, so this must be called without the lock of this object.
+	 * Stops the observation and completes the future. Completing the future runs the
+	 * caller's callbacks, which may block, so do not call this method while holding this
+	 * object's lock.
 	 */
 	private void completeResult(Stage last, @Nullable Object value, @Nullable Throwable failure) {
 		try {
-			count(last == Stage.SENT || this.mayHaveRun, failure);
+			recordTraffic(last == Stage.SENT || this.mayHaveRun, failure);
 			CallObservations.stop(this.observation, failure);
 		}
 		finally {
 			if (failure != null) {
 				this.result.completeExceptionally(failure);
 			}
-			// has no effect after a failure
+			// This has no effect if the future was completed exceptionally above.
 			this.result.complete(value);
 		}
 	}
 
-	private synchronized void count(boolean begun, @Nullable Throwable failure) {
-		long end = Objects.requireNonNullElseGet(this.returnedAt, System::nanoTime);
-		long ran = begun ? Math.max(0, end - this.begunAt) : 0;
+	private synchronized void recordTraffic(boolean begun, @Nullable Throwable failure) {
+		long endNanos = Objects.requireNonNullElseGet(this.returnedAtNanos, System::nanoTime);
+		long ranNanos = begun ? Math.max(0, endNanos - this.begunAtNanos) : 0;
 		boolean refused = failure instanceof OwnerUnavailableException || failure instanceof OutcomeUnknownException;
-		this.traffic.called(key(), this.method.name(), (end - this.startedAt - ran) / 1e6, ran / 1e6, begun,
-				refused && !this.result.isCancelled());
+		this.traffic.recordCall(key(), this.method.name(), (endNanos - this.startedAtNanos - ranNanos) / 1e6,
+				ranNanos / 1e6, begun, refused && !this.result.isCancelled());
 	}
 
 	private enum Stage {
 
-		/** No request is on its way. */
+		/** No request is in flight. */
 		WAITING,
 
-		/** A request has gone out, and its reply is awaited. */
+		/** A request has been sent, and its reply has not arrived yet. */
 		SENT,
 
 		ENDED

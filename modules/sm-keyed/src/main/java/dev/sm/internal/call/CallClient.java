@@ -24,28 +24,33 @@ import dev.sm.internal.peer.Reply.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The caller's side of calls. It sends each call to the owner of its key, and to the next
- * owner if the shard moves. A call is retried only if it has certainly not run, or if it
- * is idempotent. Attempts block sm's own threads, whose number a {@link Bulkhead} for
- * each owner limits. Before that, a call needs a permit of a smaller bulkhead for its
- * key, so that a hot key cannot take all permits of its owner. Thread-safe.
+ * The caller's side of keyed calls. This class sends each call to the owner of its key,
+ * and to the next owner if the shard moves. A call is retried only if it has certainly
+ * not run, or if it is idempotent.
+ * <p>
+ * Each attempt blocks one of sm's threads, so a {@link Bulkhead} for each owner limits
+ * the number of concurrent attempts. A call first needs a permit from a smaller bulkhead
+ * for its key, so that a hot key cannot take all permits of its owner. Thread-safe.
  */
 final class CallClient {
 
-	private static final long INITIAL_BACKOFF = Duration.ofMillis(2).toNanos();
+	private static final long INITIAL_BACKOFF_NANOS = Duration.ofMillis(2).toNanos();
 
-	private static final long HANDOFF_BACKOFF = Duration.ofMillis(50).toNanos();
+	private static final long HANDOFF_BACKOFF_NANOS = Duration.ofMillis(50).toNanos();
 
-	private static final long MAX_BACKOFF = Duration.ofMillis(500).toNanos();
+	private static final long MAX_BACKOFF_NANOS = Duration.ofMillis(500).toNanos();
 
 	/**
-	 * The least time for which an owner must answer no call to count as stalled. Its
-	 * bulkhead then refuses the calls beyond its backlog.
+	 * The minimum time without any response after which an owner counts as stalled. The
+	 * bulkhead of a stalled owner rejects all calls that do not fit into its backlog.
 	 */
 	private static final Duration STALL_TIMEOUT = Duration.ofSeconds(1);
 
-	/** How many calls may step aside, for each of 'sm.calls.concurrency'. */
-	private static final int ASIDE_PER_PERMIT = 8;
+	/**
+	 * Multiplied by 'sm.calls.concurrency', this limits how many calls are deferred after
+	 * a {@code STEP_ASIDE} reply. Further calls keep their permits while they back off.
+	 */
+	private static final int MAX_DEFERRED_PER_PERMIT = 8;
 
 	private static final String OVERDUE = "'sm.calls.timeout' has passed";
 
@@ -57,14 +62,17 @@ final class CallClient {
 
 	private final Calls.Settings settings;
 
-	/** Created on demand, and removed by the next tick once unused. Guarded by this. */
+	/**
+	 * The bulkheads are created on demand, and each tick removes the unused ones. Guarded
+	 * by this.
+	 */
 	private final Map<BulkheadId, Bulkhead<Call>> bulkheads = new HashMap<>();
 
-	/** The calls without a result yet, which a timeout or the shutdown must end. */
+	/** The calls that have no result yet. They are failed on timeout or at shutdown. */
 	private final Set<Call> pendingCalls = ConcurrentHashMap.newKeySet();
 
-	/** The calls that wait without a permit, until the next tick sends them again. */
-	private final BlockingQueue<Call> steppedAside = new LinkedBlockingQueue<>();
+	/** The calls that have released their permits, and are retried on the next tick. */
+	private final BlockingQueue<Call> deferredCalls = new LinkedBlockingQueue<>();
 
 	private final FutureClient futures;
 
@@ -76,7 +84,7 @@ final class CallClient {
 		this.settings = settings;
 	}
 
-	/** Begins a call, and returns it at once. */
+	/** Starts a call, and returns immediately without waiting for the result. */
 	Call send(Call call) {
 		call.request().headers().put(FutureServer.CALLER_HEADER, this.futures.callerId());
 		this.pendingCalls.add(call);
@@ -90,20 +98,27 @@ final class CallClient {
 		acquirePermit(new BulkheadId(ownerOf(call), call.depth(), call.key()), call);
 	}
 
-	/** Asks a bulkhead for a permit, without blocking, and acts on its decision. */
+	/**
+	 * Requests a permit from a bulkhead without blocking. The call then proceeds, is
+	 * queued, or is rejected.
+	 * <p>
+	 * Guarantee R4: each owner has its own bulkheads. Otherwise the calls to a frozen
+	 * owner could block all threads, and delay the keys of other owners.
+	 */
 	private void acquirePermit(BulkheadId id, Call call) {
 		switch (admit(id, call)) {
 			case RUN -> onPermitAcquired(id, call);
 			case REFUSE -> refuse(id, call);
 			case WAIT -> {
-				// the call goes on when an earlier one releases its permit
+				// The call continues when an earlier call releases its permit.
 			}
 		}
 	}
 
 	/**
-	 * Takes the next step: from the key's bulkhead to the owner's, and from there to a
-	 * thread that sends the call.
+	 * Continues a call that has acquired a permit. With the permit of its key, the call
+	 * requests a permit from its owner's bulkhead. With both permits, it is sent on a
+	 * pool thread.
 	 */
 	private void onPermitAcquired(BulkheadId id, Call call) {
 		if (id.key() != null) {
@@ -114,12 +129,13 @@ final class CallClient {
 		}
 	}
 
-	/** Releases a call's permit, and resumes the waiting call that gets it. */
+	/** Releases a call's permit, and resumes the next queued call with that permit. */
 	private void releasePermit(BulkheadId id, Call call) {
 		Call next = release(id, call);
 		if (next != null) {
-			// Resume it on another thread. If it is refused, it releases its permit too,
-			// and on this thread a long queue would overflow the stack.
+			// Resume the next call on another thread. If that call is rejected, it
+			// releases its permit too, so a long queue would recurse until the stack
+			// overflows.
 			this.threads.execute((id.key() != null) ? () -> onPermitAcquired(id, next) : () -> run(id, next));
 		}
 	}
@@ -130,9 +146,10 @@ final class CallClient {
 
 	private Bulkhead<Call> newBulkhead(BulkheadId id) {
 		int permits = (id.key() != null) ? Math.max(1, this.settings.concurrency() / 4) : this.settings.concurrency();
-		// An outermost call may queue for a third of its timeout. After a longer wait it
-		// would often time out while it runs, with an unknown outcome. A nested call may
-		// wait longer, because its refusal fails a keyed method that is half done.
+		// An outermost call may queue for a third of its timeout. After a longer wait, it
+		// would often time out while running, which leaves its outcome unknown. A nested
+		// call may wait longer, because rejecting it fails a keyed method that has
+		// already done part of its work.
 		boolean outermost = id.depth() == 0;
 		Duration stallTimeout = outermost ? STALL_TIMEOUT : Bulkhead.MAX_STALL_TIMEOUT;
 		Duration maxWait = outermost ? this.settings.timeout().dividedBy(3) : this.settings.timeout();
@@ -144,18 +161,19 @@ final class CallClient {
 	}
 
 	/**
-	 * Fails a call that a bulkhead has rejected. If that was the owner's bulkhead, the
-	 * call still holds the permit of its key, and releases it.
+	 * Fails a call that a bulkhead has rejected. A call that the owner's bulkhead rejects
+	 * still holds the permit of its key, so this method releases that permit.
 	 */
 	private void refuse(BulkheadId id, Call call) {
 		if (id.key() == null) {
 			releasePermit(id.withKey(call.key()), call);
 		}
-		// More permits would only let these calls wait at the owner's KeyLimiter.
+		// Do not recommend a higher concurrency for writing transactions of one key. The
+		// additional calls would only wait in the owner's KeyLimiter.
 		boolean limitedAtOwner = id.key() != null && id.owner() != null && call.method().beginsWritingTransaction();
 		String remedy = limitedAtOwner ? KeyLimiter.EXPLANATION
 				: "Unless the log says that it cannot be reached, make the calls shorter or raise 'sm.calls.concurrency'";
-		call.attemptFailed(Reply.of(Outcome.REFUSED,
+		call.recordFailedAttempt(Reply.of(Outcome.REFUSED,
 				this.settings.concurrency() + " calls" + ((id.key() != null) ? " for this key" : "")
 						+ " are waiting already for "
 						+ Objects.requireNonNullElse(id.owner(), "shards without an owner") + ". " + remedy));
@@ -173,8 +191,8 @@ final class CallClient {
 		catch (RuntimeException | Error ex) {
 			end = () -> call.complete(null, ex);
 		}
-		// Release both permits before the call ends. Its end runs the caller's callbacks,
-		// which may wait for other calls that need these permits.
+		// Release both permits before ending the call. Ending it runs the caller's
+		// callbacks, which may wait for other calls that need these permits.
 		releasePermit(id, call);
 		releasePermit(id.withKey(call.key()), call);
 		end.run();
@@ -182,51 +200,56 @@ final class CallClient {
 
 	/**
 	 * Sends the call, and retries it with backoff until it has an outcome or its shard
-	 * has another owner. Returns the step that ends the call, or queues it for the new
-	 * owner. That step must run after the call's permits are released.
+	 * has another owner.
+	 * @return the next step, such as ending the call or queuing it for the new owner. Run
+	 * this step only after the call's permits have been released
 	 */
 	private Runnable attemptWhileOwnerStays(@Nullable Peer owner, Call call) {
-		long begun = System.nanoTime();
+		long firstAttemptAtNanos = System.nanoTime();
 		for (int attempts = 0; call.isPending(); attempts++) {
-			// Do not wait for the tick. An idempotent call that its owner has just
-			// interrupted would be repeated, and hang for another timeout.
+			// Check the deadline here as well as in tick(). Otherwise an idempotent call
+			// that its owner has just interrupted at the timeout would be retried, and
+			// could hang there for another full timeout.
 			if (call.isOverdue(System.nanoTime())) {
 				return () -> call.giveUp(OVERDUE);
 			}
 			if (!Objects.equals(ownerOf(call), owner)) {
 				return () -> enqueue(call);
 			}
-			CompletableFuture<Reply> later = (owner != null && call.method().returnsFuture())
+			CompletableFuture<Reply> futureReply = (owner != null && call.method().returnsFuture())
 					? this.futures.expect(owner, call) : null;
 			Reply reply = attempt(owner, call);
-			if (later != null && reply.outcome() == Outcome.WAITING) {
-				return () -> awaitFuture(Objects.requireNonNull(owner), call, later);
+			if (futureReply != null && reply.outcome() == Outcome.WAITING) {
+				return () -> pollForFuture(Objects.requireNonNull(owner), call, futureReply);
 			}
-			if (later != null) {
-				later.complete(reply);
+			if (futureReply != null) {
+				futureReply.complete(reply);
 			}
-			Runnable end = endOf(owner, call, reply);
+			Runnable end = processReply(owner, call, reply);
 			if (end != null) {
 				return end;
 			}
 			if (reply.outcome() == Outcome.NOT_HERE) {
-				call.foundNoOwner(System.nanoTime());
+				call.recordNoOwner();
 			}
 			if (owner != null && reply.outcome() == Outcome.NOT_HERE) {
-				this.owners.checkWorthRepeating(call.method().service(), call.shardId());
+				this.owners.checkWorthRetrying(call.method().service(), call.shardId());
 			}
 			if (reply.outcome() == Outcome.STEP_ASIDE
-					&& this.steppedAside.size() / ASIDE_PER_PERMIT < this.settings.concurrency()) {
-				return () -> this.steppedAside.add(call);
+					&& this.deferredCalls.size() / MAX_DEFERRED_PER_PERMIT < this.settings.concurrency()) {
+				return () -> this.deferredCalls.add(call);
 			}
-			// back off, but wake up at once if the call times out or is cancelled
-			Futures.await(call.result(), backoff(attempts, System.nanoTime() - begun));
+			// Back off, but wake up immediately if the call times out or is cancelled.
+			Futures.await(call.result(), backoff(attempts, System.nanoTime() - firstAttemptAtNanos));
 		}
 		return () -> call.giveUp(null);
 	}
 
-	/** Returns the step that ends a call after a reply, or {@code null} to try again. */
-	private @Nullable Runnable endOf(@Nullable Peer owner, Call call, Reply reply) {
+	/**
+	 * Processes the reply to an attempt, and records the failure if there is one.
+	 * @return the step that ends the call, or {@code null} if the call should be retried
+	 */
+	private @Nullable Runnable processReply(@Nullable Peer owner, Call call, Reply reply) {
 		Outcome outcome = reply.outcome();
 		if (outcome == Outcome.THREW) {
 			return () -> call.complete(null, this.exceptions.read(reply.body()));
@@ -234,38 +257,43 @@ final class CallClient {
 		if (outcome == Outcome.RETURNED) {
 			return () -> completeWithResult(call, Objects.requireNonNull(owner), reply);
 		}
-		call.attemptFailed(reply);
-		boolean last = outcome == Outcome.REFUSED || (outcome == Outcome.UNKNOWN && !call.mayRepeat(owner));
+		call.recordFailedAttempt(reply);
+		// Guarantee R3: after an unknown outcome, only an idempotent call is retried,
+		// because the method may already have run.
+		boolean last = outcome == Outcome.REFUSED
+				|| (outcome == Outcome.UNKNOWN && !call.recordUnknownOutcomeAndCheckRetry(owner));
 		return last ? () -> call.giveUp(null) : null;
 	}
 
 	/**
-	 * Lets a call wait for the reply of its future, with neither a permit nor a thread.
+	 * Polls the owner for the result of an incomplete future that the method has
+	 * returned. In the meantime, the call holds no permit and needs no thread of its own.
 	 */
-	private void awaitFuture(Peer owner, Call call, CompletableFuture<Reply> later) {
-		call.futureWaits();
-		later.thenAcceptAsync((reply) -> {
-			Runnable end = endOf(owner, call, reply);
+	private void pollForFuture(Peer owner, Call call, CompletableFuture<Reply> futureReply) {
+		call.recordIncompleteFuture();
+		futureReply.thenAcceptAsync((reply) -> {
+			Runnable end = processReply(owner, call, reply);
 			if (end != null) {
 				end.run();
 			}
 			else {
-				this.steppedAside.add(call);
+				this.deferredCalls.add(call);
 			}
 		}, this.threads);
 		this.futures.startPoll(owner);
 	}
 
 	/**
-	 * Returns the pause before the next attempt at the same owner. It is short in the
-	 * first second, where a handoff usually ends, and then a twentieth of the time spent
-	 * so far. While the store is down, every waiting call is turned away by its former
-	 * owner, and with short pauses those attempts alone would use up the processors.
-	 * @param waited the nanoseconds since the first attempt at this owner
+	 * Returns the backoff before the next attempt at the same owner. The backoff is short
+	 * during the first second, because a handoff usually ends within that time. Later, it
+	 * grows to a twentieth of the time spent so far, up to a maximum. While the
+	 * coordination store is down, former owners reject every call, and retries with a
+	 * short backoff would saturate the CPUs.
+	 * @param waitedNanos the nanoseconds since the first attempt at this owner
 	 */
-	static Duration backoff(int retries, long waited) {
-		long max = Math.min(Math.max(HANDOFF_BACKOFF, waited / 20), MAX_BACKOFF);
-		return Duration.ofNanos(ExponentialBackoff.delay(INITIAL_BACKOFF, max, retries));
+	static Duration backoff(int retries, long waitedNanos) {
+		long maxNanos = Math.min(Math.max(HANDOFF_BACKOFF_NANOS, waitedNanos / 20), MAX_BACKOFF_NANOS);
+		return Duration.ofNanos(ExponentialBackoff.delay(INITIAL_BACKOFF_NANOS, maxNanos, retries));
 	}
 
 	private static void completeWithResult(Call call, Peer owner, Reply reply) {
@@ -287,14 +315,15 @@ final class CallClient {
 			return Reply.of(Outcome.REFUSED, owner + " cannot be reached. Keyed methods need a connection between the"
 					+ " instances: let this host connect to that port, or correct that one's 'sm.peers.address'");
 		}
-		// A failure to connect proves that nothing has run. After that, a failure leaves
-		// open whether the request has arrived.
+		// Guarantee R3: only a failure to connect proves that the method has not run.
+		// After any later I/O failure, the request may have arrived, so the outcome is
+		// unknown.
 		Outcome outcomeOnFailure = Outcome.NOT_HERE;
 		try (Peer.Connection connection = owner.connect()) {
 			outcomeOnFailure = Outcome.UNKNOWN;
 			Reply reply = call.beginAttempt() ? connection.exchange(call.request())
 					: Reply.of(Outcome.REFUSED, "it was given up");
-			call.waitedAtOwner(reply.lockWaitNanos());
+			call.recordWaitAtOwner(reply.lockWaitNanos());
 			return reply;
 		}
 		catch (IOException ex) {
@@ -306,23 +335,26 @@ final class CallClient {
 		return this.owners.ownerOf(call.method().service(), call.shardId());
 	}
 
-	/** Ends the calls that are overdue, and those that wait for a stalled owner. */
-	void tick(long now) {
+	/**
+	 * Fails the calls that have timed out, rejects the queued calls that may not wait any
+	 * longer, and retries the deferred calls.
+	 */
+	void tick(long nowNanos) {
 		List<Runnable> ends = new ArrayList<>();
 		synchronized (this) {
 			this.bulkheads.values().removeIf(Bulkhead::isEmpty);
 			this.bulkheads
-				.forEach((id, bulkhead) -> bulkhead.shed(now).forEach((call) -> ends.add(() -> refuse(id, call))));
+				.forEach((id, bulkhead) -> bulkhead.shed(nowNanos).forEach((call) -> ends.add(() -> refuse(id, call))));
 		}
 		for (Call call : this.pendingCalls) {
-			if (call.isOverdue(now)) {
+			if (call.isOverdue(nowNanos)) {
 				ends.add(() -> call.giveUp(OVERDUE));
 			}
 		}
-		List<Call> again = new ArrayList<>();
-		this.steppedAside.drainTo(again);
-		if (!again.isEmpty()) {
-			this.threads.execute(() -> again.forEach(this::enqueue));
+		List<Call> retries = new ArrayList<>();
+		this.deferredCalls.drainTo(retries);
+		if (!retries.isEmpty()) {
+			this.threads.execute(() -> retries.forEach(this::enqueue));
 		}
 		if (!ends.isEmpty()) {
 			// Ending a call runs its caller's callbacks, which must not block the timer.
@@ -339,8 +371,9 @@ final class CallClient {
 	 * calls could hold all permits, and deadlock with the nested calls that they wait
 	 * for.
 	 *
-	 * @param owner {@code null} for shards that have none
-	 * @param key {@code null} for the bulkhead that all keys share
+	 * @param owner the owner, or {@code null} for shards without an owner
+	 * @param key the key, or {@code null} for the bulkhead that all keys of the owner
+	 * share
 	 */
 	private record BulkheadId(@Nullable Peer owner, int depth, CurrentShard.@Nullable Key key) {
 

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 
 import dev.sm.internal.concurrent.PooledThreads;
 import dev.sm.internal.concurrent.ThrottledLogger;
-import dev.sm.internal.json.ThreadValue;
 import dev.sm.internal.json.ValueCodec;
+import dev.sm.internal.keyed.ThreadValue;
 import dev.sm.json.ValueMapper;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;

@@ -14,12 +14,12 @@ import dev.sm.call.OutcomeUnknownException;
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.concurrent.EventLoop;
 import dev.sm.internal.concurrent.Threads;
+import dev.sm.internal.keyed.KeyTraffic;
+import dev.sm.internal.keyed.RunningChange;
 import dev.sm.internal.ownership.CurrentShard;
-import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.internal.ownership.OpenResults.OpenResult;
-import dev.sm.internal.ownership.RunningChange;
 import dev.sm.internal.peer.Peer;
 import dev.sm.internal.peer.Request;
 import dev.sm.shard.Shard;
@@ -121,10 +121,12 @@ public final class Calls implements AutoCloseable {
 	/** Runs an intercepted keyed method at the owner of its key. */
 	@Nullable Object invoke(MethodInvocation invocation) throws Throwable {
 		KeyedMethod method = this.methods.of(invocation);
-		RunningChange.refuseCall(method.name());
+		RunningChange.rejectCallInsideChange(method.name());
 		String key = method.key(invocation.getArguments());
 		// A thread that already works for the key's shard invokes the method directly,
-		// with no serialization, bulkhead or change of thread.
+		// with no serialization, bulkhead or change of thread. Guarantee R1: this
+		// shortcut requires that the shard is still owned. Otherwise the method would run
+		// on a former owner.
 		Shard current = CurrentShard.get();
 		if (current != null && current.service().equals(method.service()) && current.id().equals(method.shardOf(key))
 				&& ManagedShard.of(current).isValid()) {
@@ -184,19 +186,24 @@ public final class Calls implements AutoCloseable {
 			Object result = method.invoke(arguments);
 			return (result == null) ? null : switch (method.kind()) {
 				case VALUE -> result;
-				case FUTURE -> ofBegunMethod(((CompletionStage<?>) result).toCompletableFuture(), open.get());
-				case MONO, FLUX -> Reactive.ofBegunMethod(method, Reactive.asOpenResult(result, open), this.exceptions);
+				case FUTURE -> maskNotExecuted(((CompletionStage<?>) result).toCompletableFuture(), open.get());
+				case MONO, FLUX ->
+					Reactive.maskNotExecuted(method, Reactive.asOpenResult(result, open), this.exceptions);
 			};
 		}
 		catch (Throwable ex) {
-			throw this.exceptions.ofBegunMethod(ex);
+			throw this.exceptions.maskNotExecuted(ex);
 		}
 	}
 
-	/** A dependent stage would wrap the exception, and not pass a cancellation back. */
-	private CompletableFuture<?> ofBegunMethod(CompletableFuture<?> source, OpenResult open) {
+	/**
+	 * Returns a future that completes like the source, but never fails as "not executed".
+	 * A dependent stage is not used, because it would wrap the exception, and would not
+	 * propagate a cancellation to the source.
+	 */
+	private CompletableFuture<?> maskNotExecuted(CompletableFuture<?> source, OpenResult open) {
 		CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
-		source.handle((value, ex) -> (ex != null) ? result.completeExceptionally(this.exceptions.ofBegunMethod(ex))
+		source.handle((value, ex) -> (ex != null) ? result.completeExceptionally(this.exceptions.maskNotExecuted(ex))
 				: result.complete(value));
 		result.exceptionally((ex) -> result.isCancelled() && source.cancel(false));
 		result.whenComplete((value, ex) -> open.close());

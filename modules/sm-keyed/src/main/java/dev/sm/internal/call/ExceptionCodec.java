@@ -101,16 +101,17 @@ final class ExceptionCodec {
 	 * true only of the nested call that threw it. Spring and retry libraries search the
 	 * causes, and would answer 503 or repeat a method that has begun.
 	 */
-	byte[] writeOfBegunMethod(Throwable exception) {
+	byte[] writeMaskingNotExecuted(Throwable exception) {
 		return write(exception, true);
 	}
 
 	/**
-	 * Returns the exception, or if any cause says "not executed", a copy that
-	 * {@linkplain #writeOfBegunMethod does not}.
+	 * Returns the exception unchanged, unless it or one of its causes says "not
+	 * executed". In that case, returns a copy in which those exceptions are
+	 * {@linkplain #writeMaskingNotExecuted masked}.
 	 */
-	Throwable ofBegunMethod(Throwable exception) {
-		return Causes.contains(exception, OwnerUnavailableException.class) ? read(writeOfBegunMethod(exception))
+	Throwable maskNotExecuted(Throwable exception) {
+		return Causes.contains(exception, OwnerUnavailableException.class) ? read(writeMaskingNotExecuted(exception))
 				: exception;
 	}
 
@@ -178,14 +179,14 @@ final class ExceptionCodec {
 	 * Returns whether a class is serialized as it is.
 	 * @param declaredTypes collects the classes that an exception declares for its fields
 	 */
-	private static boolean isAllowed(Class<?> type, Map<String, Class<?>> declaredTypes) {
+	private static boolean checkAllowedAndCollectTypes(Class<?> type, Map<String, Class<?>> declaredTypes) {
 		if (Throwable.class.isAssignableFrom(type)) {
 			ReflectionUtils.doWithFields(type,
 					(field) -> collectDeclaredTypes(ResolvableType.forField(field), declaredTypes), INSTANCE_FIELDS);
 			return true;
 		}
 		if (type.isArray()) {
-			return isAllowed(type.getComponentType(), declaredTypes);
+			return checkAllowedAndCollectTypes(type.getComponentType(), declaredTypes);
 		}
 		return type.isPrimitive() || Enum.class.isAssignableFrom(type)
 				|| PLAIN_VALUES.matcher(type.getName()).matches();
@@ -281,7 +282,7 @@ final class ExceptionCodec {
 				}, INSTANCE_FIELDS);
 			}
 			String type = value.getClass().getName();
-			if (value instanceof Serializable && isAllowed(value.getClass(), this.declaredTypes)) {
+			if (value instanceof Serializable && checkAllowedAndCollectTypes(value.getClass(), this.declaredTypes)) {
 				return value;
 			}
 			try {
@@ -345,14 +346,15 @@ final class ExceptionCodec {
 				// Overwrite the sender's serialVersionUID, which even a new constructor
 				// changes. Java has no way to skip its check. It still matches the fields
 				// by their names, and checks their types.
-				long own = ObjectStreamClass.lookup(type).getSerialVersionUID();
-				ByteBuffer.wrap(this.bytes).putLong(this.bytes.length - ahead.available(), own);
+				long ownSerialVersionUid = ObjectStreamClass.lookup(type).getSerialVersionUID();
+				ByteBuffer.wrap(this.bytes).putLong(this.bytes.length - ahead.available(), ownSerialVersionUid);
 			}
 			ObjectStreamClass read = super.readClassDescriptor();
 			Assert.state(read.getName().equals(name), "the class that was read is not the one that is checked");
 			// Java creates no object of a missing class, and skips it in a superclass or
 			// field that this release lacks. But it would fail a field of type Class.
-			boolean keep = (type != null) ? isAllowed(type, this.declaredTypes) : this.bytes[start - 2] != TC_CLASS;
+			boolean keep = (type != null) ? checkAllowedAndCollectTypes(type, this.declaredTypes)
+					: this.bytes[start - 2] != TC_CLASS;
 			return keep ? read : ObjectStreamClass.lookupAny(UnknownClass.class);
 		}
 

@@ -100,14 +100,14 @@ final class FutureServer {
 
 	/**
 	 * Takes over a call that has returned a future, and closes it at the end.
-	 * @param deadline when the future is cancelled, by the monotonic clock
+	 * @param deadlineNanos when the future is cancelled, by the monotonic clock
 	 * @param toReply turns the future's value or failure into the reply
 	 * @return the immediate reply to the request
 	 */
-	Reply await(Request request, OpenCall call, CompletableFuture<?> future, long deadline,
+	Reply trackFuture(Request request, OpenCall call, CompletableFuture<?> future, long deadlineNanos,
 			BiFunction<@Nullable Object, @Nullable Throwable, Reply> toReply) {
 		Permit permit = call.permit().duplicate();
-		Waiting entry = new Waiting(call, deadline);
+		Waiting entry = new Waiting(call, deadlineNanos);
 		add(entry);
 		CompletableFuture<Reply> reply = entry.outcome().handle((value, failure) -> {
 			// As for any call, a former owner reports no result. An unknown outcome also
@@ -175,35 +175,35 @@ final class FutureServer {
 	}
 
 	private synchronized List<Unfetched> take(String caller) throws InterruptedException {
-		long end = System.nanoTime() + LONG_POLL_TIMEOUT.toNanos();
-		while (!this.outboxes.containsKey(caller) && end - System.nanoTime() > 0) {
-			TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+		long deadlineNanos = System.nanoTime() + LONG_POLL_TIMEOUT.toNanos();
+		while (!this.outboxes.containsKey(caller) && deadlineNanos - System.nanoTime() > 0) {
+			TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
 		}
 		return Objects.requireNonNullElse(this.outboxes.remove(caller), List.of());
 	}
 
 	/** Ends the futures that are overdue, or whose shard has left. */
-	void tick(long now) {
+	void tick(long nowNanos) {
 		for (Waiting entry : all()) {
 			entry.call().cutOffIfShardLeft();
-			if (now - entry.deadline() >= 0) {
+			if (nowNanos - entry.deadlineNanos() >= 0) {
 				entry.giveUp("within 'sm.calls.timeout'");
 			}
 		}
-		expireReplies(now);
+		expireReplies(nowNanos);
 	}
 
 	/**
 	 * A caller that has gone must neither hold up a handoff, nor leave its replies here.
 	 */
-	private synchronized void expireReplies(long now) {
+	private synchronized void expireReplies(long nowNanos) {
 		for (List<Unfetched> replies : this.outboxes.values()) {
 			for (Unfetched reply : replies) {
-				if (now - reply.since() > LONG_POLL_TIMEOUT.toNanos()) {
+				if (nowNanos - reply.postedAtNanos() > LONG_POLL_TIMEOUT.toNanos()) {
 					reply.permit().close();
 				}
 			}
-			replies.removeIf((reply) -> now - reply.since() > this.settings.timeout().toNanos());
+			replies.removeIf((reply) -> nowNanos - reply.postedAtNanos() > this.settings.timeout().toNanos());
 		}
 		this.outboxes.values().removeIf(List::isEmpty);
 	}
@@ -228,7 +228,7 @@ final class FutureServer {
 	 * A reply in an outbox. It keeps the permit, or an instance that stops could close
 	 * its port before the caller has fetched the reply.
 	 */
-	private record Unfetched(Completion completion, Permit permit, long since) {
+	private record Unfetched(Completion completion, Permit permit, long postedAtNanos) {
 	}
 
 	/**
@@ -238,22 +238,22 @@ final class FutureServer {
 
 		private final OpenCall call;
 
-		private final long deadline;
+		private final long deadlineNanos;
 
 		/** Completes as the application's future does, unless sm gives up first. */
 		private final CompletableFuture<@Nullable Object> outcome = new CompletableFuture<>();
 
-		Waiting(OpenCall call, long deadline) {
+		Waiting(OpenCall call, long deadlineNanos) {
 			this.call = call;
-			this.deadline = deadline;
+			this.deadlineNanos = deadlineNanos;
 		}
 
 		OpenCall call() {
 			return this.call;
 		}
 
-		long deadline() {
-			return this.deadline;
+		long deadlineNanos() {
+			return this.deadlineNanos;
 		}
 
 		CompletableFuture<@Nullable Object> outcome() {
@@ -265,7 +265,7 @@ final class FutureServer {
 		}
 
 		void completeAfterCommit(@Nullable Object value) {
-			PendingCommit.ofThisThread().thenAccept((committed) -> {
+			PendingCommit.watchCurrentTransaction().thenAccept((committed) -> {
 				if (committed) {
 					this.outcome.complete(value);
 				}

@@ -39,7 +39,7 @@ public final class KeyedMethods {
 	 * otherwise a key is the id of its shard
 	 * @param beans is searched for the {@code ThreadLocalAccessor}s whose values are sent
 	 * with each call
-	 * @throws InvalidKeyedMethodException if the values of a method cannot travel
+	 * @throws InvalidKeyedMethodException if the values of a method are not serializable
 	 */
 	public KeyedMethods(List<KeyedDeclaration> declarations, ShardRouter router, Predicate<String> hasFixedShards,
 			ValueMapper mapper, ListableBeanFactory beans) {

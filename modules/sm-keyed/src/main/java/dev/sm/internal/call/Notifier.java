@@ -8,7 +8,7 @@ package dev.sm.internal.call;
 public interface Notifier {
 
 	/**
-	 * Sends a notice, and returns at once. It gets lost if the shard has no owner, or
+	 * Sends a notice, and returns immediately. It gets lost if the shard has no owner, or
 	 * that cannot be reached.
 	 * @param notice one line of text
 	 */

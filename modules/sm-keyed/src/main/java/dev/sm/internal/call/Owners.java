@@ -29,7 +29,7 @@ public interface Owners {
 	 * @throws UnknownShardException if the shard was deleted
 	 * @throws OwnerUnavailableException if the shard is failing
 	 */
-	default void checkWorthRepeating(String service, String shardId) {
+	default void checkWorthRetrying(String service, String shardId) {
 	}
 
 	/** Stops taking calls, and closes the connections to other instances. */

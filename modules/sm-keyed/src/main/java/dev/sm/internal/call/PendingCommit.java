@@ -20,10 +20,11 @@ final class PendingCommit implements TransactionSynchronization {
 	}
 
 	/**
-	 * Returns whether this thread's work commits, which is true at once without such a
-	 * transaction.
+	 * Returns a future that tells whether this thread's transaction has committed.
+	 * Outside the transaction of a keyed method or a listener, the future completes
+	 * immediately with {@code true}.
 	 */
-	static CompletableFuture<Boolean> ofThisThread() {
+	static CompletableFuture<Boolean> watchCurrentTransaction() {
 		if (CurrentShard.key() == null || !TransactionSynchronizationManager.isSynchronizationActive()
 				|| !TransactionSynchronizationManager.isActualTransactionActive()) {
 			return CompletableFuture.completedFuture(true);

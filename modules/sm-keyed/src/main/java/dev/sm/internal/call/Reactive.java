@@ -89,11 +89,11 @@ final class Reactive {
 	 * "not executed". An idempotent stream is left alone: it may relay another one whose
 	 * shard moves, and its subscriber must then hear that it can subscribe again.
 	 */
-	static Object ofBegunMethod(KeyedMethod method, Object result, ExceptionCodec exceptions) {
+	static Object maskNotExecuted(KeyedMethod method, Object result, ExceptionCodec exceptions) {
 		if (result instanceof Mono<?> mono) {
-			return mono.onErrorMap(exceptions::ofBegunMethod);
+			return mono.onErrorMap(exceptions::maskNotExecuted);
 		}
-		return method.isIdempotent() ? result : ((Flux<?>) result).onErrorMap(exceptions::ofBegunMethod);
+		return method.isIdempotent() ? result : ((Flux<?>) result).onErrorMap(exceptions::maskNotExecuted);
 	}
 
 	/**

@@ -37,7 +37,7 @@ public final class RegisteredOwners implements Owners {
 	}
 
 	@Override
-	public void checkWorthRepeating(String service, String shardId) {
+	public void checkWorthRetrying(String service, String shardId) {
 		checkExists(service, shardId);
 		this.shards.failure(service, shardId).ifPresent((reason) -> {
 			throw new OwnerUnavailableException("the shard is failing, because " + reason);

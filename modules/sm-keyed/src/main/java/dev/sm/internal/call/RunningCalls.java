@@ -46,9 +46,9 @@ public final class RunningCalls {
 		}
 	}
 
-	void interruptOverdue(long now) {
+	void interruptOverdue(long nowNanos) {
 		this.runs.forEach((scope, run) -> {
-			if (now - run.deadline() >= 0) {
+			if (nowNanos - run.deadlineNanos() >= 0) {
 				scope.interrupt();
 			}
 		});
@@ -58,7 +58,7 @@ public final class RunningCalls {
 	public Map<String, Long> stuck() {
 		return this.runs.values()
 			.stream()
-			.filter((run) -> System.nanoTime() - run.deadline() >= INTERRUPT_GRACE.toNanos())
+			.filter((run) -> System.nanoTime() - run.deadlineNanos() >= INTERRUPT_GRACE.toNanos())
 			.collect(Collectors.groupingBy(Run::method, Collectors.counting()));
 	}
 
@@ -70,7 +70,7 @@ public final class RunningCalls {
 		return 2 * stuck().values().stream().mapToLong(Long::longValue).sum() >= this.concurrency;
 	}
 
-	private record Run(String method, long deadline) {
+	private record Run(String method, long deadlineNanos) {
 	}
 
 }

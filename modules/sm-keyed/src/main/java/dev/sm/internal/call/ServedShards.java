@@ -40,6 +40,9 @@ public final class ServedShards implements ShardLifecycleInterceptor {
 		Id id = new Id(shard.service(), shard.id());
 		ManagedShard leaving = (event == Event.DROP) ? this.shards.get(id) : null;
 		if (leaving != null) {
+			// Guarantee O5: in a planned handoff, running calls get time to finish, and
+			// new calls are rejected so that they wait for the next owner. Otherwise each
+			// handoff would fail the running calls with an unknown outcome.
 			Futures.await(leaving.calls().drain(), leaving.isValid() ? drainTimeout : Duration.ZERO);
 			leaving.calls().revoke();
 			this.shards.remove(id, leaving);

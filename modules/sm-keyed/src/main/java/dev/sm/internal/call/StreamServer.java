@@ -73,7 +73,7 @@ final class StreamServer {
 
 	Reply demand(Request request) {
 		Demand demand = JsonMapper.shared().readValue(request.body(), Demand.class);
-		Outbox outbox = outbox(demand.channel());
+		Outbox outbox = getOrCreateOutbox(demand.channel());
 		demand.elements().forEach((id, elements) -> {
 			Stream stream = this.streams.get(id);
 			if (stream == null || !stream.demand(outbox, elements)) {
@@ -87,7 +87,7 @@ final class StreamServer {
 
 	Reply poll(Request request) {
 		Poll poll = JsonMapper.shared().readValue(request.body(), Poll.class);
-		Outbox outbox = outbox(poll.channel());
+		Outbox outbox = getOrCreateOutbox(poll.channel());
 		if (!outbox.beginPoll(poll.number(), System.nanoTime())) {
 			return Reply.of(Outcome.REFUSED, "its caller was silent for too long");
 		}
@@ -105,18 +105,18 @@ final class StreamServer {
 		return new Reply(Outcome.RETURNED, JsonMapper.shared().writeValueAsBytes(signals));
 	}
 
-	private Outbox outbox(String channel) {
+	private Outbox getOrCreateOutbox(String channel) {
 		return this.outboxes.computeIfAbsent(channel, (same) -> new Outbox(System.nanoTime()));
 	}
 
 	/** Ends the streams whose permit is invalid, or whose caller has gone. */
-	void tick(long now) {
+	void tick(long nowNanos) {
 		// Keep this a loop. A lambda would load the class Stream, and with it Reactor,
 		// which may not be on the class path.
 		for (Stream stream : this.streams.values()) {
-			stream.endIfInvalidOrIdle(now);
+			stream.endIfInvalidOrIdle(nowNanos);
 		}
-		this.outboxes.values().removeIf((outbox) -> now - outbox.polledAt > IDLE_TIMEOUT.toNanos());
+		this.outboxes.values().removeIf((outbox) -> nowNanos - outbox.polledAtNanos > IDLE_TIMEOUT.toNanos());
 	}
 
 	private Signal shardLeftError(String stream) {
@@ -152,17 +152,17 @@ final class StreamServer {
 
 		private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
 
-		private volatile long polledAt;
+		private volatile long polledAtNanos;
 
 		private long nextPollNumber;
 
-		Outbox(long now) {
-			this.polledAt = now;
+		Outbox(long nowNanos) {
+			this.polledAtNanos = nowNanos;
 		}
 
 		/** Records a poll, and returns whether it has the expected number. */
-		synchronized boolean beginPoll(long number, long now) {
-			this.polledAt = now;
+		synchronized boolean beginPoll(long number, long nowNanos) {
+			this.polledAtNanos = nowNanos;
 			return number == this.nextPollNumber++;
 		}
 
@@ -173,7 +173,7 @@ final class StreamServer {
 
 		private final String id = UUID.randomUUID().toString();
 
-		private final long openedAt = System.nanoTime();
+		private final long openedAtNanos = System.nanoTime();
 
 		private final Flux<byte[]> source;
 
@@ -218,9 +218,11 @@ final class StreamServer {
 			return isOpen();
 		}
 
-		synchronized void endIfInvalidOrIdle(long now) {
-			long heardAt = (this.outbox != null) ? this.outbox.polledAt : this.openedAt;
-			if (!this.call.isValid() || now - heardAt > IDLE_TIMEOUT.toNanos()) {
+		synchronized void endIfInvalidOrIdle(long nowNanos) {
+			long heardAtNanos = (this.outbox != null) ? this.outbox.polledAtNanos : this.openedAtNanos;
+			// Guarantee O5: a stream fails when its shard has left. Otherwise the
+			// subscriber would keep waiting for elements from the former owner.
+			if (!this.call.isValid() || nowNanos - heardAtNanos > IDLE_TIMEOUT.toNanos()) {
 				end(shardLeftError(this.id));
 			}
 		}
@@ -250,7 +252,7 @@ final class StreamServer {
 		 * does.
 		 */
 		private synchronized void send(Signal signal) {
-			this.lastSent = this.lastSent.thenAcceptBoth(PendingCommit.ofThisThread(),
+			this.lastSent = this.lastSent.thenAcceptBoth(PendingCommit.watchCurrentTransaction(),
 					(earlier, committed) -> sendNow(committed ? signal : shardLeftError(this.id)));
 		}
 
@@ -259,9 +261,10 @@ final class StreamServer {
 				Objects.requireNonNull(this.outbox).signals.add(signal);
 			}
 			else {
-				// Once the shard has left, always end with an error. The handler's drop
-				// may complete the source, and a subscriber would take that for the real
-				// end, instead of subscribing again at the next owner.
+				// Guarantee O5: once the shard has left, a stream always ends with an
+				// error. The handler's drop may complete the source, and a subscriber
+				// would take that for the real end, instead of subscribing again at the
+				// next owner.
 				end(this.call.isValid() ? signal : shardLeftError(this.id));
 			}
 		}

@@ -3,6 +3,8 @@
  * {@code CallClient} takes it to the owner of its key, and {@code CallHandler} runs it
  * there. The two talk through a {@link dev.sm.internal.peer.Peer}, also within one
  * instance, so that one instance behaves as many do.
+ * <p>
+ * The reasons for the design are in {@code docs/decisions/0014-calls.md}.
  */
 @NullMarked
 package dev.sm.internal.call;

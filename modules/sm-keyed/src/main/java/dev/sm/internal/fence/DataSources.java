@@ -13,16 +13,20 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 
-/** Finds the data source of a transaction manager, and tells what kind it is. */
+/**
+ * Finds the data source of a transaction manager, and detects lazy and routing data
+ * sources.
+ */
 public final class DataSources {
 
 	private DataSources() {
 	}
 
 	/**
-	 * Returns a manager's data source, or {@code null} if it has none or accepts no
-	 * listeners. The property is read by reflection, because the managers of JDBC, JPA
-	 * and Hibernate have no common type that declares it.
+	 * Returns the data source of a transaction manager, or {@code null} if the manager
+	 * has no data source or does not support listeners. The property is read by
+	 * reflection, because the managers for JDBC, JPA and Hibernate have no common type
+	 * that declares it.
 	 */
 	public static @Nullable DataSource of(PlatformTransactionManager manager) {
 		BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(manager);
@@ -32,12 +36,15 @@ public final class DataSources {
 		return (properties.getPropertyValue("dataSource") instanceof DataSource dataSource) ? dataSource : null;
 	}
 
-	/** Whether a data source gets the real connection only at the first statement. */
+	/**
+	 * Whether a data source defers fetching the real connection until the first
+	 * statement.
+	 */
 	public static boolean isLazy(DataSource dataSource) {
 		return wraps(dataSource, LazyConnectionDataSourceProxy.class);
 	}
 
-	/** Whether a data source chooses among several databases, as for tenants. */
+	/** Whether a data source routes among several databases, such as one per tenant. */
 	static boolean isRouting(DataSource dataSource) {
 		return wraps(dataSource, AbstractRoutingDataSource.class);
 	}

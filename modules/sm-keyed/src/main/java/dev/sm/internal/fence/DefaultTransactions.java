@@ -22,13 +22,13 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Finds and begins transactions on the data source of the <em>default manager</em>, which
- * is the application's only or preferred transaction manager. States and messages use
- * them. Nothing here fences a transaction; {@link JdbcFencedTransactions} does that.
- * Thread-safe.
+ * is the application's only or preferred transaction manager. Keyed states and messages
+ * use these transactions. This class does not fence them, which is the task of
+ * {@link JdbcFencedTransactions}. Thread-safe.
  */
 public final class DefaultTransactions {
 
-	/** The property of a Hibernate session that says when it writes its changes. */
+	/** The name of the bean property that holds the flush mode of a Hibernate session. */
 	private static final String FLUSH_MODE = "hibernateFlushMode";
 
 	private final PlatformTransactionManager manager;
@@ -44,7 +44,7 @@ public final class DefaultTransactions {
 	private final TransactionTemplate internalTransactions;
 
 	/**
-	 * @param dataSource what {@link DataSources#of} has returned for the manager
+	 * @param dataSource the manager's data source, as returned by {@link DataSources#of}
 	 */
 	DefaultTransactions(PlatformTransactionManager manager, DataSource dataSource, OpenTransactions openTransactions) {
 		this.manager = manager;
@@ -52,17 +52,18 @@ public final class DefaultTransactions {
 		this.openTransactions = openTransactions;
 		this.transactions = new TransactionTemplate(manager);
 		this.internalTransactions = new TransactionTemplate(
-				internalManager((ConfigurableTransactionManager) manager, dataSource, openTransactions));
+				createInternalManager((ConfigurableTransactionManager) manager, dataSource, openTransactions));
 	}
 
 	/**
-	 * Creates the manager for sm's own transactions, which write for many callers at
-	 * once. They are fenced, and the next owner can end them, but they get no other
-	 * listener. The application's manager will not do: it could flush one caller's JPA
-	 * entities, and it would wait in {@link TransactionLimiter} behind transactions that
-	 * are themselves waiting for this write.
+	 * Creates the manager for sm's internal transactions, each of which may write on
+	 * behalf of many callers. These transactions can be fenced, and the next owner can
+	 * terminate them, but no other listeners apply to them. The application's manager is
+	 * unsuitable for two reasons. It could flush the JPA entities of one caller. It could
+	 * also block in {@link TransactionLimiter} behind transactions that are themselves
+	 * waiting for the internal write.
 	 */
-	private static JdbcTransactionManager internalManager(ConfigurableTransactionManager original,
+	private static JdbcTransactionManager createInternalManager(ConfigurableTransactionManager original,
 			DataSource dataSource, OpenTransactions openTransactions) {
 		JdbcTransactionManager manager = new JdbcTransactionManager(dataSource);
 		original.getTransactionExecutionListeners()
@@ -78,9 +79,9 @@ public final class DefaultTransactions {
 	}
 
 	/**
-	 * Whether every transaction is known to go to the primary database. Only plain JDBC
-	 * on a plain pool is certain. A wrapper or a subclass of the pool may route to a
-	 * tenant's database, and so may Hibernate.
+	 * Whether every transaction is known to use the primary database. This is only
+	 * certain for a JDBC transaction manager on a plain Hikari pool. A wrapper or a
+	 * subclass of the pool may route to a tenant's database, and so may Hibernate.
 	 */
 	boolean alwaysUsesPrimaryDatabase() {
 		return this.manager instanceof DataSourceTransactionManager
@@ -102,18 +103,19 @@ public final class DefaultTransactions {
 
 	/**
 	 * Whether this thread has a transaction on the default manager's data source that
-	 * still accepts statements. That includes one whose commit has begun, while JPA
-	 * flushes into it.
+	 * still accepts statements. This includes a transaction that has started to commit,
+	 * because JPA still flushes its changes at that stage.
 	 */
 	public boolean hasTransaction() {
 		return current() != null || this.openTransactions.isCommitting(this.dataSource);
 	}
 
 	/**
-	 * Whether this thread is in a callback after a commit or a rollback, where Spring
-	 * still reports a transaction. Spring ends the synchronization before most of them,
-	 * but not before {@code afterCommit}, and begins it again if one calls a
-	 * {@code @Transactional} method.
+	 * Whether this thread is in a callback that runs after a commit or a rollback, where
+	 * Spring still reports an active transaction. In most of these callbacks, transaction
+	 * synchronization is already inactive. Two cases need a separate check:
+	 * synchronization is still active in {@code afterCommit}, and it becomes active again
+	 * if a callback calls a {@code @Transactional} method.
 	 */
 	public boolean isAfterTransaction() {
 		boolean synchronizationEnded = TransactionSynchronizationManager.isActualTransactionActive()
@@ -122,10 +124,10 @@ public final class DefaultTransactions {
 	}
 
 	/**
-	 * Whether this thread is between the transactions of a request with open-in-view, and
-	 * its session may hold a connection, which JDBC can reach only in a transaction. A
-	 * session without one must be left alone, or it would take one for the rest of the
-	 * request.
+	 * Whether this thread has an open-in-view session that may hold a connection, but has
+	 * no transaction. JDBC code can use the session's connection only inside a
+	 * transaction. A session without a connection does not count, because a transaction
+	 * would make it acquire a connection and keep it for the rest of the request.
 	 */
 	public boolean hasIdleSession() {
 		return !TransactionSynchronizationManager.isActualTransactionActive()
@@ -134,8 +136,8 @@ public final class DefaultTransactions {
 	}
 
 	/**
-	 * Commits statements on the connection of an idle session, without its pending
-	 * changes.
+	 * Runs statements in a transaction on the connection of an idle open-in-view session.
+	 * The commit does not flush the session's pending changes.
 	 */
 	public <T> T inIdleSession(Supplier<T> statements) {
 		AtomicReference<T> result = new AtomicReference<>();
@@ -143,8 +145,9 @@ public final class DefaultTransactions {
 			commitWithoutFlush(() -> result.set(statements.get()));
 		}
 		catch (TransactionException ex) {
-			// Spring MVC takes a closed connection for a client that has left, and
-			// answers 200, unless a DataAccessException is among the causes.
+			// Unless a DataAccessException is among the causes, Spring MVC mistakes a
+			// closed database connection for a disconnected client, and responds with
+			// 200.
 			throw new DataAccessResourceFailureException(ex.getMessage(), ex);
 		}
 		return Objects.requireNonNull(result.get());
@@ -164,7 +167,8 @@ public final class DefaultTransactions {
 		Object mode = session.getPropertyValue(FLUSH_MODE);
 		try {
 			this.transactions.executeWithoutResult((status) -> {
-				// only now, because Spring turns flushing on when a transaction begins
+				// Set the flush mode inside the transaction, because Spring enables
+				// flushing when a transaction begins.
 				session.setPropertyValue(FLUSH_MODE, "MANUAL");
 				work.run();
 			});
@@ -174,20 +178,26 @@ public final class DefaultTransactions {
 		}
 	}
 
-	/** Runs work in this thread's transaction, or in a new one of the default manager. */
+	/**
+	 * Runs work in this thread's transaction, or else in a new transaction of the default
+	 * manager.
+	 */
 	public <T extends @Nullable Object> T inTransaction(Supplier<T> work) {
 		return this.transactions.execute((status) -> work.get());
 	}
 
-	/** Runs sm's own statements in a new transaction. This thread must have none. */
+	/**
+	 * Runs sm's own statements in a new internal transaction. The calling thread must not
+	 * be in a transaction.
+	 */
 	void inInternalTransaction(Runnable statements) {
 		this.internalTransactions.executeWithoutResult((status) -> statements.run());
 	}
 
 	/**
 	 * Runs sm's own statements in this thread's transaction, or else in a new internal
-	 * one. The default manager would open a JPA session for that, which fails where the
-	 * application insists on a tenant.
+	 * transaction. The default manager is not used for the new transaction, because it
+	 * would open a JPA session, which fails if the application requires a tenant.
 	 */
 	public <T> T atomically(Supplier<T> statements) {
 		return hasTransaction() ? statements.get() : this.internalTransactions.execute((status) -> statements.get());

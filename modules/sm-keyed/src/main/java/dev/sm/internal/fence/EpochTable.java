@@ -10,33 +10,35 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.jdbc.SqlErrors;
 import dev.sm.internal.jdbc.Statements;
+import dev.sm.internal.keyed.sql.PortableName;
 import dev.sm.internal.ownership.ManagedShard;
-import dev.sm.internal.ownership.document.PortableName;
 import dev.sm.internal.schema.Schema;
 import dev.sm.shard.Shard;
 
 import static dev.sm.internal.jdbc.Statements.repeat;
 
 /**
- * The table with the highest epoch of each shard. An epoch is a fencing token: each new
- * owner of a shard has a higher one. All methods work in the database and the transaction
- * of the given connection. Timeouts are in seconds, and 0 means none.
+ * The table that stores the highest epoch of each shard. An epoch is a fencing token:
+ * each new owner of a shard has a higher epoch. All methods run in the database and the
+ * transaction of the given connection. Timeouts are in seconds, and 0 means no timeout.
  * <p>
- * An owner locks its row just before it commits, and the lock lasts until the transaction
- * ends. So the next owner raises the epoch either before that check, which then fails, or
- * after the commit, and never in between.
+ * An owner locks and checks the shard's row just before it commits, and holds the lock
+ * until the transaction ends. The next owner therefore raises the epoch either before the
+ * check, which then fails, or after the commit, but never in between.
  */
 public final class EpochTable {
 
-	/** The epoch of a shard that has no row. It is lower than any real one. */
+	/** The epoch of a shard that has no row. It is lower than any real epoch. */
 	private static final long NO_EPOCH = Long.MIN_VALUE;
 
 	private static final String SELECT_EPOCH = "select epoch from %s where service = ? and shard = ?";
 
 	/**
-	 * The setting makes the server end this transaction after 5 idle seconds, so that an
-	 * owner that freezes before its commit does not keep the lock.
+	 * Locks a shard's row. The {@code set_config} call makes the server terminate the
+	 * transaction after 5 idle seconds, so that an owner that freezes before its commit
+	 * does not keep the lock.
 	 */
 	private static final String LOCK_POSTGRESQL = """
 			select epoch, set_config('idle_in_transaction_session_timeout', '5000', true)
@@ -45,7 +47,8 @@ public final class EpochTable {
 	private static final String LOCK_MYSQL = "select epoch from %s where service = ? and shard = ? lock in share mode";
 
 	/**
-	 * Unlike {@link Dialect#upsert}, this statement and the next never lower an epoch.
+	 * Inserts or raises epochs. Unlike {@link Dialect#upsert}, this statement and its
+	 * MySQL variant never lower an epoch.
 	 */
 	private static final String UPSERT_POSTGRESQL = """
 			insert into %s as t (service, shard, epoch) values %s
@@ -73,64 +76,67 @@ public final class EpochTable {
 	}
 
 	/**
-	 * Raises the stored epoch of a shard to the given one if it is lower. Otherwise this
-	 * only reads, and takes no lock.
-	 * @param timeout how long to wait for the commit of a former owner
-	 * @return false if the stored epoch is higher, so that the shard has a later owner
+	 * Raises the stored epoch of a shard if it is lower than the given epoch. Otherwise
+	 * this method only reads the row, and takes no lock.
+	 * @param timeoutSeconds how long to wait for the commit of a former owner
+	 * @return {@code false} if the stored epoch is higher, which means that the shard has
+	 * a newer owner
 	 */
-	boolean raiseIfLower(Connection connection, Row row, int timeout) throws SQLException {
-		long epoch = queryEpoch(connection, SELECT_EPOCH, row, timeout);
+	boolean raiseIfLower(Connection connection, Row row, int timeoutSeconds) throws SQLException {
+		long epoch = queryEpoch(connection, SELECT_EPOCH, row, timeoutSeconds);
 		if (epoch < row.epoch()) {
-			raise(connection, List.of(row), timeout);
+			raise(connection, List.of(row), timeoutSeconds);
 		}
 		return epoch <= row.epoch();
 	}
 
 	/**
-	 * Waits until a former owner's commit in progress is done, from inside a transaction
-	 * that has more work to do. It waits by raising the epoch. Except on MySQL it then
-	 * undoes that, because the row's lock would make the next owner wait for all the
-	 * work.
+	 * Waits for a former owner to finish a commit that is in progress. Use this method
+	 * inside a transaction that still has work to do. It waits by raising the epoch,
+	 * which blocks on the former owner's row lock. Except on MySQL, it then rolls back to
+	 * a savepoint, because keeping the row locked would make the next owner wait for the
+	 * whole transaction.
 	 * @return the epoch that was stored before
 	 */
-	long awaitFormerOwner(Connection connection, Row row, int timeout) throws SQLException {
-		long epoch = queryEpoch(connection, SELECT_EPOCH, row, timeout);
+	long awaitFormerOwner(Connection connection, Row row, int timeoutSeconds) throws SQLException {
+		long epoch = queryEpoch(connection, SELECT_EPOCH, row, timeoutSeconds);
 		if (epoch < row.epoch() && Dialect.of(connection) == Dialect.MYSQL) {
-			// Undoing would not help here. InnoDB keeps row locks after a rollback to a
-			// savepoint, and an undone insert even locks the gap in the index.
-			raise(connection, List.of(row), timeout);
+			// A rollback to a savepoint would not help on MySQL. InnoDB keeps the row
+			// locks, and a rolled-back insert even leaves a gap lock in the index.
+			raise(connection, List.of(row), timeoutSeconds);
 		}
 		else if (epoch < row.epoch()) {
 			Savepoint before = connection.setSavepoint();
-			raise(connection, List.of(row), timeout);
+			raise(connection, List.of(row), timeoutSeconds);
 			connection.rollback(before);
 		}
 		return epoch;
 	}
 
 	/**
-	 * Raises the stored epochs to the given ones, inserts missing rows, and never lowers
-	 * an epoch. It does not lock the rows with a read first: on MySQL, a lock on a
-	 * missing row covers the gap in the index, so that inserts of different shards would
+	 * Raises the stored epochs to the given values, inserts missing rows, and never
+	 * lowers an epoch. This method does not start with a locking read. On MySQL, such a
+	 * read of a missing row takes a gap lock, so that inserts for different shards would
 	 * deadlock.
 	 */
-	public void raise(Connection connection, Collection<Row> rows, int timeout) throws SQLException {
-		// all callers lock rows in the same order, so that two batches cannot deadlock
+	public void raise(Connection connection, Collection<Row> rows, int timeoutSeconds) throws SQLException {
+		// All callers lock rows in the same order, so that two batches cannot deadlock.
 		List<Row> ordered = rows.stream().sorted(Comparator.comparing(Row::service).thenComparing(Row::shard)).toList();
 		Dialect dialect = Dialect.of(connection);
 		if (hasUpsert(dialect)) {
-			insert(connection, (dialect == Dialect.POSTGRESQL) ? UPSERT_POSTGRESQL : UPSERT_MYSQL, ordered, timeout);
+			insert(connection, (dialect == Dialect.POSTGRESQL) ? UPSERT_POSTGRESQL : UPSERT_MYSQL, ordered,
+					timeoutSeconds);
 			return;
 		}
 		for (Row row : ordered) {
-			if (!update(connection, row, timeout)) {
+			if (!update(connection, row, timeoutSeconds)) {
 				try {
-					insert(connection, INSERT, List.of(row), timeout);
+					insert(connection, INSERT, List.of(row), timeoutSeconds);
 				}
 				catch (SQLException ex) {
-					// SQL state 23xxx is a duplicate key: another transaction has
-					// inserted the row meanwhile, so update that one.
-					if (!String.valueOf(ex.getSQLState()).startsWith("23") || !update(connection, row, timeout)) {
+					// A primary key violation means that another transaction has inserted
+					// the row concurrently, so update that row instead.
+					if (!SqlErrors.isConstraintViolation(ex) || !update(connection, row, timeoutSeconds)) {
 						throw ex;
 					}
 				}
@@ -139,45 +145,55 @@ public final class EpochTable {
 	}
 
 	/**
-	 * Whether one statement can insert a row or raise its epoch. Other databases take the
-	 * row's lock with an update. Callers detect the dialect on each connection, because
-	 * tenants may have different products.
+	 * Whether the database can insert a row or raise its epoch in a single statement. On
+	 * other databases, an update acquires the row lock. Callers detect the dialect for
+	 * each connection, because tenants may use different database products.
 	 */
 	private static boolean hasUpsert(Dialect dialect) {
 		return dialect == Dialect.POSTGRESQL || dialect == Dialect.MYSQL;
 	}
 
-	/** Locks a row and raises its epoch if lower. Returns false if the row is missing. */
-	private boolean update(Connection connection, Row row, int timeout) throws SQLException {
-		return Statements.execute(connection, timeout, RAISE.formatted(this.table),
+	/**
+	 * Locks a row, and raises its epoch if it is lower than the given epoch.
+	 * @return {@code false} if the row is missing
+	 */
+	private boolean update(Connection connection, Row row, int timeoutSeconds) throws SQLException {
+		return Statements.execute(connection, timeoutSeconds, RAISE.formatted(this.table),
 				List.of(row.epoch(), row.epoch(), row.service(), row.shard())) > 0;
 	}
 
 	/**
-	 * Locks the row of a shard until the transaction ends, and raises its epoch if that
-	 * is lower. Unlike a plain read, a locking read sees the latest epoch or fails,
-	 * however old the transaction's snapshot is.
-	 * @return false if the shard has a later owner
+	 * Locks the row of a shard until the transaction ends, and raises its epoch if it is
+	 * lower than the given epoch.
+	 * <p>
+	 * Guarantee O2: a locking read either sees the latest epoch or fails. A plain read
+	 * could return a stale epoch from the transaction's snapshot, and let a former owner
+	 * commit.
+	 * @return {@code false} if the shard has a newer owner
 	 */
-	boolean lock(Connection connection, Row row, int timeout) throws SQLException {
+	boolean lock(Connection connection, Row row, int timeoutSeconds) throws SQLException {
 		Dialect dialect = Dialect.of(connection);
 		String sql = switch (dialect) {
 			case POSTGRESQL -> LOCK_POSTGRESQL;
 			case MYSQL -> LOCK_MYSQL;
-			// a plain read is enough: for these, raise() below always locks the row first
+			// A plain read is enough here, because raise() below always locks the row
+			// first on these databases.
 			case H2, OTHER -> SELECT_EPOCH;
 		};
-		// The read has no query timeout, which would cost the driver a timer at each
-		// commit. Only the raising of an epoch can block it, and that is usually short.
+		// The read has no query timeout, because the driver would have to start a timer
+		// for every commit. The read can only be blocked by a transaction that raises the
+		// epoch, and such a transaction is usually short.
 		long epoch = hasUpsert(dialect) ? queryEpoch(connection, sql, row, 0) : NO_EPOCH;
 		if (epoch < row.epoch()) {
-			raise(connection, List.of(row), timeout);
+			raise(connection, List.of(row), timeoutSeconds);
 			epoch = queryEpoch(connection, sql, row, 0);
 		}
 		return epoch == row.epoch();
 	}
 
-	/** Whether a shard has a row with a lower epoch. */
+	/**
+	 * Whether the shard has a row, and its stored epoch is lower than the given epoch.
+	 */
 	public boolean hasLowerEpoch(Connection connection, Row row) throws SQLException {
 		long epoch = queryEpoch(connection, SELECT_EPOCH, row, 0);
 		return epoch != NO_EPOCH && epoch < row.epoch();
@@ -188,7 +204,7 @@ public final class EpochTable {
 				(result, number) -> new Row(service, result.getString(1), result.getLong(2)));
 	}
 
-	/** Returns the rows of some shards of a service. */
+	/** Returns the rows of the given shards of a service. */
 	List<Row> list(Connection connection, String service, List<String> shards) throws SQLException {
 		String sql = EPOCHS_OF_SERVICE.formatted(this.table) + " and shard in (" + repeat("?", shards.size(), ", ")
 				+ ")";
@@ -196,10 +212,10 @@ public final class EpochTable {
 				(result, number) -> new Row(service, result.getString(1), result.getLong(2)));
 	}
 
-	/** Deletes rows, except those whose stored epoch is no longer the given one. */
-	public void delete(Connection connection, Collection<Row> rows, int timeout) throws SQLException {
+	/** Deletes the given rows. A row whose epoch has changed in the meantime is kept. */
+	public void delete(Connection connection, Collection<Row> rows, int timeoutSeconds) throws SQLException {
 		String sql = DELETE.formatted(this.table);
-		try (PreparedStatement statement = Statements.prepare(connection, timeout, sql, List.of())) {
+		try (PreparedStatement statement = Statements.prepare(connection, timeoutSeconds, sql, List.of())) {
 			for (Row row : rows) {
 				statement.setString(1, row.service());
 				statement.setString(2, row.shard());
@@ -210,25 +226,26 @@ public final class EpochTable {
 		}
 	}
 
-	private long queryEpoch(Connection connection, String sql, Row row, int timeout) throws SQLException {
-		List<Long> found = Statements.query(connection, timeout, sql.formatted(this.table),
+	private long queryEpoch(Connection connection, String sql, Row row, int timeoutSeconds) throws SQLException {
+		List<Long> found = Statements.query(connection, timeoutSeconds, sql.formatted(this.table),
 				List.of(row.service(), row.shard()), (result, number) -> result.getLong(1));
 		return found.isEmpty() ? NO_EPOCH : found.get(0);
 	}
 
 	/**
-	 * Inserts all rows with one statement, and not with a JDBC batch. MariaDB's driver
-	 * sends a batch of inserts in a form that fails with {@code binlog_format=STATEMENT}.
+	 * Inserts all rows with one statement instead of a JDBC batch. MariaDB's driver sends
+	 * a batch of inserts in a form that fails with {@code binlog_format=STATEMENT}.
 	 */
-	private void insert(Connection connection, String sql, List<Row> rows, int timeout) throws SQLException {
-		Statements.execute(connection, timeout, sql.formatted(this.table, repeat("(?, ?, ?)", rows.size(), ", ")),
+	private void insert(Connection connection, String sql, List<Row> rows, int timeoutSeconds) throws SQLException {
+		Statements.execute(connection, timeoutSeconds,
+				sql.formatted(this.table, repeat("(?, ?, ?)", rows.size(), ", ")),
 				rows.stream().<Object>flatMap((row) -> Stream.of(row.service(), row.shard(), row.epoch())).toList());
 	}
 
 	/**
-	 * A row of the table: one epoch of a shard. The names of the service and the shard
-	 * are encoded by {@link PortableName}, so that a collation, such as one that ignores
-	 * case, cannot take two of them for the same.
+	 * A row of the table, which holds the epoch of one shard. The names of the service
+	 * and the shard are encoded by {@link PortableName}, so that no collation, such as a
+	 * case-insensitive one, can treat two different names as equal.
 	 */
 	public record Row(String service, String shard, long epoch) {
 

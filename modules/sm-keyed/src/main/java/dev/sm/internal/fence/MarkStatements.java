@@ -17,15 +17,10 @@ import org.jspecify.annotations.Nullable;
  * is formatted with a list of marks, and this instance's number
  * @param kill ends a session. It is formatted with the mark, this instance's number and
  * the session. It looks for the mark again, because a pool or PgBouncer may have given
- * the session to other work meanwhile
+ * the session to other work meanwhile. If the mark is gone, MySQL and MariaDB report an
+ * unknown session
  */
 record MarkStatements(String mark, @Nullable String unmark, String findOthers, String kill) {
-
-	/**
-	 * The error code of MySQL and MariaDB for a {@code kill} of an unknown session. The
-	 * terminating statement causes it if the session no longer has the mark.
-	 */
-	static final int NO_SUCH_SESSION = 1094;
 
 	/**
 	 * The upper 48 bits of the lock's number are the mark, and the lower 16 the instance.

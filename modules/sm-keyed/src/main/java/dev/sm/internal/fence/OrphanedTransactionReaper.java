@@ -24,6 +24,7 @@ import javax.sql.DataSource;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.jdbc.SqlErrors;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.shard.Shard;
@@ -86,13 +87,13 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 	 * This instance's open marked transactions, each with the {@link System#nanoTime()}
 	 * at which it was marked.
 	 */
-	private final Map<OwnMark, Long> ownMarks = new ConcurrentHashMap<>();
+	private final Map<OwnMark, Long> ownMarksSinceNanos = new ConcurrentHashMap<>();
 
 	/**
 	 * The shards whose former owners may still have open transactions, each with the
 	 * {@link System#nanoTime()} at which this instance received it.
 	 */
-	private final Map<Shard, Long> pendingShards = new ConcurrentHashMap<>();
+	private final Map<Shard, Long> pendingShardsSinceNanos = new ConcurrentHashMap<>();
 
 	/**
 	 * How to mark transactions in this database. It is {@code null}, and nothing is
@@ -129,11 +130,11 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 			return;
 		}
 		OwnMark ownMark = new OwnMark(holder, shard, ofJob);
-		if (this.ownMarks.putIfAbsent(ownMark, System.nanoTime()) == null) {
+		if (this.ownMarksSinceNanos.putIfAbsent(ownMark, System.nanoTime()) == null) {
 			long mark = marking.markOf(shard, ofJob);
 			changeMark(holder, marking.markSql(), mark);
 			TransactionListeners.afterCompletion(() -> {
-				this.ownMarks.remove(ownMark);
+				this.ownMarksSinceNanos.remove(ownMark);
 				changeMark(holder, marking.sql().unmark(), mark);
 			});
 		}
@@ -163,11 +164,11 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 
 	/**
 	 * Begins to end the transactions that former owners of a shard have left open. It
-	 * returns at once, because a background thread does the search.
+	 * returns immediately, because a background thread does the search.
 	 */
 	synchronized void shardReceived(Shard shard) {
-		this.pendingShards.putIfAbsent(shard, System.nanoTime());
-		ManagedShard.of(shard).lost().thenRun(() -> this.pendingShards.remove(shard));
+		this.pendingShardsSinceNanos.putIfAbsent(shard, System.nanoTime());
+		ManagedShard.of(shard).lost().thenRun(() -> this.pendingShardsSinceNanos.remove(shard));
 		if (!this.searching) {
 			this.searching = true;
 			Threads.create("sm-former-transactions", this::searchLoop).start();
@@ -178,20 +179,20 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 	 * Returns whether shards are left to search for. If not, the search thread must end,
 	 * and the next shard starts a new one.
 	 */
-	private synchronized boolean continueSearching() {
-		this.searching = !this.pendingShards.isEmpty();
+	private synchronized boolean continueOrStopSearching() {
+		this.searching = !this.pendingShardsSinceNanos.isEmpty();
 		return this.searching;
 	}
 
 	/** The search thread's loop, which takes a new connection after each failure. */
 	private void searchLoop() {
 		// shards that arrive during the pause share the next query
-		for (; continueSearching(); LockSupport.parkNanos(BLOCKED_AFTER_NANOS / 2)) {
+		for (; continueOrStopSearching(); LockSupport.parkNanos(BLOCKED_AFTER_NANOS / 2)) {
 			try (Connection connection = this.dataSource.getConnection()) {
 				// Nothing to do on H2: it has no advisory locks, and its instances are on
 				// one host, so that none can vanish unnoticed.
 				if (Dialect.of(connection) == Dialect.H2) {
-					this.pendingShards.clear();
+					this.pendingShardsSinceNanos.clear();
 				}
 				else {
 					search(connection);
@@ -204,7 +205,7 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 	}
 
 	private void search(Connection connection) throws SQLException {
-		int timeout = connection.getNetworkTimeout();
+		int networkTimeoutMillis = connection.getNetworkTimeout();
 		try (Statement statement = connection.createStatement()) {
 			connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
 			Marking marking = (this.marking != null) ? this.marking : enableMarking(connection, statement);
@@ -217,10 +218,10 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 		catch (SQLException ex) {
 			// If the session was gone already, or the connection broke, the caller tries
 			// again. After any other error the database is refusing: give up and warn.
-			if (ex.getErrorCode() == MarkStatements.NO_SUCH_SESSION || !connection.isValid(5)) {
+			if (SqlErrors.isUnknownSession(ex) || !connection.isValid(5)) {
 				throw ex;
 			}
-			this.pendingShards.clear();
+			this.pendingShardsSinceNanos.clear();
 			this.warnings.atLevel(Level.WARN, "refused")
 				.log("The transactions of an owner that has vanished cannot be ended, so its locks can block the next "
 						+ "owner. Use one user of PostgreSQL, MySQL or MariaDB for all instances, or let the database "
@@ -230,7 +231,7 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 			if (!connection.getAutoCommit()) {
 				connection.rollback();
 			}
-			connection.setNetworkTimeout(Runnable::run, timeout);
+			connection.setNetworkTimeout(Runnable::run, networkTimeoutMillis);
 		}
 	}
 
@@ -257,7 +258,7 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 	 */
 	private boolean reapOnce(Marking marking, Statement statement) throws SQLException {
 		Map<Long, Shard> shards = new HashMap<>();
-		for (Shard shard : this.pendingShards.keySet()) {
+		for (Shard shard : this.pendingShardsSinceNanos.keySet()) {
 			if (ManagedShard.of(shard).isValid()) {
 				shards.put(marking.markOf(shard, false), shard);
 				shards.put(marking.markOf(shard, true), shard);
@@ -285,7 +286,10 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 						+ " left a transaction open", orphan.session(), shard.id(), shard.service());
 			}
 		}
-		shards.values().stream().filter((shard) -> !inGracePeriod.contains(shard)).forEach(this.pendingShards::remove);
+		shards.values()
+			.stream()
+			.filter((shard) -> !inGracePeriod.contains(shard))
+			.forEach(this.pendingShardsSinceNanos::remove);
 		return !inGracePeriod.isEmpty();
 	}
 
@@ -295,11 +299,13 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 	 * waiting for that transaction's locks, or if the grace period is over.
 	 */
 	private boolean shouldEndJobTransaction(Shard shard) {
-		long now = System.nanoTime();
-		long limit = ManagedShard.of(shard).isAdded() ? JOB_GRACE_PERIOD_NANOS : BLOCKED_AFTER_NANOS;
-		return now - this.pendingShards.getOrDefault(shard, now) > limit || this.ownMarks.entrySet()
-			.stream()
-			.anyMatch((own) -> own.getKey().shard().equals(shard) && now - own.getValue() > BLOCKED_AFTER_NANOS);
+		long nowNanos = System.nanoTime();
+		long limitNanos = ManagedShard.of(shard).isAdded() ? JOB_GRACE_PERIOD_NANOS : BLOCKED_AFTER_NANOS;
+		return nowNanos - this.pendingShardsSinceNanos.getOrDefault(shard, nowNanos) > limitNanos
+				|| this.ownMarksSinceNanos.entrySet()
+					.stream()
+					.anyMatch((own) -> own.getKey().shard().equals(shard)
+							&& nowNanos - own.getValue() > BLOCKED_AFTER_NANOS);
 	}
 
 	/** One mark of an open transaction, which is identified by its connection. */

@@ -4,6 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
+import dev.sm.internal.message.table.Address;
+import dev.sm.internal.message.table.MessageRemover;
+import dev.sm.internal.message.table.NewMessage;
+import dev.sm.internal.message.table.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -111,8 +115,8 @@ final class ActiveDelivery {
 	}
 
 	/**
-	 * Notes that a rollback has restored the row. Someone else may delete it from then
-	 * on, and the listener would commit if it took that delete for its own.
+	 * Records that a rollback has restored the row, so that a later delete by another
+	 * transaction is not mistaken for the listener's own.
 	 */
 	private final class RollbackWatcher implements TransactionSynchronization {
 
@@ -125,6 +129,9 @@ final class ActiveDelivery {
 
 		@Override
 		public void savepointRollback(Object savepoint) {
+			// Guarantee M4: another transaction can now cancel the restored timer. If the
+			// row still counted as deleted by the listener, the listener would commit
+			// anyway.
 			if (!this.savepointsAfterDelete.contains(savepoint)) {
 				ActiveDelivery.this.removed = false;
 			}

@@ -2,7 +2,8 @@ package dev.sm.internal.message;
 
 import java.nio.charset.StandardCharsets;
 
-import dev.sm.internal.schema.RowHash;
+import dev.sm.internal.keyed.sql.RowHash;
+import dev.sm.internal.message.table.Address;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.Assert;

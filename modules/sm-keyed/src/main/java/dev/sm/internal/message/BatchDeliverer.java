@@ -12,7 +12,8 @@ import java.util.function.Predicate;
 
 import dev.sm.internal.message.DeclaredInbox.Kind;
 import dev.sm.internal.message.InboxDeliverer.Outcome;
-import dev.sm.internal.message.ListeningShards.Ownership;
+import dev.sm.internal.message.ListeningShards.ListeningShard;
+import dev.sm.internal.message.table.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,43 +35,47 @@ final class BatchDeliverer {
 
 	/**
 	 * Delivers the rows that can share a transaction. If a batch fails, its timers are
-	 * tried one by one, and its messages are left to the caller.
+	 * retried one by one, and its messages are left for the caller to deliver.
 	 * @param keys the rows of each key
-	 * @return {@code null} if the shard admits no further listener, so that the tasks
-	 * must end
+	 * @return the result, or {@code null} if the shard no longer allows this inbox's
+	 * listener to start, in which case the tasks must end
 	 */
-	@Nullable Result deliver(DeclaredInbox<?> inbox, Collection<List<StoredMessage>> keys, Ownership ownership) {
+	@Nullable Result deliver(DeclaredInbox<?> inbox, Collection<List<StoredMessage>> keys, ListeningShard listeningShard) {
 		if (inbox.kind() != Kind.BATCHED) {
 			return NO_BATCHES;
 		}
 		Set<StoredMessage> done = new HashSet<>();
 		boolean anyFailed = false;
-		for (List<StoredMessage> batch : batchesOf(keys, ownership)) {
-			if (!ownership.admits(batch.get(0).inbox())) {
+		for (List<StoredMessage> batch : batchesOf(keys, listeningShard)) {
+			if (!listeningShard.admits(batch.get(0).inbox())) {
 				return null;
 			}
 			List<StoredMessage> timers = batch.stream().filter(StoredMessage::isTimer).toList();
-			Outcome outcome = this.guard.deliverBatch(inbox, batch, ownership);
+			Outcome outcome = this.guard.deliverBatch(inbox, batch, listeningShard);
 			if (outcome == Outcome.FAILED) {
 				anyFailed = true;
-				timers.forEach((timer) -> this.guard.deliver(inbox, timer, true, ownership, () -> false));
+				timers.forEach((timer) -> this.guard.deliver(inbox, timer, true, listeningShard, () -> false));
 			}
-			// The timers of a superseded batch are not tried alone, but read again.
+			// The timers of a superseded batch may have been cancelled or replaced. They
+			// count as done here, so that the key's next task reads them again.
 			done.addAll((outcome == Outcome.HANDLED) ? batch : timers);
 		}
 		return new Result(done, anyFailed);
 	}
 
 	/**
-	 * Returns groups of two or more rows that can share a transaction, one for each
-	 * context. Of each key, these are the due timers and the messages, each up to the
-	 * first that must run alone: one that is large, is retried, has the crash marker, or
-	 * is a suspect during the isolation period. A row with another context than its key's
-	 * first one ends them too.
+	 * Groups the rows into batches of two or more rows, with one batch for each sender
+	 * context (such as a tenant).
+	 * <p>
+	 * Each key contributes its timers and its messages in order. Both lists end before
+	 * the first row that is not due, has a different context than the key's first
+	 * eligible row, or must run alone. A row must run alone if it is large, is a retry,
+	 * or may have crashed a previous owner (see {@link PoisonMessageGuard#forbidsBatch}).
 	 */
-	private List<List<StoredMessage>> batchesOf(Collection<List<StoredMessage>> keys, Ownership ownership) {
-		long now = this.clock.millis();
-		Predicate<StoredMessage> mayShare = (row) -> row.isReady(now) && !mustRunAlone(row, ownership, now);
+	private List<List<StoredMessage>> batchesOf(Collection<List<StoredMessage>> keys, ListeningShard listeningShard) {
+		long nowEpochMillis = this.clock.millis();
+		Predicate<StoredMessage> mayShare = (row) -> row.isReady(nowEpochMillis)
+				&& !mustRunAlone(row, listeningShard, nowEpochMillis);
 		Map<String, List<StoredMessage>> batches = new LinkedHashMap<>();
 		for (List<StoredMessage> rows : keys) {
 			String context = rows.stream().filter(mayShare).map(StoredMessage::context).findFirst().orElse("");
@@ -82,16 +87,16 @@ final class BatchDeliverer {
 		return batches.values().stream().filter((batch) -> batch.size() > 1).toList();
 	}
 
-	private static boolean mustRunAlone(StoredMessage row, Ownership ownership, long now) {
+	private static boolean mustRunAlone(StoredMessage row, ListeningShard listeningShard, long nowEpochMillis) {
 		boolean large = row.payload() == null;
-		return large || row.isRetry() || PoisonMessageGuard.forbidsBatch(row, ownership, now);
+		return large || row.isRetry() || PoisonMessageGuard.forbidsBatch(row, listeningShard, nowEpochMillis);
 	}
 
 	/**
-	 * What the batches of one worker have done.
+	 * The result of one worker's batches.
 	 *
 	 * @param done the rows that this worker must not deliver again
-	 * @param anyFailed whether a batch has failed, and was rolled back
+	 * @param anyFailed whether any batch failed and was rolled back
 	 */
 	record Result(Set<StoredMessage> done, boolean anyFailed) {
 

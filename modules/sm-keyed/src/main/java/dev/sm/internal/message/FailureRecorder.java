@@ -10,6 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.ExponentialBackoff;
 import dev.sm.internal.concurrent.ThrottledLogger;
+import dev.sm.internal.message.table.MessageRetries;
+import dev.sm.internal.message.table.StoredMessage;
 import dev.sm.message.Inbox;
 import dev.sm.message.RetryLaterException;
 import org.slf4j.LoggerFactory;
@@ -73,8 +75,8 @@ final class FailureRecorder {
 	 * false if the row is gone.
 	 */
 	boolean recordPossibleCrash(StoredMessage message) {
-		long retryAt = this.clock.millis() + crashBackoff(message);
-		return this.retries.recordFailure(message, StoredMessage.CRASH_MARKER, retryAt);
+		long retryAtEpochMillis = this.clock.millis() + crashBackoffMillis(message);
+		return this.retries.recordFailure(message, StoredMessage.CRASH_MARKER, retryAtEpochMillis);
 	}
 
 	/**
@@ -83,35 +85,37 @@ final class FailureRecorder {
 	 * that ran at the same time as the one that crashes would do so again at each
 	 * attempt.
 	 */
-	private static long crashBackoff(StoredMessage message) {
-		long backoff = ExponentialBackoff.delay(FIRST_CRASH_BACKOFF_MILLIS, MAX_CRASH_BACKOFF_MILLIS,
+	private static long crashBackoffMillis(StoredMessage message) {
+		long backoffMillis = ExponentialBackoff.delay(FIRST_CRASH_BACKOFF_MILLIS, MAX_CRASH_BACKOFF_MILLIS,
 				message.attempts());
-		return backoff + Math.floorMod(message.id().hashCode(), backoff / 5);
+		return backoffMillis + Math.floorMod(message.id().hashCode(), backoffMillis / 5);
 	}
 
 	void postpone(StoredMessage message, Duration delay) {
 		Duration bounded = Collections.min(List.of(MAX_DELAY, Collections.max(List.of(MIN_DELAY, delay))));
-		long retryAt = StoredMessage.millisNotBefore(this.clock.instant().plus(bounded));
-		store(() -> this.retries.recordPostponement(message, retryAt));
+		long retryAtEpochMillis = StoredMessage.ceilToEpochMillis(this.clock.instant().plus(bounded));
+		store(() -> this.retries.recordPostponement(message, retryAtEpochMillis));
 		if (message.isTimer()) {
 			// After a postponed message, the dispatcher reads the key again and sees the
 			// time of the retry. After a timer it does not, so send it a notice.
-			this.notifier.notifyOwner(this.addresses.ofKey(message.key()), retryAt);
+			this.notifier.notifyOwner(this.addresses.ofKey(message.key()), retryAtEpochMillis);
 		}
 	}
 
 	void recordFailure(StoredMessage message, Throwable failure) {
-		long backoff = ExponentialBackoff.delay(FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS, message.attempts());
+		// Guarantee M6: the row is kept however often it fails, so that no message is
+		// lost. The backoff keeps a failing listener from running in a busy loop.
+		long backoffMillis = ExponentialBackoff.delay(FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS, message.attempts());
 		Throwable cause = Causes.root(failure);
 		// The first line of the error appears in the key's status, which applications may
 		// show to their users. A database's message may quote private data, so move it to
 		// the second line.
 		String error = Causes.contains(failure, SQLException.class) ? cause.toString().replaceFirst(": ", "\n")
 				: cause.toString();
-		long retryAt = this.clock.millis() + backoff;
+		long retryAtEpochMillis = this.clock.millis() + backoffMillis;
 		AtomicBoolean gone = new AtomicBoolean();
 		try {
-			store(() -> gone.set(!this.retries.recordFailure(message, error, retryAt)));
+			store(() -> gone.set(!this.retries.recordFailure(message, error, retryAtEpochMillis)));
 		}
 		finally {
 			logger.atLevel(Level.WARN, this.name + cause.getClass() + gone)
@@ -119,7 +123,7 @@ final class FailureRecorder {
 				.log("The listener of inbox '{}' failed in attempt {} of message {}, and {}", this.name,
 						message.attempts() + 1, message.id(),
 						gone.get() ? "does not get it again: it was handled, replaced, cancelled or discarded meanwhile"
-								: "gets it again in " + backoff / 1000 + " s");
+								: "gets it again in " + backoffMillis / 1000 + " s");
 		}
 	}
 

@@ -8,7 +8,14 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
-import dev.sm.internal.message.MessageSearch.FailingRow;
+import dev.sm.internal.message.table.ErrorGroups;
+import dev.sm.internal.message.table.InboxStatus;
+import dev.sm.internal.message.table.InboxWorkers;
+import dev.sm.internal.message.table.MessageSearch;
+import dev.sm.internal.message.table.MessageSearch.FailingRow;
+import dev.sm.internal.message.table.MessageSql;
+import dev.sm.internal.message.table.MessageTable;
+import dev.sm.internal.message.table.PendingMessages;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.Assert;
@@ -50,21 +57,21 @@ final class InboxOperations {
 	}
 
 	InboxStatus status(InboxWorkers workers) {
-		long now = this.clock.millis();
+		long nowEpochMillis = this.clock.millis();
 		InboxStatus.Backlog backlog = backlog();
 		List<InboxStatus.Failure> failures = List.of();
 		ErrorGroups errors = new ErrorGroups();
 		MessageSearch search = this.table.search();
 		// each search for failures reads the whole backlog again
 		if (backlog.failing() > 0) {
-			failures = search.failures(this.name, now);
-			search.forEachFailing(this.name, now, (rows) -> rows.forEach(errors::add));
+			failures = search.failures(this.name, nowEpochMillis);
+			search.forEachFailing(this.name, nowEpochMillis, (rows) -> rows.forEach(errors::add));
 		}
 		boolean mayBeOverdue = backlog.due() > backlog.failing()
 				&& backlog.oldest().toMillis() >= InboxStatus.Overdue.MIN_AGE_MILLIS;
-		return new InboxStatus(this.name, this.transactional, backlog, search.countLaterTimers(this.name, now),
-				failures, errors.largest(), errors.version(),
-				mayBeOverdue ? this.table.operatorQueries().mostOverdue(this.name, now) : null, workers);
+		return new InboxStatus(this.name, this.transactional, backlog,
+				search.countLaterTimers(this.name, nowEpochMillis), failures, errors.largest(), errors.version(),
+				mayBeOverdue ? this.table.operatorQueries().mostOverdue(this.name, nowEpochMillis) : null, workers);
 	}
 
 	/** See {@link MessageRuntime#retryOrDiscard}. */

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.UUID;
 
 import dev.sm.internal.fence.DeclaredTransactions;
+import dev.sm.internal.message.table.MessageDatabase;
 import dev.sm.message.Delivery;
 import dev.sm.message.InboxListener;
 import org.jspecify.annotations.Nullable;
@@ -139,6 +140,9 @@ public final class ListenerMethod {
 				if (transaction != null) {
 					checkManager(transaction.getQualifier(), database);
 					TransactionAdvice advice = new TransactionAdvice(toString(), transaction);
+					// Guarantee M11: in this position, the delete joins the transaction
+					// that the method declares, and the order of all other advice is
+					// unchanged.
 					proxy.addAdvisor(i + 1, new ThisMethodAdvisor(advice));
 					return advice;
 				}

@@ -3,6 +3,8 @@ package dev.sm.internal.message;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import dev.sm.internal.message.table.StoredMessage;
+
 import org.springframework.util.Assert;
 
 /**
@@ -58,6 +60,8 @@ final class ListenerRouter<M> {
 	 */
 	Listener<M> forRow(StoredMessage row) {
 		EventType type = EventType.fromHeaders(row.headers());
+		// Guarantee M7: the type is ignored unless methods share the inbox. Otherwise
+		// renaming an event class would make its stored messages undeliverable.
 		if (!type.shared() && !isShared()) {
 			return this.listeners.get(0);
 		}

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
+import dev.sm.internal.message.table.FixedShard;
 import dev.sm.internal.ownership.BackgroundWork;
 import dev.sm.internal.ownership.BackgroundWork.Permit;
 import dev.sm.internal.ownership.ManagedShard;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ListeningShards {
 
-	private final Map<FixedShard, Ownership> shards = new HashMap<>();
+	private final Map<FixedShard, ListeningShard> shards = new HashMap<>();
 
 	/** The total number of shards, according to the shard that was added last. */
 	private int shardCount = 1;
@@ -33,15 +34,15 @@ public final class ListeningShards {
 	/**
 	 * Sets whether the application is still starting. No shard is opened until it is not.
 	 */
-	synchronized void starting(boolean starting) {
+	synchronized void setStarting(boolean starting) {
 		this.starting = starting;
 	}
 
 	/**
-	 * Returns the shards that are still owned and wait for {@link Ownership#open}; none
-	 * while the application is starting.
+	 * Returns the shards that are still owned and wait for {@link ListeningShard#open};
+	 * none while the application is starting.
 	 */
-	synchronized List<Ownership> unopened() {
+	synchronized List<ListeningShard> unopened() {
 		return this.shards.values()
 			.stream()
 			.filter((each) -> !this.starting && !each.opened && each.shard.isValid())
@@ -51,14 +52,14 @@ public final class ListeningShards {
 	synchronized void add(ManagedShard shard) {
 		this.shardCount = shard.count();
 		this.addCount++;
-		this.shards.put(idOf(shard), new Ownership(shard, this.addCount));
+		this.shards.put(idOf(shard), new ListeningShard(shard, this.addCount));
 	}
 
 	/** Lets no further listener start for a shard. */
 	synchronized void remove(ManagedShard shard) {
-		Ownership ownership = this.shards.remove(idOf(shard));
-		if (ownership != null) {
-			ownership.removed = true;
+		ListeningShard listeningShard = this.shards.remove(idOf(shard));
+		if (listeningShard != null) {
+			listeningShard.removed = true;
 		}
 	}
 
@@ -71,15 +72,15 @@ public final class ListeningShards {
 	 * shards changes, only those under the latest number are returned.
 	 */
 	public List<FixedShard> openShards() {
-		return shardsThat(Ownership::isOpen);
+		return shardsThat(ListeningShard::isOpen);
 	}
 
 	/** Returns those of the {@link #openShards()} for which an inbox may deliver now. */
 	List<FixedShard> shardsThatAdmit(String inbox) {
-		return shardsThat((ownership) -> ownership.admits(inbox));
+		return shardsThat((listeningShard) -> listeningShard.admits(inbox));
 	}
 
-	private synchronized List<FixedShard> shardsThat(Predicate<Ownership> condition) {
+	private synchronized List<FixedShard> shardsThat(Predicate<ListeningShard> condition) {
 		return this.shards.entrySet()
 			.stream()
 			.filter((entry) -> entry.getKey().count() == this.shardCount && condition.test(entry.getValue()))
@@ -105,13 +106,14 @@ public final class ListeningShards {
 	 * @return {@code null} if the key's shard is not here, is not opened yet, or was
 	 * added after the read
 	 */
-	public synchronized @Nullable Ownership find(String key, long addsBeforeRead) {
-		Ownership ownership = this.shards.get(FixedShard.of(key, this.shardCount));
-		return (ownership != null && ownership.opened && ownership.addNumber <= addsBeforeRead) ? ownership : null;
+	public synchronized @Nullable ListeningShard find(String key, long addsBeforeRead) {
+		ListeningShard listeningShard = this.shards.get(FixedShard.of(key, this.shardCount));
+		return (listeningShard != null && listeningShard.opened && listeningShard.addNumber <= addsBeforeRead)
+				? listeningShard : null;
 	}
 
 	/** One period in which this instance owns a shard, from its add to its drop. */
-	public static final class Ownership {
+	public static final class ListeningShard {
 
 		final ManagedShard shard;
 
@@ -130,13 +132,13 @@ public final class ListeningShards {
 		 * since 1970; {@link Long#MIN_VALUE} if there was no crash. Rows that were due by
 		 * then may have caused it.
 		 */
-		volatile long crashedAt;
+		volatile long crashedAtEpochMillis;
 
 		private volatile boolean opened;
 
 		private volatile boolean removed;
 
-		private Ownership(ManagedShard shard, long addNumber) {
+		private ListeningShard(ManagedShard shard, long addNumber) {
 			this.shard = shard;
 			this.view = new TrackedShard(shard);
 			this.addNumber = addNumber;
@@ -144,10 +146,10 @@ public final class ListeningShards {
 
 		/**
 		 * Lets listeners run for this shard.
-		 * @param crashedAt see {@link #crashedAt}
+		 * @param crashedAtEpochMillis see {@link #crashedAtEpochMillis}
 		 */
-		void open(long crashedAt) {
-			this.crashedAt = crashedAt;
+		void open(long crashedAtEpochMillis) {
+			this.crashedAtEpochMillis = crashedAtEpochMillis;
 			this.opened = true;
 		}
 
@@ -157,6 +159,8 @@ public final class ListeningShards {
 
 		/** Whether a listener of an inbox may start now. */
 		boolean admits(String inbox) {
+			// Guarantee O9: each inbox is a separate source of work. Otherwise all
+			// inboxes would stop while a move waits for one slow listener.
 			return isOpen() && this.shard.backgroundWork().admits(sourceOf(inbox));
 		}
 

@@ -5,7 +5,7 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.TreeMap;
 
-import dev.sm.internal.json.ThreadValue;
+import dev.sm.internal.keyed.ThreadValue;
 import dev.sm.json.ValueMapper;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -57,6 +57,8 @@ final class MessageContext {
 	void run(String stored, Runnable work) {
 		Map<String, ThreadValue> accessors = this.accessors.obtain();
 		JsonNode values = JSON.readTree(stored);
+		// Guarantee M10: if a stored value has no accessor, the listener would run
+		// without that value, for example without its tenant.
 		for (String key : values.propertyNames()) {
 			Assert.state(accessors.containsKey(key), () -> "The message was sent with a value for '" + key
 					+ "', and no ThreadLocalAccessor bean has that key. Keep the bean until such messages are handled");

@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 import dev.sm.internal.concurrent.TraceHeaders;
+import dev.sm.internal.message.table.Address;
+import dev.sm.internal.message.table.StoredMessage;
 import dev.sm.shard.Shard;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
@@ -29,7 +31,7 @@ final class MessageObservations {
 	 * Observes the sending of a message.
 	 * @param write stores the message, together with the tracing headers that it is given
 	 */
-	void send(Address to, Consumer<String> write) {
+	void observeSend(Address to, Consumer<String> write) {
 		Map<String, String> trace = new LinkedHashMap<>();
 		SenderContext<Map<String, String>> context = new SenderContext<>(
 				(carrier, name, value) -> trace.put(name, value));

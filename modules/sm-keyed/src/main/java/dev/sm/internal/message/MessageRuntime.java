@@ -14,11 +14,16 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.concurrent.BackgroundScheduler;
+import dev.sm.internal.keyed.KeyTraffic;
 import dev.sm.internal.message.DeclaredInbox.Kind;
 import dev.sm.internal.message.KeyTaskQueue.KeyTask;
-import dev.sm.internal.message.MessageSearch.FailingRow;
-import dev.sm.internal.ownership.KeyTraffic;
+import dev.sm.internal.message.table.ErrorGroups;
+import dev.sm.internal.message.table.InboxStatus;
+import dev.sm.internal.message.table.InboxWorkers;
+import dev.sm.internal.message.table.MessageSearch.FailingRow;
+import dev.sm.internal.message.table.MessageTable;
+import dev.sm.internal.message.table.PendingMessages;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.internal.start.RelaxedNames;
@@ -58,7 +63,7 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 
 	private final Settings settings;
 
-	private final Ticker ticker;
+	private final BackgroundScheduler scheduler;
 
 	private final Cluster cluster;
 
@@ -67,9 +72,9 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 
 	private volatile boolean started;
 
-	public MessageRuntime(Settings settings, Ticker ticker, Cluster cluster, ListeningShards shards) {
+	public MessageRuntime(Settings settings, BackgroundScheduler scheduler, Cluster cluster, ListeningShards shards) {
 		this.settings = settings;
-		this.ticker = ticker;
+		this.scheduler = scheduler;
 		this.cluster = cluster;
 		this.shards = shards;
 	}
@@ -141,9 +146,9 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 							+ "Send and publish only in transactions of JDBC or JPA");
 		}
 		Dispatcher dispatcher = Objects.requireNonNullElseGet(this.dispatcher,
-				() -> new Dispatcher(this.settings, resources, this.shards, this.ticker));
+				() -> new Dispatcher(this.settings, resources, this.shards, this.scheduler));
 		DeclaredInbox<M> inbox = new DeclaredInbox<>(name, kind, listener, resources, new OwnerNotifier(this.cluster,
-				resources.table().database(), this.ticker, resources.clock(), this.settings.pollInterval()));
+				resources.table().database(), this.scheduler, resources.clock(), this.settings.pollInterval()));
 		Map<String, Integer> ownWorkers = this.settings.ownWorkers();
 		dispatcher.add(name, inbox, ownWorkers.get(RelaxedNames.spellingAmong(ownWorkers.keySet(), name)));
 		this.dispatcher = dispatcher;
@@ -164,12 +169,12 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 	 * Sets whether the application is still starting. Until it has started, no messages
 	 * are delivered for new shards.
 	 */
-	public void starting(boolean starting) {
+	public void setStarting(boolean starting) {
 		if (!starting && !this.started) {
 			warnOfUnknownInboxes();
 		}
 		this.started = !starting;
-		this.shards.starting(starting);
+		this.shards.setStarting(starting);
 		pollAll();
 	}
 
@@ -246,9 +251,9 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 	}
 
 	/**
-	 * Makes the messages and timers that are failing now due at once, or deletes them so
-	 * that their keys can go on. It uses many short transactions, so if it throws, a part
-	 * may be done.
+	 * Makes the currently failing messages and timers due immediately, or deletes them so
+	 * that their keys can continue. It uses many short transactions, so if it throws, a
+	 * part may be done.
 	 * @param id only the one with this id, or {@code null} for any
 	 * @param group only those of this {@link InboxStatus.ErrorGroup}, or {@code null} for
 	 * any
@@ -276,7 +281,7 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 	 * @param notice the inbox, the key's hash and the shard's id, separated by spaces. A
 	 * later release may append further fields
 	 */
-	public void noticed(String notice) {
+	public void onNotice(String notice) {
 		Dispatcher dispatcher = this.dispatcher;
 		String[] parts = notice.split(" ", -1);
 		if (dispatcher != null && parts.length >= 3) {
@@ -354,7 +359,7 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 		void participate();
 
 		/**
-		 * Sends a notice to {@link MessageRuntime#noticed} on the instance that owns a
+		 * Sends a notice to {@link MessageRuntime#onNotice} on the instance that owns a
 		 * shard. The notice may get lost.
 		 */
 		void notifyOwner(String shardId, String notice);

@@ -10,6 +10,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import dev.sm.internal.fence.OpenTransactions.TransactionState;
+import dev.sm.internal.message.table.Address;
+import dev.sm.internal.message.table.NewMessage;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.Assert;

@@ -3,8 +3,11 @@ package dev.sm.internal.message;
 import java.time.Clock;
 import java.time.Duration;
 
-import dev.sm.internal.concurrent.Ticker;
+import dev.sm.internal.concurrent.BackgroundScheduler;
 import dev.sm.internal.message.MessageRuntime.Cluster;
+import dev.sm.internal.message.table.Address;
+import dev.sm.internal.message.table.FixedShard;
+import dev.sm.internal.message.table.MessageDatabase;
 
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -20,16 +23,17 @@ final class OwnerNotifier {
 
 	private final MessageDatabase database;
 
-	private final Ticker ticker;
+	private final BackgroundScheduler scheduler;
 
 	private final Clock clock;
 
 	private final Duration pollInterval;
 
-	OwnerNotifier(Cluster cluster, MessageDatabase database, Ticker ticker, Clock clock, Duration pollInterval) {
+	OwnerNotifier(Cluster cluster, MessageDatabase database, BackgroundScheduler scheduler, Clock clock,
+			Duration pollInterval) {
 		this.cluster = cluster;
 		this.database = database;
-		this.ticker = ticker;
+		this.scheduler = scheduler;
 		this.clock = clock;
 		this.pollInterval = pollInterval;
 	}
@@ -40,13 +44,13 @@ final class OwnerNotifier {
 
 	/**
 	 * Sends a notice after this thread's transaction has committed, when the owner can
-	 * see the row. Without a transaction, it sends it at once.
-	 * @param dueAt when the row is due, in milliseconds since 1970
+	 * see the row. Without a transaction, the notice is sent immediately.
+	 * @param dueAtEpochMillis when the row is due, in milliseconds since 1970
 	 */
-	void notifyOwner(Address to, long dueAt) {
+	void notifyOwner(Address to, long dueAtEpochMillis) {
 		// A row that is due after the owner's next regular poll needs no notice: polls
 		// look one interval ahead, so they find it in time.
-		if (dueAt > this.clock.millis() + this.pollInterval.toMillis()) {
+		if (dueAtEpochMillis > this.clock.millis() + this.pollInterval.toMillis()) {
 			return;
 		}
 		Notice notice = new Notice(this.cluster, to);
@@ -63,7 +67,7 @@ final class OwnerNotifier {
 		return registerIfInTransaction(new TransactionSynchronization() {
 			@Override
 			public void afterCommit() {
-				OwnerNotifier.this.ticker.execute(task);
+				OwnerNotifier.this.scheduler.execute(task);
 			}
 		});
 	}

@@ -13,8 +13,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import dev.sm.internal.message.KeyTaskQueue.KeyTask;
-import dev.sm.internal.message.MessageSearch.PolledRow;
-import dev.sm.internal.message.MessageSearch.Section;
+import dev.sm.internal.message.table.FixedShard;
+import dev.sm.internal.message.table.MessageSearch.PolledRow;
+import dev.sm.internal.message.table.MessageSearch.Section;
+import dev.sm.internal.message.table.MessageSql;
+import dev.sm.internal.message.table.MessageTable;
 
 /**
  * One search of the message table for the keys in this instance's shards that have due
@@ -53,7 +56,7 @@ final class Poll {
 	 * For the inboxes that need another poll, its time: that of the earliest row that is
 	 * not due yet, or now if parking has uncovered other rows.
 	 */
-	final Map<String, Long> nextPollAt = new LinkedHashMap<>();
+	final Map<String, Long> nextPollAtEpochMillis = new LinkedHashMap<>();
 
 	int parkedRows;
 
@@ -64,7 +67,7 @@ final class Poll {
 	/** The shards of the inbox that is being searched. */
 	private List<FixedShard> shards = List.of();
 
-	private long now;
+	private long nowEpochMillis;
 
 	/**
 	 * @param cursors for each section whose last page was full, the shard at which that
@@ -83,9 +86,9 @@ final class Poll {
 	 * next regular poll
 	 * @param mayPark whether to park the backlogs of the keys in a full page of messages
 	 */
-	void run(List<String> inboxes, Function<String, List<FixedShard>> shardsOfInbox, long now, Duration lookAhead,
-			boolean mayPark) {
-		this.now = now;
+	void run(List<String> inboxes, Function<String, List<FixedShard>> shardsOfInbox, long nowEpochMillis,
+			Duration lookAhead, boolean mayPark) {
+		this.nowEpochMillis = nowEpochMillis;
 		if (inboxes.stream().map(shardsOfInbox).allMatch(List::isEmpty)) {
 			return;
 		}
@@ -120,7 +123,7 @@ final class Poll {
 		// not wait until those are all handled, so search again without the keys that
 		// were found.
 		do {
-			page = findDue(section, ids, lookAhead, keys);
+			page = findDueAndPlanNextPoll(section, ids, lookAhead, keys);
 			addTasks(section.inbox(), page, mayPark && !section.timers());
 			page.forEach((row) -> keys.add(row.hash()));
 		}
@@ -131,19 +134,27 @@ final class Poll {
 		}
 	}
 
-	/** Returns a page of due rows, and notes when the first other one will be due. */
-	private List<PolledRow> findDue(Section section, List<Integer> ids, Duration lookAhead, Set<String> skippedKeys) {
+	/**
+	 * Returns a page of due rows, and records when the earliest of the other rows becomes
+	 * due.
+	 */
+	private List<PolledRow> findDueAndPlanNextPoll(Section section, List<Integer> ids, Duration lookAhead,
+			Set<String> skippedKeys) {
 		while (true) {
-			Long earliest = this.nextPollAt.get(section.inbox());
-			long until = (earliest != null) ? Math.max(this.now, earliest - 1) : this.now + lookAhead.toMillis();
+			Long earliestEpochMillis = this.nextPollAtEpochMillis.get(section.inbox());
+			long untilEpochMillis = (earliestEpochMillis != null)
+					? Math.max(this.nowEpochMillis, earliestEpochMillis - 1)
+					: this.nowEpochMillis + lookAhead.toMillis();
 			List<PolledRow> rows = this.table.search()
-				.poll(section, ids, this.shards.get(0).count(), until, skippedKeys);
+				.poll(section, ids, this.shards.get(0).count(), untilEpochMillis, skippedKeys);
 			for (PolledRow row : rows) {
-				if (row.nextAt() > this.now) {
-					this.nextPollAt.merge(section.inbox(), row.nextAt(), Math::min);
+				if (row.nextAtEpochMillis() > this.nowEpochMillis) {
+					this.nextPollAtEpochMillis.merge(section.inbox(), row.nextAtEpochMillis(), Math::min);
 				}
 			}
-			List<PolledRow> due = rows.stream().filter((row) -> row.nextAt() <= this.now).toList();
+			List<PolledRow> due = rows.stream()
+				.filter((row) -> row.nextAtEpochMillis() <= this.nowEpochMillis)
+				.toList();
 			// In a full page, rows that are not due yet may hide due ones of later
 			// shards. The next query leaves them out, because it ends before the earliest
 			// of them.
@@ -160,7 +171,7 @@ final class Poll {
 	private void addTasks(String inbox, List<PolledRow> page, boolean mayPark) {
 		List<List<PolledRow>> rowsOfOurKeys = new ArrayList<>();
 		page.stream()
-			.sorted(Comparator.comparingLong(PolledRow::nextAt))
+			.sorted(Comparator.comparingLong(PolledRow::nextAtEpochMillis))
 			.collect(Collectors.groupingBy(PolledRow::hash, LinkedHashMap::new, Collectors.toList()))
 			.forEach((hash, rows) -> {
 				FixedShard shard = rows.get(0).shard();
@@ -172,6 +183,8 @@ final class Poll {
 					this.table.visibility().moveTo(shard, inbox, hash, rows.stream().map(PolledRow::seq).toList());
 				}
 			});
+		// Guarantee M8: without parking, every poll would read the same backlog again,
+		// and its rows would crowd other keys out of the page.
 		if (mayPark && page.size() == MessageSql.PAGE) {
 			park(inbox, rowsOfOurKeys);
 		}
@@ -183,18 +196,18 @@ final class Poll {
 		for (List<PolledRow> rows : keys.subList(0, Math.min(keys.size(), MAX_PARKED_KEYS))) {
 			if (rows.size() > 1 && this.parkedRows < MAX_PARKED_ROWS) {
 				this.parkedRows += this.table.visibility()
-					.park(inbox, rows.get(0).hash(), firstMessageSeq(rows), this.now, this.now,
+					.park(inbox, rows.get(0).hash(), firstMessageSeq(rows), this.nowEpochMillis, this.nowEpochMillis,
 							MAX_PARKED_ROWS - this.parkedRows);
 			}
 		}
 		if (this.parkedRows >= MessageSql.PAGE) {
-			this.nextPollAt.put(inbox, this.now);
+			this.nextPollAtEpochMillis.put(inbox, this.nowEpochMillis);
 		}
 	}
 
 	/** Returns the lowest sequence number of the messages. Timers have negative ones. */
 	private static long firstMessageSeq(List<PolledRow> rows) {
-		return rows.stream().mapToLong(PolledRow::seq).filter((seq) -> seq >= 0).min().orElse(KeyTaskQueue.NEVER);
+		return rows.stream().mapToLong(PolledRow::seq).filter((seq) -> seq >= 0).min().orElse(KeyTaskQueue.NO_SEQ);
 	}
 
 }

@@ -11,6 +11,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import dev.sm.internal.message.table.StoredMessage;
+
 /**
  * Reads the messages of an inbox's next keys with one query, when many keys are waiting.
  * That saves each of them a round trip. Rows are read ahead only for a key that is not
@@ -26,7 +28,7 @@ final class ReadAhead {
 	private static final int MAX_ROWS = 128;
 
 	/** Older rows are read again, because the database may have failed over since. */
-	private static final long MAX_AGE = Duration.ofMillis(200).toNanos();
+	private static final long MAX_AGE_NANOS = Duration.ofMillis(200).toNanos();
 
 	/** The query that includes each waiting key, by the key's hash. */
 	private final Map<String, CompletableFuture<Read>> queries = new HashMap<>();
@@ -36,7 +38,7 @@ final class ReadAhead {
 	private final LongSupplier nanoTime;
 
 	/** When the last query was planned. The next begins only after all its keys have. */
-	private long plannedAt;
+	private long plannedAtNanos;
 
 	/**
 	 * @param reader reads all rows of some keys, up to a limit on the rows
@@ -63,13 +65,13 @@ final class ReadAhead {
 			if (hashes.size() == KEYS) {
 				CompletableFuture<Read> query = new CompletableFuture<>();
 				hashes.subList(1, KEYS).forEach((each) -> this.queries.put(each, query));
-				this.plannedAt = this.nanoTime.getAsLong();
+				this.plannedAtNanos = this.nanoTime.getAsLong();
 				return () -> partOf(
 						query.completeAsync(() -> this.reader.apply(hashes, MAX_ROWS), Runnable::run).join(), hash);
 			}
 		}
 		CompletableFuture<Read> query = this.queries.remove(hash);
-		return (query != null && this.nanoTime.getAsLong() - this.plannedAt < MAX_AGE)
+		return (query != null && this.nanoTime.getAsLong() - this.plannedAtNanos < MAX_AGE_NANOS)
 				? () -> partOf(query.join(), hash) : Optional::empty;
 	}
 

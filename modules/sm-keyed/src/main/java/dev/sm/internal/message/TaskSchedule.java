@@ -6,23 +6,28 @@ import java.util.function.Supplier;
 import dev.sm.internal.message.KeyTaskQueue.KeyTask;
 import dev.sm.internal.message.ReadAhead.Read;
 
-/** What a running task asks of the one who starts tasks and polls. Thread-safe. */
+/**
+ * The operations that a running task needs from the {@link Dispatcher}. Thread-safe.
+ */
 interface TaskSchedule {
 
 	/**
-	 * Makes sure that a poll of an inbox starts by a time, given in milliseconds since
-	 * 1970 on the application's clock. A time in the past asks for a poll now.
+	 * Requests a poll of an inbox by the given time, in epoch milliseconds on the
+	 * application's clock. A time in the past requests a poll as soon as possible.
 	 */
-	void pollNoLaterThan(String inbox, long millis);
+	void pollByWallClock(String inbox, long epochMillis);
 
 	/**
-	 * Lets another key's listener start while a worker deletes its last row. Returns
-	 * whether keys are waiting, so that it pays to delete rows in groups.
+	 * Releases the slot of a worker that only has to delete its last row, so that another
+	 * key's listener can start. See {@link KeyTaskQueue#releaseWorkerSlot} for the
+	 * limits. Returns whether tasks are waiting, in which case it is worth deleting rows
+	 * in groups.
 	 */
-	boolean onlyDeleteLeft(KeyTask task);
+	boolean releaseWorkerSlot(KeyTask task);
 
 	/**
-	 * Finds or plans a query that the task shares with the tasks that come next.
+	 * Returns the query that fetches the rows of this task and of the next queued tasks,
+	 * and creates it if necessary.
 	 * @return see {@link ReadAhead#take}
 	 */
 	Supplier<Optional<Read>> readAhead(KeyTask task);

@@ -18,18 +18,20 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.Assert;
 
 /**
- * The advice that deletes an event in the transaction of its {@code @InboxListener}
- * method. It stands directly inside Spring's transaction advice, so all other advice
- * keeps its place. Outer advice may try the method several times, each in a transaction
- * of its own, or not at all. A call that is no delivery passes unchanged. Thread-safe.
+ * Advice that deletes an event's row in the transaction of its {@code @InboxListener}
+ * method. This advice runs directly inside Spring's transaction advice, so the order of
+ * all other advice is unchanged. Outer advice may skip the method, or invoke it several
+ * times, each time in a new transaction. Calls that are not deliveries, such as direct
+ * calls from the application, pass through unchanged. Thread-safe.
  */
 final class TransactionAdvice implements MethodInterceptor {
 
 	private final ThrottledLogger logger = new ThrottledLogger(LoggerFactory.getLogger(Inbox.class),
 			Duration.ofMinutes(1));
 
-	// The delivery whose outer advice this thread is running. Not static, because that
-	// advice may call the method of another listener.
+	// The current delivery, while this thread is running the outer advice. The field is
+	// not static, because that advice may call another listener method, which must not
+	// see this delivery.
 	@SuppressWarnings("ThreadLocalUsage")
 	private final ThreadLocal<@Nullable Call> current = new ThreadLocal<>();
 
@@ -43,13 +45,13 @@ final class TransactionAdvice implements MethodInterceptor {
 	}
 
 	/**
-	 * Delivers an event, and throws if it must come again.
+	 * Delivers an event, and throws an exception if the event must be redelivered.
 	 * @param listener calls the method through its bean's proxy
-	 * @param delete runs in the transaction once the method has returned, and throws to
-	 * roll it back
-	 * @return whether the delete has committed. If not, the application is done with the
-	 * event all the same: its advice has handled a failure or skipped the method, or the
-	 * method has asked for a rollback
+	 * @param delete deletes the event's row in the transaction after the method has
+	 * returned. If it throws an exception, the transaction is rolled back
+	 * @return whether the delete was committed. If not, the application still considers
+	 * the event handled: outer advice has handled a failure or skipped the method, or the
+	 * method has marked its transaction as rollback-only
 	 */
 	boolean deliver(Runnable listener, Runnable delete) {
 		Call call = new Call(delete);
@@ -60,7 +62,8 @@ final class TransactionAdvice implements MethodInterceptor {
 		finally {
 			this.current.remove();
 		}
-		// The method itself has succeeded, so advice must not drop its event.
+		// The method succeeded, but the delete failed and rolled back its work. Rethrow
+		// the failure even if advice has swallowed it, or the event would be lost.
 		if (call.deleteFailure != null) {
 			throw call.deleteFailure;
 		}
@@ -79,7 +82,8 @@ final class TransactionAdvice implements MethodInterceptor {
 		if (call == null) {
 			return invocation.proceed();
 		}
-		// so that the method does not delete its event by calling itself
+		// Hide the delivery while the method runs. Otherwise a recursive call through the
+		// proxy would delete the event.
 		this.current.remove();
 		try {
 			call.tryOnce(invocation, TransactionAspectSupport.currentTransactionStatus());
@@ -90,7 +94,7 @@ final class TransactionAdvice implements MethodInterceptor {
 		}
 	}
 
-	/** One call of the proxy, and how its last try has ended. */
+	/** One call of the proxy, with the outcome of the latest attempt within that call. */
 	private final class Call implements TransactionSynchronization {
 
 		private final Runnable delete;
@@ -117,8 +121,9 @@ final class TransactionAdvice implements MethodInterceptor {
 				}
 			}
 			catch (Throwable ex) {
-				// Spring would commit after a checked exception. The event comes again,
-				// so those writes would then count once for each attempt.
+				// Guarantee M11: Spring would commit after a checked exception. The event
+				// is redelivered, so the method's writes would be committed once for each
+				// attempt.
 				transaction.setRollbackOnly();
 				this.failure = ex;
 				throw ex;

@@ -6,18 +6,15 @@
  * task, and {@code TaskRunner} runs it. {@code MessageRuntime} connects all this to the
  * application and its shards.
  * <p>
- * Code that changes or deletes rows must respect these rules:
+ * Code that changes or deletes rows must respect the rules of the package {@code table},
+ * and these:
  * <ul>
  * <li>The owner reads several messages of a key ahead. Deleting a row rolls a
  * transactional listener back, but does not stop an at-least-once listener.
  * <li>What a state's change sends waits in its {@code Outbox}, and is not a row yet.
- * <li>Delete rows by their primary key. On MySQL, a range also locks the gaps that
- * senders insert into.
- * <li>Later messages may be parked behind a key's first one. Whoever removes that one
- * must wake the next, and notify the owner.
- * <li>Use {@code MessageDatabase.write}, which refuses a transaction on another database.
- * <li>Run each statement that looks for rows through {@code IndexedStatements}.
  * </ul>
+ * <p>
+ * The reasons for the design are in {@code docs/decisions/0020-messages.md}.
  */
 @NullMarked
 package dev.sm.internal.message;

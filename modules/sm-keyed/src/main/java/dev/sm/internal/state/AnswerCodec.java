@@ -13,12 +13,16 @@ import org.springframework.dao.DataRetrievalFailureException;
 import org.springframework.util.Assert;
 
 /**
- * Converts the answers of one state's {@code invokeOnce} to and from the JSON in their
- * receipts. Unlike a value, an answer may be {@code null}. Thread-safe.
+ * Converts the answers that one state's {@code invokeOnce} returns to and from the JSON
+ * that is stored in their receipts. Unlike the value of a state, an answer may be
+ * {@code null}. Thread-safe.
  */
 final class AnswerCodec {
 
-	/** A larger answer is refused, because it could fail the write of its whole group. */
+	/**
+	 * The maximum size of an answer's JSON. A larger answer is rejected, because it could
+	 * make the write fail for all updates in its group commit.
+	 */
 	private static final int MAX_ANSWER_BYTES = 64 * 1024;
 
 	private static final byte[] JSON_NULL = "null".getBytes(StandardCharsets.UTF_8);
@@ -27,7 +31,7 @@ final class AnswerCodec {
 
 	private final ValueMapper mapper;
 
-	/** Begins the messages of exceptions. */
+	/** The prefix of exception messages, which names the state. */
 	private final String subject;
 
 	AnswerCodec(ValueMapper mapper, String state) {
@@ -37,7 +41,8 @@ final class AnswerCodec {
 
 	/**
 	 * Returns the JSON of an answer.
-	 * @throws IllegalArgumentException if it is too large, or cannot be read back
+	 * @throws IllegalArgumentException if the JSON is too large, or cannot be
+	 * deserialized
 	 */
 	byte[] write(@Nullable Object answer, Class<?> type) {
 		byte[] json = (answer != null) ? codecOf(type).copy(answer).json() : JSON_NULL;
@@ -48,7 +53,8 @@ final class AnswerCodec {
 
 	/**
 	 * Reads a stored answer.
-	 * @throws DataRetrievalFailureException if the JSON does not fit the type
+	 * @throws DataRetrievalFailureException if the JSON cannot be converted to the given
+	 * type
 	 */
 	@Nullable Object read(byte[] json, Class<?> type) {
 		try {

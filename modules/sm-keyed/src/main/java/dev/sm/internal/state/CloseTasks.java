@@ -2,6 +2,7 @@ package dev.sm.internal.state;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,12 +13,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.PooledThreads;
 import dev.sm.internal.concurrent.Threads;
+import dev.sm.shard.Shard;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,8 +39,8 @@ final class CloseTasks {
 	/** Idle threads end after this time, so the pools need no shutdown. */
 	private static final Duration IDLE_TIMEOUT = Duration.ofMillis(100);
 
-	/** How often a drop looks whether its remaining tasks are blocked. */
-	private static final Duration BLOCKED_CHECK_INTERVAL = Duration.ofMillis(100);
+	/** How often a waiting drop checks for a deadlock. */
+	private static final Duration DEADLOCK_CHECK_INTERVAL = Duration.ofMillis(100);
 
 	private final Map<String, Executor> pools = new ConcurrentHashMap<>();
 
@@ -51,7 +53,12 @@ final class CloseTasks {
 	 */
 	private CompletableFuture<?> lateDrops = CompletableFuture.completedFuture(true);
 
-	/** The tasks of each drop that is waiting. Guarded by this. */
+	/** The tasks of each shard whose drop has not returned yet. Guarded by this. */
+	private final Map<Shard, List<Task>> waitingShards = new HashMap<>();
+
+	/**
+	 * The tasks of each drop that is waiting, or has returned early. Guarded by this.
+	 */
 	private final Set<List<Task>> drops = Collections.newSetFromMap(new IdentityHashMap<>());
 
 	/** How many objects of each name the next error has to report. Guarded by this. */
@@ -83,15 +90,16 @@ final class CloseTasks {
 
 	/** Returns whether all tasks have ended before the timeout or an interrupt. */
 	private static boolean await(List<Task> tasks, Duration timeout) {
-		long begin = System.nanoTime();
-		return tasks.stream().allMatch((task) -> Futures.await(task, timeout.minusNanos(System.nanoTime() - begin)));
+		long startNanos = System.nanoTime();
+		return tasks.stream()
+			.allMatch((task) -> Futures.await(task, timeout.minusNanos(System.nanoTime() - startNanos)));
 	}
 
 	/**
 	 * Runs a task on a new thread, so that a caller does not wait for the closes of other
 	 * keys. Returns whether it has ended in time.
 	 */
-	boolean runAtOnce(Task task, Duration timeout) {
+	boolean runOnNewThread(Task task, Duration timeout) {
 		THREADS.newThread(task).start();
 		return Futures.await(task, timeout);
 	}
@@ -100,21 +108,22 @@ final class CloseTasks {
 	 * Like {@link #run}, but reports the tasks that have not ended. Drops that overlap
 	 * share one error, or a stop would log one for each shard.
 	 * <p>
-	 * It returns early if all remaining tasks wait for shards without an owner. Two
-	 * shards whose closes call each other would otherwise wait until the timeout. The
-	 * tasks then have the rest of the time to end before they are reported.
+	 * It returns early only in a deadlock, as when the closes of two shards call each
+	 * other, because the remaining tasks can then no longer write their state. They have
+	 * the rest of the time to end before they are reported.
 	 */
-	void runForDrop(List<Task> tasks, Duration timeout) {
+	void runForDrop(Shard shard, List<Task> tasks, Duration timeout) {
 		long deadlineNanos = System.nanoTime() + timeout.toNanos();
-		beginDrop(tasks);
+		beginDrop(shard, tasks);
 		start(tasks);
-		while (!await(tasks, Collections.min(List.of(BLOCKED_CHECK_INTERVAL, timeUntil(deadlineNanos))))
+		while (!await(tasks, Collections.min(List.of(DEADLOCK_CHECK_INTERVAL, timeUntil(deadlineNanos))))
 				&& !timeUntil(deadlineNanos).isNegative() && !Thread.currentThread().isInterrupted()) {
-			if (areBlocked(tasks)) {
+			if (releaseIfDeadlocked(shard)) {
 				endDropLater(tasks, deadlineNanos);
 				return;
 			}
 		}
+		stopWaiting(shard);
 		endDrop(tasks);
 	}
 
@@ -123,16 +132,32 @@ final class CloseTasks {
 	}
 
 	/**
-	 * Whether each task has ended, waits for a shard without an owner, or is queued in a
-	 * pool whose threads all do.
+	 * Releases all waiting drops if they are deadlocked, and returns whether the drop of
+	 * the given shard has been released, by this thread or another one.
 	 */
-	private boolean areBlocked(List<Task> tasks) {
+	private synchronized boolean releaseIfDeadlocked(Shard shard) {
+		if (isDeadlocked()) {
+			this.waitingShards.clear();
+		}
+		return !this.waitingShards.containsKey(shard);
+	}
+
+	/**
+	 * Whether no waiting drop can end by itself. That is so if each unfinished task waits
+	 * for the shard of a waiting drop, or is queued in a pool whose threads all do. A
+	 * task that waits for any other shard continues when that shard has an owner.
+	 */
+	private boolean isDeadlocked() {
+		Set<Shard> shards = this.waitingShards.keySet();
 		Map<String, Long> blockedThreads = this.running.stream()
-			.filter((task) -> task.blocked.getAsBoolean())
+			.filter((task) -> task.waitsForAny.test(shards))
 			.collect(Collectors.groupingBy((task) -> task.name, Collectors.counting()));
-		return tasks.stream()
-			.allMatch((task) -> task.isDone() || task.blocked.getAsBoolean()
-					|| blockedThreads.getOrDefault(task.name, 0L) == THREADS_PER_NAME);
+		Predicate<Task> blocked = (task) -> blockedThreads.getOrDefault(task.name, 0L) == THREADS_PER_NAME
+				|| task.waitsForAny.test(shards);
+		return this.waitingShards.values().stream().allMatch((tasks) -> {
+			List<Task> unfinished = tasks.stream().filter((task) -> !task.isDone()).toList();
+			return !unfinished.isEmpty() && unfinished.stream().allMatch(blocked);
+		});
 	}
 
 	private synchronized void endDropLater(List<Task> tasks, long deadlineNanos) {
@@ -143,7 +168,7 @@ final class CloseTasks {
 		this.lateDrops = CompletableFuture.allOf(this.lateDrops, ended);
 	}
 
-	/** Waits for the tasks that drops have left behind because they were blocked. */
+	/** Waits for the tasks that drops have left behind because of a deadlock. */
 	void awaitLateDrops(Duration timeout) {
 		Futures.await(lateDrops(), timeout);
 	}
@@ -157,8 +182,13 @@ final class CloseTasks {
 		List.copyOf(this.drops).forEach(this::endDrop);
 	}
 
-	private synchronized void beginDrop(List<Task> tasks) {
+	private synchronized void beginDrop(Shard shard, List<Task> tasks) {
+		this.waitingShards.put(shard, tasks);
 		this.drops.add(tasks);
+	}
+
+	private synchronized void stopWaiting(Shard shard) {
+		this.waitingShards.remove(shard);
 	}
 
 	private synchronized void endDrop(List<Task> tasks) {
@@ -181,17 +211,18 @@ final class CloseTasks {
 
 		private final String name;
 
-		private final BooleanSupplier blocked;
+		private final Predicate<Set<Shard>> waitsForAny;
 
 		private volatile boolean queued;
 
 		/**
 		 * @param name the name under which the object was declared
-		 * @param blocked whether the close waits for a shard without an owner
+		 * @param waitsForAny whether the close waits for one of the given shards to get
+		 * an owner
 		 */
-		Task(String name, Runnable close, BooleanSupplier blocked) {
+		Task(String name, Runnable close, Predicate<Set<Shard>> waitsForAny) {
 			super(close, true);
-			this.blocked = blocked;
+			this.waitsForAny = waitsForAny;
 			this.name = name;
 		}
 

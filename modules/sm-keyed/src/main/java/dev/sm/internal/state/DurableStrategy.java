@@ -33,7 +33,7 @@ interface DurableStrategy extends WriteStrategy {
 	List<Receipt> findReceipts(StateKey key, List<String> requestHashes);
 
 	/** Deletes the receipts of all states that expire at or before the given time. */
-	void deleteExpiredReceipts(long nowMillis);
+	void deleteExpiredReceipts(long nowEpochMillis);
 
 	/** Whether this thread has a transaction, in any database. */
 	boolean isInTransaction();

@@ -31,12 +31,12 @@ final class Expiry {
 	 * Returns the instant, in milliseconds since 1970, at or before which a value must
 	 * have been written to be expired now. Without a time to live, no value is that old.
 	 */
-	long cutoff() {
+	long cutoffEpochMillis() {
 		return (this.timeToLive != null) ? this.clock.millis() - this.timeToLive.toMillis() : Long.MIN_VALUE;
 	}
 
 	boolean hasExpired(StateRow row) {
-		return row.writtenAt <= cutoff();
+		return row.writtenAtEpochMillis <= cutoffEpochMillis();
 	}
 
 }

@@ -45,6 +45,9 @@ final class KeyAccessCheck {
 	 */
 	Shard requireShard(String state, String key) {
 		Assert.notNull(key, "The key of a keyed state must not be null");
+		// Guarantee S4: check the shard of this thread, and not whether this instance
+		// holds the key's shard. A single instance holds all shards, so a mistake would
+		// otherwise appear only with several instances.
 		Shard shard = CurrentShard.get();
 		if (shard == null) {
 			throw misuse(state, "on a thread that runs for no shard. Use it in a method with a @ShardKey parameter, "

@@ -9,7 +9,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import dev.sm.internal.ownership.LockWait;
+import dev.sm.internal.keyed.LockWait;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +62,7 @@ final class KeyLocks {
 
 	private void await(StateKey key, KeyLock keyLock, Duration timeout) {
 		registerWaiter(key, keyLock);
-		long beganAt = System.nanoTime();
+		long startNanos = System.nanoTime();
 		try {
 			if (!keyLock.permit.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
 				throw new IllegalStateException("A key of state '" + key.state() + "' was busy with other updates for "
@@ -74,7 +74,7 @@ final class KeyLocks {
 			throw new IllegalStateException("Interrupted while waiting for a key of state '" + key.state() + "'", ex);
 		}
 		finally {
-			LockWait.add(System.nanoTime() - beganAt);
+			LockWait.add(System.nanoTime() - startNanos);
 			synchronized (awaitedLocks) {
 				awaitedLocks.remove(Thread.currentThread());
 			}

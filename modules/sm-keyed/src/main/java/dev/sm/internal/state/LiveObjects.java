@@ -18,14 +18,14 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
+import dev.sm.internal.concurrent.BackgroundScheduler;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.ThrottledLogger;
-import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.fence.DatabaseLease;
+import dev.sm.internal.keyed.RunningChange;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.OpenResults;
-import dev.sm.internal.ownership.RunningChange;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedObjects;
@@ -84,15 +84,15 @@ final class LiveObjects {
 
 	private final AtomicLong count = new AtomicLong();
 
-	private final Ticker ticker;
+	private final BackgroundScheduler scheduler;
 
 	private final Supplier<DatabaseLease> lease;
 
 	/**
 	 * @param lease gives the lease of the states, which objects may have copied
 	 */
-	LiveObjects(Ticker ticker, Supplier<DatabaseLease> lease) {
-		this.ticker = ticker;
+	LiveObjects(BackgroundScheduler scheduler, Supplier<DatabaseLease> lease) {
+		this.scheduler = scheduler;
 		this.lease = lease;
 	}
 
@@ -100,7 +100,7 @@ final class LiveObjects {
 	synchronized <T> KeyedObjects<T> declare(String service, String name, KeyAccessCheck accessCheck,
 			Function<String, T> factory, Duration idleTimeout) {
 		if (this.declarations.isEmpty()) {
-			this.ticker.repeat(SWEEP_INTERVAL, this::sweep);
+			this.scheduler.repeat(SWEEP_INTERVAL, this::sweep);
 		}
 		Declared<?> declared = this.declarations.computeIfAbsent(List.of(service, name),
 				(absent) -> new Declared<>(name, accessCheck, factory, idleTimeout));
@@ -126,10 +126,12 @@ final class LiveObjects {
 	void drop(Shard shard, Duration timeout) {
 		if (!this.declarations.isEmpty()) {
 			Ownership ownership = ownershipOf(shard);
+			// Guarantee S7: reject further actions and close the objects. Otherwise they
+			// would stay in use while the next owner creates its own.
 			ownership.dropped = true;
 			List<Slot> slots = List.copyOf(ownership.slots.values());
 			slots.forEach(Slot::retire);
-			this.closes.runForDrop(slots.stream().map((slot) -> slot.closeTask).toList(), timeout);
+			this.closes.runForDrop(shard, slots.stream().map((slot) -> slot.closeTask).toList(), timeout);
 		}
 	}
 
@@ -221,7 +223,7 @@ final class LiveObjects {
 	}
 
 	/** Notes a row that the key's objects may copy, unless they know one already. */
-	void rowRead(Shard shard, StateKey key, StateRow row) {
+	void recordRead(Shard shard, StateKey key, StateRow row) {
 		slotsOf(shard, key.key()).forEach((slot) -> slot.knownRows.putIfAbsent(key.state(), row));
 	}
 
@@ -275,7 +277,7 @@ final class LiveObjects {
 
 	/** Closes the objects that are idle or retired, or whose shard was lost. */
 	private void sweep() {
-		long now = this.ticker.nanoTime();
+		long nowNanos = this.scheduler.nanoTime();
 		List<CloseTasks.Task> due = new ArrayList<>();
 		for (Ownership ownership : List.copyOf(this.ownerships.values())) {
 			if (!ownership.shard.isValid()) {
@@ -283,7 +285,7 @@ final class LiveObjects {
 				ownership.slots.values().forEach(Slot::retire);
 			}
 			for (Slot slot : ownership.slots.values()) {
-				if (slot.retireIfIdle(now) && !slot.closeTask.isQueued()) {
+				if (slot.retireIfIdle(nowNanos) && !slot.closeTask.isQueued()) {
 					due.add(slot.closeTask);
 				}
 			}
@@ -333,6 +335,8 @@ final class LiveObjects {
 			}
 			while (true) {
 				Slot slot;
+				// Guarantee S7: the lock keeps actions from overlapping each other or the
+				// close, and tryEnter() keeps them from using a retired object.
 				try (KeyLocks.Lock lock = lock(id)) {
 					slot = ownership.slots.computeIfAbsent(id, (absent) -> new Slot(ownership, id, this.idleTimeout));
 					if (slot.tryEnter()) {
@@ -340,7 +344,7 @@ final class LiveObjects {
 					}
 				}
 				// The retired object must be closed before the next one is made.
-				boolean closed = LiveObjects.this.closes.runAtOnce(slot.closeTask, lockTimeout());
+				boolean closed = LiveObjects.this.closes.runOnNewThread(slot.closeTask, lockTimeout());
 				Assert.state(closed, () -> this + " is still closing. Keep its close() short");
 			}
 		}
@@ -405,13 +409,15 @@ final class LiveObjects {
 		 */
 		private void awaitLease(Shard shard, @Nullable Slot wanted) {
 			DatabaseLease lease = LiveObjects.this.lease.get();
-			long begin = System.nanoTime();
+			long startNanos = System.nanoTime();
+			// Guarantee S6: without a valid lease, the object may hold a value from a
+			// database that has since failed over.
 			while (!lease.isValid()) {
 				shard.requireHeld();
 				if (wanted != null) {
 					wanted.markUsed();
 				}
-				boolean timedOut = System.nanoTime() - begin >= lease.maxWait(SHORT_LEASE_TIMEOUT).toNanos();
+				boolean timedOut = System.nanoTime() - startNanos >= lease.maxWait(SHORT_LEASE_TIMEOUT).toNanos();
 				if (timedOut || Thread.currentThread().isInterrupted()) {
 					throw new TransientDataAccessResourceException(
 							this + " was not invoked, because sm cannot rule out a failover while "
@@ -490,7 +496,7 @@ final class LiveObjects {
 
 		private volatile boolean outOfDate;
 
-		private long usedAt = LiveObjects.this.ticker.nanoTime();
+		private long usedAtNanos = LiveObjects.this.scheduler.nanoTime();
 
 		/** Whether the key had an open stream or future at the last look. */
 		private boolean hadOpenResults;
@@ -498,9 +504,18 @@ final class LiveObjects {
 		Slot(Ownership ownership, StateKey id, Duration idleTimeout) {
 			this.ownership = ownership;
 			this.id = id;
-			this.closeTask = new CloseTasks.Task(id.state(), this::lockAndClose,
-					() -> ownership.shard.blockedCallers().contains(id.key()));
+			this.closeTask = new CloseTasks.Task(id.state(), this::lockAndClose, this::waitsForAny);
 			this.idleTimeout = idleTimeout;
+		}
+
+		/**
+		 * Whether the thread that uses this object has a blocked call to one of the
+		 * shards. Calls from other objects of the same key must not count, or a close
+		 * that is only slow would be left behind and lose its save.
+		 */
+		private boolean waitsForAny(Set<Shard> shards) {
+			Thread thread = this.user;
+			return thread != null && this.ownership.shard.blockedCallers().waitsForAny(thread, shards);
 		}
 
 		synchronized boolean tryEnter() {
@@ -511,7 +526,7 @@ final class LiveObjects {
 		}
 
 		synchronized void markUsed() {
-			this.usedAt = LiveObjects.this.ticker.nanoTime();
+			this.usedAtNanos = LiveObjects.this.scheduler.nanoTime();
 		}
 
 		synchronized void leave() {
@@ -524,14 +539,14 @@ final class LiveObjects {
 		}
 
 		/** Returns whether the object is retired now, for whatever reason. */
-		synchronized boolean retireIfIdle(long now) {
+		synchronized boolean retireIfIdle(long nowNanos) {
 			boolean hasOpenResults = this.ownership.shard.openResults().hasAny(this.id.key());
 			// A stream that was open at the last look may have ended only just now.
 			if (this.user != null || hasOpenResults || this.hadOpenResults) {
-				this.usedAt = now;
+				this.usedAtNanos = nowNanos;
 			}
 			this.hadOpenResults = hasOpenResults;
-			boolean idle = Duration.ofNanos(now - this.usedAt).compareTo(this.idleTimeout) >= 0;
+			boolean idle = Duration.ofNanos(nowNanos - this.usedAtNanos).compareTo(this.idleTimeout) >= 0;
 			// Without a lease, close() might fail to save, or save a stale copy.
 			if (this.retirement == null && idle && LiveObjects.this.lease.get().isValid()) {
 				// Cut nothing off: a stream that opens right now gets the next object.

@@ -7,7 +7,7 @@ package dev.sm.internal.state;
  * @param requestHash the hash of the service, the state, the key and the request id
  * @param fingerprintHash the hash of the text that says what the request asked for
  * @param answer the JSON of what the change returned
- * @param expiresAtMillis when the cleanup may delete the receipt, since 1970
+ * @param expiresAtEpochMillis when the cleanup may delete the receipt, since 1970
  */
-record Receipt(String requestHash, String fingerprintHash, byte[] answer, long expiresAtMillis) {
+record Receipt(String requestHash, String fingerprintHash, byte[] answer, long expiresAtEpochMillis) {
 }

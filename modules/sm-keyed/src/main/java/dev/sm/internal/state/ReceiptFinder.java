@@ -14,14 +14,17 @@ import org.springframework.dao.QueryTimeoutException;
 
 /**
  * Looks up receipts, with one query at a time for each key, so that a hot key does not
- * fill the connection pool. The requests that arrive during a query form a batch, and the
- * first of them runs the next query for all. A request never gets the result of a query
- * that began before it arrived, because that query could miss a recent commit.
- * Thread-safe; starts no thread.
+ * exhaust the connection pool. The requests that arrive during a query form a batch, and
+ * the first of them runs the next query for the whole batch. A request never gets the
+ * result of a query that began before the request arrived, because such a query could
+ * miss a recent commit. Thread-safe; starts no thread.
  */
 final class ReceiptFinder {
 
-	/** For each key, the batch whose query has not begun, and which requests can join. */
+	/**
+	 * For each key, the batch that requests can still join, because its query has not
+	 * started yet.
+	 */
 	private final Map<StateKey, Batch> openBatches = new ConcurrentHashMap<>();
 
 	/** A key's lock is held while its query runs. */
@@ -38,7 +41,8 @@ final class ReceiptFinder {
 		Batch own = new Batch(requestHash);
 		Batch batch = this.openBatches.merge(key, own, Batch::addAll);
 		if (batch == own) {
-			// An interrupt is meant for this request alone, and must not fail its batch.
+			// Defer interrupts during the query. An interrupt of this thread would
+			// otherwise fail all requests of the batch.
 			InterruptScope.deferDuring(() -> query(key, batch));
 		}
 		Futures.await(batch.receipts, WriteStrategy.LOCK_TIMEOUT);
@@ -71,8 +75,9 @@ final class ReceiptFinder {
 	private static final class Batch {
 
 		/**
-		 * Changed only inside {@code merge} on the map of open batches, and read only
-		 * after the batch has left that map, which makes it thread-safe.
+		 * The hashes of the requests to look up. The list needs no lock, because it is
+		 * modified only inside {@code merge} on the map of open batches, and read only
+		 * after the batch has been removed from that map.
 		 */
 		private final List<String> requestHashes = new ArrayList<>();
 

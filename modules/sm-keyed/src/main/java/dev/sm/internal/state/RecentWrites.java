@@ -13,31 +13,33 @@ final class RecentWrites {
 	private final int capacity;
 
 	/** The oldest write comes first. */
-	private final Map<StateKey, Long> times = new LinkedHashMap<>();
+	private final Map<StateKey, Long> writtenAtNanos = new LinkedHashMap<>();
 
-	/** No key that is missing from {@link #times} was written after this time. */
-	private long forgottenUntil;
+	/**
+	 * No key that is missing from {@link #writtenAtNanos} was written after this time.
+	 */
+	private long forgottenUntilNanos;
 
-	RecentWrites(int capacity, long now) {
+	RecentWrites(int capacity, long nowNanos) {
 		this.capacity = capacity;
-		this.forgottenUntil = now;
+		this.forgottenUntilNanos = nowNanos;
 	}
 
-	synchronized void written(StateKey key, long now) {
-		this.times.remove(key);
-		this.times.put(key, now);
-		if (this.times.size() > this.capacity) {
-			Map.Entry<StateKey, Long> oldest = this.times.entrySet().iterator().next();
+	synchronized void recordWrite(StateKey key, long nowNanos) {
+		this.writtenAtNanos.remove(key);
+		this.writtenAtNanos.put(key, nowNanos);
+		if (this.writtenAtNanos.size() > this.capacity) {
+			Map.Entry<StateKey, Long> oldest = this.writtenAtNanos.entrySet().iterator().next();
 			// Two threads may report their times in the opposite order.
-			if (oldest.getValue() - this.forgottenUntil > 0) {
-				this.forgottenUntil = oldest.getValue();
+			if (oldest.getValue() - this.forgottenUntilNanos > 0) {
+				this.forgottenUntilNanos = oldest.getValue();
 			}
-			this.times.remove(oldest.getKey());
+			this.writtenAtNanos.remove(oldest.getKey());
 		}
 	}
 
-	synchronized boolean mayBeWrittenSince(StateKey key, long time) {
-		return this.times.getOrDefault(key, this.forgottenUntil) - time >= 0;
+	synchronized boolean mayBeWrittenSince(StateKey key, long sinceNanos) {
+		return this.writtenAtNanos.getOrDefault(key, this.forgottenUntilNanos) - sinceNanos >= 0;
 	}
 
 }

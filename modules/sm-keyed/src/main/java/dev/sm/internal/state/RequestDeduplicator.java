@@ -5,31 +5,31 @@ import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import dev.sm.internal.ownership.RunningChange;
-import dev.sm.internal.schema.RowHash;
+import dev.sm.internal.keyed.RunningChange;
+import dev.sm.internal.keyed.sql.RowHash;
 import dev.sm.state.RequestIdReusedException;
 
 import org.springframework.util.Assert;
 
 /**
- * Commits the update of a request at most once, and gives its answer to every retry
- * (guarantee S8). A request takes these steps:
+ * Commits the update of a request at most once, and returns the stored answer to every
+ * retry. Each request goes through these steps:
  * <ol>
- * <li>It locks its id in memory, and so waits for a concurrent duplicate.</li>
- * <li>It looks up its {@link Receipt}. If there is one, it goes to the last step.</li>
- * <li>It runs its change, whose answer becomes a new receipt.</li>
- * <li>It commits the receipt together with the value.</li>
- * <li>After any exception in the previous two steps, it looks up its receipt again.</li>
- * <li>It compares its fingerprint with that of the receipt.</li>
+ * <li>Lock the request id in memory, which waits for a concurrent duplicate.</li>
+ * <li>Look up the request's {@link Receipt}. If it exists, skip to the last step.</li>
+ * <li>Run the change function, and create a receipt from its answer.</li>
+ * <li>Commit the receipt together with the value.</li>
+ * <li>After any exception in the previous two steps, look up the receipt again.</li>
+ * <li>Compare the request's fingerprint with the fingerprint in the receipt.</li>
  * </ol>
- * The primary key of the receipts is what prevents a second commit. But a duplicate that
- * violates it fails its whole group commit, so the first two steps protect the other
- * requests for the key. Nothing stays in memory between requests, so a handoff or a
- * failover leaves nothing stale. Thread-safe.
+ * The primary key of the receipt table prevents a second commit. However, a duplicate
+ * that violates the primary key fails its whole group commit, so the first two steps
+ * protect the other requests for the same key. Nothing is kept in memory between
+ * requests, so a handoff or a failover leaves no stale data. Thread-safe.
  */
 final class RequestDeduplicator {
 
-	/** Hashes are cut to 128 bits, which keeps the primary key small. */
+	/** Hashes are truncated to 128 bits, which keeps the primary key small. */
 	private static final int HASH_HEX_DIGITS = 32;
 
 	/** One lock for each request, so that other requests for the same key do not wait. */
@@ -53,23 +53,29 @@ final class RequestDeduplicator {
 		this.counters = counters;
 	}
 
-	/** Returns the strategy that stores the receipts, and with which updates commit. */
+	/** Returns the strategy that commits the updates and stores their receipts. */
 	DurableStrategy strategy() {
 		return this.strategy;
 	}
 
-	/** Returns the JSON of a request's answer, and runs its update if it has none yet. */
+	/**
+	 * Runs the update of a request unless the request already has a receipt, and returns
+	 * the JSON of the answer in either case.
+	 */
 	@SuppressWarnings("try")
 	byte[] execute(StateKey key, String requestId, String fingerprint, Update update) {
 		checkRequest(key, requestId, fingerprint);
-		// Both hashes are stored. If a release computed them differently, it would book
-		// the retries of earlier requests again, or refuse them.
+		// Both hashes are stored, so their computation must never change. Otherwise,
+		// after an upgrade, the retries of earlier requests would be applied again or
+		// rejected.
 		String requestHash = hash(String.join("\n", key.service(), key.state(), key.hash(), requestId));
 		String fingerprintHash = hash(requestHash + fingerprint);
 		Function<byte[], Receipt> newReceipt = (answer) -> new Receipt(requestHash, fingerprintHash, answer,
 				this.clock.millis() + this.retention.toMillis());
 		StateKey lockKey = new StateKey(key.service(), key.state(), requestHash);
 		try (KeyLocks.Lock lock = this.requestLocks.lock(lockKey, WriteStrategy.LOCK_TIMEOUT)) {
+			// Guarantee S8: a retry must get the stored answer of the first commit,
+			// instead of running the change again.
 			Receipt earlier = this.finder.find(key, requestHash);
 			Receipt receipt = (earlier != null) ? earlier
 					: commitOrFindAgain(key, requestHash, () -> update.commit(newReceipt));
@@ -86,8 +92,9 @@ final class RequestDeduplicator {
 	}
 
 	private void checkRequest(StateKey key, String requestId, String fingerprint) {
-		// An enclosing change runs in a transaction only when its key is contended. If it
-		// were allowed at other times, the call would pass tests and fail under load.
+		// Reject a call inside another change even if there is no transaction. The
+		// enclosing change may get a transaction only when its key is contended, so the
+		// call would otherwise pass in tests and fail under load.
 		Assert.state(!this.strategy.isInTransaction() && RunningChange
 			.current() == null, () -> "invokeOnce was called on state '" + key.state()
 					+ "' inside a transaction or another change, "
@@ -97,11 +104,15 @@ final class RequestDeduplicator {
 	}
 
 	/**
-	 * Commits a request, or after a failure, returns the receipt that it has anyway. The
-	 * commit may have succeeded although it threw, or an earlier attempt may have
-	 * committed since the first lookup. The change may even have thrown "not enough
-	 * money" because of that attempt's debit. So if the lookup fails too, the caller gets
-	 * the lookup's exception, and not one that it could take for a final refusal.
+	 * Commits a request, and returns its receipt. After an exception, this method looks
+	 * up the receipt again, and rethrows the exception only if there is none. If that
+	 * lookup fails too, its exception is thrown instead, because the caller could mistake
+	 * the original exception for a final rejection.
+	 * <p>
+	 * Guarantee S8: a request may have committed despite the exception. The commit may
+	 * have succeeded although it threw, or an earlier attempt may have committed since
+	 * the first lookup. The change may even have thrown "not enough money" because of
+	 * that attempt's debit.
 	 */
 	private Receipt commitOrFindAgain(StateKey key, String requestHash, Supplier<Receipt> commit) {
 		try {
@@ -120,7 +131,7 @@ final class RequestDeduplicator {
 		return RowHash.of(text).substring(0, HASH_HEX_DIGITS);
 	}
 
-	/** The update that a request asks for. */
+	/** The update to run for a request that has no receipt yet. */
 	interface Update {
 
 		/**

@@ -8,23 +8,24 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 import dev.sm.internal.fence.EpochTable;
-import dev.sm.internal.jdbc.IndexedStatements;
-import dev.sm.internal.ownership.document.PortableName;
+import dev.sm.internal.jdbc.SqlErrors;
+import dev.sm.internal.keyed.sql.IndexedStatements;
+import dev.sm.internal.keyed.sql.PortableName;
 
 /**
- * The update of one existing row of the state table, which can share a statement with
- * those of other keys. That statement needs PostgreSQL without Citus.
+ * The update of one existing row of the state table. The updates of several keys can be
+ * written with one shared statement, which requires PostgreSQL without Citus.
  *
- * @param expected what the stored row must be
- * @param epoch what the epoch table must contain, so that the key's shard has no later
- * owner
+ * @param expected the content that the stored row must have for the update to apply
+ * @param epoch the row that the epoch table must contain, which proves that the key's
+ * shard has no later owner
  */
 record RowUpdate(StateKey key, StateRow expected, StateRow next, EpochTable.Row epoch) {
 
 	/**
-	 * The updates as a table, with one array parameter for each column. Each array is in
-	 * a subquery, which hides its length from the planner. PostgreSQL would otherwise
-	 * plan each execution anew.
+	 * SQL that presents the updates as a table, with one array parameter for each column.
+	 * Each array is wrapped in a subquery, which hides its length from the query planner.
+	 * PostgreSQL would otherwise plan the statement again for each execution.
 	 */
 	private static final String UPDATES = """
 			unnest((select ?::text[]), (select ?::text[]), (select ?::text[]),
@@ -37,18 +38,24 @@ record RowUpdate(StateKey key, StateRow expected, StateRow next, EpochTable.Row 
 			  epoch_service, epoch_shard, epoch, ordinal)""";
 
 	/**
-	 * Finds a row if the update's shard has no later owner. The lock keeps a next owner
-	 * from raising the epoch before the commit. If one is doing so right now, the update
-	 * is skipped.
+	 * The fence check: a subquery that finds a row only if the update's shard has no
+	 * later owner. If a new owner is raising the epoch at this moment, the update is
+	 * skipped.
+	 * <p>
+	 * Guarantee O2: the shared lock prevents a new owner from raising the epoch between
+	 * this check and the commit.
 	 */
 	private static final String LOCK_EPOCH = """
 			select from %s where service = updates.epoch_service and shard = updates.epoch_shard and epoch = updates.epoch
 			for share skip locked""";
 
 	/**
-	 * Finds and locks the update's row if it is unchanged, and returns its physical
-	 * address. A row that someone else has locked is skipped, so the statement never
-	 * waits for a row, and cannot be part of a deadlock.
+	 * A subquery that locks the row to update if it is unchanged, and returns its
+	 * physical address. A row that another transaction has locked is skipped, so the
+	 * statement never waits for a row, and cannot be part of a deadlock.
+	 * <p>
+	 * Guarantee S6: without the comparison, the update could overwrite a row that has
+	 * changed since it was read.
 	 */
 	private static final String LOCK_UNCHANGED_ROW = """
 			select ctid from %s where service = updates.service and state = updates.state and key_hash = updates.key_hash
@@ -56,11 +63,13 @@ record RowUpdate(StateKey key, StateRow expected, StateRow next, EpochTable.Row 
 			for no key update skip locked""";
 
 	/**
-	 * Writes each update for which both subqueries find a row. They are lateral, and the
-	 * rows are written by their address, so that outdated statistics cannot lead
-	 * PostgreSQL to read the whole table or its index. The key is compared again, because
-	 * the partitions of a table have rows with equal addresses. That comparison uses
-	 * {@code is not distinct from}, which keeps the planner from joining by the index.
+	 * The statement that writes each update for which {@link #LOCK_EPOCH} and
+	 * {@link #LOCK_UNCHANGED_ROW} both find a row. The subqueries are lateral, and rows
+	 * are updated by their physical address, so that stale statistics cannot make
+	 * PostgreSQL scan the whole table or its index. The key is compared again, because
+	 * rows in different partitions of a table can have the same address. That comparison
+	 * uses {@code is not distinct from}, which prevents the planner from using the index
+	 * for the join.
 	 */
 	private static final String UPDATE_ROWS = """
 			update %s as target
@@ -69,13 +78,6 @@ record RowUpdate(StateKey key, StateRow expected, StateRow next, EpochTable.Row 
 			where target.ctid = locked.ctid and (target.service, target.state, target.key_hash)
 			  is not distinct from (updates.service, updates.state, updates.key_hash)
 			returning updates.ordinal""";
-
-	/**
-	 * The beginnings of the SQL states with which PostgreSQL refuses a row and rolls the
-	 * statement back: data exception, violated constraint, serialization failure,
-	 * deadlock, violated access rule, and an exception of a trigger.
-	 */
-	private static final List<String> REFUSALS = List.of("22", "23", "40001", "40P01", "42", "P0");
 
 	/**
 	 * Returns the statement for {@link #writeAll}, given the qualified names of the
@@ -87,10 +89,11 @@ record RowUpdate(StateKey key, StateRow expected, StateRow next, EpochTable.Row 
 	}
 
 	/**
-	 * Writes updates with one statement, and returns those that were written. The caller
-	 * has to write each of the others by itself, which waits for a lock or reports the
-	 * reason.
-	 * @throws SQLException if the updates may have committed, or all would fail anyway
+	 * Writes updates with one statement, and returns the updates that were written. The
+	 * caller must retry each remaining update with a separate statement, which either
+	 * waits for the lock or reports why the update cannot be written.
+	 * @throws SQLException if the updates may have committed, or if retrying them
+	 * separately would fail too
 	 */
 	static Set<RowUpdate> writeAll(Connection connection, String statement, List<RowUpdate> updates)
 			throws SQLException {
@@ -99,10 +102,11 @@ record RowUpdate(StateKey key, StateRow expected, StateRow next, EpochTable.Row 
 					(row, number) -> updates.get(row.getInt("ordinal") - 1)));
 		}
 		catch (SQLException ex) {
-			// After a refusal, nothing was written. After any other failure, a second
-			// attempt could find its own commit, and report that as a conflict. The
-			// application would then repeat an update that has taken effect.
-			if (REFUSALS.stream().anyMatch(String.valueOf(ex.getSQLState())::startsWith)) {
+			// If the database has rejected a row, nothing was written, so a retry is
+			// safe. After any other failure, the statement may have committed. A retry
+			// would then report a conflict with that commit, and the application would
+			// apply the same update twice.
+			if (SqlErrors.isRowRejected(ex)) {
 				return Set.of();
 			}
 			throw ex;
@@ -114,10 +118,11 @@ record RowUpdate(StateKey key, StateRow expected, StateRow next, EpochTable.Row 
 		return List.of(texts(updates, (update) -> PortableName.of(update.key.service())),
 				texts(updates, (update) -> update.key.state()), texts(updates, (update) -> update.key.hash()),
 				numbers(updates, (update) -> update.expected.version), values(updates, RowUpdate::expected),
-				numbers(updates, (update) -> update.expected.writtenAt),
+				numbers(updates, (update) -> update.expected.writtenAtEpochMillis),
 				numbers(updates, (update) -> update.next.version), values(updates, RowUpdate::next),
-				numbers(updates, (update) -> update.next.writtenAt), texts(updates, (update) -> update.epoch.service()),
-				texts(updates, (update) -> update.epoch.shard()), numbers(updates, (update) -> update.epoch.epoch()));
+				numbers(updates, (update) -> update.next.writtenAtEpochMillis),
+				texts(updates, (update) -> update.epoch.service()), texts(updates, (update) -> update.epoch.shard()),
+				numbers(updates, (update) -> update.epoch.epoch()));
 	}
 
 	private static String[] texts(List<RowUpdate> updates, Function<RowUpdate, String> column) {

@@ -13,33 +13,33 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In-memory cache of state rows, which evicts the least recently used ones when it is
- * full. A row is returned only to the ownership that cached it, which is one
- * {@link Shard} object. So an instance that loses a shard and gets it back does not see
- * its stale rows. The cache also tracks the reads and writes in progress, so that a slow
- * one cannot replace a newer row with an older one. Thread-safe.
+ * In-memory cache of state rows, which evicts the least recently used rows when it is
+ * full. Each row is cached for one ownership of its shard, which is represented by one
+ * {@link Shard} object. An instance that loses a shard and gets it back therefore does
+ * not see stale rows. The cache also tracks the reads and writes in progress, so that a
+ * slow read or write cannot replace a newer row with a stale row. Thread-safe.
  */
 final class StateCache {
 
-	/** The estimated heap for one entry, without its key and value. */
+	/** The estimated heap usage of one entry, excluding its key and value. */
 	private static final int OVERHEAD_BYTES = 300;
 
 	/**
-	 * The estimated heap for each byte of a value's JSON. It covers the JSON itself and
-	 * the objects that are deserialized from it.
+	 * The estimated heap usage per byte of a value's JSON. The estimate covers the JSON
+	 * itself and the objects that are deserialized from it.
 	 */
 	private static final int HEAP_PER_JSON_BYTE = 4;
 
 	/**
-	 * The entry of a key whose last write has an unknown outcome, for example because the
-	 * connection broke. That write may still commit, so reads of the key are not cached
-	 * until a later write has committed.
+	 * The marker entry for a key that is in doubt: its last write has an unknown outcome,
+	 * for example because the connection broke. That write may still commit, so reads of
+	 * the key are not cached until a later write has committed.
 	 */
 	private static final CachedRow IN_DOUBT = new CachedRow(null, StateRow.ABSENT, false);
 
 	/**
-	 * The generation of a read that began during a write. It matches no generation of a
-	 * key, so the result of that read is never cached.
+	 * The generation of a read that began during a write. No key ever has this
+	 * generation, so the result of such a read is never cached.
 	 */
 	private static final long STALE_GENERATION = -1;
 
@@ -53,14 +53,14 @@ final class StateCache {
 
 	private final BooleanSupplier usable;
 
-	/** The estimated heap that all cached rows use. */
+	/** The estimated heap usage of all cached rows. */
 	private long usedBytes;
 
 	/**
 	 * Creates an empty cache.
 	 * @param capacityBytes how much heap all cached rows together may use
-	 * @param usable whether the database is known to be the one that the rows came from.
-	 * While it is not, every lookup is a miss
+	 * @param usable returns whether the database is known to be the same one from which
+	 * the rows were read. While it returns false, every lookup is a miss
 	 */
 	StateCache(long capacityBytes, BooleanSupplier usable) {
 		this.capacityBytes = capacityBytes;
@@ -68,8 +68,9 @@ final class StateCache {
 	}
 
 	/**
-	 * Returns the row that this ownership has cached for a key, or {@code null} if there
-	 * is none or it is not verified.
+	 * Returns the row that was cached for a key under the given ownership of its shard,
+	 * or {@code null} if there is no such row or the row is not
+	 * {@linkplain CachedRow#verified() verified}.
 	 */
 	synchronized @Nullable StateRow get(StateKey key, Shard shard) {
 		CachedRow cached = find(key, shard);
@@ -77,9 +78,9 @@ final class StateCache {
 	}
 
 	/**
-	 * Returns the row that this ownership has cached for a key, even if it is not
-	 * verified and so may differ from the table. Use it only for a write that compares
-	 * the version of the row, and so fails if the row was wrong.
+	 * Returns the row that was cached for a key under the given ownership of its shard,
+	 * even if the row is not verified and so may differ from the table. Use the result
+	 * only for a conditional write, which fails if the stored row differs.
 	 */
 	synchronized @Nullable StateRow getUnverified(StateKey key, Shard shard) {
 		CachedRow cached = find(key, shard);
@@ -88,13 +89,19 @@ final class StateCache {
 
 	private @Nullable CachedRow find(StateKey key, Shard shard) {
 		CachedRow cached = this.rows.get(key);
+		// Guarantee S1: a row from an earlier ownership of the shard may be stale,
+		// because another owner may have updated the key in between.
+		// Guarantee S6: unless the database was checked recently, it may have failed over
+		// to a server that does not have the cached value.
 		return (cached != null && shard.equals(cached.shard()) && this.usable.getAsBoolean()) ? cached : null;
 	}
 
 	/**
-	 * Removes all rows, and keeps the reads and writes in progress from caching theirs.
-	 * @param discardCopies runs before anyone can read a row again. Otherwise a live
-	 * object could get the new row in an update, and write its old copy over it
+	 * Removes all rows, and prevents the reads and writes in progress from caching their
+	 * results.
+	 * @param discardCopies discards the live objects that may have copied a row. It runs
+	 * before any thread can use the cache again. Otherwise a live object could load the
+	 * new row in an update, and overwrite it with a stale copy
 	 */
 	synchronized void clear(Runnable discardCopies) {
 		this.inProgress.values().forEach((activity) -> activity.generation++);
@@ -102,7 +109,7 @@ final class StateCache {
 		discardCopies.run();
 	}
 
-	/** Whether a write of a key has ended without telling if it has committed. */
+	/** Whether a key is in doubt, because the outcome of its last write is unknown. */
 	synchronized boolean isInDoubt(StateKey key) {
 		return IN_DOUBT.equals(this.rows.get(key));
 	}
@@ -113,8 +120,8 @@ final class StateCache {
 	}
 
 	/**
-	 * Reads a row with the given loader, and caches it. It is not cached if a write of
-	 * the key has overlapped with the read or is in doubt, because the row may then be
+	 * Reads a row with the given loader, and caches it. The row is not cached if a write
+	 * of the key has overlapped with the read or is in doubt, because the row may then be
 	 * stale.
 	 */
 	StateRow load(StateKey key, Shard shard, Supplier<StateRow> loader) {
@@ -155,9 +162,9 @@ final class StateCache {
 	}
 
 	/**
-	 * Records that a write has obtained the database's lock on its row. That makes it the
-	 * latest write of the key so far, even if others began after it: writes commit in the
-	 * order in which they get that lock.
+	 * Records that a write has obtained the database lock on its row. Writes commit in
+	 * the order in which they obtain that lock, so this write now counts as the latest
+	 * write of the key, even if other writes began after it.
 	 */
 	synchronized void markRowLocked(Access write) {
 		write.generation = ++write.activity.generation;
@@ -174,11 +181,12 @@ final class StateCache {
 	}
 
 	/**
-	 * Records the end of a write. Its row is cached only if it has committed, is the
-	 * latest write of the key, and no other one is in progress. An unknown outcome marks
-	 * the key as in doubt. In all other cases the cached row is removed.
-	 * @param written the row that the write leaves if it commits, or {@code null} if that
-	 * is not known
+	 * Records the end of a write. The written row is cached only if the write has
+	 * committed, it is the latest write of the key, and no other write of the key is in
+	 * progress. An unknown outcome marks the key as in doubt. In all other cases the
+	 * cached row is removed.
+	 * @param written the row that the table contains if the write has committed, or
+	 * {@code null} if that row is unknown
 	 */
 	synchronized void endWrite(Access write, Outcome outcome, @Nullable CachedRow written) {
 		write.activity.writers--;
@@ -203,8 +211,8 @@ final class StateCache {
 	}
 
 	/**
-	 * Replaces the entry of a key, or removes it if given {@code null}. Then it evicts
-	 * the least recently used entries until the cache is within its capacity.
+	 * Replaces the entry of a key, or removes the entry if the argument is {@code null}.
+	 * Then evicts the least recently used entries until the cache is within its capacity.
 	 */
 	private void put(StateKey key, @Nullable CachedRow cached) {
 		this.usedBytes -= estimateBytes(key, this.rows.remove(key));
@@ -229,9 +237,10 @@ final class StateCache {
 	/**
 	 * An entry of the cache.
 	 *
-	 * @param shard the ownership that cached the row, and that alone may use it
-	 * @param verified whether the row is known to be what the table has. It is false for
-	 * a row that was written in a transaction which ran the application's code: a
+	 * @param shard the ownership of the shard under which the row was cached. Lookups
+	 * under any other ownership ignore the row
+	 * @param verified whether the row is known to match the table. This is false for a
+	 * row that was written in a transaction that also ran application code, because a
 	 * rollback to a savepoint may have undone the write without sm noticing
 	 */
 	record CachedRow(@Nullable Shard shard, StateRow row, boolean verified) {
@@ -246,7 +255,8 @@ final class StateCache {
 
 		/**
 		 * The generation of the key when this access began, or when it locked the row. If
-		 * the key has another one at the end, a write has come in between.
+		 * the key has a different generation when the access ends, another write has
+		 * intervened or the cache was cleared, so the result is not cached.
 		 */
 		private long generation;
 
@@ -265,7 +275,10 @@ final class StateCache {
 
 		private int writers;
 
-		/** Increases whenever a write of the key begins or obtains the row's lock. */
+		/**
+		 * Incremented whenever a write of the key begins or obtains the row lock, and
+		 * when the cache is cleared.
+		 */
 		private long generation;
 
 	}

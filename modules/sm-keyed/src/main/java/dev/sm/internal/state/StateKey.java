@@ -2,7 +2,7 @@ package dev.sm.internal.state;
 
 import java.util.Comparator;
 
-import dev.sm.internal.schema.RowHash;
+import dev.sm.internal.keyed.sql.RowHash;
 
 /**
  * Identifies one value: a key within a named state of a service. It does not include the

@@ -30,7 +30,7 @@ final class StateRow {
 	final byte @Nullable [] json;
 
 	/** When the value was written, in milliseconds since 1970. Expiry counts from it. */
-	final long writtenAt;
+	final long writtenAtEpochMillis;
 
 	/**
 	 * The deserialized value, kept so that later readers need not parse the JSON again.
@@ -38,10 +38,10 @@ final class StateRow {
 	 */
 	volatile @Nullable Object immutableValue;
 
-	StateRow(long version, byte @Nullable [] json, long writtenAt) {
+	StateRow(long version, byte @Nullable [] json, long writtenAtEpochMillis) {
 		this.version = version;
 		this.json = json;
-		this.writtenAt = writtenAt;
+		this.writtenAtEpochMillis = writtenAtEpochMillis;
 	}
 
 	static long nextVersion() {
@@ -55,7 +55,8 @@ final class StateRow {
 		if (known.json == null) {
 			return false;
 		}
-		return this.json == null || (this.writtenAt == known.writtenAt && !Arrays.equals(this.json, known.json));
+		return this.json == null
+				|| (this.writtenAtEpochMillis == known.writtenAtEpochMillis && !Arrays.equals(this.json, known.json));
 	}
 
 	/**
@@ -63,7 +64,7 @@ final class StateRow {
 	 * commits.
 	 */
 	boolean isOlderThan(StateRow known) {
-		return known.json != null && this.writtenAt < known.writtenAt;
+		return known.json != null && this.writtenAtEpochMillis < known.writtenAtEpochMillis;
 	}
 
 	int jsonBytes() {

@@ -32,7 +32,7 @@ public record ValueView(@Nullable String value, long version, boolean truncated,
 		if (json == null) {
 			return new ValueView(null, 0, false, durable);
 		}
-		long version = Long.parseLong(Sha256.of(json), 0, VERSION_HEX_DIGITS, 16) ^ row.writtenAt;
+		long version = Long.parseLong(Sha256.of(json), 0, VERSION_HEX_DIGITS, 16) ^ row.writtenAtEpochMillis;
 		String shown = new String(json, 0, Math.min(json.length, MAX_BYTES), StandardCharsets.UTF_8);
 		return new ValueView(shown, version, json.length > MAX_BYTES, durable);
 	}

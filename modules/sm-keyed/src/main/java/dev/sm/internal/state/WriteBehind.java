@@ -13,8 +13,8 @@ import java.util.function.UnaryOperator;
 
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.fence.OpenTransactions.Outcome;
+import dev.sm.internal.keyed.RunningChange;
 import dev.sm.internal.ownership.ManagedShard;
-import dev.sm.internal.ownership.RunningChange;
 import dev.sm.internal.state.StateCache.Access;
 import dev.sm.internal.state.StateCache.CachedRow;
 import dev.sm.internal.state.StateTable.Change;
@@ -59,7 +59,7 @@ final class WriteBehind implements WriteStrategy {
 	/**
 	 * Stands for no time at all. It is later than any real one, so {@code min} skips it.
 	 */
-	private static final long NO_TIME = Long.MAX_VALUE;
+	private static final long UNSET_NANOS = Long.MAX_VALUE;
 
 	private final ThrottledLogger failureLog = new ThrottledLogger(logger, Duration.ofMinutes(1));
 
@@ -121,6 +121,8 @@ final class WriteBehind implements WriteStrategy {
 		if (buffer.markerNeeded && !buffer.closed) {
 			buffer.flushLock.lock();
 			try {
+				// Guarantee S3: the marker is stored before the first update, so that the
+				// next owner finds it after a crash, and reports a possible loss.
 				if (buffer.markerNeeded && this.table.markDirty(shard)) {
 					this.losses.record(shard);
 				}
@@ -227,33 +229,35 @@ final class WriteBehind implements WriteStrategy {
 	}
 
 	private synchronized void addToBuffer(Buffer buffer, Change change) {
-		long now = awaitCapacity(buffer);
+		long nowNanos = awaitCapacity(buffer);
 		this.bufferedBytes += sizeOf(change) - sizeOf(buffer.changes.put(change.key(), change));
-		buffer.oldestChangeAt = Math.min(buffer.oldestChangeAt, now);
-		buffer.newChangesSince = Math.min(buffer.newChangesSince, now);
+		buffer.oldestChangeAtNanos = Math.min(buffer.oldestChangeAtNanos, nowNanos);
+		buffer.newChangesSinceNanos = Math.min(buffer.newChangesSinceNanos, nowNanos);
 	}
 
 	/**
 	 * Waits until a buffer may take another change: its oldest change is not too old, and
-	 * the buffers are not full. It waits for a slow flush up to a timeout, but throws at
-	 * once if the last flush has failed or the buffer is closed.
-	 * @return the current time of {@link #nanoTime}
+	 * the buffers are not full. It waits for a slow flush up to a timeout, but throws
+	 * immediately if the last flush has failed or the buffer is closed.
+	 * @return the current time in nanoseconds, from the monotonic clock {@link #nanoTime}
 	 */
 	private synchronized long awaitCapacity(Buffer buffer) {
-		long waitingSince = NO_TIME;
+		long waitingSinceNanos = UNSET_NANOS;
 		while (!buffer.closed) {
-			long now = this.nanoTime.getAsLong();
-			if ((buffer.oldestChangeAt == NO_TIME || now - buffer.oldestChangeAt < this.maxAgeNanos)
+			long nowNanos = this.nanoTime.getAsLong();
+			// Guarantee S2: accept no update while an unwritten change is two intervals
+			// old. Otherwise a crash could lose the updates of a longer period.
+			if ((buffer.oldestChangeAtNanos == UNSET_NANOS || nowNanos - buffer.oldestChangeAtNanos < this.maxAgeNanos)
 					&& this.bufferedBytes < this.maxBytes) {
-				return now;
+				return nowNanos;
 			}
 			// Measure the timeout in real time. The injected clock may be simulated, and
 			// would then not advance while this thread waits.
-			waitingSince = Math.min(waitingSince, System.nanoTime());
+			waitingSinceNanos = Math.min(waitingSinceNanos, System.nanoTime());
 			Duration timeout = this.table.maxWait(Duration.ofNanos(this.maxAgeNanos));
-			long left = timeout.toNanos() - (System.nanoTime() - waitingSince);
+			long remainingNanos = timeout.toNanos() - (System.nanoTime() - waitingSinceNanos);
 			RuntimeException failure = this.lastFailure;
-			if (left <= 0 || failure != null || !await(left)) {
+			if (remainingNanos <= 0 || failure != null || !await(remainingNanos)) {
 				String message = "A write-behind state was not updated, because earlier updates have not reached the "
 						+ "database in time. Check the database and its pool";
 				throw (failure != null) ? new TransientDataAccessResourceException(message, failure)
@@ -375,6 +379,8 @@ final class WriteBehind implements WriteStrategy {
 	 * owner reports no loss. The buffer must be closed.
 	 */
 	private void markCleanIfEmpty(Buffer buffer) {
+		// Guarantee S3: removing the marker while changes are unwritten would hide their
+		// loss from the next owner.
 		if (buffer.markedDirty && buffer.changes.isEmpty()) {
 			this.table.markClean(buffer.shard);
 			buffer.markedDirty = false;
@@ -410,7 +416,7 @@ final class WriteBehind implements WriteStrategy {
 	 * nothing.
 	 */
 	private synchronized List<Change> snapshotChanges(List<Buffer> batch) {
-		batch.forEach((buffer) -> buffer.newChangesSince = NO_TIME);
+		batch.forEach((buffer) -> buffer.newChangesSinceNanos = UNSET_NANOS);
 		return batch.stream().flatMap((buffer) -> buffer.changes.values().stream()).toList();
 	}
 
@@ -444,7 +450,8 @@ final class WriteBehind implements WriteStrategy {
 			Buffer buffer = this.buffers.get(change.shard());
 			this.bufferedBytes -= (buffer != null && buffer.changes.remove(change.key(), change)) ? sizeOf(change) : 0;
 		}
-		batch.forEach((buffer) -> buffer.oldestChangeAt = buffer.changes.isEmpty() ? NO_TIME : buffer.newChangesSince);
+		batch.forEach((buffer) -> buffer.oldestChangeAtNanos = buffer.changes.isEmpty() ? UNSET_NANOS
+				: buffer.newChangesSinceNanos);
 		notifyAll();
 	}
 
@@ -487,13 +494,14 @@ final class WriteBehind implements WriteStrategy {
 		private volatile boolean lost;
 
 		/** When the oldest unwritten change was made, in nanoseconds. */
-		private long oldestChangeAt = NO_TIME;
+		private long oldestChangeAtNanos = UNSET_NANOS;
 
 		/**
 		 * When the first change was made that the latest flush does not include, in
-		 * nanoseconds. It becomes {@link #oldestChangeAt} when that flush has succeeded.
+		 * nanoseconds. It becomes {@link #oldestChangeAtNanos} when that flush has
+		 * succeeded.
 		 */
-		private long newChangesSince = NO_TIME;
+		private long newChangesSinceNanos = UNSET_NANOS;
 
 		private Buffer(Shard shard) {
 			this.shard = shard;

@@ -6,9 +6,9 @@ import java.util.function.UnaryOperator;
 import dev.sm.shard.Shard;
 
 /**
- * How one kind of keyed state reads its rows and gets its updates into the table: at once
- * (durable states) or later (write-behind states). The caller has already checked that
- * the key belongs to the shard. Thread-safe.
+ * How one kind of keyed state reads its rows and gets its updates into the table:
+ * immediately (durable states) or later (write-behind states). The caller has already
+ * checked that the key belongs to the shard. Thread-safe.
  */
 interface WriteStrategy {
 

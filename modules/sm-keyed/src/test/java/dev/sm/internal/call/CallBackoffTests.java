@@ -8,21 +8,21 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The pauses of a call that its owner turns away at once, again and again. */
+/** The backoff of a call that its owner immediately rejects on every attempt. */
 class CallBackoffTests {
 
 	@Test
-	void theEndOfAHandoffIsNoticedWithin50Milliseconds() {
-		assertThat(pausesWithin(Duration.ofSeconds(1))).allMatch((pause) -> pause.toMillis() <= 50);
+	void backoffIsAtMost50MillisecondsDuringTheFirstSecond() {
+		assertThat(backoffsWithin(Duration.ofSeconds(1))).allMatch((pause) -> pause.toMillis() <= 50);
 	}
 
 	@Test
-	void anOutageCostsFewAttemptsAndItsEndIsNoticedWithinHalfASecond() {
-		assertThat(pausesWithin(Duration.ofSeconds(30))).hasSizeLessThan(120)
+	void longOutageCausesFewRetriesWithABackoffOfAtMost500Milliseconds() {
+		assertThat(backoffsWithin(Duration.ofSeconds(30))).hasSizeLessThan(120)
 			.allMatch((pause) -> pause.toMillis() <= 500);
 	}
 
-	private static List<Duration> pausesWithin(Duration time) {
+	private static List<Duration> backoffsWithin(Duration time) {
 		List<Duration> pauses = new ArrayList<>();
 		long waited = 0;
 		while (waited < time.toNanos()) {

@@ -18,8 +18,8 @@ import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.ShardKey;
 import dev.sm.call.UnknownShardException;
 import dev.sm.internal.call.FutureServer.Completion;
+import dev.sm.internal.keyed.KeyTraffic;
 import dev.sm.internal.ownership.CurrentShard;
-import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.internal.peer.Peer;
@@ -79,105 +79,117 @@ class CallClientTests {
 	}
 
 	@Test
-	void callWhoseAnswerIsLostIsNotRepeatedAndMayHaveRun() {
+	void callIsNotRetriedAndHasAnUnknownOutcomeIfItsResponseIsLost() {
 		this.owner.losesAnswer().pays();
 		assertMayHaveRun(call("charge"));
 		assertThat(this.owner.requests).hasSize(1);
 	}
 
 	@Test
-	void idempotentCallIsRepeatedUntilItsOwnerAnswers() {
+	void idempotentCallIsRetriedUntilItsOwnerResponds() {
 		this.owner.losesAnswer().answers(Outcome.UNKNOWN).pays();
 		assertPaid(call("chargeIdempotent"));
 	}
 
 	@Test
-	void idempotentCallIsRepeatedAtTheNextOwner() {
+	void idempotentCallIsRetriedAtTheNextOwner() {
 		this.owner.answersAfter(() -> moveShardTo(this.nextOwner.pays()), Outcome.UNKNOWN);
 		assertPaid(call("chargeIdempotent"));
 	}
 
 	/** The call may be what crashes its owners, and would crash all of them in turn. */
 	@Test
-	void idempotentCallThatIsLostAtTwoOwnersDoesNotReachAThird() {
+	void idempotentCallIsNotRetriedAfterUnknownOutcomesAtTwoOwners() {
 		this.owner.answersAfter(() -> moveShardTo(this.nextOwner), Outcome.UNKNOWN);
 		this.nextOwner.answersAfter(() -> moveShardTo(new ScriptedOwner().pays()), Outcome.UNKNOWN);
 		assertMayHaveRun(call("chargeIdempotent"));
 	}
 
 	@Test
-	void laterRefusalDoesNotHideThatACallMayHaveRun() {
+	void outcomeStaysUnknownIfTheRetryIsRejected() {
 		this.owner.losesAnswer().answers(Outcome.REFUSED);
 		assertMayHaveRun(call("chargeIdempotent"));
 	}
 
 	@Test
-	void refusedCallIsNotRepeatedAndHasNotRun() {
+	void rejectedCallIsNotRetriedAndIsReportedAsNotExecuted() {
 		this.owner.answers(Reply.of(Outcome.REFUSED, "no such method")).pays();
 		assertNotExecuted(call("chargeIdempotent"), "no such method");
 	}
 
 	@Test
-	void exceptionOfTheMethodEndsEvenAnIdempotentCall() {
+	void idempotentCallIsNotRetriedIfTheMethodThrows() {
 		this.owner.answers(new Reply(Outcome.THREW, this.exceptions.write(new ArithmeticException()))).pays();
 		assertThat(failureOf(call("chargeIdempotent"))).isInstanceOf(ArithmeticException.class);
 	}
 
 	@Test
-	void unreadableResultEndsEvenAnIdempotentCall() {
+	void idempotentCallIsNotRetriedIfItsResultIsUnreadable() {
 		this.owner.answers(Reply.of(Outcome.RETURNED, "{}")).pays();
 		assertThat(failureOf(call("chargeIdempotent"))).hasMessageContaining("has run");
 	}
 
 	@Test
-	void callIsRepeatedAfterAFailureToConnect() {
+	void callIsRetriedAfterAFailureToConnect() {
 		this.owner.pays().refusesNextConnection = true;
 		assertPaid(call("charge"));
 	}
 
 	@Test
-	void callThatIsTurnedAwayInAHandoffWaitsForTheNextOwner() {
+	void callThatIsRejectedDuringAHandoffWaitsForTheNextOwner() {
 		this.owner.answers(Outcome.NOT_HERE).answersAfter(() -> moveShardTo(null), Outcome.NOT_HERE);
 		this.directory.whenWithoutOwner = () -> moveShardTo(this.nextOwner.pays());
 		assertPaid(call("charge"));
 	}
 
 	@Test
-	void callerCountsAsBlockedWhileItsCallIsTurnedAwayForLong() {
+	void callerIsReportedAsBlockedWhileItsCallWaitsForAnOwner() {
+		assertThat(callerIsBlockedBeforeAndAfterARejection("charge")).containsExactly(false, true);
+	}
+
+	/** Otherwise a drop would abandon a close that is not waiting, and lose its save. */
+	@Test
+	void callerOfAMethodThatReturnsAFutureIsNotReportedAsBlocked() {
+		assertThat(callerIsBlockedBeforeAndAfterARejection("chargeLater")).containsExactly(false, false);
+	}
+
+	private List<Boolean> callerIsBlockedBeforeAndAfterARejection(String method) {
 		LosableShard caller = new LosableShard("0", 1);
 		List<Boolean> blocked = new ArrayList<>();
-		this.owner.answersAfter(() -> {
-			blocked.add(caller.blockedCallers().contains("room"));
-			long begin = System.nanoTime();
-			await().until(() -> System.nanoTime() - begin >= Call.BLOCKED_AFTER.toNanos());
-		}, Outcome.NOT_HERE).answersAfter(() -> blocked.add(caller.blockedCallers().contains("room")), Outcome.REFUSED);
-		CurrentShard.runCall(caller, "room", () -> call("charge"));
-		assertThat(blocked).containsExactly(false, true);
-		assertThat(caller.blockedCallers().contains("room")).isFalse();
+		Thread thread = Thread.currentThread();
+		this.owner.answersAfter(() -> blocked.add(waitsForCalledShard(caller, thread)), Outcome.NOT_HERE)
+			.answersAfter(() -> blocked.add(waitsForCalledShard(caller, thread)), Outcome.REFUSED);
+		CurrentShard.runCall(caller, "room", () -> call(method));
+		assertThat(waitsForCalledShard(caller, thread)).isFalse();
+		return blocked;
+	}
+
+	private static boolean waitsForCalledShard(LosableShard caller, Thread thread) {
+		return caller.blockedCallers().waitsForAny(thread, List.of(new LosableShard(KeyedBean.SERVICE, "a", 1)));
 	}
 
 	@Test
-	void callForAnUnknownShardFailsAtOnce() {
+	void callForAnUnknownShardFailsImmediately() {
 		moveShardTo(null);
 		assertThat(failureOf(call("charge"))).isInstanceOf(UnknownShardException.class);
 	}
 
 	@Test
-	void callForAFailingShardIsNotRepeated() {
+	void callForAFailingShardIsNotRetried() {
 		this.owner.answers(Outcome.NOT_HERE).pays();
 		this.directory.failing = true;
 		assertNotExecuted(call("charge"), "the shard is failing");
 	}
 
 	@Test
-	void failingShardDoesNotHideThatACallMayHaveRun() {
+	void outcomeStaysUnknownIfTheRetryFindsTheShardFailing() {
 		this.owner.losesAnswer().answers(Outcome.NOT_HERE).pays();
 		this.directory.failing = true;
 		assertMayHaveRun(call("chargeIdempotent"));
 	}
 
 	@Test
-	void callToAnOwnerThatIsKnownToBeUnreachableFailsAtOnce() {
+	void callToAnOwnerThatIsKnownToBeUnreachableFailsImmediately() {
 		this.owner.pays().knownUnreachable = true;
 		assertNotExecuted(call("charge"), "Keyed methods need a connection");
 	}
@@ -190,14 +202,14 @@ class CallClientTests {
 	}
 
 	@Test
-	void callThatTimesOutAfterItWasSentMayHaveRun() {
+	void callThatTimesOutAfterItWasSentHasAnUnknownOutcome() {
 		this.owner.answersAfter(() -> tickAfter(TIMEOUT), Outcome.RETURNED);
 		assertMayHaveRun(call("charge"));
 		assertThat(this.traffic.report().calls().total()).as("counted calls, despite the late answer").isOne();
 	}
 
 	@Test
-	void callThatHasTimedOutIsNotRepeatedWhenItsOwnerTurnsItAway() {
+	void timedOutCallIsNotRetriedWhenItsOwnerRejectsIt() {
 		this.owner.answersAfter(() -> tickAfter(TIMEOUT), Outcome.NOT_HERE).pays();
 		call("charge");
 		assertThat(this.owner.requests).hasSize(1);
@@ -254,7 +266,7 @@ class CallClientTests {
 	}
 
 	@Test
-	void newCallIsRefusedAtOnceWhenItsOwnerHasStalled() {
+	void newCallIsRejectedImmediatelyIfItsOwnerHasStalled() {
 		takeAllPermits(0);
 		Call refused = await().until(() -> send("charge", "ada"), (call) -> !call.isPending());
 		assertNotExecuted(refused, "are waiting already");
@@ -288,7 +300,7 @@ class CallClientTests {
 	}
 
 	@Test
-	void refusalOfAHotKeysTransactionNamesTheLimitAtItsOwner() {
+	void errorForARejectedTransactionalCallOfAHotKeyMentionsThePerKeyLimit() {
 		List<Call> calls = Stream.generate(() -> send("chargeInTransaction", "ada")).limit(CONCURRENCY + 1).toList();
 		this.tasks.clear();
 		tickAfter(STALL_TIMEOUT);
@@ -296,7 +308,7 @@ class CallClientTests {
 	}
 
 	@Test
-	void callThatIsRefusedForAFrozenOwnerReleasesThePermitOfItsKey() {
+	void callReleasesItsKeyPermitIfItIsRejectedBecauseItsOwnerIsFrozen() {
 		takeAllPermits(0).forEach((call) -> this.owner.pays());
 		List<Runnable> frozen = List.copyOf(this.tasks);
 		this.tasks.clear();
@@ -348,7 +360,7 @@ class CallClientTests {
 	}
 
 	@Test
-	void callThatStepsAsideLetsTheNextOnePassAndIsRepeatedLater() {
+	void deferredCallReleasesItsPermitsAndIsRetriedOnTheNextTick() {
 		this.owner.answers(Outcome.STEP_ASIDE).pays().pays();
 		Call first = call("charge");
 		assertPaid(call("charge"));
@@ -358,7 +370,7 @@ class CallClientTests {
 	}
 
 	@Test
-	void onlyALimitedNumberOfCallsStepAside() {
+	void numberOfDeferredCallsIsLimited() {
 		for (int i = 0; i < MAX_STEPPED_ASIDE; i++) {
 			this.owner.answers(Outcome.STEP_ASIDE);
 			assertThat(call("charge").result()).isNotDone();
@@ -375,19 +387,19 @@ class CallClientTests {
 	}
 
 	@Test
-	void futureWhosePollFailsMayHaveRun() {
+	void outcomeOfAFutureIsUnknownIfThePollFails() {
 		this.owner.answers(Outcome.WAITING).losesAnswer();
 		assertMayHaveRun(call("chargeLater"));
 	}
 
 	@Test
-	void futureWhosePollIsTurnedAwayMayHaveRun() {
+	void outcomeOfAFutureIsUnknownIfThePollIsRejected() {
 		this.owner.answers(Outcome.WAITING).answers(Outcome.NOT_HERE);
 		assertMayHaveRun(call("chargeLater"));
 	}
 
 	@Test
-	void idempotentFutureIsRepeatedAfterAFailedPoll() {
+	void idempotentCallThatReturnsAFutureIsRetriedAfterAFailedPoll() {
 		this.owner.answers(Outcome.WAITING).losesAnswer().pays();
 		Call call = call("chargeLaterIdempotent");
 		tickAfter(Duration.ZERO);
@@ -395,7 +407,7 @@ class CallClientTests {
 	}
 
 	@Test
-	void callsWithoutAnAnswerCountAsRefusedInTheTrafficOfTheirKey() {
+	void keyStatisticsCountRejectedCallsAndLostResponsesAsRefused() {
 		this.owner.pays().answers(Outcome.REFUSED).losesAnswer();
 		call("charge");
 		assertThat(usage().calls().refused()).isZero();
@@ -418,7 +430,7 @@ class CallClientTests {
 	}
 
 	@Test
-	void lockWaitAtTheOwnerDoesNotCountAsRunning() {
+	void lockWaitAtTheOwnerDoesNotCountAsRunningTime() {
 		this.owner.answers(new Reply(Outcome.RETURNED, PAID.body(), TIMEOUT.toNanos()));
 		call("charge");
 		assertThat(usage().runSum()).isZero();
@@ -532,7 +544,7 @@ class CallClientTests {
 		}
 
 		@Override
-		public void checkWorthRepeating(String service, String shardId) {
+		public void checkWorthRetrying(String service, String shardId) {
 			if (this.failing) {
 				throw new OwnerUnavailableException("the shard is failing");
 			}

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.concurrent.Futures;
-import dev.sm.internal.ownership.LockWait;
+import dev.sm.internal.keyed.LockWait;
 import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
@@ -74,7 +74,7 @@ class CallHandlerTests {
 	}
 
 	@Test
-	void shardTakesCallsOnlyOnceItsAddHasSucceeded() {
+	void shardAcceptsCallsOnlyAfterItsAddCallbackHasSucceeded() {
 		CompletableFuture<Boolean> added = new CompletableFuture<>();
 		LosableShard adding = new LosableShard(KeyedBean.SERVICE, "b", 1).addedWhen(added);
 		TestOwner.announce(this.owner.shards, Event.ADD, adding);
@@ -91,7 +91,7 @@ class CallHandlerTests {
 	@ParameterizedTest
 	@CsvSource({ "LOADING, false, NOT_HERE", "LOADING, true, NOT_HERE", "CALLING, false, NOT_HERE",
 			"CALLING, true, RETURNED" })
-	void startingOwnerServesOnlyStartingCallersAndOnlyOnceItCallsToo(Stage stage, boolean callerStarts,
+	void startingOwnerAcceptsOnlyStartingCallersAndOnlyAfterItsOwnFirstCall(Stage stage, boolean callerStarts,
 			Outcome expected) {
 		this.owner.stage = stage;
 		Map<String, String> headers = callerStarts ? Map.of(Startup.HEADER, "true") : Map.of();
@@ -99,12 +99,12 @@ class CallHandlerTests {
 	}
 
 	@Test
-	void callOfAnUnknownMethodIsRefused() {
+	void callOfAnUnknownMethodIsRejected() {
 		assertNotRun(this.owner.send(new Request("shop.added(key)", Map.of(), new byte[0])), Outcome.REFUSED);
 	}
 
 	@Test
-	void callWithUnreadableArgumentsIsRefused() {
+	void callWithUnreadableArgumentsIsRejected() {
 		assertNotRun(this.owner.send(new Request("shop.run(key)", Map.of(), new byte[0])), Outcome.REFUSED);
 	}
 
@@ -125,14 +125,14 @@ class CallHandlerTests {
 	}
 
 	@Test
-	void resultThatCannotBeWrittenIsAFinalError() {
+	void unserializableResultIsReportedAsAnException() {
 		Reply reply = this.owner.call("cycle");
 		assertThat(reply.outcome()).isEqualTo(Outcome.THREW);
 		assertThat(this.owner.exceptions.read(reply.body())).hasMessageContaining("has run");
 	}
 
 	@Test
-	void handoffWaitsForARunningCallAndTurnsNewOnesAway() throws Exception {
+	void handoffWaitsForARunningCallAndRejectsNewCalls() throws Exception {
 		Future<Reply> running = startBlocked("run");
 		Future<?> drop = startDrop();
 		assertThat(this.owner.call("run").outcome()).isEqualTo(Outcome.NOT_HERE);
@@ -161,7 +161,7 @@ class CallHandlerTests {
 	}
 
 	@Test
-	void dropOfALostShardWaitsForNoCall() {
+	void lostShardIsDroppedWithoutWaitingForRunningCalls() {
 		startBlocked("run");
 		this.owner.shard.lose();
 		assertThat(startDrop()).isDone();
@@ -175,7 +175,7 @@ class CallHandlerTests {
 	}
 
 	@Test
-	void thirdWritingTransactionOfAKeyIsRefusedBeforeItsCodeBegins() {
+	void thirdConcurrentWritingTransactionOfAKeyIsRejectedBeforeItsMethodRuns() {
 		this.owner = new TestOwner(SHORT_TIMEOUT);
 		startTwoBlockedWrites();
 		Reply third = this.owner.call("write");
@@ -223,14 +223,14 @@ class CallHandlerTests {
 	}
 
 	@Test
-	void methodLeavesNothingOnItsThread() {
+	void threadLocalsAreClearedAfterACall() {
 		this.owner.run(() -> LocaleContextHolder.setLocale(Locale.ITALY));
 		assertThat(LocaleContextHolder.getLocaleContext()).isNull();
 		assertThat(CallHandler.nextDepth()).isZero();
 	}
 
 	@Test
-	void callsOfAMethodAreNestedOneLevelDeeperThanItself() {
+	void nestingDepthIncreasesByOneInsideAKeyedMethod() {
 		AtomicInteger depth = new AtomicInteger();
 		this.owner.shop.nextBody.set(() -> depth.set(CallHandler.nextDepth()));
 		this.owner.call("run", KEY, NESTED);

@@ -18,10 +18,10 @@ import dev.sm.call.OutcomeUnknownException;
 import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.ShardKey;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.keyed.RunningChange;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.Offer.Stage;
-import dev.sm.internal.ownership.RunningChange;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.peer.Peer;
 import dev.sm.internal.peer.Reply;
@@ -117,13 +117,13 @@ class CallsTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { LOCAL_KEY, REMOTE_KEY })
-	void callInsideATransactionIsRefused(String key) {
+	void callInsideATransactionIsRejected(String key) {
 		assertThatIllegalStateException().isThrownBy(() -> inTransaction(() -> this.shop.where(key, null)))
 			.withMessageContaining("inside a transaction");
 	}
 
 	@Test
-	void callInsideAReactiveTransactionIsRefused() {
+	void callInsideAReactiveTransactionIsRejected() {
 		Mono<Integer> inTransaction = TransactionContextManager.currentContext()
 			.doOnNext((transaction) -> transaction.setActualTransactionActive(true))
 			.then(this.shop.count(REMOTE_KEY))
@@ -142,7 +142,7 @@ class CallsTests {
 	}
 
 	@Test
-	void callOfAReadyInstanceWaitsUntilItsOwnerIsReady() {
+	void callFromAReadyInstanceWaitsUntilTheOwnerIsReady() {
 		AtomicReference<Stage> stage = new AtomicReference<>(Stage.CALLING);
 		this.instances.start("c", new Shop("c"), new Startup(stage::get, () -> stage.set(Stage.CALLING)));
 		List<Outcome> outcomes = new CopyOnWriteArrayList<>();
@@ -157,7 +157,7 @@ class CallsTests {
 	}
 
 	@Test
-	void callInsideAChangeOfStateIsRefused() {
+	void callInsideAStateUpdateIsRejected() {
 		assertThatIllegalStateException()
 			.isThrownBy(() -> RunningChange.run("carts", () -> this.shop.where(LOCAL_KEY, null)))
 			.withMessageContaining("inside a change of state");
@@ -169,28 +169,28 @@ class CallsTests {
 	}
 
 	@Test
-	void threadThatWorksForTheShardOfTheKeyMayCallInsideItsTransaction() {
+	void callForTheCurrentShardIsAllowedInsideATransaction() {
 		assertThat(inTransaction(() -> whereFrom(this.instances.shardOf("a"), LOCAL_KEY))).isEqualTo("shard a at a");
 	}
 
 	@Test
-	void threadThatWorksForAnotherShardCallsTheOwner() {
+	void callFromAnotherShardIsSentToTheOwner() {
 		assertThat(whereFrom(this.instances.shardOf("a"), REMOTE_KEY)).isEqualTo("shard b at b");
 	}
 
 	@Test
-	void threadThatWorksForAnotherServiceCallsTheOwner() {
+	void callFromAShardOfAnotherServiceIsSentToTheOwner() {
 		assertThat(whereFrom(new TestShard("bills", "b", 1, true), REMOTE_KEY)).isEqualTo("shard b at b");
 	}
 
 	@Test
-	void threadThatWorksForALostShardCallsTheNextOwner() {
+	void callFromALostShardIsSentToTheNextOwner() {
 		this.instances.failOver("a", "b");
 		assertThat(whereFrom(this.instances.shardOf("a"), LOCAL_KEY)).isEqualTo("shard a at b");
 	}
 
 	@Test
-	void callsInACircleEnd() {
+	void circularCallsFailAtTheMaximumNestingDepth() {
 		assertThatExceptionOfType(OutcomeUnknownException.class)
 			.isThrownBy(() -> this.shop.circle(LOCAL_KEY, REMOTE_KEY))
 			.withMessageContaining("in a circle");
@@ -275,7 +275,7 @@ class CallsTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { StreamServer.POLL, StreamServer.DEMAND })
-	void streamFailsIfOneOfItsRequestsIsTurnedAway(String target) {
+	void streamFailsIfAPollOrDemandRequestIsRejected(String target) {
 		Peer owner = this.instances.peer("b");
 		this.instances.route("b", () -> (request) -> request.target().equals(target) ? Reply.of(Outcome.NOT_HERE, "")
 				: owner.exchange(request));

@@ -36,7 +36,7 @@ class FutureServerTests {
 	private final CompletableFuture<String> answer = this.owner.shop.answer;
 
 	@Test
-	void pollBringsTheValueOfAFuture() {
+	void pollReturnsTheValueOfACompletedFuture() {
 		ask();
 		this.answer.complete("yes");
 		assertThat(poll().reason()).isEqualTo("\"yes\"");
@@ -124,7 +124,7 @@ class FutureServerTests {
 	}
 
 	@Test
-	void handoffDoesNotWaitForACallerThatHasGone() {
+	void handoffDoesNotWaitForACallerThatHasStoppedPolling() {
 		ask();
 		this.answer.complete("yes");
 		this.owner.futures.tick(System.nanoTime() + Duration.ofSeconds(2).toNanos());
@@ -132,7 +132,7 @@ class FutureServerTests {
 	}
 
 	@Test
-	void futureThatIsCompleteAtOnceNeedsNoPollAndDelaysNoHandoff() {
+	void alreadyCompletedFutureIsReturnedWithoutAPollAndDoesNotDelayAHandoff() {
 		this.answer.complete("yes");
 		assertThat(call("ask", KEY)).isEqualTo(Outcome.RETURNED);
 		assertThat(beginHandoff()).isDone();
@@ -148,7 +148,7 @@ class FutureServerTests {
 	}
 
 	@Test
-	void futuresThatBeginDuringAHandoffCannotProlongItInTurns() {
+	void futureCreatedDuringAHandoffDoesNotAdmitFurtherCallsThatReturnFutures() {
 		ask();
 		beginHandoff();
 		this.owner.shop.answer = new CompletableFuture<>();
@@ -158,14 +158,14 @@ class FutureServerTests {
 	}
 
 	@Test
-	void callerOfAnEarlierReleaseIsNotAskedToStepAside() {
+	void callerOnAnOlderReleaseGetsNotHereInsteadOfStepAside() {
 		ask();
 		beginHandoff();
 		assertThat(this.owner.call("run", OTHER_KEY, Map.of()).outcome()).isEqualTo(Outcome.NOT_HERE);
 	}
 
 	@Test
-	void waitingFuturesOfAKeyAreBoundedAndLeaveRoomForOthers() {
+	void limitOnWaitingFuturesOfAKeyDoesNotAffectOtherKeysOrMethods() {
 		IntStream.range(0, MAX_WAITING_PER_KEY).forEach((i) -> ask());
 		assertThat(call("ask", KEY)).isEqualTo(Outcome.REFUSED);
 		assertThat(call("confirm", KEY)).isEqualTo(Outcome.WAITING);

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.sm.call.UnknownShardException;
-import dev.sm.internal.ownership.KeyTraffic;
+import dev.sm.internal.keyed.KeyTraffic;
 import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;

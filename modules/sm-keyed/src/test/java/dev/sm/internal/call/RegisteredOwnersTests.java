@@ -34,7 +34,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
-/** Which calls fail at once, because waiting for an owner would be in vain. */
+/** Which calls fail immediately, because waiting for an owner would be in vain. */
 @Timeout(60)
 class RegisteredOwnersTests {
 
@@ -70,7 +70,7 @@ class RegisteredOwnersTests {
 	@Test
 	void callForAHealthyShardMayWait() {
 		assertThatNoException().isThrownBy(() -> this.owners.checkOwnerExpected(SERVICE, "online"));
-		assertThatNoException().isThrownBy(() -> this.owners.checkWorthRepeating(SERVICE, "online"));
+		assertThatNoException().isThrownBy(() -> this.owners.checkWorthRetrying(SERVICE, "online"));
 	}
 
 	@Test
@@ -79,13 +79,13 @@ class RegisteredOwnersTests {
 		assertThatExceptionOfType(UnknownShardException.class)
 			.isThrownBy(() -> this.owners.checkOwnerExpected(SERVICE, "attic"));
 		assertThatExceptionOfType(UnknownShardException.class)
-			.isThrownBy(() -> this.owners.checkWorthRepeating(SERVICE, "attic"));
+			.isThrownBy(() -> this.owners.checkWorthRetrying(SERVICE, "attic"));
 	}
 
 	@Test
 	void callForAShardWhoseAddFailsIsNotWorthRepeating() {
 		await().untilAsserted(() -> assertThatExceptionOfType(OwnerUnavailableException.class)
-			.isThrownBy(() -> this.owners.checkWorthRepeating(SERVICE, "offline"))
+			.isThrownBy(() -> this.owners.checkWorthRetrying(SERVICE, "offline"))
 			.withMessageContaining("its add fails with IllegalStateException"));
 	}
 

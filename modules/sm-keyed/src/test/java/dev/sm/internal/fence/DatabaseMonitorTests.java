@@ -89,7 +89,7 @@ class DatabaseMonitorTests {
 
 		@Test
 		void writeThatMeetsAReadOnlyServerEndsTheLeaseUntilTheNextCheck() {
-			this.monitor.noteFailure(new SQLException("read-only", READ_ONLY_STATE));
+			this.monitor.recordFailure(new SQLException("read-only", READ_ONLY_STATE));
 			assertThat(this.lease.isValid()).isFalse();
 			assertNextCheckGivesALeaseAndDiscardsNothing();
 		}
@@ -98,8 +98,8 @@ class DatabaseMonitorTests {
 		void writeInAReadOnlyTransactionIsNoSignOfAFailover() {
 			this.instance.transactions.setReadOnly(true);
 			this.instance.transactions.executeWithoutResult(
-					(status) -> this.monitor.noteFailure(new SQLException("read-only", READ_ONLY_STATE)));
-			this.monitor.noteFailure(new SQLException("read-only", READ_ONLY_STATE, MYSQL_READ_ONLY_TRANSACTION));
+					(status) -> this.monitor.recordFailure(new SQLException("read-only", READ_ONLY_STATE)));
+			this.monitor.recordFailure(new SQLException("read-only", READ_ONLY_STATE, MYSQL_READ_ONLY_TRANSACTION));
 			assertThat(this.lease.isValid()).isTrue();
 		}
 
@@ -139,7 +139,7 @@ class DatabaseMonitorTests {
 		}
 
 		@Test
-		void poolLeavesTheFormerServerEvenIfTheCheckMeetsOnlyTheNewOne() throws SQLException {
+		void connectionsToTheOldPrimaryAreEvictedEvenIfTheCheckUsesTheNewPrimary() throws SQLException {
 			DatabaseMonitor pooled = monitorOf(new FencedInstance(this.database.pool()));
 			pooled.watch(this.discards::incrementAndGet);
 			try (Connection toTheFormerServer = this.database.pool().getConnection()) {

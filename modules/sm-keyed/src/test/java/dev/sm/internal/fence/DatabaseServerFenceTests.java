@@ -103,9 +103,9 @@ class DatabaseServerFenceTests {
 		}
 
 		@Test
-		void instancesCreateAllTablesAtOnce() throws Exception {
+		void instancesCanCreateAllTablesConcurrently() throws Exception {
 			Schema schema = new Schema(this.schemaName + ".FIRST_", true);
-			atOnce(8, (number) -> () -> {
+			runConcurrently(8, (number) -> () -> {
 				try (Connection connection = this.pool.getConnection()) {
 					for (Schema.Script script : Schema.Script.values()) {
 						schema.prepare(connection, script);
@@ -117,7 +117,7 @@ class DatabaseServerFenceTests {
 
 		@Test
 		void newShardsDoNotDeadlock() throws Exception {
-			atOnce(300, (number) -> () -> {
+			runConcurrently(300, (number) -> () -> {
 				LosableShard shard = new LosableShard("s" + number, 1);
 				if (number % 3 == 0) {
 					this.fenced.raise(shard, List::of);
@@ -159,7 +159,7 @@ class DatabaseServerFenceTests {
 			assertThat(this.jdbc.queryForList("select * from takeover_written")).isEmpty();
 		}
 
-		private void atOnce(int count, IntFunction<Callable<Object>> task) throws Exception {
+		private void runConcurrently(int count, IntFunction<Callable<Object>> task) throws Exception {
 			for (Future<Object> done : this.threads.invokeAll(IntStream.range(0, count).mapToObj(task).toList())) {
 				done.get();
 			}

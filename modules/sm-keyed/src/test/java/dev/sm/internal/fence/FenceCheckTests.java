@@ -51,7 +51,7 @@ class FenceCheckTests {
 	}
 
 	@Test
-	void dataSourceThatMayRouteIsAskedForALaterOwnerBeforeTheWork() {
+	void epochIsCheckedBeforeTheWorkIfTheDataSourceMayRoute() {
 		this.instance.add(this.shard);
 		this.instance.add(this.next);
 		assertNotHeld(() -> this.fence.run(this.shard, MUST_NOT_RUN));
@@ -103,7 +103,7 @@ class FenceCheckTests {
 	}
 
 	@Test
-	void sqlErrorAfterTheLossOfTheShardIsReportedAsThatLoss() {
+	void sqlErrorAfterTheShardIsLostIsReportedAsShardNotHeld() {
 		TrackedShard ofACall = new TrackedShard(this.shard);
 		this.database.beforeNext(Step.READ, () -> {
 			this.shard.lose();
@@ -116,7 +116,7 @@ class FenceCheckTests {
 	}
 
 	@Test
-	void ownerThatKnowsOfItsLossDoesNotLockTheEpoch() {
+	void epochIsNotLockedIfTheShardIsKnownToBeLost() {
 		assertNotHeld(() -> writeAndThen(() -> {
 			this.shard.lose();
 			this.database.beforeNext(Step.READ, MUST_NOT_RUN::run);
@@ -131,7 +131,7 @@ class FenceCheckTests {
 	}
 
 	@Test
-	void schemaOfATenantDoesNotHideTheEpochsOfThePrimaryDatabase() {
+	void internalTransactionChecksThePrimaryEpochTableEvenInATenantSchema() {
 		this.instance.add(this.shard);
 		this.database.admin.execute("create schema tenant");
 		this.database.admin.execute("create table tenant.sm_shard_epoch as select * from sm_shard_epoch");
@@ -158,7 +158,7 @@ class FenceCheckTests {
 	}
 
 	@Test
-	void withoutAPrimaryManagerWorkNeedsATransactionOfItsCaller() {
+	void workRequiresAnExistingTransactionIfNoManagerIsPrimary() {
 		JdbcTransactionManager first = new JdbcTransactionManager(this.database);
 		JdbcTransactionManager second = new JdbcTransactionManager(this.database.pool());
 		JdbcFencedTransactions undecided = new JdbcFencedTransactions(List.of(first, second), null,

@@ -92,7 +92,7 @@ class FencedTransactionsTests {
 	}
 
 	@Test
-	void interruptRollsBackTheTransactionUnderWayButNoLaterOne() {
+	void interruptRollsBackTheCurrentTransactionButNotTheNext() {
 		LosableShard shard = new LosableShard("7", 5);
 		try {
 			assertThatExceptionOfType(CancellationException.class).isThrownBy(() -> this.fenced.run(shard, () -> {
@@ -117,7 +117,7 @@ class FencedTransactionsTests {
 	}
 
 	@Test
-	void oneAddRaisesTheEpochsOfAllShardsThatWaitForTheirs() {
+	void epochsOfAllReceivedShardsAreRaisedInOneBatch() {
 		List<Shard> held = List.of(new LosableShard("1", 5), new LosableShard("2", 6), new LosableShard("3", 7));
 		this.fenced.raise(held.get(1), () -> held);
 		assertThat(this.jdbc.queryForList("select epoch from sm_shard_epoch order by shard", Long.class))
@@ -130,21 +130,21 @@ class FencedTransactionsTests {
 	}
 
 	@Test
-	void ownerGivesUpAllShardsThatAnotherDeploymentHasTakenThoughItComparesOnlyASample() {
+	void ownerGivesUpAllOvertakenShardsIfASampleShowsAHigherEpoch() {
 		List<LosableShard> held = IntStream.range(0, 200).mapToObj((id) -> new LosableShard("d" + id, 5)).toList();
 		List<String> givenUp = new ArrayList<>();
 		held.forEach((shard) -> shard.whenFencedOff(() -> givenUp.add(shard.id())));
 		this.fenced.raise(held.get(0), () -> List.<Shard>copyOf(held));
-		this.fenced.compareEpochs("orders");
+		this.fenced.giveUpOvertakenShards("orders");
 		assertThat(givenUp).isEmpty();
 		this.jdbc.update("update sm_shard_epoch set epoch = 6 where shard <> 'd7'");
-		this.fenced.compareEpochs("orders");
+		this.fenced.giveUpOvertakenShards("orders");
 		assertThat(givenUp).hasSize(199).doesNotContain("d7");
 	}
 
 	@ParameterizedTest
 	@ValueSource(ints = { 2, 4, 8 })
-	void rollsBackAtEveryIsolationLevel(int isolation) {
+	void transactionOfAFormerOwnerRollsBackAtEveryIsolationLevel(int isolation) {
 		LosableShard former = new LosableShard("7", 5);
 		this.fenced.raise(former, List::of);
 		TransactionTemplate transaction = new TransactionTemplate(this.manager);
@@ -160,7 +160,7 @@ class FencedTransactionsTests {
 	}
 
 	@Test
-	void fencesFromTheFirstUseWhereNothingWasRaised() {
+	void firstTransactionFencesFormerOwnersIfTheEpochWasNotRaisedBefore() {
 		this.fenced.run(new LosableShard("7", 6), () -> write(6));
 		assertThatExceptionOfType(ShardNotHeldException.class)
 			.isThrownBy(() -> this.fenced.run(new LosableShard("7", 5), () -> write(5)));
@@ -169,7 +169,7 @@ class FencedTransactionsTests {
 	}
 
 	@Test
-	void joinsOnlyATransactionOfItsDatabase() {
+	void joinFailsWithoutATransactionOfAKnownManager() {
 		LosableShard shard = new LosableShard("7", 5);
 		assertThatIllegalStateException().isThrownBy(() -> this.fenced.join(shard))
 			.withMessageContaining("@Transactional");
@@ -181,7 +181,7 @@ class FencedTransactionsTests {
 	}
 
 	@Test
-	void keepsTheInterruptThatEndedTheWork() {
+	void interruptFlagIsRestoredIfTheWorkThrowsInterruptedException() {
 		assertThatExceptionOfType(UndeclaredThrowableException.class)
 			.isThrownBy(() -> this.fenced.call(new LosableShard("7", 5), () -> {
 				throw new InterruptedException();
@@ -190,7 +190,7 @@ class FencedTransactionsTests {
 	}
 
 	@Test
-	void bindsTheTransactionThatIsUnderWay() {
+	void runFencesTheEnclosingTransaction() {
 		LosableShard former = new LosableShard("7", 5);
 		assertThatExceptionOfType(ShardNotHeldException.class)
 			.isThrownBy(() -> new TransactionTemplate(this.manager).executeWithoutResult((status) -> {
@@ -212,7 +212,7 @@ class FencedTransactionsTests {
 	}
 
 	@Test
-	void saysHowToGetTheTable() {
+	void errorForAMissingTableNamesThePropertyThatCreatesIt() {
 		JdbcDataSource empty = new JdbcDataSource();
 		empty.setURL("jdbc:h2:mem:" + UUID.randomUUID());
 		assertThatThrownBy(() -> new JdbcFencedTransactions(List.of(new JdbcTransactionManager(empty)), null,
@@ -222,7 +222,7 @@ class FencedTransactionsTests {
 	}
 
 	@Test
-	void joinsTheTransactionOfEachManagerAndChecksItAtItsOwnCommit() {
+	void enclosingTransactionOfAnotherManagerIsCheckedWhenItCommits() {
 		JdbcDataSource second = new JdbcDataSource();
 		second.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
 		JdbcTransactionManager other = new JdbcTransactionManager(second);
@@ -240,12 +240,12 @@ class FencedTransactionsTests {
 	}
 
 	@Test
-	void refusesManagersWithoutADataSource() {
+	void creationFailsIfNoManagerHasADataSource() {
 		assertThatThrownBy(() -> fence(new NoDatabase())).hasMessageContaining("declare a JdbcTransactionManager");
 	}
 
 	@Test
-	void checksATransactionThatIsJoinedJustBeforeItsCommitAndRefusesOneThatHasEnded() {
+	void workIsFencedInBeforeCommitAndRejectedInAfterCommit() {
 		LosableShard former = new LosableShard("7", 5);
 		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> with(new TransactionSynchronization() {
 			@Override
@@ -276,7 +276,7 @@ class FencedTransactionsTests {
 	}
 
 	@Test
-	void doesNotCoverAnotherThread() {
+	void writeOnAnotherThreadIsNotFenced() {
 		loseTheShardAfter(() -> elsewhere(() -> {
 			write(5);
 			assertThatIllegalStateException().isThrownBy(() -> this.fenced.join(new LosableShard("7", 5)));
@@ -285,7 +285,7 @@ class FencedTransactionsTests {
 	}
 
 	@Test
-	void doesNotCoverAnotherDataSourceEvenAfterAJoin() {
+	void writeToAnotherDataSourceIsNotFencedEvenAfterAJoin() {
 		JdbcTemplate other = new JdbcTemplate(new DelegatingDataSource(this.dataSource));
 		loseTheShardAfter(() -> {
 			this.fenced.join(new LosableShard("7", 5));
@@ -315,7 +315,7 @@ class FencedTransactionsTests {
 	}
 
 	@Test
-	void flushesBeforeItChecks() {
+	void transactionIsFlushedBeforeTheEpochIsChecked() {
 		TransactionSynchronization slowFlush = new TransactionSynchronization() {
 			@Override
 			public void flush() {
@@ -329,7 +329,7 @@ class FencedTransactionsTests {
 	}
 
 	@Test
-	void readOnlyTransactionNeedsItsShardButNotTheTable() {
+	void readOnlyTransactionChecksOwnershipWithoutTheEpochTable() {
 		this.jdbc.execute("drop table sm_shard_epoch");
 		LosableShard shard = new LosableShard("7", 5);
 		TransactionTemplate readOnly = new TransactionTemplate(this.manager);
@@ -343,7 +343,7 @@ class FencedTransactionsTests {
 	}
 
 	@Test
-	void coversSavepointsAndLeavesSuspendingTransactionsToJoinThemselves() {
+	void fenceSurvivesASavepointRollbackButDoesNotExtendToRequiresNew() {
 		LosableShard former = new LosableShard("7", 5);
 		assertThatExceptionOfType(ShardNotHeldException.class)
 			.isThrownBy(() -> new TransactionTemplate(this.manager).executeWithoutResult((status) -> {

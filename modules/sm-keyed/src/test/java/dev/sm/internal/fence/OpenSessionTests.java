@@ -41,7 +41,7 @@ class OpenSessionTests {
 	}
 
 	@Test
-	void pendingChangeCommitsWithTheFencedWorkAndNotWithTheRaisedEpoch() {
+	void pendingChangeIsFlushedByTheFencedWorkAndNotWhenTheEpochIsRaised() {
 		this.instance.fence.run(new LosableShard("7", 1), () -> {
 			assertThat(this.instance.epochs()).containsExactly(1L);
 			assertThat(this.instance.written()).isZero();

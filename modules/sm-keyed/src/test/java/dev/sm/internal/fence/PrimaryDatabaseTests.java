@@ -33,7 +33,7 @@ class PrimaryDatabaseTests {
 	}
 
 	@Test
-	void shardsOfAFailedBatchAreRaisedOneByOne() {
+	void epochsAreRaisedIndividuallyIfTheBatchFails() {
 		Shard first = new LosableShard("1", 5);
 		Shard second = new LosableShard("2", 6);
 		this.database.failNext(Step.WRITE);
@@ -45,13 +45,13 @@ class PrimaryDatabaseTests {
 	}
 
 	@Test
-	void rowThatAnotherTransactionInsertsMeanwhileIsRaised() {
+	void epochIsRaisedIfAnotherTransactionInsertsItsRowConcurrently() {
 		this.database.afterNext(Step.WRITE, () -> OtherThread.run(() -> this.instance.add(new LosableShard("7", 4))));
 		assertThat(this.fence.call(new LosableShard("7", 5), this.instance::epochs)).containsExactly(5L);
 	}
 
 	@Test
-	void addFailsIfItsEpochCannotBeInserted() {
+	void addingAShardFailsIfItsEpochCannotBeInserted() {
 		this.database.admin.execute("alter table sm_shard_epoch add check epoch < 0");
 		assertThatExceptionOfType(DataAccessException.class)
 			.isThrownBy(() -> this.instance.add(new LosableShard("7", 5)));
@@ -64,7 +64,7 @@ class PrimaryDatabaseTests {
 	}
 
 	@Test
-	void newNumberOfShardsFencesTheOwnersOfAllFormerShards() {
+	void changingTheShardCountRaisesTheEpochsOfAllRetiredShards() {
 		this.instance.add(new LosableShard("0", 3));
 		this.instance.add(new LosableShard("1", 4));
 		this.instance.add(new LosableShard("2", 9, new RetiredShards(2, 4)));
@@ -72,21 +72,21 @@ class PrimaryDatabaseTests {
 	}
 
 	@Test
-	void shardDoesNotCountAsRaisedBeforeTheFormerShardsAreFenced() {
+	void epochDoesNotCountAsRaisedUntilTheRetiredShardsAreFenced() {
 		Shard resharded = new LosableShard("2", 9, new RetiredShards(2, 4));
 		this.fence.raise(new LosableShard("0", 3), () -> List.of(resharded));
 		assertThat(this.fence.isRaisedInPrimary(resharded)).isFalse();
 	}
 
 	@Test
-	void sweepKeepsTheEpochOfAHeldShardThatAStaleListLacks() {
+	void sweepKeepsTheEpochOfAHeldShardThatIsMissingFromAStaleList() {
 		this.instance.add(new LosableShard("new", 5));
 		sweepAllBut("old");
 		assertThat(this.instance.epochs()).containsExactly(5L);
 	}
 
 	@Test
-	void sweepKeepsAnEpochThatIsRaisedMeanwhile() {
+	void sweepKeepsAnEpochThatIsRaisedConcurrently() {
 		this.fence.run(new LosableShard("back", 5), this.instance::write);
 		this.database.afterNext(Step.READ, () -> this.database.admin.update("update sm_shard_epoch set epoch = 6"));
 		sweepAllBut("old");

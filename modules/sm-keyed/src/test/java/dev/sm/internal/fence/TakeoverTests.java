@@ -38,7 +38,7 @@ class TakeoverTests {
 		}
 
 		@Test
-		void joinLeavesNoLockForTheNextOwnerToWaitFor() {
+		void joinDoesNotKeepTheEpochRowLocked() {
 			this.instance.joinAndRun(this.next,
 					() -> this.database.admin.queryForList("select epoch from sm_shard_epoch for update nowait"));
 		}
@@ -62,7 +62,7 @@ class TakeoverTests {
 
 		/** A write would lock the row against the other transactions of the shard. */
 		@Test
-		void epochThatIsRaisedAlreadyIsOnlyRead() {
+		void epochIsNotWrittenAgainIfItIsAlreadyRaised() {
 			FencedInstance mayRoute = new FencedInstance(this.database);
 			assertThat(this.database.stepsOf(() -> mayRoute.fence.run(this.former, mayRoute::write)))
 				.doesNotContain(Step.WRITE);
@@ -139,21 +139,21 @@ class TakeoverTests {
 		}
 
 		@Test
-		void delayedAddDoesNotLowerTheEpoch() {
+		void addingAShardWithAStaleEpochDoesNotLowerTheStoredEpoch() {
 			this.instance.add(new LosableShard("7", 3));
 			this.instance.add(this.next);
 			assertThat(this.instance.epochs()).containsExactly(3L);
 		}
 
 		@Test
-		void commitStoresADeletedEpochAgain() {
+		void commitRestoresADeletedEpochRow() {
 			this.database.admin.update("delete from sm_shard_epoch");
 			this.instance.fence.run(this.former, this.instance::write);
 			assertThat(this.instance.epochs()).containsExactly(this.former.epoch());
 		}
 
 		@Test
-		void ownerThatIsOvertakenWhileItStoresADeletedEpochRollsBack() {
+		void transactionRollsBackIfANewOwnerTakesOverWhileADeletedEpochIsRestored() {
 			this.database.admin.update("delete from sm_shard_epoch");
 			this.database.beforeNext(Step.WRITE, () -> OtherThread.run(() -> this.instance.add(this.next)));
 			assertThatExceptionOfType(ShardNotHeldException.class)
@@ -161,7 +161,7 @@ class TakeoverTests {
 		}
 
 		@Test
-		void takeoverOfAnotherShardOrServiceFencesNothing() {
+		void takeoverOfAnotherShardOrServiceDoesNotPreventACommit() {
 			this.instance.add(new LosableShard("6", 2));
 			this.instance.add(new TestShard("mails", "7", 2, true));
 			this.instance.fence.run(this.former, this.instance::write);

@@ -8,9 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import dev.sm.internal.keyed.sql.RowHash;
 import dev.sm.internal.message.DeclaredInbox.Kind;
 import dev.sm.internal.message.KeyTaskQueue.KeyTask;
-import dev.sm.internal.schema.RowHash;
+import dev.sm.internal.message.table.Address;
+import dev.sm.internal.message.table.FixedShard;
+import dev.sm.internal.message.table.MessageSearch;
+import dev.sm.internal.message.table.MessageSql;
+import dev.sm.internal.message.table.NewMessage;
+import dev.sm.internal.message.table.StoredMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,7 +67,7 @@ class BacklogTests extends InboxTestSupport {
 	}
 
 	@Test
-	void backlogOfASlowKeyHidesNoOtherKey() {
+	void backlogOfASlowKeyDoesNotHideOtherKeysFromPolls() {
 		declare(Kind.AT_LEAST_ONCE);
 		duringFirstDeliveryOf("slow", () -> {
 			insertMessages(KEY, ONLY_SHARD, OVER_A_PAGE);
@@ -86,21 +92,21 @@ class BacklogTests extends InboxTestSupport {
 	}
 
 	@Test
-	void dueTimersOfOneKeyHideNoOtherKey() {
+	void dueTimersOfOneKeyDoNotHideOtherKeysFromPolls() {
 		insertTimers(KEY, ONLY_SHARD, OVER_A_PAGE, -1);
 		insertTimers(OTHER_KEY, ONLY_SHARD, 1, 0);
 		assertThat(poll(ONLY_SHARD)).containsExactly(RowHash.of(KEY), RowHash.of(OTHER_KEY));
 	}
 
 	@Test
-	void timersThatAreNearlyDueHideNoDueOneOfAnotherShard() {
+	void nearlyDueTimersDoNotHideADueTimerOfAnotherShard() {
 		insertTimers(KEY, FIRST_SHARD, OVER_A_PAGE, A_MOMENT.toMillis());
 		insertTimers(OTHER_KEY, SECOND_SHARD, 1, 0);
 		assertThat(poll(FIRST_SHARD, SECOND_SHARD)).containsExactly(RowHash.of(OTHER_KEY));
 	}
 
 	@Test
-	void backlogOfOneShardDelaysTheNextByOnePoll() {
+	void backlogOfOneShardDelaysTheNextShardByOnlyOnePoll() {
 		insert(Stream.of(numbers(OVER_A_PAGE)).map((key) -> address(key, FIRST_SHARD, null)), 0);
 		insertMessages(OTHER_KEY, SECOND_SHARD, 1);
 		assertThat(poll(FIRST_SHARD, SECOND_SHARD)).hasSize(MessageSql.PAGE);
@@ -108,7 +114,7 @@ class BacklogTests extends InboxTestSupport {
 	}
 
 	@Test
-	void rowsFromOtherNumbersOfShardsGoToTheirPresentShards() {
+	void rowsWrittenWithADifferentShardCountAreFoundByTheirCurrentShards() {
 		String first = keyOfShard(0, 2);
 		String second = keyOfShard(1, 2);
 		insertTimers(first, new FixedShard(6, 7), 1, 0);
@@ -120,13 +126,13 @@ class BacklogTests extends InboxTestSupport {
 	}
 
 	@Test
-	void readOfSeveralKeysKeepsTheirOrderAndLeavesOutOneThatDoesNotFit() {
+	void multiKeyReadKeepsMessageOrderAndOmitsAKeyThatExceedsTheRowLimit() {
 		insertMessages(KEY, ONLY_SHARD, 3);
 		insertMessages(OTHER_KEY, ONLY_SHARD, 3);
 		Map<String, List<StoredMessage>> keys = this.instance.table.reader()
 			.readAll(INBOX, List.of(RowHash.of(KEY), RowHash.of(OTHER_KEY)), 5);
 		assertThat(keys.values()).singleElement()
-			.satisfies((rows) -> assertThat(StoredMessage.seqs(rows)).hasSize(3).isSorted());
+			.satisfies((rows) -> assertThat(rows.stream().map(StoredMessage::seq)).hasSize(3).isSorted());
 	}
 
 	/** Returns the hashes of the keys that a poll finds. */

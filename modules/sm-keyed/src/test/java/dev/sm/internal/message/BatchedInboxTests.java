@@ -36,7 +36,7 @@ class BatchedInboxTests extends InboxTestSupport {
 	}
 
 	@Test
-	void failedBatchComesOneByOneHoweverLongThatTakes() {
+	void failedBatchIsRedeliveredOneByOneWithoutATimeLimit() {
 		failAlways("poison");
 		duringEachDelivery((delivery) -> this.instance.pauseFor(A_MOMENT));
 		send("a", "b", "poison", "c");
@@ -47,7 +47,7 @@ class BatchedInboxTests extends InboxTestSupport {
 	}
 
 	@Test
-	void timerThatFailsItsBatchCostsEachOtherOneMoreDelivery() {
+	void eachTimerOfAFailedBatchIsRedeliveredOnce() {
 		failAlways("poison");
 		scheduleOverdue("a", "b", "poison");
 		this.instance.runDueTasks();
@@ -72,7 +72,7 @@ class BatchedInboxTests extends InboxTestSupport {
 	}
 
 	@Test
-	void retryRunsAlone() {
+	void retriedMessageIsNotBatched() {
 		failOnce("a");
 		send("a");
 		this.instance.runDueTasks();

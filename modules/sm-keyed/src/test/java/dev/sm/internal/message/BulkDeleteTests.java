@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.jdbc.Statements;
 import dev.sm.internal.message.DeclaredInbox.Kind;
+import dev.sm.internal.message.table.InboxWorkers;
+import dev.sm.internal.message.table.StoredMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,7 +82,7 @@ class BulkDeleteTests extends InboxTestSupport {
 	}
 
 	@Test
-	void listenerIsNotRepeatedIfTheDeleteOfItsGroupFails() {
+	void messagesAreNotRedeliveredIfTheirBulkDeleteFails() {
 		declare(Kind.AT_LEAST_ONCE);
 		Stream.of(KEYS).forEach((key) -> this.inbox.send(key, key));
 		this.database.beforeNext(BULK_DELETE, (sql) -> {
@@ -92,7 +94,7 @@ class BulkDeleteTests extends InboxTestSupport {
 	}
 
 	@Test
-	void timerThatItsListenerSetsAgainSurvivesWhileOtherKeysWait() {
+	void timerRescheduledByItsListenerIsKeptWhileOtherKeysAreWaiting() {
 		declare(Kind.AT_LEAST_ONCE);
 		duringFirstDeliveryOf("a", () -> this.inbox.schedule(KEY, "a", "next", TOMORROW));
 		scheduleOverdue("a");
@@ -102,7 +104,7 @@ class BulkDeleteTests extends InboxTestSupport {
 	}
 
 	@Test
-	void lockedRowThatItsGroupSkipsIsDeletedAlone() throws SQLException {
+	void lockedRowSkippedByTheBulkDeleteIsDeletedSeparately() throws SQLException {
 		declare(Kind.AT_LEAST_ONCE);
 		send("a");
 		StoredMessage row = firstRow();

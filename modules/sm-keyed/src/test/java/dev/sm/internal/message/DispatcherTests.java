@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import dev.sm.internal.message.DeclaredInbox.Kind;
+import dev.sm.internal.message.table.InboxWorkers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -37,7 +38,7 @@ class DispatcherTests extends InboxTestSupport {
 	}
 
 	@Test
-	void slowListenerHoldsUpTheMessagesAndTimersOfItsKeyOnly() {
+	void slowListenerBlocksOnlyTheMessagesAndTimersOfItsKey() {
 		declare(Kind.AT_LEAST_ONCE);
 		duringFirstDeliveryOf("slow", () -> {
 			send("next");
@@ -52,7 +53,7 @@ class DispatcherTests extends InboxTestSupport {
 	}
 
 	@Test
-	void keyWithABacklogGivesWayAfterItsTimeSlice() {
+	void keyWithABacklogYieldsToOtherKeysAfterItsTimeSlice() {
 		declare(Kind.TRANSACTIONAL);
 		duringFirstDeliveryOf("slow", () -> this.instance.pauseFor(A_MOMENT));
 		send("quick", "slow", "rest");
@@ -84,7 +85,7 @@ class DispatcherTests extends InboxTestSupport {
 	}
 
 	@Test
-	void pollsAndDeliveriesGoOnAfterQueriesHaveFailed() {
+	void pollsAndDeliveriesResumeAfterQueriesHaveFailed() {
 		declare(Kind.TRANSACTIONAL);
 		send("a");
 		this.database.refuse("select", "(select");
@@ -96,7 +97,7 @@ class DispatcherTests extends InboxTestSupport {
 	}
 
 	@Test
-	void messageWaitsForAnOwnerThatHasItsInbox() {
+	void messageWaitsUntilTheOwnerDeclaresItsInbox() {
 		declare(Kind.TRANSACTIONAL);
 		this.instance.restart();
 		this.instance.inboxes.atLeastOnce("other", String.class, this::handle).send(KEY, "known");
@@ -124,7 +125,7 @@ class DispatcherTests extends InboxTestSupport {
 	}
 
 	@Test
-	void secondDeclarationOfAnInboxIsRefused() {
+	void secondDeclarationOfAnInboxIsRejected() {
 		declare(Kind.TRANSACTIONAL);
 		assertThatIllegalArgumentException().isThrownBy(() -> declare(Kind.BATCHED))
 			.withMessageContaining("declared twice");

@@ -3,8 +3,9 @@ package dev.sm.internal.message;
 import java.sql.SQLException;
 import java.util.List;
 
+import dev.sm.internal.keyed.KeyTraffic;
 import dev.sm.internal.message.DeclaredInbox.Kind;
-import dev.sm.internal.ownership.KeyTraffic;
+import dev.sm.internal.message.table.StoredMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,7 +43,7 @@ class InboxDelivererTests extends InboxTestSupport {
 
 	@ParameterizedTest
 	@CsvSource({ "25P02, has caught the failure of a statement", "XX000, SQLException" })
-	void onlyAnAbortedTransactionIsBlamedOnTheListener(String sqlState, String error) {
+	void failedDeleteIsAttributedToTheListenerOnlyIfTheTransactionWasAborted(String sqlState, String error) {
 		declare(Kind.TRANSACTIONAL);
 		send("a");
 		this.database.beforeNext("delete", (sql) -> {
@@ -54,7 +55,7 @@ class InboxDelivererTests extends InboxTestSupport {
 
 	@ParameterizedTest
 	@EnumSource
-	void listenerThatReturnsAfterTheLossOfItsShardKeepsItsMessage(Kind kind) {
+	void messageIsKeptIfItsListenerReturnsAfterTheShardWasLost(Kind kind) {
 		declare(kind);
 		duringFirstDeliveryOf("a", this.instance.shard::lose);
 		send("a");
@@ -66,7 +67,7 @@ class InboxDelivererTests extends InboxTestSupport {
 	/** After a failover, the database may give out a sequence number a second time. */
 	@ParameterizedTest
 	@EnumSource(names = { "TRANSACTIONAL", "BATCHED" })
-	void newMessageWithTheNumberOfALostOneIsNotDeletedInItsPlace(Kind kind) {
+	void newMessageThatReusesTheSequenceNumberOfALostMessageIsStillDelivered(Kind kind) {
 		declare(kind);
 		duringFirstDeliveryOf("lost", () -> this.database.admin
 			.update("update sm_message set id = 'new', payload = '\"new\"' where seq = 2"));
@@ -76,7 +77,7 @@ class InboxDelivererTests extends InboxTestSupport {
 	}
 
 	@Test
-	void earlierMessageOfAnOverlappingTransactionRollsNoListenerBack() {
+	void earlierMessageFromAnOverlappingTransactionDoesNotRollBackTheListener() {
 		declare(Kind.TRANSACTIONAL);
 		inTransaction(() -> {
 			send("began first");
@@ -95,7 +96,7 @@ class InboxDelivererTests extends InboxTestSupport {
 	}
 
 	@Test
-	void largeMessageThatIsGoneIsNotDelivered() {
+	void largeMessageIsNotDeliveredIfItsRowWasDeleted() {
 		declare(Kind.AT_LEAST_ONCE);
 		send(LARGE, "next");
 		StoredMessage row = firstRow();
@@ -119,7 +120,7 @@ class InboxDelivererTests extends InboxTestSupport {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "succeeds", "fails", "is superseded" })
-	void keysTrafficCountsTheTimeOfADeliveryHoweverItEnds(String ending) {
+	void keyTrafficRecordsTheRunTimeOfADeliveryRegardlessOfItsOutcome(String ending) {
 		declare(Kind.TRANSACTIONAL);
 		failAlways("fails");
 		duringFirstDeliveryOf("is superseded", () -> deleteRowOf(ending));
@@ -131,7 +132,7 @@ class InboxDelivererTests extends InboxTestSupport {
 	}
 
 	@Test
-	void keysTrafficShowsHowLateItsMessageWasDelivered() {
+	void keyTrafficRecordsHowLateAMessageWasDelivered() {
 		declare(Kind.TRANSACTIONAL);
 		this.instance.pauseFor(A_WHILE);
 		send("a");

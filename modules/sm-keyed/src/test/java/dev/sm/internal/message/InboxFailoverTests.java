@@ -4,8 +4,10 @@ import java.sql.SQLException;
 import java.util.List;
 
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.keyed.sql.RowHash;
 import dev.sm.internal.message.DeclaredInbox.Kind;
-import dev.sm.internal.schema.RowHash;
+import dev.sm.internal.message.table.MessageReader;
+import dev.sm.internal.message.table.StoredMessage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +31,7 @@ class InboxFailoverTests extends InboxTestSupport {
 	}
 
 	@Test
-	void messageThatAFailoverBringsBackIsNotOvertaken() {
+	void messageRestoredByAFailoverIsNotOvertaken() {
 		send("second");
 		StoredMessage second = lastRow();
 		// the new server has missed the commit that deleted the first message
@@ -95,7 +97,7 @@ class InboxFailoverTests extends InboxTestSupport {
 	}
 
 	@Test
-	void sendStopsConnectionsFromCachingNumbers() {
+	void sendDisablesCachingOfSequenceNumbers() {
 		this.database.admin.execute("alter sequence numbers cache 2; comment on sequence numbers is 'another file'");
 		send("second");
 		assertThat(this.database.admin.queryForObject("select cache from information_schema.sequences", Long.class))
@@ -103,7 +105,7 @@ class InboxFailoverTests extends InboxTestSupport {
 	}
 
 	@Test
-	void sendIsRefusedIfItMayNotRepairTheSequence() {
+	void sendFailsWithoutPermissionToRepairTheSequence() {
 		setNextNumber(1);
 		this.database.beforeNext("setval", (sql) -> {
 			throw new SQLException("permission denied", "42501");
@@ -113,7 +115,7 @@ class InboxFailoverTests extends InboxTestSupport {
 	}
 
 	@Test
-	void sendThatWouldOvertakeAnImportedRowFailsAndTheNextRepairs() {
+	void sendThatWouldOvertakeAnImportedRowFailsAndTheNextSendRepairsTheSequence() {
 		this.database.admin.update("update sm_message set seq = 1000");
 		assertThatIllegalStateException().isThrownBy(() -> send("refused")).withMessageContaining("Send it again");
 		send("second");

@@ -14,11 +14,12 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.sm.internal.concurrent.ManualTicker;
+import dev.sm.internal.concurrent.ManualScheduler;
 import dev.sm.internal.fence.DatabaseMonitor;
 import dev.sm.internal.fence.JdbcFencedTransactions;
 import dev.sm.internal.fence.ShortLimit;
-import dev.sm.internal.ownership.KeyTraffic;
+import dev.sm.internal.keyed.KeyTraffic;
+import dev.sm.internal.message.table.MessageTable;
 import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.RetiredShards;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor;
@@ -54,11 +55,11 @@ final class InboxFixture implements MessageRuntime.Cluster, AutoCloseable {
 
 	private static final ValueMapper MAPPER = new ValueMapper(ValueMapper.builder().build());
 
-	private final ManualTicker ticker = new ManualTicker();
+	private final ManualScheduler scheduler = new ManualScheduler();
 
 	final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
 
-	final KeyTraffic traffic = new KeyTraffic(this.ticker::nanoTime);
+	final KeyTraffic traffic = new KeyTraffic(this.scheduler::nanoTime);
 
 	final List<String> notices = new ArrayList<>();
 
@@ -111,7 +112,7 @@ final class InboxFixture implements MessageRuntime.Cluster, AutoCloseable {
 		this.transactions = new TransactionTemplate(manager);
 		JdbcFencedTransactions fence = new JdbcFencedTransactions(List.of(manager), null, SCHEMA,
 				Duration.ofSeconds(5));
-		this.monitor = new DatabaseMonitor(fence, SCHEMA, this.ticker::nanoTime);
+		this.monitor = new DatabaseMonitor(fence, SCHEMA, this.scheduler::nanoTime);
 		this.table = new MessageTable(fence, this.monitor, SCHEMA, "orders");
 		start();
 	}
@@ -125,7 +126,7 @@ final class InboxFixture implements MessageRuntime.Cluster, AutoCloseable {
 
 	private void start() {
 		this.runtime = new MessageRuntime(new MessageRuntime.Settings("orders", POLL_INTERVAL, null, this.ownWorkers),
-				this.ticker, this, new ListeningShards());
+				this.scheduler, this, new ListeningShards());
 		InstantSource time = this::now;
 		MessageRuntime.Resources resources = new MessageRuntime.Resources(this.table, this.traffic, MAPPER,
 				time.withZone(ZoneOffset.UTC), ObservationRegistry.NOOP, this.beans);
@@ -137,7 +138,7 @@ final class InboxFixture implements MessageRuntime.Cluster, AutoCloseable {
 	/** Replaces the instance by one that has declared no inbox yet. */
 	void restart() {
 		dropShard();
-		this.ticker.cancelTasks();
+		this.scheduler.cancelTasks();
 		this.beans.destroySingletons();
 		start();
 	}
@@ -147,7 +148,7 @@ final class InboxFixture implements MessageRuntime.Cluster, AutoCloseable {
 	}
 
 	void addShard(int id, int count) {
-		this.shard = new LosableShard("orders", Integer.toString(id), ++this.lastEpoch, this.ticker::nanoTime, count,
+		this.shard = new LosableShard("orders", Integer.toString(id), ++this.lastEpoch, this.scheduler::nanoTime, count,
 				RetiredShards.NONE);
 		this.shard.addedWhen(this.added);
 		tell(Event.ADD);
@@ -187,16 +188,16 @@ final class InboxFixture implements MessageRuntime.Cluster, AutoCloseable {
 
 	/** Lets virtual time pass, and runs the polls and deliveries that come due. */
 	void runFor(Duration duration) {
-		this.ticker.runFor(duration);
+		this.scheduler.runFor(duration);
 	}
 
 	/** Lets virtual time pass while nothing runs. */
 	void pauseFor(Duration duration) {
-		this.ticker.pauseFor(duration);
+		this.scheduler.pauseFor(duration);
 	}
 
 	Instant now() {
-		return Instant.EPOCH.plusNanos(this.ticker.nanoTime());
+		return Instant.EPOCH.plusNanos(this.scheduler.nanoTime());
 	}
 
 	@Override
@@ -212,7 +213,7 @@ final class InboxFixture implements MessageRuntime.Cluster, AutoCloseable {
 	public void notifyOwner(String shardId, String notice) {
 		this.notices.add(notice);
 		if (!this.losesNotices) {
-			this.runtime.noticed(notice);
+			this.runtime.onNotice(notice);
 		}
 	}
 

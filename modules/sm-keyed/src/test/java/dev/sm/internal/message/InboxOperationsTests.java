@@ -3,6 +3,8 @@ package dev.sm.internal.message;
 import java.time.Duration;
 
 import dev.sm.internal.message.DeclaredInbox.Kind;
+import dev.sm.internal.message.table.InboxStatus;
+import dev.sm.internal.message.table.PendingMessages;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,7 +34,7 @@ class InboxOperationsTests extends InboxTestSupport {
 	}
 
 	@Test
-	void retryDeliversAllFailingMessagesAtOnce() {
+	void retryDeliversAllFailingMessagesImmediately() {
 		send("poison");
 		this.inbox.send(OTHER_KEY, "poison");
 		this.instance.runDueTasks();
@@ -62,7 +64,7 @@ class InboxOperationsTests extends InboxTestSupport {
 	}
 
 	@Test
-	void discardLeavesAMessageThatFailsOnlyMeanwhile() {
+	void discardKeepsAMessageThatFirstFailsDuringTheDiscard() {
 		scheduleOverdue("poison");
 		this.instance.runDueTasks();
 		send("poison");

@@ -8,9 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
+import dev.sm.internal.keyed.sql.RowHash;
 import dev.sm.internal.message.DeclaredInbox.Kind;
+import dev.sm.internal.message.table.StoredMessage;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
-import dev.sm.internal.schema.RowHash;
 import dev.sm.message.Inbox;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,12 +27,12 @@ class InboxOwnershipTests extends InboxTestSupport {
 
 	@Test
 	void nothingIsDeliveredUntilTheApplicationHasStarted() {
-		this.instance.runtime.starting(true);
+		this.instance.runtime.setStarting(true);
 		declare(Kind.AT_LEAST_ONCE);
 		send("a");
 		this.instance.runFor(A_WHILE);
 		assertThat(delivered()).isEmpty();
-		this.instance.runtime.starting(false);
+		this.instance.runtime.setStarting(false);
 		this.instance.runFor(A_MOMENT);
 		assertThat(delivered()).containsExactly("a");
 	}
@@ -54,7 +55,7 @@ class InboxOwnershipTests extends InboxTestSupport {
 	}
 
 	@Test
-	void runningTaskStartsNoFurtherListenerOnceItsShardIsBeingDropped() {
+	void runningTaskStopsDeliveringOnceItsShardIsBeingDropped() {
 		declare(Kind.AT_LEAST_ONCE);
 		duringFirstDeliveryOf("a", this.instance::beginDrop);
 		send("a", "b");
@@ -77,7 +78,7 @@ class InboxOwnershipTests extends InboxTestSupport {
 	}
 
 	@Test
-	void instanceWithoutShardsLeavesTheDatabaseAlone() {
+	void instanceWithoutShardsDoesNotQueryTheDatabase() {
 		declare(Kind.AT_LEAST_ONCE);
 		send("a");
 		this.instance.dropShard();
@@ -88,7 +89,7 @@ class InboxOwnershipTests extends InboxTestSupport {
 
 	/** Another owner may have handled them in between. */
 	@Test
-	void rowsThatWereReadBeforeTheShardCameBackAreNotDelivered() {
+	void rowsReadBeforeTheShardWasReacquiredAreNotDelivered() {
 		declare(Kind.AT_LEAST_ONCE);
 		duringFirstDeliveryOf("0", () -> {
 			this.instance.dropShard();
@@ -104,7 +105,7 @@ class InboxOwnershipTests extends InboxTestSupport {
 
 	@ParameterizedTest
 	@EnumSource(names = { "AT_LEAST_ONCE", "BATCHED" })
-	void keyOfAnotherShardIsNotDeliveredThoughItsNoticeNamesThisOne(Kind kind) {
+	void keyOfAnotherShardIsNotDeliveredEvenIfItsNoticeNamesAnOwnedShard(Kind kind) {
 		this.instance.dropShard();
 		this.instance.addShard(0, 2);
 		declare(kind);
@@ -134,7 +135,7 @@ class InboxOwnershipTests extends InboxTestSupport {
 	}
 
 	@Test
-	void shardThatWaitsForAListenerGoesOnServingOtherInboxes() {
+	void shardKeepsServingOtherInboxesWhileItsMoveWaitsForAListener() {
 		declare(Kind.AT_LEAST_ONCE);
 		Inbox<String> pings = this.instance.inboxes.transactional("pings", String.class, this::handle);
 		duringFirstDeliveryOf("slow", () -> {
@@ -151,7 +152,7 @@ class InboxOwnershipTests extends InboxTestSupport {
 	}
 
 	@Test
-	void messageIsNoSuspectAfterAPlannedMove() {
+	void messageGetsNoCrashMarkerAfterAPlannedMove() {
 		declare(Kind.TRANSACTIONAL);
 		List<String> suspects = recordSuspects();
 		send("a");
@@ -163,7 +164,7 @@ class InboxOwnershipTests extends InboxTestSupport {
 	}
 
 	@Test
-	void onlyWhatACrashedOwnerMayHaveBeenDeliveringIsASuspect() {
+	void onlyRowsThatACrashedOwnerMayHaveBeenDeliveringGetACrashMarker() {
 		declare(Kind.TRANSACTIONAL);
 		List<String> suspects = recordSuspects();
 		this.instance.runFor(A_MOMENT);
@@ -177,7 +178,7 @@ class InboxOwnershipTests extends InboxTestSupport {
 	}
 
 	@Test
-	void keyIsReadAgainIfAnotherOwnerHasHandledItsSuspect() {
+	void keyIsReadAgainIfAnotherOwnerHasHandledItsSuspectMessage() {
 		declare(Kind.AT_LEAST_ONCE);
 		send("a", "b", "c");
 		this.database.beforeNext("set attempts", (sql) -> Stream.of("a", "b").forEach(this::deleteRowOf));
@@ -186,7 +187,7 @@ class InboxOwnershipTests extends InboxTestSupport {
 	}
 
 	@Test
-	void interruptedWorkerLeavesASuspectAndItsSuccessorToTheNext() {
+	void interruptedWorkerLeavesASuspectMessageAndLaterMessagesToTheNextWorker() {
 		declare(Kind.AT_LEAST_ONCE);
 		this.instance.losesNotices = true;
 		send("a", "b");
@@ -201,7 +202,7 @@ class InboxOwnershipTests extends InboxTestSupport {
 	}
 
 	@Test
-	void failingSuspectIsNotOvertaken() {
+	void failingSuspectMessageIsNotOvertaken() {
 		declare(Kind.AT_LEAST_ONCE);
 		failAlways("poison");
 		send("poison", "b");
@@ -226,7 +227,7 @@ class InboxOwnershipTests extends InboxTestSupport {
 	}
 
 	@Test
-	void suspectsShareNoBatchRightAfterATakeover() {
+	void suspectMessagesAreNotBatchedRightAfterATakeover() {
 		declare(Kind.BATCHED);
 		List<String> suspects = recordSuspects();
 		this.instance.runFor(A_MOMENT);
@@ -239,7 +240,7 @@ class InboxOwnershipTests extends InboxTestSupport {
 	}
 
 	@Test
-	void suspectsAreMarkedAndBatchedAgainAfterTheIsolation() {
+	void suspectMessagesAreMarkedAndBatchedAgainAfterTheIsolationPeriod() {
 		declare(Kind.BATCHED);
 		List<String> suspects = recordSuspects();
 		duringFirstDeliveryOf("slow", () -> this.instance.pauseFor(ISOLATION));
@@ -251,7 +252,7 @@ class InboxOwnershipTests extends InboxTestSupport {
 	}
 
 	@Test
-	void messagesOfABatchThatHasCrashedComeOneByOne() {
+	void messagesWithACrashMarkerAreDeliveredOneByOne() {
 		declare(Kind.BATCHED);
 		send("a", "b");
 		this.jdbc.update("update sm_message set error = ?", StoredMessage.CRASH_MARKER);
@@ -260,7 +261,7 @@ class InboxOwnershipTests extends InboxTestSupport {
 	}
 
 	private void noticeForShardZero(String key) {
-		this.instance.runtime.noticed(INBOX + " " + RowHash.of(key) + " 0");
+		this.instance.runtime.onNotice(INBOX + " " + RowHash.of(key) + " 0");
 	}
 
 	/** Returns a future that completes when the shard may be dropped. */

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import dev.sm.internal.fence.OpenTransactions.TransactionState;
 import dev.sm.internal.fence.TestDatabase;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.keyed.RunningChange;
 import dev.sm.internal.message.DeclaredInbox.Kind;
-import dev.sm.internal.ownership.RunningChange;
 import dev.sm.message.Delivery;
 import dev.sm.message.Inbox;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,7 +61,7 @@ class InboxSenderTests extends InboxTestSupport {
 	}
 
 	@Test
-	void sendInAReadOnlyTransactionIsRefused() {
+	void sendInAReadOnlyTransactionIsRejected() {
 		this.instance.transactions.setReadOnly(true);
 		assertThatIllegalStateException().isThrownBy(() -> send("a")).withMessageContaining("read-only");
 		assertThat(stored()).isEmpty();
@@ -79,7 +79,7 @@ class InboxSenderTests extends InboxTestSupport {
 	}
 
 	@Test
-	void sendAfterARollbackCommitsAtOnce() {
+	void sendAfterARollbackCommitsImmediately() {
 		List<String> storedAfterSend = new ArrayList<>();
 		rollBackAfter(() -> afterCompletion(() -> {
 			this.inbox.send(KEY, "late");
@@ -91,14 +91,14 @@ class InboxSenderTests extends InboxTestSupport {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void onlyTheFirstSendAfterACommitIsWarnedOf(CapturedOutput log) {
+	void onlyTheFirstSendAfterACommitLogsAWarning(CapturedOutput log) {
 		Stream.of("a", "b", "c")
 			.forEach((text) -> inTransaction(() -> afterCompletion(() -> this.inbox.send(KEY, text))));
 		assertThat(log).containsOnlyOnce("was sent after its transaction had ended");
 	}
 
 	@Test
-	void sendJoinsACommitThatHasNotReachedTheDatabase() {
+	void sendInABeforeCommitCallbackJoinsTheTransaction() {
 		List<String> storedBeforeCommit = new ArrayList<>();
 		JdbcTransactionManager manager = (JdbcTransactionManager) this.instance.transactions.getTransactionManager();
 		manager.addListener(new TransactionExecutionListener() {
@@ -114,19 +114,19 @@ class InboxSenderTests extends InboxTestSupport {
 	}
 
 	@Test
-	void keyThatIsNoValidUnicodeIsRefused() {
+	void keyWithInvalidUnicodeIsRejected() {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.inbox.send("\ud83d", "a"));
 	}
 
 	@Test
-	void messageThatWouldArriveAsItsSuperclassIsRefused() {
+	void messageThatWouldBeDeserializedAsItsSuperclassIsRejected() {
 		Inbox<Payment> payments = this.instance.inboxes.atLeastOnce("payments", Payment.class, Delivery::key);
 		assertThatIllegalArgumentException().isThrownBy(() -> payments.send(KEY, new Refund()))
 			.withMessageContainingAll("Refund", "@JsonTypeInfo");
 	}
 
 	@Test
-	void messagesOfAChangeAreStoredInOrderWhenItsOutboxIsWritten() {
+	void messagesOfAStateChangeAreStoredInOrderWhenItsOutboxIsWritten() {
 		String[] messages = numbers(60);
 		Outbox outbox = change(() -> Stream.of(messages).forEach((text) -> this.inbox.send(KEY, text)));
 		assertThat(stored()).isEmpty();
@@ -135,7 +135,7 @@ class InboxSenderTests extends InboxTestSupport {
 	}
 
 	@Test
-	void changesThatCommitTogetherStoreTheLastValueOfATimer() {
+	void stateChangesThatCommitTogetherStoreTheLastValueOfATimer() {
 		Outbox outbox = change(() -> this.inbox.schedule(KEY, "old", TOMORROW));
 		outbox.addAll(change(() -> this.inbox.schedule(KEY, "new", TOMORROW)));
 		outbox.write();
@@ -143,7 +143,7 @@ class InboxSenderTests extends InboxTestSupport {
 	}
 
 	@Test
-	void changeCancelsATimerThatItHasSet() {
+	void stateChangeCanCancelATimerThatItHasSet() {
 		inTransaction(() -> change(() -> {
 			scheduleOverdue("cancelled", "kept");
 			assertThat(this.inbox.cancel(KEY, "cancelled")).isTrue();
@@ -152,19 +152,19 @@ class InboxSenderTests extends InboxTestSupport {
 	}
 
 	@Test
-	void cancelInAChangeNeedsATransaction() {
+	void cancelInAStateChangeRequiresATransaction() {
 		assertThatIllegalStateException().isThrownBy(() -> change(() -> this.inbox.cancel(KEY)))
 			.withMessageContaining("@Transactional");
 	}
 
 	@Test
-	void transactionThatAChangeBeginsCannotSend() {
+	void sendIsRejectedInATransactionBegunInsideAStateChange() {
 		assertThatIllegalStateException().isThrownBy(() -> change(() -> inTransaction(() -> this.inbox.send(KEY, "a"))))
 			.withMessageContaining("in that change itself");
 	}
 
 	@Test
-	void changeInsideAnotherCannotOvertakeItsMessages() {
+	void nestedStateChangeCannotOvertakeMessagesOfTheOuterChange() {
 		change(() -> {
 			this.inbox.send(KEY, "first");
 			change(() -> this.inbox.send(OTHER_KEY, "unrelated"));
@@ -173,7 +173,7 @@ class InboxSenderTests extends InboxTestSupport {
 	}
 
 	@Test
-	void runningChangeLearnsThatItHasSent() {
+	void sendIsRecordedInTheRunningStateChange() {
 		RunningChange.run("counts", () -> {
 			this.inbox.send(KEY, "a");
 			assertThat(RunningChange.current().hasSent()).isTrue();
@@ -181,7 +181,7 @@ class InboxSenderTests extends InboxTestSupport {
 	}
 
 	@Test
-	void transactionKnowsWhetherAnOutboxNeedsATimerThatItHasLocked() {
+	void outboxReportsWhetherItSetsATimerLockedByTheTransaction() {
 		Outbox outbox = change(() -> schedule("deadline", 0));
 		inTransaction(() -> {
 			Set<String> locked = this.instance.table.database().currentTransaction().lockedTimers();

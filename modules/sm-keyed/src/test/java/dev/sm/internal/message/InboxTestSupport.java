@@ -14,8 +14,10 @@ import java.util.stream.Stream;
 
 import dev.sm.internal.fence.TestDatabase;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.keyed.sql.RowHash;
 import dev.sm.internal.message.DeclaredInbox.Kind;
-import dev.sm.internal.schema.RowHash;
+import dev.sm.internal.message.table.FixedShard;
+import dev.sm.internal.message.table.StoredMessage;
 import dev.sm.message.Delivery;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
@@ -180,9 +182,9 @@ abstract class InboxTestSupport {
 	}
 
 	static StoredMessage stale(StoredMessage row) {
-		return new StoredMessage(row.inbox(), row.hash(), row.seq(), row.id(), row.key(), row.timer(), row.dueAt(),
-				row.nextAt(), row.attempts(), row.postponed(), row.wakeUps(), row.payload(), row.headers(),
-				row.context(), row.error(), row.readAtNanos() - STALE.toNanos());
+		return new StoredMessage(row.inbox(), row.hash(), row.seq(), row.id(), row.key(), row.timer(),
+				row.dueAtEpochMillis(), row.nextAtEpochMillis(), row.attempts(), row.postponed(), row.wakeUps(),
+				row.payload(), row.headers(), row.context(), row.error(), row.readAtNanos() - STALE.toNanos());
 	}
 
 	/** Deletes a row, as another owner does that has handled it. */

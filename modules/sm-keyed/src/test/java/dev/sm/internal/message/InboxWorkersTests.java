@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import dev.sm.internal.message.table.InboxWorkers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -17,14 +18,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 class InboxWorkersTests {
 
 	@Test
-	void inboxGetsTheWorkersOfItsNameAndAnotherNameIsAWarning(CapturedOutput log) {
+	void inboxGetsItsConfiguredWorkersAndAnUnknownInboxNameLogsAWarning(CapturedOutput log) {
 		try (InboxFixture instance = new InboxFixture(Map.of("hooks", 64, "expots", 2))) {
 			List<InboxWorkers> seen = new ArrayList<>();
 			for (String name : List.of("hooks", "exports")) {
 				instance.inboxes.atLeastOnce(name, String.class, (one) -> seen.add(instance.runtime.workers(name)))
 					.send("key", "work");
 			}
-			instance.runtime.starting(false);
+			instance.runtime.setStarting(false);
 			instance.runFor(Duration.ofSeconds(2));
 			assertThat(seen).containsExactlyInAnyOrder(new InboxWorkers(1, 64, false), new InboxWorkers(1, 1, true));
 			assertThat(log).contains("'sm.messages.inboxes.expots.concurrency' has no effect")
@@ -33,7 +34,7 @@ class InboxWorkersTests {
 	}
 
 	@Test
-	void inboxThatHoldsAllSharedWorkersForAMinuteIsNamed(CapturedOutput log) {
+	void warningNamesTheInboxThatHoldsAllSharedWorkersForAMinute(CapturedOutput log) {
 		try (InboxFixture instance = new InboxFixture(Map.of())) {
 			instance.inboxes.atLeastOnce("exports", String.class, (one) -> instance.runFor(Duration.ofSeconds(62)))
 				.send("key", "work");

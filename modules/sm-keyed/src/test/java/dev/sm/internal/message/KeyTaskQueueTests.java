@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import dev.sm.internal.message.KeyTaskQueue.KeyTask;
+import dev.sm.internal.message.table.InboxWorkers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,7 +23,7 @@ class KeyTaskQueueTests {
 	private final KeyTaskQueue queue = new KeyTaskQueue(1, Duration.ofSeconds(1), 0);
 
 	@Test
-	void keyHasOneTaskAtATimeAndIsReadAgainIfItWasNoticedMeanwhile() {
+	void taskOfferedForARunningKeyStartsOnlyAfterTheRunningTaskEnds() {
 		this.queue.addInbox("mail", 2, 1);
 		this.queue.offer(KeyTask.of("mail", "a", 0));
 		List<KeyTask> tasks = this.queue.begin();
@@ -47,20 +48,20 @@ class KeyTaskQueueTests {
 	}
 
 	@Test
-	void keysThatDoNotFitAreLeftToAPollThatComesWhenTheQueueRunsLow() {
+	void fullQueueDropsKeysAndRequestsAnEarlyPollWhenItRunsLow() {
 		this.queue.addInbox("mail", 2, 1);
 		this.queue.beginPoll(0);
-		assertThat(this.queue.nextPoll()).isEqualTo(KeyTaskQueue.NEVER);
+		assertThat(this.queue.nextPollAtNanos()).isEqualTo(KeyTaskQueue.NEVER_NANOS);
 		IntStream.range(0, 100_000).forEach((key) -> this.queue.offer(KeyTask.of("mail", "key" + key, 0)));
-		this.queue.endPoll(List.of(new KeyTask("mail", "timer", 0, true, KeyTaskQueue.NEVER)), Set.of(), 0);
-		assertThat(this.queue.nextPoll()).isEqualTo(SECOND);
+		this.queue.endPoll(List.of(new KeyTask("mail", "timer", 0, true, KeyTaskQueue.NO_SEQ)), Set.of(), 0);
+		assertThat(this.queue.nextPollAtNanos()).isEqualTo(SECOND);
 		List<String> keys = new ArrayList<>();
 		for (List<KeyTask> tasks = this.queue.begin(); !tasks.isEmpty(); tasks = this.queue.begin()) {
 			keys.add(tasks.get(0).hash());
 			this.queue.end(tasks, List.of());
 		}
 		assertThat(keys).hasSize(501).endsWith("timer");
-		assertThat(this.queue.nextPoll()).isLessThan(SECOND / 10);
+		assertThat(this.queue.nextPollAtNanos()).isLessThan(SECOND / 10);
 	}
 
 	@Test
@@ -71,20 +72,20 @@ class KeyTaskQueueTests {
 				IntStream.range(0, 1000).mapToObj((key) -> new KeyTask("full", "key" + key, 0, true, 1)).toList(),
 				Set.of("full"), 0);
 		this.queue.pollNoLaterThan("timers", SECOND / 2);
-		assertThat(this.queue.beginPoll(this.queue.nextPoll())).containsExactly("timers");
+		assertThat(this.queue.beginPoll(this.queue.nextPollAtNanos())).containsExactly("timers");
 		this.queue.endPoll(List.of(), Set.of(), SECOND / 2);
-		assertThat(this.queue.nextPoll()).isEqualTo(SECOND);
+		assertThat(this.queue.nextPollAtNanos()).isEqualTo(SECOND);
 		assertThat(this.queue.beginPoll(SECOND)).containsExactly("idle", "timers");
 	}
 
 	@Test
-	void workersThatOnlyDeleteMakeRoomForALimitedNumberOfOtherKeys() {
+	void releasedWorkerSlotsLetALimitedNumberOfOtherKeysStart() {
 		this.queue.addInbox("mail", 2, 1);
 		IntStream.range(0, 20).forEach((key) -> this.queue.offer(KeyTask.of("mail", "key" + key, 0)));
 		List<KeyTask> begun = new ArrayList<>();
 		for (List<KeyTask> tasks = this.queue.begin(); !tasks.isEmpty(); tasks = this.queue.begin()) {
 			begun.addAll(tasks);
-			this.queue.onlyDeleteLeft(tasks.get(0));
+			this.queue.releaseWorkerSlot(tasks.get(0));
 		}
 		assertThat(begun).hasSize(8);
 		begun.forEach((task) -> this.queue.end(List.of(task), List.of()));
@@ -92,7 +93,7 @@ class KeyTaskQueueTests {
 	}
 
 	@Test
-	void batchHasWaitingKeysOfOneShardThatAreNotRunning() {
+	void batchContainsOnlyKeysOfOneShardThatAreNotRunning() {
 		KeyTaskQueue queue = new KeyTaskQueue(8, Duration.ofSeconds(1), 0);
 		queue.addInbox("x", null, 3);
 		queue.offer(KeyTask.of("x", "key0", 0));
@@ -104,7 +105,7 @@ class KeyTaskQueueTests {
 
 	@ParameterizedTest
 	@CsvSource({ "0, 8", "1, 7", "2, 6", "9, 6" })
-	void busyInboxLeavesWorkersOnlyToOthersThatAreDeclared(int others, int expected) {
+	void busyInboxLeavesOneSharedWorkerPerIdleInboxUpToAQuarter(int others, int expected) {
 		KeyTaskQueue queue = new KeyTaskQueue(8, Duration.ofSeconds(1), 0);
 		queue.addInbox("busy", null, 1);
 		queue.addInbox("mail", 2, 1);
@@ -114,14 +115,14 @@ class KeyTaskQueueTests {
 	}
 
 	@Test
-	void inboxesTogetherHaveNoMoreThanTheSharedWorkers() {
+	void inboxesTogetherDoNotExceedTheSharedWorkerLimit() {
 		KeyTaskQueue queue = sharedBy("a", "b", "c", "d");
 		assertThat(Stream.of("a", "b", "c", "d").map((inbox) -> flood(queue, inbox).size())).containsExactly(6, 1, 1,
 				0);
 	}
 
 	@Test
-	void ownWorkersNeitherTakeSharedOnesNorWaitForThem() {
+	void dedicatedWorkersAreIndependentOfTheSharedWorkers() {
 		KeyTaskQueue queue = sharedBy("mails");
 		queue.addInbox("hooks", 64, 1);
 		queue.addInbox("exports", 2, 1);
@@ -131,7 +132,7 @@ class KeyTaskQueueTests {
 	}
 
 	@Test
-	void freeWorkerGoesToTheInboxThatHasFewest() {
+	void freeWorkerGoesToTheInboxWithTheFewestWorkers() {
 		KeyTaskQueue queue = sharedBy("slow", "quick");
 		List<List<KeyTask>> slow = flood(queue, "slow");
 		flood(queue, "quick");
@@ -140,18 +141,18 @@ class KeyTaskQueueTests {
 	}
 
 	@Test
-	void holdersOfAllSharedWorkersAreReportedAfterAWholeMinute() {
+	void saturationIsReportedAfterAllSharedWorkersWereBusyForAFullMinute() {
 		KeyTaskQueue queue = sharedBy("a", "b");
 		flood(queue, "a");
 		List<KeyTask> last = flood(queue, "b").get(0);
-		assertThat(queue.checkSaturation(0)).isEmpty();
+		assertThat(queue.trackSaturation(0)).isEmpty();
 		queue.end(last, List.of());
-		assertThat(queue.checkSaturation(30 * SECOND)).isEmpty();
+		assertThat(queue.trackSaturation(30 * SECOND)).isEmpty();
 		queue.begin();
-		assertThat(queue.checkSaturation(40 * SECOND)).isEmpty();
-		assertThat(queue.checkSaturation(99 * SECOND)).isEmpty();
-		assertThat(queue.checkSaturation(100 * SECOND)).isEqualTo(Map.of("a", 7, "b", 1));
-		assertThat(queue.checkSaturation(101 * SECOND)).isEmpty();
+		assertThat(queue.trackSaturation(40 * SECOND)).isEmpty();
+		assertThat(queue.trackSaturation(99 * SECOND)).isEmpty();
+		assertThat(queue.trackSaturation(100 * SECOND)).isEqualTo(Map.of("a", 7, "b", 1));
+		assertThat(queue.trackSaturation(101 * SECOND)).isEmpty();
 	}
 
 	private static KeyTaskQueue sharedBy(String... inboxes) {

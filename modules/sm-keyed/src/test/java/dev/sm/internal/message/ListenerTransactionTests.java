@@ -56,14 +56,14 @@ class ListenerTransactionTests {
 	}
 
 	@Test
-	void refusedTransactionCountsAsNoAttempt() {
+	void rejectedTransactionDoesNotCountAsAnAttempt() {
 		this.instance.inboxes.transactional("mails", String.class, (mail) -> this.attempts.add(mail.attempt()))
 			.send("ada", "hello");
 		assertThatTheMessageOutlastsAFullPool();
 	}
 
 	@Test
-	void listenerThatSwallowsTheRefusalKeepsItsMessage() {
+	void messageIsKeptIfTheListenerSwallowsTheRejectionOfItsTransaction() {
 		this.instance.inboxes
 			.atLeastOnce("mails", String.class,
 					(mail) -> catchThrowable(() -> this.instance.transactions
@@ -73,7 +73,7 @@ class ListenerTransactionTests {
 	}
 
 	@Test
-	void adviceThatSwallowsTheRefusalKeepsItsEvent() {
+	void eventIsKeptIfAdviceSwallowsTheRejectionOfItsTransaction() {
 		declareMethodWithFallback().onApplicationEvent(new PayloadApplicationEvent<>(this, "hello"));
 		assertThatTheMessageOutlastsAFullPool();
 	}

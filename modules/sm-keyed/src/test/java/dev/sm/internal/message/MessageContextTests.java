@@ -71,7 +71,7 @@ class MessageContextTests extends InboxTestSupport {
 	}
 
 	@Test
-	void keysWithDifferentContextsShareNoBatch() {
+	void keysWithDifferentContextsAreNotBatchedTogether() {
 		sendPairsOfTwoTenants();
 		this.instance.runFor(A_WHILE);
 		assertThat(this.calls).containsExactly(List.of("a", "b"), List.of("c", "d"));
@@ -79,7 +79,7 @@ class MessageContextTests extends InboxTestSupport {
 	}
 
 	@Test
-	void batchOfTheNextContextDoesNotBeginAfterTheLossOfTheShard() {
+	void nextTenantsBatchIsNotDeliveredAfterTheShardIsLost() {
 		duringFirstDeliveryOf("a", this.instance.shard::lose);
 		sendPairsOfTwoTenants();
 		this.instance.runFor(A_WHILE);
@@ -88,7 +88,7 @@ class MessageContextTests extends InboxTestSupport {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "{\"region\":\"acme\"}", "{\"tenant\":[1,2]}", "{\"tenant\":\"closed\"}" })
-	void messageWhoseContextCannotBeRestoredWaitsAsAFailure(String context) {
+	void messageWhoseContextCannotBeRestoredFailsAndIsRetried(String context) {
 		declare(Kind.TRANSACTIONAL);
 		send("a");
 		this.jdbc.update("update sm_message set context = ?", context);

@@ -4,6 +4,9 @@ import java.util.List;
 import java.util.Map;
 
 import dev.sm.fixture.Baggage;
+import dev.sm.internal.message.table.Address;
+import dev.sm.internal.message.table.FixedShard;
+import dev.sm.internal.message.table.StoredMessage;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.Test;
@@ -44,7 +47,8 @@ class MessageObservationsTests {
 	private String sendAndReceive(Map<String, String> fields) {
 		this.baggage.send(fields);
 		StringBuilder headers = new StringBuilder();
-		this.observations.send(new Address("mails", "ada", "hash", FixedShard.of("ada", 1), null), headers::append);
+		this.observations.observeSend(new Address("mails", "ada", "hash", FixedShard.of("ada", 1), null),
+				headers::append);
 		String stored = headers.toString();
 		Shard shard = TestShard.held("0");
 		StoredMessage message = new StoredMessage("mails", "hash", 1, "id", "ada", null, 0, 0, 0, false, 0, new byte[0],

@@ -23,7 +23,7 @@ class MessageRetryTests extends InboxTestSupport {
 
 	@ParameterizedTest
 	@EnumSource(names = { "TRANSACTIONAL", "BATCHED" })
-	void failingMessageHoldsUpOnlyItsKeyUntilARetrySucceeds(Kind kind) {
+	void failingMessageBlocksOnlyItsKeyUntilARetrySucceeds(Kind kind) {
 		declare(kind);
 		duringEachDelivery(
 				(delivery) -> Assert.state(!delivery.message().equals("a") || delivery.attempt() > 2, "busy"));
@@ -37,7 +37,7 @@ class MessageRetryTests extends InboxTestSupport {
 	}
 
 	@Test
-	void failingMessageIsNotOvertakenByABacklogThatFillsARead() {
+	void failingMessageIsNotOvertakenByABacklogLargerThanTheReadLimit() {
 		declare(Kind.TRANSACTIONAL);
 		failAlways("poison");
 		send("poison");
@@ -60,7 +60,7 @@ class MessageRetryTests extends InboxTestSupport {
 	}
 
 	@Test
-	void postponedMessageStaysFirstAndCountsAsNoAttempt() {
+	void postponedMessageStaysFirstAndDoesNotCountAsAnAttempt() {
 		declare(Kind.AT_LEAST_ONCE);
 		duringFirstDeliveryOf("a", () -> {
 			throw new CompletionException(new RetryLaterException(Duration.ofMillis(200)));
@@ -74,7 +74,7 @@ class MessageRetryTests extends InboxTestSupport {
 
 	@ParameterizedTest
 	@CsvSource({ "200, 200", "-1000, 20" })
-	void postponedTimerComesPunctuallyButNeverAtOnce(long delayMillis, long expectedMillis) {
+	void postponedTimerFiresAfterItsDelayButNeverImmediately(long delayMillis, long expectedMillis) {
 		declare(Kind.TRANSACTIONAL);
 		postponeOnce("a", Duration.ofMillis(delayMillis));
 		scheduleOverdue("a");
@@ -83,7 +83,7 @@ class MessageRetryTests extends InboxTestSupport {
 	}
 
 	@Test
-	void keyThatIsPostponedForEverWaitsUntilItIsRetried() {
+	void messagePostponedForeverWaitsUntilRetryNowIsCalled() {
 		declare(Kind.TRANSACTIONAL);
 		assertThat(this.inbox.retryNow(KEY)).isFalse();
 		postponeOnce("a", ChronoUnit.FOREVER.getDuration());
@@ -96,7 +96,7 @@ class MessageRetryTests extends InboxTestSupport {
 	}
 
 	@Test
-	void retryWakesAPostponedTimerAndNoneThatIsNotDue() {
+	void retryNowFiresAPostponedTimerButNotATimerThatIsNotDue() {
 		declare(Kind.TRANSACTIONAL);
 		postponeOnce("a", A_DAY);
 		scheduleOverdue("a");
@@ -108,7 +108,7 @@ class MessageRetryTests extends InboxTestSupport {
 	}
 
 	@Test
-	void retryThatIsAskedForWhileTheListenerRunsIsNotLost() {
+	void retryRequestedWhileTheListenerRunsIsNotLost() {
 		declare(Kind.TRANSACTIONAL);
 		duringFirstDeliveryOf("a", () -> onAnotherThread(() -> this.inbox.retryNow(KEY)));
 		postponeOnce("a", A_DAY);
@@ -118,7 +118,7 @@ class MessageRetryTests extends InboxTestSupport {
 	}
 
 	@Test
-	void retryInATransactionReachesAMessageThatWasPostponedBeforeItsCommit() {
+	void retryNowInATransactionAlsoRetriesAMessagePostponedBeforeTheCommit() {
 		declare(Kind.TRANSACTIONAL);
 		postponeOnce("a", A_DAY);
 		inTransaction(() -> {
@@ -133,7 +133,7 @@ class MessageRetryTests extends InboxTestSupport {
 	}
 
 	@Test
-	void nextOwnerFindsTheBacklogOfAKeyWhoseWaitWasCutShort() {
+	void nextOwnerFindsTheBacklogOfAPostponedKeyAfterRetryNow() {
 		declare(Kind.TRANSACTIONAL);
 		postponeOnce("a", A_DAY);
 		duringFirstDeliveryOf("b", this.instance.shard::lose);
@@ -147,7 +147,7 @@ class MessageRetryTests extends InboxTestSupport {
 	}
 
 	@Test
-	void statusQuotesNothingThatTheDatabaseHasSaid() {
+	void statusOmitsTheMessageOfADatabaseError() {
 		declare(Kind.TRANSACTIONAL);
 		duringEachDelivery((delivery) -> this.jdbc.execute("select cast('secret' as boolean)"));
 		send("a");
@@ -167,7 +167,7 @@ class MessageRetryTests extends InboxTestSupport {
 	}
 
 	@Test
-	void listenerThatHasReturnedIsNotRepeatedWhileTheDatabaseRefusesTheDelete() {
+	void handledMessageIsNotRedeliveredWhileTheDatabaseRejectsTheDelete() {
 		declare(Kind.AT_LEAST_ONCE);
 		send("a", "b");
 		this.database.refuse("delete");
@@ -181,7 +181,7 @@ class MessageRetryTests extends InboxTestSupport {
 	}
 
 	@Test
-	void listenerIsNotRepeatedAfterAnErrorInTheDelete() {
+	void handledMessageIsNotRedeliveredIfTheDeleteThrowsAnError() {
 		declare(Kind.AT_LEAST_ONCE);
 		send("a");
 		this.database.beforeNext("delete", (sql) -> {
@@ -194,21 +194,21 @@ class MessageRetryTests extends InboxTestSupport {
 
 	@ParameterizedTest
 	@EnumSource
-	void failedMessageDoesNotComeAgainUntilItsFailureIsStored(Kind kind) {
+	void failedMessageIsNotRetriedUntilItsFailureIsStored(Kind kind) {
 		declare(kind);
 		failOnce("a");
 		assertThatTheKeyWaitsWhileWritesAreRefused();
 	}
 
 	@Test
-	void postponedMessageDoesNotComeAgainUntilItsDelayIsStored() {
+	void postponedMessageIsNotRetriedUntilItsDelayIsStored() {
 		declare(Kind.TRANSACTIONAL);
 		postponeOnce("a", A_MOMENT);
 		assertThatTheKeyWaitsWhileWritesAreRefused();
 	}
 
 	@Test
-	void inboxCountsAsStalledFromTheSecondRefusalUntilTheWriteSucceeds() {
+	void inboxCountsAsStalledFromTheSecondFailedWriteUntilTheWriteSucceeds() {
 		declare(Kind.AT_LEAST_ONCE);
 		send("a");
 		this.database.refuse("delete");

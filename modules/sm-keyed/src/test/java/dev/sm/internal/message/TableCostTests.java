@@ -8,7 +8,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 import dev.sm.fixture.DatabaseServerFixture;
-import dev.sm.internal.jdbc.IndexedStatements;
+import dev.sm.internal.keyed.sql.IndexedStatements;
+import dev.sm.internal.message.table.FixedShard;
+import dev.sm.internal.message.table.MessageTable;
+import dev.sm.internal.message.table.StoredMessage;
+import dev.sm.internal.message.table.TableFixture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;

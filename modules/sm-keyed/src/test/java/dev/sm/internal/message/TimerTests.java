@@ -48,7 +48,7 @@ class TimerTests extends InboxTestSupport {
 
 	@ParameterizedTest
 	@EnumSource
-	void overdueTimersFireInTheirOrderAndTakeNoLaterOneAlong(Kind kind) {
+	void overdueTimersFireInOrderAndALaterTimerDoesNotFireEarly(Kind kind) {
 		declare(kind);
 		this.instance.losesNotices = true;
 		schedule("later", 500);
@@ -59,7 +59,7 @@ class TimerTests extends InboxTestSupport {
 	}
 
 	@Test
-	void timerThatCameDueWithoutAnOwnerFiresAtTheNextOne() {
+	void timerThatBecameDueWithoutAnOwnerFiresOnTheNextOwner() {
 		declare(Kind.TRANSACTIONAL);
 		schedule("timer", 500);
 		this.instance.dropShard();
@@ -81,7 +81,7 @@ class TimerTests extends InboxTestSupport {
 	}
 
 	@Test
-	void failingMessageHoldsUpNoTimerOfItsKey() {
+	void failingMessageDoesNotBlockTimersOfItsKey() {
 		declare(Kind.TRANSACTIONAL);
 		failAlways("poison");
 		send("poison");
@@ -92,7 +92,7 @@ class TimerTests extends InboxTestSupport {
 	}
 
 	@Test
-	void failingTimerHoldsUpNoOtherTimerOfItsKey() {
+	void failingTimerDoesNotBlockOtherTimersOfItsKey() {
 		declare(Kind.TRANSACTIONAL);
 		failAlways("poison");
 		scheduleOverdue("poison", "a");
@@ -144,7 +144,7 @@ class TimerTests extends InboxTestSupport {
 	}
 
 	@Test
-	void rolledBackTimerDelaysNoMessageOfAnotherKey() {
+	void rolledBackTimerDoesNotDelayMessagesOfOtherKeys() {
 		declare(Kind.TRANSACTIONAL);
 		replaceDuringItsDelivery("a");
 		scheduleOverdue("a");
@@ -154,7 +154,7 @@ class TimerTests extends InboxTestSupport {
 	}
 
 	@Test
-	void lockedTimerIsNotPolledForInALoop() {
+	void lockedTimerDoesNotCauseBusyPolling() {
 		declare(Kind.TRANSACTIONAL);
 		schedule("locked", 0);
 		// its notice makes a second task, which meets the lock before the listener
@@ -169,7 +169,7 @@ class TimerTests extends InboxTestSupport {
 	}
 
 	@Test
-	void failureOfAReplacedTimerDoesNotMoveItsReplacement() {
+	void failureOfAReplacedTimerDoesNotAffectItsReplacement() {
 		declare(Kind.TRANSACTIONAL);
 		replaceDuringItsDelivery("a");
 		failOnce("a");
@@ -181,7 +181,7 @@ class TimerTests extends InboxTestSupport {
 
 	@ParameterizedTest
 	@EnumSource(names = { "TRANSACTIONAL", "BATCHED" })
-	void timerThatAnOpenTransactionHasCancelledHoldsUpNothingAndFiresAfterARollback(Kind kind) {
+	void timerCancelledByAnOpenTransactionBlocksNothingAndFiresAfterARollback(Kind kind) {
 		declare(kind);
 		scheduleOverdue("locked", "b");
 		rollBackAfter(() -> {
@@ -201,7 +201,7 @@ class TimerTests extends InboxTestSupport {
 
 	/** The opposite order could deadlock with a request that cancels the timer. */
 	@Test
-	void listenersChangesAreFlushedBeforeItsTimerIsLocked() {
+	void changesOfAListenerAreFlushedBeforeItsTimerIsLocked() {
 		declare(Kind.TRANSACTIONAL);
 		List<String> steps = new ArrayList<>();
 		TransactionSynchronization session = new TransactionSynchronization() {
@@ -228,7 +228,7 @@ class TimerTests extends InboxTestSupport {
 
 	@ParameterizedTest
 	@EnumSource
-	void timerComesAgainIfItsListenerSetsTheNextOneAndThenThrows(Kind kind) {
+	void timerIsRetriedIfItsListenerReschedulesItAndThenThrows(Kind kind) {
 		declare(kind);
 		duringEachDelivery(this::setAgain);
 		failOnce("a");
@@ -239,7 +239,7 @@ class TimerTests extends InboxTestSupport {
 	}
 
 	@Test
-	void nextTimerIsNotLostIfItsFirstWriteFails() {
+	void rescheduledTimerIsNotLostIfItsFirstWriteFails() {
 		declare(Kind.AT_LEAST_ONCE);
 		duringEachDelivery(this::setAgain);
 		scheduleOverdue("a");
@@ -253,7 +253,8 @@ class TimerTests extends InboxTestSupport {
 
 	@ParameterizedTest
 	@CsvSource({ "TRANSACTIONAL, false, 0", "AT_LEAST_ONCE, false, 1", "AT_LEAST_ONCE, true, 1" })
-	void replacementWinsOverWhatARunningListenerSetsItsTimerTo(Kind kind, boolean ownTransaction, int commits) {
+	void concurrentReplacementOfATimerWinsOverReschedulingByItsListener(Kind kind, boolean ownTransaction,
+			int commits) {
 		declare(kind);
 		replaceDuringItsDelivery("a");
 		duringEachDelivery(ownTransaction ? (timer) -> inTransaction(() -> setAgain(timer)) : this::setAgain);
@@ -286,7 +287,7 @@ class TimerTests extends InboxTestSupport {
 	}
 
 	@Test
-	void timerThatAListenerSetsAfterItsOwnTransactionCounts() {
+	void timerThatAListenerSetsAfterItsOwnTransactionIsStored() {
 		declare(Kind.AT_LEAST_ONCE);
 		duringEachDelivery((timer) -> {
 			inTransaction(() -> this.inbox.cancel(KEY, "a"));
@@ -315,7 +316,7 @@ class TimerTests extends InboxTestSupport {
 	}
 
 	@Test
-	void timersWithTheSameNameElsewhereAreNotTakenForTheListenersOwn() {
+	void sameNamedTimersOfOtherKeysAndInboxesAreNotMistakenForTheDeliveredTimer() {
 		declare(Kind.AT_LEAST_ONCE);
 		Inbox<String> other = this.instance.inboxes.atLeastOnce("other", String.class, this::handle);
 		duringEachDelivery((timer) -> {
@@ -329,7 +330,7 @@ class TimerTests extends InboxTestSupport {
 	}
 
 	@Test
-	void timerThatARollbackToASavepointRestoresCommitsOnce() {
+	void timerRestoredByASavepointRollbackIsHandledOnce() {
 		declare(Kind.TRANSACTIONAL);
 		duringEachDelivery((timer) -> {
 			this.jdbc.execute("savepoint unknown_to_spring");
@@ -344,7 +345,7 @@ class TimerTests extends InboxTestSupport {
 
 	@ParameterizedTest
 	@EnumSource(names = { "NESTED", "REQUIRES_NEW" })
-	void timerThatIsCancelledAfterItsListenersChangeWasRolledBackDoesNotCommit(Propagation propagation) {
+	void listenerDoesNotCommitIfItsTimerIsCancelledAfterARolledBackReschedule(Propagation propagation) {
 		declare(Kind.TRANSACTIONAL);
 		this.instance.transactions.setPropagationBehavior(propagation.value());
 		AtomicBoolean cancelled = new AtomicBoolean();

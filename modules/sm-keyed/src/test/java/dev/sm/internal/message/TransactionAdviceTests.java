@@ -78,7 +78,7 @@ class TransactionAdviceTests extends InboxTestSupport {
 	}
 
 	@Test
-	void onlyTheLastTryOfRetryAdviceCommits() {
+	void onlyTheLastAttemptOfRetryAdviceCommits() {
 		failOnce("a");
 		publish("a", RETRY);
 		assertThat(attempts()).containsExactly(1, 1);
@@ -87,7 +87,7 @@ class TransactionAdviceTests extends InboxTestSupport {
 	}
 
 	@Test
-	void secondTryDoesNotCommitIfAnotherOwnerHasHandledItsEvent() {
+	void secondAttemptDoesNotCommitIfAnotherOwnerHasHandledItsEvent() {
 		duringFirstDeliveryOf("a", () -> deleteRowOf("a"));
 		publish("a", RETRY);
 		assertThat(delivered()).containsExactly("a", "a");
@@ -115,7 +115,7 @@ class TransactionAdviceTests extends InboxTestSupport {
 	@ParameterizedTest
 	@CsvSource({ "unreadable, true", "poison, false" })
 	@ExtendWith(OutputCaptureExtension.class)
-	void swallowedExceptionEndsTheEventAndWarnsIfSpringWouldHaveCommitted(String event, boolean warns,
+	void swallowedExceptionDeletesTheEventAndWarnsIfSpringWouldHaveCommitted(String event, boolean warns,
 			CapturedOutput log) {
 		failAlways("poison");
 		publish(event, FALLBACK);
@@ -125,7 +125,7 @@ class TransactionAdviceTests extends InboxTestSupport {
 	}
 
 	@Test
-	void fallbackIsNotRepeatedWhileTheDatabaseRefusesTheDelete() {
+	void eventHandledByAFallbackIsNotRedeliveredWhileTheDatabaseRejectsTheDelete() {
 		failAlways("poison");
 		this.database.refuse("delete");
 		publish("poison", FALLBACK);
@@ -134,7 +134,7 @@ class TransactionAdviceTests extends InboxTestSupport {
 	}
 
 	@Test
-	void eventIsDoneIfAdviceSwallowsAFailedCommit() {
+	void eventIsDeletedIfAdviceSwallowsAFailedCommit() {
 		TransactionSynchronization failingFlush = new TransactionSynchronization() {
 			@Override
 			public void beforeCommit(boolean readOnly) {
@@ -148,7 +148,7 @@ class TransactionAdviceTests extends InboxTestSupport {
 	}
 
 	@Test
-	void eventIsDoneIfItsMethodAsksForARollback() {
+	void eventIsDeletedIfItsMethodSetsRollbackOnly() {
 		duringEachDelivery((event) -> TransactionAspectSupport.currentTransactionStatus().setRollbackOnly());
 		publish("a", MethodInvocation::proceed);
 		assertThat(committed()).isEmpty();
@@ -156,7 +156,7 @@ class TransactionAdviceTests extends InboxTestSupport {
 	}
 
 	@Test
-	void eventIsDoneIfAdviceSkipsItsMethod() {
+	void eventIsDeletedIfAdviceSkipsItsMethod() {
 		publish("a", (call) -> null);
 		assertThat(stored()).isEmpty();
 	}
@@ -170,7 +170,7 @@ class TransactionAdviceTests extends InboxTestSupport {
 	}
 
 	@Test
-	void tryAfterTheCommitIsRefused() {
+	void anotherAttemptAfterTheCommitIsRejected() {
 		AtomicReference<Throwable> refusal = new AtomicReference<>();
 		publish("a", (call) -> {
 			((ProxyMethodInvocation) call).invocableClone().proceed();
@@ -182,7 +182,7 @@ class TransactionAdviceTests extends InboxTestSupport {
 	}
 
 	@Test
-	void directCallsDeleteNoEvent() {
+	void directCallsOfTheMethodDoNotDeleteAnEvent() {
 		duringFirstDeliveryOf("a", () -> callDirectly("during"));
 		publish("a", MethodInvocation::proceed);
 		callDirectly("after");

@@ -87,7 +87,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void updatesShareAWriteAndNobodyIsAnsweredBeforeIt() throws Exception {
+	void concurrentUpdatesShareAWriteAndReturnOnlyAfterItCommits() throws Exception {
 		takeConnections();
 		List<Update> updates = List.of(begin(append("a")), begin(append("b")), begin(Map.Entry::getValue),
 				begin(GroupCommitTests::refuse), begin(append("c")));
@@ -100,7 +100,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void failedWriteReplacesEachAnswerThatRestsOnIt() throws Exception {
+	void failedWriteFailsEveryUpdateThatDependsOnIt() throws Exception {
 		takeConnections();
 		List<Update> updates = List.of(begin(append("a")), begin(Map.Entry::getValue), begin(append("b")),
 				begin(GroupCommitTests::refuse));
@@ -139,7 +139,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void transactionDoesNotWaitForAGroupThatNeedsItsTimer() {
+	void transactionFailsInsteadOfWaitingForAGroupThatNeedsATimerItHasLocked() {
 		Inbox<String> reminders = UndeliveredInbox.of(this.owner);
 		Update last = this.owner.transactions.execute((status) -> {
 			reminders.cancel("key");
@@ -169,7 +169,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void closedConnectionIsNotTakenForAClientThatHasLeft() {
+	void closedDatabaseConnectionIsNotMistakenForADisconnectedHttpClient() {
 		this.refuseWrites.set(true);
 		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> this.texts.invoke("key", append("a")));
 		// the value is now in doubt, so the next update begins a transaction
@@ -180,7 +180,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void interruptOfItsLeaderDoesNotFailAGroup() throws Exception {
+	void interruptingTheLeaderDoesNotFailTheGroup() throws Exception {
 		takeConnections();
 		begin(append("a"));
 		Update leader = begin(append("b"));
@@ -192,7 +192,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void timeoutOfItsLeadersCallDoesNotFailAWriteThatIsUnderWay() {
+	void callTimeoutOfTheLeaderDoesNotFailAWriteInProgress() {
 		takeConnections();
 		CompletableFuture<InterruptScope> call = new CompletableFuture<>();
 		Update leader = start(() -> {
@@ -208,7 +208,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void transactionGoesOnFromTheLastGroup() throws Exception {
+	void transactionWaitsForPendingGroupsAndSeesTheirResult() throws Exception {
 		this.owner.transactions.executeWithoutResult((status) -> {
 			takeConnections();
 			Update first = begin(append("a"));
@@ -227,7 +227,7 @@ class GroupCommitTests {
 	}
 
 	@Test
-	void busyKeyNeedsOnlyOneMoreTransactionAfterOneOfTheApplication() {
+	void onlyOneWaitingUpdateFallsBackToATransactionAfterAnApplicationTransaction() {
 		AtomicInteger inTransactions = new AtomicInteger();
 		CompletableFuture<Void> applicationEnded = new CompletableFuture<>();
 		List<Update> updates = new ArrayList<>();

@@ -155,7 +155,7 @@ class InvokeOnceContractTests {
 		}
 
 		@Test
-		void idWithAnotherFingerprintIsRefused() {
+		void reusedIdWithADifferentFingerprintIsRejected() {
 			book(this.balances, "a", 5);
 			assertThatExceptionOfType(RequestIdReusedException.class).isThrownBy(() -> book(this.balances, "a", 6));
 			assertThat(this.balances.get("ada")).isEqualTo(5);
@@ -164,7 +164,7 @@ class InvokeOnceContractTests {
 		}
 
 		@Test
-		void refusalIsStoredWhetherOrNotTheKeyHasAValue() {
+		void answerWithoutAValueChangeIsStoredWhetherOrNotTheKeyHasAValue() {
 			assertThat(book(this.balances, "without", -5)).isEqualTo(REFUSED);
 			book(this.balances, "a", 1);
 			assertThat(book(this.balances, "with", -5)).isEqualTo(REFUSED);
@@ -180,7 +180,7 @@ class InvokeOnceContractTests {
 		}
 
 		@Test
-		void exceptionOfTheChangeLeavesTheIdFree() {
+		void requestIdCanBeReusedIfTheChangeThrows() {
 			assertThatExceptionOfType(ArithmeticException.class)
 				.isThrownBy(() -> this.balances.invokeOnce("ada", "a", "book 5", Long.class, (entry) -> {
 					entry.setValue(100L);
@@ -190,7 +190,7 @@ class InvokeOnceContractTests {
 		}
 
 		@Test
-		void idsOutliveTheValue() {
+		void receiptsAreKeptAfterTheValueIsRemoved() {
 			Function<Map.Entry<String, Long>, Long> close = (entry) -> entry.setValue(null);
 			book(this.balances, "a", 5);
 			assertThat(this.balances.invokeOnce("ada", "b", "close", Long.class, close)).isEqualTo(5);
@@ -202,7 +202,7 @@ class InvokeOnceContractTests {
 		}
 
 		@Test
-		void idsDifferByTheirCharacters() {
+		void requestIdsAreComparedExactly() {
 			assertThat(Stream.of("a", "A", "a ", "ä", "x".repeat(3000), "x".repeat(3001), "ä")
 				.map((id) -> book(this.balances, id, 1))).containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 4L);
 		}
@@ -242,7 +242,7 @@ class InvokeOnceContractTests {
 		}
 
 		@Test
-		void blankIdAndMissingFingerprintAreRefused() {
+		void blankIdAndMissingFingerprintAreRejected() {
 			assertThatIllegalArgumentException().isThrownBy(() -> book(this.balances, " ", 5))
 				.withMessageContaining("'balances' must not be blank");
 			assertThatIllegalArgumentException()
@@ -252,7 +252,7 @@ class InvokeOnceContractTests {
 		}
 
 		@Test
-		void knownIdIsRefusedInATransactionOfAnyDatabase() {
+		void retryIsRejectedInsideATransactionOfAnyDatabase() {
 			book(this.balances, "a", 5);
 			TransactionTemplate other = new TransactionTemplate(
 					new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
@@ -261,7 +261,7 @@ class InvokeOnceContractTests {
 		}
 
 		@Test
-		void knownIdIsRefusedInsideAnotherChange() {
+		void retryIsRejectedInsideAnotherChange() {
 			book(this.balances, "a", 5);
 			assertThatIllegalStateException()
 				.isThrownBy(() -> this.balances.update("bob", (none) -> book(this.balances, "a", 5)))
@@ -269,14 +269,14 @@ class InvokeOnceContractTests {
 		}
 
 		@Test
-		void knownIdIsRefusedOutsideTheShardOfItsKey() {
+		void retryIsRejectedOutsideTheShardOfItsKey() {
 			book(this.balances, "a", 5);
 			assertThatIllegalStateException()
 				.isThrownBy(() -> book(this.owner.states.durable("balances", Long.class), "a", 5));
 		}
 
 		@Test
-		void writeBehindStateIsRefused() {
+		void invokeOnceIsRejectedOnAWriteBehindState() {
 			assertThatIllegalStateException()
 				.isThrownBy(() -> book(this.owner.writeBehind("likes", Long.class), "a", 5))
 				.withMessageContaining("Declare the state as durable");
@@ -345,7 +345,7 @@ class InvokeOnceContractTests {
 		}
 
 		@Test
-		void retryIsNotRefusedBecauseOfItsOwnLateDebit() {
+		void retryGetsTheStoredAnswerIfItsChangeThrowsAfterAnEarlierAttemptCommits() {
 			book(this.balances, "a", 5);
 			assertThat(this.balances.<Long>invokeOnce("ada", "b", "book -5", Long.class, (entry) -> {
 				commitLate("b", -5);

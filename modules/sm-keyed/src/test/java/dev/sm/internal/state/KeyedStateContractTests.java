@@ -168,7 +168,7 @@ class KeyedStateContractTests {
 		}
 
 		@Test
-		void kindsShareTheirRows() throws Exception {
+		void stateKeepsItsValuesWhenRedeclaredAsDurableOrWriteBehind() throws Exception {
 			Owner former = nextOwner(CACHE);
 			former.writeBehind("kind", String.class).update("key", (none) -> "a");
 			former.on(Event.DROP);
@@ -219,7 +219,7 @@ class KeyedStateContractTests {
 		}
 
 		@Test
-		void changeAnswersAndWritesOnlyWhatItSets() throws Exception {
+		void invokeReturnsTheResultAndWritesOnlyIfTheChangeSetsAValue() throws Exception {
 			Owner owner = nextOwner(CACHE);
 			Duration hour = Duration.ofHours(1);
 			for (KeyedState<Integer> state : List.of(
@@ -272,7 +272,7 @@ class KeyedStateContractTests {
 		}
 
 		@Test
-		void updatesFailWhileWritesAreLate() throws Exception {
+		void writeBehindUpdatesFailWhileTheFlushIsOverdue() throws Exception {
 			Owner owner = nextOwner(CACHE);
 			KeyedState<Integer> counts = counts(owner);
 			counts.update("late", (none) -> 1);

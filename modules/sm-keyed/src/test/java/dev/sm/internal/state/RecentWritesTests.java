@@ -10,7 +10,7 @@ class RecentWritesTests {
 
 	@Test
 	void writeConcernsOnlyItsKeyAndEarlierSnapshots() {
-		this.writes.written(key("a"), 10);
+		this.writes.recordWrite(key("a"), 10);
 		assertThat(this.writes.mayBeWrittenSince(key("a"), 10)).isTrue();
 		assertThat(this.writes.mayBeWrittenSince(key("a"), 11)).isFalse();
 		assertThat(this.writes.mayBeWrittenSince(key("b"), 5)).isFalse();
@@ -18,9 +18,9 @@ class RecentWritesTests {
 
 	@Test
 	void anyKeyMayHaveBeenTheLatestForgottenWrite() {
-		this.writes.written(key("a"), 20);
-		this.writes.written(key("b"), 10);
-		this.writes.written(key("c"), 30);
+		this.writes.recordWrite(key("a"), 20);
+		this.writes.recordWrite(key("b"), 10);
+		this.writes.recordWrite(key("c"), 30);
 		assertThat(this.writes.mayBeWrittenSince(key("any"), 20)).isTrue();
 		assertThat(this.writes.mayBeWrittenSince(key("any"), 21)).isFalse();
 	}

@@ -126,7 +126,7 @@ class RequestDeduplicatorTests {
 	}
 
 	@Test
-	void refusalIsWithheldIfTheSecondLookupFails() {
+	void lookupFailureReplacesTheExceptionOfTheChangeIfTheSecondLookupFails() {
 		assertThatExceptionOfType(DataAccessException.class)
 			.isThrownBy(() -> this.balances.invokeOnce("ada", "a", "book -500", Long.class, (entry) -> {
 				this.database.failNext(Step.READ);
@@ -149,7 +149,7 @@ class RequestDeduplicatorTests {
 	}
 
 	@Test
-	void failedLookupFailsAllThatShareItAndNoLaterRequest() {
+	void failedLookupFailsOnlyTheRequestsThatShareIt() {
 		this.database.afterNext(Step.READ, () -> {
 			startWaiting(() -> book(this.balances, "a", 1));
 			startWaiting(() -> book(this.balances, "b", 2));
@@ -176,7 +176,7 @@ class RequestDeduplicatorTests {
 	}
 
 	@Test
-	void interruptEndsTheWaitForTheLookupOfAnother() {
+	void interruptEndsTheWaitForALookupThatAnotherRequestRuns() {
 		this.database.beforeNext(Step.READ, () -> {
 			startWaiting(() -> book(this.balances, "a", 1));
 			OtherThread.run(() -> assertThatExceptionOfType(QueryTimeoutException.class)
@@ -199,7 +199,7 @@ class RequestDeduplicatorTests {
 	}
 
 	@Test
-	void cleanupLeavesTheRestToAnInstanceThatWasFaster() {
+	void cleanupStopsIfAnotherInstanceHasAlreadyDeletedThePage() {
 		this.owner.advance(Owner.RETENTION);
 		this.database.beforeNext("delete from",
 				(sql) -> this.database.admin.update("update durable_receipt set request_hash = 'of the next page'"));

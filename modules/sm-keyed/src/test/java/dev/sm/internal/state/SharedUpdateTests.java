@@ -58,7 +58,7 @@ class SharedUpdateTests {
 	}
 
 	@Test
-	void writeRunsAloneWhileItWouldNotWaitForAConnection() {
+	void writeUsesItsOwnStatementWhileAPermitIsAvailable() {
 		start(Dialect.POSTGRESQL, SINGLE_WRITES - 1);
 		assertWrittenAlone(() -> replace(this.stored, row("next")));
 	}
@@ -72,7 +72,7 @@ class SharedUpdateTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "22021", "23514", "40001", "40P01", "42501", "P0001" })
-	void updateIsWrittenAloneIfTheDatabaseHasRefusedARowOfItsStatement(String sqlState) {
+	void updateIsRetriedSeparatelyIfTheDatabaseRejectsARowOfTheSharedStatement(String sqlState) {
 		start(Dialect.POSTGRESQL, SINGLE_WRITES);
 		failSharedStatement(sqlState);
 		assertThat(replace(this.stored, row("next"))).isTrue();
@@ -82,7 +82,7 @@ class SharedUpdateTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "08006", "40003", "57P01" })
-	void updateIsNotRepeatedIfItsStatementMayHaveCommitted(String sqlState) {
+	void updateIsNotRetriedIfTheSharedStatementMayHaveCommitted(String sqlState) {
 		start(Dialect.POSTGRESQL, SINGLE_WRITES);
 		failSharedStatement(sqlState);
 		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> replace(this.stored, row("next")));
@@ -111,14 +111,14 @@ class SharedUpdateTests {
 	}
 
 	@Test
-	void threadThatMayHoldAConnectionDoesNotWaitForAnother() {
+	void updateIsNotSharedIfItsThreadMayHoldAConnection() {
 		start(Dialect.POSTGRESQL, SINGLE_WRITES);
 		this.owner.transactions.setPropagationBehavior(TransactionDefinition.PROPAGATION_SUPPORTS);
 		assertWrittenAlone(() -> this.owner.transactions.execute((status) -> replace(this.stored, row("next"))));
 	}
 
 	@Test
-	void otherDatabasesShareNothing() {
+	void updateIsNotSharedOnMySql() {
 		start(Dialect.MYSQL, SINGLE_WRITES);
 		assertWrittenAlone(() -> replace(this.stored, row("next")));
 	}

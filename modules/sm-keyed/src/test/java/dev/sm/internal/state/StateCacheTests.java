@@ -49,7 +49,7 @@ class StateCacheTests {
 	}
 
 	@Test
-	void slowReadNoticesAWriteAlsoAfterAnotherReadHasEnded() {
+	void slowReadDetectsAWriteEvenAfterAnotherReadHasEnded() {
 		readOlderRowDuring(() -> {
 			read(KEY, this.older);
 			commit(this.cache.beginWrite(KEY), this.newer);
@@ -58,7 +58,7 @@ class StateCacheTests {
 	}
 
 	@Test
-	void keyIsBeingWrittenUntilItsWriteEndsWhateverIsReadMeanwhile() {
+	void keyCountsAsBeingWrittenUntilTheWriteEndsDespiteConcurrentReads() {
 		readOlderRowDuring(() -> {
 			Access write = this.cache.beginWrite(KEY);
 			read(KEY, this.older);
@@ -80,7 +80,7 @@ class StateCacheTests {
 	}
 
 	@Test
-	void writeThatLocksTheRowLastIsTheLatest() {
+	void writeIsNotCachedIfAnotherWriteLockedTheRowAfterIt() {
 		Access slow = this.cache.beginWrite(KEY);
 		Access fast = this.cache.beginWrite(KEY);
 		this.cache.markRowLocked(slow);
@@ -130,7 +130,7 @@ class StateCacheTests {
 	}
 
 	@Test
-	void rowThatIsReplacedFreesItsRoom() {
+	void replacedRowNoLongerCountsTowardTheCapacity() {
 		read(KEY, this.older);
 		read(key("other"), this.older);
 		read(key("other"), this.newer);

@@ -58,7 +58,7 @@ class StateFailoverTests {
 	}
 
 	@Test
-	void memoryStopsAnsweringTwoSecondsAfterAFailoverEvenIfNoCheckGetsThrough() {
+	void cacheIsBypassedTwoSecondsAfterAFailoverEvenIfNoDatabaseCheckCompletes() {
 		failOverToAnOlderValue();
 		this.owner.advance(LEASE.minusMillis(1));
 		assertThat(this.texts.get("key")).isEqualTo("latest");
@@ -76,7 +76,7 @@ class StateFailoverTests {
 	}
 
 	@Test
-	void lateCheckDiscardsNothing() {
+	void lateDatabaseCheckKeepsCachedValuesAndLiveObjects() {
 		copy();
 		this.owner.advance(LEASE.multipliedBy(2));
 		this.owner.runPeriodicTasks();
@@ -85,7 +85,7 @@ class StateFailoverTests {
 	}
 
 	@Test
-	void liveObjectDoesNotAnswerWhileTheCheckIsLate() {
+	void liveObjectIsNotInvokedWhileTheDatabaseCheckIsOverdue() {
 		copy();
 		this.owner.advance(LEASE);
 		OtherThread.run(() -> {
@@ -125,7 +125,7 @@ class StateFailoverTests {
 	}
 
 	@Test
-	void callerWaitsForACheckAsLongAsThePoolWouldUnlessTheServerIsReadOnly() {
+	void waitForADatabaseCheckUsesThePoolTimeoutUnlessTheServerIsReadOnly() {
 		this.database.pool().setConnectionTimeout(45_000);
 		DatabaseMonitor monitor = new Owner(this.database.pool(), 1, 0).monitor;
 		DatabaseLease lease = monitor.watch(() -> {
@@ -158,7 +158,7 @@ class StateFailoverTests {
 	}
 
 	@Test
-	void cleanupOfAStreamNeedsNoLeaseButCannotSaveWhatAFailoverHasLost() {
+	void streamCleanupRunsWithoutALeaseButCannotWriteAValueLostInAFailover() {
 		copy();
 		this.owner.advance(LEASE);
 		OpenResult stream = this.owner.shard.openResults().open("key");
@@ -187,7 +187,7 @@ class StateFailoverTests {
 	}
 
 	@Test
-	void readFromADemotedPrimaryFailsAndEndsAnswersFromMemory() {
+	void readFromADemotedPrimaryFailsAndDisablesTheCache() {
 		this.database.setReadOnly(true);
 		for (String key : List.of("uncached", "key")) {
 			assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> this.texts.get(key))
@@ -196,7 +196,7 @@ class StateFailoverTests {
 	}
 
 	@Test
-	void writeThatADemotedPrimaryRefusesEndsAnswersFromMemory() {
+	void writeRejectedByADemotedPrimaryDisablesTheCache() {
 		this.database.beforeNext(Step.WRITE, () -> {
 			throw new SQLException("read-only", "25006");
 		});

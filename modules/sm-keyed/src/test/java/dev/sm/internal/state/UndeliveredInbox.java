@@ -4,11 +4,11 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
 
-import dev.sm.internal.concurrent.ManualTicker;
+import dev.sm.internal.concurrent.ManualScheduler;
+import dev.sm.internal.keyed.KeyTraffic;
 import dev.sm.internal.message.ListeningShards;
 import dev.sm.internal.message.MessageRuntime;
-import dev.sm.internal.message.MessageTable;
-import dev.sm.internal.ownership.KeyTraffic;
+import dev.sm.internal.message.table.MessageTable;
 import dev.sm.message.Inbox;
 import io.micrometer.observation.ObservationRegistry;
 
@@ -21,7 +21,7 @@ final class UndeliveredInbox implements MessageRuntime.Cluster {
 	}
 
 	static Inbox<String> of(Owner owner) {
-		ManualTicker idle = new ManualTicker();
+		ManualScheduler idle = new ManualScheduler();
 		MessageRuntime runtime = new MessageRuntime(
 				new MessageRuntime.Settings("orders", Duration.ofSeconds(1), null, Map.of()), idle,
 				new UndeliveredInbox(), new ListeningShards());

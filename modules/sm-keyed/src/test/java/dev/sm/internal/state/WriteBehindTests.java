@@ -62,7 +62,7 @@ class WriteBehindTests {
 	@Test
 	void updateIsWrittenWithinOneInterval() {
 		like("key");
-		this.owner.ticker.runTasksThatRepeatWithin(Owner.FLUSH_INTERVAL);
+		this.owner.scheduler.runTasksThatRepeatWithin(Owner.FLUSH_INTERVAL);
 		assertThat(stored()).containsEntry("key", 1);
 	}
 
@@ -79,7 +79,7 @@ class WriteBehindTests {
 	}
 
 	@Test
-	void fullBufferRefusesUpdatesUntilItIsWritten() {
+	void fullBufferRejectsUpdatesUntilItIsFlushed() {
 		KeyedState<String> texts = this.owner.writeBehind("texts", String.class);
 		String half = "x".repeat(SMALLEST_BUFFER_BYTES / 2);
 		texts.update("first", (none) -> half);
@@ -93,7 +93,7 @@ class WriteBehindTests {
 	}
 
 	@Test
-	void slowChangeIsRefusedIfTheBufferHasBecomeTooOldMeanwhile() {
+	void slowChangeIsRejectedIfTheFlushBecomesOverdueWhileItRuns() {
 		Owner caching = new Owner(this.database, 1, Owner.LARGE_CACHE);
 		KeyedState<Integer> cached = caching.writeBehind("likes", Integer.class);
 		cached.update("key", (none) -> 1);
@@ -107,7 +107,7 @@ class WriteBehindTests {
 	}
 
 	@Test
-	void changeThatArrivesDuringAFlushAgesFromItsArrival() {
+	void ageOfAChangeMadeDuringAFlushIsMeasuredFromThatChange() {
 		like("key");
 		this.owner.advance(Owner.FLUSH_INTERVAL);
 		this.database.beforeNext(Step.WRITE, () -> like("key"));
@@ -133,7 +133,7 @@ class WriteBehindTests {
 	}
 
 	@Test
-	void changeThatTheLastFlushOfALostShardHasMissedIsReported() throws Exception {
+	void lossIsReportedIfTheLastFlushOfALostShardMissesAChange() throws Exception {
 		like("early");
 		this.database.beforeNext(Step.WRITE, () -> {
 			like("late");
@@ -144,7 +144,7 @@ class WriteBehindTests {
 	}
 
 	@Test
-	void dropRepeatsAFlushThatMeetsABrokenConnection() throws Exception {
+	void finalFlushIsRetriedAfterABrokenConnection() throws Exception {
 		like("key");
 		this.database.failNext(Step.WRITE);
 		this.owner.on(Event.DROP);
@@ -153,7 +153,7 @@ class WriteBehindTests {
 	}
 
 	@Test
-	void dropWritesTheUpdatesOfAHandlerThatThrows() {
+	void updatesAreFlushedEvenIfTheDropCallbackThrows() {
 		assertThatIllegalStateException()
 			.isThrownBy(() -> this.owner.runtime.intercept(Event.DROP, this.owner.shard, () -> {
 				like("key");
@@ -164,7 +164,7 @@ class WriteBehindTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void dropThatCannotWriteIsReportedAndLoggedByTheNextOwner(CapturedOutput log) throws Exception {
+	void failedFinalFlushIsReportedAndLoggedByTheNextOwner(CapturedOutput log) throws Exception {
 		like("key");
 		this.database.admin.execute("alter table durable_keyed_state add check version < 0");
 		this.owner.on(Event.DROP);
@@ -173,7 +173,7 @@ class WriteBehindTests {
 	}
 
 	@Test
-	void shardWithALaterOwnerDoesNotCostTheOthersOfItsBatchTheirChanges() {
+	void otherShardsOfABatchAreWrittenIfOneShardHasALaterOwner() {
 		like("taken");
 		this.owner.fence.raise(new LosableShard("0", 2), List::of);
 		this.owner.shard = new LosableShard("1", 3, new RetiredShards(1, 1));
@@ -240,7 +240,7 @@ class WriteBehindTests {
 		return this.likes.scan().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
 	}
 
-	/** After this, an update that would wait for the next flush fails at once. */
+	/** After this, an update that would wait for the next flush fails immediately. */
 	private void failAFlush() {
 		this.database.failNext(Step.WRITE);
 		this.owner.runPeriodicTasks();

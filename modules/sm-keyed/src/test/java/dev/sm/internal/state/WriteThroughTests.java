@@ -97,14 +97,14 @@ class WriteThroughTests {
 	}
 
 	@Test
-	void listenerSeesTheNewValueBeforeTheSenderHasHeardOfTheCommit() {
+	void listenerSeesTheNewValueBeforeTheCommitReturnsToTheSender() {
 		this.database.afterNext(Step.COMMIT,
 				() -> OtherThread.run(() -> assertThat(this.texts.get("key")).isEqualTo("ab")));
 		appendAndSend();
 	}
 
 	@Test
-	void writeWithoutAnAnswerCannotCommitAfterTheKeyWasRead() {
+	void unacknowledgedWriteCannotCommitAfterTheKeyWasRead() {
 		KeyedState<String> delayed = new Owner(this.database, 1, Owner.LARGE_CACHE).durable("texts", String.class);
 		delayed.get("key");
 		this.database.failNext(Step.WRITE);
@@ -116,7 +116,7 @@ class WriteThroughTests {
 	}
 
 	@Test
-	void updateAfterAWriteWithoutAnAnswerLocksTheRowAndGoesOnFromIt() {
+	void updateAfterAnUnacknowledgedWriteLocksTheRowAndUsesTheStoredValue() {
 		this.database.loseAnswerToNext(Step.WRITE);
 		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> append("b"));
 		assertThat(this.database.stepsOf(() -> append("c"))).startsWith(Step.WRITE).endsWith(Step.COMMIT);
@@ -157,7 +157,7 @@ class WriteThroughTests {
 	}
 
 	@Test
-	void transactionThatLocksTheRowLastLeavesItsValueForTheNextOne() {
+	void valueOfTheTransactionThatLocksTheRowLastIsCachedForTheNextTransaction() {
 		this.owner.runtime.reload("orders", "texts");
 		this.database.beforeNext(Step.WRITE,
 				() -> OtherThread.run(() -> runAs(Caller.IN_A_TRANSACTION, () -> append("b"))));
@@ -227,7 +227,7 @@ class WriteThroughTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void cleanupOfAnExpiredRowIsNoConflict(Caller caller) {
+	void updateSucceedsAfterTheCleanupHasDeletedTheExpiredRow(Caller caller) {
 		Duration timeToLive = Duration.ofHours(1);
 		KeyedState<String> sessions = this.owner
 			.atTheShard(this.owner.states.durable("sessions", String.class, timeToLive));
@@ -250,7 +250,7 @@ class WriteThroughTests {
 	}
 
 	@Test
-	void liveObjectIsDiscardedWhenASecondWriteInARowFails() {
+	void liveObjectIsDiscardedWhenASecondConsecutiveWriteFails() {
 		this.database.failNext(Step.WRITE);
 		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> append("b"));
 		KeyedObjects<AtomicInteger> counter = counterAtOne("counters");
@@ -280,7 +280,7 @@ class WriteThroughTests {
 	}
 
 	@Test
-	void objectDoesNotOverwriteACorrectionOfAWriteThatOutlivedARollbackToASavepoint() {
+	void liveObjectDoesNotOverwriteAManualCorrectionAfterARollbackToALaterSavepoint() {
 		KeyedObjects<AtomicReference<String>> copies = this.owner.live("copies",
 				(key) -> new AtomicReference<>(this.texts.get(key)), Duration.ofDays(1));
 		copies.invoke("key", AtomicReference::get);
@@ -297,7 +297,7 @@ class WriteThroughTests {
 	}
 
 	@Test
-	void updateAfterARollbackDoesNotTakeTheMissingRowForACorrection() {
+	void rolledBackInsertIsNotMistakenForAManualCorrection() {
 		KeyedObjects<AtomicInteger> cart = counterAtOne("carts");
 		KeyedState<Integer> points = this.owner.durable("points", Integer.class);
 		rollBack(() -> points.update("key", (none) -> 1));
@@ -321,7 +321,7 @@ class WriteThroughTests {
 	}
 
 	@Test
-	void objectDoesNotMissACommitThatGotNoAnswer() {
+	void liveObjectIsRecreatedAfterAnUnacknowledgedCommit() {
 		KeyedObjects<String> copies = this.owner.live("copies", this.texts::get, Duration.ofDays(1));
 		copies.invoke("key", String::length);
 		this.database.loseAnswerToNext(Step.COMMIT);
@@ -331,7 +331,7 @@ class WriteThroughTests {
 	}
 
 	@Test
-	void flushThatFailsBeforeTheCommitKeepsAnUnusedObject() {
+	void unusedLiveObjectIsKeptIfAnEntityFlushFailsBeforeTheCommit() {
 		KeyedObjects<AtomicInteger> cart = counterAtOne("carts");
 		TransactionSynchronization entities = new TransactionSynchronization() {
 
@@ -362,7 +362,7 @@ class WriteThroughTests {
 	}
 
 	@Test
-	void noObjectOutlivesTheStreamsThatARollbackCutsOff() {
+	void allLiveObjectsOfAKeyAreClosedIfARollbackAbortsItsStreams() {
 		KeyedObjects<AtomicInteger> room = counterAtOne("rooms");
 		KeyedObjects<AtomicInteger> subscribers = counterAtOne("subscribers");
 		OpenResult stream = this.owner.shard.openResults().open("key");
@@ -375,7 +375,7 @@ class WriteThroughTests {
 	}
 
 	@Test
-	void liveObjectThatHasCopiedAnUncommittedRowOfTheApplicationGoesWithTheRollback() {
+	void rollbackDiscardsALiveObjectThatCopiedAnUncommittedApplicationRow() {
 		JdbcTemplate jdbc = new JdbcTemplate(this.database);
 		jdbc.execute("create table stock as select 5 items");
 		KeyedObjects<Integer> stock = this.owner.live("stock",

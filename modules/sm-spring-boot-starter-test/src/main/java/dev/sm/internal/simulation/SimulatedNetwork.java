@@ -10,13 +10,13 @@ import java.util.function.Supplier;
  */
 public final class SimulatedNetwork {
 
-	public static final long TIMEOUT = 800_000_000L;
+	public static final long TIMEOUT_NANOS = 800_000_000L;
 
-	private static final long MIN_DELAY = 100_000L;
+	private static final long MIN_DELAY_NANOS = 100_000L;
 
-	private static final long LONG_DELAY = 350_000_000L;
+	private static final long LONG_DELAY_NANOS = 350_000_000L;
 
-	private final Timeline time;
+	private final SimulationTimeline time;
 
 	private boolean faulty = true;
 
@@ -24,11 +24,11 @@ public final class SimulatedNetwork {
 
 	private boolean down;
 
-	public SimulatedNetwork(Timeline time) {
+	public SimulatedNetwork(SimulationTimeline time) {
 		this.time = time;
 	}
 
-	public void faulty(boolean faulty) {
+	public void setFaulty(boolean faulty) {
 		this.faulty = faulty;
 	}
 
@@ -42,13 +42,13 @@ public final class SimulatedNetwork {
 	}
 
 	/** Nothing is lost or late any more. */
-	public void reliable() {
+	public void makeReliable() {
 		this.faulty = false;
 		this.reliable = true;
 	}
 
 	/** Whether the store is unavailable for all participants. */
-	public void down(boolean down) {
+	public void setDown(boolean down) {
 		this.down = down;
 	}
 
@@ -56,11 +56,11 @@ public final class SimulatedNetwork {
 		return this.down;
 	}
 
-	public long delay() {
+	public long delayNanos() {
 		if (!this.faulty || this.time.chance(0.85)) {
-			return this.time.between(MIN_DELAY, 3_000_000L);
+			return this.time.between(MIN_DELAY_NANOS, 3_000_000L);
 		}
-		return this.time.between(MIN_DELAY, LONG_DELAY);
+		return this.time.between(MIN_DELAY_NANOS, LONG_DELAY_NANOS);
 	}
 
 	/**
@@ -75,17 +75,18 @@ public final class SimulatedNetwork {
 	public <T> void send(Supplier<Boolean> reachable, Supplier<Boolean> hears, Supplier<T> request, Consumer<T> answer,
 			Consumer<String> failure) {
 		if (this.down || !reachable.get()) {
-			this.time.after(this.time.chance(0.5) ? delay() : TIMEOUT, () -> failure.accept("no connection"));
+			this.time.after(this.time.chance(0.5) ? delayNanos() : TIMEOUT_NANOS,
+					() -> failure.accept("no connection"));
 		}
 		else if (this.faulty && this.time.chance(0.03)) {
-			this.time.after(this.time.between(0, TIMEOUT), () -> failure.accept("request lost"));
+			this.time.after(this.time.between(0, TIMEOUT_NANOS), () -> failure.accept("request lost"));
 		}
 		else if (this.faulty && this.time.chance(0.04)) {
-			this.time.after(this.time.between(0, TIMEOUT), () -> process(request));
-			this.time.after(this.time.between(0, TIMEOUT), () -> failure.accept("answer lost"));
+			this.time.after(this.time.between(0, TIMEOUT_NANOS), () -> process(request));
+			this.time.after(this.time.between(0, TIMEOUT_NANOS), () -> failure.accept("answer lost"));
 		}
 		else {
-			this.time.after(delay(), () -> exchange(hears, request, answer, failure));
+			this.time.after(delayNanos(), () -> exchange(hears, request, answer, failure));
 		}
 	}
 
@@ -103,7 +104,7 @@ public final class SimulatedNetwork {
 	private <T> void exchange(Supplier<Boolean> hears, Supplier<T> request, Consumer<T> answer,
 			Consumer<String> failure) {
 		if (this.down) {
-			this.time.after(delay(), () -> failure.accept("the store went away"));
+			this.time.after(delayNanos(), () -> failure.accept("the store went away"));
 			return;
 		}
 		T result;
@@ -111,15 +112,15 @@ public final class SimulatedNetwork {
 			result = request.get();
 		}
 		catch (RuntimeException ex) {
-			this.time.after(delay(), () -> failure.accept(String.valueOf(ex.getMessage())));
+			this.time.after(delayNanos(), () -> failure.accept(String.valueOf(ex.getMessage())));
 			return;
 		}
-		this.time.after(delay(), () -> {
+		this.time.after(delayNanos(), () -> {
 			if (hears.get()) {
 				answer.accept(result);
 			}
 			else {
-				this.time.after(TIMEOUT, () -> failure.accept("answer lost"));
+				this.time.after(TIMEOUT_NANOS, () -> failure.accept("answer lost"));
 			}
 		});
 	}

@@ -23,7 +23,7 @@ import dev.sm.internal.ownership.view.ServiceEvent;
  */
 public abstract class SimulatedProcess {
 
-	public static final long WALL_MILLIS = 1_700_000_000_000L;
+	public static final long START_EPOCH_MILLIS = 1_700_000_000_000L;
 
 	private final SimulatedSite site;
 
@@ -31,7 +31,7 @@ public abstract class SimulatedProcess {
 
 	private final double rate;
 
-	private final long offset;
+	private final long offsetNanos;
 
 	private final Deque<Runnable> inbox = new ArrayDeque<>();
 
@@ -51,20 +51,20 @@ public abstract class SimulatedProcess {
 
 	private int stopped;
 
-	private long tickAt = Long.MAX_VALUE;
+	private long tickAtNanos = Long.MAX_VALUE;
 
 	/**
 	 * Creates one that has not started.
 	 * @param site where it is
 	 * @param name sets it apart from all others
 	 * @param rate how fast its clock runs
-	 * @param offset where its clock began
+	 * @param offsetNanos where its clock began
 	 */
-	public SimulatedProcess(SimulatedSite site, String name, double rate, long offset) {
+	public SimulatedProcess(SimulatedSite site, String name, double rate, long offsetNanos) {
 		this.site = site;
 		this.name = name;
 		this.rate = rate;
-		this.offset = offset;
+		this.offsetNanos = offsetNanos;
 		this.session = new SessionStateMachine(Duration.ofSeconds(10));
 	}
 
@@ -119,12 +119,12 @@ public abstract class SimulatedProcess {
 		return reachable() && !this.deaf;
 	}
 
-	public long clock() {
-		return this.offset + (long) (this.site.time().now() * this.rate);
+	public long clockNanos() {
+		return this.offsetNanos + (long) (this.site.time().nowNanos() * this.rate);
 	}
 
-	private long common(long local) {
-		return (long) Math.ceil((local - this.offset) / this.rate);
+	private long toTimelineNanos(long localNanos) {
+		return (long) Math.ceil((localNanos - this.offsetNanos) / this.rate);
 	}
 
 	public void crash() {
@@ -156,7 +156,7 @@ public abstract class SimulatedProcess {
 	}
 
 	/** Whether what it sends arrives, but no answer and no news. */
-	public void deaf(boolean deaf) {
+	public void setDeaf(boolean deaf) {
 		this.deaf = deaf;
 	}
 
@@ -166,7 +166,7 @@ public abstract class SimulatedProcess {
 	}
 
 	/** One of its services has handed off all that it could. */
-	public void stopped() {
+	public void onServiceStopped() {
 		this.stopped++;
 		if (this.stopped == this.services.size()) {
 			exit();
@@ -195,22 +195,22 @@ public abstract class SimulatedProcess {
 	}
 
 	private void on(SessionEvent event) {
-		this.session.on(event, clock()).forEach(this::act);
+		this.session.on(event, clockNanos()).forEach(this::act);
 	}
 
 	private void schedule() {
-		long at = next(this.session.wakeUpAt());
+		long atNanos = nextTickNanos(this.session.wakeUpAtNanos());
 		for (SimulatedService service : this.services) {
-			at = service.working() ? at : Math.min(at, next(service.machine().wakeUpAt()));
+			atNanos = service.working() ? atNanos : Math.min(atNanos, nextTickNanos(service.machine().wakeUpAtNanos()));
 		}
-		if (at == Long.MAX_VALUE || at == this.tickAt) {
+		if (atNanos == Long.MAX_VALUE || atNanos == this.tickAtNanos) {
 			return;
 		}
-		long due = at;
-		this.tickAt = due;
-		this.site.time().at(due, () -> {
-			if (this.tickAt == due) {
-				this.tickAt = Long.MAX_VALUE;
+		long dueNanos = atNanos;
+		this.tickAtNanos = dueNanos;
+		this.site.time().at(dueNanos, () -> {
+			if (this.tickAtNanos == dueNanos) {
+				this.tickAtNanos = Long.MAX_VALUE;
 				run(this::tick);
 			}
 		});
@@ -219,7 +219,7 @@ public abstract class SimulatedProcess {
 	private void tick() {
 		on(new SessionEvent.Tick());
 		for (SimulatedService service : this.services) {
-			if (ticksEarly() || service.machine().wakeUpAt().orElse(Long.MAX_VALUE) <= clock()) {
+			if (ticksEarly() || service.machine().wakeUpAtNanos().orElse(Long.MAX_VALUE) <= clockNanos()) {
 				service.on(new ServiceEvent.Tick());
 			}
 		}
@@ -230,31 +230,34 @@ public abstract class SimulatedProcess {
 		return true;
 	}
 
-	private long next(OptionalLong local) {
-		return local.isPresent() ? Math.max(this.site.time().now() + 1, common(local.getAsLong())) : Long.MAX_VALUE;
+	private long nextTickNanos(OptionalLong localNanos) {
+		return localNanos.isPresent()
+				? Math.max(this.site.time().nowNanos() + 1, toTimelineNanos(localNanos.getAsLong())) : Long.MAX_VALUE;
 	}
 
 	private void act(SessionAction action) {
 		note("-> ", action);
 		if (action instanceof SessionAction.Open open) {
-			long sent = clock();
+			long sentAtNanos = clockNanos();
 			request(() -> this.site.store().open(open.ttl().toNanos()),
-					(opened) -> deliver(new SessionEvent.Opened(opened, open.ttl(), countedFrom(sent))),
+					(opened) -> deliver(new SessionEvent.Opened(opened, open.ttl(), countedFromNanos(sentAtNanos))),
 					(reason) -> deliver(new SessionEvent.OpenFailed(reason)));
 		}
 		else if (action instanceof SessionAction.Renew renew) {
-			long sent = clock();
+			long sentAtNanos = clockNanos();
 			request(() -> this.site.store().renew(renew.sessionId()),
-					(alive) -> deliver(alive ? new SessionEvent.Renewed(renew.sessionId(), countedFrom(sent))
-							: new SessionEvent.Lost(renew.sessionId())),
+					(alive) -> deliver(
+							alive ? new SessionEvent.Renewed(renew.sessionId(), countedFromNanos(sentAtNanos))
+									: new SessionEvent.Lost(renew.sessionId())),
 					(reason) -> deliver(new SessionEvent.RenewFailed(renew.sessionId(), reason)));
 		}
 		else if (action instanceof SessionAction.Close close) {
 			endSession(close.sessionId());
 		}
 		else if (action instanceof SessionAction.Began began) {
-			long wall = WALL_MILLIS + skewMillis() + this.site.time().now() / 1_000_000;
-			this.services.forEach((service) -> service.on(new ServiceEvent.SessionBegan(began.session(), wall)));
+			long nowEpochMillis = START_EPOCH_MILLIS + skewMillis() + this.site.time().nowNanos() / 1_000_000;
+			this.services
+				.forEach((service) -> service.on(new ServiceEvent.SessionBegan(began.session(), nowEpochMillis)));
 		}
 		else if (action instanceof SessionAction.Ended ended) {
 			this.services
@@ -263,17 +266,20 @@ public abstract class SimulatedProcess {
 	}
 
 	/** From when a renewal counts that was sent at a time of its clock. */
-	public long countedFrom(long sent) {
-		return sent;
+	public long countedFromNanos(long sentAtNanos) {
+		return sentAtNanos;
 	}
 
-	/** How long a service works on what has happened, before it acts. */
-	public long work() {
+	/**
+	 * The simulated processing time between receiving events and executing the resulting
+	 * actions.
+	 */
+	public long workNanos() {
 		return 0;
 	}
 
 	/** How far behind the participants in a list are. */
-	public long lag() {
+	public long lagNanos() {
 		return 0;
 	}
 

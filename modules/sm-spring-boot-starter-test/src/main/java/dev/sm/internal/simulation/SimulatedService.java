@@ -56,7 +56,10 @@ public final class SimulatedService {
 		this.process.run(() -> on(event));
 	}
 
-	/** Whether it does not act yet on what has happened; what comes meanwhile waits. */
+	/**
+	 * Whether the service is still processing events. New events are queued until it has
+	 * finished.
+	 */
 	public boolean working() {
 		return this.working;
 	}
@@ -74,19 +77,19 @@ public final class SimulatedService {
 	private void takeAll() {
 		List<ServiceEvent> events = List.copyOf(this.inbox);
 		this.inbox.clear();
-		List<ServiceAction> actions = this.machine.on(events, this.process.clock());
+		List<ServiceAction> actions = this.machine.on(events, this.process.clockNanos());
 		for (ServiceAction action : actions) {
 			if (action instanceof ServiceAction.Publish) {
 				this.description = null;
 			}
 		}
-		long work = this.process.work();
-		if (work == 0) {
+		long workNanos = this.process.workNanos();
+		if (workNanos == 0) {
 			actions.forEach(this::act);
 			return;
 		}
 		this.working = true;
-		this.process.site().time().after(work, () -> this.process.run(() -> {
+		this.process.site().time().after(workNanos, () -> this.process.run(() -> {
 			this.working = false;
 			actions.forEach(this::act);
 			if (!this.working && !this.inbox.isEmpty()) {
@@ -101,7 +104,7 @@ public final class SimulatedService {
 		}
 		SimulatedSite site = this.process.site();
 		if (action instanceof ServiceAction.ListKeys list) {
-			this.process.request(() -> site.store().list(list.prefix(), this.process.lag()),
+			this.process.request(() -> site.store().list(list.prefix(), this.process.lagNanos()),
 					(snapshot) -> deliver(new ServiceEvent.Listed(list.requestId(), snapshot)),
 					(reason) -> deliver(new ServiceEvent.ListFailed(list.requestId(), reason)));
 		}
@@ -130,7 +133,7 @@ public final class SimulatedService {
 			}
 		}
 		else if (action instanceof ServiceAction.Stopped) {
-			this.process.stopped();
+			this.process.onServiceStopped();
 		}
 		else if (action instanceof ServiceAction.Exit) {
 			this.process.exit();

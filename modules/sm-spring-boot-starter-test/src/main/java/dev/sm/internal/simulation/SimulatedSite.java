@@ -7,6 +7,6 @@ package dev.sm.internal.simulation;
  * @param store the coordination store
  * @param network the way to it
  */
-public record SimulatedSite(Timeline time, SimulatedStore store, SimulatedNetwork network) {
+public record SimulatedSite(SimulationTimeline time, SimulatedStore store, SimulatedNetwork network) {
 
 }

@@ -22,7 +22,7 @@ import dev.sm.coordination.WatchEvent;
  */
 public final class SimulatedStore {
 
-	private final Timeline time;
+	private final SimulationTimeline time;
 
 	private final double rate;
 
@@ -32,24 +32,24 @@ public final class SimulatedStore {
 
 	private final List<WatchEvent> history = new ArrayList<>();
 
-	private final TreeMap<Long, Long> revisions = new TreeMap<>();
+	private final TreeMap<Long, Long> revisionsByNanos = new TreeMap<>();
 
 	private final List<BiConsumer<List<WatchEvent>, Long>> listeners = new ArrayList<>();
 
 	private long revision = 1;
 
-	private long compacted;
+	private long compactedRevision;
 
 	private int lastSession;
 
-	public SimulatedStore(Timeline time, double rate) {
+	public SimulatedStore(SimulationTimeline time, double rate) {
 		this.time = time;
 		this.rate = rate;
 	}
 
-	public String open(long ttl) {
+	public String open(long ttlNanos) {
 		String id = "s" + ++this.lastSession;
-		this.sessions.put(id, new Lease(ttl, 0));
+		this.sessions.put(id, new Lease(ttlNanos, 0));
 		renew(id);
 		return id;
 	}
@@ -59,9 +59,9 @@ public final class SimulatedStore {
 		if (lease == null) {
 			return false;
 		}
-		long end = this.time.now() + (long) (lease.ttl() / this.rate);
-		this.sessions.put(id, new Lease(lease.ttl(), end));
-		this.time.at(end, () -> expire(id));
+		long expiresAtNanos = this.time.nowNanos() + (long) (lease.ttlNanos() / this.rate);
+		this.sessions.put(id, new Lease(lease.ttlNanos(), expiresAtNanos));
+		this.time.at(expiresAtNanos, () -> expire(id));
 		return true;
 	}
 
@@ -78,8 +78,8 @@ public final class SimulatedStore {
 		this.entries.clear();
 		this.sessions.clear();
 		this.history.clear();
-		this.revisions.clear();
-		this.compacted = 0;
+		this.revisionsByNanos.clear();
+		this.compactedRevision = 0;
 		this.revision = revision;
 		List.copyOf(this.listeners).forEach((listener) -> listener.accept(List.of(), -1L));
 	}
@@ -87,17 +87,17 @@ public final class SimulatedStore {
 	/** Forgets what happened before, so that watches have to begin again. */
 	public void compact() {
 		this.history.clear();
-		this.compacted = this.revision;
+		this.compactedRevision = this.revision;
 	}
 
 	/** Whether what came after a revision is forgotten. */
 	public boolean isCompacted(long afterRevision) {
-		return afterRevision < this.compacted;
+		return afterRevision < this.compactedRevision;
 	}
 
 	private void expire(String id) {
 		Lease lease = this.sessions.get(id);
-		if (lease != null && lease.end() <= this.time.now()) {
+		if (lease != null && lease.expiresAtNanos() <= this.time.nowNanos()) {
 			this.time.note("store", "session " + id + " ends");
 			close(id);
 		}
@@ -156,7 +156,7 @@ public final class SimulatedStore {
 
 	private void publish(List<WatchEvent> events) {
 		this.history.addAll(events);
-		this.revisions.put(this.time.now(), this.revision);
+		this.revisionsByNanos.put(this.time.nowNanos(), this.revision);
 		List.copyOf(this.listeners).forEach((listener) -> listener.accept(events, this.revision));
 	}
 
@@ -168,14 +168,14 @@ public final class SimulatedStore {
 	/**
 	 * A list in which all registrations are as they were some time ago.
 	 * @param prefix what to list
-	 * @param lag how long ago, in nanoseconds
+	 * @param lagNanos how long ago, in nanoseconds
 	 * @return the list
 	 */
-	public Snapshot list(String prefix, long lag) {
-		if (lag == 0) {
+	public Snapshot list(String prefix, long lagNanos) {
+		if (lagNanos == 0) {
 			return list(prefix);
 		}
-		Map.Entry<Long, Long> then = this.revisions.floorEntry(this.time.now() - lag);
+		Map.Entry<Long, Long> then = this.revisionsByNanos.floorEntry(this.time.nowNanos() - lagNanos);
 		TreeMap<String, Entry> mixed = new TreeMap<>();
 		list(prefix).entries().forEach((entry) -> mixed.put(entry.key(), entry));
 		mixed.keySet().removeIf((key) -> key.startsWith(prefix + "/participants/"));
@@ -210,7 +210,7 @@ public final class SimulatedStore {
 		return this.revision;
 	}
 
-	private record Lease(long ttl, long end) {
+	private record Lease(long ttlNanos, long expiresAtNanos) {
 
 	}
 

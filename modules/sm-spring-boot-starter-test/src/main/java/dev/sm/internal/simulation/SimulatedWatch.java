@@ -23,7 +23,7 @@ final class SimulatedWatch {
 
 	private final BiConsumer<List<WatchEvent>, Long> listener = this::changed;
 
-	private long lastDelivery;
+	private long lastDeliveryNanos;
 
 	private boolean closed;
 
@@ -61,10 +61,11 @@ final class SimulatedWatch {
 		}
 	}
 
-	private void deliver(ServiceEvent event, long extra) {
-		long at = Math.max(this.lastDelivery, this.site.time().now() + this.site.network().delay() + extra);
-		this.lastDelivery = at;
-		this.site.time().at(at, () -> this.service.deliver(event));
+	private void deliver(ServiceEvent event, long extraDelayNanos) {
+		long deliverAtNanos = Math.max(this.lastDeliveryNanos,
+				this.site.time().nowNanos() + this.site.network().delayNanos() + extraDelayNanos);
+		this.lastDeliveryNanos = deliverAtNanos;
+		this.site.time().at(deliverAtNanos, () -> this.service.deliver(event));
 	}
 
 	void close() {

@@ -55,7 +55,7 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 
 	private final ObjectProvider<ServiceInstanceListSupplier> suppliers;
 
-	private final LongSupplier clock;
+	private final LongSupplier clockNanos;
 
 	private final LastInstances last;
 
@@ -67,13 +67,13 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 	/**
 	 * Creates a load balancer.
 	 * @param health decides which instances are healthy
-	 * @param clock the monotonic time in nanoseconds
+	 * @param clockNanos the monotonic time in nanoseconds
 	 */
 	public KeyedLoadBalancer(KeyedService service, ObjectProvider<ServiceInstanceListSupplier> suppliers,
-			InstanceHealth health, LongSupplier clock) {
+			InstanceHealth health, LongSupplier clockNanos) {
 		this.service = service;
 		this.suppliers = suppliers;
-		this.clock = clock;
+		this.clockNanos = clockNanos;
 		this.last = new LastInstances(service, health);
 	}
 
@@ -84,27 +84,27 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 	}
 
 	@SuppressWarnings("rawtypes")
-	private Mono<Instances> instances(Request request) {
+	private Mono<InstanceContinuum> instances(Request request) {
 		return Mono.defer(() -> {
 			ServiceInstanceListSupplier supplier = this.suppliers.getIfAvailable();
 			if (supplier == null || !this.overdue.isDone()) {
-				return Mono.just(this.last.kept(this.clock.getAsLong()));
+				return Mono.just(this.last.kept(this.clockNanos.getAsLong()));
 			}
 			// a blocking discovery client runs on the thread that subscribes
-			CompletableFuture<Instances> lookup = Mono.defer(() -> supplier.get(request).next())
+			CompletableFuture<InstanceContinuum> lookup = Mono.defer(() -> supplier.get(request).next())
 				.subscribeOn(Schedulers.boundedElastic())
 				.timeout(LOOKUP_TIMEOUT)
 				.onErrorResume(this::discoveryFailed)
 				.defaultIfEmpty(List.of())
-				.map((known) -> this.last.update(known, this.clock.getAsLong()))
+				.map((known) -> this.last.update(known, this.clockNanos.getAsLong()))
 				.toFuture();
-			Mono<Instances> result = Mono.fromFuture(lookup, true);
-			if (!this.last.isKept(this.clock.getAsLong())) {
+			Mono<InstanceContinuum> result = Mono.fromFuture(lookup, true);
+			if (!this.last.isKept(this.clockNanos.getAsLong())) {
 				return result;
 			}
 			return result.timeout(PATIENCE, Mono.fromSupplier(() -> {
 				this.overdue = lookup;
-				return this.last.kept(this.clock.getAsLong());
+				return this.last.kept(this.clockNanos.getAsLong());
 			}));
 		});
 	}
@@ -114,7 +114,7 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 		return Mono.empty();
 	}
 
-	private Response<ServiceInstance> response(Instances instances, Request<?> request) {
+	private Response<ServiceInstance> response(InstanceContinuum instances, Request<?> request) {
 		if (instances.isEmpty()) {
 			logger.warn("Service '{}' has had no instances for {} s", this.service.name(),
 					this.service.keepInstances().toSeconds());
@@ -138,7 +138,7 @@ public final class KeyedLoadBalancer implements ReactorServiceInstanceLoadBalanc
 	 * retry would go to the instance of the key again.
 	 */
 	private static @Nullable ServiceInstance triedByGateway(@Nullable Map<String, Object> attributes,
-			Instances instances) {
+			InstanceContinuum instances) {
 		if (attributes == null) {
 			return null;
 		}

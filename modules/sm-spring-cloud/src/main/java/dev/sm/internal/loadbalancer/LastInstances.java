@@ -27,54 +27,55 @@ final class LastInstances {
 	/**
 	 * Updates the cache with a result of discovery.
 	 * @param list the instances; empty if discovery returned none
-	 * @param now the monotonic time in nanoseconds
+	 * @param nowNanos the monotonic time in nanoseconds
 	 */
-	Instances update(List<ServiceInstance> list, long now) {
+	InstanceContinuum update(List<ServiceInstance> list, long nowNanos) {
 		Known before = this.known;
 		// a caching supplier returns the same list until discovery runs again
 		if (before != null && before.discovered == list) {
-			this.known = new Known(list, before.list, before.instances, now);
+			this.known = new Known(list, before.list, before.instances, nowNanos);
 			return before.instances;
 		}
 		// equal instances may differ in their health
 		List<ServiceInstance> healthy = list.stream().filter(this.health::isHealthy).toList();
 		if (healthy.isEmpty()) {
-			return kept(now);
+			return kept(nowNanos);
 		}
-		Instances instances;
+		InstanceContinuum instances;
 		if (before != null && before.list.equals(healthy)) {
 			instances = before.instances;
 		}
 		else {
-			instances = Instances.of(healthy, this.service, (before != null) ? before.instances : null);
+			instances = InstanceContinuum.of(healthy, this.service, (before != null) ? before.instances : null);
 		}
-		this.known = new Known(list, healthy, instances, now);
+		this.known = new Known(list, healthy, instances, nowNanos);
 		return instances;
 	}
 
 	/**
 	 * Returns the last instances, if they may still be used, except those in maintenance.
 	 */
-	Instances kept(long now) {
+	InstanceContinuum kept(long nowNanos) {
 		Known before = this.known;
-		if (before == null || !isKept(now)) {
-			return Instances.of(List.of(), this.service, null);
+		if (before == null || !isKept(nowNanos)) {
+			return InstanceContinuum.of(List.of(), this.service, null);
 		}
 		Set<String> withdrawn = this.health.inMaintenance(this.service.name());
 		List<ServiceInstance> left = before.list.stream()
 			.filter((instance) -> !withdrawn.contains(instance.getHost() + ":" + instance.getPort()))
 			.toList();
 		return (left.size() == before.list.size()) ? before.instances
-				: Instances.of(left, this.service, before.instances);
+				: InstanceContinuum.of(left, this.service, before.instances);
 	}
 
-	boolean isKept(long now) {
+	boolean isKept(long nowNanos) {
 		Known before = this.known;
-		return before != null && now - before.at - this.service.keepInstances().toNanos() < 0;
+		return before != null && nowNanos - before.discoveredAtNanos - this.service.keepInstances().toNanos() < 0;
 	}
 
 	/** Last result of discovery, with the instances in use. */
-	private record Known(List<ServiceInstance> discovered, List<ServiceInstance> list, Instances instances, long at) {
+	private record Known(List<ServiceInstance> discovered, List<ServiceInstance> list, InstanceContinuum instances,
+			long discoveredAtNanos) {
 
 	}
 

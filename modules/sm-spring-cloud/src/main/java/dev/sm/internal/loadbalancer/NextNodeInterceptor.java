@@ -97,8 +97,8 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 				if (next == null) {
 					throw ex;
 				}
-				logger.debug("Instance {} of service '{}' failed. Trying {}", Instances.node(instance), service.name(),
-						Instances.node(next), ex);
+				logger.debug("Instance {} of service '{}' failed. Trying {}", InstanceContinuum.node(instance),
+						service.name(), InstanceContinuum.node(next), ex);
 			}
 			instance = next;
 		}
@@ -107,7 +107,7 @@ public final class NextNodeInterceptor implements BlockingLoadBalancerIntercepto
 	private @Nullable ServiceInstance next(KeyedService service, HttpRequest request, ServiceInstance failed)
 			throws IOException {
 		ServiceInstance next = choose(service, request, failed);
-		return Instances.node(next).equals(Instances.node(failed)) ? null : next;
+		return InstanceContinuum.node(next).equals(InstanceContinuum.node(failed)) ? null : next;
 	}
 
 	private ServiceInstance choose(KeyedService service, HttpRequest request, @Nullable ServiceInstance failed)

@@ -149,8 +149,8 @@ public final class ConsoleController {
 	@GetMapping("/api/shard")
 	void shard(@RequestParam String service, @RequestParam String shard, HttpServletResponse response)
 			throws IOException {
-		Long since = this.timeline.since(service, shard);
-		Responses.json(response, (since != null) ? Map.of("since", since) : Map.of());
+		Long sinceEpochMillis = this.timeline.ownedSinceEpochMillis(service, shard);
+		Responses.json(response, (sinceEpochMillis != null) ? Map.of("since", sinceEpochMillis) : Map.of());
 	}
 
 	/** The page asks for jobs itself, because reading them may wait for the store. */
@@ -212,7 +212,7 @@ public final class ConsoleController {
 		boolean repair = KeyService.ACTIONS.contains(String.valueOf(request.action()));
 		Object answer = repair ? this.keys.execute(request, http::isUserInRole)
 				: this.operator.execute(request, ACTIONS, http::isUserInRole);
-		// the page asks again at once, and must not see what it has just discarded
+		// the page asks again immediately, and must not see what it has just discarded
 		this.inboxes.forget();
 		Responses.json(response, answer);
 	}

@@ -48,13 +48,14 @@ public final class LiveConsoleSource implements ConsoleSource {
 
 	private List<NodeMetrics> nodes = List.of();
 
-	private long countedAt;
+	private long countedAtEpochMillis;
 
 	/**
-	 * @param operator knows the pools that are in use. An unused default pool may lack
-	 * its table, and starting it would turn health down
-	 * @param migrations supplies {@code null} if the pools cannot migrate; asked late,
-	 * because that may create the pools
+	 * @param operator provides the pools that are in use. Other pools must not be
+	 * started, because an unused default pool may have no table, which would make the
+	 * health status {@code DOWN}
+	 * @param migrations supplies {@code null} if the pools cannot migrate; called lazily,
+	 * because the call may create the pools
 	 * @param addresses the address of each node, by {@code pool/node}, without secrets
 	 */
 	public LiveConsoleSource(Supplier<SessionState> session, ShardingRuntime runtime, OperatorService operator,
@@ -72,7 +73,7 @@ public final class LiveConsoleSource implements ConsoleSource {
 	@Override
 	public ConsoleView view() {
 		SessionState session = this.session.get();
-		this.timeline.session(session.valid(), (session.error() != null) ? session.error() : "");
+		this.timeline.recordSessionState(session.valid(), (session.error() != null) ? session.error() : "");
 		Map<String, ServiceDescription> described = new LinkedHashMap<>();
 		this.runtime.managers().forEach((name, manager) -> described.put(name, manager.describe()));
 		for (String name : described.keySet()) {
@@ -85,7 +86,7 @@ public final class LiveConsoleSource implements ConsoleSource {
 		Map<String, MigrationStatus> states = new LinkedHashMap<>();
 		for (String name : this.operator.pools()) {
 			PoolMigrations migrations = this.migrations.get();
-			PoolDescription pool = pool(name);
+			PoolDescription pool = probeAndGetLastResult(name);
 			if (pool != null) {
 				pools.put(name, pool);
 			}
@@ -93,15 +94,15 @@ public final class LiveConsoleSource implements ConsoleSource {
 				states.put(name, migrations.status(name));
 			}
 		}
-		count(pools);
+		updateNodeMetrics(pools);
 		return new ConsoleView(session, described, pools, states, this.nodes, this.timeline.entries(),
-				this.timeline.handoffs());
+				this.timeline.takeHandoffs());
 	}
 
 	/**
 	 * Returns the last state of a pool's nodes, or {@code null} before the first result.
 	 */
-	private @Nullable PoolDescription pool(String name) {
+	private @Nullable PoolDescription probeAndGetLastResult(String name) {
 		CompletableFuture<PoolDescription> probe = this.probes.get(name);
 		if (probe == null || probe.isDone()) {
 			if (probe != null && !probe.isCompletedExceptionally()) {
@@ -112,20 +113,20 @@ public final class LiveConsoleSource implements ConsoleSource {
 		return this.lastProbed.get(name);
 	}
 
-	private void count(Map<String, PoolDescription> pools) {
-		long now = System.currentTimeMillis();
-		double seconds = (now - this.countedAt) / 1000.0;
+	private void updateNodeMetrics(Map<String, PoolDescription> pools) {
+		long nowEpochMillis = System.currentTimeMillis();
+		double seconds = (nowEpochMillis - this.countedAtEpochMillis) / 1000.0;
 		if (seconds < Samples.INTERVAL.toSeconds()) {
 			return;
 		}
 		List<NodeMetrics> nodes = new ArrayList<>();
 		pools.forEach((pool, description) -> description.nodes().forEach((node) -> {
 			NodeTraffic.Taken taken = this.traffic.take(pool, node.name());
-			double rate = (this.countedAt == 0) ? 0 : taken.commands() / seconds;
+			double rate = (this.countedAtEpochMillis == 0) ? 0 : taken.commands() / seconds;
 			nodes.add(new NodeMetrics(pool, node.name(), this.addresses.get(pool + "/" + node.name()),
-					Math.round(rate * 10) / 10.0, taken.p99()));
+					Math.round(rate * 10) / 10.0, taken.p99Millis()));
 		}));
-		this.countedAt = now;
+		this.countedAtEpochMillis = nowEpochMillis;
 		this.nodes = nodes;
 	}
 

@@ -34,16 +34,16 @@ public final class NodeTraffic implements CacheListener {
 	}
 
 	private static int bucket(long nanos) {
-		long time = Math.max(nanos, BUCKETS_PER_DOUBLING);
-		int doublings = Long.SIZE - 1 - Long.numberOfLeadingZeros(time);
-		int part = (int) (time >> (doublings - 2)) & (BUCKETS_PER_DOUBLING - 1);
+		long clampedNanos = Math.max(nanos, BUCKETS_PER_DOUBLING);
+		int doublings = Long.SIZE - 1 - Long.numberOfLeadingZeros(clampedNanos);
+		int part = (int) (clampedNanos >> (doublings - 2)) & (BUCKETS_PER_DOUBLING - 1);
 		return Math.min(doublings * BUCKETS_PER_DOUBLING + part, BUCKETS - 1);
 	}
 
 	/** Returns the middle of a bucket, in milliseconds. */
-	private static double millis(int bucket) {
-		double start = Math.scalb(1.0, bucket / BUCKETS_PER_DOUBLING);
-		return start * (1 + (bucket % BUCKETS_PER_DOUBLING + 0.5) / BUCKETS_PER_DOUBLING) / 1e6;
+	private static double bucketMidpointMillis(int bucket) {
+		double startNanos = Math.scalb(1.0, bucket / BUCKETS_PER_DOUBLING);
+		return startNanos * (1 + (bucket % BUCKETS_PER_DOUBLING + 0.5) / BUCKETS_PER_DOUBLING) / 1e6;
 	}
 
 	/**
@@ -62,7 +62,7 @@ public final class NodeTraffic implements CacheListener {
 		for (int bucket = BUCKETS - 1; bucket >= 0 && sum > 0; bucket--) {
 			above -= taken[bucket];
 			if (above < 0) {
-				return new Taken(sum, millis(bucket));
+				return new Taken(sum, bucketMidpointMillis(bucket));
 			}
 		}
 		return new Taken(0, null);
@@ -71,9 +71,9 @@ public final class NodeTraffic implements CacheListener {
 	/**
 	 * Counted commands.
 	 *
-	 * @param p99 the 99th percentile of their duration, in milliseconds
+	 * @param p99Millis the 99th percentile of their duration, in milliseconds
 	 */
-	record Taken(long commands, @Nullable Double p99) {
+	record Taken(long commands, @Nullable Double p99Millis) {
 	}
 
 }

@@ -29,7 +29,7 @@ final class Recent<T> {
 
 	private @Nullable T state;
 
-	private long readAt;
+	private long readAtNanos;
 
 	/**
 	 * @param source whom the reader asks, such as "the database"
@@ -45,9 +45,9 @@ final class Recent<T> {
 		}
 		try {
 			if (this.forgotten.getAndSet(false) || this.state == null
-					|| System.nanoTime() - this.readAt > MAX_AGE_NANOS) {
+					|| System.nanoTime() - this.readAtNanos > MAX_AGE_NANOS) {
 				this.state = this.reader.get();
-				this.readAt = System.nanoTime();
+				this.readAtNanos = System.nanoTime();
 			}
 			return this.state;
 		}

@@ -20,28 +20,28 @@ final class Samples {
 
 	private long count = -1;
 
-	private long gap;
+	private long longestGapMillis;
 
 	private double unserved;
 
-	private long next;
+	private long nextSampleAtEpochMillis;
 
-	void add(ConsoleView view, long now) {
+	void add(ConsoleView view, long nowEpochMillis) {
 		Handoffs handoffs = view.handoffs();
-		this.gap = Math.max(this.gap, handoffs.longestGap());
+		this.longestGapMillis = Math.max(this.longestGapMillis, handoffs.longestGapMillis());
 		this.unserved = Math.max(this.unserved,
 				view.pools().values().stream().mapToDouble((pool) -> pool.unserved()).max().orElse(0));
-		if (now < this.next) {
+		if (nowEpochMillis < this.nextSampleAtEpochMillis) {
 			return;
 		}
-		this.next = now + INTERVAL.toMillis();
+		this.nextSampleAtEpochMillis = nowEpochMillis + INTERVAL.toMillis();
 		long moved = (this.count < 0) ? 0 : handoffs.count() - this.count;
-		this.samples.addLast(new Sample(now, moved, this.gap, 1 - this.unserved));
+		this.samples.addLast(new Sample(nowEpochMillis, moved, this.longestGapMillis, 1 - this.unserved));
 		if (this.samples.size() > MAX_SAMPLES) {
 			this.samples.removeFirst();
 		}
 		this.count = handoffs.count();
-		this.gap = 0;
+		this.longestGapMillis = 0;
 		this.unserved = 0;
 	}
 

@@ -22,7 +22,7 @@ final class Activity {
 
 	final String subject;
 
-	final long at;
+	final long atEpochMillis;
 
 	/** The first moves, by shard. */
 	final Map<String, Move> moves = new LinkedHashMap<>();
@@ -33,24 +33,24 @@ final class Activity {
 
 	int total;
 
-	long gap;
+	long gapMillis;
 
 	/** When {@link #done} last changed. */
-	long progressAt;
+	long progressAtEpochMillis;
 
 	private String title = "";
 
 	private String text = "";
 
-	private long until;
+	private long untilEpochMillis;
 
-	Activity(long number, Kind kind, String service, String subject, long at) {
+	Activity(long number, Kind kind, String service, String subject, long atEpochMillis) {
 		this.number = number;
 		this.kind = kind;
 		this.service = service;
 		this.subject = subject;
-		this.at = at;
-		this.progressAt = at;
+		this.atEpochMillis = atEpochMillis;
+		this.progressAtEpochMillis = atEpochMillis;
 	}
 
 	Activity describe(String title, String text) {
@@ -61,25 +61,25 @@ final class Activity {
 
 	void add(Move move) {
 		this.done++;
-		this.progressAt = move.at();
-		this.gap = Math.max(this.gap, move.gap());
+		this.progressAtEpochMillis = move.at();
+		this.gapMillis = Math.max(this.gapMillis, move.gap());
 		if (this.moves.size() < MAX_MOVES) {
 			this.moves.put(move.shard(), move);
 		}
 	}
 
-	void end(long now) {
-		this.until = now;
+	void end(long nowEpochMillis) {
+		this.untilEpochMillis = nowEpochMillis;
 	}
 
-	void end(long now, String text) {
+	void end(long nowEpochMillis, String text) {
 		this.text = text;
-		end(now);
+		end(nowEpochMillis);
 	}
 
 	TimelineEntry entry() {
-		return new TimelineEntry(this.number, this.kind, this.at, this.until, this.kind.level, this.service,
-				this.subject, this.who, this.title, this.text, this.done, this.total, this.gap);
+		return new TimelineEntry(this.number, this.kind, this.atEpochMillis, this.untilEpochMillis, this.kind.level,
+				this.service, this.subject, this.who, this.title, this.text, this.done, this.total, this.gapMillis);
 	}
 
 	static String shards(int count) {

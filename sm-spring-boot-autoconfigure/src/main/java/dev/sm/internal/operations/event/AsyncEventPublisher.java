@@ -20,7 +20,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class AsyncEventPublisher implements AutoCloseable {
 
-	/** The maximum number of queued events, enough to move the most shards at once. */
+	/**
+	 * The maximum number of queued events, which is enough for the maximum number of
+	 * shards to move together.
+	 */
 	static final int MAX_WAITING = 200_000;
 
 	private static final Logger logger = LoggerFactory.getLogger(AsyncEventPublisher.class);

@@ -8,9 +8,9 @@ public interface HandoffListener {
 
 	/**
 	 * Called when a shard has a new owner.
-	 * @param gap how long it had no owner, in milliseconds
+	 * @param gapMillis how long it had no owner, in milliseconds
 	 */
-	void handedOver(String service, long gap);
+	void handedOver(String service, long gapMillis);
 
 	/** Called when a participant's session has ended while it had shards. */
 	void lost(String service);

@@ -22,7 +22,7 @@ final class HeldCounts {
 
 	private final Map<String, Count> services = new TreeMap<>();
 
-	synchronized void count(ShardEvent event, long now) {
+	synchronized void count(ShardEvent event, long nowEpochMillis) {
 		Count count = this.services.computeIfAbsent(event.service(), (any) -> new Count());
 		if (event.kind() == ShardEvent.Kind.ACQUIRED) {
 			count.taken++;
@@ -32,7 +32,7 @@ final class HeldCounts {
 			count.dropped++;
 			count.held.remove(event.shard());
 		}
-		count.changedAt = now;
+		count.changedAtEpochMillis = nowEpochMillis;
 	}
 
 	synchronized boolean holds(String service, String shard) {
@@ -42,12 +42,12 @@ final class HeldCounts {
 
 	/**
 	 * Returns the messages to log now.
-	 * @param now the time in milliseconds
+	 * @param nowEpochMillis the time in milliseconds since 1970
 	 */
-	synchronized List<String> takeMessages(long now) {
+	synchronized List<String> takeMessages(long nowEpochMillis) {
 		List<String> messages = new ArrayList<>();
 		this.services.forEach((service, count) -> {
-			if (count.isUnlogged() && now - count.changedAt >= SETTLE_TIME.toMillis()) {
+			if (count.isUnlogged() && nowEpochMillis - count.changedAtEpochMillis >= SETTLE_TIME.toMillis()) {
 				StringJoiner changes = new StringJoiner(", ");
 				if (count.taken > 0) {
 					changes.add("gained " + count.taken);
@@ -77,7 +77,7 @@ final class HeldCounts {
 
 		private int dropped;
 
-		private long changedAt;
+		private long changedAtEpochMillis;
 
 		private boolean isUnlogged() {
 			return this.taken + this.dropped > 0;

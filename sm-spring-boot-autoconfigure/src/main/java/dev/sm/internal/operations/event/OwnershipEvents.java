@@ -59,10 +59,10 @@ public final class OwnershipEvents implements ShardLifecycleInterceptor {
 	}
 
 	/**
-	 * Notes that the managers may have new data. Returns at once; another thread finds
-	 * out what has changed.
+	 * Notes that the managers may have new data. Returns immediately; another thread
+	 * finds out what has changed.
 	 */
-	public void changed() {
+	public void onChange() {
 		Map<String, ServiceDescription> known = new LinkedHashMap<>();
 		this.services.forEach((name, manager) -> manager.known().ifPresent((one) -> known.put(name, one)));
 		if (!known.isEmpty()) {
@@ -73,10 +73,11 @@ public final class OwnershipEvents implements ShardLifecycleInterceptor {
 	private void compare(ServiceDescription known) {
 		ServiceChanges changes = this.changes.computeIfAbsent(known.service(),
 				(service) -> new ServiceChanges(this.participantId));
-		List<SmEvent> events = changes.next(known);
-		List<Long> gaps = this.timeline.observe(events, changes, known);
+		List<SmEvent> events = changes.advanceTo(known);
+		List<Long> gapsMillis = this.timeline.observe(events, changes, known);
 		if (this.participantId.equals(known.controller())) {
-			this.listeners.forEach((listener) -> gaps.forEach((gap) -> listener.handedOver(known.service(), gap)));
+			this.listeners.forEach(
+					(listener) -> gapsMillis.forEach((gapMillis) -> listener.handedOver(known.service(), gapMillis)));
 		}
 		events.forEach(this.events::publish);
 		settle();

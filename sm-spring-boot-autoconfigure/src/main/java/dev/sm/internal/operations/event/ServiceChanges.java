@@ -63,7 +63,7 @@ final class ServiceChanges {
 	// A manager returns the same description until something changes; equals would
 	// compare all shards.
 	@SuppressWarnings("ReferenceEquality")
-	List<SmEvent> next(ServiceDescription now) {
+	List<SmEvent> advanceTo(ServiceDescription now) {
 		this.changes.clear();
 		this.removed = Set.of();
 		ServiceDescription before = this.seen;

@@ -44,7 +44,7 @@ final class ServiceTimeline {
 
 	private final BiFunction<Kind, String, Activity> open;
 
-	private final ToLongBiFunction<String, Long> lastAlive;
+	private final ToLongBiFunction<String, Long> lastAliveEpochMillis;
 
 	/** The participants that the latest description shows to be lost. */
 	private final Set<String> lost = new HashSet<>();
@@ -53,7 +53,7 @@ final class ServiceTimeline {
 
 	private final Map<String, Absence> absences = new TreeMap<>();
 
-	private final Map<String, Long> ownedSince = new HashMap<>();
+	private final Map<String, Long> ownedSinceEpochMillis = new HashMap<>();
 
 	private final List<TimelineEntry> unlogged = new ArrayList<>();
 
@@ -81,62 +81,66 @@ final class ServiceTimeline {
 
 	private long handoffs;
 
-	private long longestGap;
+	private long longestGapMillis;
 
 	/**
 	 * When further failing shards may be reported. Devices go offline one by one, and an
 	 * entry for each would fill the timeline and the log.
 	 */
-	private long nextFailureReportAt;
+	private long nextFailureReportAtEpochMillis;
 
 	/**
 	 * @param open adds an entry of a kind, about a subject
-	 * @param lastAlive the last sign of life of a participant that was lost at a time
+	 * @param lastAliveEpochMillis the last sign of life of a participant that was lost at
+	 * a time
 	 */
-	ServiceTimeline(String service, BiFunction<Kind, String, Activity> open, ToLongBiFunction<String, Long> lastAlive) {
-		this.lastAlive = lastAlive;
+	ServiceTimeline(String service, BiFunction<Kind, String, Activity> open,
+			ToLongBiFunction<String, Long> lastAliveEpochMillis) {
+		this.lastAliveEpochMillis = lastAliveEpochMillis;
 		this.service = service;
 		this.open = open;
 	}
 
-	@Nullable Long since(String shard) {
-		return this.ownedSince.get(shard);
+	@Nullable Long ownedSinceEpochMillis(String shard) {
+		return this.ownedSinceEpochMillis.get(shard);
 	}
 
 	long handoffs() {
 		return this.handoffs;
 	}
 
-	long takeLongestGap(long now) {
-		long longest = this.longestGap;
+	long takeLongestGapMillis(long nowEpochMillis) {
+		long longestMillis = this.longestGapMillis;
 		for (Absence absence : this.absences.values()) {
-			longest = Math.max(longest, gap(absence, now));
+			longestMillis = Math.max(longestMillis, gapMillis(absence, nowEpochMillis));
 		}
-		this.longestGap = 0;
-		return longest;
+		this.longestGapMillis = 0;
+		return longestMillis;
 	}
 
 	/**
 	 * A shard was not served from when its owner failed, though that showed only later.
 	 */
-	private long gap(Absence absence, long now) {
-		return now - ((absence.from != null && absence.ownerLost)
-				? this.lastAlive.applyAsLong(absence.from, absence.since) : absence.since);
+	private long gapMillis(Absence absence, long nowEpochMillis) {
+		return nowEpochMillis - ((absence.from != null && absence.ownerLost)
+				? this.lastAliveEpochMillis.applyAsLong(absence.from, absence.sinceEpochMillis)
+				: absence.sinceEpochMillis);
 	}
 
 	/** Returns how long each shard that has changed owners had none. */
-	List<Long> observe(List<SmEvent> events, ServiceChanges changes, ServiceDescription description, long now) {
+	List<Long> observe(List<SmEvent> events, ServiceChanges changes, ServiceDescription description,
+			long nowEpochMillis) {
 		Map<String, Integer> before = this.shardCounts;
 		this.lost.clear();
 		for (SmEvent event : events) {
 			if (event instanceof ParticipantEvent change && before != null) {
-				participantChanged(change, before.getOrDefault(change.participant(), 0), changes, now);
+				participantChanged(change, before.getOrDefault(change.participant(), 0), changes, nowEpochMillis);
 			}
 		}
 		Map<String, Integer> counts = new HashMap<>();
 		description.participants().forEach((participant) -> counts.put(participant.id(), participant.shards()));
 		this.shardCounts = counts;
-		this.drains.forEach((id, drain) -> drainProgressed(drain, counts.getOrDefault(id, 0), now));
+		this.drains.forEach((id, drain) -> drainProgressed(drain, counts.getOrDefault(id, 0), nowEpochMillis));
 		controllerSeen(description.controller());
 		this.hasController = counts.containsKey(description.controller());
 		this.hadParticipant |= !counts.isEmpty();
@@ -144,30 +148,31 @@ final class ServiceTimeline {
 			// Nobody misses the shards of a service that nobody uses.
 			return List.of();
 		}
-		List<Long> gaps = new ArrayList<>();
+		List<Long> gapsMillis = new ArrayList<>();
 		for (ServiceChanges.ShardChange change : changes.changed()) {
 			ShardInfo shard = change.after();
 			String owner = shard.owner();
 			String previousOwner = change.previousOwner();
 			if (this.lost.contains(previousOwner)) {
-				this.absences.putIfAbsent(shard.id(), new Absence(previousOwner, true, now));
+				this.absences.putIfAbsent(shard.id(), new Absence(previousOwner, true, nowEpochMillis));
 			}
 			if (owner == null || !isServed(shard)) {
-				this.absences.computeIfAbsent(shard.id(), (id) -> new Absence(previousOwner, false, now)).update(shard);
+				this.absences.computeIfAbsent(shard.id(), (id) -> new Absence(previousOwner, false, nowEpochMillis))
+					.update(shard);
 			}
 			// What is served in the first description has not just moved.
 			else if (before != null) {
-				served(shard, owner, previousOwner, now, gaps);
+				onServed(shard, owner, previousOwner, nowEpochMillis, gapsMillis);
 			}
 		}
-		changes.removed().forEach((shard) -> removed(shard, now));
+		changes.removed().forEach((shard) -> onRemoved(shard, nowEpochMillis));
 		this.handoffInProgress = description.shards()
 			.stream()
 			.anyMatch((shard) -> shard.state() == ShardState.DROPPING || shard.state() == ShardState.ADDING);
 		if (this.moves != null) {
 			describeMoves(this.moves);
 		}
-		return gaps;
+		return gapsMillis;
 	}
 
 	/** An owner serves a shard until it has dropped it, unless it never added it. */
@@ -176,11 +181,12 @@ final class ServiceTimeline {
 				|| (shard.state() == ShardState.DROPPING && !this.absences.containsKey(shard.id()));
 	}
 
-	private void participantChanged(ParticipantEvent event, int shards, ServiceChanges changes, long now) {
+	private void participantChanged(ParticipantEvent event, int shards, ServiceChanges changes, long nowEpochMillis) {
 		String id = event.participant();
 		Activity drain = this.drains.remove(id);
 		switch (event.kind()) {
-			case JOINED -> note(Kind.PARTICIPANT, id, id + " joined", "It can now own shards of " + this.service);
+			case JOINED ->
+				recordInstantEntry(Kind.PARTICIPANT, id, id + " joined", "It can now own shards of " + this.service);
 			case DRAINING -> {
 				Activity started = this.open.apply(Kind.DRAIN, id);
 				started.total = shards;
@@ -188,9 +194,10 @@ final class ServiceTimeline {
 			}
 			case RESUMED -> {
 				if (drain != null) {
-					end(drain.describe("Drain of " + id + " ended", handedOver(drain)), now);
+					end(drain.describe("Drain of " + id + " ended", handedOver(drain)), nowEpochMillis);
 				}
-				note(Kind.PARTICIPANT, id, id + " resumed", "It can own shards of " + this.service + " again");
+				recordInstantEntry(Kind.PARTICIPANT, id, id + " resumed",
+						"It can own shards of " + this.service + " again");
 			}
 			case LEFT -> {
 				if (drain != null) {
@@ -199,34 +206,34 @@ final class ServiceTimeline {
 						.stream()
 						.filter((change) -> id.equals(change.previousOwner()) && change.after().owner() == null)
 						.count();
-					end(drain.describe(id + " stopped", handedOver(drain)), now);
+					end(drain.describe(id + " stopped", handedOver(drain)), nowEpochMillis);
 				}
 				else if (shards > 0) {
-					participantLost(id, shards, now);
+					participantLost(id, shards, nowEpochMillis);
 				}
 				else {
-					note(Kind.PARTICIPANT, id, id + " stopped", "It owned no shards of " + this.service);
+					recordInstantEntry(Kind.PARTICIPANT, id, id + " stopped", "It owned no shards of " + this.service);
 				}
 			}
 		}
 	}
 
-	private void participantLost(String id, int shards, long now) {
+	private void participantLost(String id, int shards, long nowEpochMillis) {
 		this.lost.add(id);
 		Activity loss = this.open.apply(Kind.LOSS, id);
 		loss.total = shards;
-		loss.gap = now - this.lastAlive.applyAsLong(id, now);
+		loss.gapMillis = nowEpochMillis - this.lastAliveEpochMillis.applyAsLong(id, nowEpochMillis);
 		loss.describe(id + " was lost",
-				"It owned " + shards(shards) + ", and was last seen " + Activity.duration(loss.gap) + " earlier");
-		end(loss, loss.at);
+				"It owned " + shards(shards) + ", and was last seen " + Activity.duration(loss.gapMillis) + " earlier");
+		end(loss, loss.atEpochMillis);
 	}
 
-	private void drainProgressed(Activity drain, int remaining, long now) {
+	private void drainProgressed(Activity drain, int remaining, long nowEpochMillis) {
 		// A handoff that began before the drain can still bring it a shard.
 		drain.total = Math.max(drain.total, drain.done + remaining);
 		if (drain.done != drain.total - remaining) {
 			drain.done = drain.total - remaining;
-			drain.progressAt = now;
+			drain.progressAtEpochMillis = nowEpochMillis;
 		}
 		if (remaining > 0) {
 			drain.describe("Draining " + drain.subject, handedOver(drain));
@@ -251,17 +258,19 @@ final class ServiceTimeline {
 			return;
 		}
 		if (this.lastController != null && !controller.equals(this.lastController)) {
-			note(Kind.ELECTION, controller, controller + " is the controller",
+			recordInstantEntry(Kind.ELECTION, controller, controller + " is the controller",
 					"It replaces " + this.lastController + " as the controller of " + this.service);
 		}
 		this.lastController = controller;
 	}
 
-	private void served(ShardInfo shard, String owner, @Nullable String previousOwner, long now, List<Long> gaps) {
+	private void onServed(ShardInfo shard, String owner, @Nullable String previousOwner, long nowEpochMillis,
+			List<Long> gapsMillis) {
 		Absence absence = this.absences.remove(shard.id());
 		if (absence != null && absence.report != null) {
-			absence.report.add(new Move(now, shard.id(), "", owner, gap(absence, now), absence.reason));
-			endIfComplete(absence.report, absence.reason, now);
+			absence.report.add(new Move(nowEpochMillis, shard.id(), "", owner, gapMillis(absence, nowEpochMillis),
+					absence.reason));
+			endIfComplete(absence.report, absence.reason, nowEpochMillis);
 		}
 		String from = (absence != null) ? absence.from : previousOwner;
 		if (owner.equals(from)) {
@@ -271,37 +280,38 @@ final class ServiceTimeline {
 			}
 			return;
 		}
-		long gap = (from != null && absence != null) ? gap(absence, now) : 0;
+		long gapMillis = (from != null && absence != null) ? gapMillis(absence, nowEpochMillis) : 0;
 		if (from != null) {
 			this.handoffs++;
-			this.longestGap = Math.max(this.longestGap, gap);
-			gaps.add(gap);
+			this.longestGapMillis = Math.max(this.longestGapMillis, gapMillis);
+			gapsMillis.add(gapMillis);
 		}
 		if (this.moves == null) {
 			this.moves = this.open.apply(Kind.MOVES, "");
 			this.receivers.clear();
 			this.movedShards.clear();
 		}
-		this.moves.add(new Move(now, shard.id(), (from != null) ? from : "", owner, gap, shard.reason()));
+		this.moves
+			.add(new Move(nowEpochMillis, shard.id(), (from != null) ? from : "", owner, gapMillis, shard.reason()));
 		this.movedShards.add(shard.id());
 		this.moves.done = this.movedShards.size();
 		this.receivers.add(owner);
-		this.ownedSince.put(shard.id(), now);
+		this.ownedSinceEpochMillis.put(shard.id(), nowEpochMillis);
 	}
 
-	private void removed(String shard, long now) {
-		this.ownedSince.remove(shard);
+	private void onRemoved(String shard, long nowEpochMillis) {
+		this.ownedSinceEpochMillis.remove(shard);
 		Absence absence = this.absences.remove(shard);
 		if (absence != null && absence.report != null) {
 			absence.report.total--;
-			endIfComplete(absence.report, absence.reason, now);
+			endIfComplete(absence.report, absence.reason, nowEpochMillis);
 		}
 	}
 
-	private void endIfComplete(Activity report, String reason, long now) {
+	private void endIfComplete(Activity report, String reason, long nowEpochMillis) {
 		if (report.done == report.total) {
-			report.end(now, ((report.done > 0) ? "Served again" : "Removed") + " after "
-					+ Activity.duration(now - report.at) + ": " + reason);
+			report.end(nowEpochMillis, ((report.done > 0) ? "Served again" : "Removed") + " after "
+					+ Activity.duration(nowEpochMillis - report.atEpochMillis) + ": " + reason);
 			this.unlogged.add(report.entry());
 		}
 	}
@@ -319,34 +329,36 @@ final class ServiceTimeline {
 		String to = (this.receivers.size() == 1) ? this.receivers.iterator().next()
 				: this.receivers.size() + " participants";
 		moves.describe(shards(moves.done) + " moved", "The move to " + to + " took "
-				+ Activity.duration(Math.max(moves.progressAt - moves.at, moves.gap)) + reason);
+				+ Activity.duration(Math.max(moves.progressAtEpochMillis - moves.atEpochMillis, moves.gapMillis))
+				+ reason);
 	}
 
 	/**
 	 * Ends moves and drains that have settled, and reports shards that are not served.
 	 * @return the entries to log
 	 */
-	List<TimelineEntry> settle(long now) {
+	List<TimelineEntry> settle(long nowEpochMillis) {
 		// A handler that never finishes adding a shard must not keep the entry open.
-		if (this.moves != null && isQuiet(this.moves, this.handoffInProgress ? HANDOFF_GRACE : SETTLE_TIME, now)) {
-			end(this.moves, this.moves.progressAt);
+		if (this.moves != null
+				&& isQuiet(this.moves, this.handoffInProgress ? HANDOFF_GRACE : SETTLE_TIME, nowEpochMillis)) {
+			end(this.moves, this.moves.progressAtEpochMillis);
 			this.moves = null;
 		}
 		this.drains.values().removeIf((drain) -> {
 			// Waits a moment, so that a graceful shutdown is one entry.
-			boolean settled = drain.done == drain.total && isQuiet(drain, SETTLE_TIME, now);
+			boolean settled = drain.done == drain.total && isQuiet(drain, SETTLE_TIME, nowEpochMillis);
 			if (settled) {
-				end(drain, drain.progressAt);
+				end(drain, drain.progressAtEpochMillis);
 			}
 			return settled;
 		});
 		Map<String, List<Map.Entry<String, Absence>>> overdue = new TreeMap<>();
-		boolean reportsFailures = now >= this.nextFailureReportAt;
+		boolean reportsFailures = nowEpochMillis >= this.nextFailureReportAtEpochMillis;
 		this.absences.forEach((shard, absence) -> {
-			if (absence.report == null && now - absence.since >= absence.grace.toMillis()
+			if (absence.report == null && nowEpochMillis - absence.sinceEpochMillis >= absence.grace.toMillis()
 					&& (reportsFailures || !absence.failing)) {
 				if (absence.failing) {
-					this.nextFailureReportAt = now + FailureSummary.INTERVAL.toMillis();
+					this.nextFailureReportAtEpochMillis = nowEpochMillis + FailureSummary.INTERVAL.toMillis();
 				}
 				overdue.computeIfAbsent(absence.reason, (any) -> new ArrayList<>()).add(Map.entry(shard, absence));
 			}
@@ -372,17 +384,17 @@ final class ServiceTimeline {
 				|| this.absences.values().stream().anyMatch((absence) -> absence.report == null);
 	}
 
-	private static boolean isQuiet(Activity activity, Duration time, long now) {
-		return now - activity.progressAt >= time.toMillis();
+	private static boolean isQuiet(Activity activity, Duration time, long nowEpochMillis) {
+		return nowEpochMillis - activity.progressAtEpochMillis >= time.toMillis();
 	}
 
-	private void note(Kind kind, String subject, String title, String text) {
+	private void recordInstantEntry(Kind kind, String subject, String title, String text) {
 		Activity activity = this.open.apply(kind, subject);
-		end(activity.describe(title, text), activity.at);
+		end(activity.describe(title, text), activity.atEpochMillis);
 	}
 
-	private void end(Activity activity, long at) {
-		activity.end(at);
+	private void end(Activity activity, long atEpochMillis) {
+		activity.end(atEpochMillis);
 		this.unlogged.add(activity.entry());
 	}
 
@@ -405,7 +417,7 @@ final class ServiceTimeline {
 
 		private final boolean ownerLost;
 
-		private final long since;
+		private final long sinceEpochMillis;
 
 		private String reason = "";
 
@@ -416,10 +428,10 @@ final class ServiceTimeline {
 		/** Its "not served" entry, once the grace is over. */
 		private @Nullable Activity report;
 
-		private Absence(@Nullable String from, boolean ownerLost, long since) {
+		private Absence(@Nullable String from, boolean ownerLost, long sinceEpochMillis) {
 			this.from = from;
 			this.ownerLost = ownerLost;
-			this.since = since;
+			this.sinceEpochMillis = sinceEpochMillis;
 		}
 
 		private void update(ShardInfo shard) {

@@ -32,7 +32,7 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 
 	static final int MAX_ENTRIES = 200;
 
-	private final LongSupplier clock;
+	private final LongSupplier clockEpochMillis;
 
 	private final Deque<Activity> activities = new ArrayDeque<>();
 
@@ -44,16 +44,16 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 	/** The processes that have ended lately, by their sessions. */
 	private final Map<String, Crash> crashes = new HashMap<>();
 
-	private final long sessionTtl;
+	private final long sessionTtlMillis;
 
 	private long count;
 
 	/**
-	 * @param clock supplies the time in milliseconds since 1970
+	 * @param clockEpochMillis supplies the time in milliseconds since 1970
 	 */
-	public Timeline(LongSupplier clock, Duration sessionTtl) {
-		this.clock = clock;
-		this.sessionTtl = sessionTtl.toMillis();
+	public Timeline(LongSupplier clockEpochMillis, Duration sessionTtl) {
+		this.clockEpochMillis = clockEpochMillis;
+		this.sessionTtlMillis = sessionTtl.toMillis();
 	}
 
 	/**
@@ -61,33 +61,33 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 	 * @param delay how long it takes to notice such an end
 	 */
 	public synchronized void crashed(Map<String, String> bySession, Duration delay) {
-		long endedAt = this.clock.getAsLong() - delay.toMillis();
+		long endedAtEpochMillis = this.clockEpochMillis.getAsLong() - delay.toMillis();
 		this.crashes.keySet().retainAll(bySession.keySet());
-		bySession.forEach((session, id) -> this.crashes.putIfAbsent(session, new Crash(id, endedAt)));
+		bySession.forEach((session, id) -> this.crashes.putIfAbsent(session, new Crash(id, endedAtEpochMillis)));
 	}
 
 	/**
 	 * Returns the last sign of life of a participant whose session was lost at a time:
 	 * the end of its process if that was noticed, and else its last renewal.
 	 */
-	private long lastAlive(String participant, long lostAt) {
+	private long lastAliveEpochMillis(String participant, long lostAtEpochMillis) {
 		return this.crashes.values()
 			.stream()
 			.filter((crash) -> crash.participant().equals(participant))
-			.mapToLong((crash) -> Math.min(crash.endedAt(), lostAt))
-			.reduce(lostAt - this.sessionTtl, Math::max);
+			.mapToLong((crash) -> Math.min(crash.endedAtEpochMillis(), lostAtEpochMillis))
+			.reduce(lostAtEpochMillis - this.sessionTtlMillis, Math::max);
 	}
 
 	@Override
 	public void onApplicationEvent(PayloadApplicationEvent<?> event) {
 		if (event.getPayload() instanceof OperatorAction action) {
-			operator(action);
+			recordOperatorAction(action);
 		}
 		else if (event.getPayload() instanceof NodeEvent change) {
-			node(change);
+			recordNodeEvent(change);
 		}
 		else if (event.getPayload() instanceof MigrationEvent step) {
-			migration(step);
+			recordMigrationEvent(step);
 		}
 	}
 
@@ -95,13 +95,14 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 	synchronized List<Long> observe(List<SmEvent> events, ServiceChanges changes, ServiceDescription description) {
 		return this.services
 			.computeIfAbsent(description.service(),
-					(name) -> new ServiceTimeline(name, (kind, subject) -> open(kind, name, subject), this::lastAlive))
-			.observe(events, changes, description, this.clock.getAsLong());
+					(name) -> new ServiceTimeline(name, (kind, subject) -> open(kind, name, subject),
+							this::lastAliveEpochMillis))
+			.observe(events, changes, description, this.clockEpochMillis.getAsLong());
 	}
 
 	private Activity open(Kind kind, String service, String subject) {
 		this.count++;
-		Activity activity = new Activity(this.count, kind, service, subject, this.clock.getAsLong());
+		Activity activity = new Activity(this.count, kind, service, subject, this.clockEpochMillis.getAsLong());
 		this.activities.addLast(activity);
 		if (this.activities.size() > MAX_ENTRIES) {
 			this.activities.removeFirst();
@@ -109,13 +110,13 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 		return activity;
 	}
 
-	synchronized void operator(OperatorAction action) {
+	synchronized void recordOperatorAction(OperatorAction action) {
 		if (action.outcome() != OperatorAction.Outcome.DONE) {
 			return;
 		}
 		Activity request = open(Kind.OPERATOR, action.details().getOrDefault("service", ""), "");
 		request.who = action.who();
-		request.describe(title(action), "").end(request.at);
+		request.describe(title(action), "").end(request.atEpochMillis);
 	}
 
 	/** Puts an action into words, such as "Move shard 7 to instance-2". */
@@ -145,7 +146,7 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 		return title.toString();
 	}
 
-	synchronized void node(NodeEvent event) {
+	synchronized void recordNodeEvent(NodeEvent event) {
 		List<?> key = List.of(Kind.NODE_DOWN, event.pool(), event.node());
 		if (event.kind() == NodeEvent.Kind.OPENED) {
 			this.running.computeIfAbsent(key, (any) -> open(Kind.NODE_DOWN, "", event.node()))
@@ -157,7 +158,7 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 		}
 	}
 
-	private synchronized void migration(MigrationEvent event) {
+	private synchronized void recordMigrationEvent(MigrationEvent event) {
 		List<?> key = List.of(Kind.MIGRATION, event.pool());
 		if (event.step() == MigrationPhase.STABLE) {
 			end(key);
@@ -169,7 +170,7 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 	}
 
 	/** Notes the state of this instance's session. */
-	public synchronized void session(boolean valid, String reason) {
+	public synchronized void recordSessionState(boolean valid, String reason) {
 		List<?> key = List.of(Kind.STORE_DOWN);
 		if (valid) {
 			end(key);
@@ -184,17 +185,17 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 	private void end(List<?> key) {
 		Activity activity = this.running.remove(key);
 		if (activity != null) {
-			long now = this.clock.getAsLong();
-			activity.end(now, (activity.kind == Kind.MIGRATION) ? ""
-					: "It responded again after " + Activity.duration(now - activity.at));
+			long nowEpochMillis = this.clockEpochMillis.getAsLong();
+			activity.end(nowEpochMillis, (activity.kind == Kind.MIGRATION) ? ""
+					: "It responded again after " + Activity.duration(nowEpochMillis - activity.atEpochMillis));
 		}
 	}
 
 	/** Ends the entries of services that time has ended, and returns those to log. */
 	synchronized List<TimelineEntry> settle() {
-		long now = this.clock.getAsLong();
+		long nowEpochMillis = this.clockEpochMillis.getAsLong();
 		List<TimelineEntry> unlogged = new ArrayList<>();
-		this.services.values().forEach((service) -> unlogged.addAll(service.settle(now)));
+		this.services.values().forEach((service) -> unlogged.addAll(service.settle(nowEpochMillis)));
 		return unlogged;
 	}
 
@@ -222,34 +223,34 @@ public class Timeline implements ApplicationListener<PayloadApplicationEvent<?>>
 	 * Returns when a shard got its owner, in milliseconds since 1970, or {@code null} if
 	 * it had its owner when this instance first saw it.
 	 */
-	public synchronized @Nullable Long since(String service, String shard) {
+	public synchronized @Nullable Long ownedSinceEpochMillis(String service, String shard) {
 		ServiceTimeline timeline = this.services.get(service);
-		return (timeline != null) ? timeline.since(shard) : null;
+		return (timeline != null) ? timeline.ownedSinceEpochMillis(shard) : null;
 	}
 
-	public synchronized Handoffs handoffs() {
-		long now = this.clock.getAsLong();
+	public synchronized Handoffs takeHandoffs() {
+		long nowEpochMillis = this.clockEpochMillis.getAsLong();
 		// without a session, this instance serves no shard and sees no other serve one
 		Activity outage = this.running.get(List.of(Kind.STORE_DOWN));
 		return new Handoffs(this.services.values().stream().mapToLong(ServiceTimeline::handoffs).sum(),
 				this.services.values()
 					.stream()
-					.mapToLong((service) -> service.takeLongestGap(now))
-					.reduce((outage != null) ? now - outage.at : 0, Math::max));
+					.mapToLong((service) -> service.takeLongestGapMillis(nowEpochMillis))
+					.reduce((outage != null) ? nowEpochMillis - outage.atEpochMillis : 0, Math::max));
 	}
 
 	/**
 	 * Figures of all services together.
 	 *
 	 * @param count the handoffs since the start
-	 * @param longestGap the longest time that a shard had no owner since the last call of
-	 * {@link #handoffs()}, in milliseconds
+	 * @param longestGapMillis the longest time that a shard had no owner since the last
+	 * call of {@link #takeHandoffs()}, in milliseconds
 	 */
-	public record Handoffs(long count, long longestGap) {
+	public record Handoffs(long count, long longestGapMillis) {
 
 	}
 
-	private record Crash(String participant, long endedAt) {
+	private record Crash(String participant, long endedAtEpochMillis) {
 	}
 
 }

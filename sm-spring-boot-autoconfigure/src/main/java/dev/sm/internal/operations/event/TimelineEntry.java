@@ -45,8 +45,9 @@ public record TimelineEntry(long number, Kind kind, long at, long until, Level l
 	/**
 	 * Move of a shard.
 	 *
+	 * @param at when the move was seen, in milliseconds since 1970
 	 * @param from its former owner, or {@code ""}
-	 * @param gap how long it had no owner
+	 * @param gap how long it had no owner, in milliseconds
 	 * @param reason what the controller has recorded, or {@code ""}
 	 */
 	public record Move(long at, String shard, String from, String to, long gap, String reason) {

@@ -27,15 +27,15 @@ public final class WriteRefusals implements StoreDecorator {
 	/** A refusal counts no longer than this, because the next write may be days away. */
 	private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
-	private final LongSupplier clock;
+	private final LongSupplier clockNanos;
 
 	private volatile @Nullable Refusal last;
 
 	/**
-	 * @param clock the monotonic time in nanoseconds
+	 * @param clockNanos the monotonic time in nanoseconds
 	 */
-	public WriteRefusals(LongSupplier clock) {
-		this.clock = clock;
+	public WriteRefusals(LongSupplier clockNanos) {
+		this.clockNanos = clockNanos;
 	}
 
 	@Override
@@ -50,13 +50,13 @@ public final class WriteRefusals implements StoreDecorator {
 	 */
 	@Nullable String reason() {
 		Refusal refusal = this.last;
-		return (refusal != null && refusal.repeated && this.clock.getAsLong() - refusal.at < MAX_AGE.toNanos())
-				? refusal.reason : null;
+		return (refusal != null && refusal.repeated
+				&& this.clockNanos.getAsLong() - refusal.atNanos < MAX_AGE.toNanos()) ? refusal.reason : null;
 	}
 
 	private void committed(Transaction transaction, @Nullable CommitResult result, @Nullable Throwable failure) {
 		if (failure != null && Futures.unwrap(failure) instanceof StoreAccessException refusal) {
-			this.last = new Refusal(Futures.reason(refusal), this.clock.getAsLong(), this.last != null);
+			this.last = new Refusal(Futures.reason(refusal), this.clockNanos.getAsLong(), this.last != null);
 		}
 		// A store that is full still accepts deletes.
 		else if (result != null && result.applied()
@@ -65,7 +65,7 @@ public final class WriteRefusals implements StoreDecorator {
 		}
 	}
 
-	private record Refusal(String reason, long at, boolean repeated) {
+	private record Refusal(String reason, long atNanos, boolean repeated) {
 
 	}
 

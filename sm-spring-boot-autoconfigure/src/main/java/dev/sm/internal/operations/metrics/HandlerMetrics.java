@@ -23,14 +23,14 @@ public class HandlerMetrics implements MeterBinder, ShardLifecycleInterceptor {
 
 	@Override
 	public void intercept(Event event, Shard shard, Call call) throws Exception {
-		long start = System.nanoTime();
+		long startNanos = System.nanoTime();
 		String outcome = "failure";
 		try {
 			call.proceed();
 			outcome = "success";
 		}
 		finally {
-			this.timers.record(new TimedCall(shard.service(), event, outcome), System.nanoTime() - start);
+			this.timers.record(new TimedCall(shard.service(), event, outcome), System.nanoTime() - startNanos);
 		}
 	}
 

@@ -28,7 +28,7 @@ public class HandoffMetrics implements HandoffListener, MeterBinder {
 	}
 
 	/**
-	 * Registers all meters at once. If a meter appeared with its first value, alerts
+	 * Registers all meters up front. If a meter appeared with its first value, alerts
 	 * would miss that.
 	 */
 	@Override
@@ -41,8 +41,8 @@ public class HandoffMetrics implements HandoffListener, MeterBinder {
 	}
 
 	@Override
-	public void handedOver(String service, long gap) {
-		this.registries.forEach((registry) -> timer(service, registry).record(gap, TimeUnit.MILLISECONDS));
+	public void handedOver(String service, long gapMillis) {
+		this.registries.forEach((registry) -> timer(service, registry).record(gapMillis, TimeUnit.MILLISECONDS));
 	}
 
 	@Override

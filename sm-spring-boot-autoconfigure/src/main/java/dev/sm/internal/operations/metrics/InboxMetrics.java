@@ -9,8 +9,8 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToIntFunction;
 
-import dev.sm.internal.concurrent.Ticker;
-import dev.sm.internal.message.InboxStatus.Backlog;
+import dev.sm.internal.concurrent.BackgroundScheduler;
+import dev.sm.internal.message.table.InboxStatus.Backlog;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -34,17 +34,17 @@ public final class InboxMetrics {
 
 	private final BooleanSupplier counts;
 
-	private final Ticker ticker;
+	private final BackgroundScheduler scheduler;
 
 	/**
 	 * @param counts whether it is this instance that reads the backlogs now
 	 */
 	public InboxMetrics(BooleanSupplier counts, Function<String, Backlog> backlogs, ToIntFunction<String> busyWorkers,
-			Ticker ticker) {
+			BackgroundScheduler scheduler) {
 		this.counts = counts;
 		this.backlogs = backlogs;
 		this.busyWorkers = busyWorkers;
-		this.ticker = ticker;
+		this.scheduler = scheduler;
 	}
 
 	/** Registers the gauges of some inboxes, and begins to read them. */
@@ -65,26 +65,26 @@ public final class InboxMetrics {
 				.register(registry);
 			Runnable read = () -> {
 				if (this.counts.getAsBoolean()) {
-					this.readings.put(inbox, new Reading(this.backlogs.apply(inbox), this.ticker.nanoTime()));
+					this.readings.put(inbox, new Reading(this.backlogs.apply(inbox), this.scheduler.nanoTime()));
 				}
 				else {
 					this.readings.remove(inbox);
 				}
 			};
-			this.ticker.execute(read);
-			this.ticker.repeat(INTERVAL, read);
+			this.scheduler.execute(read);
+			this.scheduler.repeat(INTERVAL, read);
 		}
 	}
 
 	private Gauge.Builder<?> gauge(String name, String inbox, ToDoubleFunction<Backlog> value) {
 		return Gauge.builder(name, () -> {
 			Reading last = this.readings.get(inbox);
-			return (last != null && this.ticker.nanoTime() - last.nanoTime() <= MAX_AGE.toNanos())
+			return (last != null && this.scheduler.nanoTime() - last.readAtNanos() <= MAX_AGE.toNanos())
 					? value.applyAsDouble(last.backlog()) : Double.NaN;
 		}).tag("inbox", inbox);
 	}
 
-	private record Reading(Backlog backlog, long nanoTime) {
+	private record Reading(Backlog backlog, long readAtNanos) {
 	}
 
 }

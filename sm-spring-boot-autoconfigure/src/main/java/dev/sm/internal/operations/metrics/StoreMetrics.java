@@ -42,18 +42,18 @@ public class StoreMetrics implements MeterBinder, StoreDecorator {
 	}
 
 	private <T> CompletionStage<T> timed(String operation, Supplier<CompletionStage<T>> request) {
-		long start = System.nanoTime();
+		long startNanos = System.nanoTime();
 		try {
-			return request.get().whenComplete((result, failure) -> record(operation, start, failure));
+			return request.get().whenComplete((result, failure) -> record(operation, startNanos, failure));
 		}
 		catch (RuntimeException ex) {
-			record(operation, start, ex);
+			record(operation, startNanos, ex);
 			throw ex;
 		}
 	}
 
-	private void record(String operation, long start, @Nullable Throwable failure) {
-		this.timers.record(new Request(operation, outcome(failure)), System.nanoTime() - start);
+	private void record(String operation, long startNanos, @Nullable Throwable failure) {
+		this.timers.record(new Request(operation, outcome(failure)), System.nanoTime() - startNanos);
 	}
 
 	private static Outcome outcome(@Nullable Throwable failure) {

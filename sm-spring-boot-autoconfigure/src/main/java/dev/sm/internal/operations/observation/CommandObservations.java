@@ -35,7 +35,7 @@ final class CommandObservations {
 
 	private final KeyValue node;
 
-	private final long timeout;
+	private final long timeoutNanos;
 
 	CommandObservations(ObservationRegistry registry, TimeoutScheduler timeouts, String pool, String node,
 			Duration timeout) {
@@ -43,7 +43,7 @@ final class CommandObservations {
 		this.timeouts = timeouts;
 		this.pool = KeyValue.of("pool", pool);
 		this.node = KeyValue.of("node", node);
-		this.timeout = timeout.toNanos();
+		this.timeoutNanos = timeout.toNanos();
 	}
 
 	<R> CompletionStage<R> observe(NodeCommand<R> command, NodeStorage storage) {
@@ -60,7 +60,7 @@ final class CommandObservations {
 			// all meters of one name must have the same tags
 			.lowCardinalityKeyValue(SUCCESS)
 			.start();
-		Running running = new Running(observation, this.timeouts.now() + this.timeout);
+		Running running = new Running(observation, this.timeouts.nowNanos() + this.timeoutNanos);
 		CompletionStage<R> response;
 		try {
 			// so that observations of the node's client become its children
@@ -94,11 +94,11 @@ final class CommandObservations {
 
 		private final Observation observation;
 
-		private final long deadline;
+		private final long deadlineNanos;
 
-		private Running(Observation observation, long deadline) {
+		private Running(Observation observation, long deadlineNanos) {
 			this.observation = observation;
-			this.deadline = deadline;
+			this.deadlineNanos = deadlineNanos;
 		}
 
 		@Override
@@ -119,8 +119,8 @@ final class CommandObservations {
 		}
 
 		@Override
-		public long deadline() {
-			return this.deadline;
+		public long deadlineNanos() {
+			return this.deadlineNanos;
 		}
 
 		@Override

@@ -21,7 +21,7 @@ public final class ObservedHandlers implements ShardLifecycleInterceptor {
 
 	private final ObservationRegistry registry;
 
-	private long periodStart = System.nanoTime();
+	private long periodStartNanos = System.nanoTime();
 
 	private int calls;
 
@@ -31,7 +31,7 @@ public final class ObservedHandlers implements ShardLifecycleInterceptor {
 
 	@Override
 	public void intercept(Event event, Shard shard, Call call) throws Exception {
-		if (!hasRoom()) {
+		if (!tryAcquirePermit()) {
 			call.proceed();
 			return;
 		}
@@ -45,10 +45,10 @@ public final class ObservedHandlers implements ShardLifecycleInterceptor {
 			.observeChecked(call::proceed);
 	}
 
-	private synchronized boolean hasRoom() {
-		long now = System.nanoTime();
-		if (now - this.periodStart >= RATE_LIMIT_PERIOD.toNanos()) {
-			this.periodStart = now;
+	private synchronized boolean tryAcquirePermit() {
+		long nowNanos = System.nanoTime();
+		if (nowNanos - this.periodStartNanos >= RATE_LIMIT_PERIOD.toNanos()) {
+			this.periodStartNanos = nowNanos;
 			this.calls = 0;
 		}
 		this.calls++;

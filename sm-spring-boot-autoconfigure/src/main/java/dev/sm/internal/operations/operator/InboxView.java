@@ -3,8 +3,8 @@ package dev.sm.internal.operations.operator;
 import java.util.List;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import dev.sm.internal.message.InboxStatus;
-import dev.sm.internal.message.InboxWorkers;
+import dev.sm.internal.message.table.InboxStatus;
+import dev.sm.internal.message.table.InboxWorkers;
 import org.jspecify.annotations.Nullable;
 
 /** An {@link InboxStatus} for JSON. The inbox has the name that requests use for it. */

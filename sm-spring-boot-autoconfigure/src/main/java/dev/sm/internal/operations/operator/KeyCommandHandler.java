@@ -4,8 +4,8 @@ import java.sql.Connection;
 import java.util.List;
 import java.util.function.Function;
 
+import dev.sm.internal.keyed.KeyTraffic;
 import dev.sm.internal.ownership.CurrentShard;
-import dev.sm.internal.ownership.KeyTraffic;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.Permits.Permit;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
@@ -20,9 +20,9 @@ import tools.jackson.databind.json.JsonMapper;
 import org.springframework.dao.OptimisticLockingFailureException;
 
 /**
- * The owner's side of {@linkplain KeyCommand commands}. They wait in no queue of calls,
- * so that an operator can see a key that is overloaded. Their sender has checked the
- * operator's role. Thread-safe.
+ * The owner's side of {@linkplain OperatorKeyCommand commands}. They wait in no queue of
+ * calls, so that an operator can see a key that is overloaded. Their sender has checked
+ * the operator's role. Thread-safe.
  */
 public final class KeyCommandHandler implements Peer {
 
@@ -44,13 +44,14 @@ public final class KeyCommandHandler implements Peer {
 
 	@Override
 	public Connection connect() {
-		return (request) -> request.target().equals(KeyCommand.TARGET) ? handle(request) : this.calls.exchange(request);
+		return (request) -> request.target().equals(OperatorKeyCommand.TARGET) ? handle(request)
+				: this.calls.exchange(request);
 	}
 
 	private Reply handle(Request request) {
 		JsonMapper json = JsonMapper.shared();
 		try {
-			KeyCommand command = json.readValue(request.body(), KeyCommand.class);
+			OperatorKeyCommand command = json.readValue(request.body(), OperatorKeyCommand.class);
 			Object answer = switch (command.type()) {
 				case TRAFFIC -> this.traffic.report();
 				case READ -> asOwner(command, this::read);
@@ -61,8 +62,8 @@ public final class KeyCommandHandler implements Peer {
 		}
 		catch (RuntimeException ex) {
 			RequestFailedException failure = translate(ex);
-			return new Reply(Outcome.THREW, json
-				.writeValueAsBytes(new KeyCommand.Failure(failure.status(), String.valueOf(failure.getMessage()))));
+			return new Reply(Outcome.THREW, json.writeValueAsBytes(
+					new OperatorKeyCommand.Failure(failure.status(), String.valueOf(failure.getMessage()))));
 		}
 	}
 
@@ -78,7 +79,7 @@ public final class KeyCommandHandler implements Peer {
 	}
 
 	/** Runs a command with a permit for calls, so that a handoff waits for it. */
-	private @Nullable Object asOwner(KeyCommand command, Function<KeyCommand, Object> action) {
+	private @Nullable Object asOwner(OperatorKeyCommand command, Function<OperatorKeyCommand, Object> action) {
 		Permit permit = this.runtime.manager(command.service())
 			.held(command.shard())
 			.map((shard) -> ManagedShard.of(shard).calls().tryAcquire(false))
@@ -88,12 +89,12 @@ public final class KeyCommandHandler implements Peer {
 		}
 	}
 
-	private KeyCommand.Values read(KeyCommand command) {
-		return new KeyCommand.Values(OperatorService.byName(this.states.names(command.service()),
+	private OperatorKeyCommand.Values read(OperatorKeyCommand command) {
+		return new OperatorKeyCommand.Values(OperatorService.byName(this.states.names(command.service()),
 				(state) -> this.states.view(command.service(), state, command.key())));
 	}
 
-	private boolean repair(KeyCommand command) {
+	private boolean repair(OperatorKeyCommand command) {
 		List<String> declared = this.states.names(command.service());
 		if (!declared.contains(command.state())) {
 			throw RequestFailedException.unknown("state", command.state(), declared);

@@ -13,9 +13,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.sm.internal.call.Peers;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.keyed.KeyTraffic;
 import dev.sm.internal.message.MessageRuntime;
-import dev.sm.internal.message.PendingMessages;
-import dev.sm.internal.ownership.KeyTraffic;
+import dev.sm.internal.message.table.PendingMessages;
 import dev.sm.internal.peer.Peer;
 import dev.sm.internal.state.ValueView;
 import org.jspecify.annotations.Nullable;
@@ -67,8 +67,9 @@ public final class KeyService {
 		Map<String, PendingMessages> inboxes = OperatorService.byName(inboxesOf(service),
 				(inbox) -> OperatorService.askDatabase(() -> this.messages.pending(inbox, key, first, count)));
 		try {
-			KeyCommand read = new KeyCommand(KeyCommand.Type.READ, service, place.shard(), key, "", null, 0);
-			Map<String, ValueView> states = askOwner(place, read, KeyCommand.Values.class).states();
+			OperatorKeyCommand read = new OperatorKeyCommand(OperatorKeyCommand.Type.READ, service, place.shard(), key,
+					"", null, 0);
+			Map<String, ValueView> states = askOwner(place, read, OperatorKeyCommand.Values.class).states();
 			return new KeyPage(key, service, place.shard(), place.owner(), states, null, inboxes);
 		}
 		catch (RequestFailedException ex) {
@@ -81,7 +82,7 @@ public final class KeyService {
 		List<KeyTraffic.Report> reports = new ArrayList<>();
 		List<String> missing = new ArrayList<>();
 		if (this.peers.hasKeyedWork()) {
-			askAll(KeyCommand.Type.TRAFFIC, this.ownService, "", KeyTraffic.Report.class)
+			askAll(OperatorKeyCommand.Type.TRAFFIC, this.ownService, "", KeyTraffic.Report.class)
 				.forEach((instance, report) -> {
 					try {
 						reports.add(Futures.join(report));
@@ -122,7 +123,7 @@ public final class KeyService {
 		String version = request.required("version");
 		Assert.isTrue(version.matches("-?\\d{1,18}"), "'version' must be the number that was shown with the value");
 		KeyView place = this.operator.place(service, request.present("key"));
-		askOwner(place, new KeyCommand(KeyCommand.Type.REPAIR, service, place.shard(), place.key(),
+		askOwner(place, new OperatorKeyCommand(OperatorKeyCommand.Type.REPAIR, service, place.shard(), place.key(),
 				request.required("state"), value, Long.parseLong(version)), Boolean.class);
 	}
 
@@ -142,7 +143,7 @@ public final class KeyService {
 	 * Fails unless all instances answer, because a silent one would keep its old values.
 	 */
 	private void reload(String service, String state) {
-		List<Boolean> declared = askAll(KeyCommand.Type.RELOAD, service, state, Boolean.class).values()
+		List<Boolean> declared = askAll(OperatorKeyCommand.Type.RELOAD, service, state, Boolean.class).values()
 			.stream()
 			.map(Futures::join)
 			.toList();
@@ -156,7 +157,7 @@ public final class KeyService {
 		return service.equals(this.ownService) ? this.messages.names() : Set.of();
 	}
 
-	private <T> T askOwner(KeyView place, KeyCommand command, Class<T> answerType) {
+	private <T> T askOwner(KeyView place, OperatorKeyCommand command, Class<T> answerType) {
 		String owner = place.owner();
 		if (owner == null) {
 			throw RequestFailedException.conflict("the key's shard has no owner now");
@@ -165,9 +166,9 @@ public final class KeyService {
 	}
 
 	/** Asks the participants of a service, and the instances that only make calls. */
-	private <T> Map<String, CompletableFuture<T>> askAll(KeyCommand.Type type, String service, String state,
+	private <T> Map<String, CompletableFuture<T>> askAll(OperatorKeyCommand.Type type, String service, String state,
 			Class<T> answerType) {
-		KeyCommand command = new KeyCommand(type, service, "", "", state, null, 0);
+		OperatorKeyCommand command = new OperatorKeyCommand(type, service, "", "", state, null, 0);
 		Map<String, Peer> peers = this.peers.byParticipant();
 		Set<String> instances = new HashSet<>(peers.keySet());
 		this.operator.manager(service).describe().participants().forEach((one) -> instances.add(one.id()));

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import dev.sm.event.OperatorAction;
 import dev.sm.event.OperatorAction.Outcome;
 import dev.sm.event.OperatorAction.Source;
-import dev.sm.internal.schema.RowHash;
+import dev.sm.internal.keyed.sql.RowHash;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.Assert;

@@ -30,8 +30,8 @@ import dev.sm.continuum.ContinuumSpec;
 import dev.sm.event.OperatorAction.Outcome;
 import dev.sm.event.OperatorLog;
 import dev.sm.internal.coordination.session.MembershipStatus;
-import dev.sm.internal.message.InboxStatus;
 import dev.sm.internal.message.MessageRuntime;
+import dev.sm.internal.message.table.InboxStatus;
 import dev.sm.internal.operations.diagnostics.Orphans;
 import dev.sm.internal.operations.event.Timeline;
 import dev.sm.internal.operations.operator.ServiceView.ParticipantView;
@@ -171,8 +171,8 @@ public final class OperatorService {
 		Set<String> held = (outdated != null)
 				? manager(service).held().stream().map(Shard::id).collect(Collectors.toSet()) : Set.of();
 		return shards.stream().map((shard) -> {
-			Long sinceMillis = this.timeline.since(service, shard.id());
-			Instant since = (sinceMillis != null) ? Instant.ofEpochMilli(sinceMillis) : null;
+			Long sinceEpochMillis = this.timeline.ownedSinceEpochMillis(service, shard.id());
+			Instant since = (sinceEpochMillis != null) ? Instant.ofEpochMilli(sinceEpochMillis) : null;
 			return ShardView.of(shard, since, held.contains(shard.id()) ? null : outdated);
 		}).toList();
 	}

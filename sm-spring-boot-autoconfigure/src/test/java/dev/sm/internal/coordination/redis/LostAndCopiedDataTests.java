@@ -109,7 +109,7 @@ class LostAndCopiedDataTests {
 			}
 
 			@Override
-			public boolean pause() {
+			public boolean backOff() {
 				Thread.yield();
 				return true;
 			}

@@ -89,7 +89,7 @@ class ConsoleTests {
 	}
 
 	@Test
-	void sendsTheStateAndStopsAtOnceWithABrowserOpen() throws IOException {
+	void sendsTheStateAndStopsImmediatelyWithABrowserOpen() throws IOException {
 		HttpResponse<java.io.InputStream> stream;
 		long stopped;
 		try (ConsoleApplication application = ConsoleApplication.start(Nothing.class)) {

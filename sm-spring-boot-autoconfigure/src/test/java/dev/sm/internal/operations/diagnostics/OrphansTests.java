@@ -12,7 +12,7 @@ import dev.sm.internal.call.Instances;
 import dev.sm.internal.fence.JdbcFencedTransactions;
 import dev.sm.internal.fence.StoredNames;
 import dev.sm.internal.message.MessageRuntime;
-import dev.sm.internal.message.MessageTable;
+import dev.sm.internal.message.table.MessageTable;
 import dev.sm.internal.operations.diagnostics.Orphans.Orphan;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.schema.Schema;

@@ -100,7 +100,7 @@ class BodyLimitTests {
 
 	/** Only its first byte is waited for. */
 	@Test
-	void aLengthThatIsAnnouncedIsRefusedAtOnce() throws IOException {
+	void anOversizedContentLengthIsRejectedImmediately() throws IOException {
 		URI server = URI.create(url("beside"));
 		try (Socket socket = new Socket(server.getHost(), server.getPort())) {
 			socket.getOutputStream()

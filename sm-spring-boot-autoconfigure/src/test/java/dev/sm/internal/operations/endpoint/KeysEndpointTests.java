@@ -21,13 +21,13 @@ import dev.sm.event.OperatorAction.Source;
 import dev.sm.fixture.DatabaseBeans;
 import dev.sm.internal.call.Instances;
 import dev.sm.internal.call.Peers;
+import dev.sm.internal.keyed.KeyTraffic;
+import dev.sm.internal.keyed.LockWait;
+import dev.sm.internal.keyed.sql.RowHash;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.operations.operator.KeyService;
 import dev.sm.internal.operations.operator.OperatorRequest;
 import dev.sm.internal.operations.operator.OperatorService;
-import dev.sm.internal.ownership.KeyTraffic;
-import dev.sm.internal.ownership.LockWait;
-import dev.sm.internal.schema.RowHash;
 import dev.sm.manager.ShardManager;
 import dev.sm.message.Delivery;
 import dev.sm.message.Inbox;
@@ -176,7 +176,7 @@ class KeysEndpointTests {
 	}
 
 	@Test
-	void beforeTheReloadNoCopyOverwritesACorrectionThatTheOwnerHasRead() {
+	void staleCopyCannotOverwriteAnSqlUpdateThatTheOwnerHasRead() {
 		// after a transaction, the next read goes to the table
 		bank.copyInTransaction(this.key);
 		correctBySql("{\"balance\":50}");

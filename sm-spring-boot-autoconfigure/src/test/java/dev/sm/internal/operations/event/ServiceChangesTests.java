@@ -71,7 +71,7 @@ class ServiceChangesTests {
 	}
 
 	@Test
-	void aHandoffThatComesToNothingIsToldToo() {
+	void cancelledHandoffPublishesAnEvent() {
 		next("p1", shard("a", "p1", 1, ShardState.DROPPING), shard("b", "p1", 2, ShardState.DROPPING),
 				shard("c", "p1", 3, ShardState.DROPPING));
 		assertThat(next("p1", shard("a", "p1", 1, ShardState.HELD), shard("c", "p1", 3, ShardState.DROPPING)))
@@ -111,7 +111,7 @@ class ServiceChangesTests {
 
 	private List<SmEvent> next(String controller, ShardInfo... shards) {
 		return new ArrayList<>(
-				this.changes.next(new ServiceDescription("s", 1, controller, this.participants, List.of(shards))));
+				this.changes.advanceTo(new ServiceDescription("s", 1, controller, this.participants, List.of(shards))));
 	}
 
 	private static ParticipantEvent event(String id, ParticipantEvent.Kind kind) {

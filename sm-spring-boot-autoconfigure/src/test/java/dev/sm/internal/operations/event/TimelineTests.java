@@ -48,7 +48,7 @@ class TimelineTests {
 	@Test
 	void whatWasThereIsNoNews() {
 		assertThat(settled()).isEmpty();
-		assertThat(this.timeline.since("s", "1")).isNull();
+		assertThat(this.timeline.ownedSinceEpochMillis("s", "1")).isNull();
 	}
 
 	@Test
@@ -60,7 +60,7 @@ class TimelineTests {
 		own(0, 2, "p3", ShardState.HELD, "for balance");
 		own(6, 8, "p3", ShardState.HELD, "for balance");
 		observeAfter(400);
-		assertThat(this.timeline.since("s", "7")).isEqualTo(this.now);
+		assertThat(this.timeline.ownedSinceEpochMillis("s", "7")).isEqualTo(this.now);
 		List<TimelineEntry> entries = settled();
 		assertThat(entries).extracting(TimelineEntry::title).containsExactly("4 shards of s moved", "p3 joined");
 		TimelineEntry entry = entries.get(0);
@@ -68,7 +68,7 @@ class TimelineTests {
 		assertThat(entry.until()).isPositive();
 		assertThat(this.timeline.details(entry.number()).moves()).hasSize(4)
 			.allMatch((move) -> move.to().equals("p3") && move.reason().equals("for balance"));
-		assertThat(this.timeline.handoffs().count()).isEqualTo(4);
+		assertThat(this.timeline.takeHandoffs().count()).isEqualTo(4);
 	}
 
 	@Test
@@ -96,7 +96,7 @@ class TimelineTests {
 		own(0, SHARDS, "p2", ShardState.HELD, "for balance");
 		observeAfter(100);
 		assertThat(settled()).extracting(TimelineEntry::title).containsExactly("12 shards of s moved");
-		assertThat(this.timeline.handoffs().count()).isEqualTo(18);
+		assertThat(this.timeline.takeHandoffs().count()).isEqualTo(18);
 	}
 
 	@Test
@@ -114,7 +114,7 @@ class TimelineTests {
 		this.states.remove("p2");
 		own(0, SHARDS / 2, "p1", ShardState.HELD, "participant 'p2' is gone");
 		observe();
-		assertThat(this.timeline.handoffs().longestGap()).isEqualTo(10_000);
+		assertThat(this.timeline.takeHandoffs().longestGapMillis()).isEqualTo(10_000);
 		assertThat(settled()).filteredOn(TimelineEntry::kind, TimelineEntry.Kind.LOSS)
 			.extracting(TimelineEntry::total, TimelineEntry::gap)
 			.containsExactly(tuple(6, 10_000L));
@@ -124,9 +124,9 @@ class TimelineTests {
 	void outageOfTheStoreCountsAsAGap() {
 		this.states.put("p3", ParticipantState.ACTIVE);
 		observe();
-		this.timeline.session(false, "away");
+		this.timeline.recordSessionState(false, "away");
 		this.now += 30_000;
-		assertThat(this.timeline.handoffs().longestGap()).isEqualTo(30_000);
+		assertThat(this.timeline.takeHandoffs().longestGapMillis()).isEqualTo(30_000);
 	}
 
 	@Test
@@ -141,7 +141,7 @@ class TimelineTests {
 			.containsExactly(
 					tuple("6 shards of s moved", "The move to p1 took 1.2 s (participant 'p2' is gone)", Level.INFO),
 					tuple("p2 was lost", "It owned 6 shards of s, and was last seen 0.3 s earlier", Level.WARN));
-		assertThat(this.timeline.handoffs().longestGap()).isEqualTo(1200);
+		assertThat(this.timeline.takeHandoffs().longestGapMillis()).isEqualTo(1200);
 	}
 
 	@Test
@@ -190,7 +190,7 @@ class TimelineTests {
 	@Test
 	void requestOfAnOperatorIsAnEntryIfItWasDone() {
 		for (Outcome outcome : Outcome.values()) {
-			this.timeline.operator(new OperatorAction("anna", OperatorAction.Source.CONSOLE, "drain",
+			this.timeline.recordOperatorAction(new OperatorAction("anna", OperatorAction.Source.CONSOLE, "drain",
 					Map.of("participant", "p2"), outcome, ""));
 		}
 		assertThat(settled()).extracting(TimelineEntry::title, TimelineEntry::who)
@@ -259,7 +259,7 @@ class TimelineTests {
 		own(3, 4, "p1", ShardState.DROPPING, "'p1' cannot run it");
 		observe();
 		assertThat(settled()).isEmpty();
-		assertThat(this.timeline.handoffs().count()).isZero();
+		assertThat(this.timeline.takeHandoffs().count()).isZero();
 	}
 
 	@Test
@@ -267,19 +267,19 @@ class TimelineTests {
 		ServiceDescription unused = new ServiceDescription("unused", 0, null, List.of(),
 				List.of(new ShardInfo("0", null, 0, ShardState.UNPLACED, 0, "no participant")));
 		ServiceChanges changes = new ServiceChanges("p1");
-		this.timeline.observe(changes.next(unused), changes, unused);
+		this.timeline.observe(changes.advanceTo(unused), changes, unused);
 		assertThat(settled()).isEmpty();
-		assertThat(this.timeline.handoffs().longestGap()).isZero();
+		assertThat(this.timeline.takeHandoffs().longestGapMillis()).isZero();
 	}
 
 	@Test
 	void removedShardIsForgotten() {
 		own(3, 4, "p1", ShardState.HELD, "for balance");
 		observe();
-		assertThat(this.timeline.since("s", "3")).isNotNull();
+		assertThat(this.timeline.ownedSinceEpochMillis("s", "3")).isNotNull();
 		this.shards.remove(3);
 		observe();
-		assertThat(this.timeline.since("s", "3")).isNull();
+		assertThat(this.timeline.ownedSinceEpochMillis("s", "3")).isNull();
 	}
 
 	@Test
@@ -295,10 +295,10 @@ class TimelineTests {
 	@Test
 	void theLatestAreKept() {
 		for (int i = 0; i < Timeline.MAX_ENTRIES + 5; i++) {
-			this.timeline.node(new NodeEvent("pool", "n" + i, NodeEvent.Kind.OPENED));
+			this.timeline.recordNodeEvent(new NodeEvent("pool", "n" + i, NodeEvent.Kind.OPENED));
 		}
 		assertThat(this.timeline.entries()).hasSize(Timeline.MAX_ENTRIES).last().matches((entry) -> entry.until() == 0);
-		this.timeline.node(new NodeEvent("pool", "n" + (Timeline.MAX_ENTRIES + 4), NodeEvent.Kind.CLOSED));
+		this.timeline.recordNodeEvent(new NodeEvent("pool", "n" + (Timeline.MAX_ENTRIES + 4), NodeEvent.Kind.CLOSED));
 		assertThat(this.timeline.entries()).last().matches((entry) -> entry.until() > 0);
 	}
 
@@ -319,7 +319,7 @@ class TimelineTests {
 		ServiceDescription now = new ServiceDescription("s", 1, this.controller, participants,
 				List.copyOf(this.shards.values()));
 		ServiceChanges changes = this.changes.computeIfAbsent("s", (service) -> new ServiceChanges("p1"));
-		this.timeline.observe(changes.next(now), changes, now);
+		this.timeline.observe(changes.advanceTo(now), changes, now);
 	}
 
 	/** All entries, the latest first, once what is over by time alone is over. */

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import dev.sm.internal.concurrent.ManualTicker;
-import dev.sm.internal.message.InboxStatus.Backlog;
+import dev.sm.internal.concurrent.ManualScheduler;
+import dev.sm.internal.message.table.InboxStatus.Backlog;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class InboxMetricsTests {
 
 	private final MeterRegistry registry = new SimpleMeterRegistry();
 
-	private final ManualTicker ticker = new ManualTicker();
+	private final ManualScheduler scheduler = new ManualScheduler();
 
 	private final AtomicInteger queries = new AtomicInteger();
 
@@ -24,7 +24,7 @@ class InboxMetricsTests {
 
 	private final InboxMetrics metrics = new InboxMetrics(() -> this.counts,
 			(inbox) -> new Backlog(10 + this.queries.incrementAndGet(), 2, Duration.ofMillis(1500)), (inbox) -> 3,
-			this.ticker);
+			this.scheduler);
 
 	@Test
 	void instanceThatNoLongerCountsSendsNoQueryAndShowsOnlyItsWorkers() {
@@ -47,7 +47,7 @@ class InboxMetricsTests {
 		assertThat(value("sm.inbox.due")).isEqualTo(12);
 		assertThat(value("sm.inbox.failing")).isEqualTo(2);
 		assertThat(value("sm.inbox.oldest.age")).isEqualTo(1.5);
-		this.ticker.pauseFor(Duration.ofSeconds(61));
+		this.scheduler.pauseFor(Duration.ofSeconds(61));
 		assertThat(value("sm.inbox.due")).isNaN();
 		assertThat(this.queries).hasValue(2);
 	}
@@ -55,7 +55,7 @@ class InboxMetricsTests {
 	@Test
 	void nothingRunsWithoutInboxes() {
 		this.metrics.bindTo(this.registry, Set.of());
-		assertThat(this.ticker.hasTasks()).isFalse();
+		assertThat(this.scheduler.hasTasks()).isFalse();
 	}
 
 	private double value(String name) {
@@ -63,8 +63,8 @@ class InboxMetricsTests {
 	}
 
 	private void runTasks() {
-		this.ticker.runFor(Duration.ZERO);
-		this.ticker.runPeriodicTasks();
+		this.scheduler.runFor(Duration.ZERO);
+		this.scheduler.runPeriodicTasks();
 	}
 
 }

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Set;
 
 import dev.sm.event.OperatorLog;
-import dev.sm.internal.message.InboxStatus;
-import dev.sm.internal.message.InboxStatus.Backlog;
-import dev.sm.internal.message.InboxStatus.Failure;
-import dev.sm.internal.message.InboxWorkers;
 import dev.sm.internal.message.MessageRuntime;
+import dev.sm.internal.message.table.InboxStatus;
+import dev.sm.internal.message.table.InboxStatus.Backlog;
+import dev.sm.internal.message.table.InboxStatus.Failure;
+import dev.sm.internal.message.table.InboxWorkers;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

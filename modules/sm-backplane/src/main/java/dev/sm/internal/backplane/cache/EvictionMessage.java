@@ -16,8 +16,8 @@ record EvictionMessage(List<Eviction> evictions, long transaction, boolean befor
 
 	static final long NO_TRANSACTION = 0;
 
-	static EvictionMessage of(List<Change> changes, long transaction, boolean beforeCommit) {
-		return new EvictionMessage(changes.stream().map(Change::eviction).distinct().toList(), transaction,
+	static EvictionMessage of(List<CacheChange> changes, long transaction, boolean beforeCommit) {
+		return new EvictionMessage(changes.stream().map(CacheChange::eviction).distinct().toList(), transaction,
 				beforeCommit);
 	}
 

@@ -28,18 +28,18 @@ final class TransactionAwareCoherentCache extends TransactionAwareCacheDecorator
 			super.put(key, value);
 		}
 		else {
-			this.target.submitDeferred(this.target.replacement(key, value));
+			this.target.submitDeferred(this.target.prepareReplacement(key, value));
 		}
 	}
 
 	@Override
 	public void evict(Object key) {
-		this.target.submitDeferred(this.target.removal(key));
+		this.target.submitDeferred(this.target.prepareRemoval(key));
 	}
 
 	@Override
 	public void clear() {
-		this.target.submitDeferred(this.target.removal(null));
+		this.target.submitDeferred(this.target.prepareRemoval(null));
 	}
 
 }

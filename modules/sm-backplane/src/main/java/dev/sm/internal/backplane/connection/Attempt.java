@@ -7,10 +7,10 @@ package dev.sm.internal.backplane.connection;
  * one, because a repeated result of its first attempt would otherwise send it twice
  * @param connection the connection's number at its instance
  */
-record Attempt(long number, long connection, Command command) {
+record Attempt(long number, long connection, ClientCommand command) {
 
 	Result result(Result.Status status, String text) {
-		return new Result(this.number, status, text, this.command.deadline());
+		return new Result(this.number, status, text, this.command.deadlineNanos());
 	}
 
 }

@@ -12,31 +12,32 @@ final class ClockOffset {
 	private static final int MIN_SAMPLES = 3;
 
 	/** In this time, two clocks drift apart by a few milliseconds at most. */
-	private static final long MAX_AGE = Duration.ofMinutes(1).toNanos();
+	private static final long MAX_AGE_NANOS = Duration.ofMinutes(1).toNanos();
 
-	private long offset = Long.MIN_VALUE;
+	private long offsetNanos = Long.MIN_VALUE;
 
 	private long samples;
 
-	private long sampledAt;
+	private long sampledAtNanos;
 
 	/**
 	 * Takes a time that the other instance has read between a request and its reply. The
 	 * estimate moves only as far as this proves it wrong, so a slow exchange does no
 	 * harm.
 	 */
-	void sample(long sentAt, long otherTime, long repliedAt) {
-		this.offset = Math.min(Math.max(this.offset, otherTime - repliedAt), otherTime - sentAt);
+	void sample(long sentAtNanos, long otherTimeNanos, long repliedAtNanos) {
+		this.offsetNanos = Math.min(Math.max(this.offsetNanos, otherTimeNanos - repliedAtNanos),
+				otherTimeNanos - sentAtNanos);
 		this.samples++;
-		this.sampledAt = repliedAt;
+		this.sampledAtNanos = repliedAtNanos;
 	}
 
-	boolean isKnown(long now) {
-		return this.samples >= MIN_SAMPLES && now - this.sampledAt < MAX_AGE;
+	boolean isKnown(long nowNanos) {
+		return this.samples >= MIN_SAMPLES && nowNanos - this.sampledAtNanos < MAX_AGE_NANOS;
 	}
 
-	long get() {
-		return this.offset;
+	long offsetNanos() {
+		return this.offsetNanos;
 	}
 
 }

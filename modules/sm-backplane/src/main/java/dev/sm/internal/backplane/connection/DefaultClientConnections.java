@@ -21,8 +21,8 @@ import dev.sm.backplane.ClientConnection;
 import dev.sm.backplane.ClientConnections;
 import dev.sm.backplane.CommandOutcomeUnknownException;
 import dev.sm.backplane.NotConnectedException;
+import dev.sm.internal.concurrent.BackgroundScheduler;
 import dev.sm.internal.concurrent.Futures;
-import dev.sm.internal.concurrent.Ticker;
 import dev.sm.internal.concurrent.TraceHeaders;
 import dev.sm.internal.peer.Instance;
 import dev.sm.internal.peer.Instances;
@@ -64,9 +64,9 @@ public final class DefaultClientConnections implements ClientConnections, PortSe
 
 	private final Links links = new Links();
 
-	private final Ticker ticker;
+	private final BackgroundScheduler scheduler;
 
-	private final CommandObservations observations;
+	private final ClientCommandObservations observations;
 
 	/** Runs the application's code: writes, and the callbacks of futures. */
 	private final Executor workers;
@@ -83,13 +83,13 @@ public final class DefaultClientConnections implements ClientConnections, PortSe
 
 	private long lastSequence;
 
-	public DefaultClientConnections(Ticker ticker, CommandObservations observations) {
-		this.ticker = ticker;
+	public DefaultClientConnections(BackgroundScheduler scheduler, ClientCommandObservations observations) {
+		this.scheduler = scheduler;
 		this.observations = observations;
-		this.workers = new ElasticExecutor(ticker::execute);
-		this.local = new LocalConnections(this.lock, ticker::nanoTime, this.workers,
+		this.workers = new ElasticExecutor(scheduler::execute);
+		this.local = new LocalConnections(this.lock, scheduler::nanoTime, this.workers,
 				(key) -> this.links.all().forEach((link) -> link.announce(key)));
-		this.router = new Router(this.local, this.links, ticker::nanoTime);
+		this.router = new Router(this.local, this.links, scheduler::nanoTime);
 	}
 
 	@Override
@@ -119,10 +119,11 @@ public final class DefaultClientConnections implements ClientConnections, PortSe
 	private <T> CompletableFuture<T> submit(String key, @Nullable String id, String text, Duration timeout,
 			Function<String, T> valueOf) {
 		checkLength("key", key, 1, MAX_NAME_LENGTH);
-		checkLength("text", text, 0, Command.MAX_TEXT_LENGTH);
+		checkLength("text", text, 0, ClientCommand.MAX_TEXT_LENGTH);
 		Map<String, String> trace = new LinkedHashMap<>();
 		Observation observation = this.observations.start(trace);
-		Command command = new Command(key, id, text, TraceHeaders.write(trace), now() + timeout.toNanos());
+		ClientCommand command = new ClientCommand(key, id, text, TraceHeaders.write(trace),
+				nowNanos() + timeout.toNanos());
 		CompletableFuture<T> future = new CompletableFuture<>();
 		BiConsumer<Result.Status, String> complete = (status, answer) -> {
 			RuntimeException failure = failure(status, answer);
@@ -173,9 +174,10 @@ public final class DefaultClientConnections implements ClientConnections, PortSe
 					"The connected clients cannot be listed, because the application has not started yet, or has stopped. Move a call in a constructor or @PostConstruct to an ApplicationRunner");
 			tick();
 			long sync = this.links.requestSync();
-			Assert.state(await(KEYS_TIMEOUT, () -> this.links.isSynced(sync, now())),
+			Assert.state(await(KEYS_TIMEOUT, () -> this.links.isSynced(sync, nowNanos())),
 					() -> "The connected clients cannot be listed, because no answer has come from "
-							+ (this.links.isComplete(now()) ? this.links.withoutAnswer(sync) : "the coordination store")
+							+ (this.links.isComplete(nowNanos()) ? this.links.withoutAnswer(sync)
+									: "the coordination store")
 							+ ". Try again later");
 			keys.addAll(this.local.keys());
 			this.links.all().forEach((link) -> keys.addAll(link.keys()));
@@ -199,7 +201,7 @@ public final class DefaultClientConnections implements ClientConnections, PortSe
 	public void start(Supplier<Instances> instances) {
 		synchronized (this.lock) {
 			if (this.stage == Stage.NEW) {
-				this.ticker.repeat(TICK, this::tick);
+				this.scheduler.repeat(TICK, this::tick);
 			}
 			this.instances = instances;
 			this.stage = Stage.RUNNING;
@@ -209,21 +211,21 @@ public final class DefaultClientConnections implements ClientConnections, PortSe
 
 	private void tick() {
 		synchronized (this.lock) {
-			long now = now();
+			long nowNanos = nowNanos();
 			if (this.stage == Stage.RUNNING) {
 				Instances list = this.instances.get();
 				this.self = list.self();
-				this.links.update(list, this::newLink, now).forEach(this.router::onGone);
+				this.links.update(list, this::newLink, nowNanos).forEach(this.router::onGone);
 			}
-			this.links.all().forEach((link) -> link.tick(now));
-			this.local.expire(now, "its time is up");
-			this.router.expire(now, "its time is up");
+			this.links.all().forEach((link) -> link.tick(nowNanos));
+			this.local.expire(nowNanos, "its time is up");
+			this.router.expire(nowNanos, "its time is up");
 			this.lock.notifyAll();
 		}
 	}
 
 	private Link newLink(Instance other) {
-		return new Link(other, this.local, (link) -> this.ticker.execute(() -> sendAll(link)));
+		return new Link(other, this.local, (link) -> this.scheduler.execute(() -> sendAll(link)));
 	}
 
 	private void sendAll(Link link) {
@@ -249,7 +251,7 @@ public final class DefaultClientConnections implements ClientConnections, PortSe
 
 	private @Nullable Peer nextPeer(Link link) {
 		synchronized (this.lock) {
-			return (isInUse(link) && link.keepSending()) ? link.instance().peer() : null;
+			return (isInUse(link) && link.keepSendingOrBecomeIdle()) ? link.instance().peer() : null;
 		}
 	}
 
@@ -263,15 +265,18 @@ public final class DefaultClientConnections implements ClientConnections, PortSe
 			if (!isInUse(link)) {
 				return;
 			}
-			envelope = link.nextEnvelope(this.self, ++this.lastSequence, this.links.lastSync(), now());
+			envelope = link.takeNextEnvelope(this.self, ++this.lastSequence, this.links.lastSync(), nowNanos());
 		}
-		long sentAt = now();
+		long sentAtNanos = nowNanos();
 		Reply reply;
 		try {
-			reply = connection.exchange(new Request(Envelope.TARGET, Map.of(), envelope.encode(link.clock.get())));
+			reply = connection
+				.exchange(new Request(Envelope.TARGET, Map.of(), envelope.encode(link.clock.offsetNanos())));
 		}
 		catch (IOException | RuntimeException | Error ex) {
 			synchronized (this.lock) {
+				// Guarantee B4: the request may have arrived, so its commands are neither
+				// sent again nor reported as not written.
 				link.onReplyLost(envelope);
 				envelope.attempts()
 					.forEach((attempt) -> this.router.onResult(attempt.result(Result.Status.UNKNOWN,
@@ -279,13 +284,13 @@ public final class DefaultClientConnections implements ClientConnections, PortSe
 			}
 			throw ex;
 		}
-		long repliedAt = now();
+		long repliedAtNanos = nowNanos();
 		synchronized (this.lock) {
 			if (reply.outcome() != Reply.Outcome.RETURNED) {
 				link.onRefused(envelope);
 				throw new IOException(reply.reason());
 			}
-			link.clock.sample(sentAt, Long.parseLong(reply.reason()), repliedAt);
+			link.clock.sample(sentAtNanos, Long.parseLong(reply.reason()), repliedAtNanos);
 			link.onDelivered(envelope);
 		}
 	}
@@ -308,11 +313,11 @@ public final class DefaultClientConnections implements ClientConnections, PortSe
 				envelope.attempts().forEach((attempt) -> this.local.submit(attempt, link::report));
 			}
 			if (link.syncAnswer() > formerSync) {
-				this.router.resolveAll(now());
+				this.router.resolveAll(nowNanos());
 				this.lock.notifyAll();
 			}
 		}
-		return Reply.of(Reply.Outcome.RETURNED, Long.toString(now()));
+		return Reply.of(Reply.Outcome.RETURNED, Long.toString(nowNanos()));
 	}
 
 	/**
@@ -334,8 +339,9 @@ public final class DefaultClientConnections implements ClientConnections, PortSe
 	/** Releases the lock until a condition holds. An interrupt ends it, and stays set. */
 	private boolean await(Duration timeout, BooleanSupplier done) {
 		try {
-			for (long deadline = now() + timeout.toNanos(); !done.getAsBoolean() && now() < deadline;) {
-				TimeUnit.NANOSECONDS.timedWait(this.lock, deadline - now());
+			for (long deadlineNanos = nowNanos() + timeout.toNanos(); !done.getAsBoolean()
+					&& nowNanos() < deadlineNanos;) {
+				TimeUnit.NANOSECONDS.timedWait(this.lock, deadlineNanos - nowNanos());
 			}
 		}
 		catch (InterruptedException ex) {
@@ -344,8 +350,8 @@ public final class DefaultClientConnections implements ClientConnections, PortSe
 		return done.getAsBoolean();
 	}
 
-	private long now() {
-		return this.ticker.nanoTime();
+	private long nowNanos() {
+		return this.scheduler.nanoTime();
 	}
 
 	private enum Stage {

@@ -41,7 +41,7 @@ final class ElasticExecutor implements Executor {
 		synchronized (this) {
 			this.starting = false;
 		}
-		for (Runnable task = next(); task != null; task = next()) {
+		for (Runnable task = takeNext(); task != null; task = takeNext()) {
 			task.run();
 			// the next task must find neither the user nor the interrupt of this one
 			PooledThreads.clear();
@@ -49,7 +49,7 @@ final class ElasticExecutor implements Executor {
 		}
 	}
 
-	private synchronized @Nullable Runnable next() {
+	private synchronized @Nullable Runnable takeNext() {
 		if (this.tasks.size() > 1) {
 			startIfNeeded();
 		}

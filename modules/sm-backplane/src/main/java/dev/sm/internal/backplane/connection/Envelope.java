@@ -31,9 +31,9 @@ record Envelope(String sender, long sequence, boolean reset, long syncRequest, l
 	/**
 	 * Writes all times in the receiver's clock. Unlike an age, such a time stays true if
 	 * the envelope is delayed.
-	 * @param clockOffset how far the receiver's clock is ahead
+	 * @param clockOffsetNanos how far the receiver's clock is ahead
 	 */
-	byte[] encode(long clockOffset) throws IOException {
+	byte[] encode(long clockOffsetNanos) throws IOException {
 		ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
 		DataOutputStream out = new DataOutputStream(bytes);
 		out.writeUTF(this.sender);
@@ -45,11 +45,11 @@ record Envelope(String sender, long sequence, boolean reset, long syncRequest, l
 		for (Map.Entry<String, Location> entry : this.locations.entrySet()) {
 			out.writeUTF(entry.getKey());
 			out.writeLong(entry.getValue().connection());
-			out.writeLong(entry.getValue().openedAt() + clockOffset);
+			out.writeLong(entry.getValue().openedAtNanos() + clockOffsetNanos);
 		}
 		out.writeInt(this.attempts.size());
 		for (Attempt attempt : this.attempts) {
-			Command command = attempt.command();
+			ClientCommand command = attempt.command();
 			out.writeLong(attempt.number());
 			out.writeLong(attempt.connection());
 			out.writeUTF(command.key());
@@ -59,14 +59,14 @@ record Envelope(String sender, long sequence, boolean reset, long syncRequest, l
 			}
 			writeText(command.text(), out);
 			out.writeUTF(command.trace());
-			out.writeLong(command.deadline() + clockOffset);
+			out.writeLong(command.deadlineNanos() + clockOffsetNanos);
 		}
 		out.writeInt(this.results.size());
 		for (Result result : this.results) {
 			out.writeLong(result.attempt());
 			out.writeUTF(result.status().name());
 			writeText(result.text(), out);
-			out.writeLong(result.deadline() + clockOffset);
+			out.writeLong(result.deadlineNanos() + clockOffsetNanos);
 		}
 		return bytes.toByteArray();
 	}
@@ -80,7 +80,7 @@ record Envelope(String sender, long sequence, boolean reset, long syncRequest, l
 			envelope.locations.put(in.readUTF(), new Location(in.readLong(), in.readLong()));
 		}
 		for (int left = in.readInt(); left > 0; left--) {
-			envelope.attempts.add(new Attempt(in.readLong(), in.readLong(), new Command(in.readUTF(),
+			envelope.attempts.add(new Attempt(in.readLong(), in.readLong(), new ClientCommand(in.readUTF(),
 					in.readBoolean() ? in.readUTF() : null, readText(in), in.readUTF(), in.readLong())));
 		}
 		for (int left = in.readInt(); left > 0; left--) {

@@ -9,7 +9,7 @@ interface Holder {
 
 	/**
 	 * Queues a command for its connection.
-	 * @param caller gets a result that is found on this instance, perhaps at once
+	 * @param caller gets a result that is found on this instance, perhaps immediately
 	 */
 	void submit(Attempt attempt, Consumer<Result> caller);
 

@@ -22,7 +22,7 @@ import dev.sm.internal.peer.Instance;
  */
 final class Link implements Holder {
 
-	private static final int MAX_BACKLOG = 8 * Command.MAX_BACKLOG;
+	private static final int MAX_BACKLOG = 8 * ClientCommand.MAX_BACKLOG;
 
 	/** Beyond this many changes for keys that have left, a reset takes less memory. */
 	private static final int MAX_SURPLUS_CHANGES = 100_000;
@@ -64,7 +64,8 @@ final class Link implements Holder {
 	private long syncAnswer;
 
 	/**
-	 * @param sender starts a thread that sends for as long as {@link #keepSending()} says
+	 * @param sender starts a thread that sends for as long as
+	 * {@link #keepSendingOrBecomeIdle()} says
 	 */
 	Link(Instance instance, LocalConnections local, Consumer<Link> sender) {
 		this.instance = instance;
@@ -105,10 +106,10 @@ final class Link implements Holder {
 	}
 
 	/** Takes back the unsent attempts whose deadline is no later than a time. */
-	List<Attempt> withdraw(long time) {
+	List<Attempt> withdraw(long cutoffNanos) {
 		List<Attempt> found = this.attempts.values()
 			.stream()
-			.filter((each) -> each.command().deadline() <= time)
+			.filter((each) -> each.command().deadlineNanos() <= cutoffNanos)
 			.toList();
 		found.forEach(this::dequeue);
 		return found;
@@ -147,8 +148,8 @@ final class Link implements Holder {
 	}
 
 	/** Drops the results that nobody waits for, and sends again after a failure. */
-	void tick(long now) {
-		this.results.values().removeIf((result) -> result.deadline() < now);
+	void tick(long nowNanos) {
+		this.results.values().removeIf((result) -> result.deadlineNanos() < nowNanos);
 		if (this.state == State.PAUSED) {
 			this.state = State.IDLE;
 			wake();
@@ -163,7 +164,7 @@ final class Link implements Holder {
 	}
 
 	/** Whether the sending thread has more to do. If not, it must end. */
-	boolean keepSending() {
+	boolean keepSendingOrBecomeIdle() {
 		if (!this.resetDue && !this.syncDue && this.changed.isEmpty() && this.attempts.isEmpty()
 				&& this.results.isEmpty()) {
 			this.state = State.IDLE;
@@ -177,8 +178,8 @@ final class Link implements Holder {
 	}
 
 	/** Returns what to send next. It is empty while the other's clock is not known. */
-	Envelope nextEnvelope(String self, long sequence, long sync, long now) {
-		if (this.resetDue || !this.clock.isKnown(now)) {
+	Envelope takeNextEnvelope(String self, long sequence, long sync, long nowNanos) {
+		if (this.resetDue || !this.clock.isKnown(nowNanos)) {
 			return new Envelope(self, sequence, this.resetDue, 0, 0, Map.of(), List.of(), List.of());
 		}
 		Map<String, Location> changes = new HashMap<>();
@@ -198,7 +199,7 @@ final class Link implements Holder {
 		for (T each : queue) {
 			first.add(each);
 			size += sizeOf.applyAsInt(each);
-			if (size >= Command.MAX_TEXT_LENGTH) {
+			if (size >= ClientCommand.MAX_TEXT_LENGTH) {
 				break;
 			}
 		}

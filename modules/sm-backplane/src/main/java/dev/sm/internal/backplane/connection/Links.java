@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 final class Links {
 
 	/** How long a command waits for instances to say whether they have its client. */
-	static final long SYNC_TIMEOUT = Duration.ofSeconds(2).toNanos();
+	static final long SYNC_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
 	/** How long the others get to register again after an outage of the store. */
-	private static final long REJOIN_TIME = Duration.ofSeconds(3).toNanos();
+	private static final long REJOIN_TIME_NANOS = Duration.ofSeconds(3).toNanos();
 
 	/** Without an update for this long, this instance has been frozen. */
-	private static final long PAUSE = Duration.ofSeconds(1).toNanos();
+	private static final long FREEZE_THRESHOLD_NANOS = Duration.ofSeconds(1).toNanos();
 
 	private final Map<String, Link> byId = new HashMap<>();
 
@@ -30,36 +30,36 @@ final class Links {
 	private boolean joined;
 
 	/** From when the list of instances counts as complete, given a session. */
-	private long completeFrom;
+	private long completeFromNanos;
 
-	private long updatedAt;
+	private long updatedAtNanos;
 
 	private long lastSync;
 
 	private long catchUpSync;
 
-	private long catchUpUntil;
+	private long catchUpUntilNanos;
 
 	/** Takes the list of instances, and returns the links to those that have left. */
-	List<Link> update(Instances list, Function<Instance, Link> newLink, long now) {
+	List<Link> update(Instances list, Function<Instance, Link> newLink, long nowNanos) {
 		boolean registered = list.session() != null && !list.session().equals(this.session);
-		if (!this.joined || now - this.updatedAt > PAUSE) {
+		if (!this.joined || nowNanos - this.updatedAtNanos > FREEZE_THRESHOLD_NANOS) {
 			this.catchUpSync = requestSync();
-			this.catchUpUntil = now + SYNC_TIMEOUT;
+			this.catchUpUntilNanos = nowNanos + SYNC_TIMEOUT_NANOS;
 		}
 		if (registered) {
-			this.completeFrom = this.joined ? now + REJOIN_TIME : now;
+			this.completeFromNanos = this.joined ? nowNanos + REJOIN_TIME_NANOS : nowNanos;
 			this.joined = true;
 		}
 		this.session = list.session();
-		this.updatedAt = now;
+		this.updatedAtNanos = nowNanos;
 		for (Instance other : list.others().values()) {
 			if (this.joined && other.features().contains(Envelope.TARGET)) {
 				this.byId.computeIfAbsent(other.id(), (id) -> newLink.apply(other)).setInstance(other);
 			}
 		}
 		List<Link> gone = all().stream()
-			.filter((link) -> isComplete(now) && !list.others().containsKey(link.instance().id()))
+			.filter((link) -> isComplete(nowNanos) && !list.others().containsKey(link.instance().id()))
 			.toList();
 		all().removeAll(gone);
 		return gone;
@@ -97,20 +97,21 @@ final class Links {
 	}
 
 	/** Whether this instance knows all connections that were open before a sync. */
-	boolean isSynced(long sync, long now) {
-		return isComplete(now) && withoutAnswer(sync).isEmpty();
+	boolean isSynced(long sync, long nowNanos) {
+		return isComplete(nowNanos) && withoutAnswer(sync).isEmpty();
 	}
 
-	boolean isComplete(long now) {
-		return this.session != null && now >= this.completeFrom;
+	boolean isComplete(long nowNanos) {
+		return this.session != null && nowNanos >= this.completeFromNanos;
 	}
 
 	/**
 	 * Whether this instance has just started or was frozen. It may then know a client's
 	 * abandoned connection, and not yet its new one.
 	 */
-	boolean isCatchingUp(long now) {
-		return now - this.updatedAt > PAUSE || (now < this.catchUpUntil && !isSynced(this.catchUpSync, now));
+	boolean isCatchingUp(long nowNanos) {
+		return nowNanos - this.updatedAtNanos > FREEZE_THRESHOLD_NANOS
+				|| (nowNanos < this.catchUpUntilNanos && !isSynced(this.catchUpSync, nowNanos));
 	}
 
 }

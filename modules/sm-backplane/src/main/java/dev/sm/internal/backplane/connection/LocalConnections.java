@@ -17,14 +17,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.ThrowingConsumer;
 
 /**
- * The connections that this instance holds, with the commands that wait to be written or
- * answered. A connection has a thread only while it writes.
+ * The client connections of this instance, with the commands that are waiting to be
+ * written or for the client's response. A connection uses a thread only while it has
+ * commands to write.
  */
 final class LocalConnections implements Holder {
 
 	private final Object lock;
 
-	private final LongSupplier clock;
+	private final LongSupplier clockNanos;
 
 	private final Executor writers;
 
@@ -41,17 +42,18 @@ final class LocalConnections implements Holder {
 	private int count;
 
 	/**
-	 * @param onChange gets the key of each connection that opens or closes
+	 * @param onChange called with the key of each connection that opens or closes
 	 */
-	LocalConnections(Object lock, LongSupplier clock, Executor writers, Consumer<String> onChange) {
+	LocalConnections(Object lock, LongSupplier clockNanos, Executor writers, Consumer<String> onChange) {
 		this.lock = lock;
-		this.clock = clock;
+		this.clockNanos = clockNanos;
 		this.writers = writers;
 		this.onChange = onChange;
 	}
 
-	ClientConnection open(String key, ThrowingConsumer<Command> socket) {
-		Connection connection = new Connection(key, new Location(++this.lastNumber, this.clock.getAsLong()), socket);
+	ClientConnection open(String key, ThrowingConsumer<ClientCommand> socket) {
+		Connection connection = new Connection(key, new Location(++this.lastNumber, this.clockNanos.getAsLong()),
+				socket);
 		this.byKey.computeIfAbsent(key, (same) -> new ArrayList<>(1)).add(connection);
 		this.count++;
 		this.onChange.accept(key);
@@ -99,9 +101,9 @@ final class LocalConnections implements Holder {
 		}
 	}
 
-	/** Ends the commands whose deadline is no later than a time. */
-	void expire(long time, String reason) {
-		List.copyOf(this.busy).forEach((connection) -> connection.expire(time, reason));
+	/** Fails the commands whose deadline is at or before the given time. */
+	void expire(long cutoffNanos, String reason) {
+		List.copyOf(this.busy).forEach((connection) -> connection.expire(cutoffNanos, reason));
 	}
 
 	private final class Connection implements ClientConnection {
@@ -110,21 +112,23 @@ final class LocalConnections implements Holder {
 
 		private final Location location;
 
-		private final ThrowingConsumer<Command> socket;
+		private final ThrowingConsumer<ClientCommand> socket;
 
 		private final Set<Delivery> unfinished = new LinkedHashSet<>(2);
 
 		/** The unfinished commands whose write has not begun. */
 		private final Set<Delivery> queue = new LinkedHashSet<>(2);
 
-		/** The unfinished commands that need an answer, by their ids. */
+		/**
+		 * The unfinished commands that expect a response from the client, by their ids.
+		 */
 		private final Map<String, Delivery> asked = new HashMap<>(2);
 
 		private long backlog;
 
 		private boolean hasWriter;
 
-		Connection(String key, Location location, ThrowingConsumer<Command> socket) {
+		Connection(String key, Location location, ThrowingConsumer<ClientCommand> socket) {
 			this.key = key;
 			this.location = location;
 			this.socket = socket;
@@ -133,10 +137,12 @@ final class LocalConnections implements Holder {
 		void add(Delivery delivery) {
 			String id = delivery.command.id();
 			if (id != null && this.asked.containsKey(id)) {
-				// a caller may repeat a command after its timeout, before the next tick
-				expire(LocalConnections.this.clock.getAsLong(), "its time is up");
+				// A caller may retry a command that has timed out before the periodic
+				// check has expired it. Expire the old command now, so that its id is
+				// free.
+				expire(LocalConnections.this.clockNanos.getAsLong(), "its time is up");
 			}
-			if (this.backlog + delivery.command.size() > Command.MAX_BACKLOG) {
+			if (this.backlog + delivery.command.size() > ClientCommand.MAX_BACKLOG) {
 				delivery.report(Result.Status.REFUSED, "its client has too many unfinished commands");
 				return;
 			}
@@ -155,7 +161,7 @@ final class LocalConnections implements Holder {
 		}
 
 		private void writeAll() {
-			for (Delivery delivery = next(); delivery != null; delivery = next()) {
+			for (Delivery delivery = takeNextToWrite(); delivery != null; delivery = takeNextToWrite()) {
 				try {
 					this.socket.acceptWithException(delivery.command);
 					if (delivery.command.id() == null) {
@@ -168,12 +174,15 @@ final class LocalConnections implements Holder {
 			}
 		}
 
-		private @Nullable Delivery next() {
+		private @Nullable Delivery takeNextToWrite() {
 			synchronized (LocalConnections.this.lock) {
 				while (!this.queue.isEmpty()) {
+					// Guarantee B4: a command leaves the queue before its write begins,
+					// so it is never written twice, and never reported as unwritten
+					// afterwards.
 					Delivery first = this.queue.iterator().next();
 					this.queue.remove(first);
-					if (LocalConnections.this.clock.getAsLong() < first.command.deadline()) {
+					if (LocalConnections.this.clockNanos.getAsLong() < first.command.deadlineNanos()) {
 						return first;
 					}
 					finish(first, Result.Status.REFUSED, "its time is up");
@@ -190,9 +199,9 @@ final class LocalConnections implements Holder {
 				if (delivery == null || this.queue.contains(delivery)) {
 					return;
 				}
-				if (text.length() > Command.MAX_TEXT_LENGTH) {
+				if (text.length() > ClientCommand.MAX_TEXT_LENGTH) {
 					finish(delivery, Result.Status.UNKNOWN, "its answer has " + text.length()
-							+ " characters, and the limit is " + Command.MAX_TEXT_LENGTH);
+							+ " characters, and the limit is " + ClientCommand.MAX_TEXT_LENGTH);
 				}
 				else {
 					finish(delivery, Result.Status.SUCCESS, text);
@@ -210,9 +219,9 @@ final class LocalConnections implements Holder {
 			}
 		}
 
-		void expire(long time, String reason) {
+		void expire(long cutoffNanos, String reason) {
 			for (Delivery each : List.copyOf(this.unfinished)) {
-				if (each.command.deadline() <= time) {
+				if (each.command.deadlineNanos() <= cutoffNanos) {
 					finish(each, this.queue.contains(each) ? Result.Status.REFUSED : Result.Status.UNKNOWN, reason);
 				}
 			}
@@ -221,6 +230,8 @@ final class LocalConnections implements Holder {
 		private void finish(Delivery delivery, Result.Status status, String text) {
 			synchronized (LocalConnections.this.lock) {
 				if (this.unfinished.remove(delivery)) {
+					// Guarantee B4: a command that is reported as not written must not be
+					// written later.
 					this.queue.remove(delivery);
 					this.asked.remove(delivery.command.id());
 					this.backlog -= delivery.command.size();
@@ -238,7 +249,7 @@ final class LocalConnections implements Holder {
 
 		private final Attempt attempt;
 
-		private final Command command;
+		private final ClientCommand command;
 
 		private final Consumer<Result> caller;
 

@@ -4,9 +4,9 @@ package dev.sm.internal.backplane.connection;
  * How an {@link Attempt} has ended.
  *
  * @param text the answer, or the reason why there is none
- * @param deadline that of the command, after which nobody waits for this result
+ * @param deadlineNanos that of the command, after which nobody waits for this result
  */
-record Result(long attempt, Status status, String text, long deadline) {
+record Result(long attempt, Status status, String text, long deadlineNanos) {
 
 	enum Status {
 

@@ -13,9 +13,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The unfinished commands that were given at this instance. It sends each to the newest
- * known connection of its key. If it knows none, it syncs with the other instances before
- * it gives up, because the client may have connected a moment ago.
+ * Tracks the unfinished commands that were submitted on this instance, and sends each
+ * command to the newest known connection of its key. If no connection is known, the
+ * router first asks the other instances for their latest connections (a <i>sync</i>),
+ * because the client may have connected a moment ago.
  */
 final class Router {
 
@@ -25,31 +26,38 @@ final class Router {
 
 	private final Map<String, Route> routes = new HashMap<>();
 
-	/** The routes on which commands wait for a location. */
+	/**
+	 * The routes with commands that are waiting for their client's connection to be
+	 * found.
+	 */
 	private final Set<Route> unresolved = new LinkedHashSet<>();
 
-	/** The commands that a holder has got, by the numbers of their attempts. */
+	/**
+	 * The commands that were passed to the instance with the connection and have no
+	 * result yet, by their attempt numbers.
+	 */
 	private final Map<Long, Dispatched> dispatched = new LinkedHashMap<>();
 
-	private final LongSupplier clock;
+	private final LongSupplier clockNanos;
 
 	private long lastNumber;
 
-	Router(Holder local, Links links, LongSupplier clock) {
+	Router(Holder local, Links links, LongSupplier clockNanos) {
 		this.local = local;
 		this.links = links;
-		this.clock = clock;
+		this.clockNanos = clockNanos;
 	}
 
 	/**
-	 * Takes a new command.
-	 * @param caller gets its outcome once, with the answer or the reason
+	 * Accepts a new command and starts to route it.
+	 * @param caller called once with the outcome, and with the client's response or the
+	 * reason for the failure
 	 */
-	void add(Command command, BiConsumer<Result.Status, String> caller) {
+	void add(ClientCommand command, BiConsumer<Result.Status, String> caller) {
 		Route route = this.routes.computeIfAbsent(command.key(), Route::new);
 		Pending pending = new Pending(++this.lastNumber, command, route, caller);
 		route.backlog += command.size();
-		if (route.backlog > Command.MAX_BACKLOG) {
+		if (route.backlog > ClientCommand.MAX_BACKLOG) {
 			finish(pending, Result.Status.REFUSED, "its client has too many unfinished commands");
 		}
 		else {
@@ -58,25 +66,28 @@ final class Router {
 	}
 
 	private void route(Pending pending) {
-		long now = this.clock.getAsLong();
-		pending.waitUntil = Math.min(now + Links.SYNC_TIMEOUT, pending.command.deadline());
+		long nowNanos = this.clockNanos.getAsLong();
+		pending.waitUntilNanos = Math.min(nowNanos + Links.SYNC_TIMEOUT_NANOS, pending.command.deadlineNanos());
 		pending.sync = Long.MAX_VALUE;
 		pending.route.waiting.put(pending.number, pending);
 		this.unresolved.add(pending.route);
-		resolve(pending.route, now);
+		resolve(pending.route, nowNanos);
 		if (pending.route.waiting.containsKey(pending.number)) {
 			pending.sync = this.links.requestSync();
-			// without other instances, the sync is already complete
-			resolve(pending.route, now);
+			// If there are no other instances, the sync is already complete, so check
+			// again.
+			resolve(pending.route, nowNanos);
 		}
 	}
 
-	/** Looks again for the connections that commands wait for. */
-	void resolveAll(long now) {
-		List.copyOf(this.unresolved).forEach((route) -> resolve(route, now));
+	/**
+	 * Retries the connection lookup for all commands that are waiting for a connection.
+	 */
+	void resolveAll(long nowNanos) {
+		List.copyOf(this.unresolved).forEach((route) -> resolve(route, nowNanos));
 	}
 
-	private void resolve(Route route, long now) {
+	private void resolve(Route route, long nowNanos) {
 		Holder holder = this.local;
 		for (Link link : this.links.all()) {
 			if (link.locate(route.key).isNewerThan(holder.locate(route.key))) {
@@ -86,13 +97,14 @@ final class Router {
 		Location location = holder.locate(route.key);
 		while (!route.waiting.isEmpty()) {
 			Pending first = route.waiting.firstEntry().getValue();
-			boolean certain = location.exists() ? !this.links.isCatchingUp(now) : this.links.isSynced(first.sync, now);
-			if (!certain && now < first.waitUntil) {
+			boolean certain = location.exists() ? !this.links.isCatchingUp(nowNanos)
+					: this.links.isSynced(first.sync, nowNanos);
+			if (!certain && nowNanos < first.waitUntilNanos) {
 				return;
 			}
 			route.waiting.remove(first.number);
 			if (location.exists()) {
-				dispatch(first, new Target(holder, location.connection()), now);
+				dispatch(first, new Target(holder, location.connection()), nowNanos);
 			}
 			else {
 				finish(first, Result.Status.REFUSED, certain ? "its client is not connected"
@@ -102,11 +114,11 @@ final class Router {
 		this.unresolved.remove(route);
 	}
 
-	private void dispatch(Pending pending, Target target, long now) {
-		if (now >= pending.command.deadline()) {
+	private void dispatch(Pending pending, Target target, long nowNanos) {
+		if (nowNanos >= pending.command.deadlineNanos()) {
 			finish(pending, Result.Status.REFUSED, "its time was up before its connection was found");
 		}
-		else if (pending.route.lastSent.merge(target, pending.number, Math::max) > pending.number) {
+		else if (pending.route.lastSentNumbers.merge(target, pending.number, Math::max) > pending.number) {
 			finish(pending, Result.Status.REFUSED, "its client has reconnected, and a later command has overtaken it");
 		}
 		else {
@@ -116,8 +128,14 @@ final class Router {
 		}
 	}
 
-	/** Ignores all results of an attempt but the first. */
+	/**
+	 * Handles the result of an attempt. A command that was not written because its
+	 * connection had closed or been replaced is routed again. Any other result finishes
+	 * the command.
+	 */
 	void onResult(Result result) {
+		// Guarantee B4: only the first result of an attempt counts. A result can arrive
+		// twice, and routing the command again for each copy would write it twice.
 		Dispatched ended = this.dispatched.remove(result.attempt());
 		if (ended != null && result.status() == Result.Status.MISDIRECTED) {
 			route(ended.pending());
@@ -132,15 +150,16 @@ final class Router {
 		abandon((each) -> each.holder().equals(link), link + " has left");
 	}
 
-	/** Ends the commands whose deadline is no later than a time. */
-	void expire(long time, String reason) {
-		resolveAll(time);
-		this.links.all().forEach((link) -> withdraw(link, time, Result.Status.REFUSED));
-		abandon((each) -> each.attempt().command().deadline() <= time, reason);
+	/** Fails the commands whose deadline is at or before the given time. */
+	void expire(long cutoffNanos, String reason) {
+		resolveAll(cutoffNanos);
+		this.links.all().forEach((link) -> withdraw(link, cutoffNanos, Result.Status.REFUSED));
+		abandon((each) -> each.attempt().command().deadlineNanos() <= cutoffNanos, reason);
 	}
 
-	private void withdraw(Link link, long time, Result.Status status) {
-		link.withdraw(time).forEach((attempt) -> onResult(attempt.result(status, link + " was not reached in time")));
+	private void withdraw(Link link, long cutoffNanos, Result.Status status) {
+		link.withdraw(cutoffNanos)
+			.forEach((attempt) -> onResult(attempt.result(status, link + " was not reached in time")));
 	}
 
 	private void abandon(Predicate<Dispatched> which, String reason) {
@@ -167,7 +186,10 @@ final class Router {
 	private record Dispatched(Attempt attempt, Holder holder, Pending pending) {
 	}
 
-	/** Keeps the commands of one key in order, for as long as any is unfinished. */
+	/**
+	 * Keeps the commands of one key in order. A route exists while its key has unfinished
+	 * commands.
+	 */
 	private static final class Route {
 
 		private final String key;
@@ -175,7 +197,7 @@ final class Router {
 		private final NavigableMap<Long, Pending> waiting = new TreeMap<>();
 
 		/** The number of the latest command that was sent to each connection. */
-		private final Map<Target, Long> lastSent = new HashMap<>();
+		private final Map<Target, Long> lastSentNumbers = new HashMap<>();
 
 		private long backlog;
 
@@ -189,18 +211,22 @@ final class Router {
 
 		private final long number;
 
-		private final Command command;
+		private final ClientCommand command;
 
 		private final Route route;
 
 		private final BiConsumer<Result.Status, String> caller;
 
-		/** The sync after which a client without a location is known to be offline. */
+		/**
+		 * The number of the sync that this command waits for. If the client's connection
+		 * is still unknown after all instances have responded to that sync, the client is
+		 * offline.
+		 */
 		private long sync;
 
-		private long waitUntil;
+		private long waitUntilNanos;
 
-		Pending(long number, Command command, Route route, BiConsumer<Result.Status, String> caller) {
+		Pending(long number, ClientCommand command, Route route, BiConsumer<Result.Status, String> caller) {
 			this.number = number;
 			this.command = command;
 			this.route = route;

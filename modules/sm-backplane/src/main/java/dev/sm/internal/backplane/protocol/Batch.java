@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A sender's answer to a {@link Poll}. Times travel as ages, so that the clocks of the
- * two hosts need not agree.
+ * A sender's answer to a {@link PollRequest}. Times travel as ages, so that the clocks of
+ * the two hosts need not agree.
  *
  * @param position the sequence number up to which this batch takes the reader
  * @param complete whether the sender has no later message
@@ -24,50 +24,51 @@ import java.util.Map;
 public record Batch(long position, boolean complete, List<Broadcast> dropped, List<Broadcast> messages,
 		Map<String, List<Broadcast>> ends) {
 
-	public byte[] encode(long now) throws IOException {
+	public byte[] encode(long nowNanos) throws IOException {
 		ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 		DataOutputStream out = new DataOutputStream(bytes);
 		out.writeLong(this.position);
 		out.writeBoolean(this.complete);
-		write(this.dropped, out, now);
-		write(this.messages, out, now);
+		write(this.dropped, out, nowNanos);
+		write(this.messages, out, nowNanos);
 		out.writeInt(this.ends.size());
 		for (Map.Entry<String, List<Broadcast>> end : this.ends.entrySet()) {
 			out.writeUTF(end.getKey());
-			write(end.getValue(), out, now);
+			write(end.getValue(), out, nowNanos);
 		}
 		return bytes.toByteArray();
 	}
 
-	private static void write(List<Broadcast> messages, DataOutputStream out, long now) throws IOException {
+	private static void write(List<Broadcast> messages, DataOutputStream out, long nowNanos) throws IOException {
 		out.writeInt(messages.size());
 		for (Broadcast message : messages) {
 			out.writeLong(message.sequence());
 			out.writeUTF(message.topic());
-			out.writeLong(now - message.publishedAt());
+			out.writeLong(nowNanos - message.publishedAtNanos());
 			out.writeInt(message.body().length);
 			out.write(message.body());
 		}
 	}
 
 	/** Ignores bytes at the end, so that a later release can append fields. */
-	public static Batch decode(byte[] bytes, long now) throws IOException {
+	public static Batch decode(byte[] bytes, long nowNanos) throws IOException {
 		DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
 		long position = in.readLong();
 		boolean complete = in.readBoolean();
-		List<Broadcast> dropped = read(in, now);
-		List<Broadcast> messages = read(in, now);
+		List<Broadcast> dropped = read(in, nowNanos);
+		List<Broadcast> messages = read(in, nowNanos);
 		Map<String, List<Broadcast>> ends = new HashMap<>();
 		for (int left = in.readInt(); left > 0; left--) {
-			ends.put(in.readUTF(), read(in, now));
+			ends.put(in.readUTF(), read(in, nowNanos));
 		}
 		return new Batch(position, complete, dropped, messages, ends);
 	}
 
-	private static List<Broadcast> read(DataInputStream in, long now) throws IOException {
+	private static List<Broadcast> read(DataInputStream in, long nowNanos) throws IOException {
 		List<Broadcast> messages = new ArrayList<>();
 		for (int left = in.readInt(); left > 0; left--) {
-			messages.add(new Broadcast(in.readLong(), in.readUTF(), now - in.readLong(), in.readNBytes(in.readInt())));
+			messages
+				.add(new Broadcast(in.readLong(), in.readUTF(), nowNanos - in.readLong(), in.readNBytes(in.readInt())));
 		}
 		return messages;
 	}

@@ -93,7 +93,7 @@ public final class StompBridge implements SmartInitializingSingleton, SmartLifec
 			return message;
 		}
 		if (handler.equals(this.broker) && hasBrokerPrefix(destination)) {
-			publish(Frame.Target.BROKER, destination, null, message);
+			publish(RelayedHeaders.Target.BROKER, destination, null, message);
 		}
 		return handler.equals(this.userDestinations) ? forwardToUser(destination, message) : message;
 	}
@@ -119,20 +119,22 @@ public final class StompBridge implements SmartInitializingSingleton, SmartLifec
 		boolean namesSender = !onlyToSession
 				&& SimpMessageHeaderAccessor.getSessionAttributes(message.getHeaders()) != null;
 		if (sessionId != null && !namesSender && !this.sockets.contains(sessionId)) {
-			publish(Frame.Target.USER_DESTINATIONS, destination, sessionId, message);
+			publish(RelayedHeaders.Target.USER_DESTINATIONS, destination, sessionId, message);
 			// Spring does not know that session, and would deliver to the user's others
 			return onlyToSession ? markLocal(message) : null;
 		}
 		if (!onlyToSession) {
-			publish(Frame.Target.USER_DESTINATIONS, destination, null, message);
+			publish(RelayedHeaders.Target.USER_DESTINATIONS, destination, null, message);
 		}
 		return markLocal(message);
 	}
 
-	private void publish(Frame.Target target, String destination, @Nullable String sessionId, Message<?> message) {
+	private void publish(RelayedHeaders.Target target, String destination, @Nullable String sessionId,
+			Message<?> message) {
 		// Spring writes no other payload to a client, and logs that itself
 		if (message.getPayload() instanceof byte[] body) {
-			this.backplane.publishToOthers(TOPIC, Frame.of(target, destination, sessionId, message).encode(body));
+			this.backplane.publishToOthers(TOPIC,
+					RelayedHeaders.of(target, destination, sessionId, message).encode(body));
 		}
 	}
 
@@ -144,9 +146,9 @@ public final class StompBridge implements SmartInitializingSingleton, SmartLifec
 
 	private void receive(byte[] encoded) {
 		try {
-			Frame frame = Frame.decode(encoded);
-			Message<byte[]> copy = frame.toMessage(Frame.decodeBody(encoded));
-			if (frame.target() == Frame.Target.BROKER) {
+			RelayedHeaders frame = RelayedHeaders.decode(encoded);
+			Message<byte[]> copy = frame.toMessage(RelayedHeaders.decodeBody(encoded));
+			if (frame.target() == RelayedHeaders.Target.BROKER) {
 				this.broker.handleMessage(copy);
 			}
 			else if (frame.sessionId() == null || this.sockets.contains(frame.sessionId())) {
@@ -165,7 +167,7 @@ public final class StompBridge implements SmartInitializingSingleton, SmartLifec
 		if (this.state == State.NEW) {
 			this.backplane.subscribe(TOPIC, this::receive, this.sockets::closeGradually);
 		}
-		this.sockets.accept();
+		this.sockets.startAccepting();
 		this.state = State.RUNNING;
 	}
 

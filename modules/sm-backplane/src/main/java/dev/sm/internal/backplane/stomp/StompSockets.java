@@ -13,8 +13,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
+import dev.sm.internal.concurrent.BackgroundScheduler;
 import dev.sm.internal.concurrent.Threads;
-import dev.sm.internal.concurrent.Ticker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,12 +54,12 @@ public final class StompSockets implements WebSocketMessageBrokerConfigurer, Ord
 	private final Executor closers = Threads.boundedPool(Threads.numbered("sm-stomp-close"), MAX_THREADS,
 			Duration.ofSeconds(1));
 
-	private final Ticker ticker;
+	private final BackgroundScheduler scheduler;
 
 	private volatile boolean accepting;
 
-	public StompSockets(Ticker ticker) {
-		this.ticker = ticker;
+	public StompSockets(BackgroundScheduler scheduler) {
+		this.scheduler = scheduler;
 	}
 
 	@Override
@@ -110,23 +110,26 @@ public final class StompSockets implements WebSocketMessageBrokerConfigurer, Ord
 		return this.open.containsKey(sessionId);
 	}
 
-	void accept() {
+	void startAccepting() {
 		this.accepting = true;
 	}
 
-	/** Closes the sockets that are open now, so that not all clients return at once. */
+	/**
+	 * Closes the sockets that are open now, spread over a few seconds, so that their
+	 * clients do not all reconnect at the same time.
+	 */
 	void closeGradually() {
 		List<Socket> sockets = List.copyOf(this.open.values());
 		for (int i = 0; i < sockets.size(); i++) {
 			Socket socket = sockets.get(i);
-			this.ticker.later(CLOSE_DELAY.toNanos() + SPREAD.toNanos() * i / sockets.size(),
+			this.scheduler.later(CLOSE_DELAY.toNanos() + SPREAD.toNanos() * i / sockets.size(),
 					() -> this.closers.execute(socket::closeForRestart));
 		}
 	}
 
 	/**
-	 * Closes all sockets, and each new one until the next {@link #accept()}. It waits,
-	 * because the listeners of {@code SessionDisconnectEvent} may still send.
+	 * Closes all sockets, and each new one until the next {@link #startAccepting()}. It
+	 * waits, because the listeners of {@code SessionDisconnectEvent} may still send.
 	 */
 	void closeAll() {
 		this.accepting = false;

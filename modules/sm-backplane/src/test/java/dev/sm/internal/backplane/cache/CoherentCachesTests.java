@@ -94,7 +94,7 @@ class CoherentCachesTests {
 	}
 
 	@Test
-	void aLoadStaysLocalAndAnEvictionTakesOnlyItsKey() {
+	void aLoadStaysLocalAndAnEvictionRemovesOnlyItsKey() {
 		start();
 		List<Object> keys = List.of("1", 1L, 1, UUID.randomUUID(), DayOfWeek.MONDAY, LocalDate.EPOCH,
 				new BigDecimal("1.50"), new Sku("shop", 7), List.of("shop", 7L));
@@ -128,7 +128,7 @@ class CoherentCachesTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void whatIsMadeFromTheValueOfASlowLoadIsNotKept(Read read) {
+	void aValueDerivedFromAnOutdatedSlowLoadIsNotCached(Read read) {
 		startAlone(CoherentCachesTests::asyncManager);
 		Supplier<String> page = () -> "page with " + read.of(this.a.prices, () -> "new");
 		read.of(this.a.prices, () -> evictedDuring(SLOW));
@@ -149,7 +149,7 @@ class CoherentCachesTests {
 	}
 
 	@Test
-	void aSlowLoadReplacesNoOtherValue() {
+	void anOutdatedSlowLoadDoesNotReplaceANewerValue() {
 		startAlone(CaffeineCacheManager::new);
 		this.a.prices.get("k", () -> {
 			String old = evictedDuring(SLOW);
@@ -160,7 +160,7 @@ class CoherentCachesTests {
 	}
 
 	@Test
-	void aLongTransactionDoesNotMakeItsLoadASlowOne() {
+	void aFastLoadInALongTransactionDoesNotCountAsSlow() {
 		startAlone(() -> new TransactionAwareCacheManagerProxy(new CaffeineCacheManager()));
 		this.a.inTransaction(() -> {
 			this.a.prices.get("k", () -> "old");
@@ -188,7 +188,7 @@ class CoherentCachesTests {
 	}
 
 	@Test
-	void aKeyOfSeveralArgumentsIsEvictedAlone() {
+	void evictingAKeyOfSeveralArgumentsLeavesOtherKeysCached() {
 		start();
 		this.b.prices.get(1, DayOfWeek.MONDAY, null);
 		this.b.prices.get(2, DayOfWeek.MONDAY, null);
@@ -197,7 +197,7 @@ class CoherentCachesTests {
 	}
 
 	@Test
-	void aKeyThatCannotTravelClearsTheCache() {
+	void evictingAKeyThatIsNotSerializableClearsTheCacheOnOtherInstances() {
 		start();
 		for (Object key : List.of(new Object(), new SimpleKey(1, 2), new Untyped(1L), "x".repeat(2_000_000))) {
 			this.b.prices.get(key, () -> "old");
@@ -207,7 +207,7 @@ class CoherentCachesTests {
 	}
 
 	@Test
-	void aPutStaysHereAndEvictsThere() {
+	void aPutStoresItsValueLocallyAndEvictsTheKeyOnOtherInstances() {
 		start();
 		for (Consumer<Runnable> scope : List.<Consumer<Runnable>>of(Runnable::run, this.a::inTransaction)) {
 			Object key = UUID.randomUUID();
@@ -219,7 +219,7 @@ class CoherentCachesTests {
 	}
 
 	@Test
-	void aValueThatOverlapsAnEvictionOfItsKeyIsNotKept() {
+	void aValueIsNotCachedIfItsKeyIsEvictedWhileItIsComputed() {
 		start(CoherentCachesTests::asyncManager);
 		Cache cache = this.b.cache();
 		List<BiConsumer<Object, Supplier<String>>> ways = List.of(this.b.prices::get, this.b.prices::getOnce,
@@ -310,7 +310,7 @@ class CoherentCachesTests {
 	}
 
 	@Test
-	void aTransactionAwareManagerInsideAnotherOneWorks() {
+	void cachesStayInSyncBehindATransactionAwareManagerProxy() {
 		start(() -> new TransactionAwareCacheManagerProxy(new CaffeineCacheManager()));
 		this.b.prices.get("k", () -> "old");
 		this.a.inTransaction(() -> this.a.prices.get("k", () -> "old"));
@@ -320,7 +320,7 @@ class CoherentCachesTests {
 	}
 
 	@Test
-	void aManagerClearsCachesThatOnlyOthersHaveUsed() {
+	void aManagerClearsCachesThatOnlyOtherInstancesHaveUsed() {
 		start();
 		CaffeineCacheManager manager = this.a.beans.getBean(CaffeineCacheManager.class);
 		for (Runnable way : List.<Runnable>of(manager::resetCaches,
@@ -333,7 +333,7 @@ class CoherentCachesTests {
 	}
 
 	@Test
-	void cachesThatCannotBeKeptInStepFailTheStart() {
+	void startupFailsIfAListedCacheCannotBeKeptInSync() {
 		assertThatIllegalStateException().isThrownBy(() -> start(ConcurrentMapCacheManager::new))
 			.withMessageContaining("'prices' is a ConcurrentMapCache");
 		CaffeineCacheManager loading = new CaffeineCacheManager();
@@ -358,7 +358,7 @@ class CoherentCachesTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void theFirstPutToACacheThatOnlyTheStarMatchesIsReported(CapturedOutput output) {
+	void theFirstPutToACacheListedOnlyByTheWildcardLogsAWarning(CapturedOutput output) {
 		this.names = List.of("*");
 		start();
 		this.a.prices.get("k", () -> "old");
@@ -375,7 +375,7 @@ class CoherentCachesTests {
 	}
 
 	@Test
-	void aSubclassOrADecoratorIsRefusedUnlessItWrapsACacheOfSm() {
+	void aSubclassOrADecoratorIsRejectedUnlessItWrapsACoherentCache() {
 		start();
 		CoherentCaches caches = this.a.beans.getBean(CoherentCaches.class);
 		Cache subclass = new CaffeineCache("tenants", Caffeine.newBuilder().build()) {
@@ -390,7 +390,7 @@ class CoherentCachesTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void usesThatSeeOnlyThisInstanceAreReported(CapturedOutput output) {
+	void nativeCacheAccessAndProgrammaticPutsLogAWarning(CapturedOutput output) {
 		start();
 		this.a.prices.put("k", () -> "new");
 		this.a.cache().evictIfPresent("k");
@@ -402,7 +402,7 @@ class CoherentCachesTests {
 	}
 
 	@Test
-	void aBroadcastOfAnEvictingMethodFollowsItsEviction() {
+	void aBroadcastFromAnEvictingMethodIsSentAfterTheEviction() {
 		start();
 		List<String> topics = new CopyOnWriteArrayList<>();
 		Subscriber recorder = new Subscriber() {
@@ -424,7 +424,7 @@ class CoherentCachesTests {
 	}
 
 	@Test
-	void aCacheIsNotFilledFromAnotherBetweenTheirEvictions() {
+	void aCacheIsNotRefilledFromAnotherCacheThatIsEvictedTogetherWithIt() {
 		AtomicReference<Runnable> onRemoval = new AtomicReference<>();
 		start(() -> {
 			CaffeineCacheManager manager = new CaffeineCacheManager();
@@ -443,7 +443,7 @@ class CoherentCachesTests {
 	}
 
 	@Test
-	void moreKeysThanFitIntoAMessageClearTheCache() {
+	void evictingMoreKeysThanFitIntoAMessageClearsTheCacheOnOtherInstances() {
 		start();
 		this.b.prices.get("k", () -> "old");
 		this.a.inTransaction(() -> IntStream.range(0, 300).forEach((i) -> this.a.prices.evict("x".repeat(4000) + i)));
@@ -452,7 +452,7 @@ class CoherentCachesTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void afterTheStopAnEvictingMethodStillRunsAndTheOthersClearTheirCaches(CapturedOutput output) {
+	void afterShutdownAnEvictingMethodStillRunsAndOtherInstancesClearTheirCaches(CapturedOutput output) {
 		start();
 		this.a.prices.evict("earlier");
 		this.b.prices.get("k", () -> "old");
@@ -479,14 +479,14 @@ class CoherentCachesTests {
 	}
 
 	@Test
-	void cachingCanBeSwitchedOff() {
+	void cachingCanBeDisabled() {
 		start(NoOpCacheManager::new);
 		this.a.prices.get("k", () -> "old");
 		assertThat(this.a.prices.get("k", () -> "new")).isEqualTo("new");
 	}
 
 	@Test
-	void aKeyWhoseRecordHasOtherFieldsAtTheSenderIsNotRebuilt() {
+	void aRecordKeyIsNotDecodedIfTheSenderHasDifferentFields() {
 		KeyCodec keys = new KeyCodec();
 		keys.register(new Untyped("k"), new Object[0]);
 		KeyCodec.Part ofNextRelease = new KeyCodec.Part(Untyped.class.getName(), "{\"name\":\"k\"}");

@@ -71,7 +71,7 @@ class CommitTests {
 	}
 
 	@Test
-	void anEvictionInsideTheCommitIsSentAtOnce() {
+	void anEvictionDuringTheCommitIsSentImmediately() {
 		commit(NOTHING, () -> {
 			this.a.evict("k");
 			assertThat(elsewhere(() -> this.b.get("k"))).isNull();
@@ -79,7 +79,7 @@ class CommitTests {
 	}
 
 	@Test
-	void theNextHolderOfARowLockIgnoresWhatAReaderHasCachedDuringTheCommit() {
+	void aReadWriteTransactionIgnoresAValueCachedDuringAnotherTransactionsCommit() {
 		commit(() -> this.a.evict("k"), () -> {
 			elsewhere(() -> loadOnBoth("reloaded"));
 			assertThat(elsewhere(() -> loadOnBoth("again"))).containsOnly("reloaded");
@@ -91,8 +91,8 @@ class CommitTests {
 	}
 
 	@Test
-	void aCommitEndsWithItsOwnMessageOrAfterTwoSeconds() {
-		LocalCache cache = new LocalCache(prices(), 0, this.sender::now);
+	void aKeyCountsAsCommittingUntilItsLatestTransactionEndsOrTwoSecondsPass() {
+		LocalCache cache = new LocalCache(prices(), 0, this.sender::nowNanos);
 		cache.beginCommit("k", 1);
 		cache.beginCommit("k", 2);
 		cache.endCommit("k", 1);
@@ -102,7 +102,7 @@ class CommitTests {
 	}
 
 	@Test
-	void aTransactionAwareCacheTellsTheOthersBeforeTheCommitAndChangesAfterIt() {
+	void aTransactionAwareCacheEvictsRemotelyBeforeTheCommitAndChangesLocallyAfterIt() {
 		Cache aware = this.cachesOfA.decorate(new TransactionAwareCacheDecorator(this.a), null);
 		commit(() -> aware.put("k", "put"),
 				() -> assertThat(elsewhere(() -> loadOnBoth("reloaded"))).containsExactly("old", "reloaded"));
@@ -110,7 +110,7 @@ class CommitTests {
 	}
 
 	@Test
-	void aThousandEvictionsTakeTwoMessages() {
+	void aThousandEvictionsInOneTransactionAreSentInTwoMessages() {
 		commit(() -> IntStream.range(0, 1000).forEach(this.a::evict), NOTHING);
 		assertThat(this.sender.publishToOthers("next", new byte[1]).sequence()).isEqualTo(3);
 	}
@@ -127,7 +127,7 @@ class CommitTests {
 	}
 
 	@Test
-	void aCallbackAfterTheCommitFindsNoOldValue() {
+	void anAfterCommitCallbackSeesNoStaleValue() {
 		commit(() -> {
 			this.a.evict("k");
 			afterCommit(() -> assertThat(elsewhere(() -> loadOnBoth("new"))).containsOnly("new"));
@@ -135,13 +135,13 @@ class CommitTests {
 	}
 
 	@Test
-	void anEvictionInACallbackAfterTheCommitReachesAll() {
+	void anEvictionInAnAfterCommitCallbackReachesAllInstances() {
 		commit(() -> afterCommit(() -> this.a.evict("k")), NOTHING);
 		assertThat(loadOnBoth("new")).containsOnly("new");
 	}
 
 	@Test
-	void aTransactionAwareCacheChangesAtOnceOutsideATransaction() {
+	void aTransactionAwareCacheChangesImmediatelyOutsideATransaction() {
 		this.cachesOfA.decorate(new TransactionAwareCacheDecorator(this.a), null).clear();
 		assertThat(loadOnBoth("new")).containsOnly("new");
 	}
@@ -161,7 +161,7 @@ class CommitTests {
 	}
 
 	@Test
-	void aStopWaitsForATransactionThatHasEvicted() {
+	void shutdownWaitsForAnOpenTransactionThatHasEvictedAKey() {
 		FutureTask<Void> stop = new FutureTask<>(this.nodeA::stop, null);
 		commit(() -> {
 			this.a.evict("k");
@@ -172,13 +172,13 @@ class CommitTests {
 	}
 
 	@Test
-	void anEvictionReachesAllFromATransactionWhoseManagerIsNoBean() {
+	void anEvictionReachesAllInstancesIfTheTransactionManagerIsNotABean() {
 		transactions(NOTHING).executeWithoutResult((status) -> this.a.evict("k"));
 		assertThat(loadOnBoth("new")).containsOnly("new");
 	}
 
 	@Test
-	void anEvictionReachesAllFromATransactionThatAnotherApplicationHasBegun() {
+	void anEvictionReachesAllInstancesIfAnotherContextBeganTheTransaction() {
 		commit(() -> this.b.evict("k"), NOTHING);
 		assertThat(loadOnBoth("new")).containsOnly("new");
 	}

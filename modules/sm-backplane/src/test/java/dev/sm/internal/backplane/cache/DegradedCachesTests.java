@@ -67,7 +67,7 @@ class DegradedCachesTests {
 	}
 
 	@Test
-	void anInstanceThatListsFewerCachesShortensTheLifeOfValuesUntilItHasGone() {
+	void cachesAreDegradedWhileAnotherInstanceListsFewerCaches() {
 		TestInstances.Node other = startOther("labels");
 		assertThat(this.node.backplane.status().withoutCaches()).containsExactly("other");
 		assertThat(this.node.backplane.status().cachesDegraded()).isTrue();
@@ -78,7 +78,7 @@ class DegradedCachesTests {
 	}
 
 	@Test
-	void whatWasCachedBeforeTheJoinIsDropped() {
+	void valuesCachedBeforeTheInstanceJoinsAreDiscarded() {
 		assertThat(List.of(load("old"), load("new"))).containsOnly("old");
 		this.instances.start();
 		assertThat(load("new")).isEqualTo("new");

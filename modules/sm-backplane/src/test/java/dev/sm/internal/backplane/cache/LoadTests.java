@@ -70,7 +70,7 @@ class LoadTests {
 	}
 
 	@Test
-	void aPutThatOverlapsAnotherLeavesNeitherValue() {
+	void neitherValueIsCachedIfTwoPutsOverlap() {
 		this.transactions.executeWithoutResult((status) -> {
 			this.caches.onTransactionBegin();
 			this.cache.put("k", "first");
@@ -80,7 +80,7 @@ class LoadTests {
 	}
 
 	@Test
-	void aRequestKeepsNoLoadOfAKeyThatAnotherThreadHasEvictedSinceItBegan() {
+	void aLoadIsNotCachedIfAnotherThreadEvictedItsKeySinceTheRequestBegan() {
 		beginRequestWithEntities();
 		CompletableFuture.runAsync(() -> this.cache.evict("k")).join();
 		this.cache.evict("another");
@@ -90,7 +90,7 @@ class LoadTests {
 	}
 
 	@Test
-	void aRequestThatHasGivenItsConnectionBackKeepsNoLoadFromItsOldEntities() {
+	void aLoadFromStaleEntitiesIsNotCachedEvenIfTheRequestReleasedItsConnection() {
 		this.caches.onRequestBegin();
 		TransactionSynchronizationManager.bindResource("entityManagerFactory", new OpenInView(false, 1));
 		CompletableFuture.runAsync(() -> this.cache.evict("k")).join();
@@ -100,7 +100,7 @@ class LoadTests {
 	}
 
 	@Test
-	void aRequestWithoutEntitiesKeepsALoadOfAKeyThatWasEvictedSinceItBegan() {
+	void aRequestWithoutEntitiesCachesALoadDespiteAnEarlierEviction() {
 		this.caches.onRequestBegin();
 		TransactionSynchronizationManager.bindResource("entityManagerFactory", new OpenInView(false));
 		CompletableFuture.runAsync(() -> this.cache.evict("k")).join();
@@ -108,7 +108,7 @@ class LoadTests {
 	}
 
 	@Test
-	void aThreadOutsideARequestDoesNotRememberItsFirstRead() {
+	void anEvictionAfterTheFirstJpaReadDoesNotPreventCachingOutsideARequest() {
 		this.caches.onFirstRead();
 		TransactionSynchronizationManager.bindResource("entityManagerFactory", new OpenInView(true));
 		CompletableFuture.runAsync(() -> this.cache.evict("k")).join();
@@ -116,21 +116,21 @@ class LoadTests {
 	}
 
 	@Test
-	void aRequestKeepsALoadAfterItsOwnEviction() {
+	void valueIsCachedIfTheSameRequestEvictedTheKeyBeforeLoadingIt() {
 		beginRequestWithEntities();
 		this.cache.evict("k");
 		assertThat(List.of(load("new"), load("again"))).containsOnly("new");
 	}
 
 	@Test
-	void aTransactionOfUnknownAgeKeepsNoLoadOfAKeyThatWasEverEvicted() {
+	void aTransactionOfUnknownAgeDoesNotCacheAKeyThatWasEverEvicted() {
 		this.cache.evict("k");
 		this.transactions.executeWithoutResult((status) -> load("from an old snapshot"));
 		assertThat(load("new")).isEqualTo("new");
 	}
 
 	@Test
-	void aCacheKeepsNoLoadFromBeforeAnEvictionThatPrecededItsCreation() {
+	void aNewCacheDoesNotStoreALoadThatWasOutdatedBeforeTheCacheWasCreated() {
 		beginRequestWithEntities();
 		CompletableFuture.runAsync(() -> this.cache.evict("k")).join();
 		Cache late = this.caches.decorate(new CaffeineCache("prices", Caffeine.newBuilder().build()), null);
@@ -166,14 +166,14 @@ class LoadTests {
 	}
 
 	@Test
-	void aConditionalPutLeavesAValueThatIsPresent() {
+	void putIfAbsentDoesNotReplaceAnExistingValue() {
 		load("first");
 		assertThat(this.cache.putIfAbsent("k", "second").get()).isEqualTo("first");
 		assertThat(load("third")).isEqualTo("first");
 	}
 
 	@Test
-	void immediateEvictionsSayWhetherTheyHaveRemovedAValue() {
+	void evictIfPresentAndInvalidateReturnWhetherTheyRemovedAValue() {
 		load("old");
 		assertThat(List.of(this.cache.evictIfPresent("k"), this.cache.evictIfPresent("k"))).containsExactly(true,
 				false);

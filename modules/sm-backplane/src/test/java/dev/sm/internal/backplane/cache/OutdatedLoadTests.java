@@ -79,7 +79,7 @@ class OutdatedLoadTests {
 	}
 
 	@Test
-	void callersThatHaveWaitedShareALoadThatIsNewEnoughForAll() {
+	void waitingCallersShareTheLoadOfTheMostRecentCaller() {
 		this.cache.clear();
 		Future<String> early = read(() -> "after the first change");
 		this.cache.evict("k");
@@ -98,7 +98,7 @@ class OutdatedLoadTests {
 	}
 
 	@Test
-	void aCallerFromBeforeTheEvictionLoadsOnlyForItself() {
+	void loadIsNotSharedIfItsCacheMissPrecededTheEviction() {
 		assertThat(this.cache.get("k")).as("this thread's miss").isNull();
 		CompletableFuture.runAsync(() -> this.cache.evict("k")).join();
 		Future<String> later = read(() -> "new");
@@ -122,7 +122,7 @@ class OutdatedLoadTests {
 
 	@Test
 	@Tag("full")
-	void aLoadThatHangsDelaysOthersForFiveSecondsAndMayStillAnswerItsCaller() {
+	void aHangingLoadDelaysOthersForFiveSecondsAndStillReturnsToItsOwnCaller() {
 		long start = System.nanoTime();
 		this.cache.evict("k");
 		assertGets(read(() -> "new"), "new");
@@ -144,7 +144,7 @@ class OutdatedLoadTests {
 	}
 
 	@Test
-	void aCallerThatHasWaitedTakesAValueThatWasStoredMeanwhile() {
+	void aWaitingCallerGetsAValueThatWasStoredWhileItWaited() {
 		this.cache.evict("k");
 		Future<String> caller = read(() -> "a needless load");
 		this.cache.put("k", "new");
@@ -164,7 +164,7 @@ class OutdatedLoadTests {
 	}
 
 	@Test
-	void aCallbackAfterACommitDoesNotWaitWithItsConnection() {
+	void anAfterCompletionCallbackDoesNotWaitWhileItHoldsAConnection() {
 		this.cache.evict("k");
 		Future<String> caller = runUntilItEndsOrWaits(() -> {
 			AtomicReference<String> value = new AtomicReference<>();

@@ -71,7 +71,7 @@ class ClientConnectionsTests {
 	}
 
 	@Test
-	void anAbsentDeviceIsNotConnectedAtOnce() {
+	void aCommandForAnAbsentDeviceFailsImmediatelyAsNotConnected() {
 		assertNotWritten(ask("d", "1"), "is not connected.");
 	}
 
@@ -213,7 +213,7 @@ class ClientConnectionsTests {
 		Device device = connect(this.b, "d").stopReading();
 		ask("d", "1");
 		device.expect("1");
-		String large = "x".repeat(Command.MAX_TEXT_LENGTH);
+		String large = "x".repeat(ClientCommand.MAX_TEXT_LENGTH);
 		List<CompletableFuture<Void>> queued = IntStream.range(0, 3)
 			.mapToObj((i) -> this.b.connections.send("d", large))
 			.toList();
@@ -229,7 +229,7 @@ class ClientConnectionsTests {
 	void anUnreachableHolderHasABoundedQueueWhichExpires() throws Exception {
 		List<Device> devices = IntStream.range(0, 32).mapToObj((i) -> connect(this.b, "d" + i)).toList();
 		this.b.port = Port.CLOSED;
-		String large = "x".repeat(Command.MAX_TEXT_LENGTH);
+		String large = "x".repeat(ClientCommand.MAX_TEXT_LENGTH);
 		List<CompletableFuture<Void>> sent = devices.stream()
 			.map((each) -> this.a.connections.send(each.key, large))
 			.toList();
@@ -363,7 +363,7 @@ class ClientConnectionsTests {
 		assertThatIllegalArgumentException().isThrownBy(() -> ask("d", "i".repeat(1001)));
 		assertThatIllegalArgumentException().isThrownBy(() -> this.a.connections.ask("d", "1", "text", Duration.ZERO));
 		assertThatIllegalArgumentException()
-			.isThrownBy(() -> this.a.connections.send("d", "x".repeat(Command.MAX_TEXT_LENGTH + 1)));
+			.isThrownBy(() -> this.a.connections.send("d", "x".repeat(ClientCommand.MAX_TEXT_LENGTH + 1)));
 	}
 
 	@Test

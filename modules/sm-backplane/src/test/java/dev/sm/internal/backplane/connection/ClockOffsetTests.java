@@ -15,16 +15,16 @@ class ClockOffsetTests {
 		this.offset.sample(0, 1001, 2);
 		this.offset.sample(10, 1500, 501);
 		this.offset.sample(600, 1601, 900);
-		assertThat(this.offset.get()).isEqualTo(999);
+		assertThat(this.offset.offsetNanos()).isEqualTo(999);
 	}
 
 	@Test
 	void followsADriftInBothDirections() {
 		this.offset.sample(0, 1001, 2);
 		this.offset.sample(100, 1111, 102);
-		assertThat(this.offset.get()).isBetween(1009L, 1011L);
+		assertThat(this.offset.offsetNanos()).isBetween(1009L, 1011L);
 		this.offset.sample(200, 1191, 202);
-		assertThat(this.offset.get()).isBetween(989L, 991L);
+		assertThat(this.offset.offsetNanos()).isBetween(989L, 991L);
 	}
 
 	@Test

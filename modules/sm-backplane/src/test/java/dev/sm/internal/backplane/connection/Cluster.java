@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-import dev.sm.internal.backplane.ClockTicker;
-import dev.sm.internal.concurrent.ThreadTicker;
+import dev.sm.internal.backplane.ClockScheduler;
+import dev.sm.internal.concurrent.ThreadScheduler;
 import dev.sm.internal.peer.Instance;
 import dev.sm.internal.peer.Instances;
 import dev.sm.internal.peer.Peer;
@@ -32,7 +32,7 @@ final class Cluster implements AutoCloseable {
 
 	private final AtomicLong time = new AtomicLong();
 
-	private final ThreadTicker threads = new ThreadTicker("connections", false, null);
+	private final ThreadScheduler threads = new ThreadScheduler("connections", false, null);
 
 	private final List<Node> nodes = new ArrayList<>();
 
@@ -56,7 +56,7 @@ final class Cluster implements AutoCloseable {
 	}
 
 	void tick() {
-		this.nodes.forEach((node) -> node.ticker.runPeriodicTasks());
+		this.nodes.forEach((node) -> node.scheduler.runPeriodicTasks());
 	}
 
 	<T> CompletableFuture<T> async(Supplier<T> task) {
@@ -89,15 +89,15 @@ final class Cluster implements AutoCloseable {
 
 		private final String name;
 
-		private final ClockTicker ticker;
+		private final ClockScheduler scheduler;
 
 		private volatile CompletableFuture<Void> thawed = CompletableFuture.completedFuture(null);
 
 		private Node(String name, long origin) {
 			this.name = name;
-			this.ticker = new ClockTicker(Cluster.this.threads, () -> origin + Cluster.this.time.get());
-			this.connections = new DefaultClientConnections(this.ticker,
-					new CommandObservations(() -> ObservationRegistry.NOOP));
+			this.scheduler = new ClockScheduler(Cluster.this.threads, () -> origin + Cluster.this.time.get());
+			this.connections = new DefaultClientConnections(this.scheduler,
+					new ClientCommandObservations(() -> ObservationRegistry.NOOP));
 		}
 
 		void start() {

@@ -29,7 +29,7 @@ class CommandDeliveryTests {
 
 	private static final Duration TIMEOUT = Duration.ofMillis(500);
 
-	private static final String LARGE = "x".repeat(Command.MAX_TEXT_LENGTH);
+	private static final String LARGE = "x".repeat(ClientCommand.MAX_TEXT_LENGTH);
 
 	private static final int LARGE_COMMANDS_THAT_FIT = 3;
 
@@ -78,7 +78,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void aDeviceThatHasClosedIsAnnouncedAndItsCommandsAreRefused() {
+	void aClosedConnectionIsAnnouncedAndLaterCommandsAreRejected() {
 		ClientConnection connection = open("socket");
 		assertThat(this.local.keys()).containsExactly(DEVICE);
 		assertThat(this.local.count()).isOne();
@@ -89,7 +89,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void aCloseMovesOnlyUnwrittenCommandsToTheNextConnection() {
+	void closingAConnectionMovesOnlyUnwrittenCommandsToTheNextConnection() {
 		ClientConnection old = open("old");
 		List<Status> unanswered = ask("status");
 		write();
@@ -114,7 +114,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void aCommandForAnEarlierConnectionGoesBackUnwritten() {
+	void aCommandForAReplacedConnectionIsReportedAsMisdirectedAndNotWritten() {
 		open("old");
 		Attempt attempt = attemptOfAnotherInstance("reboot");
 		open("new");
@@ -123,7 +123,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void atItsDeadlineAWrittenCommandIsUnknownAndAQueuedOneIsRefusedForGood() {
+	void onTimeoutAWrittenCommandHasAnUnknownOutcomeAndAQueuedOneIsNeverWritten() {
 		open("socket");
 		List<Status> unanswered = ask("status");
 		write();
@@ -136,7 +136,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void aWriterThatComesAtTheDeadlineWritesNothing() {
+	void aCommandIsNotWrittenIfItsDeadlinePassesBeforeTheWriterRuns() {
 		open("socket");
 		List<Status> outcome = send("reboot");
 		this.now += TIMEOUT.toNanos();
@@ -146,7 +146,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void aWriteThatFailsMayHaveArrived() {
+	void aFailedWriteHasAnUnknownOutcome() {
 		this.local.open(DEVICE, (command) -> {
 			throw new IOException("Broken pipe");
 		});
@@ -156,7 +156,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void anAnswerCountsOnlyOnceItsCommandIsWritten() {
+	void anAnswerIsIgnoredUntilItsCommandIsWritten() {
 		ClientConnection connection = open("socket");
 		List<Status> outcome = ask("status");
 		connection.answer("status", "guessed");
@@ -177,7 +177,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void aCommandIsRefusedAndNotWrittenWhileItsIdIsTaken() {
+	void aCommandIsRejectedAndNotWrittenWhileItsIdIsInUse() {
 		open("socket");
 		ask("status");
 		assertThat(ask("status")).containsExactly(Status.REFUSED);
@@ -190,7 +190,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void aCommandThatAFullConnectionRefusesIsNotWritten() {
+	void aCommandIsRejectedAndNotWrittenIfTheConnectionBacklogIsFull() {
 		open("socket");
 		fillTheBacklog();
 		assertThat(submit(attemptOfAnotherInstance(LARGE))).containsExactly(Status.REFUSED);
@@ -200,7 +200,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void aCommandThatAFullRouteRefusesIsNotSent() {
+	void aCommandIsRejectedAndNotSentIfTheBacklogOfItsKeyIsFull() {
 		Link other = otherInstanceWithTheDevice();
 		fillTheBacklog();
 		assertThat(send(LARGE)).containsExactly(Status.REFUSED);
@@ -208,7 +208,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void aResultThatArrivesTwiceSendsItsCommandAgainOnlyOnce() {
+	void aMisdirectedCommandIsResentOnlyOnceIfItsResultArrivesTwice() {
 		Link other = otherInstanceWithTheDevice();
 		send("reboot");
 		Result misdirected = takeQueued(other).get(0).result(Status.MISDIRECTED, "");
@@ -219,7 +219,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void aCommandThatComesBackAtItsDeadlineIsNotSentAgain() {
+	void aMisdirectedCommandIsNotResentAfterItsDeadline() {
 		Link other = otherInstanceWithTheDevice();
 		List<Status> outcome = send("reboot");
 		this.now += TIMEOUT.toNanos();
@@ -229,7 +229,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void atItsDeadlineASentCommandIsUnknownAndAnUnsentOneIsRefusedForGood() {
+	void onTimeoutASentCommandHasAnUnknownOutcomeAndAnUnsentOneIsNeverSent() {
 		Link other = otherInstanceWithTheDevice();
 		List<Status> sent = send("first");
 		takeQueued(other);
@@ -243,7 +243,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void onlyUnsentCommandsOfAnInstanceThatHasLeftGoToAnotherConnection() {
+	void onlyUnsentCommandsAreReroutedWhenTheirTargetInstanceLeaves() {
 		Link other = otherInstanceWithTheDevice();
 		List<Status> sent = send("first");
 		takeQueued(other);
@@ -257,7 +257,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void aCommandWaitsUntilTheOthersHaveSaidWhetherTheyHaveItsDevice() {
+	void aCommandForAnUnknownDeviceWaitsUntilOtherInstancesReportTheirConnections() {
 		Link other = otherInstance();
 		send("reboot");
 		answerSync(other, new Location(1, this.now));
@@ -265,7 +265,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void aCommandThatWasRefusedForLackOfAnAnswerIsNotSentLater() {
+	void aCommandThatTimedOutWaitingForItsDeviceToBeFoundIsNotSentLater() {
 		Link other = otherInstance();
 		List<Status> outcome = send("reboot");
 		this.router.expire(TIMEOUT.toNanos(), "its time is up");
@@ -275,7 +275,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void aCommandIsRefusedAsSoonAsTheOthersHaveSaidThatTheyLackItsDevice() {
+	void aCommandIsRejectedAsSoonAsAllInstancesReportThatItsDeviceIsNotConnected() {
 		Link other = otherInstance();
 		List<Status> outcome = send("reboot");
 		answerSync(other, Location.NONE);
@@ -283,7 +283,7 @@ class CommandDeliveryTests {
 	}
 
 	@Test
-	void aCommandStillExpiresAfterAnotherOneOfItsConnectionHasEnded() {
+	void aCommandStillExpiresAfterAnotherCommandOnItsConnectionHasFinished() {
 		open("socket");
 		List<Status> unanswered = ask("status");
 		send("reboot");
@@ -311,14 +311,14 @@ class CommandDeliveryTests {
 	}
 
 	/** Returns a list that gets each outcome which the caller is told. */
-	private List<Status> give(Command command) {
+	private List<Status> give(ClientCommand command) {
 		List<Status> outcomes = new ArrayList<>();
 		this.router.add(command, (status, text) -> outcomes.add(status));
 		return outcomes;
 	}
 
-	private Command command(String id, String text) {
-		return new Command(DEVICE, id, text, "", this.now + TIMEOUT.toNanos());
+	private ClientCommand command(String id, String text) {
+		return new ClientCommand(DEVICE, id, text, "", this.now + TIMEOUT.toNanos());
 	}
 
 	private void fillTheBacklog() {

@@ -44,7 +44,7 @@ class BroadcastStateMachineTests {
 	}
 
 	@Test
-	void messagesArriveOnceAndInOrderThoughAnswersAreLostOrLate() {
+	void messagesArriveOnceAndInOrderEvenIfResponsesAreLostOrLate() {
 		this.sender.publish("news");
 		Batch late = this.reader.poll(this.sender);
 		this.sender.publish("sport");
@@ -58,7 +58,7 @@ class BroadcastStateMachineTests {
 	}
 
 	@Test
-	void aMessageThatAFullLogHasDroppedIsAGapInItsTopicOnly() {
+	void aMessageDroppedFromAFullLogCausesAGapOnlyInItsTopic() {
 		this.sender.publish("sport");
 		this.reader.fetch(this.sender);
 		this.sender.publish("news", LOG_BYTES / 2);
@@ -68,7 +68,7 @@ class BroadcastStateMachineTests {
 	}
 
 	@Test
-	void aMessageThatIsOlderThanFiveMinutesIsAGap() {
+	void aMessageThatIsNotFetchedWithinFiveMinutesCausesAGap() {
 		this.sender.publish("news");
 		pass(INSTANT);
 		this.sender.publish("sport");
@@ -94,7 +94,7 @@ class BroadcastStateMachineTests {
 	void aReaderIsCurrentForTwoSecondsFromItsPoll() {
 		long polledAt = this.now;
 		pass(Duration.ofSeconds(1));
-		assertThat(this.reader.machine.currentUntil()).isEqualTo(polledAt + MAX_STALENESS.toNanos());
+		assertThat(this.reader.machine.currentUntilNanos()).isEqualTo(polledAt + MAX_STALENESS.toNanos());
 	}
 
 	@Test
@@ -105,13 +105,13 @@ class BroadcastStateMachineTests {
 	}
 
 	@Test
-	void anInstanceThatHasStoppedIsNotCurrent() {
+	void stoppedInstanceDoesNotCountAsUpToDateWithEvictions() {
 		this.reader.machine.end();
 		assertThat(this.reader.isCurrent()).isFalse();
 	}
 
 	@Test
-	void aJoinAndAnOrderlyStopCauseNoGap() {
+	void aJoinAndAGracefulShutdownCauseNoGap() {
 		Node visitor = new Node("visitor").join();
 		assertThat(this.reader.isCurrent()).isTrue();
 		visitor.publish("news");
@@ -147,7 +147,7 @@ class BroadcastStateMachineTests {
 	}
 
 	@Test
-	void nothingWaitsForAReaderThatHasStopped() {
+	void evictionsAndShutdownDoNotWaitForAReaderThatHasStopped() {
 		assertThat(this.sender.machine.isAlone()).isFalse();
 		this.reader.machine.end();
 		this.sender.fetch(this.reader);
@@ -157,7 +157,7 @@ class BroadcastStateMachineTests {
 	}
 
 	@Test
-	void aCrashIsOneGapAfterWhichNoOlderMessageArrives() {
+	void aCrashCausesOneGapAfterWhichNoOlderMessageArrives() {
 		this.sender.publish("news");
 		Batch late = this.reader.poll(this.sender);
 		this.sender.leave();
@@ -171,7 +171,7 @@ class BroadcastStateMachineTests {
 	}
 
 	@Test
-	void aSenderThatReturnsAfterItsGapRepeatsNoMessage() {
+	void noMessageIsDeliveredTwiceIfASenderRejoinsAfterAGap() {
 		this.sender.publish("news");
 		this.reader.fetch(this.sender);
 		this.sender.leave();
@@ -183,7 +183,7 @@ class BroadcastStateMachineTests {
 	}
 
 	@Test
-	void aReaderThatHasMissedAnOrderlyStopLearnsFromAThirdInstanceWhatItLacks() {
+	void aReaderThatMissedAGracefulShutdownLearnsOfMissedTopicsFromAThirdInstance() {
 		Node witness = new Node("witness").join();
 		this.sender.publish("sport");
 		this.reader.fetch(this.sender);
@@ -192,14 +192,14 @@ class BroadcastStateMachineTests {
 		this.sender.machine.end();
 		witness.fetch(this.sender);
 		this.sender.leave();
-		pass(Duration.ofNanos(3 * BroadcastStateMachine.POLL_TIMEOUT));
+		pass(Duration.ofNanos(3 * BroadcastStateMachine.POLL_TIMEOUT_NANOS));
 		this.reader.fetch(witness);
 		pass(MAX_STALENESS);
 		assertThat(this.reader.events()).containsExactly("sport 1", "gap in news");
 	}
 
 	@Test
-	void aSenderThatCrashesWhileAnInstanceStartsIsAGapSoonAfterTheJoin() {
+	void aStartingInstanceReportsAGapSoonAfterJoiningIfASenderCrashedMeanwhile() {
 		Node starting = new Node("starting");
 		starting.machine.expect(Map.of("sender", "sender"), this.now);
 		this.sender.leave();
@@ -219,7 +219,7 @@ class BroadcastStateMachineTests {
 
 	@Test
 	void aPollIsHeldUntilThereIsAMessage() {
-		Poll poll = this.reader.nextPoll(this.sender);
+		PollRequest poll = this.reader.nextPoll(this.sender);
 		assertThat(this.sender.machine.hasAnswer(poll)).isFalse();
 		this.sender.publish("news");
 		assertThat(this.sender.machine.hasAnswer(poll)).isTrue();
@@ -277,13 +277,13 @@ class BroadcastStateMachineTests {
 			return this.machine.publish(topic, new byte[bytes], now());
 		}
 
-		Poll nextPoll(Node sender) {
+		PollRequest nextPoll(Node sender) {
 			return this.machine.nextPoll(sender.id, now());
 		}
 
 		/** Acknowledges what has arrived, and returns the answer that is on its way. */
 		Batch poll(Node sender) {
-			Poll poll = ThrowingSupplier.of(() -> Poll.decode(nextPoll(sender).encode())).get();
+			PollRequest poll = ThrowingSupplier.of(() -> PollRequest.decode(nextPoll(sender).encode())).get();
 			sender.machine.onPoll(poll, now());
 			return ThrowingSupplier.of(() -> Batch.decode(sender.machine.answer(poll).encode(now()), now())).get();
 		}
@@ -297,7 +297,7 @@ class BroadcastStateMachineTests {
 		}
 
 		boolean isCurrent() {
-			return now() < this.machine.currentUntil();
+			return now() < this.machine.currentUntilNanos();
 		}
 
 		List<String> events() {

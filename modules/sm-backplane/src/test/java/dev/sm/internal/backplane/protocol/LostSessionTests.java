@@ -28,25 +28,25 @@ class LostSessionTests {
 	}
 
 	@Test
-	void theGapFollowsTheBacklogAndCachesWaitForIt() {
+	void theGapIsReportedAfterTheBacklogAndCachesAreDegradedUntilThen() {
 		fetch(WOKEN);
-		assertThat(this.reader.currentUntil()).isLessThan(WOKEN);
+		assertThat(this.reader.currentUntilNanos()).isLessThan(WOKEN);
 		tick("second", WOKEN + 1);
 		assertThat(this.listener.events).containsExactly("news 1", "gap");
 		assertThat(this.listener.lastGapUntil).isEqualTo(WOKEN);
-		assertThat(this.reader.currentUntil()).isGreaterThan(WOKEN + 1);
+		assertThat(this.reader.currentUntilNanos()).isGreaterThan(WOKEN + 1);
 	}
 
 	@Test
-	void aSenderThatDoesNotAnswerDelaysTheGapOnlyUntilTheTimeout() {
-		tick("second", WOKEN + BroadcastStateMachine.JOIN_TIMEOUT);
+	void anUnresponsiveSenderDelaysTheGapOnlyUntilTheTimeout() {
+		tick("second", WOKEN + BroadcastStateMachine.JOIN_TIMEOUT_NANOS);
 		assertThat(this.listener.events).isEmpty();
-		tick("second", WOKEN + BroadcastStateMachine.JOIN_TIMEOUT + 1);
+		tick("second", WOKEN + BroadcastStateMachine.JOIN_TIMEOUT_NANOS + 1);
 		assertThat(this.listener.events).containsExactly("gap");
 	}
 
 	@Test
-	void theAnswerToAPollOfTheFormerSessionDoesNotCountAsTheBacklog() {
+	void aResponseToAPollFromThePreviousSessionDoesNotCountAsCatchingUp() {
 		fetch(WOKEN - 1);
 		tick("second", WOKEN + 1);
 		assertThat(this.listener.events).containsExactly("news 1");
@@ -56,7 +56,7 @@ class LostSessionTests {
 	void cachesAreNotCurrentWithoutASession() {
 		fetch(WOKEN);
 		tick(null, WOKEN + 1);
-		assertThat(this.reader.currentUntil()).isLessThan(WOKEN);
+		assertThat(this.reader.currentUntilNanos()).isLessThan(WOKEN);
 	}
 
 	private void tick(String session, long now) {

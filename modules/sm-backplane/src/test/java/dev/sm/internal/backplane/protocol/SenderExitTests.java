@@ -11,7 +11,7 @@ class SenderExitTests {
 	private static final long SECOND = 1_000_000_000;
 
 	@Test
-	void anExitIsReportedOnceAndOnlyForTopicsThatWereInUse() {
+	void aSenderExitIsReportedOnceAndOnlyForRecentlyUsedTopics() {
 		BroadcastStateMachine sender = new BroadcastStateMachine(1000, new RecordingListener());
 		sender.tick("sender", "session", Map.of(), 0);
 		sender.publish("idle", new byte[1], 0);

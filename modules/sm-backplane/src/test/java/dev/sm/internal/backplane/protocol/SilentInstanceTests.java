@@ -30,7 +30,7 @@ class SilentInstanceTests {
 	}
 
 	@Test
-	void evictionsWaitOnlyUntilAReaderIsBehindAndAgainWhenItHasCaughtUp() {
+	void evictionsStopWaitingForALaggingReaderUntilItHasCaughtUp() {
 		Broadcast first = evict(0);
 		assertThat(this.healthy.mustWaitFor(first, 199 * MILLISECOND)).isTrue();
 		long now = 200 * MILLISECOND;
@@ -44,7 +44,7 @@ class SilentInstanceTests {
 	@Test
 	void anInstanceIsConnectedOnlyWhenTheOtherHasCaughtUpToo() {
 		this.healthy.onBatch("other", this.other.answer(this.healthy.nextPoll("other", 0)), 0);
-		Poll first = this.other.nextPoll("healthy", 0);
+		PollRequest first = this.other.nextPoll("healthy", 0);
 		this.healthy.onPoll(first, 0);
 		assertThat(this.healthy.isConnected()).isFalse();
 		this.other.onBatch("healthy", this.healthy.answer(first), 0);
@@ -53,13 +53,13 @@ class SilentInstanceTests {
 	}
 
 	@Test
-	void theStopOfAnUnreachableInstanceThatHasPublishedNothingIsNoGap() throws IOException {
+	void shutdownOfAnUnreachableInstanceCausesNoGapIfItPublishedNothing() throws IOException {
 		stopOther();
 		assertThat(this.gaps).isEmpty();
 	}
 
 	@Test
-	void theStopOfAnUnreachableInstanceThatHasPublishedIsAGap() throws IOException {
+	void shutdownOfAnUnreachableInstanceCausesAGapIfItPublishedAMessage() throws IOException {
 		this.other.publish("news", new byte[1], 0);
 		stopOther();
 		assertThat(this.gaps).hasSize(1);
@@ -67,7 +67,7 @@ class SilentInstanceTests {
 
 	private void stopOther() throws IOException {
 		this.other.end();
-		this.healthy.onPoll(Poll.decode(this.other.nextPoll("healthy", 0).encode()), 0);
+		this.healthy.onPoll(PollRequest.decode(this.other.nextPoll("healthy", 0).encode()), 0);
 		this.healthy.tick("healthy", "session", Map.of(), 10_000 * MILLISECOND);
 	}
 

@@ -70,7 +70,7 @@ final class ChatServer implements AutoCloseable {
 
 	ChatServer(TestInstances.Node node, WebSocketMessageBrokerConfigurer configurer) {
 		this.node = node;
-		StompSockets sockets = new StompSockets(node.ticker);
+		StompSockets sockets = new StompSockets(node.scheduler);
 		this.context.register(Application.class, StompShutdown.class);
 		this.context.registerBean(Chat.class, () -> this.chat);
 		this.context.registerBean(WebSocketMessageBrokerConfigurer.class, () -> configurer);

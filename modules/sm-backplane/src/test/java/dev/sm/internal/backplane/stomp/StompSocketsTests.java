@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import dev.sm.internal.concurrent.ManualTicker;
+import dev.sm.internal.concurrent.ManualScheduler;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -22,9 +22,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class StompSocketsTests {
 
-	private final ManualTicker ticker = new ManualTicker();
+	private final ManualScheduler scheduler = new ManualScheduler();
 
-	private final StompSockets sockets = new StompSockets(this.ticker);
+	private final StompSockets sockets = new StompSockets(this.scheduler);
 
 	/** The sessions as Spring gets them. */
 	private final List<WebSocketSession> tracked = new ArrayList<>();
@@ -38,7 +38,7 @@ class StompSocketsTests {
 
 	@BeforeEach
 	void start() {
-		this.sockets.accept();
+		this.sockets.startAccepting();
 	}
 
 	@Test
@@ -46,8 +46,8 @@ class StompSocketsTests {
 		List<Socket> before = List.of(open("a"), open("b"), open("c"));
 		this.sockets.closeGradually();
 		Socket after = open("d");
-		assertThat(this.ticker.dueTimes()).containsExactly(600_000_000L, 1_400_000_000L, 2_200_000_000L);
-		this.ticker.runFor(Duration.ofSeconds(3));
+		assertThat(this.scheduler.dueTimes()).containsExactly(600_000_000L, 1_400_000_000L, 2_200_000_000L);
+		this.scheduler.runFor(Duration.ofSeconds(3));
 		for (Socket session : before) {
 			awaitClose(session);
 		}
@@ -62,7 +62,7 @@ class StompSocketsTests {
 			session.unstuck = unstuck;
 		}
 		this.sockets.closeGradually();
-		this.ticker.runFor(Duration.ofSeconds(3));
+		this.scheduler.runFor(Duration.ofSeconds(3));
 		for (Socket session : sessions) {
 			awaitClose(session);
 		}
@@ -92,7 +92,7 @@ class StompSocketsTests {
 	}
 
 	@Test
-	void aSocketThatTheApplicationHasClosedAtOnceIsNotKept() throws Exception {
+	void aSocketThatTheApplicationHasClosedImmediatelyIsNotKept() throws Exception {
 		Socket session = new Socket("a");
 		session.close(CloseStatus.NORMAL);
 		this.handler.afterConnectionEstablished(session);

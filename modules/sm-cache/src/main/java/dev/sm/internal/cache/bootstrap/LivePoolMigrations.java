@@ -23,13 +23,13 @@ import dev.sm.coordination.Transaction;
 import dev.sm.event.MigrationPhase;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.migration.CopyProgress;
 import dev.sm.internal.cache.migration.Layout;
 import dev.sm.internal.cache.migration.MigrationParticipant;
 import dev.sm.internal.cache.migration.MigrationRuntime;
 import dev.sm.internal.cache.migration.NodeRecords;
 import dev.sm.internal.cache.migration.Phase;
 import dev.sm.internal.cache.migration.PhaseDocument;
-import dev.sm.internal.cache.migration.Progress;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.topology.PoolNames;
@@ -216,7 +216,7 @@ final class LivePoolMigrations implements PoolMigrations {
 						+ "); end it when its phase is RUN");
 			}
 			this.instances.apply(pool).checkAddresses(store());
-			Progress progress = progress(pool);
+			CopyProgress progress = progress(pool);
 			boolean current = progress.migrationId() == phase.migrationId();
 			boolean copied = current && progress.clean();
 			if (phase.copying() && !copied) {
@@ -249,8 +249,8 @@ final class LivePoolMigrations implements PoolMigrations {
 			case PURGE, AWARE -> phase.cancel();
 			case RUN, SETTLE -> phase.reverse();
 			case CLOSED -> {
-				// Keys left on their old nodes may have been reported as absent
-				// already. An abort would bring their outdated values back.
+				// Guarantee C3: keys that are left on their old nodes may already have
+				// been reported as absent. An abort would restore their stale values.
 				if (!phase.copying()) {
 					throw refused("the migration of pool '" + pool
 							+ "' is ending and can no longer be aborted. Migrate back instead");
@@ -275,20 +275,20 @@ final class LivePoolMigrations implements PoolMigrations {
 		if (phase.step() == MigrationPhase.STABLE) {
 			return new MigrationStatus(MigrationPhase.STABLE, null, to, to, 0, 0L, 0, null, participant.problem());
 		}
-		Progress progress = (known.progress().migrationId() == phase.migrationId()) ? known.progress()
-				: Progress.none(phase.migrationId());
+		CopyProgress progress = (known.progress().migrationId() == phase.migrationId()) ? known.progress()
+				: CopyProgress.none(phase.migrationId());
 		Map<String, Integer> from = this.planner.forAllNodes(pool, phase.from().weights());
 		String problem = participant.problem();
 		Long remaining = (phase.mode() == MigrationMode.PASSIVE) ? null : progress.remaining();
 		return new MigrationStatus(phase.step(), phase.mode(), from, to, progress.moved(), remaining,
 				this.planner.share(pool, phase.from(), phase.to()),
-				(phase.startedAt() > 0) ? Instant.ofEpochMilli(phase.startedAt()) : null,
+				(phase.startedAtEpochMillis() > 0) ? Instant.ofEpochMilli(phase.startedAtEpochMillis()) : null,
 				(problem != null) ? problem : progress.problem());
 	}
 
-	private Progress progress(String pool) {
+	private CopyProgress progress(String pool) {
 		Entry entry = store().get(names(pool).progress());
-		return (entry != null) ? Progress.parse(entry.value()) : Progress.none(0);
+		return (entry != null) ? CopyProgress.parse(entry.value()) : CopyProgress.none(0);
 	}
 
 	/**

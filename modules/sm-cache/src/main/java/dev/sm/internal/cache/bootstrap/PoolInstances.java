@@ -127,7 +127,7 @@ final class PoolInstances implements MembershipListener {
 	 * start at the same time have not seen each other in {@link #check()}.
 	 */
 	private void publish(SessionValidity session) {
-		if (!session.validAt(System.nanoTime())) {
+		if (!session.checkValidAt(System.nanoTime())) {
 			return;
 		}
 		CoordinationStore store = this.coordination.store();

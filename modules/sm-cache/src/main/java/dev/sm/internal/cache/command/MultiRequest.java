@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Function;
 
 import dev.sm.internal.cache.KeyText;
-import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.topology.Topology;
 import dev.sm.storage.Fence;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param fence the ownership whose epoch the nodes must know first, or {@code null}
  * @param merge merges the responses of all nodes into the result
  */
-public record MultiRequest<R, T>(Operation operation, List<String> keys, List<byte[]> stored,
+public record MultiRequest<R, T>(PoolOperation operation, List<String> keys, List<byte[]> stored,
 		Function<KeyGroup, NodeCommand<R>> command, @Nullable Fence fence, Function<List<NodeResponse<R>>, T> merge) {
 
 	/**

@@ -8,7 +8,7 @@ import java.util.function.BiFunction;
 
 import dev.sm.cache.CacheCodecException;
 import dev.sm.cache.PartialResultException;
-import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.PoolOperation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +49,7 @@ final class MultiResponses {
 			}
 		}
 		if (!failures.isEmpty()) {
-			throw partial(Operation.MULTI_GET, pool, results, failures);
+			throw partial(PoolOperation.MULTI_GET, pool, results, failures);
 		}
 		return results;
 	}
@@ -58,7 +58,7 @@ final class MultiResponses {
 	 * Checks that no node failed.
 	 * @throws PartialResultException if one did
 	 */
-	static void check(Operation operation, String pool, List<? extends NodeResponse<?>> responses) {
+	static void check(PoolOperation operation, String pool, List<? extends NodeResponse<?>> responses) {
 		Map<String, Object> results = new LinkedHashMap<>();
 		Map<String, Throwable> failures = new LinkedHashMap<>();
 		for (NodeResponse<?> response : responses) {
@@ -81,7 +81,7 @@ final class MultiResponses {
 		return responses.stream().mapToLong((part) -> Objects.requireNonNullElse(part.response(), 0L)).sum();
 	}
 
-	private static PartialResultException partial(Operation operation, String pool, Map<String, ?> results,
+	private static PartialResultException partial(PoolOperation operation, String pool, Map<String, ?> results,
 			Map<String, Throwable> failures) {
 		String reason = failures.values().iterator().next().getMessage();
 		return new PartialResultException(operation.label() + " in pool '" + pool + "' failed for " + failures.size()

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.cache.topology.KeyEncoder;
 import dev.sm.internal.storage.Utf8;
 import dev.sm.storage.Fence;
@@ -59,64 +59,64 @@ public final class RequestFactory {
 		return new RequestFactory(this.pool, this.keys, this.values, this.defaultTtl, fence);
 	}
 
-	public <T> Request<List<byte @Nullable []>, @Nullable T> get(String key, Type type) {
+	public <T> SingleKeyRequest<List<byte @Nullable []>, @Nullable T> get(String key, Type type) {
 		checkType(type);
 		return getRaw(key, (bytes) -> this.values.decode(key, bytes, type));
 	}
 
 	/** Reads a value; {@code decode} is not called for an absent one. */
-	public <T> Request<List<byte @Nullable []>, @Nullable T> getRaw(String key, Function<byte[], T> decode) {
+	public <T> SingleKeyRequest<List<byte @Nullable []>, @Nullable T> getRaw(String key, Function<byte[], T> decode) {
 		byte[] stored = this.keys.encode(key);
-		return request(Operation.GET, key, stored, NodeCommand.Get.of(stored), (response) -> {
+		return request(PoolOperation.GET, key, stored, NodeCommand.Get.of(stored), (response) -> {
 			byte[] bytes = response.get(0);
 			return (bytes != null) ? decode.apply(bytes) : null;
 		});
 	}
 
-	public Request<Boolean, @Nullable Void> set(String key, Object value) {
+	public SingleKeyRequest<Boolean, @Nullable Void> set(String key, Object value) {
 		return put(key, value, this.defaultTtl);
 	}
 
-	public Request<Boolean, @Nullable Void> set(String key, Object value, Duration ttl) {
+	public SingleKeyRequest<Boolean, @Nullable Void> set(String key, Object value, Duration ttl) {
 		return put(key, value, checkedTtl(ttl));
 	}
 
-	private Request<Boolean, @Nullable Void> put(String key, Object value, @Nullable Duration ttl) {
+	private SingleKeyRequest<Boolean, @Nullable Void> put(String key, Object value, @Nullable Duration ttl) {
 		byte[] stored = this.keys.encode(key);
 		KeyValue entry = new KeyValue(stored, this.values.encode(key, value));
-		return request(Operation.SET, key, stored, new NodeCommand.Put(List.of(entry), ttl, this.fence),
+		return request(PoolOperation.SET, key, stored, new NodeCommand.Put(List.of(entry), ttl, this.fence),
 				(response) -> null);
 	}
 
-	public Request<Boolean, Boolean> setIfAbsent(String key, Object value, @Nullable Duration ttl) {
+	public SingleKeyRequest<Boolean, Boolean> setIfAbsent(String key, Object value, @Nullable Duration ttl) {
 		byte[] stored = this.keys.encode(key);
 		KeyValue entry = new KeyValue(stored, this.values.encode(key, value));
-		return request(Operation.SET_IF_ABSENT, key, stored,
+		return request(PoolOperation.SET_IF_ABSENT, key, stored,
 				new NodeCommand.PutIfAbsent(entry, ttlOrDefault(ttl), this.fence), Function.identity());
 	}
 
-	public Request<Long, Boolean> delete(String key) {
+	public SingleKeyRequest<Long, Boolean> delete(String key) {
 		byte[] stored = this.keys.encode(key);
-		return request(Operation.DELETE, key, stored, new NodeCommand.Delete(List.of(stored), this.fence),
+		return request(PoolOperation.DELETE, key, stored, new NodeCommand.Delete(List.of(stored), this.fence),
 				(existed) -> existed > 0);
 	}
 
-	public Request<Long, Long> increment(String key, long delta) {
+	public SingleKeyRequest<Long, Long> increment(String key, long delta) {
 		byte[] stored = this.keys.encode(key);
-		return request(Operation.INCREMENT, key, stored,
+		return request(PoolOperation.INCREMENT, key, stored,
 				new NodeCommand.Increment(stored, delta, this.defaultTtl, this.fence), Function.identity());
 	}
 
-	public Request<Boolean, Boolean> expire(String key, Duration ttl) {
+	public SingleKeyRequest<Boolean, Boolean> expire(String key, Duration ttl) {
 		byte[] stored = this.keys.encode(key);
-		return request(Operation.EXPIRE, key, stored, new NodeCommand.Expire(stored, checkedTtl(ttl), this.fence),
+		return request(PoolOperation.EXPIRE, key, stored, new NodeCommand.Expire(stored, checkedTtl(ttl), this.fence),
 				Function.identity());
 	}
 
 	public <T> MultiRequest<List<byte @Nullable []>, Map<String, T>> multiGet(Collection<String> keys, Type type) {
 		checkType(type);
 		List<String> all = checkedKeys(keys);
-		return multi(Operation.MULTI_GET, all, (group) -> new NodeCommand.Get(group.stored()),
+		return multi(PoolOperation.MULTI_GET, all, (group) -> new NodeCommand.Get(group.stored()),
 				(responses) -> MultiResponses.values(this.pool, all, responses,
 						(key, bytes) -> this.values.<T>decode(key, bytes, type)));
 	}
@@ -126,9 +126,9 @@ public final class RequestFactory {
 		Duration effectiveTtl = ttlOrDefault(ttl);
 		List<byte[]> encoded = new ArrayList<>(entries.size());
 		entries.forEach((key, value) -> encoded.add(this.values.encode(String.valueOf(key), value)));
-		return multi(Operation.MULTI_SET, new ArrayList<>(entries.keySet()),
+		return multi(PoolOperation.MULTI_SET, new ArrayList<>(entries.keySet()),
 				(group) -> new NodeCommand.Put(entries(group, encoded), effectiveTtl, this.fence), (responses) -> {
-					MultiResponses.check(Operation.MULTI_SET, this.pool, responses);
+					MultiResponses.check(PoolOperation.MULTI_SET, this.pool, responses);
 					return null;
 				});
 	}
@@ -144,9 +144,9 @@ public final class RequestFactory {
 	}
 
 	public MultiRequest<Long, Long> multiDelete(List<String> keys, List<byte[]> stored, @Nullable Fence fence) {
-		return new MultiRequest<>(Operation.MULTI_DELETE, keys, stored,
+		return new MultiRequest<>(PoolOperation.MULTI_DELETE, keys, stored,
 				(group) -> new NodeCommand.Delete(group.stored(), fence), fence, (responses) -> {
-					MultiResponses.check(Operation.MULTI_DELETE, this.pool, responses);
+					MultiResponses.check(PoolOperation.MULTI_DELETE, this.pool, responses);
 					return MultiResponses.sum(responses);
 				});
 	}
@@ -177,21 +177,22 @@ public final class RequestFactory {
 		return (ttl != null) ? checkedTtl(ttl) : this.defaultTtl;
 	}
 
-	public <R, T> Request<R, T> request(Operation operation, String key, byte[] stored, NodeCommand<R> command,
-			Function<R, T> converter) {
-		return new Request<>(operation, key, stored, null, command, this.fence, converter);
+	public <R, T> SingleKeyRequest<R, T> request(PoolOperation operation, String key, byte[] stored,
+			NodeCommand<R> command, Function<R, T> converter) {
+		return new SingleKeyRequest<>(operation, key, stored, null, command, this.fence, converter);
 	}
 
 	/**
 	 * Creates a request for a binary key.
 	 * @param command creates the command from the key as nodes store it
 	 */
-	public <R> Request<R, R> request(Operation operation, byte[] key, Function<byte[], NodeCommand<R>> command) {
+	public <R> SingleKeyRequest<R, R> request(PoolOperation operation, byte[] key,
+			Function<byte[], NodeCommand<R>> command) {
 		byte[] stored = this.keys.encode(key);
 		return request(operation, Utf8.text(key), stored, command.apply(stored), Function.identity());
 	}
 
-	private <R, T> MultiRequest<R, T> multi(Operation operation, List<String> all,
+	private <R, T> MultiRequest<R, T> multi(PoolOperation operation, List<String> all,
 			Function<KeyGroup, NodeCommand<R>> command, Function<List<NodeResponse<R>>, T> merge) {
 		List<byte[]> stored = new ArrayList<>(all.size());
 		all.forEach((key) -> stored.add(this.keys.encode(key)));

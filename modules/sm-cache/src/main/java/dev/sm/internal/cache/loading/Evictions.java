@@ -13,12 +13,12 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.cache.command.KeyGroup;
 import dev.sm.internal.cache.command.MultiRequest;
 import dev.sm.internal.cache.command.NodeResponse;
-import dev.sm.internal.cache.command.Request;
-import dev.sm.internal.cache.node.Failures;
+import dev.sm.internal.cache.command.SingleKeyRequest;
+import dev.sm.internal.cache.node.NodeExceptionTranslator;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.storage.Utf8;
@@ -45,7 +45,7 @@ public final class Evictions {
 		this.pool = pool;
 	}
 
-	public <T> T await(Request<Long, T> delete) {
+	public <T> T await(SingleKeyRequest<Long, T> delete) {
 		return await(delete::describe, () -> async(delete));
 	}
 
@@ -54,7 +54,7 @@ public final class Evictions {
 	}
 
 	private <T> T await(Supplier<String> what, Supplier<CompletableFuture<T>> eviction) {
-		Failures.checkMayWait(what);
+		NodeExceptionTranslator.checkMayWait(what);
 		CompletableFuture<T> result = eviction.get();
 		try {
 			return result.get();
@@ -69,8 +69,8 @@ public final class Evictions {
 		}
 	}
 
-	public <T> CompletableFuture<T> async(Request<Long, T> delete) {
-		return evict(List.of(delete.key()), List.of(Objects.requireNonNull(delete.placed())), delete.fence(),
+	public <T> CompletableFuture<T> async(SingleKeyRequest<Long, T> delete) {
+		return evict(List.of(delete.key()), List.of(Objects.requireNonNull(delete.routingKey())), delete.fence(),
 				() -> this.pool.dispatcher().async(delete));
 	}
 
@@ -83,7 +83,7 @@ public final class Evictions {
 			Supplier<CompletableFuture<T>> delete) {
 		CompletableFuture<List<NodeResponse<List<byte @Nullable []>>>> leases = this.pool.dispatcher()
 			.multi()
-			.async(new MultiRequest<>(Operation.READ_LEASE, keys, stored, Evictions::readLeases, fence,
+			.async(new MultiRequest<>(PoolOperation.READ_LEASE, keys, stored, Evictions::readLeases, fence,
 					Function.identity()));
 		CompletableFuture<T> deleted = delete.get();
 		// Cancelling may delete the keys a second time. It waits for the first delete,
@@ -142,7 +142,7 @@ public final class Evictions {
 		}
 		return this.pool.dispatcher()
 			.multi()
-			.async(new MultiRequest<List<byte @Nullable []>, List<byte[]>>(Operation.READ_LEASE, texts(keys), keys,
+			.async(new MultiRequest<List<byte @Nullable []>, List<byte[]>>(PoolOperation.READ_LEASE, texts(keys), keys,
 					(group) -> new NodeCommand.Get(group.stored()), fence,
 					(responses) -> responses.stream().flatMap((found) -> loaded(found, checksums)).toList()));
 	}

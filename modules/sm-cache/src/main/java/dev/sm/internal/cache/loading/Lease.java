@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
 
-import dev.sm.internal.cache.Operation;
-import dev.sm.internal.cache.command.Request;
+import dev.sm.internal.cache.PoolOperation;
+import dev.sm.internal.cache.command.SingleKeyRequest;
 import dev.sm.internal.cache.pool.FailoverPool;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.storage.ByteArrays;
@@ -25,42 +25,45 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.StringUtils;
 
 /**
- * The right to store a loaded value of one key. A lease is stored as a key of its own, on
- * the node of the key that it belongs to, or on one chosen node of a replicated pool. A
- * node changes only one key atomically, so it cannot check the lease while it writes the
- * value. Instead, loads and evictions coordinate through the lease's state:
+ * The right to store the loaded value of one key. A lease is stored as a separate key, on
+ * the same node as the value, or on one chosen node of a replicated pool. A node changes
+ * only one key atomically, so it cannot check the lease while it writes the value.
+ * Instead, loads and evictions coordinate through the state of the lease:
  * <ul>
- * <li><i>loading</i>: the owner's loader is running. An eviction ends the lease, so that
- * the value is not stored.
- * <li><i>storing</i>: the owner is writing the value. An eviction waits for that.
+ * <li><i>loading</i>: the loader of the lease's owner is running. An eviction ends the
+ * lease, so that the loaded value is not stored.
+ * <li><i>storing</i>: the owner is writing the value. An eviction waits for the write.
  * <li><i>nothing</i>: the loader returned no value (negative caching).
- * <li><i>ended</i>: the lease is free. It stays for the pool's timeout, so that an
- * eviction in progress still sees that there was a load.
+ * <li><i>ended</i>: the lease is free. It remains stored for the pool's timeout, so that
+ * an eviction in progress can still see that there was a load.
  * </ul>
  * Each state except <i>nothing</i> includes the checksum of the last value that a load
- * has stored, by which an eviction can tell that value from a later write.
+ * has stored. An eviction uses the checksum to distinguish that value from a later write.
  * <p>
- * A loader may hang, and its instance may crash. So each time that the load's deadline
- * has passed, one more caller <i>joins</i> the lease and runs its own loader. The first
- * result is stored. If that caller took the lease away, a loader that is always slow
- * would keep its key out of the cache. One object makes at most one claim. Thread-safe.
+ * A loader may hang, or its instance may crash. Therefore, each time the load's deadline
+ * passes, one more caller <i>joins</i> the lease and runs its own loader. The first
+ * result is stored. If the new caller took over the lease instead of sharing it, a loader
+ * that is always slow could never store its value.
+ * <p>
+ * Each {@code Lease} object makes at most one claim. Thread-safe.
  */
 final class Lease {
 
-	/** Stands in for the checksum if no load has stored a value lately. */
+	/** The placeholder for the checksum if no load has stored a value recently. */
 	static final String NO_VALUE = "-";
 
-	/** Stands in for the checksum if a load may have stored an unknown value. */
+	/** The placeholder for the checksum if a load may have stored an unknown value. */
 	static final String ANY_VALUE = "*";
 
 	private static final Logger logger = LoggerFactory.getLogger(Lease.class);
 
 	/**
-	 * The TTL of a lease while it is loading. What remains of it shows the load's age.
+	 * The TTL of a lease in the state "loading". Other callers compute the age of the
+	 * load from the remaining TTL.
 	 */
 	private static final Duration LOADING_TTL = Duration.ofHours(1);
 
-	/** The TTL of a value that is stored without the lease, and so may be outdated. */
+	/** The maximum TTL of a value that is stored without the lease and may be stale. */
 	private static final Duration BRIEF_TTL = Duration.ofSeconds(1);
 
 	private static final String LOADING = "loading ";
@@ -86,7 +89,7 @@ final class Lease {
 
 	private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
 
-	/** Identifies the load. All callers that have joined the lease use the same text. */
+	/** The id of the load. All callers that have joined the lease use the same id. */
 	private volatile String owner;
 
 	private volatile @Nullable String otherOwner;
@@ -102,7 +105,7 @@ final class Lease {
 		this.fence = fence;
 		this.name = nameOf(key);
 		this.replacements = pool.dispatcher().replacements();
-		this.owner = pool.dispatcher().unique();
+		this.owner = pool.dispatcher().nextUniqueName();
 	}
 
 	static String checksumOf(byte[] value) {
@@ -115,19 +118,22 @@ final class Lease {
 		return ByteArrays.concat(Utf8.bytes(ReservedKeys.LEASE), key);
 	}
 
-	/** Acquires the lease if it is free, or joins it if its load is past the deadline. */
+	/**
+	 * Acquires the lease if it is free, or joins the current load if that load has
+	 * exceeded its deadline.
+	 */
 	CompletableFuture<Claim> claim() {
 		return send(new NodeCommand.PutIfAbsent(new KeyValue(this.name, content(LOADING)), leaseTtl(), this.fence))
-			.thenCompose((absent) -> absent ? done(Claim.ACQUIRED)
+			.thenCompose((absent) -> absent ? completed(Claim.ACQUIRED)
 					: send(new NodeCommand.GetWithTtl(this.name)).thenCompose(this::claimFrom))
 			.whenComplete((claim, failure) -> {
 				if (failure != null) {
-					// The claim may have succeeded although its response was lost. Others
-					// would then have to wait until the deadline.
+					// The claim may have succeeded although its response was lost.
+					// Release the lease, or other callers would wait until the deadline.
 					release();
 				}
 				else if (claim == Claim.ACQUIRED) {
-					warnAtDeadline();
+					scheduleDeadlineWarning();
 				}
 			});
 	}
@@ -135,10 +141,10 @@ final class Lease {
 	private CompletableFuture<Claim> claimFrom(ValueWithTtl lease) {
 		byte[] content = lease.value();
 		if (content == null) {
-			return done(Claim.TAKEN);
+			return completed(Claim.TAKEN);
 		}
 		if (Arrays.equals(content, NOTHING)) {
-			return done(Claim.NOTHING);
+			return completed(Claim.NOTHING);
 		}
 		this.checksum = checksumIn(content);
 		boolean joins = Utf8.text(content).startsWith(LOADING)
@@ -151,18 +157,18 @@ final class Lease {
 				.thenApply((mine) -> mine ? Claim.ACQUIRED : Claim.TAKEN);
 		}
 		this.otherOwner = ownerIn(content);
-		return done(Claim.TAKEN);
+		return completed(Claim.TAKEN);
 	}
 
 	/**
-	 * Identifies the load that had the lease after a claim. Returns {@code null} if the
-	 * lease changed hands during the claim.
+	 * Returns the id of the load that held the lease after the given claim, or {@code
+	 * null} if the owner of the lease changed during the claim.
 	 */
 	@Nullable String ownerAfter(Claim claim) {
 		return (claim == Claim.TAKEN) ? this.otherOwner : this.owner;
 	}
 
-	private void warnAtDeadline() {
+	private void scheduleDeadlineWarning() {
 		this.pool.dispatcher()
 			.unlessDone(this.finished, deadline().toNanos(),
 					() -> logger.warn(
@@ -171,19 +177,19 @@ final class Lease {
 							this.pool.name(), deadline().toMillis()));
 	}
 
-	CompletableFuture<byte @Nullable []> value() {
+	CompletableFuture<byte @Nullable []> readValue() {
 		return read(this.key);
 	}
 
 	/**
-	 * Ends the load with its result.
-	 * @return whether the result counts: the load still had the lease, and nobody has
-	 * written the key meanwhile
+	 * Ends the load and stores its result.
+	 * @return whether the result is valid, which means that the load still held the lease
+	 * and that no other caller has written the key in the meantime
 	 */
 	CompletableFuture<Boolean> store(byte @Nullable [] value, @Nullable Duration ttl) {
 		if (this.replacements != this.pool.dispatcher().replacements()) {
 			// There was a failover during the load. An eviction may have looked for this
-			// lease on another node and missed it, so the value may be outdated.
+			// lease on another node and missed it, so the value may be stale.
 			return release().thenApply((released) -> false);
 		}
 		this.finished.complete(true);
@@ -193,8 +199,10 @@ final class Lease {
 					: end(content(LOADING), this.checksum);
 		}
 		Duration storeTimeout = this.pool.settings().timeout().multipliedBy(2);
+		// Guarantee C4: if an eviction has ended the lease, this compare-and-set fails.
+		// Otherwise the load would store data that it read before the eviction.
 		return compareAndSet(content(LOADING), content(STORING), storeTimeout)
-			.thenCompose((mine) -> mine ? write(value, ttl) : done(false))
+			.thenCompose((mine) -> mine ? write(value, ttl) : completed(false))
 			.whenComplete((stored, failure) -> {
 				if (failure != null) {
 					end(content(STORING), ANY_VALUE);
@@ -203,8 +211,9 @@ final class Lease {
 	}
 
 	/**
-	 * Stores a value for at most a second, if the key has none. It needs no claim, so no
-	 * eviction can prevent it. Never fails, because the caller has its value anyway.
+	 * Stores a value for at most 1 second if the key is absent. This does not require the
+	 * lease, so an eviction cannot prevent the write. The returned future never fails,
+	 * because the caller can use its loaded value even if the write fails.
 	 */
 	CompletableFuture<Boolean> storeBriefly(byte[] value, @Nullable Duration ttl) {
 		return putIfAbsent(value, isBrief(ttl) ? ttl : BRIEF_TTL).exceptionally((failure) -> false);
@@ -212,13 +221,13 @@ final class Lease {
 
 	private CompletableFuture<Boolean> write(byte[] value, @Nullable Duration ttl) {
 		return putIfAbsent(value, ttl)
-			.thenCompose((written) -> (written || isBrief(ttl)) ? done(written) : replaceBriefValue(value, ttl))
+			.thenCompose((written) -> (written || isBrief(ttl)) ? completed(written) : replaceBriefValue(value, ttl))
 			.thenCompose((written) -> {
 				if (!written) {
 					return end(content(STORING), this.checksum).thenApply((inTime) -> false);
 				}
 				return end(content(STORING), checksumOf(value))
-					.thenCompose((inTime) -> inTime ? done(true) : undoWrite(value));
+					.thenCompose((inTime) -> inTime ? completed(true) : undoWrite(value));
 			});
 	}
 
@@ -227,15 +236,16 @@ final class Lease {
 	}
 
 	/**
-	 * Replaces a value that expires within a second. Otherwise the {@link #storeBriefly
-	 * brief value} of an outdated load would keep the right one out of the cache.
+	 * Replaces the current value if it expires within 1 second. Otherwise the
+	 * {@link #storeBriefly short-lived value} of a stale load would prevent the
+	 * up-to-date value from being cached.
 	 */
 	private CompletableFuture<Boolean> replaceBriefValue(byte[] value, @Nullable Duration ttl) {
 		return send(new NodeCommand.GetWithTtl(this.key)).thenCompose((present) -> {
 			byte[] expected = present.value();
 			if (expected == null || present.remaining() == KeyCopy.NEVER
 					|| !isBrief(Duration.ofMillis(present.remaining()))) {
-				return done(false);
+				return completed(false);
 			}
 			return send(new NodeCommand.Replace(this.key, expected, value, ttl, this.fence));
 		});
@@ -246,24 +256,29 @@ final class Lease {
 	}
 
 	/**
-	 * Deletes the value that was just written, because the lease had already expired, as
-	 * after a long pause. An eviction may have stopped waiting for the write by then.
+	 * Deletes the value that was just written. This is necessary if the lease expired
+	 * before the write completed, for example during a long GC pause, because an eviction
+	 * may have stopped waiting for the write.
 	 */
 	private CompletableFuture<Boolean> undoWrite(byte[] value) {
 		return send(new NodeCommand.Replace(this.key, value, null, null, this.fence)).thenApply((removed) -> false);
 	}
 
-	/** Ends the load without a result. Never fails, because others can also join it. */
+	/**
+	 * Ends the load without a result. The returned future never fails: if the lease
+	 * cannot be released, another caller joins it after the deadline.
+	 */
 	CompletableFuture<Boolean> release() {
 		this.finished.complete(true);
 		return end(content(LOADING), this.checksum).exceptionally((failure) -> false);
 	}
 
 	/**
-	 * Cancels the load that had the lease, and completes when it can no longer store a
-	 * value.
-	 * @param seen the content of the lease, as the eviction has read it
-	 * @return the checksum of the value that loads may have stored until then
+	 * Cancels the load that holds the lease. The returned future completes when that load
+	 * can no longer store a value.
+	 * @param seen the content of the lease that the eviction has read
+	 * @return the checksum of the value that a load may have stored before the
+	 * cancellation
 	 */
 	CompletableFuture<String> cancel(byte[] seen) {
 		String content = Utf8.text(seen);
@@ -274,15 +289,16 @@ final class Lease {
 		}
 		String checksum = checksumIn(seen);
 		if (content.startsWith(LOADING)) {
-			// If the lease has changed since it was read, the load may have gone on to
-			// "storing" or "nothing". These are then cancelled in turn.
+			// If the lease has changed since it was read, the load may have advanced to
+			// the state "storing" or "nothing". In that case, cancel both states in turn.
 			byte[] storing = content(STORING, ownerIn(seen), checksum);
-			return end(seen, checksum).thenCompose((ended) -> ended ? done(checksum)
+			return end(seen, checksum).thenCompose((ended) -> ended ? completed(checksum)
 					: cancel(storing).thenCompose((stored) -> cancel(NOTHING)).thenApply((cancelled) -> ANY_VALUE));
 		}
-		// After "nothing" there is no loaded value to delete, because a loader only runs
-		// if the key is absent.
-		return Arrays.equals(seen, NOTHING) ? end(NOTHING, NO_VALUE).thenApply((ended) -> NO_VALUE) : done(checksum);
+		// In the state "nothing", there is no loaded value to delete, because a loader
+		// runs only if the key is absent.
+		return Arrays.equals(seen, NOTHING) ? end(NOTHING, NO_VALUE).thenApply((ended) -> NO_VALUE)
+				: completed(checksum);
 	}
 
 	private void awaitChange(byte[] seen, CompletableFuture<Boolean> changed) {
@@ -313,8 +329,8 @@ final class Lease {
 
 	private <R> CompletableFuture<R> send(NodeCommand<R> command) {
 		return this.pool.dispatcher()
-			.async(new Request<>(Operation.GET_OR_LOAD, Utf8.text(this.key), this.key, null, command, this.fence,
-					Function.identity()));
+			.async(new SingleKeyRequest<>(PoolOperation.GET_OR_LOAD, Utf8.text(this.key), this.key, null, command,
+					this.fence, Function.identity()));
 	}
 
 	private Duration leaseTtl() {
@@ -326,7 +342,7 @@ final class Lease {
 		return this.pool.settings().load().deadline();
 	}
 
-	private static <T> CompletableFuture<T> done(T value) {
+	private static <T> CompletableFuture<T> completed(T value) {
 		return CompletableFuture.completedFuture(value);
 	}
 
@@ -352,7 +368,7 @@ final class Lease {
 
 		ACQUIRED, TAKEN,
 
-		/** The last loader returned no value, and the pool still remembers that. */
+		/** The last loader returned no value, and that result is still cached. */
 		NOTHING
 
 	}

@@ -11,11 +11,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 import dev.sm.internal.cache.KeyText;
-import dev.sm.internal.cache.Operation;
-import dev.sm.internal.cache.command.Request;
+import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.cache.command.RequestFactory;
+import dev.sm.internal.cache.command.SingleKeyRequest;
 import dev.sm.internal.cache.loading.Waiters.Turn;
-import dev.sm.internal.cache.node.Failures;
+import dev.sm.internal.cache.node.NodeExceptionTranslator;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.jdbc.JpaSessions;
@@ -60,17 +60,21 @@ public final class Loads {
 	 */
 	public byte @Nullable [] load(RequestFactory requests, byte[] stored, Expiry expiry,
 			Supplier<byte @Nullable []> loader) {
-		Failures.checkMayWait(() -> Request.describe(Operation.GET_OR_LOAD, Utf8.text(stored)));
+		NodeExceptionTranslator
+			.checkMayWait(() -> SingleKeyRequest.describe(PoolOperation.GET_OR_LOAD, Utf8.text(stored)));
 		Key key = new Key(ByteBuffer.wrap(stored), requests.fence());
 		List<Running> outer = running.get();
-		Turn turn = await(turn(key, outer, maxWait()), key);
+		Turn turn = await(requestTurn(key, outer, maxWait()), key);
 		return (turn instanceof Turn.Loaded loaded) ? loaded.value()
 				: run(key, ((Turn.Load) turn).lease(), outer, expiry, loader);
 	}
 
 	/**
-	 * Returns how long the current thread may wait for the loads of others. That is short
-	 * if it may hold a connection or a row that their loaders need.
+	 * Returns how long the current thread may wait for the loads of other callers.
+	 * <p>
+	 * Guarantee C4: the wait is short if the thread may hold a database connection or a
+	 * row lock. The other loaders may need these, and would be blocked until the wait
+	 * ends.
 	 */
 	Duration maxWait() {
 		return JpaSessions.threadMayHoldConnection() ? MAX_WAIT_WITH_CONNECTION
@@ -105,7 +109,7 @@ public final class Loads {
 		CompletableFuture<byte @Nullable []> result = new CompletableFuture<>();
 		read.thenCompose((present) -> {
 			CompletableFuture<Turn> turn = (present != null)
-					? CompletableFuture.completedFuture(new Turn.Loaded(present)) : turn(key, outer, maxWait);
+					? CompletableFuture.completedFuture(new Turn.Loaded(present)) : requestTurn(key, outer, maxWait);
 			result.whenComplete((value, failure) -> turn.cancel(false));
 			return turn;
 		}).thenCompose((turn) -> {
@@ -141,24 +145,24 @@ public final class Loads {
 	 * Waits for a value or for the lease. A loader that asks for its own key does not
 	 * wait, because each such miss would take until the deadline.
 	 */
-	private CompletableFuture<Turn> turn(Key key, List<Running> outer, Duration maxWait) {
+	private CompletableFuture<Turn> requestTurn(Key key, List<Running> outer, Duration maxWait) {
 		if (outer.contains(new Running(this.pool, key.stored()))) {
 			return CompletableFuture.completedFuture(new Turn.Load(null));
 		}
-		return turn(key, maxWait);
+		return requestTurn(key, maxWait);
 	}
 
-	CompletableFuture<Turn> turn(Key key, Duration maxWait) {
+	CompletableFuture<Turn> requestTurn(Key key, Duration maxWait) {
 		Waiter waiter = new Waiter();
 		this.pool.dispatcher().unlessDone(waiter.turn(), maxWait.toNanos(), waiter::onTimeout);
 		boolean added = false;
 		while (!added) {
-			added = this.waiting.computeIfAbsent(key, this::waiters).add(waiter);
+			added = this.waiting.computeIfAbsent(key, this::newWaiters).add(waiter);
 		}
 		return waiter.turn();
 	}
 
-	private Waiters waiters(Key key) {
+	private Waiters newWaiters(Key key) {
 		return new Waiters(() -> newLease(key), this.pool.dispatcher()::later,
 				(closed) -> this.waiting.remove(key, closed));
 	}
@@ -170,16 +174,17 @@ public final class Loads {
 	private byte @Nullable [] run(Key key, @Nullable Lease lease, List<Running> outer, Expiry expiry,
 			Supplier<byte @Nullable []> loader) {
 		if (lease == null) {
-			this.pool.dispatcher().unsharedLoad(this.pool.topology().owner(key.stored().array()).id());
+			this.pool.dispatcher().reportUnsharedLoad(this.pool.topology().owner(key.stored().array()).id());
 		}
 		List<Running> before = running.get();
 		List<Running> nested = new ArrayList<>(outer);
 		nested.add(new Running(this.pool, key.stored()));
 		running.set(nested);
 		try {
-			long began = this.pool.dispatcher().clock();
+			long startedAtNanos = this.pool.dispatcher().nowNanos();
 			byte[] value = loader.get();
-			Futures.join(store(key, lease, value, expiry, Duration.ofNanos(this.pool.dispatcher().clock() - began)));
+			Futures.join(store(key, lease, value, expiry,
+					Duration.ofNanos(this.pool.dispatcher().nowNanos() - startedAtNanos)));
 			return value;
 		}
 		catch (Throwable ex) {
@@ -199,8 +204,8 @@ public final class Loads {
 
 	/**
 	 * Stores a result, and hands it directly to the callers that already wait in this
-	 * instance. Their next poll could miss a result that is {@code null} or expires at
-	 * once.
+	 * instance. Their next poll could miss a result that is {@code null} or expires
+	 * immediately.
 	 * @param duration how long the loader has run
 	 */
 	CompletableFuture<?> store(Key key, @Nullable Lease lease, byte @Nullable [] value, Expiry expiry,

@@ -9,10 +9,10 @@ import java.util.function.Function;
 import dev.sm.cache.CacheCodecException;
 import dev.sm.cache.CacheLoadException;
 import dev.sm.internal.cache.KeyText;
-import dev.sm.internal.cache.Operation;
-import dev.sm.internal.cache.command.Request;
+import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.cache.command.RequestFactory;
-import dev.sm.internal.cache.node.Failures;
+import dev.sm.internal.cache.command.SingleKeyRequest;
+import dev.sm.internal.cache.node.NodeExceptionTranslator;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.NodeCommand;
@@ -58,7 +58,7 @@ public final class ReadThroughLoad<T> {
 	}
 
 	public @Nullable T await() {
-		Failures.checkMayWait(() -> Request.describe(Operation.GET_OR_LOAD, this.key));
+		NodeExceptionTranslator.checkMayWait(() -> SingleKeyRequest.describe(PoolOperation.GET_OR_LOAD, this.key));
 		for (int attempt = 1;; attempt++) {
 			byte[] value = this.pool.dispatcher().await(this.requests.getRaw(this.key, Function.identity()));
 			if (value == null) {
@@ -140,13 +140,13 @@ public final class ReadThroughLoad<T> {
 	 * Returns a request that deletes an undecodable value if the key still has it. In the
 	 * last attempt, it throws the codec's exception instead.
 	 */
-	private Request<Boolean, Boolean> remove(byte[] value, CacheCodecException reason, int attempt) {
+	private SingleKeyRequest<Boolean, Boolean> remove(byte[] value, CacheCodecException reason, int attempt) {
 		if (attempt == ATTEMPTS) {
 			throw reason;
 		}
 		byte[] stored = this.requests.stored(this.key);
-		this.pool.dispatcher().unreadable(this.pool.topology().owner(stored).id(), reason);
-		return this.requests.request(Operation.GET_OR_LOAD, this.key, stored,
+		this.pool.dispatcher().reportUnreadable(this.pool.topology().owner(stored).id(), reason);
+		return this.requests.request(PoolOperation.GET_OR_LOAD, this.key, stored,
 				new NodeCommand.Replace(stored, value, null, null, this.requests.fence()), Function.identity());
 	}
 

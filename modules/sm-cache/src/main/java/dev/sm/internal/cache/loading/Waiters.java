@@ -65,15 +65,15 @@ final class Waiters {
 		return List.copyOf(this.waiters);
 	}
 
-	private void poll(long pause) {
-		List<Waiter> served = remaining();
+	private void poll(long delayNanos) {
+		List<Waiter> served = pruneAndCloseIfEmpty();
 		if (served.isEmpty()) {
 			return;
 		}
 		Lease lease = this.leases.get();
 		// Read the value after the claim. Another load may end just before the claim, and
 		// an earlier read would miss its value and load the key again.
-		Futures.send(lease::claim).thenCompose((claim) -> lease.value().handle((value, failure) -> {
+		Futures.send(lease::claim).thenCompose((claim) -> lease.readValue().handle((value, failure) -> {
 			boolean loads = false;
 			if (claim == Claim.ACQUIRED && value == null && failure == null) {
 				loads = handOver(lease, served);
@@ -90,16 +90,16 @@ final class Waiters {
 			else {
 				served.forEach((waiter) -> waiter.onOtherLoad(lease.ownerAfter(claim)));
 			}
-			return (claim == Claim.TAKEN && value == null) ? pause : FIRST_POLL_INTERVAL.toNanos();
+			return (claim == Claim.TAKEN && value == null) ? delayNanos : FIRST_POLL_INTERVAL.toNanos();
 		})).exceptionally((failure) -> {
 			fail(served, failure);
-			return pause;
+			return delayNanos;
 		}).thenAccept(this::pollAfter);
 	}
 
-	private void pollAfter(long pause) {
-		if (!remaining().isEmpty()) {
-			this.scheduler.run(pause, () -> poll(Math.min(2 * pause, MAX_POLL_INTERVAL.toNanos())));
+	private void pollAfter(long delayNanos) {
+		if (!pruneAndCloseIfEmpty().isEmpty()) {
+			this.scheduler.run(delayNanos, () -> poll(Math.min(2 * delayNanos, MAX_POLL_INTERVAL.toNanos())));
 		}
 	}
 
@@ -117,7 +117,7 @@ final class Waiters {
 	}
 
 	/** Returns the callers that still wait, and closes this object if there are none. */
-	private synchronized List<Waiter> remaining() {
+	private synchronized List<Waiter> pruneAndCloseIfEmpty() {
 		this.waiters.removeIf((waiter) -> waiter.turn().isDone());
 		if (this.waiters.isEmpty()) {
 			this.closed = true;

@@ -22,29 +22,29 @@ import dev.sm.storage.ReservedKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves all keys of a migration to their new nodes. The controller runs it on the event
- * loop.
+ * Moves all keys of a migration to their new nodes. The controller runs this job on the
+ * event loop.
  * <p>
- * The job scans the old nodes again and again, until two passes in a row have found
- * nothing to move. One empty pass is not enough: if another instance replaces a value by
- * its mark during a scan, the scan may miss both. Two are enough, because no moving key
- * is created on its old node any more.
+ * The job scans the old nodes repeatedly, until two consecutive passes have found no key
+ * to move. One empty pass is not enough: if another instance replaces a value with a mark
+ * (see {@link KeyMover}) during a scan, the scan may miss both the value and the mark.
+ * Two passes are enough, because the old nodes no longer create keys that must move.
  */
 final class CopyJob {
 
-	/** How many batches may be in flight from one old node to one new node. */
+	/** The maximum number of concurrent batches from one old node to one new node. */
 	private static final int PARALLEL_BATCHES = 2;
 
 	/**
-	 * How much longer each retry of a busy key waits than the one before. Every try
-	 * leaves a copy on the new node until the migration ends, so the tries must slow
-	 * down.
+	 * The amount by which the delay grows with each retry of a key that was written
+	 * during its move. Every attempt leaves an unused copy on the new node until the
+	 * migration ends, so the retries must slow down.
 	 */
-	private static final long RETRY_STEP_NANOS = 10_000;
+	private static final long RETRY_DELAY_INCREMENT_NANOS = 10_000;
 
 	/**
-	 * The backoff between passes in which a node has rejected keys. Such a cause rarely
-	 * goes away by itself.
+	 * The initial backoff after a pass in which a node has rejected keys. The cause of a
+	 * rejection rarely disappears by itself, so an immediate retry would be useless.
 	 */
 	private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(1);
 
@@ -56,31 +56,34 @@ final class CopyJob {
 
 	private final MigrationSupport support;
 
-	private final Consumer<Progress> progress;
+	private final Consumer<CopyProgress> progress;
 
 	private final CopyRateLimiter rateLimiter;
 
-	/** The estimated number of keys to move, including those that have moved. */
+	/**
+	 * The estimated number of keys to move, including the keys that have already moved.
+	 */
 	private long estimatedTotal;
 
 	private long moved;
 
-	/** How many keys to move the current pass has found. */
+	/** The number of keys that the current pass has found and that must move. */
 	private long foundInPass;
 
 	/**
-	 * Why a node has rejected a key. It is kept until a whole pass has had no rejection.
+	 * The reason why a node has rejected a key, or {@code null}. It is cleared after a
+	 * complete pass without rejections.
 	 */
 	private @Nullable String problem;
 
 	private boolean rejectedInPass;
 
-	/** How many passes in a row have had a rejection. */
+	/** The number of consecutive passes in which a node has rejected a key. */
 	private int rejectedPasses;
 
 	private volatile boolean stopped;
 
-	CopyJob(Topology topology, MigrationSupport support, Consumer<Progress> progress) {
+	CopyJob(Topology topology, MigrationSupport support, Consumer<CopyProgress> progress) {
 		this.migrationId = topology.migrationId();
 		this.topology = topology;
 		this.support = support;
@@ -88,24 +91,27 @@ final class CopyJob {
 		this.rateLimiter = new CopyRateLimiter(support.rate());
 	}
 
-	/** Stops the job soon; steps in progress may still complete. */
+	/** Requests the job to stop. Batches that are in progress may still complete. */
 	void stop() {
 		this.stopped = true;
 	}
 
 	/**
-	 * Copies all keys.
-	 * @return a future that completes when no key is left, and fails if a node rejects a
-	 * step or does not respond
+	 * Moves all keys to their new nodes.
+	 * @return a future that completes when no key is left to move. It fails if the job is
+	 * stopped, if a scan fails, or if a node is in another phase or does not respond
 	 */
 	CompletableFuture<Void> run() {
-		return Futures.each(this.topology.owners(), this::count).thenCompose((counted) -> {
+		return Futures.each(this.topology.owners(), this::addKeysToEstimate).thenCompose((counted) -> {
 			report(false);
 			return runPass(0);
 		});
 	}
 
-	/** Scans all old nodes and moves what it finds, then starts the next pass. */
+	/**
+	 * Scans all old nodes and moves the keys that it finds. Then starts the next pass,
+	 * unless this was the second consecutive empty pass.
+	 */
 	private CompletableFuture<Void> runPass(int emptyPassesBefore) {
 		if (this.stopped) {
 			return CompletableFuture.failedFuture(new IllegalStateException("stopped"));
@@ -125,17 +131,17 @@ final class CopyJob {
 			if (clean) {
 				return CompletableFuture.completedFuture(null);
 			}
-			long pauseNanos = emptyPass ? 0 : 1_000_000L;
+			long delayNanos = emptyPass ? 0 : 1_000_000L;
 			if (this.rejectedInPass) {
-				pauseNanos = ExponentialBackoff.delay(INITIAL_BACKOFF.toNanos(), MAX_BACKOFF.toNanos(),
+				delayNanos = ExponentialBackoff.delay(INITIAL_BACKOFF.toNanos(), MAX_BACKOFF.toNanos(),
 						this.rejectedPasses++);
 			}
-			return this.support.later().pause(pauseNanos).thenCompose((paused) -> runPass(emptyPasses));
+			return this.support.later().pause(delayNanos).thenCompose((paused) -> runPass(emptyPasses));
 		});
 	}
 
 	/** Counts the keys that will leave a node, so that progress can be reported. */
-	private CompletableFuture<Void> count(PoolNode source) {
+	private CompletableFuture<Void> addKeysToEstimate(PoolNode source) {
 		return this.support.scan().forEachPage(source, (page) -> this.support.onLoop(() -> {
 			this.estimatedTotal += page.keys().stream().filter((key) -> targetOf(source, key) != null).count();
 			return CompletableFuture.completedFuture(null);
@@ -145,8 +151,8 @@ final class CopyJob {
 	private CompletableFuture<Void> copy(PoolNode source) {
 		List<byte[]> changed = new ArrayList<>();
 		return this.support.scan().forEachPage(source, (page) -> this.support.onLoop(() -> {
-			// A mark stands for a move that is not complete. Its mover may have crashed,
-			// so this job completes it.
+			// A mark indicates an incomplete move. The instance that began the move may
+			// have crashed, so this job completes the move.
 			List<byte[]> keys = Stream.concat(page.keys().stream(), page.moved().stream().map(KeyMove::key))
 				.filter((key) -> targetOf(source, key) != null)
 				.toList();
@@ -156,8 +162,8 @@ final class CopyJob {
 	}
 
 	/**
-	 * Tries again to move keys that were written while they were being copied. That saves
-	 * another scan of the whole node to find them.
+	 * Retries the move of keys that were written while they were being copied. This
+	 * avoids another scan of the whole node to find these keys.
 	 */
 	private CompletableFuture<Void> retry(PoolNode source, List<byte[]> keys, int retries) {
 		if (keys.isEmpty()) {
@@ -165,12 +171,15 @@ final class CopyJob {
 		}
 		List<byte[]> changed = new ArrayList<>();
 		return this.support.later()
-			.pause(retries * RETRY_STEP_NANOS)
+			.pause(retries * RETRY_DELAY_INCREMENT_NANOS)
 			.thenCompose((paused) -> this.support.onLoop(() -> move(source, keys, changed)))
 			.thenCompose((done) -> retry(source, changed, retries + 1));
 	}
 
-	/** Moves keys, and adds those that were written meanwhile to {@code changed}. */
+	/**
+	 * Moves the given keys. Keys that are written during the move stay on the old node
+	 * and are added to {@code changed}.
+	 */
 	private CompletableFuture<?> move(PoolNode source, List<byte[]> keys, List<byte[]> changed) {
 		if (this.stopped) {
 			return CompletableFuture.failedFuture(new IllegalStateException("stopped"));
@@ -189,22 +198,22 @@ final class CopyJob {
 	}
 
 	/**
-	 * Returns the new node of a key, or {@code null} if the key stays or does not belong
-	 * on the node where it was found.
+	 * Returns the new node of a key, or {@code null} if the key does not move or does not
+	 * belong on the node where it was found.
 	 */
 	private @Nullable PoolNode targetOf(PoolNode source, byte[] key) {
-		byte[] placed = ReservedKeys.subject(key);
-		return (this.topology.owner(placed) == source) ? this.topology.destination(placed, source) : null;
+		byte[] routingKey = ReservedKeys.subject(key);
+		return (this.topology.owner(routingKey) == source) ? this.topology.destination(routingKey, source) : null;
 	}
 
 	private void report(boolean clean) {
-		this.progress.accept(new Progress(this.migrationId, this.moved,
+		this.progress.accept(new CopyProgress(this.migrationId, this.moved,
 				clean ? 0L : Math.max(this.estimatedTotal - this.moved, 0), clean, this.problem));
 	}
 
 	/**
-	 * Moves one batch after the other until the queue is empty. Several such chains take
-	 * keys from the same queue.
+	 * Moves one batch at a time until the queue is empty. Several concurrent calls of
+	 * this method take keys from the same queue.
 	 */
 	private CompletableFuture<?> moveInBatches(PoolNode source, PoolNode target, Queue<byte[]> keys,
 			List<byte[]> changed) {
@@ -215,26 +224,26 @@ final class CopyJob {
 		while (!keys.isEmpty() && batch.size() < this.rateLimiter.batchSize()) {
 			batch.add(keys.remove());
 		}
-		long delay = this.rateLimiter.reserve(batch.size(), this.support.clock().getAsLong());
-		return this.support.later().pauseIfPositive(delay).thenCompose((paused) -> {
-			long started = this.support.clock().getAsLong();
+		long delayNanos = this.rateLimiter.reserveAndGetDelayNanos(batch.size(), this.support.clock().getAsLong());
+		return this.support.later().pauseIfPositive(delayNanos).thenCompose((paused) -> {
+			long startedAtNanos = this.support.clock().getAsLong();
 			return this.support.mover()
 				.move(this.migrationId, source, target, batch)
 				.thenCompose((result) -> this.support.onLoop(() -> {
-					onBatchDone(source, target, result, started);
+					onBatchDone(source, target, result, startedAtNanos);
 					changed.addAll(result.changed());
 					return moveInBatches(source, target, keys, changed);
 				}));
 		});
 	}
 
-	private void onBatchDone(PoolNode source, PoolNode target, KeyMover.Result result, long started) {
-		long now = this.support.clock().getAsLong();
-		this.rateLimiter.onBatchDone(now - started, now);
+	private void onBatchDone(PoolNode source, PoolNode target, KeyMover.Result result, long startedAtNanos) {
+		long nowNanos = this.support.clock().getAsLong();
+		this.rateLimiter.onBatchDone(nowNanos - startedAtNanos, nowNanos);
 		this.moved += result.moved();
 		if (result.reason() != null) {
-			// Each new text is logged, so it changes at most once in a pass, and only for
-			// another reason.
+			// Every change of the problem text is logged. To avoid flooding the log,
+			// change the text at most once per pass, and only if the reason differs.
 			if (this.problem == null || (!this.rejectedInPass && !this.problem.endsWith(result.reason()))) {
 				this.problem = "keys cannot move from node '" + source.id() + "' to node '" + target.id() + "': "
 						+ result.reason();

@@ -26,7 +26,7 @@ final class CopyRateLimiter {
 
 	private int batchSize;
 
-	private long nextBatchAt;
+	private long nextBatchAtNanos;
 
 	private boolean started;
 
@@ -43,31 +43,31 @@ final class CopyRateLimiter {
 
 	/**
 	 * Reserves a batch.
-	 * @param now the time in nanoseconds
+	 * @param nowNanos the time in nanoseconds
 	 * @return the delay before the batch may be sent, in nanoseconds
 	 */
-	long reserve(int keys, long now) {
-		if (!this.started || this.nextBatchAt - now < 0) {
+	long reserveAndGetDelayNanos(int keys, long nowNanos) {
+		if (!this.started || this.nextBatchAtNanos - nowNanos < 0) {
 			this.started = true;
-			this.nextBatchAt = now;
+			this.nextBatchAtNanos = nowNanos;
 		}
-		long wait = this.nextBatchAt - now;
+		long waitNanos = this.nextBatchAtNanos - nowNanos;
 		if (this.rate != null) {
-			this.nextBatchAt += keys * 1_000_000_000L / this.rate;
+			this.nextBatchAtNanos += keys * 1_000_000_000L / this.rate;
 		}
-		return wait;
+		return waitNanos;
 	}
 
 	/**
 	 * Records that a batch has ended. After a slow batch, the size is halved, and the
 	 * next batch waits for as long as the slow one took.
-	 * @param nanos the duration of the batch in nanoseconds
-	 * @param now the time in nanoseconds
+	 * @param durationNanos the duration of the batch in nanoseconds
+	 * @param nowNanos the time in nanoseconds
 	 */
-	void onBatchDone(long nanos, long now) {
-		if (nanos > SLOW_BATCH.toNanos()) {
+	void onBatchDone(long durationNanos, long nowNanos) {
+		if (durationNanos > SLOW_BATCH.toNanos()) {
 			this.batchSize = Math.max(MIN_BATCH, this.batchSize / 2);
-			this.nextBatchAt = Math.max(this.nextBatchAt, now + nanos);
+			this.nextBatchAtNanos = Math.max(this.nextBatchAtNanos, nowNanos + durationNanos);
 		}
 		else if (this.rate == null && this.batchSize < MAX_BATCH) {
 			this.batchSize++;

@@ -8,11 +8,12 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how this instance follows the phases of a pool. Each new view goes through
- * three steps: the instance <em>adopts</em> it for new operations, <em>drains</em> the
- * operations of earlier views, and <em>confirms</em> it in the store. If it confirmed
- * before draining, a late write could reach a key's old node after the key has moved, and
- * would be lost. An instance without a session keeps serving, but confirms nothing.
+ * Decides how this instance follows the migration phases of a pool. A {@link Phase.View
+ * view} is the part of a phase that determines how operations are routed. The instance
+ * handles each new view in three steps: it <em>adopts</em> the view for new operations,
+ * <em>drains</em> the operations of earlier views, and <em>confirms</em> the view in the
+ * coordination store. An instance without a session continues to serve requests, but does
+ * not confirm views.
  * <p>
  * The state machine does no I/O and has no clock. {@link MigrationParticipant} calls it
  * on the event loop, and performs the actions that it returns.
@@ -23,10 +24,10 @@ final class FollowerStateMachine {
 
 	private final List<FollowerAction> actions = new ArrayList<>();
 
-	/** The view in which new operations start. */
+	/** The view that is used to route new operations. */
 	private Phase.View adopted;
 
-	/** The latest view for which all earlier operations have ended. */
+	/** The latest view for which all operations of earlier views have completed. */
 	private Phase.View drained;
 
 	/** The view that was confirmed in the current session, or {@code null}. */
@@ -45,11 +46,12 @@ final class FollowerStateMachine {
 
 	private boolean waiting;
 
-	private long retryAt;
+	private long retryAtNanos;
 
 	/**
-	 * @param first the view in which the instance starts
-	 * @param revision the revision of the phase that the view belongs to
+	 * @param first the view that the instance uses at startup
+	 * @param revision the revision, in the coordination store, of the phase that the view
+	 * belongs to
 	 */
 	FollowerStateMachine(Phase.View first, long revision) {
 		this.adopted = first;
@@ -61,12 +63,13 @@ final class FollowerStateMachine {
 		return this.adopted;
 	}
 
-	List<FollowerAction> on(FollowerEvent event, long now) {
+	List<FollowerAction> on(FollowerEvent event, long nowNanos) {
 		this.actions.clear();
 		if (event instanceof FollowerEvent.Began began) {
 			this.session = began.session();
 			this.confirmed = null;
-			// A write that is under way belongs to the former session, and ends with it.
+			// A confirmation that is still being written belongs to the previous session
+			// and is deleted with that session, so it must not count for the new session.
 			this.pending = null;
 		}
 		else if (event instanceof FollowerEvent.Ended) {
@@ -81,24 +84,24 @@ final class FollowerStateMachine {
 			this.drained = done.view();
 		}
 		else if (event instanceof FollowerEvent.Written written) {
-			onWritten(written.applied(), now);
+			onWritten(written.applied(), nowNanos);
 		}
 		else if (event instanceof FollowerEvent.DrainFailed) {
 			this.draining = false;
-			retryLater(now);
+			retryLater(nowNanos);
 		}
 		else if (event instanceof FollowerEvent.Failed) {
 			this.writing = false;
 			this.pending = null;
-			retryLater(now);
+			retryLater(nowNanos);
 		}
-		proceed(now);
+		proceed(nowNanos);
 		return List.copyOf(this.actions);
 	}
 
 	private void onSeen(FollowerEvent.Seen seen) {
-		// A new revision ends the wait for a retry. It is accepted even if it is lower,
-		// because the store may have lost its data.
+		// A change of the revision cancels the retry delay. Even a lower revision is
+		// accepted, because the coordination store may have lost its data.
 		this.waiting &= seen.revision() == this.phaseRevision;
 		this.phaseRevision = seen.revision();
 		Phase.View view = seen.phase().view();
@@ -108,24 +111,24 @@ final class FollowerStateMachine {
 		}
 	}
 
-	private void onWritten(boolean applied, long now) {
+	private void onWritten(boolean applied, long nowNanos) {
 		this.writing = false;
 		if (applied && this.session != null) {
 			this.confirmed = this.pending;
 		}
 		else if (!applied) {
-			retryLater(now);
+			retryLater(nowNanos);
 		}
 		this.pending = null;
 	}
 
-	private void retryLater(long now) {
+	private void retryLater(long nowNanos) {
 		this.waiting = true;
-		this.retryAt = now + RETRY_DELAY.toNanos();
+		this.retryAtNanos = nowNanos + RETRY_DELAY.toNanos();
 	}
 
-	private void proceed(long now) {
-		if (this.waiting && now - this.retryAt < 0) {
+	private void proceed(long nowNanos) {
+		if (this.waiting && nowNanos - this.retryAtNanos < 0) {
 			return;
 		}
 		this.waiting = false;
@@ -133,6 +136,8 @@ final class FollowerStateMachine {
 			this.draining = true;
 			this.actions.add(new FollowerAction.Drain(this.adopted));
 		}
+		// Guarantee C2: confirm only a view that has been drained. Otherwise a late write
+		// could reach a key's old node after the key has moved, and would be lost.
 		if (this.session != null && !this.drained.equals(this.confirmed) && !this.writing) {
 			this.writing = true;
 			this.pending = this.drained;
@@ -140,8 +145,8 @@ final class FollowerStateMachine {
 		}
 	}
 
-	OptionalLong wakeUpAt() {
-		return this.waiting ? OptionalLong.of(this.retryAt) : OptionalLong.empty();
+	OptionalLong wakeUpAtNanos() {
+		return this.waiting ? OptionalLong.of(this.retryAtNanos) : OptionalLong.empty();
 	}
 
 }

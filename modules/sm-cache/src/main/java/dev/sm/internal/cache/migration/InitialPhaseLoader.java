@@ -127,9 +127,10 @@ public final class InitialPhaseLoader {
 	/** Returns the records of the nodes that respond. */
 	private static Map<PoolNode, Map<String, NodeRecord>> readRecords(List<PoolNode> nodes) {
 		Map<PoolNode, Map<String, NodeRecord>> found = new ConcurrentHashMap<>();
-		long deadline = System.nanoTime() + NODE_TIMEOUT.toNanos();
+		long deadlineNanos = System.nanoTime() + NODE_TIMEOUT.toNanos();
 		Futures.await(
-				Futures.each(nodes, (node) -> readRecords(node, deadline).thenAccept((all) -> found.put(node, all))),
+				Futures.each(nodes,
+						(node) -> readRecords(node, deadlineNanos).thenAccept((all) -> found.put(node, all))),
 				NODE_TIMEOUT);
 		return Map.copyOf(found);
 	}
@@ -138,12 +139,12 @@ public final class InitialPhaseLoader {
 	 * Reads the records of a node, and retries after a timeout. The first connection of a
 	 * process can take longer than the pool's timeout.
 	 */
-	private static CompletableFuture<Map<String, NodeRecord>> readRecords(PoolNode node, long deadline) {
-		long sentAt = System.nanoTime();
+	private static CompletableFuture<Map<String, NodeRecord>> readRecords(PoolNode node, long deadlineNanos) {
+		long sentAtNanos = System.nanoTime();
 		return node.send(new MigrationCommand.ListRecords(), null).exceptionallyCompose((failure) -> {
 			boolean timedOut = Futures.unwrap(failure).getCause() instanceof TimeoutException;
-			return (timedOut && System.nanoTime() - deadline < 0
-					&& System.nanoTime() - sentAt > MIN_ATTEMPT_TIME.toNanos()) ? readRecords(node, deadline)
+			return (timedOut && System.nanoTime() - deadlineNanos < 0
+					&& System.nanoTime() - sentAtNanos > MIN_ATTEMPT_TIME.toNanos()) ? readRecords(node, deadlineNanos)
 							: CompletableFuture.failedFuture(failure);
 		});
 	}
@@ -212,6 +213,9 @@ public final class InitialPhaseLoader {
 	/**
 	 * Fails if the configured placement differs from the stored one. If none is stored
 	 * yet, it stores the configured one.
+	 * <p>
+	 * Guarantee C1: instances with different placements would store the same key on
+	 * different nodes.
 	 */
 	private void checkPlacement(PoolSettings settings, PoolNames names, boolean migrated, @Nullable NodeRecord record) {
 		String configured = PlacementDocument.format(settings,

@@ -33,15 +33,15 @@ final class KeyspaceScan {
 	private final int pageSize;
 
 	/** The delay after a page, in nanoseconds. */
-	private final long pageDelay;
+	private final long pageDelayNanos;
 
 	private final Scheduler later;
 
-	KeyspaceScan(String pool, byte[] prefix, int pageSize, long pageDelay, Scheduler later) {
+	KeyspaceScan(String pool, byte[] prefix, int pageSize, long pageDelayNanos, Scheduler later) {
 		this.pool = pool;
 		this.prefix = prefix;
 		this.pageSize = pageSize;
-		this.pageDelay = pageDelay;
+		this.pageDelayNanos = pageDelayNanos;
 		this.later = later;
 	}
 
@@ -70,7 +70,7 @@ final class KeyspaceScan {
 			.thenCompose((page) -> withoutNestedPools(node, page))
 			.thenCompose((page) -> each.apply(page)
 				.thenCompose((done) -> page.more()
-						? this.later.pauseIfPositive(this.pageDelay)
+						? this.later.pauseIfPositive(this.pageDelayNanos)
 							.thenCompose((paused) -> scanFrom(node, page.cursor(), each))
 						: CompletableFuture.completedFuture(null)));
 	}

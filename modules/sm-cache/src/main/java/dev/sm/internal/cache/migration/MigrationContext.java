@@ -17,14 +17,15 @@ import dev.sm.internal.cache.topology.TopologyHistory;
  * @param names the keys of the pool's documents
  * @param connections the name of this instance's connections
  * @param topology creates the topology of a view
- * @param confirmationTimeout the time that a participant has to confirm a phase, in
+ * @param confirmationTimeoutNanos the time that a participant has to confirm a phase, in
  * nanoseconds
- * @param rejoinTime the time in which all instances notice that their sessions are lost,
- * in nanoseconds
+ * @param rejoinTimeNanos the time in which all instances notice that their sessions are
+ * lost, in nanoseconds
  * @param addressCheck fails while instances disagree about the address of a node
  */
 public record MigrationContext(String pool, String instance, PoolNames names, String connections,
 		CoordinationStore store, TopologyHistory topologies, Function<Phase.View, Topology> topology,
-		ConfiguredNodes nodes, long confirmationTimeout, long rejoinTime, Supplier<CompletableFuture<?>> addressCheck) {
+		ConfiguredNodes nodes, long confirmationTimeoutNanos, long rejoinTimeNanos,
+		Supplier<CompletableFuture<?>> addressCheck) {
 
 }

@@ -57,11 +57,11 @@ final class MigrationExecutor {
 	private @Nullable CopyJob copyJob;
 
 	/** When the next tick is due, or {@code Long.MAX_VALUE} if none is scheduled. */
-	private long wakeUpAt = Long.MAX_VALUE;
+	private long wakeUpAtNanos = Long.MAX_VALUE;
 
-	private long reportedAt;
+	private long reportedAtNanos;
 
-	private @Nullable Progress reported;
+	private @Nullable CopyProgress reported;
 
 	private boolean stopped;
 
@@ -78,8 +78,8 @@ final class MigrationExecutor {
 		this.context = context;
 		this.support = support;
 		this.jobs = new MigrationJobs(support);
-		this.machine = new MigrationStateMachine(context.names(), context.connections(), context.confirmationTimeout(),
-				context.rejoinTime());
+		this.machine = new MigrationStateMachine(context.names(), context.connections(),
+				context.confirmationTimeoutNanos(), context.rejoinTimeNanos());
 	}
 
 	void on(ControllerEvent event) {
@@ -94,13 +94,13 @@ final class MigrationExecutor {
 		else if (event instanceof ControllerEvent.Ended) {
 			setFailure(null);
 		}
-		long now = this.support.clock().getAsLong();
-		this.machine.on(event, now).forEach(this::perform);
-		this.machine.wakeUpAt().ifPresent((at) -> {
-			if (at < this.wakeUpAt) {
-				this.wakeUpAt = at;
-				this.support.later().run(Math.max(0, at - now), () -> {
-					this.wakeUpAt = Long.MAX_VALUE;
+		long nowNanos = this.support.clock().getAsLong();
+		this.machine.on(event, nowNanos).forEach(this::perform);
+		this.machine.wakeUpAtNanos().ifPresent((dueAtNanos) -> {
+			if (dueAtNanos < this.wakeUpAtNanos) {
+				this.wakeUpAtNanos = dueAtNanos;
+				this.support.later().run(Math.max(0, dueAtNanos - nowNanos), () -> {
+					this.wakeUpAtNanos = Long.MAX_VALUE;
 					on(new ControllerEvent.Tick());
 				});
 			}
@@ -304,7 +304,7 @@ final class MigrationExecutor {
 		}
 	}
 
-	private void onProgress(Phase phase, Progress progress) {
+	private void onProgress(Phase phase, CopyProgress progress) {
 		String problem = progress.problem();
 		if (problem != null) {
 			warn(phase, problem);
@@ -319,15 +319,15 @@ final class MigrationExecutor {
 	 * Publishes the progress at intervals, but immediately if no key is left or the
 	 * problem has changed.
 	 */
-	private void report(Progress progress) {
-		long now = this.support.clock().getAsLong();
+	private void report(CopyProgress progress) {
+		long nowNanos = this.support.clock().getAsLong();
 		boolean sameProblem = Objects.equals(progress.problem(),
 				(this.reported != null) ? this.reported.problem() : null);
-		if (!progress.clean() && sameProblem && now - this.reportedAt < PROGRESS_INTERVAL.toNanos()
-				&& this.reportedAt != 0) {
+		if (!progress.clean() && sameProblem && nowNanos - this.reportedAtNanos < PROGRESS_INTERVAL.toNanos()
+				&& this.reportedAtNanos != 0) {
 			return;
 		}
-		this.reportedAt = now;
+		this.reportedAtNanos = nowNanos;
 		this.reported = progress;
 		writeProgress(progress);
 	}
@@ -337,13 +337,13 @@ final class MigrationExecutor {
 	 * one may have overtaken it, and without it an operator cannot end the migration.
 	 */
 	private void reportAgain(long migrationId) {
-		Progress last = this.reported;
+		CopyProgress last = this.reported;
 		if (last != null && last.migrationId() == migrationId && last.clean()) {
 			writeProgress(last);
 		}
 	}
 
-	private void writeProgress(Progress progress) {
+	private void writeProgress(CopyProgress progress) {
 		Futures.send(() -> this.context.store()
 			.commit(Transaction.builder().put(this.context.names().progress(), progress.format()).build()));
 	}

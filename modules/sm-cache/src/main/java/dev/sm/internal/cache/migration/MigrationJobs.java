@@ -99,9 +99,11 @@ final class MigrationJobs {
 	}
 
 	/**
-	 * Completes the moves that were under way when the migration was reversed. The value
-	 * of such a key may exist only as an invisible copy, which would not move back. The
+	 * Completes the moves that were in progress when the migration was reversed. The
 	 * nodes reject all other commands for moving keys in the meantime.
+	 * <p>
+	 * Guarantee C3: the value of a partly moved key may exist only as an invisible copy,
+	 * which would not move back and would be lost.
 	 */
 	CompletableFuture<Void> settle(Topology topology) {
 		Guard guard = new Guard(this.support.pool(), topology.migrationId());
@@ -117,9 +119,9 @@ final class MigrationJobs {
 
 	/** Of a key's old and new node, returns the one that is not the given node. */
 	private PoolNode otherNode(Topology topology, PoolNode node, byte[] key) {
-		byte[] placed = ReservedKeys.subject(key);
-		PoolNode source = topology.owner(placed);
-		PoolNode target = topology.destination(placed, source);
+		byte[] routingKey = ReservedKeys.subject(key);
+		PoolNode source = topology.owner(routingKey);
+		PoolNode target = topology.destination(routingKey, source);
 		return (node != source || target == null) ? source : target;
 	}
 

@@ -87,7 +87,7 @@ public final class MigrationParticipant implements MigrationHooks {
 	private Phase latest;
 
 	/** When the next tick is due, or {@code Long.MAX_VALUE} if none is scheduled. */
-	private long wakeUpAt = Long.MAX_VALUE;
+	private long wakeUpAtNanos = Long.MAX_VALUE;
 
 	/** Why this instance cannot follow the stored phase, or {@code null} if it can. */
 	private @Nullable String obstacle;
@@ -119,7 +119,7 @@ public final class MigrationParticipant implements MigrationHooks {
 		String name = PoolNames.encode(context.connections().substring(context.names().connections().length()));
 		this.confirmationKey = context.names().participants() + "/" + name;
 		this.problems = new ProblemReports(context, support, this.storeCache, context.names().problems() + "/" + name);
-		this.known = new Known(first, Progress.none(first.migrationId()));
+		this.known = new Known(first, CopyProgress.none(first.migrationId()));
 	}
 
 	void start() {
@@ -205,14 +205,14 @@ public final class MigrationParticipant implements MigrationHooks {
 			restorePhase();
 		}
 		boolean current = read != null && !read.precedes(this.known.phase());
-		Exception obstacle = (read != null && current) ? this.phases.obstacle(read) : null;
+		Exception obstacle = (read != null && current) ? this.phases.findAndLogObstacle(read) : null;
 		this.obstacle = (obstacle != null) ? obstacle.getMessage() : null;
 		Phase phase = (current && obstacle == null) ? read : null;
 		if (entry != null && phase != null) {
 			Entry progress = storeCache.get(this.context.names().progress());
 			Phase before = this.known.phase();
 			this.known = new Known(phase,
-					(progress != null) ? Progress.parse(progress.value()) : Progress.none(phase.migrationId()));
+					(progress != null) ? CopyProgress.parse(progress.value()) : CopyProgress.none(phase.migrationId()));
 			follow(phase, entry);
 			if (phase.migrationId() != before.migrationId() || phase.step() != before.step()) {
 				this.listener.onStep(this.context.pool(), phase.migrationId(), phase.step(), phase.to().weights());
@@ -243,13 +243,13 @@ public final class MigrationParticipant implements MigrationHooks {
 		if (this.stopped) {
 			return;
 		}
-		long now = this.support.clock().getAsLong();
-		this.follower.on(event, now).forEach(this::perform);
-		this.follower.wakeUpAt().ifPresent((at) -> {
-			if (at < this.wakeUpAt) {
-				this.wakeUpAt = at;
-				this.support.later().run(Math.max(0, at - now), () -> {
-					this.wakeUpAt = Long.MAX_VALUE;
+		long nowNanos = this.support.clock().getAsLong();
+		this.follower.on(event, nowNanos).forEach(this::perform);
+		this.follower.wakeUpAtNanos().ifPresent((dueAtNanos) -> {
+			if (dueAtNanos < this.wakeUpAtNanos) {
+				this.wakeUpAtNanos = dueAtNanos;
+				this.support.later().run(Math.max(0, dueAtNanos - nowNanos), () -> {
+					this.wakeUpAtNanos = Long.MAX_VALUE;
 					dispatch(new FollowerEvent.Tick());
 				});
 			}
@@ -279,12 +279,13 @@ public final class MigrationParticipant implements MigrationHooks {
 	 * can no longer execute any command sent so far. The second wait is needed because a
 	 * command that has timed out here may still be on its way to the node.
 	 */
-	private void drain(Phase.View view, long pause) {
+	private void drain(Phase.View view, long delayNanos) {
 		if (this.stopped) {
 			return;
 		}
 		if (!this.context.topologies().drained()) {
-			this.support.later().run(pause, () -> drain(view, Math.min(MAX_DRAIN_POLL_INTERVAL.toNanos(), pause * 2)));
+			this.support.later()
+				.run(delayNanos, () -> drain(view, Math.min(MAX_DRAIN_POLL_INTERVAL.toNanos(), delayNanos * 2)));
 			return;
 		}
 		List<PoolNode> nodes = this.context.topologies().current().nodesWithKeys();
@@ -399,7 +400,7 @@ public final class MigrationParticipant implements MigrationHooks {
 				writePhase(phase, (entry != null) ? entry.revision() : 0, read, () -> syncPhase(recorded, read));
 				return;
 			}
-			PhaseReader.CannotFollowException obstacle = this.phases.obstacle(phase);
+			PhaseReader.CannotFollowException obstacle = this.phases.findAndLogObstacle(phase);
 			if (obstacle != null) {
 				throw obstacle;
 			}
@@ -480,7 +481,7 @@ public final class MigrationParticipant implements MigrationHooks {
 		return admitted;
 	}
 
-	private void admit(NodeRecord record, long deadline, CompletableFuture<Void> admitted) {
+	private void admit(NodeRecord record, long deadlineNanos, CompletableFuture<Void> admitted) {
 		TopologyHistory topologies = this.context.topologies();
 		if (record.migrationId() <= topologies.current().migrationId()
 				&& topologies.drainedBefore(record.migrationId())) {
@@ -492,7 +493,7 @@ public final class MigrationParticipant implements MigrationHooks {
 				admitted.completeExceptionally(instanceIsBehind(record, failure));
 			}
 			else {
-				admitWhenDrained(record, phase, deadline, admitted);
+				admitWhenDrained(record, phase, deadlineNanos, admitted);
 			}
 		});
 	}
@@ -504,19 +505,20 @@ public final class MigrationParticipant implements MigrationHooks {
 	 * name before the read, so the controller closes it if this instance misses a later
 	 * migration.
 	 */
-	private void admitWhenDrained(NodeRecord record, Phase phase, long deadline, CompletableFuture<Void> admitted) {
+	private void admitWhenDrained(NodeRecord record, Phase phase, long deadlineNanos,
+			CompletableFuture<Void> admitted) {
 		TopologyHistory topologies = this.context.topologies();
 		if (record.migrationId() <= phase.migrationId() + 1
 				&& topologies.drainedBefore(topologies.current().migrationId())) {
 			admitted.complete(null);
 		}
 		else if (this.stopped || record.migrationId() > phase.migrationId() + 1
-				|| this.support.clock().getAsLong() >= deadline) {
+				|| this.support.clock().getAsLong() >= deadlineNanos) {
 			admitted.completeExceptionally(instanceIsBehind(record, null));
 		}
 		else {
 			this.support.later()
-				.run(ADMISSION_POLL_INTERVAL.toNanos(), () -> admitWhenDrained(record, phase, deadline, admitted));
+				.run(ADMISSION_POLL_INTERVAL.toNanos(), () -> admitWhenDrained(record, phase, deadlineNanos, admitted));
 		}
 	}
 
@@ -576,7 +578,7 @@ public final class MigrationParticipant implements MigrationHooks {
 	}
 
 	/** The phase and the progress that this instance has last seen in the store. */
-	public record Known(Phase phase, Progress progress) {
+	public record Known(Phase phase, CopyProgress progress) {
 
 	}
 

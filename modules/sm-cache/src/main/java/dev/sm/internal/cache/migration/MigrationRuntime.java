@@ -67,7 +67,8 @@ public final class MigrationRuntime implements AutoCloseable {
 	public MigrationSupport support(PoolNames names, byte[] prefix, @Nullable Integer rate) {
 		KeyMover mover = new KeyMover(names.encoded(), this.instanceId);
 		KeyspaceScan scan = KeyspaceScan.of(names.encoded(), prefix, rate, this.loop::later);
-		return new MigrationSupport(names.encoded(), mover, scan, rate, this.loop, this.loop::later, this.loop::now);
+		return new MigrationSupport(names.encoded(), mover, scan, rate, this.loop, this.loop::later,
+				this.loop::nowNanos);
 	}
 
 	public void add(String pool, MigrationParticipant participant, Guard guard) {
@@ -116,7 +117,7 @@ public final class MigrationRuntime implements AutoCloseable {
 	/**
 	 * Asks the pool's participant whether a connection may be used. The first connections
 	 * are needed to find the initial phase, before the participant exists. The guard
-	 * admits those at once, and remembers their records.
+	 * admits those immediately, and remembers their records.
 	 */
 	public static final class Guard implements ConnectionGuard {
 

@@ -16,12 +16,14 @@ import dev.sm.internal.coordination.Election;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what the controller of a pool does next. It stands for election, and while it
- * is elected, it takes a migration from step to step.
+ * Decides what the controller of a pool does next. Each instance takes part in the
+ * election of the controller, and the elected instance advances a migration from step to
+ * step.
  * <p>
- * Each step is an idempotent job on the nodes, followed by a transaction that writes the
- * next phase. That transaction fails if the phase or the controller has changed. So after
- * a failover, the new controller simply repeats the current step.
+ * Each step consists of an idempotent job on the nodes, followed by a transaction that
+ * writes the next phase. The transaction fails if the phase or the controller has
+ * changed. After a failover, the new controller can therefore simply run the current step
+ * again.
  * <p>
  * The state machine does no I/O and has no clock. {@link MigrationExecutor} calls it on
  * the event loop, and performs the actions that it returns.
@@ -36,9 +38,9 @@ final class MigrationStateMachine {
 
 	private final String name;
 
-	private final long confirmationTimeout;
+	private final long confirmationTimeoutNanos;
 
-	private final long rejoinTime;
+	private final long rejoinTimeNanos;
 
 	private final Election election;
 
@@ -48,58 +50,62 @@ final class MigrationStateMachine {
 
 	private @Nullable Job running;
 
-	/** Whether all nodes have the record of the step RUN, so that copying can begin. */
+	/** Whether the step RUN has been recorded on all nodes, so that copying can begin. */
 	private boolean runRecorded;
 
 	/** Whether all keys have moved, and the migration waits for an operator to end it. */
 	private boolean copied;
 
 	/**
-	 * Whether the current wait is for confirmations. A change in the store ends such a
-	 * wait early.
+	 * Whether the controller is waiting for instances to confirm the phase. Any change in
+	 * the coordination store ends this wait early, so that the confirmations are checked
+	 * again.
 	 */
 	private boolean atBarrier;
 
 	private boolean committing;
 
-	/** When the phase or the term last changed. The confirmation timeout starts then. */
-	private long stepStartedAt;
+	/**
+	 * The time of the last change of the phase or of the controller's term. The
+	 * confirmation timeout is measured from this time.
+	 */
+	private long stepStartedAtNanos;
 
-	private long retryAt;
+	private long retryAtNanos;
 
 	/**
-	 * After a lost session, the time by which the other instances should have new
-	 * sessions too. It is {@code null} during the first session.
+	 * The time by which the other instances should have opened new sessions, after this
+	 * instance has lost its own. It is {@code null} until a session is lost.
 	 */
-	private @Nullable Long rejoinDeadline;
+	private @Nullable Long rejoinDeadlineNanos;
 
 	private boolean waiting;
 
 	/**
-	 * @param names the keys of the pool's documents
-	 * @param name the name of this instance in the key of the election
-	 * @param confirmationTimeout the time that a live participant has to confirm before
-	 * its connections are closed, in nanoseconds
-	 * @param rejoinTime the time in which all instances notice that their sessions are
-	 * lost, in nanoseconds
+	 * @param names the keys of the pool's documents in the coordination store
+	 * @param name the name that this instance writes to the election key
+	 * @param confirmationTimeoutNanos how long a live instance may take to confirm a
+	 * phase before its connections are closed
+	 * @param rejoinTimeNanos how long it may take until all instances have noticed that
+	 * their sessions are lost
 	 */
-	MigrationStateMachine(PoolNames names, String name, long confirmationTimeout, long rejoinTime) {
-		this.rejoinTime = rejoinTime;
+	MigrationStateMachine(PoolNames names, String name, long confirmationTimeoutNanos, long rejoinTimeNanos) {
+		this.rejoinTimeNanos = rejoinTimeNanos;
 		this.names = names;
 		this.name = name;
-		this.confirmationTimeout = confirmationTimeout;
+		this.confirmationTimeoutNanos = confirmationTimeoutNanos;
 		this.election = new Election(names.controller());
 	}
 
-	// Jobs are compared by identity. A job of an earlier term can equal the running one,
-	// but its result must not count.
+	// Jobs are compared by identity. A job from an earlier term as controller can be
+	// equal to the running job, but its result must be ignored.
 	@SuppressWarnings("ReferenceEquality")
-	List<ControllerAction> on(ControllerEvent event, long now) {
+	List<ControllerAction> on(ControllerEvent event, long nowNanos) {
 		this.actions.clear();
 		if (event instanceof ControllerEvent.Began began) {
 			this.election.begin(began.session());
-			if (this.rejoinDeadline != null) {
-				this.rejoinDeadline = now + this.rejoinTime;
+			if (this.rejoinDeadlineNanos != null) {
+				this.rejoinDeadlineNanos = nowNanos + this.rejoinTimeNanos;
 			}
 			if (this.seen != null) {
 				this.election.see(this.seen.controller());
@@ -107,44 +113,44 @@ final class MigrationStateMachine {
 		}
 		else if (event instanceof ControllerEvent.Ended) {
 			this.election.end();
-			this.rejoinDeadline = now;
+			this.rejoinDeadlineNanos = nowNanos;
 			abandonStep();
 		}
 		else if (event instanceof ControllerEvent.Seen seen) {
-			onSeen(seen, now);
+			onSeen(seen, nowNanos);
 		}
 		else if (event instanceof ControllerEvent.CommitEnded && this.committing) {
 			this.committing = false;
-			pause(now, RETRY_DELAY.toNanos());
+			delayNextAction(nowNanos, RETRY_DELAY.toNanos());
 		}
 		else if (event instanceof ControllerEvent.Done done && done.job() == this.running) {
 			this.running = null;
-			onJobDone(done.job(), now);
+			onJobDone(done.job(), nowNanos);
 		}
 		else if (event instanceof ControllerEvent.Failed failed && failed.job() == this.running) {
 			this.running = null;
 			// The job may have failed because a node has lost its record, so write the
 			// records again before copying.
 			this.runRecorded = false;
-			pause(now, RETRY_DELAY.toNanos());
+			delayNextAction(nowNanos, RETRY_DELAY.toNanos());
 		}
-		proceed(now);
+		proceed(nowNanos);
 		return List.copyOf(this.actions);
 	}
 
-	private void onSeen(ControllerEvent.Seen next, long now) {
+	private void onSeen(ControllerEvent.Seen next, long nowNanos) {
 		boolean phaseChanged = this.seen == null || this.seen.phaseRevision() != next.phaseRevision();
 		this.seen = next;
 		if (this.election.see(next.controller()) || phaseChanged) {
 			abandonStep();
-			this.stepStartedAt = now;
+			this.stepStartedAtNanos = nowNanos;
 		}
 		this.waiting &= !this.atBarrier;
 	}
 
 	/**
-	 * Forgets the work of an earlier phase or term. Copying is stopped; any other job
-	 * runs to its end, but its result is ignored.
+	 * Abandons the work of an earlier phase or term. A copy job is stopped. Any other job
+	 * runs to completion, but its result is ignored.
 	 */
 	private void abandonStep() {
 		if (this.running != null && this.running.kind() == Kind.COPY) {
@@ -157,15 +163,15 @@ final class MigrationStateMachine {
 		this.waiting = false;
 	}
 
-	private void pause(long now, long time) {
+	private void delayNextAction(long nowNanos, long delayNanos) {
 		this.waiting = true;
 		this.atBarrier = false;
-		this.retryAt = now + time;
+		this.retryAtNanos = nowNanos + delayNanos;
 	}
 
-	private void proceed(long now) {
+	private void proceed(long nowNanos) {
 		ControllerEvent.Seen seen = this.seen;
-		this.waiting = this.waiting && now - this.retryAt < 0;
+		this.waiting = this.waiting && nowNanos - this.retryAtNanos < 0;
 		if (seen == null || this.committing || this.running != null || this.waiting) {
 			return;
 		}
@@ -173,46 +179,51 @@ final class MigrationStateMachine {
 			commit(this.election.claim(this.name).build());
 		}
 		else if (seen.phase() != null && this.election.isReadInTerm(seen.revision())) {
-			startStep(seen, seen.phase(), now);
+			startStep(seen, seen.phase(), nowNanos);
 		}
 	}
 
-	private void startStep(ControllerEvent.Seen seen, Phase phase, long now) {
+	private void startStep(ControllerEvent.Seen seen, Phase phase, long nowNanos) {
 		switch (phase.step()) {
 			case STABLE -> startJob(phase.sweep() ? Kind.SWEEP : Kind.RECORDS, phase);
 			case PURGE -> startJob(Kind.PURGE, phase);
-			case AWARE -> startAfterBarrier(seen, phase, Kind.OPEN, now);
+			case AWARE -> startAfterBarrier(seen, phase, Kind.OPEN, nowNanos);
 			case SETTLE -> startJob(Kind.SETTLE, phase);
 			case RUN -> startJob((this.runRecorded && phase.copying() && !this.copied) ? Kind.COPY : Kind.RUN, phase);
 			case CLOSED -> startJob(Kind.CLOSE, phase);
-			case NEW -> startAfterBarrier(seen, phase, Kind.FINISH, now);
+			case NEW -> startAfterBarrier(seen, phase, Kind.FINISH, nowNanos);
 			case CANCEL -> startJob(Kind.CANCEL, phase);
 		}
 	}
 
 	/**
-	 * Starts a job once all followers have confirmed the phase, or the confirmation
-	 * timeout has passed.
+	 * Starts a job once all instances have confirmed the phase, or the confirmation
+	 * timeout has elapsed.
+	 * <p>
+	 * Guarantee C2: keys must not move while an instance still writes to their old nodes
+	 * without checking for a migration. After the timeout, the job OPEN locks out such
+	 * instances by closing their connections (unless the pool checks every command with a
+	 * script).
 	 */
-	private void startAfterBarrier(ControllerEvent.Seen seen, Phase phase, Kind next, long now) {
+	private void startAfterBarrier(ControllerEvent.Seen seen, Phase phase, Kind next, long nowNanos) {
 		Phase.View view = phase.view();
 		boolean allConfirmed = seen.confirmations()
 			.values()
 			.stream()
 			.allMatch((confirmation) -> confirmation.reached(view));
-		if (next == Kind.OPEN && this.rejoinDeadline != null && now - this.rejoinDeadline < 0) {
-			// The other instances may have lost their sessions too, and with them their
+		if (next == Kind.OPEN && this.rejoinDeadlineNanos != null && nowNanos - this.rejoinDeadlineNanos < 0) {
+			// The other instances may also have lost their sessions, which deletes their
 			// confirmations. Give them time to confirm again, or the job would close the
 			// connections of healthy instances.
-			pause(now, this.rejoinDeadline - now);
+			delayNextAction(nowNanos, this.rejoinDeadlineNanos - nowNanos);
 		}
-		else if (allConfirmed || now - this.stepStartedAt >= this.confirmationTimeout) {
+		else if (allConfirmed || nowNanos - this.stepStartedAtNanos >= this.confirmationTimeoutNanos) {
 			startJob(next, phase);
 		}
 		else {
 			this.waiting = true;
 			this.atBarrier = true;
-			this.retryAt = this.stepStartedAt + this.confirmationTimeout;
+			this.retryAtNanos = this.stepStartedAtNanos + this.confirmationTimeoutNanos;
 		}
 	}
 
@@ -222,7 +233,7 @@ final class MigrationStateMachine {
 		this.actions.add(job);
 	}
 
-	/** Returns the connection names of the followers that have confirmed a phase. */
+	/** Returns the connection names of the instances that have confirmed a phase. */
 	private Set<String> confirmedConnections(Phase phase) {
 		Set<String> names = new TreeSet<>();
 		Phase.View view = phase.view();
@@ -236,17 +247,17 @@ final class MigrationStateMachine {
 		return names;
 	}
 
-	private void onJobDone(Job job, long now) {
+	private void onJobDone(Job job, long nowNanos) {
 		Phase phase = job.phase();
 		switch (job.kind()) {
-			case RECORDS -> pause(now, RECORD_REFRESH_INTERVAL.toNanos());
+			case RECORDS -> delayNextAction(nowNanos, RECORD_REFRESH_INTERVAL.toNanos());
 			case SWEEP -> advance(phase.swept());
 			case PURGE -> advance(phase.at(MigrationPhase.AWARE));
 			case OPEN, SETTLE -> advance(phase.at(MigrationPhase.RUN));
 			case RUN -> {
 				this.runRecorded = true;
 				if (!phase.copying() || this.copied) {
-					pause(now, RECORD_REFRESH_INTERVAL.toNanos());
+					delayNextAction(nowNanos, RECORD_REFRESH_INTERVAL.toNanos());
 				}
 			}
 			case COPY -> {
@@ -255,7 +266,7 @@ final class MigrationStateMachine {
 				}
 				else {
 					this.copied = true;
-					pause(now, RECORD_REFRESH_INTERVAL.toNanos());
+					delayNextAction(nowNanos, RECORD_REFRESH_INTERVAL.toNanos());
 				}
 			}
 			case CLOSE -> advance(phase.at(MigrationPhase.NEW));
@@ -264,7 +275,12 @@ final class MigrationStateMachine {
 		}
 	}
 
-	/** Writes the next phase, unless the phase or the controller has changed. */
+	/**
+	 * Writes the next phase, unless the phase or the controller has changed.
+	 * <p>
+	 * Guarantee C3: without this condition, the write could overwrite a concurrent abort,
+	 * or the progress of a newer controller.
+	 */
 	private void advance(Phase next) {
 		ControllerEvent.Seen seen = this.seen;
 		if (seen == null || !this.election.isElected()) {
@@ -282,14 +298,16 @@ final class MigrationStateMachine {
 		this.actions.add(new ControllerAction.Commit(transaction));
 	}
 
-	/** Whether the result of a job still counts. */
+	/**
+	 * Whether the given job is the current job. The results of other jobs are ignored.
+	 */
 	@SuppressWarnings("ReferenceEquality")
 	boolean isRunning(Job job) {
 		return job == this.running;
 	}
 
-	OptionalLong wakeUpAt() {
-		return this.waiting ? OptionalLong.of(this.retryAt) : OptionalLong.empty();
+	OptionalLong wakeUpAtNanos() {
+		return this.waiting ? OptionalLong.of(this.retryAtNanos) : OptionalLong.empty();
 	}
 
 }

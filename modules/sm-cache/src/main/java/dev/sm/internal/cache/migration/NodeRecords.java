@@ -58,8 +58,11 @@ public final class NodeRecords {
 			// Nodes do not record the step NEW. After a restore from this record,
 			// instances may already use the new nodes, so an abort must be refused.
 			// Setting 'copying' to false has that effect.
-			case CLOSED -> of(settings, node, new Phase(id, MigrationPhase.CLOSED, phase.mode(), phase.from(),
-					phase.to(), false, phase.automatic(), phase.sweep(), phase.startedAt()), Stage.CLOSED, phase.to());
+			case CLOSED ->
+				of(settings, node,
+						new Phase(id, MigrationPhase.CLOSED, phase.mode(), phase.from(), phase.to(), false,
+								phase.automatic(), phase.sweep(), phase.startedAtEpochMillis()),
+						Stage.CLOSED, phase.to());
 			case PURGE, NEW, CANCEL -> throw new IllegalArgumentException(phase.step() + " has no record");
 		};
 	}
@@ -105,7 +108,10 @@ public final class NodeRecords {
 			.thenApply((found) -> failIfAhead(node, found, phase));
 	}
 
-	/** Reads the records of nodes; fails if one does not respond or is ahead. */
+	/**
+	 * Reads each node's migration record. Fails if a node does not respond, or has
+	 * recorded a later phase than the given one.
+	 */
 	CompletableFuture<Void> verify(Collection<PoolNode> nodes, Phase phase) {
 		return Futures.each(nodes, (node) -> node.send(new MigrationCommand.ReadRecord(this.pool), null)
 			.thenApply((found) -> found.map((record) -> failIfAhead(node, record, phase))));

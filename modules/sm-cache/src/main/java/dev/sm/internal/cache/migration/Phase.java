@@ -27,10 +27,11 @@ import org.jspecify.annotations.Nullable;
  * move, and the migration cannot be aborted once it is CLOSED
  * @param automatic whether the migration ends by itself once all keys have moved
  * @param sweep whether the leftovers of the last migration must still be removed
- * @param startedAt when the migration started, in milliseconds since 1970, or 0
+ * @param startedAtEpochMillis when the migration started, in milliseconds since 1970, or
+ * 0
  */
 public record Phase(long migrationId, MigrationPhase step, @Nullable MigrationMode mode, Layout from, Layout to,
-		boolean copying, boolean automatic, boolean sweep, long startedAt) {
+		boolean copying, boolean automatic, boolean sweep, long startedAtEpochMillis) {
 
 	/** The id that a pool starts with, so that 0 precedes every migration. */
 	static final long FIRST_ID = 1;
@@ -47,14 +48,14 @@ public record Phase(long migrationId, MigrationPhase step, @Nullable MigrationMo
 	 * leftovers of the previous migration must still be removed if this one is aborted.
 	 * @param source the current layout, which names its continuum if the new one does
 	 */
-	public Phase begin(Layout source, Layout target, MigrationMode how, boolean auto, long now) {
+	public Phase begin(Layout source, Layout target, MigrationMode how, boolean auto, long nowEpochMillis) {
 		return new Phase(this.migrationId + 1, MigrationPhase.PURGE, how, source, target, how == MigrationMode.ACTIVE,
-				auto, this.sweep, now);
+				auto, this.sweep, nowEpochMillis);
 	}
 
 	public Phase at(MigrationPhase next) {
 		return new Phase(this.migrationId, next, this.mode, this.from, this.to, this.copying, this.automatic,
-				this.sweep, this.startedAt);
+				this.sweep, this.startedAtEpochMillis);
 	}
 
 	/** Ends a migration whose keys are all on their new nodes. */
@@ -69,7 +70,7 @@ public record Phase(long migrationId, MigrationPhase step, @Nullable MigrationMo
 	/** Aborts a migration that has not moved any keys yet. */
 	public Phase cancel() {
 		return new Phase(this.migrationId + 1, MigrationPhase.CANCEL, this.mode, this.from, this.from, false, true,
-				this.sweep, this.startedAt);
+				this.sweep, this.startedAtEpochMillis);
 	}
 
 	Phase cancelled() {
@@ -80,7 +81,7 @@ public record Phase(long migrationId, MigrationPhase step, @Nullable MigrationMo
 	/** Reverses a migration: keys that have moved go back, and it ends automatically. */
 	public Phase reverse() {
 		return new Phase(this.migrationId + 1, MigrationPhase.SETTLE, this.mode, this.to, this.from, true, true, false,
-				this.startedAt);
+				this.startedAtEpochMillis);
 	}
 
 	/**

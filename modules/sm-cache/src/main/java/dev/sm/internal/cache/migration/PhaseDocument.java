@@ -35,7 +35,7 @@ public final class PhaseDocument {
 		appendLine(text, "copying", phase.copying());
 		appendLine(text, "automatic", phase.automatic());
 		appendLine(text, "sweep", phase.sweep());
-		appendLine(text, "startedAt", phase.startedAt());
+		appendLine(text, "startedAt", phase.startedAtEpochMillis());
 		appendLayout(text, "from", phase.from());
 		appendLayout(text, "to", phase.to());
 		return text.toString();

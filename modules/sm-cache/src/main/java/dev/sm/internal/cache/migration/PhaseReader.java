@@ -45,7 +45,7 @@ final class PhaseReader {
 	 * Returns the reason why this instance's configuration cannot follow a phase, and
 	 * logs it once; {@code null} if it can.
 	 */
-	@Nullable CannotFollowException obstacle(Phase phase) {
+	@Nullable CannotFollowException findAndLogObstacle(Phase phase) {
 		CannotFollowException obstacle = phase.equals(this.followable) ? null : findObstacle(phase);
 		if (obstacle == null) {
 			this.followable = phase;

@@ -16,7 +16,7 @@ public final class CaffeineNearCaching implements NearCache {
 
 	private final Cache<NearKey, NearEntry> entries;
 
-	private final long maxStaleness;
+	private final long maxStalenessNanos;
 
 	private final LongSupplier clock;
 
@@ -27,14 +27,14 @@ public final class CaffeineNearCaching implements NearCache {
 	 */
 	public CaffeineNearCaching(NearSettings settings, LongSupplier clock) {
 		this.entries = Caffeine.newBuilder().maximumSize(settings.maxEntries()).executor(Runnable::run).build();
-		this.maxStaleness = settings.maxStaleness().toNanos();
+		this.maxStalenessNanos = settings.maxStaleness().toNanos();
 		this.clock = clock;
 	}
 
 	@Override
 	public NearStorage of(TrackingStorage node, boolean replica) {
-		NearNode near = new NearNode(node, replica, this.entries.asMap(), new Tracking(this.maxStaleness), this.clock,
-				this.counters);
+		NearNode near = new NearNode(node, replica, this.entries.asMap(), new Tracking(this.maxStalenessNanos),
+				this.clock, this.counters);
 		node.track(near);
 		return near;
 	}

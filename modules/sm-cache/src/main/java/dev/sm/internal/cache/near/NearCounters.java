@@ -17,16 +17,16 @@ final class NearCounters {
 
 	private final LongAdder losses = new LongAdder();
 
-	void read(int found, int missing) {
+	void recordRead(int found, int missing) {
 		this.hits.add(found);
 		this.misses.add(missing);
 	}
 
-	void invalidated() {
+	void recordInvalidation() {
 		this.invalidations.increment();
 	}
 
-	void lost() {
+	void recordLoss() {
 		this.losses.increment();
 	}
 

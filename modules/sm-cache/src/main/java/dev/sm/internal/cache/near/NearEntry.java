@@ -5,13 +5,13 @@ package dev.sm.internal.cache.near;
  *
  * @param watch the watch in which the value was read. The entry is invalid once that has
  * ended
- * @param expiresAt when it expires, by this instance's clock and not later than on the
- * node
+ * @param expiresAtNanos when it expires, by this instance's clock and not later than on
+ * the node
  */
-record NearEntry(byte[] value, Tracking.Watch watch, boolean expires, long expiresAt) {
+record NearEntry(byte[] value, Tracking.Watch watch, boolean expires, long expiresAtNanos) {
 
-	boolean liveAt(long now) {
-		return !this.expires || now - this.expiresAt < 0;
+	boolean liveAt(long nowNanos) {
+		return !this.expires || nowNanos - this.expiresAtNanos < 0;
 	}
 
 }

@@ -78,48 +78,48 @@ final class NearNode implements NearStorage, KeyTracking {
 	}
 
 	private CompletionStage<List<byte @Nullable []>> get(List<byte[]> keys, Tracking.Watch watch) {
-		NearRead near = NearRead.of(keys, kept(keys));
+		NearRead near = NearRead.of(keys, getIfPresent(keys));
 		return near.isComplete() ? CompletableFuture.completedFuture(near.values())
 				: near.with(readFromNode(near.missing(), watch).toCompletableFuture());
 	}
 
 	@Override
-	public List<byte @Nullable []> kept(List<byte[]> keys) {
+	public List<byte @Nullable []> getIfPresent(List<byte[]> keys) {
 		Tracking.Watch watch = this.tracking.watch();
-		long now = this.clock.getAsLong();
-		boolean fresh = watch != null && this.tracking.isFresh(watch, now);
+		long nowNanos = this.clock.getAsLong();
+		boolean fresh = watch != null && this.tracking.isFresh(watch, nowNanos);
 		List<byte @Nullable []> values = new ArrayList<>(keys.size());
 		int found = 0;
 		for (byte[] key : keys) {
-			byte[] value = (fresh && watch != null) ? inMemory(key, watch, now) : null;
+			byte[] value = (fresh && watch != null) ? inMemory(key, watch, nowNanos) : null;
 			values.add(value);
 			if (value != null) {
 				found++;
 			}
 		}
-		this.counters.read(found, keys.size() - found);
+		this.counters.recordRead(found, keys.size() - found);
 		if (watch != null && found > 0) {
-			pingIfDue(watch, now);
+			pingIfDue(watch, nowNanos);
 		}
 		return values;
 	}
 
 	/** Reads from the node, and caches the response. */
 	private CompletionStage<List<byte @Nullable []>> readFromNode(List<byte[]> keys, Tracking.Watch watch) {
-		long now = this.clock.getAsLong();
+		long nowNanos = this.clock.getAsLong();
 		int[] versions = keys.stream().mapToInt(this.stripes::version).toArray();
 		return this.node.execute(new NodeCommand.MultiGetWithTtl(keys)).thenApply((found) -> {
-			this.tracking.onResponse(watch, now);
+			this.tracking.onResponse(watch, nowNanos);
 			for (int i = 0; i < versions.length; i++) {
-				cacheIfUnchanged(keys.get(i), versions[i], found.get(i), watch, now);
+				cacheIfUnchanged(keys.get(i), versions[i], found.get(i), watch, nowNanos);
 			}
 			return found.stream().<byte @Nullable []>map(ValueWithTtl::value).toList();
 		});
 	}
 
-	private byte @Nullable [] inMemory(byte[] key, Tracking.Watch watch, long now) {
+	private byte @Nullable [] inMemory(byte[] key, Tracking.Watch watch, long nowNanos) {
 		NearEntry entry = this.entries.get(new NearKey(this, key));
-		return (entry != null && entry.watch() == watch && entry.liveAt(now)) ? entry.value() : null;
+		return (entry != null && entry.watch() == watch && entry.liveAt(nowNanos)) ? entry.value() : null;
 	}
 
 	/**
@@ -127,22 +127,22 @@ final class NearNode implements NearStorage, KeyTracking {
 	 * compared inside {@code compute}, so a concurrent invalidation either makes the
 	 * comparison fail, or removes the entry afterwards.
 	 */
-	private void cacheIfUnchanged(byte[] key, int version, ValueWithTtl found, Tracking.Watch watch, long sentAt) {
+	private void cacheIfUnchanged(byte[] key, int version, ValueWithTtl found, Tracking.Watch watch, long sentAtNanos) {
 		byte[] value = found.value();
 		boolean expires = found.remaining() != KeyCopy.NEVER;
 		if (value == null || (expires && found.remaining() <= 0)) {
 			return;
 		}
-		NearEntry entry = new NearEntry(value, watch, expires, sentAt + found.remaining() * 1_000_000);
+		NearEntry entry = new NearEntry(value, watch, expires, sentAtNanos + found.remaining() * 1_000_000);
 		this.entries.compute(new NearKey(this, key), (name,
 				present) -> (this.stripes.version(key) == version && this.tracking.isCurrent(watch)) ? entry : present);
 	}
 
-	private void pingIfDue(Tracking.Watch watch, long now) {
-		if (this.tracking.shouldPing(watch, now)) {
+	private void pingIfDue(Tracking.Watch watch, long nowNanos) {
+		if (this.tracking.tryStartPing(watch, nowNanos)) {
 			this.node.execute(new NodeCommand.Ping()).whenComplete((response, failure) -> {
 				if (failure == null) {
-					this.tracking.onResponse(watch, now);
+					this.tracking.onResponse(watch, nowNanos);
 				}
 			});
 		}
@@ -161,7 +161,7 @@ final class NearNode implements NearStorage, KeyTracking {
 
 	/** Removes a key, and keeps reads that are in progress from caching it again. */
 	private void invalidate(byte[] key) {
-		this.stripes.changed(key);
+		this.stripes.incrementVersion(key);
 		this.entries.remove(new NearKey(this, key));
 	}
 
@@ -178,27 +178,27 @@ final class NearNode implements NearStorage, KeyTracking {
 
 	@Override
 	public void onConnected() {
-		this.tracking.began();
+		this.tracking.beginWatch();
 	}
 
 	/** Stops using all cached values of the node, because invalidations may be lost. */
 	@Override
 	public void onDisconnected() {
-		if (this.tracking.ended()) {
-			this.counters.lost();
+		if (this.tracking.endWatch()) {
+			this.counters.recordLoss();
 		}
 	}
 
 	@Override
 	public void changed(byte[] key) {
-		this.counters.invalidated();
+		this.counters.recordInvalidation();
 		invalidate(key);
 	}
 
 	@Override
 	public void allChanged() {
-		this.counters.lost();
-		this.tracking.began();
+		this.counters.recordLoss();
+		this.tracking.beginWatch();
 	}
 
 	@Override
@@ -222,7 +222,7 @@ final class NearNode implements NearStorage, KeyTracking {
 			return this.counters.get(index(key));
 		}
 
-		void changed(byte[] key) {
+		void incrementVersion(byte[] key) {
 			this.counters.incrementAndGet(index(key));
 		}
 

@@ -13,25 +13,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class Tracking {
 
-	private final long maxStaleness;
+	private final long maxStalenessNanos;
 
 	private volatile @Nullable Watch watch;
 
 	/**
 	 * Creates a state machine without a watch.
-	 * @param maxStaleness the maximum staleness of values, in nanoseconds
+	 * @param maxStalenessNanos the maximum staleness of values, in nanoseconds
 	 */
-	Tracking(long maxStaleness) {
-		this.maxStaleness = maxStaleness;
+	Tracking(long maxStalenessNanos) {
+		this.maxStalenessNanos = maxStalenessNanos;
 	}
 
 	/** Starts a new watch, which invalidates all values that were read before. */
-	void began() {
+	void beginWatch() {
 		this.watch = new Watch();
 	}
 
 	/** Ends the watch when the connection is lost, and returns whether there was one. */
-	boolean ended() {
+	boolean endWatch() {
 		boolean had = this.watch != null;
 		this.watch = null;
 		return had;
@@ -50,18 +50,18 @@ final class Tracking {
 	}
 
 	/** Whether values that were read in a watch may be used. */
-	boolean isFresh(Watch watch, long now) {
-		return isCurrent(watch) && watch.proven && now - watch.provenAt < this.maxStaleness;
+	boolean isFresh(Watch watch, long nowNanos) {
+		return isCurrent(watch) && watch.proven && nowNanos - watch.provenAtNanos < this.maxStalenessNanos;
 	}
 
 	/**
 	 * Called when the node has responded to a request.
 	 * @param watch the watch in which the request was sent
 	 */
-	void onResponse(Watch watch, long sentAt) {
+	void onResponse(Watch watch, long sentAtNanos) {
 		synchronized (watch) {
-			if (!watch.proven || sentAt - watch.provenAt > 0) {
-				watch.provenAt = sentAt;
+			if (!watch.proven || sentAtNanos - watch.provenAtNanos > 0) {
+				watch.provenAtNanos = sentAtNanos;
 				watch.proven = true;
 			}
 		}
@@ -72,16 +72,16 @@ final class Tracking {
 	 * cached values are fresh, and they would have to be read again. Returns true at most
 	 * once in a quarter of the maximum staleness.
 	 */
-	boolean shouldPing(Watch watch, long now) {
-		long interval = this.maxStaleness / 4;
-		if (now - watch.provenAt < interval) {
+	boolean tryStartPing(Watch watch, long nowNanos) {
+		long intervalNanos = this.maxStalenessNanos / 4;
+		if (nowNanos - watch.provenAtNanos < intervalNanos) {
 			return false;
 		}
 		synchronized (watch) {
-			boolean due = !watch.pinged || now - watch.pingedAt >= interval;
+			boolean due = !watch.pinged || nowNanos - watch.pingedAtNanos >= intervalNanos;
 			if (due) {
 				watch.pinged = true;
-				watch.pingedAt = now;
+				watch.pingedAtNanos = nowNanos;
 			}
 			return due;
 		}
@@ -95,11 +95,11 @@ final class Tracking {
 
 		private volatile boolean proven;
 
-		private volatile long provenAt;
+		private volatile long provenAtNanos;
 
 		private boolean pinged;
 
-		private long pingedAt;
+		private long pingedAtNanos;
 
 	}
 

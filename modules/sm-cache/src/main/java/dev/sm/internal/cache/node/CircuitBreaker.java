@@ -36,11 +36,11 @@ final class CircuitBreaker {
 
 	private int failures;
 
-	private long probeDelay;
+	private long probeDelayNanos;
 
-	private long probeAt;
+	private long probeAtNanos;
 
-	private long closedAt;
+	private long closedAtNanos;
 
 	CircuitBreaker(HealthSettings settings) {
 		this.settings = settings;
@@ -69,14 +69,14 @@ final class CircuitBreaker {
 	 * Records the failure of an operation.
 	 * @return whether it has opened the circuit breaker
 	 */
-	boolean failed(long now) {
+	boolean recordFailure(long nowNanos) {
 		this.failures++;
 		if (this.state != State.CLOSED || this.failures < this.settings.failures()) {
 			return false;
 		}
-		boolean relapsed = this.probeDelay > 0
-				&& now - this.closedAt < RELAPSE_INTERVALS * this.settings.maxProbeInterval().toNanos();
-		open(relapsed ? doubledDelay() : this.settings.probeInterval().toNanos(), now);
+		boolean relapsed = this.probeDelayNanos > 0
+				&& nowNanos - this.closedAtNanos < RELAPSE_INTERVALS * this.settings.maxProbeInterval().toNanos();
+		open(relapsed ? doubledDelayNanos() : this.settings.probeInterval().toNanos(), nowNanos);
 		return true;
 	}
 
@@ -84,8 +84,8 @@ final class CircuitBreaker {
 	 * Becomes half-open if a probe is due.
 	 * @return whether the caller must probe the node now
 	 */
-	boolean tick(long now) {
-		if (this.state != State.OPEN || now - this.probeAt < 0) {
+	boolean tick(long nowNanos) {
+		if (this.state != State.OPEN || nowNanos - this.probeAtNanos < 0) {
 			return false;
 		}
 		this.state = State.HALF_OPEN;
@@ -96,34 +96,34 @@ final class CircuitBreaker {
 	 * Records the result of a probe.
 	 * @param good whether the node responded to it in time
 	 */
-	void probed(boolean good, long now) {
+	void recordProbe(boolean good, long nowNanos) {
 		if (good) {
 			if (this.state != State.CLOSED) {
-				this.closedAt = now;
+				this.closedAtNanos = nowNanos;
 			}
 			this.state = State.CLOSED;
 			this.failures = 0;
 		}
 		else if (this.state == State.HALF_OPEN) {
-			open(doubledDelay(), now);
+			open(doubledDelayNanos(), nowNanos);
 		}
 	}
 
 	/**
 	 * Returns when to call {@link #tick(long)} next, while the circuit breaker is open.
 	 */
-	long wakeUpAt() {
-		return this.probeAt;
+	long wakeUpAtNanos() {
+		return this.probeAtNanos;
 	}
 
-	private void open(long delay, long now) {
+	private void open(long delayNanos, long nowNanos) {
 		this.state = State.OPEN;
-		this.probeDelay = delay;
-		this.probeAt = now + delay;
+		this.probeDelayNanos = delayNanos;
+		this.probeAtNanos = nowNanos + delayNanos;
 	}
 
-	private long doubledDelay() {
-		return ExponentialBackoff.delay(this.probeDelay, this.settings.maxProbeInterval().toNanos(), 1);
+	private long doubledDelayNanos() {
+		return ExponentialBackoff.delay(this.probeDelayNanos, this.settings.maxProbeInterval().toNanos(), 1);
 	}
 
 }

@@ -17,7 +17,7 @@ public final class NodeBulkhead {
 
 	private final CircuitBreaker circuit;
 
-	private final long timeout;
+	private final long timeoutNanos;
 
 	private final int maxInFlight;
 
@@ -32,20 +32,20 @@ public final class NodeBulkhead {
 	/** Whether failures were counted. Only then does a success need the lock. */
 	private volatile boolean failing;
 
-	private volatile long respondedAt;
+	private volatile long respondedAtNanos;
 
 	private volatile String lastError = "";
 
 	/**
-	 * @param timeout the timeout of an operation in nanoseconds
+	 * @param timeoutNanos the timeout of an operation in nanoseconds
 	 * @param clock returns nanoseconds
 	 */
-	public NodeBulkhead(HealthSettings settings, long timeout, LongSupplier clock) {
+	public NodeBulkhead(HealthSettings settings, long timeoutNanos, LongSupplier clock) {
 		this.circuit = new CircuitBreaker(settings);
-		this.timeout = timeout;
+		this.timeoutNanos = timeoutNanos;
 		this.maxInFlight = settings.maxInFlight();
 		this.clock = clock;
-		this.respondedAt = clock.getAsLong();
+		this.respondedAtNanos = clock.getAsLong();
 	}
 
 	/** Whether the circuit breaker is open. */
@@ -87,8 +87,8 @@ public final class NodeBulkhead {
 	}
 
 	/** Records the success of an operation. */
-	public void onSuccess(long now) {
-		this.respondedAt = now;
+	public void onSuccess(long nowNanos) {
+		this.respondedAtNanos = nowNanos;
 		if (this.failing) {
 			synchronized (this) {
 				this.circuit.onSuccess();
@@ -98,9 +98,11 @@ public final class NodeBulkhead {
 	}
 
 	/**
-	 * Records that this node has answered for a key that is moving away. The operation is
-	 * attributed to this node, so a failure of the key's new node would otherwise open
-	 * this circuit breaker, and stop the keys that stay.
+	 * Records that this node has responded for a key that is moving to another node.
+	 * <p>
+	 * Guarantee C5: the operation is attributed to this node. A failure of the key's new
+	 * node would otherwise open this node's circuit breaker, and make the keys that do
+	 * not move unavailable.
 	 */
 	public void onResponseAsOldNode() {
 		onSuccess(this.clock.getAsLong());
@@ -111,8 +113,8 @@ public final class NodeBulkhead {
 	 * failure of an operation that began at that time does not mean that the node is
 	 * down. It may just have timed out at the end of a long queue.
 	 */
-	public boolean respondedSince(long time) {
-		return this.respondedAt - time > 0;
+	public boolean respondedSince(long sinceNanos) {
+		return this.respondedAtNanos - sinceNanos > 0;
 	}
 
 	/**
@@ -120,10 +122,10 @@ public final class NodeBulkhead {
 	 * @param why the error of the node, or that it did not respond
 	 * @return whether this opened the circuit breaker
 	 */
-	public synchronized boolean onError(String why, long now) {
+	public synchronized boolean onError(String why, long nowNanos) {
 		this.lastError = why;
 		this.failing = true;
-		boolean opened = this.circuit.failed(now);
+		boolean opened = this.circuit.recordFailure(nowNanos);
 		this.open = this.circuit.state() != CircuitBreaker.State.CLOSED;
 		return opened;
 	}
@@ -150,8 +152,8 @@ public final class NodeBulkhead {
 	}
 
 	/** Whether a probe is due. If so, the caller must send it and report its result. */
-	synchronized boolean tick(long now) {
-		return this.circuit.tick(now);
+	synchronized boolean tick(long nowNanos) {
+		return this.circuit.tick(nowNanos);
 	}
 
 	/**
@@ -159,17 +161,17 @@ public final class NodeBulkhead {
 	 * the timeout, because operations on a slower node would soon time out again.
 	 * @return whether this has closed the circuit breaker
 	 */
-	synchronized boolean probed(boolean responded, long took, long now) {
+	synchronized boolean recordProbe(boolean responded, long durationNanos, long nowNanos) {
 		boolean wasOpen = this.open;
-		this.circuit.probed(responded && took <= this.timeout / 2, now);
+		this.circuit.recordProbe(responded && durationNanos <= this.timeoutNanos / 2, nowNanos);
 		this.open = this.circuit.state() != CircuitBreaker.State.CLOSED;
 		this.failing = this.circuit.failures() > 0;
 		return wasOpen && !this.open;
 	}
 
 	/** Returns when to check next whether to probe the node. */
-	synchronized long wakeUpAt() {
-		return this.circuit.wakeUpAt();
+	synchronized long wakeUpAtNanos() {
+		return this.circuit.wakeUpAtNanos();
 	}
 
 }

@@ -27,7 +27,7 @@ public final class NodeProbes {
 	private final LongSupplier clock;
 
 	/** The timeout of a probe in nanoseconds. */
-	private final long timeout;
+	private final long timeoutNanos;
 
 	/** Tells whether the pool is closed, which ends all probing. */
 	private final BooleanSupplier closed;
@@ -35,12 +35,12 @@ public final class NodeProbes {
 	/** Is called when a probe has closed a node's circuit breaker. */
 	private final Consumer<PoolNode> onRecovered;
 
-	public NodeProbes(String pool, Scheduler later, LongSupplier clock, long timeout, BooleanSupplier closed,
+	public NodeProbes(String pool, Scheduler later, LongSupplier clock, long timeoutNanos, BooleanSupplier closed,
 			Consumer<PoolNode> onRecovered) {
 		this.pool = pool;
 		this.later = later;
 		this.clock = clock;
-		this.timeout = timeout;
+		this.timeoutNanos = timeoutNanos;
 		this.closed = closed;
 		this.onRecovered = onRecovered;
 	}
@@ -53,36 +53,36 @@ public final class NodeProbes {
 	}
 
 	private void schedule(PoolNode node) {
-		long wait = node.bulkhead().wakeUpAt() - this.clock.getAsLong();
-		this.later.run(Math.max(1, wait), () -> tick(node));
+		long waitNanos = node.bulkhead().wakeUpAtNanos() - this.clock.getAsLong();
+		this.later.run(Math.max(1, waitNanos), () -> tick(node));
 	}
 
 	private void tick(PoolNode node) {
 		if (this.closed.getAsBoolean() || !node.bulkhead().continueProbing()) {
 			return;
 		}
-		long sentAt = this.clock.getAsLong();
-		if (!node.bulkhead().tick(sentAt)) {
+		long sentAtNanos = this.clock.getAsLong();
+		if (!node.bulkhead().tick(sentAtNanos)) {
 			schedule(node);
 			return;
 		}
 		// The timeout fails a copy of the future, and leaves the node's own untouched.
 		CompletableFuture<Boolean> probe = node.send(new NodeCommand.Ping(), null).thenApply(Function.identity());
-		this.later.unlessDone(probe, this.timeout, () -> probe.completeExceptionally(new TimeoutException()));
+		this.later.unlessDone(probe, this.timeoutNanos, () -> probe.completeExceptionally(new TimeoutException()));
 		probe.whenComplete((response, failure) -> {
 			if (failure != null) {
-				node.bulkhead().onProbeError(Failures.reason(failure));
+				node.bulkhead().onProbeError(NodeExceptionTranslator.reason(failure));
 			}
-			probed(node, Failures.responded(failure), sentAt);
+			recordProbe(node, NodeExceptionTranslator.responded(failure), sentAtNanos);
 			tick(node);
 		});
 	}
 
 	/** Records the result of a probe, or of an operation that counts as one. */
-	public void probed(PoolNode node, boolean responded, long sentAt) {
-		long now = this.clock.getAsLong();
-		node.up(responded);
-		if (node.bulkhead().probed(responded, now - sentAt, now)) {
+	public void recordProbe(PoolNode node, boolean responded, long sentAtNanos) {
+		long nowNanos = this.clock.getAsLong();
+		node.setUp(responded);
+		if (node.bulkhead().recordProbe(responded, nowNanos - sentAtNanos, nowNanos)) {
 			logger.info("Node '{}' of pool '{}' has recovered. Closed its circuit breaker", node.id(), this.pool);
 			this.onRecovered.accept(node);
 		}

@@ -53,7 +53,7 @@ public final class PoolNode {
 	 * node has no near cache
 	 */
 	public List<byte @Nullable []> getIfPresent(List<byte[]> keys) {
-		return (this.near != null) ? this.near.kept(keys) : List.of();
+		return (this.near != null) ? this.near.getIfPresent(keys) : List.of();
 	}
 
 	public String id() {
@@ -107,7 +107,7 @@ public final class PoolNode {
 	}
 
 	/** Records whether the node responded to the last operation. */
-	public void up(boolean responded) {
+	public void setUp(boolean responded) {
 		// Every operation gets here, and a volatile read is cheaper than a write.
 		if (this.up != responded) {
 			this.up = responded;
@@ -121,8 +121,9 @@ public final class PoolNode {
 	 */
 	public CompletableFuture<Void> warmUp() {
 		this.readReplicas.forEach(PoolNode::warmUp);
-		return send(new NodeCommand.Ping(), null).handle((response, failure) -> Failures.responded(failure))
-			.thenAccept(this::up);
+		return send(new NodeCommand.Ping(), null)
+			.handle((response, failure) -> NodeExceptionTranslator.responded(failure))
+			.thenAccept(this::setUp);
 	}
 
 	/**

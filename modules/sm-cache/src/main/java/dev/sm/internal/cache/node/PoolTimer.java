@@ -40,7 +40,7 @@ public final class PoolTimer implements AutoCloseable {
 	}
 
 	/** Returns a globally unique name without spaces. */
-	public String unique() {
+	public String nextUniqueName() {
 		return this.name + ":" + this.names.incrementAndGet();
 	}
 

@@ -15,11 +15,11 @@ import dev.sm.cache.CacheCodecException;
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.CacheListener.Event;
 import dev.sm.internal.cache.CacheListener.Outcome;
-import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.cache.PoolSettings;
-import dev.sm.internal.cache.command.Request;
-import dev.sm.internal.cache.node.Failures;
+import dev.sm.internal.cache.command.SingleKeyRequest;
 import dev.sm.internal.cache.node.NodeCircuitOpenException;
+import dev.sm.internal.cache.node.NodeExceptionTranslator;
 import dev.sm.internal.cache.node.NodeProbes;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.node.PoolTimer;
@@ -59,9 +59,9 @@ public final class CommandDispatcher {
 
 	private final String pool;
 
-	private final long timeout;
+	private final long timeoutNanos;
 
-	private final Failures failures;
+	private final NodeExceptionTranslator failures;
 
 	private final PoolTimer timer;
 
@@ -92,16 +92,16 @@ public final class CommandDispatcher {
 			MigratingRequest.Context migration, @Nullable Function<ReplicaContext, Redundancy> redundancy) {
 		this.migration = migration;
 		this.pool = settings.name();
-		this.timeout = settings.timeout().toNanos();
-		this.failures = new Failures(this.pool, settings.timeout());
+		this.timeoutNanos = settings.timeout().toNanos();
+		this.failures = new NodeExceptionTranslator(this.pool, settings.timeout());
 		this.timer = timer;
 		this.listener = listener;
-		this.readReplicas = new ReadReplicaRouter(this.timeout, timer.clock(), this::recordNode);
-		this.probes = new NodeProbes(this.pool, timer.later(), timer.clock(), this.timeout, () -> this.closed,
+		this.readReplicas = new ReadReplicaRouter(this.timeoutNanos, timer.clock(), this::recordNode);
+		this.probes = new NodeProbes(this.pool, timer.later(), timer.clock(), this.timeoutNanos, () -> this.closed,
 				this::onRecovered);
 		this.context = new ReplicaContext(this.pool, Utf8.bytes(settings.keyPrefix()), settings.scansOnlyOwnKeys(),
-				settings.replicas(), this.timeout, timer.later(), timer.clock(), () -> this.closed, this::recordNode,
-				listener);
+				settings.replicas(), this.timeoutNanos, timer.later(), timer.clock(), () -> this.closed,
+				this::recordNode, listener);
 		this.redundancy = (redundancy != null) ? redundancy.apply(this.context) : null;
 	}
 
@@ -123,7 +123,7 @@ public final class CommandDispatcher {
 		return evictions;
 	}
 
-	public Failures failures() {
+	public NodeExceptionTranslator failures() {
 		return this.failures;
 	}
 
@@ -132,8 +132,8 @@ public final class CommandDispatcher {
 	}
 
 	/** Returns the timeout of an operation, in nanoseconds. */
-	long timeout() {
-		return this.timeout;
+	long timeoutNanos() {
+		return this.timeoutNanos;
 	}
 
 	TopologyHistory topologies() {
@@ -141,22 +141,22 @@ public final class CommandDispatcher {
 	}
 
 	/** Sends a request and waits for the response. */
-	public <R, T> T await(Request<R, T> request) {
-		Failures.checkMayWait(request::describe);
-		long started = clock();
+	public <R, T> T await(SingleKeyRequest<R, T> request) {
+		NodeExceptionTranslator.checkMayWait(request::describe);
+		long startedAtNanos = nowNanos();
 		InFlightRequest<R> sent = send(request);
 		PoolNode node = sent.node();
 		try {
-			R response = sent.future().get(this.timeout, TimeUnit.NANOSECONDS);
-			record(node, request.operation(), null, started);
+			R response = sent.future().get(this.timeoutNanos, TimeUnit.NANOSECONDS);
+			record(node, request.operation(), null, startedAtNanos);
 			return request.converter().apply(response);
 		}
 		catch (ExecutionException ex) {
-			record(node, request.operation(), ex, started);
+			record(node, request.operation(), ex, startedAtNanos);
 			throw this.failures.translate(request.describe(), node.id(), ex);
 		}
 		catch (TimeoutException ex) {
-			record(node, request.operation(), ex, started);
+			record(node, request.operation(), ex, startedAtNanos);
 			throw this.failures.timedOut(request.describe(), node.id());
 		}
 		catch (InterruptedException ex) {
@@ -169,10 +169,10 @@ public final class CommandDispatcher {
 	}
 
 	/** Sends a request without waiting for the response. */
-	public <R, T> CompletableFuture<T> async(Request<R, T> request) {
-		long started = clock();
+	public <R, T> CompletableFuture<T> async(SingleKeyRequest<R, T> request) {
+		long startedAtNanos = nowNanos();
 		InFlightRequest<R> sent = send(request);
-		PendingRequest<R, T> pending = new PendingRequest<>(this, request, sent, started);
+		PendingRequest<R, T> pending = new PendingRequest<>(this, request, sent, startedAtNanos);
 		sent.future().whenComplete(pending);
 		scheduleTimeout(pending);
 		return pending;
@@ -182,18 +182,18 @@ public final class CommandDispatcher {
 	 * Returns the deadline of an asynchronous operation. Deadlines are only checked once
 	 * per tick, so it is up to one tick early, to keep within the timeout.
 	 */
-	long deadline(long started) {
-		return started + Math.max(this.timeout - TimeoutScheduler.TICK, this.timeout / 2);
+	long deadlineNanos(long startedAtNanos) {
+		return startedAtNanos + Math.max(this.timeoutNanos - TimeoutScheduler.TICK_NANOS, this.timeoutNanos / 2);
 	}
 
 	/** Returns the time in nanoseconds. */
-	public long clock() {
+	public long nowNanos() {
 		return this.timer.clock().getAsLong();
 	}
 
 	/** Returns a globally unique name without spaces. */
-	public String unique() {
-		return this.timer.unique();
+	public String nextUniqueName() {
+		return this.timer.nextUniqueName();
 	}
 
 	/** Runs a task after a delay, on a thread that must not be blocked. */
@@ -210,9 +210,9 @@ public final class CommandDispatcher {
 	 * Records the result of a command that went directly to its node. A route records its
 	 * own results, because only it knows which nodes it has used.
 	 */
-	void record(PoolNode node, Operation operation, @Nullable Throwable failure, long started) {
+	void record(PoolNode node, PoolOperation operation, @Nullable Throwable failure, long startedAtNanos) {
 		if (route(node, operation) == null) {
-			recordNode(node, operation, failure, started);
+			recordNode(node, operation, failure, startedAtNanos);
 		}
 	}
 
@@ -220,39 +220,39 @@ public final class CommandDispatcher {
 	 * Returns the route that serves an operation, or {@code null} if it goes directly to
 	 * the node.
 	 */
-	private @Nullable Route route(PoolNode node, Operation operation) {
+	private @Nullable Route route(PoolNode node, PoolOperation operation) {
 		if (this.redundancy != null && !operation.addressesOneNode() && this.redundancy.serves(node, operation)) {
 			return this.redundancy;
 		}
 		return this.readReplicas.serves(node, operation) ? this.readReplicas : null;
 	}
 
-	private void recordNode(PoolNode node, Operation operation, @Nullable Throwable failure, long started) {
-		Outcome outcome = (failure != null) ? Failures.outcome(failure) : Outcome.SUCCESS;
-		long now = clock();
+	private void recordNode(PoolNode node, PoolOperation operation, @Nullable Throwable failure, long startedAtNanos) {
+		Outcome outcome = (failure != null) ? NodeExceptionTranslator.outcome(failure) : Outcome.SUCCESS;
+		long nowNanos = nowNanos();
 		if (outcome == Outcome.UNAVAILABLE) {
-			if (!node.bulkhead().respondedSince(started)) {
-				recordUnavailable(node, Failures.reason(Objects.requireNonNull(failure)), now);
+			if (!node.bulkhead().respondedSince(startedAtNanos)) {
+				recordUnavailable(node, NodeExceptionTranslator.reason(Objects.requireNonNull(failure)), nowNanos);
 			}
 		}
 		else if (outcome != Outcome.REFUSED) {
-			node.up(true);
-			node.bulkhead().onSuccess(now);
+			node.setUp(true);
+			node.bulkhead().onSuccess(nowNanos);
 		}
 		if (this.listener != CacheListener.NONE) {
-			this.listener.onCommand(this.pool, node.id(), operation.label(), outcome, now - started);
+			this.listener.onCommand(this.pool, node.id(), operation.label(), outcome, nowNanos - startedAtNanos);
 		}
 	}
 
-	private void recordUnavailable(PoolNode node, String why, long now) {
-		node.up(false);
-		if (!this.closed && node.bulkhead().onError(why, now)) {
+	private void recordUnavailable(PoolNode node, String why, long nowNanos) {
+		node.setUp(false);
+		if (!this.closed && node.bulkhead().onError(why, nowNanos)) {
 			logger.warn("Opened the circuit breaker of node '{}' in pool '{}': {}", node.id(), this.pool,
 					node.bulkhead().reason());
 			this.listener.onEvent(this.pool, node.id(), Event.OPENED);
 			if (this.redundancy != null) {
 				this.replacements.incrementAndGet();
-				this.redundancy.left(node);
+				this.redundancy.onNodeDown(node);
 			}
 			this.probes.startProbing(node);
 		}
@@ -260,9 +260,11 @@ public final class CommandDispatcher {
 
 	private void onRecovered(PoolNode node) {
 		this.listener.onEvent(this.pool, node.id(), Event.CLOSED);
-		this.failedEvictions.forEach((evictions) -> evictions.returned(node));
+		// Guarantee C6: retries are suspended while the circuit breaker is open. Resume
+		// them, or the node would keep serving entries whose eviction has failed.
+		this.failedEvictions.forEach((evictions) -> evictions.onNodeRecovered(node));
 		if (this.redundancy != null) {
-			this.redundancy.returned(node);
+			this.redundancy.onNodeRecovered(node);
 		}
 	}
 
@@ -280,14 +282,15 @@ public final class CommandDispatcher {
 	 * Pings a node. An error response also counts as a response; the future never fails.
 	 */
 	CompletableFuture<Boolean> probe(PoolNode node) {
-		long started = clock();
-		return async(Request.to(Operation.PING, "", node, new NodeCommand.Ping(), null, (response) -> response))
+		long startedAtNanos = nowNanos();
+		return async(
+				SingleKeyRequest.to(PoolOperation.PING, "", node, new NodeCommand.Ping(), null, (response) -> response))
 			.exceptionally((failure) -> isErrorResponse(Futures.unwrap(failure).getCause()))
-			.whenComplete((responded, failure) -> this.probes.probed(node, responded, started));
+			.whenComplete((responded, failure) -> this.probes.recordProbe(node, responded, startedAtNanos));
 	}
 
 	private static boolean isErrorResponse(@Nullable Throwable cause) {
-		return cause != null && Failures.responded(cause);
+		return cause != null && NodeExceptionTranslator.responded(cause);
 	}
 
 	/** Makes an asynchronous request time out at its deadline. */
@@ -301,7 +304,7 @@ public final class CommandDispatcher {
 	 * Reports a value that this version of the application cannot decode, and therefore
 	 * loads again.
 	 */
-	public void unreadable(String node, CacheCodecException reason) {
+	public void reportUnreadable(String node, CacheCodecException reason) {
 		this.listener.onEvent(this.pool, node, Event.UNREADABLE);
 		if (this.unreadableLogged.compareAndSet(false, true)) {
 			logger.info(
@@ -312,28 +315,29 @@ public final class CommandDispatcher {
 	}
 
 	/** Reports a caller that loads for itself, although another load may be running. */
-	public void unsharedLoad(String node) {
+	public void reportUnsharedLoad(String node) {
 		this.listener.onEvent(this.pool, node, Event.UNSHARED);
 	}
 
 	/** Rejects all requests from now on. */
 	void close() {
 		this.closed = true;
-		this.failedEvictions.forEach(FailedEvictions::closed);
+		this.failedEvictions.forEach(FailedEvictions::onPoolClosed);
 	}
 
 	/**
 	 * Sends a request, but neither enforces the timeout nor translates failures. The
 	 * caller must end the returned request once its future has completed.
 	 */
-	public <R> InFlightRequest<R> send(Request<R, ?> request) {
+	public <R> InFlightRequest<R> send(SingleKeyRequest<R, ?> request) {
 
 		Topology topology = this.migration.topologies().acquire();
 		try {
 			PoolNode node = request.node(topology);
-			byte[] placed = request.placed();
-			boolean moves = placed != null && this.migration.topologies().needsMigrationCheck(topology, placed, node);
-			return send(node, moves ? placed : null, request.operation(), request.command(), request.fence(),
+			byte[] routingKey = request.routingKey();
+			boolean moves = routingKey != null
+					&& this.migration.topologies().needsMigrationCheck(topology, routingKey, node);
+			return send(node, moves ? routingKey : null, request.operation(), request.command(), request.fence(),
 					topology.inFlight());
 		}
 		catch (RuntimeException ex) {
@@ -348,7 +352,7 @@ public final class CommandDispatcher {
 	 * @param inFlight the counter in which the caller has begun this operation. Either
 	 * this method or the returned request ends it
 	 */
-	<R> InFlightRequest<R> send(PoolNode node, byte @Nullable [] migratingKey, Operation operation,
+	<R> InFlightRequest<R> send(PoolNode node, byte @Nullable [] migratingKey, PoolOperation operation,
 			NodeCommand<R> command, @Nullable Fence fence, OperationCounter inFlight) {
 		if (this.closed) {
 			return endedAfter(node, CompletableFuture.failedFuture(this.failures.closed()), inFlight);
@@ -358,7 +362,7 @@ public final class CommandDispatcher {
 			inFlight.end();
 			return new InFlightRequest<>(node, sendMigrating(node, migratingKey, command, fence), null);
 		}
-		if (operation == Operation.PING) {
+		if (operation == PoolOperation.PING) {
 			// A ping changes nothing, so no migration needs to wait for it. It bypasses
 			// the circuit breaker, because its response is what closes the breaker.
 			inFlight.end();
@@ -368,6 +372,9 @@ public final class CommandDispatcher {
 		if (route != null) {
 			return endedAfter(node, route.execute(node, operation, command, fence), inFlight);
 		}
+		// Guarantee C5: each node has its own circuit breaker and permits. Without them,
+		// requests for a slow or dead node would pile up, and use the threads and memory
+		// that requests for the other nodes need.
 		if (!node.bulkhead().tryAcquirePermission()) {
 			return endedAfter(node, refused(node), inFlight);
 		}
@@ -381,13 +388,13 @@ public final class CommandDispatcher {
 		return new InFlightRequest<>(node, response, null);
 	}
 
-	private <R> CompletableFuture<R> sendMigrating(PoolNode node, byte[] placed, NodeCommand<R> command,
+	private <R> CompletableFuture<R> sendMigrating(PoolNode node, byte[] routingKey, NodeCommand<R> command,
 			@Nullable Fence fence) {
 		if (node.bulkhead().open()) {
 			return refused(node);
 		}
-		long deadline = clock() + this.timeout;
-		return new MigratingRequest<>(this.migration, placed, command, fence, deadline).start();
+		long deadlineNanos = nowNanos() + this.timeoutNanos;
+		return new MigratingRequest<>(this.migration, routingKey, command, fence, deadlineNanos).start();
 	}
 
 	private static <R> CompletableFuture<R> refused(PoolNode node) {

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import dev.sm.internal.cache.Operation;
-import dev.sm.internal.cache.command.Request;
+import dev.sm.internal.cache.PoolOperation;
+import dev.sm.internal.cache.command.SingleKeyRequest;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.storage.ByteArrays;
 import dev.sm.storage.KeyCommand;
@@ -51,27 +51,27 @@ final class FailoverCommands {
 	 * only the key's own node can execute it.
 	 */
 	@SuppressWarnings("unchecked")
-	<R> @Nullable Supplier<CompletableFuture<R>> translate(Operation operation, NodeCommand<R> command) {
+	<R> @Nullable Supplier<CompletableFuture<R>> translate(PoolOperation operation, NodeCommand<R> command) {
 		return (command instanceof KeyCommand<R> onKeys)
 				? (Supplier<CompletableFuture<R>>) onKeys.accept(new Translator(this, operation)).orElse(null) : null;
 	}
 
 	/** Removes keys, and returns how many existed. */
-	CompletableFuture<Long> delete(Operation operation, List<byte[]> keys) {
+	CompletableFuture<Long> delete(PoolOperation operation, List<byte[]> keys) {
 		return sendAll(operation, keys, (key) -> new NodeCommand.Delete(List.of(prefixed(key)), null))
 			.thenApply((responses) -> responses.stream().mapToLong(Long::longValue).sum());
 	}
 
-	private <E, R> CompletableFuture<List<R>> sendAll(Operation operation, List<E> items,
+	private <E, R> CompletableFuture<List<R>> sendAll(PoolOperation operation, List<E> items,
 			Function<E, NodeCommand<R>> command) {
 		List<CompletableFuture<R>> sent = items.stream().map((item) -> send(operation, command.apply(item))).toList();
 		return Futures.all(sent).thenApply((done) -> sent.stream().map(CompletableFuture::join).toList());
 	}
 
-	private <R> CompletableFuture<R> send(Operation operation, NodeCommand<R> command) {
+	private <R> CompletableFuture<R> send(PoolOperation operation, NodeCommand<R> command) {
 		byte[] key = command.keys().get(0);
 		return this.target.dispatcher()
-			.async(new Request<>(operation, new String(key, StandardCharsets.UTF_8), key, null, command, null,
+			.async(new SingleKeyRequest<>(operation, new String(key, StandardCharsets.UTF_8), key, null, command, null,
 					Function.identity()));
 	}
 
@@ -97,9 +97,9 @@ final class FailoverCommands {
 
 		private final FailoverCommands to;
 
-		private final Operation operation;
+		private final PoolOperation operation;
 
-		Translator(FailoverCommands to, Operation operation) {
+		Translator(FailoverCommands to, PoolOperation operation) {
 			this.to = to;
 			this.operation = operation;
 		}
@@ -153,8 +153,8 @@ final class FailoverCommands {
 		}
 
 		private Optional<Supplier<?>> forLoad(NodeCommand<?> command) {
-			return (this.operation == Operation.GET_OR_LOAD) ? Optional.of(() -> this.to.send(this.operation, command))
-					: Optional.empty();
+			return (this.operation == PoolOperation.GET_OR_LOAD)
+					? Optional.of(() -> this.to.send(this.operation, command)) : Optional.empty();
 		}
 
 	}

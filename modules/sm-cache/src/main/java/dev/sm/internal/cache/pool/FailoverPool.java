@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.cache.node.NodeCircuitOpenException;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.replication.MissedWriteRepair;
@@ -63,7 +63,7 @@ public final class FailoverPool implements Redundancy {
 	}
 
 	@Override
-	public boolean serves(PoolNode node, Operation operation) {
+	public boolean serves(PoolNode node, PoolOperation operation) {
 		return standsInFor(node);
 	}
 
@@ -88,7 +88,7 @@ public final class FailoverPool implements Redundancy {
 	}
 
 	@Override
-	public <R> CompletableFuture<R> execute(PoolNode node, Operation operation, NodeCommand<R> command,
+	public <R> CompletableFuture<R> execute(PoolNode node, PoolOperation operation, NodeCommand<R> command,
 			@Nullable Fence fence) {
 		if (fence != null) {
 			return refused(node, "only the key's own node can check the epoch");
@@ -108,7 +108,7 @@ public final class FailoverPool implements Redundancy {
 	private <R> CompletableFuture<R> write(StandIn standIn, List<byte[]> keys, Supplier<CompletableFuture<R>> send) {
 		Consumer<PendingWrites.End> onEnd = this.repair.register(standIn.replica, keys);
 		return send.get().whenComplete((done, failure) -> {
-			standIn.valuesExpireAt = this.context.clock().getAsLong() + this.commands.ttl().toNanos();
+			standIn.valuesExpireAtNanos = this.context.clock().getAsLong() + this.commands.ttl().toNanos();
 			onEnd.accept(PendingWrites.End.MISSED);
 		});
 	}
@@ -126,12 +126,12 @@ public final class FailoverPool implements Redundancy {
 	 */
 	<R> CompletableFuture<R> sendToNode(PoolNode node, NodeCommand<R> command, @Nullable Fence fence) {
 		StandIn standIn = standIn(node);
-		long now = this.context.clock().getAsLong();
-		if (!standIn.mayHaveValues(now) || !command.writes() || command.keys().isEmpty()) {
+		long nowNanos = this.context.clock().getAsLong();
+		if (!standIn.mayHaveValues(nowNanos) || !command.writes() || command.keys().isEmpty()) {
 			return node.send(command, fence);
 		}
-		return this.commands.delete(Operation.DELETE, command.keys()).exceptionally((failure) -> {
-			standIn.staleUntil = now + this.commands.ttl().toNanos();
+		return this.commands.delete(PoolOperation.DELETE, command.keys()).exceptionally((failure) -> {
+			standIn.staleUntilNanos = nowNanos + this.commands.ttl().toNanos();
 			return 0L;
 		}).thenCompose((removed) -> node.send(command, fence));
 	}
@@ -140,22 +140,22 @@ public final class FailoverPool implements Redundancy {
 	 * Called when keys were removed from the nodes by a pattern. The failover pool may
 	 * still have them, so it is not used until its values have expired.
 	 */
-	public void cleared() {
-		long now = this.context.clock().getAsLong();
+	public void onCleared() {
+		long nowNanos = this.context.clock().getAsLong();
 		for (StandIn standIn : this.nodes.values()) {
-			if (standIn.mayHaveValues(now) && !standIn.mayBeStale(now)) {
-				standIn.staleUntil = standIn.valuesExpireAt;
+			if (standIn.mayHaveValues(nowNanos) && !standIn.mayBeStale(nowNanos)) {
+				standIn.staleUntilNanos = standIn.valuesExpireAtNanos;
 			}
 		}
 	}
 
 	@Override
-	public void left(PoolNode node) {
-		standIn(node).replica.away();
+	public void onNodeDown(PoolNode node) {
+		standIn(node).replica.onNodeDown();
 	}
 
 	@Override
-	public void returned(PoolNode node) {
+	public void onNodeRecovered(PoolNode node) {
 		this.repair.begin(standIn(node).replica);
 	}
 
@@ -174,24 +174,24 @@ public final class FailoverPool implements Redundancy {
 
 		private final Replica replica;
 
-		private volatile @Nullable Long valuesExpireAt;
+		private volatile @Nullable Long valuesExpireAtNanos;
 
-		private volatile @Nullable Long staleUntil;
+		private volatile @Nullable Long staleUntilNanos;
 
 		StandIn(Replica replica) {
 			this.replica = replica;
 		}
 
 		/** Whether the failover pool may still contain values. */
-		boolean mayHaveValues(long now) {
-			Long until = this.valuesExpireAt;
-			return until != null && until - now > 0;
+		boolean mayHaveValues(long nowNanos) {
+			Long untilNanos = this.valuesExpireAtNanos;
+			return untilNanos != null && untilNanos - nowNanos > 0;
 		}
 
 		/** Whether values in the failover pool may be older than those on the node. */
-		boolean mayBeStale(long now) {
-			Long until = this.staleUntil;
-			return until != null && until - now > 0;
+		boolean mayBeStale(long nowNanos) {
+			Long untilNanos = this.staleUntilNanos;
+			return untilNanos != null && untilNanos - nowNanos > 0;
 		}
 
 	}

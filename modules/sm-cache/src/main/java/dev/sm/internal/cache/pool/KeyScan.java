@@ -10,9 +10,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import dev.sm.internal.cache.Glob;
-import dev.sm.internal.cache.Operation;
-import dev.sm.internal.cache.command.Request;
+import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.cache.command.RequestFactory;
+import dev.sm.internal.cache.command.SingleKeyRequest;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.replication.Replicas;
 import dev.sm.internal.cache.topology.KeyEncoder;
@@ -240,17 +240,18 @@ public final class KeyScan {
 	 * wrong node or not of the kind that this scan looks for.
 	 */
 	private byte @Nullable [] applicationKey(byte[] found, Leg current) {
-		byte[] placed = ReservedKeys.subject(found);
-		boolean lease = placed.length != found.length;
-		PoolNode owner = this.topology.owner(placed);
-		PoolNode place = (current.pass() == Pass.NEW_PLACES) ? this.topology.destination(placed, owner) : owner;
+		byte[] routingKey = ReservedKeys.subject(found);
+		boolean lease = routingKey.length != found.length;
+		PoolNode owner = this.topology.owner(routingKey);
+		PoolNode place = (current.pass() == Pass.NEW_PLACES) ? this.topology.destination(routingKey, owner) : owner;
 		boolean belongs = place == current.node() || this.pool.dispatcher().replicas() != null;
-		return (belongs && lease == this.selection.leases()) ? this.pool.keys().decode(placed) : null;
+		return (belongs && lease == this.selection.leases()) ? this.pool.keys().decode(routingKey) : null;
 	}
 
 	private <R> R send(PoolNode node, NodeCommand<R> command) {
 		return this.pool.dispatcher()
-			.await(Request.to(Operation.SCAN, this.selection.text(), node, command, this.fence, (found) -> found));
+			.await(SingleKeyRequest.to(PoolOperation.SCAN, this.selection.text(), node, command, this.fence,
+					(found) -> found));
 	}
 
 	/**

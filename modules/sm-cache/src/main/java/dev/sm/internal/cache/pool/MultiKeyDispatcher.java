@@ -10,7 +10,7 @@ import java.util.concurrent.TimeoutException;
 import dev.sm.internal.cache.command.KeyGroup;
 import dev.sm.internal.cache.command.MultiRequest;
 import dev.sm.internal.cache.command.NodeResponse;
-import dev.sm.internal.cache.node.Failures;
+import dev.sm.internal.cache.node.NodeExceptionTranslator;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.topology.Topology;
 import dev.sm.internal.cache.topology.TopologyHistory;
@@ -32,30 +32,31 @@ public final class MultiKeyDispatcher {
 	/** Sends a request and waits for the responses of all nodes. */
 	public <R, T> T await(MultiRequest<R, T> request) {
 
-		Failures.checkMayWait(request.operation()::label);
-		long started = this.dispatcher.clock();
+		NodeExceptionTranslator.checkMayWait(request.operation()::label);
+		long startedAtNanos = this.dispatcher.nowNanos();
 		List<InFlightRequest<R>> sent = new ArrayList<>();
 		List<MultiRequest.Part<R>> parts = send(request, sent);
 
 		List<NodeResponse<R>> responses = new ArrayList<>(sent.size());
 		for (int i = 0; i < sent.size(); i++) {
-			responses.add(await(request, parts.get(i).group(), sent.get(i).future(), started));
+			responses.add(await(request, parts.get(i).group(), sent.get(i).future(), startedAtNanos));
 			sent.get(i).endWhenDone();
 		}
 		return request.merge().apply(responses);
 	}
 
 	private <R> NodeResponse<R> await(MultiRequest<R, ?> request, KeyGroup group, CompletableFuture<R> sent,
-			long started) {
+			long startedAtNanos) {
 		try {
-			long left = started + this.dispatcher.timeout() - this.dispatcher.clock();
-			return onResponse(request, group, sent.get(Math.max(0, left), TimeUnit.NANOSECONDS), null, started);
+			long remainingNanos = startedAtNanos + this.dispatcher.timeoutNanos() - this.dispatcher.nowNanos();
+			return onResponse(request, group, sent.get(Math.max(0, remainingNanos), TimeUnit.NANOSECONDS), null,
+					startedAtNanos);
 		}
 		catch (ExecutionException ex) {
-			return onResponse(request, group, null, ex, started);
+			return onResponse(request, group, null, ex, startedAtNanos);
 		}
 		catch (TimeoutException ex) {
-			return timedOut(request, group, started);
+			return onTimeout(request, group, startedAtNanos);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -66,10 +67,10 @@ public final class MultiKeyDispatcher {
 
 	/** Sends a request without waiting for the responses. */
 	public <R, T> CompletableFuture<T> async(MultiRequest<R, T> request) {
-		long started = this.dispatcher.clock();
+		long startedAtNanos = this.dispatcher.nowNanos();
 		List<InFlightRequest<R>> sent = new ArrayList<>();
 		List<MultiRequest.Part<R>> parts = send(request, sent);
-		PendingMultiRequest<R, T> pending = new PendingMultiRequest<>(this, request, parts, started);
+		PendingMultiRequest<R, T> pending = new PendingMultiRequest<>(this, request, parts, startedAtNanos);
 		for (int i = 0; i < sent.size(); i++) {
 			int index = i;
 			InFlightRequest<R> part = sent.get(i);
@@ -83,21 +84,21 @@ public final class MultiKeyDispatcher {
 	}
 
 	<R> NodeResponse<R> onResponse(MultiRequest<R, ?> request, KeyGroup group, @Nullable R response,
-			@Nullable Throwable failure, long started) {
+			@Nullable Throwable failure, long startedAtNanos) {
 		PoolNode node = group.node();
-		this.dispatcher.record(node, request.operation(), failure, started);
+		this.dispatcher.record(node, request.operation(), failure, startedAtNanos);
 		return new NodeResponse<>(group, response, (failure != null)
 				? this.dispatcher.failures().translate(request.describe(group), node.id(), failure) : null);
 	}
 
-	<R> NodeResponse<R> timedOut(MultiRequest<R, ?> request, KeyGroup group, long started) {
-		this.dispatcher.record(group.node(), request.operation(), new TimeoutException(), started);
+	<R> NodeResponse<R> onTimeout(MultiRequest<R, ?> request, KeyGroup group, long startedAtNanos) {
+		this.dispatcher.record(group.node(), request.operation(), new TimeoutException(), startedAtNanos);
 		return new NodeResponse<>(group, null,
 				this.dispatcher.failures().timedOut(request.describe(group), group.node().id()));
 	}
 
-	long deadline(long started) {
-		return this.dispatcher.deadline(started);
+	long deadlineNanos(long startedAtNanos) {
+		return this.dispatcher.deadlineNanos(startedAtNanos);
 	}
 
 	private <R> List<MultiRequest.Part<R>> send(MultiRequest<R, ?> request, List<InFlightRequest<R>> sent) {

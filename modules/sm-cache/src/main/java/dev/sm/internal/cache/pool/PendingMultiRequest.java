@@ -27,18 +27,18 @@ final class PendingMultiRequest<R, T> extends CompletableFuture<T> implements Ti
 
 	private final List<MultiRequest.Part<R>> parts;
 
-	private final long started;
+	private final long startedAtNanos;
 
 	private final AtomicReferenceArray<@Nullable NodeResponse<R>> responses;
 
 	private final AtomicInteger pendingParts;
 
 	PendingMultiRequest(MultiKeyDispatcher dispatcher, MultiRequest<R, T> request, List<MultiRequest.Part<R>> parts,
-			long started) {
+			long startedAtNanos) {
 		this.parts = parts;
 		this.dispatcher = dispatcher;
 		this.request = request;
-		this.started = started;
+		this.startedAtNanos = startedAtNanos;
 		this.responses = new AtomicReferenceArray<>(parts.size());
 		this.pendingParts = new AtomicInteger(parts.size());
 		if (parts.isEmpty()) {
@@ -49,20 +49,22 @@ final class PendingMultiRequest<R, T> extends CompletableFuture<T> implements Ti
 	void onResponse(int index, @Nullable R response, @Nullable Throwable failure) {
 		if (this.responses.get(index) == null) {
 			KeyGroup group = this.parts.get(index).group();
-			completePart(index, this.dispatcher.onResponse(this.request, group, response, failure, this.started));
+			completePart(index,
+					this.dispatcher.onResponse(this.request, group, response, failure, this.startedAtNanos));
 		}
 	}
 
 	@Override
-	public long deadline() {
-		return this.dispatcher.deadline(this.started);
+	public long deadlineNanos() {
+		return this.dispatcher.deadlineNanos(this.startedAtNanos);
 	}
 
 	@Override
 	public void expire() {
 		for (int i = 0; i < this.responses.length(); i++) {
 			if (this.responses.get(i) == null) {
-				completePart(i, this.dispatcher.timedOut(this.request, this.parts.get(i).group(), this.started));
+				completePart(i,
+						this.dispatcher.onTimeout(this.request, this.parts.get(i).group(), this.startedAtNanos));
 			}
 		}
 	}

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 
-import dev.sm.internal.cache.command.Request;
+import dev.sm.internal.cache.command.SingleKeyRequest;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.concurrent.TimeoutQueue;
 import org.jspecify.annotations.Nullable;
@@ -20,17 +20,18 @@ final class PendingRequest<R, T> extends CompletableFuture<T>
 
 	private final CommandDispatcher dispatcher;
 
-	private final Request<R, T> request;
+	private final SingleKeyRequest<R, T> request;
 
 	private final InFlightRequest<R> sent;
 
-	private final long started;
+	private final long startedAtNanos;
 
-	PendingRequest(CommandDispatcher dispatcher, Request<R, T> request, InFlightRequest<R> sent, long started) {
+	PendingRequest(CommandDispatcher dispatcher, SingleKeyRequest<R, T> request, InFlightRequest<R> sent,
+			long startedAtNanos) {
 		this.sent = sent;
 		this.dispatcher = dispatcher;
 		this.request = request;
-		this.started = started;
+		this.startedAtNanos = startedAtNanos;
 	}
 
 	@Override
@@ -42,7 +43,7 @@ final class PendingRequest<R, T> extends CompletableFuture<T>
 			return;
 		}
 		PoolNode node = this.sent.node();
-		this.dispatcher.record(node, this.request.operation(), failure, this.started);
+		this.dispatcher.record(node, this.request.operation(), failure, this.startedAtNanos);
 		if (failure != null) {
 			completeExceptionally(this.dispatcher.failures().translate(this.request.describe(), node.id(), failure));
 			return;
@@ -56,14 +57,14 @@ final class PendingRequest<R, T> extends CompletableFuture<T>
 	}
 
 	@Override
-	public long deadline() {
-		return this.dispatcher.deadline(this.started);
+	public long deadlineNanos() {
+		return this.dispatcher.deadlineNanos(this.startedAtNanos);
 	}
 
 	@Override
 	public void expire() {
 		PoolNode node = this.sent.node();
-		this.dispatcher.record(node, this.request.operation(), new TimeoutException(), this.started);
+		this.dispatcher.record(node, this.request.operation(), new TimeoutException(), this.startedAtNanos);
 		completeExceptionally(this.dispatcher.failures().timedOut(this.request.describe(), node.id()));
 	}
 

@@ -59,7 +59,7 @@ final class PoolStatus {
 		if (replicas == null || node.settings().weight() == 0) {
 			return NodeState.SERVING;
 		}
-		return switch (replicas.of(node).stage(pool.dispatcher().clock())) {
+		return switch (replicas.of(node).updateAndGetStage(pool.dispatcher().nowNanos())) {
 			case SERVING -> NodeState.SERVING;
 			case CATCHING_UP -> NodeState.CATCHING_UP;
 			case WARMING -> NodeState.WARMING;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-import dev.sm.internal.cache.redis.Plan.Part;
+import dev.sm.internal.cache.redis.CommandPlan.Part;
 import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.RespValue;
@@ -22,12 +22,12 @@ import org.springframework.data.redis.RedisConnectionFailureException;
 
 /**
  * The commands of one connection, with its pipeline and its transaction. The caller's
- * thread executes them: at once, or in batches while a pipeline is open. Like Spring's
- * connections, it is not thread-safe.
+ * thread executes them: immediately, or in batches while a pipeline is open. Like
+ * Spring's connections, it is not thread-safe.
  */
 final class CommandQueue {
 
-	private final Planner planner;
+	private final CommandPlanner planner;
 
 	private final Sender sender;
 
@@ -37,7 +37,7 @@ final class CommandQueue {
 
 	private @Nullable Transaction transaction;
 
-	CommandQueue(Planner planner, Sender sender) {
+	CommandQueue(CommandPlanner planner, Sender sender) {
 		this.planner = planner;
 		this.sender = sender;
 	}
@@ -46,7 +46,7 @@ final class CommandQueue {
 		return this.transaction != null;
 	}
 
-	void pipelined(boolean pipelined) {
+	void setPipelined(boolean pipelined) {
 		this.pipelined = pipelined;
 	}
 
@@ -55,17 +55,17 @@ final class CommandQueue {
 	 * @throws InvalidDataAccessApiUsageException if a pool cannot execute it
 	 */
 	void add(RedisCommand<byte[], byte[], ?> command) {
-		List<byte[]> words = Words.of(command);
-		String name = Words.keyword(words, 0);
+		List<byte[]> words = CommandArguments.of(command);
+		String name = CommandArguments.keyword(words, 0);
 		Transaction open = this.transaction;
 		switch (name) {
 			case "MULTI" -> {
 				this.transaction = (open != null) ? open : new Transaction();
-				complete(command, () -> Words.OK);
+				complete(command, () -> CommandArguments.OK);
 			}
 			case "EXEC", "DISCARD" -> {
 				this.transaction = null;
-				run(command, (open != null) ? open.end(command, name.equals("EXEC")) : Plan.alone(() -> {
+				run(command, (open != null) ? open.end(command, name.equals("EXEC")) : CommandPlan.alone(() -> {
 					throw new RedisCommandExecutionException("ERR " + name + " without MULTI");
 				}));
 			}
@@ -80,7 +80,7 @@ final class CommandQueue {
 		}
 	}
 
-	private void run(RedisCommand<byte[], byte[], ?> command, Plan plan) {
+	private void run(RedisCommand<byte[], byte[], ?> command, CommandPlan plan) {
 		if (plan.parts().isEmpty()) {
 			flush();
 			complete(command, () -> plan.merge(List.of()));
@@ -123,7 +123,7 @@ final class CommandQueue {
 
 	private static void complete(RedisCommand<byte[], byte[], ?> command, Supplier<RespValue> reply) {
 		try {
-			Words.write(reply.get(), command.getOutput(), 0);
+			CommandArguments.write(reply.get(), command.getOutput(), 0);
 			command.complete();
 		}
 		catch (RuntimeException ex) {
@@ -144,7 +144,7 @@ final class CommandQueue {
 		}
 	}
 
-	private record Queued(RedisCommand<byte[], byte[], ?> command, Plan plan) {
+	private record Queued(RedisCommand<byte[], byte[], ?> command, CommandPlan plan) {
 
 	}
 
@@ -163,11 +163,11 @@ final class CommandQueue {
 		 */
 		void add(RedisCommand<byte[], byte[], ?> command, String name, List<byte[]> words) {
 			try {
-				Plan plan = CommandQueue.this.planner.plan(name, words);
+				CommandPlan plan = CommandQueue.this.planner.plan(name, words);
 				if (plan.parts().isEmpty()) {
 					throw CommandTable.refused(name + " after MULTI", "a transaction has keys of one hash tag only");
 				}
-				Plan first = this.commands.isEmpty() ? plan : this.commands.get(0).plan();
+				CommandPlan first = this.commands.isEmpty() ? plan : this.commands.get(0).plan();
 				plan.parts()
 					.forEach((part) -> CommandQueue.this.planner.requireColocated("MULTI",
 							first.parts().get(0).keys().get(0), part.keys().get(0)));
@@ -181,13 +181,13 @@ final class CommandQueue {
 		}
 
 		@SuppressWarnings("unchecked")
-		Plan end(RedisCommand<byte[], byte[], ?> command, boolean execute) {
+		CommandPlan end(RedisCommand<byte[], byte[], ?> command, boolean execute) {
 			if (!execute) {
 				this.output.cancel();
-				return Plan.alone(() -> Words.OK);
+				return CommandPlan.alone(() -> CommandArguments.OK);
 			}
 			((RedisCommand<byte[], byte[], TransactionResult>) command).setOutput(this.output);
-			return Plan.alone(() -> {
+			return CommandPlan.alone(() -> {
 				try {
 					return execute();
 				}
@@ -210,7 +210,7 @@ final class CommandQueue {
 					replies.add(this.commands.get(i).plan().merge(List.of(values.get(i))));
 				}
 			}
-			return Words.array(replies);
+			return CommandArguments.array(replies);
 		}
 
 	}

@@ -84,7 +84,7 @@ final class CommandTable {
 
 	/** Whether a command may change something. */
 	static boolean writes(List<byte[]> words) {
-		return !READS.contains(Words.keyword(words, 0));
+		return !READS.contains(CommandArguments.keyword(words, 0));
 	}
 
 	/**
@@ -115,18 +115,18 @@ final class CommandTable {
 
 	/** Finds the keys that follow a {@code numkeys} argument at the given position. */
 	private static IntStream countedKeys(List<byte[]> words, int position) {
-		String count = Words.keyword(words, position);
+		String count = CommandArguments.keyword(words, position);
 		try {
 			return IntStream.rangeClosed(position + 1, position + Math.min(Integer.parseInt(count), words.size()));
 		}
 		catch (NumberFormatException ex) {
-			throw new InvalidDataAccessApiUsageException(Words.keyword(words, 0) + " must give the number of its keys",
-					ex);
+			throw new InvalidDataAccessApiUsageException(
+					CommandArguments.keyword(words, 0) + " must give the number of its keys", ex);
 		}
 	}
 
 	private static int[] copyKeys(List<byte[]> words) {
-		if ("DB".equals(Words.keyword(words, 3)) || "DB".equals(Words.keyword(words, 4))) {
+		if ("DB".equals(CommandArguments.keyword(words, 3)) || "DB".equals(CommandArguments.keyword(words, 4))) {
 			throw Kind.DATABASES.refused("COPY with DB");
 		}
 		return new int[] { 1, 2 };
@@ -137,14 +137,14 @@ final class CommandTable {
 		List<Integer> keys = new ArrayList<>(List.of(1));
 		int next = options;
 		while (next < words.size()) {
-			String option = Words.keyword(words, next);
+			String option = CommandArguments.keyword(words, next);
 			next++;
 			if (option.equals("STORE") || option.equals("STOREDIST")) {
 				keys.add(next);
 				next++;
 			}
 			else if (option.equals("BY") || option.equals("GET")) {
-				if (Words.keyword(words, next).contains("*")) {
+				if (CommandArguments.keyword(words, next).contains("*")) {
 					throw refused("SORT with a pattern", "its keys may be on other nodes. Sort in the application");
 				}
 				next++;
@@ -159,9 +159,9 @@ final class CommandTable {
 	 */
 	private static int[] streamKeys(List<byte[]> words, int options) {
 		int next = options;
-		while (next < words.size() && !"STREAMS".equals(Words.keyword(words, next))) {
-			if ("BLOCK".equals(Words.keyword(words, next))) {
-				throw Kind.BLOCKING.refused(Words.keyword(words, 0) + " with BLOCK");
+		while (next < words.size() && !"STREAMS".equals(CommandArguments.keyword(words, next))) {
+			if ("BLOCK".equals(CommandArguments.keyword(words, next))) {
+				throw Kind.BLOCKING.refused(CommandArguments.keyword(words, 0) + " with BLOCK");
 			}
 			next++;
 		}

@@ -79,7 +79,7 @@ final class PoolConnection implements StatefulRedisConnection<byte[], byte[]>, L
 
 	@Override
 	public void setAutoFlushCommands(boolean autoFlush) {
-		this.queue.pipelined(!autoFlush);
+		this.queue.setPipelined(!autoFlush);
 	}
 
 	@Override

@@ -26,7 +26,7 @@ public final class PoolConnections implements Supplier<Object> {
 
 	private final Sender sender;
 
-	private final Planner planner;
+	private final CommandPlanner planner;
 
 	/**
 	 * Checks that a pool can execute Redis commands.
@@ -47,7 +47,7 @@ public final class PoolConnections implements Supplier<Object> {
 		warnOfUnusedSettings(pool.settings());
 		this.pool = pool;
 		this.sender = new Sender(pool);
-		this.planner = new Planner(pool, this.sender);
+		this.planner = new CommandPlanner(pool, this.sender);
 	}
 
 	/**

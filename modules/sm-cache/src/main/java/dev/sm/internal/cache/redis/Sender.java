@@ -12,12 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
-import dev.sm.internal.cache.Operation;
-import dev.sm.internal.cache.command.Request;
-import dev.sm.internal.cache.node.Failures;
+import dev.sm.internal.cache.PoolOperation;
+import dev.sm.internal.cache.command.SingleKeyRequest;
+import dev.sm.internal.cache.node.NodeExceptionTranslator;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.pool.Pool;
-import dev.sm.internal.cache.redis.Plan.Part;
+import dev.sm.internal.cache.redis.CommandPlan.Part;
 import dev.sm.internal.cache.topology.TaggedContinuum;
 import dev.sm.internal.cache.topology.Topology;
 import dev.sm.internal.concurrent.Futures;
@@ -72,12 +72,13 @@ final class Sender {
 	/** Sends a command without keys. */
 	RespValue send(PoolNode node, List<byte[]> words) {
 		Resp resp = new Resp(List.of(words), false, List.of(), CommandTable.writes(words));
-		return await(Request.to(Operation.EXECUTE, Words.keyword(words, 0), node, resp, null, Function.identity()))
+		return await(SingleKeyRequest.to(PoolOperation.EXECUTE, CommandArguments.keyword(words, 0), node, resp, null,
+				Function.identity()))
 			.values()
 			.get(0);
 	}
 
-	private Resp.Replies await(Request<Resp.Replies, Resp.Replies> request) {
+	private Resp.Replies await(SingleKeyRequest<Resp.Replies, Resp.Replies> request) {
 		return this.pool.dispatcher().await(request);
 	}
 
@@ -87,7 +88,7 @@ final class Sender {
 	 * @return a completed future for each command, with its reply or its failure
 	 */
 	List<CompletableFuture<RespValue>> sendAll(List<Part> parts) {
-		Failures.checkMayWait(() -> "a Redis command");
+		NodeExceptionTranslator.checkMayWait(() -> "a Redis command");
 		List<CompletableFuture<RespValue>> replies = new ArrayList<>(parts.size());
 		for (int start = 0; start < parts.size(); start += BATCH) {
 			List<CompletableFuture<RespValue>> batch = batch(
@@ -160,10 +161,10 @@ final class Sender {
 		return new Resp(commands, atomic, keys, writes);
 	}
 
-	private Request<Resp.Replies, Resp.Replies> request(@Nullable PoolNode node, Resp resp) {
+	private SingleKeyRequest<Resp.Replies, Resp.Replies> request(@Nullable PoolNode node, Resp resp) {
 		byte[] key = resp.keys().get(0);
-		return new Request<>(Operation.EXECUTE, Utf8.text(key), (node != null) ? null : key, node, resp, null,
-				Function.identity());
+		return new SingleKeyRequest<>(PoolOperation.EXECUTE, Utf8.text(key), (node != null) ? null : key, node, resp,
+				null, Function.identity());
 	}
 
 	/**

@@ -70,7 +70,7 @@ public final class FailedEvictions {
 	}
 
 	/** Called when a node's circuit breaker has closed again. */
-	public void returned(PoolNode node) {
+	public void onNodeRecovered(PoolNode node) {
 		Replica replica = this.nodes.get(node);
 		if (replica != null) {
 			this.repair.begin(replica);
@@ -78,7 +78,7 @@ public final class FailedEvictions {
 	}
 
 	/** Reports the evictions that are lost because the pool has closed. */
-	public void closed() {
+	public void onPoolClosed() {
 		this.nodes.forEach((node, replica) -> {
 			int missed = replica.writes().missed();
 			if (missed > 0) {

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import dev.sm.internal.cache.CacheListener.Event;
-import dev.sm.internal.cache.Operation;
-import dev.sm.internal.cache.node.Failures;
+import dev.sm.internal.cache.PoolOperation;
+import dev.sm.internal.cache.node.NodeExceptionTranslator;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.topology.NestedPools;
 import dev.sm.storage.MigrationCommand;
@@ -57,15 +57,15 @@ public final class MissedWriteRepair {
 	public Consumer<PendingWrites.End> register(Replica replica, List<byte[]> keys) {
 		long[] numbers = new long[keys.size()];
 		for (int i = 0; i < numbers.length; i++) {
-			numbers[i] = replica.writes().begun(keys.get(i));
+			numbers[i] = replica.writes().beginWrite(keys.get(i));
 		}
 		return (end) -> {
 			boolean missed = false;
 			for (int i = 0; i < numbers.length; i++) {
-				missed |= replica.writes().ended(keys.get(i), numbers[i], end);
+				missed |= replica.writes().endWrite(keys.get(i), numbers[i], end);
 			}
 			if (missed) {
-				this.context.event(replica, Event.MISSED);
+				this.context.publishEvent(replica, Event.MISSED);
 				begin(replica);
 			}
 		};
@@ -96,7 +96,7 @@ public final class MissedWriteRepair {
 			retryLater(replica);
 		}
 		else {
-			replica.caughtUp(this.context.clock().getAsLong() + this.context.settings().warmUp().toNanos());
+			replica.onCaughtUp(this.context.clock().getAsLong() + this.context.settings().warmUp().toNanos());
 			end(replica);
 		}
 	}
@@ -119,12 +119,12 @@ public final class MissedWriteRepair {
 	private void remove(Replica replica, List<PendingWrites.Removal> removals) {
 		List<byte[]> keys = removals.stream().map(PendingWrites.Removal::key).toList();
 		this.deleter.delete(replica.node(), keys).whenComplete((removed, failure) -> {
-			removals.forEach((removal) -> replica.writes().ended(removal.key(), removal.number(), failure == null));
+			removals.forEach((removal) -> replica.writes().endWrite(removal.key(), removal.number(), failure == null));
 			if (failure != null) {
 				retryLater(replica);
 				return;
 			}
-			this.context.event(replica, Event.REPLAYED);
+			this.context.publishEvent(replica, Event.REPLAYED);
 			step(replica);
 		});
 	}
@@ -183,15 +183,15 @@ public final class MissedWriteRepair {
 	private CompletableFuture<List<byte[]>> withoutNestedPools(Replica replica, List<byte[]> keys) {
 		return send(replica.node(), new MigrationCommand.ListRecords())
 			.thenApply((records) -> new NestedPools(records, this.context.prefix()).without(keys))
-			.exceptionallyCompose((failure) -> Failures.responded(failure) ? CompletableFuture.completedFuture(keys)
-					: CompletableFuture.failedFuture(failure));
+			.exceptionallyCompose((failure) -> NodeExceptionTranslator.responded(failure)
+					? CompletableFuture.completedFuture(keys) : CompletableFuture.failedFuture(failure));
 	}
 
 	private <R> CompletableFuture<R> send(PoolNode node, NodeCommand<R> command) {
-		long started = this.context.clock().getAsLong();
+		long startedAtNanos = this.context.clock().getAsLong();
 		return node.send(command, null)
-			.whenComplete(
-					(response, failure) -> this.context.recorder().done(node, Operation.REPAIR, failure, started));
+			.whenComplete((response, failure) -> this.context.recorder()
+				.done(node, PoolOperation.REPAIR, failure, startedAtNanos));
 	}
 
 	/** Deletes what is outdated on a node, without blocking. */

@@ -71,7 +71,7 @@ public final class PendingWrites {
 		this.overflowed = content.overflowed();
 		content.keys().forEach((key) -> {
 			if (this.missed < maxMissed) {
-				this.missed += this.entries.computeIfAbsent(key, (any) -> new Entry()).miss(1);
+				this.missed += this.entries.computeIfAbsent(key, (any) -> new Entry()).recordMiss(1);
 			}
 			else {
 				this.overflowed = true;
@@ -82,36 +82,36 @@ public final class PendingWrites {
 
 	/**
 	 * Registers a write that is being sent.
-	 * @return its number, for {@link #ended(byte[], long, boolean)}
+	 * @return its number, for {@link #endWrite(byte[], long, boolean)}
 	 */
-	synchronized long begun(byte[] key) {
+	synchronized long beginWrite(byte[] key) {
 		this.empty = false;
 		Entry entry = this.entries.computeIfAbsent(name(key), (any) -> new Entry());
 		entry.pending++;
-		return ++entry.last;
+		return ++entry.lastNumber;
 	}
 
 	/**
 	 * Records that the node has executed a write, or else may have missed it.
 	 * @return whether the node has missed it, so that the key must be removed there
 	 */
-	boolean ended(byte[] key, long number, boolean done) {
-		return ended(key, number, done ? End.DONE : End.MISSED);
+	boolean endWrite(byte[] key, long number, boolean done) {
+		return endWrite(key, number, done ? End.DONE : End.MISSED);
 	}
 
 	/**
 	 * Records the result of a write.
 	 * @return whether the node has missed it, so that the key must be removed there
 	 */
-	boolean ended(byte[] key, long number, End end) {
+	boolean endWrite(byte[] key, long number, End end) {
 		List<Wait> finished = new ArrayList<>(0);
-		boolean missed = ended(name(key), number, end, finished);
+		boolean missed = endWrite(name(key), number, end, finished);
 		// Complete the futures outside the lock, because that runs their callbacks.
 		finished.forEach((wait) -> wait.complete(null));
 		return missed;
 	}
 
-	private synchronized boolean ended(String name, long number, End end, List<Wait> finished) {
+	private synchronized boolean endWrite(String name, long number, End end, List<Wait> finished) {
 		Entry entry = this.entries.get(name);
 		if (entry == null) {
 			return false;
@@ -119,15 +119,15 @@ public final class PendingWrites {
 		entry.pending--;
 		for (Iterator<Wait> waits = entry.waits.iterator(); waits.hasNext();) {
 			Wait wait = waits.next();
-			if (wait.ended(number)) {
+			if (wait.countDown(number)) {
 				waits.remove();
 				finished.add(wait);
 			}
 		}
 		boolean wasMissed = entry.missed;
 		this.missed += switch (end) {
-			case DONE -> entry.done(number);
-			case MISSED -> entry.miss(number);
+			case DONE -> entry.recordDone(number);
+			case MISSED -> entry.recordMiss(number);
 			case VOID -> 0;
 		};
 		if (entry.missed && !wasMissed) {
@@ -225,7 +225,7 @@ public final class PendingWrites {
 			Entry entry = each.getValue();
 			if (removals.size() < limit && entry.missed && entry.pending == 0) {
 				entry.pending++;
-				removals.add(new Removal(each.getKey().getBytes(StandardCharsets.ISO_8859_1), ++entry.last));
+				removals.add(new Removal(each.getKey().getBytes(StandardCharsets.ISO_8859_1), ++entry.lastNumber));
 			}
 		}
 		return removals;
@@ -269,20 +269,20 @@ public final class PendingWrites {
 	 */
 	private static final class Wait extends CompletableFuture<Object> {
 
-		private final long last;
+		private final long lastNumber;
 
 		private int remaining;
 
-		private Wait(long last, int remaining) {
-			this.last = last;
+		private Wait(long lastNumber, int remaining) {
+			this.lastNumber = lastNumber;
 			this.remaining = remaining;
 		}
 
 		/**
 		 * Counts a write that has ended, and returns whether it was the last one awaited.
 		 */
-		private boolean ended(long number) {
-			if (number > this.last) {
+		private boolean countDown(long number) {
+			if (number > this.lastNumber) {
 				return false;
 			}
 			this.remaining--;
@@ -296,18 +296,18 @@ public final class PendingWrites {
 
 		private int pending;
 
-		private long last;
+		private long lastNumber;
 
-		private long lastDone;
+		private long lastDoneNumber;
 
-		private long lastMissed;
+		private long lastMissedNumber;
 
 		private boolean missed;
 
 		private List<Wait> waits = Collections.emptyList();
 
 		private Wait await() {
-			Wait wait = new Wait(this.last, this.pending);
+			Wait wait = new Wait(this.lastNumber, this.pending);
 			if (this.waits.isEmpty()) {
 				this.waits = new ArrayList<>();
 			}
@@ -319,9 +319,9 @@ public final class PendingWrites {
 		 * Records an executed write. Returns -1 if that makes up for the missed ones, and
 		 * otherwise 0, to be added to the number of missed keys.
 		 */
-		private int done(long number) {
-			this.lastDone = Math.max(this.lastDone, number);
-			if (this.missed && this.lastMissed <= number) {
+		private int recordDone(long number) {
+			this.lastDoneNumber = Math.max(this.lastDoneNumber, number);
+			if (this.missed && this.lastMissedNumber <= number) {
 				this.missed = false;
 				return -1;
 			}
@@ -332,10 +332,10 @@ public final class PendingWrites {
 		 * Records a missed write, which does not matter if a later one was executed.
 		 * Returns 1 if the key now counts as missed and did not before, and otherwise 0.
 		 */
-		private int miss(long number) {
-			this.last = Math.max(this.last, number);
-			this.lastMissed = Math.max(this.lastMissed, number);
-			if (this.missed || number < this.lastDone) {
+		private int recordMiss(long number) {
+			this.lastNumber = Math.max(this.lastNumber, number);
+			this.lastMissedNumber = Math.max(this.lastMissedNumber, number);
+			if (this.missed || number < this.lastDoneNumber) {
 				return 0;
 			}
 			this.missed = true;

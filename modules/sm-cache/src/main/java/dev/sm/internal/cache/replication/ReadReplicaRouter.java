@@ -5,9 +5,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-import dev.sm.internal.cache.Operation;
-import dev.sm.internal.cache.node.Failures;
+import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.cache.node.NodeCircuitOpenException;
+import dev.sm.internal.cache.node.NodeExceptionTranslator;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.storage.Fence;
 import dev.sm.storage.NodeCommand;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReadReplicaRouter implements Route {
 
 	/** The timeout of an operation in nanoseconds. */
-	private final long timeout;
+	private final long timeoutNanos;
 
 	/** Returns nanoseconds. */
 	private final LongSupplier clock;
@@ -29,31 +29,31 @@ public final class ReadReplicaRouter implements Route {
 	/** Receives the result of each command. */
 	private final ReplicaContext.Recorder recorder;
 
-	public ReadReplicaRouter(long timeout, LongSupplier clock, ReplicaContext.Recorder recorder) {
-		this.timeout = timeout;
+	public ReadReplicaRouter(long timeoutNanos, LongSupplier clock, ReplicaContext.Recorder recorder) {
+		this.timeoutNanos = timeoutNanos;
 		this.clock = clock;
 		this.recorder = recorder;
 	}
 
 	@Override
-	public boolean serves(PoolNode node, Operation operation) {
+	public boolean serves(PoolNode node, PoolOperation operation) {
 		return node.hasReadReplicas() && operation.toleratesStaleReads();
 	}
 
 	@Override
-	public <R> CompletableFuture<R> execute(PoolNode node, Operation operation, NodeCommand<R> command,
+	public <R> CompletableFuture<R> execute(PoolNode node, PoolOperation operation, NodeCommand<R> command,
 			@Nullable Fence fence) {
 		PoolNode replica = (fence == null) ? node.nextReadReplica() : null;
 		if (replica == null || !replica.bulkhead().tryAcquirePermission()) {
 			return fromPrimary(node, operation, command, fence);
 		}
 		return recorded(replica, operation,
-				() -> send(replica, command, null).copy().orTimeout(this.timeout / 2, TimeUnit.NANOSECONDS))
-			.exceptionallyCompose((failure) -> Failures.responded(failure) ? CompletableFuture.failedFuture(failure)
-					: fromPrimary(node, operation, command, fence));
+				() -> send(replica, command, null).copy().orTimeout(this.timeoutNanos / 2, TimeUnit.NANOSECONDS))
+			.exceptionallyCompose((failure) -> NodeExceptionTranslator.responded(failure)
+					? CompletableFuture.failedFuture(failure) : fromPrimary(node, operation, command, fence));
 	}
 
-	private <R> CompletableFuture<R> fromPrimary(PoolNode node, Operation operation, NodeCommand<R> command,
+	private <R> CompletableFuture<R> fromPrimary(PoolNode node, PoolOperation operation, NodeCommand<R> command,
 			@Nullable Fence fence) {
 		return recorded(node, operation, () -> node.bulkhead().tryAcquirePermission() ? send(node, command, fence)
 				: CompletableFuture.failedFuture(new NodeCircuitOpenException(node.bulkhead().reason())));
@@ -63,9 +63,11 @@ public final class ReadReplicaRouter implements Route {
 		return node.send(command, fence).whenComplete((response, failure) -> node.bulkhead().releasePermission());
 	}
 
-	private <R> CompletableFuture<R> recorded(PoolNode node, Operation operation, Supplier<CompletableFuture<R>> send) {
-		long started = this.clock.getAsLong();
-		return send.get().whenComplete((response, failure) -> this.recorder.done(node, operation, failure, started));
+	private <R> CompletableFuture<R> recorded(PoolNode node, PoolOperation operation,
+			Supplier<CompletableFuture<R>> send) {
+		long startedAtNanos = this.clock.getAsLong();
+		return send.get()
+			.whenComplete((response, failure) -> this.recorder.done(node, operation, failure, startedAtNanos));
 	}
 
 }

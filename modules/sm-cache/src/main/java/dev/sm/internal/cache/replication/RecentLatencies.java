@@ -12,33 +12,33 @@ final class RecentLatencies {
 
 	private static final int UPDATE_EVERY = 32;
 
-	private final long[] samples = new long[SIZE];
+	private final long[] samplesNanos = new long[SIZE];
 
 	/** All samples so far. An {@code int} would overflow within days on a busy pool. */
 	private long count;
 
-	private volatile long p95;
+	private volatile long p95Nanos;
 
 	/**
-	 * @param initial the assumed latency before the first request, in nanoseconds
+	 * @param initialNanos the assumed latency before the first request, in nanoseconds
 	 */
-	RecentLatencies(long initial) {
-		this.p95 = initial;
+	RecentLatencies(long initialNanos) {
+		this.p95Nanos = initialNanos;
 	}
 
 	synchronized void record(long nanos) {
-		this.samples[Math.floorMod(this.count, SIZE)] = nanos;
+		this.samplesNanos[Math.floorMod(this.count, SIZE)] = nanos;
 		this.count++;
 		if (this.count % UPDATE_EVERY == 0) {
-			long[] sorted = Arrays.copyOf(this.samples, (int) Math.min(this.count, SIZE));
-			Arrays.sort(sorted);
-			this.p95 = sorted[(int) Math.ceil(sorted.length * 0.95) - 1];
+			long[] sortedNanos = Arrays.copyOf(this.samplesNanos, (int) Math.min(this.count, SIZE));
+			Arrays.sort(sortedNanos);
+			this.p95Nanos = sortedNanos[(int) Math.ceil(sortedNanos.length * 0.95) - 1];
 		}
 	}
 
 	/** Returns the estimate in nanoseconds. */
-	long p95() {
-		return this.p95;
+	long p95Nanos() {
+		return this.p95Nanos;
 	}
 
 }

@@ -12,9 +12,9 @@ public interface Redundancy extends Route {
 	void start();
 
 	/** Called when a node's circuit breaker has opened. */
-	void left(PoolNode node);
+	void onNodeDown(PoolNode node);
 
 	/** Called when a node's circuit breaker has closed again. */
-	void returned(PoolNode node);
+	void onNodeRecovered(PoolNode node);
 
 }

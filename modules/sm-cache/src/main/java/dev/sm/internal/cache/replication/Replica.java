@@ -66,7 +66,7 @@ public final class Replica {
 
 	private int present;
 
-	private volatile long warmAt;
+	private volatile long warmAtNanos;
 
 	/**
 	 * @param writes the pending and missed writes of the node
@@ -91,8 +91,8 @@ public final class Replica {
 		return this.stage;
 	}
 
-	public Stage stage(long now) {
-		isWarming(now);
+	public Stage updateAndGetStage(long nowNanos) {
+		updateAndCheckWarming(nowNanos);
 		return this.stage;
 	}
 
@@ -123,7 +123,7 @@ public final class Replica {
 	 * Called when the node did not respond: its values may be outdated until it has
 	 * caught up.
 	 */
-	public synchronized void away() {
+	public synchronized void onNodeDown() {
 		this.stage = Stage.CATCHING_UP;
 	}
 
@@ -144,13 +144,13 @@ public final class Replica {
 
 	/**
 	 * Called when the keys of all missed writes are removed.
-	 * @param until when the node serves reads at the latest
+	 * @param warmAtNanos when the node serves reads at the latest
 	 */
-	synchronized void caughtUp(long until) {
+	synchronized void onCaughtUp(long warmAtNanos) {
 		if (this.stage == Stage.CATCHING_UP) {
 			this.copies = 0;
 			this.present = 0;
-			this.warmAt = until;
+			this.warmAtNanos = warmAtNanos;
 			this.stage = Stage.WARMING;
 		}
 	}
@@ -159,7 +159,7 @@ public final class Replica {
 	 * Records whether the node lacked a key that was to be copied to it. The warm-up ends
 	 * early once the node already has about nine in ten of them.
 	 */
-	synchronized void copied(boolean absent) {
+	synchronized void recordCopy(boolean absent) {
 		this.copies++;
 		if (!absent) {
 			this.present++;
@@ -174,8 +174,8 @@ public final class Replica {
 	}
 
 	/** Whether the node is warming up. Ends the warm-up if its time is over. */
-	boolean isWarming(long now) {
-		if (this.stage == Stage.WARMING && now - this.warmAt >= 0) {
+	boolean updateAndCheckWarming(long nowNanos) {
+		if (this.stage == Stage.WARMING && nowNanos - this.warmAtNanos >= 0) {
 			synchronized (this) {
 				if (this.stage == Stage.WARMING) {
 					this.stage = Stage.SERVING;

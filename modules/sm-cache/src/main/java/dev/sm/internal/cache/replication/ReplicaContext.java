@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.CacheListener.Event;
-import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.node.Scheduler;
@@ -28,7 +28,7 @@ public final class ReplicaContext {
 	private final ReplicaSettings settings;
 
 	/** The timeout of an operation in nanoseconds. */
-	private final long timeout;
+	private final long timeoutNanos;
 
 	private final Scheduler later;
 
@@ -42,13 +42,14 @@ public final class ReplicaContext {
 
 	private final CacheListener listener;
 
-	public ReplicaContext(String pool, byte[] prefix, boolean scansOnlyOwnKeys, ReplicaSettings settings, long timeout,
-			Scheduler later, LongSupplier clock, BooleanSupplier closed, Recorder recorder, CacheListener listener) {
+	public ReplicaContext(String pool, byte[] prefix, boolean scansOnlyOwnKeys, ReplicaSettings settings,
+			long timeoutNanos, Scheduler later, LongSupplier clock, BooleanSupplier closed, Recorder recorder,
+			CacheListener listener) {
 		this.pool = pool;
 		this.prefix = prefix;
 		this.scansOnlyOwnKeys = scansOnlyOwnKeys;
 		this.settings = settings;
-		this.timeout = timeout;
+		this.timeoutNanos = timeoutNanos;
 		this.later = later;
 		this.clock = clock;
 		this.closed = closed;
@@ -72,8 +73,8 @@ public final class ReplicaContext {
 		return this.settings;
 	}
 
-	long timeout() {
-		return this.timeout;
+	long timeoutNanos() {
+		return this.timeoutNanos;
 	}
 
 	Scheduler later() {
@@ -92,7 +93,7 @@ public final class ReplicaContext {
 		return this.recorder;
 	}
 
-	public void event(Replica replica, Event event) {
+	public void publishEvent(Replica replica, Event event) {
 		this.listener.onEvent(this.pool, replica.node().id(), event);
 	}
 
@@ -106,7 +107,7 @@ public final class ReplicaContext {
 	@FunctionalInterface
 	public interface Recorder {
 
-		void done(PoolNode node, Operation operation, @Nullable Throwable failure, long started);
+		void done(PoolNode node, PoolOperation operation, @Nullable Throwable failure, long startedAtNanos);
 
 	}
 

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 import dev.sm.internal.cache.CacheListener.Event;
-import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.KeyCopy;
 import dev.sm.storage.KeyValue;
@@ -46,7 +46,7 @@ final class ReplicaCopy {
 	void warm(Replica target, byte[] key) {
 		startIfAllowed(target, key, () -> read(target, key).thenCompose((there) -> {
 			if (there.value() != null) {
-				target.copied(false);
+				target.recordCopy(false);
 				return CompletableFuture.completedFuture(false);
 			}
 			return copy(target, key, Event.WARMED);
@@ -72,7 +72,7 @@ final class ReplicaCopy {
 		if (others.size() < this.replicas.missesNeeded()) {
 			return CompletableFuture.completedFuture(false);
 		}
-		long sentAt = this.replicas.context().clock().getAsLong();
+		long sentAtNanos = this.replicas.context().clock().getAsLong();
 		List<CompletableFuture<ValueWithTtl>> reads = others.stream()
 			.map((other) -> read(other, key).exceptionally((failure) -> ValueWithTtl.ABSENT))
 			.toList();
@@ -82,7 +82,7 @@ final class ReplicaCopy {
 				.filter((found) -> found.value() != null && found.remaining() != 0)
 				.toList();
 			boolean enoughHoldIt = !held.isEmpty() && held.size() >= this.replicas.missesNeeded();
-			if (enoughHoldIt && mayCopyTo(target, key) && !isTooOld(sentAt)) {
+			if (enoughHoldIt && mayCopyTo(target, key) && !isTooOld(sentAtNanos)) {
 				return put(target, new KeyValue(key, Objects.requireNonNull(held.get(0).value())), ttlOf(held), event);
 			}
 			return CompletableFuture.completedFuture(false);
@@ -93,32 +93,32 @@ final class ReplicaCopy {
 	 * Whether the responses are older than the timeout, as after a pause of this JVM. The
 	 * key may have been changed since, so they must not be copied.
 	 */
-	private boolean isTooOld(long sentAt) {
-		return this.replicas.context().clock().getAsLong() - sentAt > this.replicas.context().timeout();
+	private boolean isTooOld(long sentAtNanos) {
+		return this.replicas.context().clock().getAsLong() - sentAtNanos > this.replicas.context().timeoutNanos();
 	}
 
 	private Duration ttlOf(List<ValueWithTtl> held) {
-		long maxTtl = this.replicas.context().settings().repairTtl().toMillis();
-		long shortestTtl = held.stream()
-			.mapToLong((found) -> (found.remaining() != KeyCopy.NEVER) ? found.remaining() : maxTtl)
+		long maxTtlMillis = this.replicas.context().settings().repairTtl().toMillis();
+		long shortestTtlMillis = held.stream()
+			.mapToLong((found) -> (found.remaining() != KeyCopy.NEVER) ? found.remaining() : maxTtlMillis)
 			.min()
-			.orElse(maxTtl);
-		return Duration.ofMillis(Math.max(1, Math.min(maxTtl, shortestTtl)));
+			.orElse(maxTtlMillis);
+		return Duration.ofMillis(Math.max(1, Math.min(maxTtlMillis, shortestTtlMillis)));
 	}
 
 	private CompletableFuture<Boolean> put(Replica target, KeyValue entry, Duration ttl, Event event) {
-		return this.replicas.send(target, Operation.REPAIR, new NodeCommand.PutIfAbsent(entry, ttl, null), null)
+		return this.replicas.send(target, PoolOperation.REPAIR, new NodeCommand.PutIfAbsent(entry, ttl, null), null)
 			.whenComplete((absent, failure) -> {
 				if (failure == null) {
-					target.copied(absent);
+					target.recordCopy(absent);
 					if (absent) {
-						this.replicas.context().event(target, event);
+						this.replicas.context().publishEvent(target, event);
 						verify(target, entry);
 						// Check again after the timeout. By then, a delete that was in
 						// progress has reached every node.
 						this.replicas.context()
 							.later()
-							.run(this.replicas.context().timeout(), () -> verify(target, entry));
+							.run(this.replicas.context().timeoutNanos(), () -> verify(target, entry));
 					}
 				}
 			});
@@ -141,14 +141,14 @@ final class ReplicaCopy {
 				.toList();
 			if (found.size() >= this.replicas.missesNeeded()
 					&& found.stream().noneMatch((each) -> Arrays.equals(each.value(), copy.value()))) {
-				this.replicas.send(target, Operation.REPAIR,
+				this.replicas.send(target, PoolOperation.REPAIR,
 						new NodeCommand.Replace(copy.key(), copy.value(), null, null, null), null);
 			}
 		});
 	}
 
 	private CompletableFuture<ValueWithTtl> read(Replica replica, byte[] key) {
-		return this.replicas.send(replica, Operation.REPAIR, new NodeCommand.GetWithTtl(key), null);
+		return this.replicas.send(replica, PoolOperation.REPAIR, new NodeCommand.GetWithTtl(key), null);
 	}
 
 	/** Copy of a key to a node. */

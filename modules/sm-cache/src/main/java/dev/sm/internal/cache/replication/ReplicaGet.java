@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 import dev.sm.internal.cache.CacheListener.Event;
-import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.Fence;
@@ -24,7 +24,7 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 
 	private final Replicas replicas;
 
-	private final Operation operation;
+	private final PoolOperation operation;
 
 	private final List<byte[]> keys;
 
@@ -36,7 +36,7 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 
 	private @Nullable Throwable failure;
 
-	ReplicaGet(Replicas replicas, Operation operation, NodeCommand.Get command, Replicas.Order order,
+	ReplicaGet(Replicas replicas, PoolOperation operation, NodeCommand.Get command, Replicas.Order order,
 			@Nullable Fence fence) {
 		this.replicas = replicas;
 		this.operation = operation;
@@ -70,10 +70,10 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 
 	private void start() {
 		ask(locked(this.read::start));
-		after(this.replicas.latencies().p95(), this::onSlow);
+		after(this.replicas.latencies().p95Nanos(), this::onSlow);
 		// After half the timeout, a silent node counts as failed. The next one is then
 		// asked even if the hedge budget is used up.
-		after(this.replicas.context().timeout() / 2, this::onLate);
+		after(this.replicas.context().timeoutNanos() / 2, this::onLate);
 	}
 
 	private void after(long nanos, Runnable task) {
@@ -95,7 +95,7 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 	}
 
 	private void hedge(List<Integer> next) {
-		next.forEach((node) -> this.replicas.context().event(this.nodes.get(node), Event.HEDGED));
+		next.forEach((node) -> this.replicas.context().publishEvent(this.nodes.get(node), Event.HEDGED));
 		ask(next);
 	}
 
@@ -133,13 +133,13 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 					"node '" + replica.node().id() + "' missed a write of this key and is being repaired", null), 0);
 			return;
 		}
-		long sent = this.replicas.context().clock().getAsLong();
+		long sentAtNanos = this.replicas.context().clock().getAsLong();
 		this.replicas.send(replica, this.operation, new NodeCommand.Get(asked), this.fence)
-			.whenComplete((values, failed) -> onResponse(index, missing, values, failed, sent));
+			.whenComplete((values, failed) -> onResponse(index, missing, values, failed, sentAtNanos));
 	}
 
 	private void onResponse(int index, int[] asked, @Nullable List<byte @Nullable []> values,
-			@Nullable Throwable failed, long sent) {
+			@Nullable Throwable failed, long sentAtNanos) {
 		if (isDone()) {
 			return;
 		}
@@ -147,7 +147,7 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 		boolean done;
 		synchronized (this) {
 			if (values != null) {
-				this.replicas.latencies().record(this.replicas.context().clock().getAsLong() - sent);
+				this.replicas.latencies().record(this.replicas.context().clock().getAsLong() - sentAtNanos);
 				next = this.read.onResponse(index, asked, values);
 			}
 			else if (failed != null) {
@@ -187,9 +187,9 @@ final class ReplicaGet extends CompletableFuture<List<byte @Nullable []>> {
 	private void repair(List<byte @Nullable []> values, List<ReplicaRead.Miss> repairs) {
 		repairs.forEach(
 				(miss) -> this.replicas.readRepair().repair(this.nodes.get(miss.node()), this.keys.get(miss.key())));
-		long now = this.replicas.context().clock().getAsLong();
+		long nowNanos = this.replicas.context().clock().getAsLong();
 		for (Replica replica : this.replicas.all()) {
-			if (replica.isWarming(now)) {
+			if (replica.updateAndCheckWarming(nowNanos)) {
 				for (int key = 0; key < values.size(); key++) {
 					if (values.get(key) != null) {
 						this.replicas.readRepair().warm(replica, this.keys.get(key));

@@ -58,7 +58,7 @@ final class ReplicaRead {
 	}
 
 	List<Integer> start() {
-		return next();
+		return askNext();
 	}
 
 	/** Returns the positions of the keys that no node has returned yet. */
@@ -95,14 +95,14 @@ final class ReplicaRead {
 			}
 			complete &= this.found[key] != null;
 		}
-		return (complete || !this.askOthers) ? List.of() : orReserve(askAllPreferred());
+		return (complete || !this.askOthers) ? List.of() : orAskReserve(askAllPreferred());
 	}
 
 	private List<Integer> askAllPreferred() {
 		this.askedAllPreferred = true;
 		List<Integer> ask = new ArrayList<>();
 		while (this.asked < this.preferredNodes) {
-			ask.addAll(next());
+			ask.addAll(askNext());
 		}
 		return ask;
 	}
@@ -113,16 +113,16 @@ final class ReplicaRead {
 	 */
 	List<Integer> onFailure() {
 		this.inFlight--;
-		return orReserve((this.asked < this.preferredNodes && !done()) ? next() : List.of());
+		return orAskReserve((this.asked < this.preferredNodes && !done()) ? askNext() : List.of());
 	}
 
 	/**
 	 * Returns the given nodes, or the next reserve node if all others have answered or
 	 * failed without deciding the read.
 	 */
-	private List<Integer> orReserve(List<Integer> next) {
+	private List<Integer> orAskReserve(List<Integer> next) {
 		boolean stuck = next.isEmpty() && this.inFlight == 0 && this.asked >= this.preferredNodes && !isDecided();
-		return (stuck && this.asked < this.allNodes) ? next() : next;
+		return (stuck && this.asked < this.allNodes) ? askNext() : next;
 	}
 
 	/**
@@ -130,7 +130,7 @@ final class ReplicaRead {
 	 * @return the nodes to read from as well
 	 */
 	List<Integer> onSlow() {
-		return canHedge() ? next() : List.of();
+		return canHedge() ? askNext() : List.of();
 	}
 
 	/**
@@ -139,7 +139,7 @@ final class ReplicaRead {
 	 */
 	List<Integer> onLate() {
 		this.late = true;
-		return (!done() && this.asked < this.allNodes) ? next() : List.of();
+		return (!done() && this.asked < this.allNodes) ? askNext() : List.of();
 	}
 
 	/** Whether another node can be read to reduce latency. */
@@ -147,7 +147,7 @@ final class ReplicaRead {
 		return !done() && !this.askedAllPreferred && this.asked < this.preferredNodes;
 	}
 
-	private List<Integer> next() {
+	private List<Integer> askNext() {
 		this.inFlight++;
 		return List.of(this.asked++);
 	}

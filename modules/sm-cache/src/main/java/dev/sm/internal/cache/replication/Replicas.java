@@ -9,10 +9,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 import dev.sm.internal.cache.NearRead;
-import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.cache.ReplicaSettings;
-import dev.sm.internal.cache.node.Failures;
 import dev.sm.internal.cache.node.NodeCircuitOpenException;
+import dev.sm.internal.cache.node.NodeExceptionTranslator;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.Fence;
@@ -57,7 +57,7 @@ public final class Replicas implements Redundancy {
 			return new Replica(node, new PendingWrites(context.settings().maxMissed(), hints.apply(node)), near);
 		}).toList();
 		this.budget = new HedgeBudget(context.settings().hedgeBudget());
-		this.latencies = new RecentLatencies(context.timeout() / 4);
+		this.latencies = new RecentLatencies(context.timeoutNanos() / 4);
 		this.repair = new MissedWriteRepair(context);
 	}
 
@@ -79,21 +79,21 @@ public final class Replicas implements Redundancy {
 	}
 
 	@Override
-	public boolean serves(PoolNode node, Operation operation) {
+	public boolean serves(PoolNode node, PoolOperation operation) {
 		return true;
 	}
 
 	/** Executes a command on as many nodes as necessary. */
 	@Override
 	@SuppressWarnings("unchecked")
-	public <R> CompletableFuture<R> execute(PoolNode first, Operation operation, NodeCommand<R> command,
+	public <R> CompletableFuture<R> execute(PoolNode first, PoolOperation operation, NodeCommand<R> command,
 			@Nullable Fence fence) {
 		if (fence != null && this.context.settings().write() == ReplicaSettings.Write.ASYNC) {
 			return refused(operation.label() + " under an ownership",
 					"one node is enough for a write, so a former owner's"
 							+ " could succeed; set 'write' to majority or all");
 		}
-		if (command instanceof NodeCommand.Increment || operation == Operation.SET_IF_ABSENT) {
+		if (command instanceof NodeCommand.Increment || operation == PoolOperation.SET_IF_ABSENT) {
 			return refused(operation.label(), "nodes could return different results; use a sharded pool");
 		}
 		List<byte[]> keys = command.keys();
@@ -113,7 +113,7 @@ public final class Replicas implements Redundancy {
 	 * Reads from the near cache first, if it has values of the best node. Cached values
 	 * are never copied to nodes, which may have newer ones.
 	 */
-	private CompletableFuture<List<byte @Nullable []>> read(Operation operation, NodeCommand.Get get, Order nodes,
+	private CompletableFuture<List<byte @Nullable []>> read(PoolOperation operation, NodeCommand.Get get, Order nodes,
 			@Nullable Fence fence) {
 		Replica best = nodes.nodes().get(0);
 		NearRead near = NearRead.of(get.keys(), (fence == null && best.rank(get.keys()) <= Replica.RANK_SERVING)
@@ -182,7 +182,8 @@ public final class Replicas implements Redundancy {
 
 	/** Sends a command to a node, if its bulkhead permits it. */
 	@SuppressWarnings("unchecked")
-	<R> CompletableFuture<R> send(Replica replica, Operation operation, NodeCommand<R> command, @Nullable Fence fence) {
+	<R> CompletableFuture<R> send(Replica replica, PoolOperation operation, NodeCommand<R> command,
+			@Nullable Fence fence) {
 		PoolNode node = replica.node();
 		if (command instanceof NodeCommand.RaiseFence && fence != null && !node.bulkhead().open()) {
 			CompletableFuture<Boolean> announced = node.announceEpoch(fence);
@@ -193,15 +194,15 @@ public final class Replicas implements Redundancy {
 			this.context.recorder().done(node, operation, refusal, 0);
 			return CompletableFuture.failedFuture(refusal);
 		}
-		long started = this.context.clock().getAsLong();
+		long startedAtNanos = this.context.clock().getAsLong();
 		return node.send(command, fence).whenComplete((response, failure) -> {
 			node.bulkhead().releasePermission();
-			this.context.recorder().done(node, operation, failure, started);
+			this.context.recorder().done(node, operation, failure, startedAtNanos);
 		});
 	}
 
 	/** Sends a write to every node, and repairs those that miss it. */
-	<R> CompletableFuture<R> write(Operation operation, NodeCommand<R> command, List<byte[]> keys,
+	<R> CompletableFuture<R> write(PoolOperation operation, NodeCommand<R> command, List<byte[]> keys,
 			@Nullable Fence fence) {
 		int nodes = this.all.size();
 		WriteOutcome outcome = new WriteOutcome(nodes, keys.size() == 1);
@@ -210,13 +211,13 @@ public final class Replicas implements Redundancy {
 			for (Replica replica : this.all) {
 				Consumer<PendingWrites.End> onEnd = this.repair.register(replica, keys);
 				sent.add(send(replica, operation, command, fence)
-					.whenComplete((response, failure) -> outcome.ended(failure, onEnd)));
+					.whenComplete((response, failure) -> outcome.onResult(failure, onEnd)));
 			}
 		}
 		// The quorum is attached outside the lock, so that nothing that it triggers holds
 		// up other writers.
 		WriteQuorum<R> quorum = new WriteQuorum<>(nodes, this.context.settings().write().needed(nodes));
-		sent.forEach((each) -> each.whenComplete(quorum::ended));
+		sent.forEach((each) -> each.whenComplete(quorum::onResult));
 		return quorum;
 	}
 
@@ -230,21 +231,21 @@ public final class Replicas implements Redundancy {
 	}
 
 	@Override
-	public void left(PoolNode node) {
-		of(node).away();
+	public void onNodeDown(PoolNode node) {
+		of(node).onNodeDown();
 	}
 
 	@Override
-	public void returned(PoolNode node) {
+	public void onNodeRecovered(PoolNode node) {
 		this.repair.begin(of(node));
 	}
 
 	/**
-	 * Whether a failure ends a read at once. That is the case if the node has answered
-	 * with an error, as opposed to being unavailable.
+	 * Whether a failure ends a read immediately. That is the case if the node has
+	 * answered with an error, as opposed to being unavailable.
 	 */
 	static boolean isFinal(Throwable failure) {
-		return Futures.unwrap(failure) instanceof NodeException && Failures.responded(failure);
+		return Futures.unwrap(failure) instanceof NodeException && NodeExceptionTranslator.responded(failure);
 	}
 
 	private record Ranked(Replica replica, int rank) {

@@ -2,7 +2,7 @@ package dev.sm.internal.cache.replication;
 
 import java.util.concurrent.CompletableFuture;
 
-import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.storage.Fence;
 import dev.sm.storage.NodeCommand;
@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 public interface Route {
 
 	/** Whether this route currently handles the operation for the keys of a node. */
-	boolean serves(PoolNode node, Operation operation);
+	boolean serves(PoolNode node, PoolOperation operation);
 
-	<R> CompletableFuture<R> execute(PoolNode node, Operation operation, NodeCommand<R> command, @Nullable Fence fence);
+	<R> CompletableFuture<R> execute(PoolNode node, PoolOperation operation, NodeCommand<R> command,
+			@Nullable Fence fence);
 
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import dev.sm.internal.cache.CacheListener;
-import dev.sm.internal.cache.node.Failures;
+import dev.sm.internal.cache.node.NodeExceptionTranslator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,9 +39,10 @@ final class WriteOutcome {
 	 * @param failure the reason of its failure, or {@code null}
 	 * @param settle receives the final result of the node
 	 */
-	void ended(@Nullable Throwable failure, Consumer<PendingWrites.End> settle) {
-		boolean stale = failure != null && Failures.outcome(failure) == CacheListener.Outcome.STALE_EPOCH;
-		boolean refuses = failure != null && !stale && this.atomic && Failures.refused(failure);
+	void onResult(@Nullable Throwable failure, Consumer<PendingWrites.End> settle) {
+		boolean stale = failure != null
+				&& NodeExceptionTranslator.outcome(failure) == CacheListener.Outcome.STALE_EPOCH;
+		boolean refuses = failure != null && !stale && this.atomic && NodeExceptionTranslator.refused(failure);
 		List<Consumer<PendingWrites.End>> decided = new ArrayList<>();
 		boolean executedNowhere;
 		synchronized (this) {

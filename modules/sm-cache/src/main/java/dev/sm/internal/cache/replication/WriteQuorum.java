@@ -33,7 +33,7 @@ final class WriteQuorum<R> extends CompletableFuture<R> {
 	}
 
 	/** Records the result of a node. */
-	void ended(@Nullable R response, @Nullable Throwable failure) {
+	void onResult(@Nullable R response, @Nullable Throwable failure) {
 		if (failure != null) {
 			Throwable cause = Futures.unwrap(failure);
 			if (cause instanceof FencedOffException || this.toleratedFailures.decrementAndGet() < 0) {

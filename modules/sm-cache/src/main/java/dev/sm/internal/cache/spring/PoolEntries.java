@@ -13,9 +13,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.cache.command.MultiRequest;
-import dev.sm.internal.cache.command.Request;
+import dev.sm.internal.cache.command.SingleKeyRequest;
 import dev.sm.internal.cache.loading.Evictions;
 import dev.sm.internal.cache.loading.Loads;
 import dev.sm.internal.cache.node.PoolNode;
@@ -71,7 +71,7 @@ final class PoolEntries {
 
 	/**
 	 * A clearing scans all keys of all nodes, and its caller may hold a connection. Many
-	 * at once would slow each other down, and empty the connection pool.
+	 * concurrent clearings would slow each other down, and empty the connection pool.
 	 */
 	private final SharedRuns<ByteBuffer, Long> clearings = new SharedRuns<>();
 
@@ -93,11 +93,11 @@ final class PoolEntries {
 	}
 
 	byte @Nullable [] get(byte[] key) {
-		return this.pool.dispatcher().await(read(Operation.GET, key)).get(0);
+		return this.pool.dispatcher().await(read(PoolOperation.GET, key)).get(0);
 	}
 
 	CompletableFuture<byte @Nullable []> getAsync(byte[] key) {
-		return this.pool.dispatcher().async(read(Operation.GET, key)).thenApply((values) -> values.get(0));
+		return this.pool.dispatcher().async(read(PoolOperation.GET, key)).thenApply((values) -> values.get(0));
 	}
 
 	/** Renews the TTL, without waiting. If that fails, the entry only expires earlier. */
@@ -105,7 +105,7 @@ final class PoolEntries {
 		Duration expiry = positive(ttl);
 		if (expiry != null) {
 			this.pool.dispatcher()
-				.async(request(Operation.EXPIRE, key, (stored) -> new NodeCommand.Expire(stored, expiry, null)));
+				.async(request(PoolOperation.EXPIRE, key, (stored) -> new NodeCommand.Expire(stored, expiry, null)));
 		}
 	}
 
@@ -131,12 +131,12 @@ final class PoolEntries {
 		// The operation is GET_OR_LOAD, because a failover pool serves that, but does not
 		// serve SET_IF_ABSENT.
 		if (atomic && this.pool.dispatcher()
-			.await(request(Operation.GET_OR_LOAD, key,
+			.await(request(PoolOperation.GET_OR_LOAD, key,
 					(stored) -> new NodeCommand.PutIfAbsent(new KeyValue(stored, checked(key, value)), expiry(ttl),
 							null)))) {
 			return null;
 		}
-		byte[] present = this.pool.dispatcher().await(read(Operation.GET_OR_LOAD, key)).get(0);
+		byte[] present = this.pool.dispatcher().await(read(PoolOperation.GET_OR_LOAD, key)).get(0);
 		if (present == null) {
 			put(key, value, ttl);
 		}
@@ -151,7 +151,12 @@ final class PoolEntries {
 		return changeAsync(key, () -> this.evictions.async(delete(key)));
 	}
 
-	/** Changes an entry, and evicts it later if that fails. */
+	/**
+	 * Changes an entry, and evicts it later if the change fails.
+	 * <p>
+	 * Guarantee C6: a node that has missed a put or an eviction would otherwise serve the
+	 * stale entry once it responds again.
+	 */
 	private <T> T change(byte[] key, Supplier<T> change) {
 		try {
 			return change.get();
@@ -213,7 +218,8 @@ final class PoolEntries {
 	 */
 	private void clearAgain(PoolNode node, List<byte[]> patterns) {
 		this.pool.dispatcher()
-			.await(Request.to(Operation.PING, "", node, new NodeCommand.Ping(), null, Function.identity()));
+			.await(SingleKeyRequest.to(PoolOperation.PING, "", node, new NodeCommand.Ping(), null,
+					Function.identity()));
 		for (byte[] pattern : patterns) {
 			Clearing clearing = new Clearing(pattern);
 			clearing.run();
@@ -224,23 +230,25 @@ final class PoolEntries {
 		}
 	}
 
-	private Request<List<byte @Nullable []>, List<byte @Nullable []>> read(Operation operation, byte[] key) {
+	private SingleKeyRequest<List<byte @Nullable []>, List<byte @Nullable []>> read(PoolOperation operation,
+			byte[] key) {
 		return request(operation, key, NodeCommand.Get::of);
 	}
 
-	private Request<Boolean, Boolean> write(byte[] key, byte[] value, @Nullable Duration ttl) {
-		return request(Operation.SET, key,
+	private SingleKeyRequest<Boolean, Boolean> write(byte[] key, byte[] value, @Nullable Duration ttl) {
+		return request(PoolOperation.SET, key,
 				(stored) -> new NodeCommand.Put(List.of(new KeyValue(stored, checked(key, value))), expiry(ttl), null));
 	}
 
-	private Request<Long, Boolean> delete(byte[] key) {
+	private SingleKeyRequest<Long, Boolean> delete(byte[] key) {
 		byte[] stored = this.pool.keys().encode(shortened(key));
 		return this.pool.requests()
-			.request(Operation.DELETE, Utf8.text(key), stored, new NodeCommand.Delete(List.of(stored), null),
+			.request(PoolOperation.DELETE, Utf8.text(key), stored, new NodeCommand.Delete(List.of(stored), null),
 					(existed) -> existed > 0);
 	}
 
-	private <R> Request<R, R> request(Operation operation, byte[] key, Function<byte[], NodeCommand<R>> command) {
+	private <R> SingleKeyRequest<R, R> request(PoolOperation operation, byte[] key,
+			Function<byte[], NodeCommand<R>> command) {
 		return this.pool.requests().request(operation, shortened(key), command);
 	}
 
@@ -299,7 +307,7 @@ final class PoolEntries {
 			// While a node is down, its keys would fail without the failover pool.
 			FailoverPool failover = this.pool.dispatcher().failover();
 			if (failover != null && this.unavailable.isEmpty()) {
-				failover.cleared();
+				failover.onCleared();
 			}
 		}
 

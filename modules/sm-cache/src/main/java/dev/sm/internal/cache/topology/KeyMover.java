@@ -23,17 +23,17 @@ import dev.sm.storage.SourceKeyState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves keys from one node to another without blocking readers or writers. Thread-safe;
- * several movers may even move the same key at once.
+ * Moves keys from one node to another without blocking readers or writers. Thread-safe.
+ * Several movers may even move the same key concurrently.
  * <p>
  * A move has five steps. <em>Peek</em> reads the value on the old node. <em>Stage</em>
- * stores an invisible copy on the new node, under a token that is never used again.
- * <em>Mark</em> replaces the old value by that token, unless the value has changed.
- * <em>Promote</em> makes the copy visible, and <em>unmark</em> removes the mark.
+ * stores an invisible copy on the new node, under a unique token. <em>Mark</em> replaces
+ * the value on the old node with a mark that contains the token, unless the value has
+ * changed. <em>Promote</em> makes the copy visible, and <em>unmark</em> removes the mark.
  * <p>
- * The mark is the moment at which the key moves. Before it, nobody can see the copy, so a
- * copy that arrives late cannot bring back a deleted key. After it, any request or mover
- * that finds the mark promotes the copy, so a crash loses nothing.
+ * Guarantee C2: writing the mark is the commit point of a move. Until then, the copy is
+ * invisible, so a copy that arrives late cannot restore a deleted key. Afterwards, any
+ * request or mover that finds the mark promotes the copy, so a crash loses no data.
  */
 public final class KeyMover {
 
@@ -53,9 +53,9 @@ public final class KeyMover {
 	}
 
 	/**
-	 * Moves keys. A key that is written in the meantime stays where it is.
-	 * @return the result; the future fails if a node is in another phase or does not
-	 * respond
+	 * Moves the given keys. A key that is written during the move stays on its old node.
+	 * @return a future for the result, which fails if a node is in another phase of the
+	 * migration or does not respond
 	 */
 	public CompletableFuture<Result> move(long migrationId, PoolNode source, PoolNode target, List<byte[]> keys) {
 		Guard guard = new Guard(this.pool, migrationId);
@@ -68,13 +68,13 @@ public final class KeyMover {
 				return CompletableFuture.failedFuture(cause);
 			}
 			return (keys.size() > 1) ? moveOneByOne(migrationId, source, target, keys, 0, Result.NOTHING)
-					: CompletableFuture.completedFuture(Result.refused(cause));
+					: CompletableFuture.completedFuture(Result.rejected(cause));
 		});
 	}
 
 	/**
-	 * Moves the keys of a rejected batch separately, so that one value that cannot be
-	 * moved does not hold back the others.
+	 * Moves the keys of a rejected batch one at a time, so that a single value that
+	 * cannot be moved does not block the other keys.
 	 */
 	private CompletableFuture<Result> moveOneByOne(long migrationId, PoolNode source, PoolNode target,
 			List<byte[]> keys, int index, Result before) {
@@ -100,7 +100,8 @@ public final class KeyMover {
 				markings.add(new Marking(keys.get(i), copy, newToken));
 			}
 			else if (token != null) {
-				// The key is already marked, so only the last two steps remain.
+				// The key is already marked, so only the steps "promote" and "unmark"
+				// remain.
 				marked.add(new KeyMove(keys.get(i), token));
 			}
 		}
@@ -120,7 +121,10 @@ public final class KeyMover {
 		});
 	}
 
-	/** Stages the copies, and returns for each whether its key could be marked. */
+	/**
+	 * Stages the copies on the new node, and then marks their keys on the old node.
+	 * Returns, for each key, whether it was marked.
+	 */
 	private static CompletableFuture<List<Boolean>> stageAndMark(Guard guard, PoolNode source, PoolNode target,
 			List<Staging> copies, List<Marking> markings) {
 		if (markings.isEmpty()) {
@@ -132,7 +136,7 @@ public final class KeyMover {
 
 	/**
 	 * Promotes the copies of marked keys and then removes the marks.
-	 * @param settling whether the migration is being reversed
+	 * @param settling whether the migration is being reversed after an abort
 	 */
 	public static CompletableFuture<Boolean> completeMoves(Guard guard, boolean settling, PoolNode source,
 			PoolNode target, List<KeyMove> marked) {
@@ -147,14 +151,16 @@ public final class KeyMover {
 	 * Result of moving keys.
 	 *
 	 * @param moved the number of keys that have moved
-	 * @param changed the keys that changed in the meantime and stay
-	 * @param reason why the new node rejects a key, or {@code null} if it rejects none
+	 * @param changed the keys that were written during the move and are still on the old
+	 * node
+	 * @param reason the error with which a node has rejected a key, or {@code null} if no
+	 * key was rejected
 	 */
 	public record Result(int moved, List<byte[]> changed, @Nullable String reason) {
 
 		static final Result NOTHING = new Result(0, List.of(), null);
 
-		static Result refused(Throwable failure) {
+		static Result rejected(Throwable failure) {
 			return new Result(0, List.of(), failure.getMessage());
 		}
 

@@ -28,15 +28,14 @@ import dev.sm.storage.StepResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for one key that may be on its old or on its new node, and the future of its
- * response. It goes to the old node first, which either executes it or redirects it to
- * the new node. The old node must decide: if instances did, two of them could create the
- * same key on different nodes.
+ * A request for a key that may be on either its old or its new node during a migration.
+ * The request is also the future of its response. It is sent to the old node first, which
+ * either executes it or redirects it to the new node.
  * <p>
- * A node in another phase rejects the command without an effect, so the request is
- * retried until its deadline. A command without a response is never sent again, because
- * it may have been executed. The request never blocks; it continues on the threads that
- * deliver responses and run delayed tasks.
+ * A node that is in another phase of the migration rejects the command without executing
+ * it, so the request is retried until its deadline. A command that gets no response is
+ * never retried, because it may have been executed. The request never blocks. It
+ * continues on the threads that deliver responses and run delayed tasks.
  */
 public final class MigratingRequest<R> extends CompletableFuture<R> {
 
@@ -46,28 +45,30 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 
 	private final Context context;
 
-	private final byte[] placed;
+	private final byte[] routingKey;
 
 	private final NodeCommand<R> command;
 
 	private final @Nullable Fence fence;
 
-	private final long deadline;
+	private final long deadlineNanos;
 
 	private int attempts;
 
 	/**
 	 * @param context the context that all requests of the pool share
-	 * @param fence the ownership whose epoch the nodes must know first, or {@code null}
-	 * @param deadline the time after which no further command may be sent
+	 * @param fence the shard's epoch, which is sent to the nodes before the command, or
+	 * {@code null}
+	 * @param deadlineNanos the time on the context's clock after which no further command
+	 * may be sent
 	 */
-	public MigratingRequest(Context context, byte[] placed, NodeCommand<R> command, @Nullable Fence fence,
-			long deadline) {
+	public MigratingRequest(Context context, byte[] routingKey, NodeCommand<R> command, @Nullable Fence fence,
+			long deadlineNanos) {
 		this.context = context;
-		this.placed = placed;
+		this.routingKey = routingKey;
 		this.command = command;
 		this.fence = fence;
-		this.deadline = deadline;
+		this.deadlineNanos = deadlineNanos;
 	}
 
 	public MigratingRequest<R> start() {
@@ -83,8 +84,9 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 			completeExceptionally(timedOut(null));
 			return;
 		}
-		// Each attempt takes the current topology, and is counted on its own. A request
-		// that waits for a retry thus does not keep this instance from confirming.
+		// Each attempt uses the current topology and counts as a separate operation in
+		// flight. A request that is waiting for a retry therefore does not prevent this
+		// instance from confirming a new phase.
 		Topology topology = this.context.topologies().acquire();
 		attempt(topology).whenComplete((response, failure) -> {
 			topology.inFlight().end();
@@ -94,8 +96,8 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 
 	private CompletableFuture<R> attempt(Topology topology) {
 		try {
-			PoolNode source = topology.owner(this.placed);
-			PoolNode target = topology.destination(this.placed, source);
+			PoolNode source = topology.owner(this.routingKey);
+			PoolNode target = topology.destination(this.routingKey, source);
 			if (target == null) {
 				return this.context.topologies().scripted()
 						? announceEpoch(source).thenCompose((announced) -> executeOn(topology, source, null))
@@ -104,6 +106,8 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 			if (this.command instanceof NodeCommand.Resp) {
 				return moveThenExecute(topology, source, target);
 			}
+			// Guarantee C2: only the old node decides where the command runs. If each
+			// instance decided, two instances could create the key on different nodes.
 			return announceEpoch(source).thenCompose((announced) -> announceEpoch(target))
 				.thenCompose((announced) -> sendStep(topology, source, Place.SOURCE, null))
 				.thenCompose((response) -> onSourceResponse(topology, source, target, response));
@@ -114,9 +118,10 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 	}
 
 	/**
-	 * Executes a raw Redis command. The old node cannot tell whether such a command would
-	 * create a key, which it must not do once keys move. So the keys are moved first, and
-	 * the new node executes the command. If keys may not move yet, the old node does.
+	 * Executes a raw Redis command. Once keys are moving, the old node must not create
+	 * them, but it cannot tell whether a raw command would do so. Therefore, this method
+	 * first moves the keys of the command, and then sends the command to the new node. If
+	 * the migration does not allow keys to move yet, the old node executes the command.
 	 */
 	private CompletableFuture<R> moveThenExecute(Topology topology, PoolNode source, PoolNode target) {
 		Set<byte[]> keys = new TreeSet<>(Arrays::compare);
@@ -155,7 +160,7 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 		return result(response);
 	}
 
-	/** Sends the command to the node that must execute it, and cannot redirect it. */
+	/** Sends the command to a node that must execute it and may not redirect it. */
 	private CompletableFuture<R> executeOn(Topology topology, PoolNode node, @Nullable String token) {
 		return sendStep(topology, node, Place.TARGET, token).thenCompose(this::result);
 	}
@@ -200,7 +205,7 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 	}
 
 	private boolean isOverdue() {
-		return this.context.clock().getAsLong() - this.deadline >= 0;
+		return this.context.clock().getAsLong() - this.deadlineNanos >= 0;
 	}
 
 	private static NodeUnavailableException timedOut(@Nullable Throwable cause) {
@@ -213,7 +218,7 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 	 * Context that all requests of a pool share.
 	 *
 	 * @param pool the encoded name of the pool
-	 * @param clock returns nanoseconds
+	 * @param clock the monotonic clock, in nanoseconds
 	 */
 	public record Context(String pool, TopologyHistory topologies, MigrationHooks hooks, Scheduler later,
 			LongSupplier clock) {

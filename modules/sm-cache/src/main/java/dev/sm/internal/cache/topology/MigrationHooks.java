@@ -39,7 +39,7 @@ public interface MigrationHooks {
 	/** Called when a key was used on its old node. A passive migration then moves it. */
 	void onUsedOnOldNode(byte[] key, PoolNode source, PoolNode target, long migrationId);
 
-	/** Moves keys at once, for a command that only their new node may execute. */
+	/** Moves keys immediately, for a command that only their new node may execute. */
 	CompletableFuture<KeyMover.Result> move(List<byte[]> keys, PoolNode source, PoolNode target, long migrationId);
 
 }

@@ -58,8 +58,8 @@ public class TopologyHistory {
 	 * Whether a command must be sent as a {@link MigratingRequest}, because its key moves
 	 * or because all commands of this pool carry the migration's id.
 	 */
-	public boolean needsMigrationCheck(Topology topology, byte[] placed, PoolNode owner) {
-		return this.scripted || topology.destination(placed, owner) != null;
+	public boolean needsMigrationCheck(Topology topology, byte[] routingKey, PoolNode owner) {
+		return this.scripted || topology.destination(routingKey, owner) != null;
 	}
 
 	/** Replaces the topology for operations that start from now on. */

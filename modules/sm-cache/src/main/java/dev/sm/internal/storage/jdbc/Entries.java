@@ -104,15 +104,15 @@ final class Entries {
 	 */
 	static Row mapRow(ResultSet row) throws SQLException {
 		byte[] value = row.getBytes(2);
-		long expiresAt = row.getLong(3);
-		Long expiry = row.wasNull() ? null : expiresAt;
-		return new Row((value != null) ? value : new byte[0], expiry, row.getLong(4));
+		long expiresAtEpochMillis = row.getLong(3);
+		Long expiryEpochMillis = row.wasNull() ? null : expiresAtEpochMillis;
+		return new Row((value != null) ? value : new byte[0], expiryEpochMillis, row.getLong(4));
 	}
 
 	/** Writes values whose TTL starts now. */
-	void put(Collection<KeyValue> entries, @Nullable Long ttl) throws SQLException {
+	void put(Collection<KeyValue> entries, @Nullable Long ttlMillis) throws SQLException {
 		List<Expiring> rows = new ArrayList<>();
-		entries.forEach((entry) -> rows.add(new Expiring(entry.key(), entry.value(), ttl)));
+		entries.forEach((entry) -> rows.add(new Expiring(entry.key(), entry.value(), ttlMillis)));
 		upsert(rows, "(?, ?, {now} + ?)");
 	}
 
@@ -130,7 +130,7 @@ final class Entries {
 		}
 		for (List<Expiring> chunk : ParameterBatches.exact(List.copyOf(byKey.values()), (row) -> row.value().length)) {
 			List<@Nullable Object> parameters = new ArrayList<>();
-			chunk.forEach((row) -> Collections.addAll(parameters, row.key(), row.value(), row.expiry()));
+			chunk.forEach((row) -> Collections.addAll(parameters, row.key(), row.value(), row.ttlOrEpochMillis()));
 			String insert = INSERT.formatted(repeat(valuesOfRow, chunk.size(), ", "));
 			this.session.update(this.session.dialect().upsert(insert, "entry_key", "entry_value", "expires_at"),
 					parameters);
@@ -144,14 +144,14 @@ final class Entries {
 	 * @param expired the key's expired row, which the caller has locked, or {@code null}
 	 * if it found none
 	 */
-	void create(byte[] key, byte[] value, @Nullable Long ttl, @Nullable Row expired) throws SQLException {
+	void create(byte[] key, byte[] value, @Nullable Long ttlMillis, @Nullable Row expired) throws SQLException {
 		checkSizes(key, value);
 		if (expired != null) {
-			this.session.update(SET_VALUE_AND_TTL, value, ttl, key);
+			this.session.update(SET_VALUE_AND_TTL, value, ttlMillis, key);
 			return;
 		}
 		String sql = this.session.dialect().insertIfAbsent(INSERT.formatted("(?, ?, {now} + ?)"));
-		if (this.session.update(sql, key, value, ttl) == 0) {
+		if (this.session.update(sql, key, value, ttlMillis) == 0) {
 			throw new SQLTransactionRollbackException("another client wrote the key first", "40001");
 		}
 	}
@@ -170,8 +170,8 @@ final class Entries {
 	}
 
 	/** Sets the TTL of a key, and returns whether a row was updated. */
-	boolean expire(byte[] key, long ttl, boolean evenIfExpired) throws SQLException {
-		return this.session.update(evenIfExpired ? SET_TTL : SET_TTL_IF_LIVE, ttl, key) > 0;
+	boolean expire(byte[] key, long ttlMillis, boolean evenIfExpired) throws SQLException {
+		return this.session.update(evenIfExpired ? SET_TTL : SET_TTL_IF_LIVE, ttlMillis, key) > 0;
 	}
 
 	/** Returns a page of the live keys that have a prefix, in ascending order. */
@@ -243,18 +243,19 @@ final class Entries {
 	/**
 	 * Row that was read.
 	 *
-	 * @param expiresAt when it expires, or {@code null} if it does not
-	 * @param now the database's time of the read
+	 * @param expiresAtEpochMillis when it expires, or {@code null} if it does not
+	 * @param nowEpochMillis the database's time of the read
 	 */
-	record Row(byte[] value, @Nullable Long expiresAt, long now) {
+	record Row(byte[] value, @Nullable Long expiresAtEpochMillis, long nowEpochMillis) {
 
 		boolean live() {
-			return this.expiresAt == null || this.expiresAt > this.now;
+			return this.expiresAtEpochMillis == null || this.expiresAtEpochMillis > this.nowEpochMillis;
 		}
 
 		/** Returns the TTL in milliseconds, or {@link KeyCopy#NEVER}. */
-		long remaining() {
-			return (this.expiresAt != null) ? Math.max(1, this.expiresAt - this.now) : KeyCopy.NEVER;
+		long remainingMillis() {
+			return (this.expiresAtEpochMillis != null) ? Math.max(1, this.expiresAtEpochMillis - this.nowEpochMillis)
+					: KeyCopy.NEVER;
 		}
 
 	}
@@ -262,9 +263,9 @@ final class Entries {
 	/**
 	 * Row to write.
 	 *
-	 * @param expiry a TTL or a time of the database, or {@code null} for none
+	 * @param ttlOrEpochMillis a TTL or a time of the database, or {@code null} for none
 	 */
-	record Expiring(byte[] key, byte[] value, @Nullable Long expiry) {
+	record Expiring(byte[] key, byte[] value, @Nullable Long ttlOrEpochMillis) {
 
 	}
 

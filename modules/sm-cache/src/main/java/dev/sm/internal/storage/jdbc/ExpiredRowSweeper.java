@@ -36,7 +36,7 @@ final class ExpiredRowSweeper {
 
 	private final JdbcConnections connections;
 
-	private long renewedAt;
+	private long renewedAtNanos;
 
 	private byte @Nullable [] renewedLease;
 
@@ -84,8 +84,8 @@ final class ExpiredRowSweeper {
 	}
 
 	private void renewLease(byte[] lease) throws SQLException {
-		long now = System.nanoTime();
-		if (lease == this.renewedLease && now - this.renewedAt < LEASE_RENEWAL_INTERVAL.toNanos()) {
+		long nowNanos = System.nanoTime();
+		if (lease == this.renewedLease && nowNanos - this.renewedAtNanos < LEASE_RENEWAL_INTERVAL.toNanos()) {
 			return;
 		}
 		try (Connection connection = this.connections.borrow()) {
@@ -96,7 +96,7 @@ final class ExpiredRowSweeper {
 			session.commit();
 		}
 		this.renewedLease = lease;
-		this.renewedAt = now;
+		this.renewedAtNanos = nowNanos;
 	}
 
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import javax.sql.DataSource;
 
 import dev.sm.internal.jdbc.ConnectionPool;
+import dev.sm.internal.jdbc.SqlErrors;
 import dev.sm.internal.schema.Schema;
 
 import org.springframework.jdbc.support.JdbcUtils;
@@ -72,8 +73,8 @@ final class JdbcConnections implements AutoCloseable {
 	 * does the same if the server has become read-only: its connections still pass the
 	 * pool's validation, but only new ones reach the new primary.
 	 */
-	void noteFailure(SQLException failure) {
-		if (JdbcErrors.isReadOnly(failure) || JdbcErrors.isConnectionFailure(failure)) {
+	void replaceAllIfBroken(SQLException failure) {
+		if (SqlErrors.isReadOnlyOnServer(failure) || JdbcErrors.isConnectionFailure(failure)) {
 			this.pool.replaceAll();
 		}
 	}

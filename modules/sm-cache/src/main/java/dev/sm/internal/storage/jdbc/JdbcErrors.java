@@ -3,15 +3,14 @@ package dev.sm.internal.storage.jdbc;
 import java.io.InterruptedIOException;
 import java.sql.SQLException;
 import java.sql.SQLRecoverableException;
-import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
-import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.jdbc.Secrets;
+import dev.sm.internal.jdbc.SqlErrors;
 import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.NodeConfig;
 import dev.sm.storage.NodeException;
@@ -25,28 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class JdbcErrors {
 
-	/** The error codes of deadlocks, duplicate keys and concurrent updates. */
-	private static final Set<Integer> CONFLICT_CODES = Set.of(1213, 1020, 1062, 90131, 23505, 40001);
-
-	/** Timeouts of locks and statements. */
-	private static final Set<Integer> TIMEOUT_CODES = Set.of(1205, 1969, 3024, 50200, 57014);
-
-	/** PostgreSQL's timeouts of statements, locks and idle transactions. */
-	private static final Set<String> TIMEOUT_STATES = Set.of("57014", "55P03", "25P03");
-
-	/** Servers that are read-only, have no free connections, or are shutting down. */
-	private static final Set<Integer> UNAVAILABLE_CODES = Set.of(1040, 1053, 1290, 1836, 90067, 90098, 90121);
-
-	private static final Set<Integer> READ_ONLY_CODES = Set.of(1290, 1836);
-
-	/** Full disks and tables. */
-	private static final Set<Integer> FULL_CODES = Set.of(1021, 1114);
-
-	/** Packets that are too large, which some drivers report as lost connections. */
-	private static final int PACKET_TOO_LARGE = 1153;
-
-	private static final Set<String> MISSING_TABLE = Set.of("42S02", "42P01", "42S04");
-
 	private final String node;
 
 	private final String url;
@@ -58,9 +35,7 @@ final class JdbcErrors {
 
 	/** Whether a failed transaction can be retried. */
 	static boolean isConflict(Throwable error) {
-		return error instanceof SQLException sql && !isConnectionFailure(sql)
-				&& (CONFLICT_CODES.contains(sql.getErrorCode()) || state(sql).startsWith("40")
-						|| state(sql).equals("23505"));
+		return error instanceof SQLException sql && !isConnectionFailure(sql) && SqlErrors.isConflict(sql);
 	}
 
 	/** Whether the connection, and so the server, may be lost. */
@@ -69,18 +44,9 @@ final class JdbcErrors {
 			if (cause instanceof SQLTransientConnectionException || cause instanceof SQLRecoverableException) {
 				return true;
 			}
-			return cause instanceof SQLException sql && sql.getErrorCode() != PACKET_TOO_LARGE
-					&& isConnectionState(state(sql));
+			return cause instanceof SQLException sql && !SqlErrors.isPacketTooLarge(sql)
+					&& SqlErrors.isConnectionLost(sql);
 		});
-	}
-
-	/** Whether the server refuses writes, as the old primary does after a switchover. */
-	static boolean isReadOnly(SQLException error) {
-		return state(error).equals("25006") || READ_ONLY_CODES.contains(error.getErrorCode());
-	}
-
-	private static boolean isConnectionState(String state) {
-		return state.startsWith("08") || state.startsWith("57P") || state.equals("90067");
 	}
 
 	NodeException translate(Throwable error) {
@@ -106,7 +72,7 @@ final class JdbcErrors {
 					"node '" + this.node + "' could not execute a command because of conflicts: " + message,
 					safeCause(cause));
 		}
-		if (cause instanceof SQLException sql && MISSING_TABLE.contains(state(sql))) {
+		if (cause instanceof SQLException sql && SqlErrors.isMissingTable(sql)) {
 			return missingTable(sql);
 		}
 		return new NodeCommandException("node '" + this.node + "' returned: " + message, safeCause(cause));
@@ -114,7 +80,7 @@ final class JdbcErrors {
 
 	NodeUnavailableException notConnected(Throwable error) {
 		Throwable root = Causes.root(error);
-		if (root instanceof SQLException sql && MISSING_TABLE.contains(state(sql))) {
+		if (root instanceof SQLException sql && SqlErrors.isMissingTable(sql)) {
 			return new NodeUnavailableException(String.valueOf(missingTable(sql).getMessage()), safeCause(error));
 		}
 		return new NodeUnavailableException("node '" + this.node + "' is not reachable: " + message(root),
@@ -130,30 +96,22 @@ final class JdbcErrors {
 	private static boolean isTimeout(Throwable error) {
 		return causes(error).anyMatch((cause) -> {
 			if (cause instanceof SQLException sql) {
-				return sql instanceof SQLTimeoutException || TIMEOUT_CODES.contains(sql.getErrorCode())
-						|| TIMEOUT_STATES.contains(state(sql));
+				return SqlErrors.isTimeout(sql);
 			}
 			return cause instanceof TimeoutException || cause instanceof InterruptedIOException;
 		});
 	}
 
 	private static boolean isFull(Throwable error) {
-		return causes(error).anyMatch((cause) -> cause instanceof SQLException sql
-				&& (FULL_CODES.contains(sql.getErrorCode()) || state(sql).equals("53100")));
+		return causes(error).anyMatch((cause) -> cause instanceof SQLException sql && SqlErrors.isDiskFull(sql));
 	}
 
 	private static boolean isUnavailable(Throwable error) {
-		return causes(error)
-			.anyMatch((cause) -> cause instanceof SQLException sql && (UNAVAILABLE_CODES.contains(sql.getErrorCode())
-					|| state(sql).equals("25006") || state(sql).startsWith("53")));
+		return causes(error).anyMatch((cause) -> cause instanceof SQLException sql && SqlErrors.isUnavailable(sql));
 	}
 
 	private static Stream<Throwable> causes(Throwable error) {
 		return Causes.of(error).stream();
-	}
-
-	private static String state(SQLException error) {
-		return (error.getSQLState() != null) ? error.getSQLState() : "";
 	}
 
 	private String message(Throwable error) {

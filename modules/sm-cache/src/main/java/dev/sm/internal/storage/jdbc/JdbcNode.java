@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.Threads;
+import dev.sm.internal.jdbc.SqlErrors;
 import dev.sm.internal.storage.Closing;
 import dev.sm.internal.storage.NodeErrors;
 import dev.sm.internal.storage.Reconnector;
@@ -116,7 +117,7 @@ final class JdbcNode implements NodeStorage {
 		}
 		CompletableFuture<?> turn = Futures.all(earlier);
 		// A call that has to wait continues on a worker. Otherwise a long chain of calls
-		// that fail at once would overflow the stack.
+		// that fail immediately would overflow the stack.
 		turn.whenCompleteAsync((done, error) -> submitWithLease(call), turn.isDone() ? Runnable::run : this.workers);
 		return call;
 	}
@@ -127,7 +128,7 @@ final class JdbcNode implements NodeStorage {
 			submit(call, lease);
 			return;
 		}
-		this.leases.connected().whenComplete((issued, error) -> {
+		this.leases.getOrConnect().whenComplete((issued, error) -> {
 			if (error != null) {
 				call.completeExceptionally(error);
 			}
@@ -157,15 +158,15 @@ final class JdbcNode implements NodeStorage {
 				return;
 			}
 			// The lease was revoked and nothing was done, so retry with a new one.
-			this.leases.lost(lease);
+			this.leases.onConnectionLost(lease);
 		}
 		catch (SQLException ex) {
-			this.connections.noteFailure(ex);
+			this.connections.replaceAllIfBroken(ex);
 			boolean lost = JdbcErrors.isConnectionFailure(ex);
 			if (lost) {
-				this.leases.lost(lease);
+				this.leases.onConnectionLost(lease);
 			}
-			boolean retry = (lost || JdbcErrors.isReadOnly(ex)) ? call.tryResend()
+			boolean retry = (lost || SqlErrors.isReadOnlyOnServer(ex)) ? call.tryResend()
 					: JdbcErrors.isConflict(ex) && call.countConflict() < MAX_ATTEMPTS;
 			if (!retry) {
 				call.completeExceptionally(ex);

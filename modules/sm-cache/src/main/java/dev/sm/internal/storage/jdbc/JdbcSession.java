@@ -55,7 +55,7 @@ final class JdbcSession {
 	}
 
 	/** Returns an expression for the database's own time in milliseconds. */
-	private String now() {
+	private String currentTimeExpression() {
 		return switch (this.dialect) {
 			case POSTGRESQL -> "(extract(epoch from statement_timestamp()) * 1000)::bigint";
 			case MYSQL -> "cast(unix_timestamp(now(3)) * 1000 as signed)";
@@ -64,7 +64,7 @@ final class JdbcSession {
 	}
 
 	/** Returns the current time of the database. */
-	long time() throws SQLException {
+	long nowEpochMillis() throws SQLException {
 		return query("select {now}", (row) -> row.getLong(1)).get(0);
 	}
 
@@ -121,7 +121,7 @@ final class JdbcSession {
 	private <T> T execute(String sql, Collection<? extends @Nullable Object> parameters,
 			PreparedStatementCallback<T> result) throws SQLException {
 		List<String> statements = new ArrayList<>(this.inTransaction ? List.of() : this.opening);
-		statements.add(this.schema.named(sql.replace("{now}", now())));
+		statements.add(this.schema.named(sql.replace("{now}", currentTimeExpression())));
 		this.inTransaction = true;
 		try (PreparedStatement statement = this.connection.prepareStatement(String.join("; ", statements))) {
 			bind(statement, parameters);

@@ -74,7 +74,7 @@ final class KeyValueStatements implements NodeCommand.Visitor<Object, SQLExcepti
 	@Override
 	public Object getWithTtl(NodeCommand.GetWithTtl get) throws SQLException {
 		Entries.Row row = row(get.key(), false);
-		return (row != null && row.live()) ? new ValueWithTtl(row.value(), row.remaining()) : ValueWithTtl.ABSENT;
+		return (row != null && row.live()) ? new ValueWithTtl(row.value(), row.remainingMillis()) : ValueWithTtl.ABSENT;
 	}
 
 	@Override
@@ -146,7 +146,7 @@ final class KeyValueStatements implements NodeCommand.Visitor<Object, SQLExcepti
 
 	@Override
 	public Object scan(NodeCommand.Scan scan) throws SQLException {
-		return new Scans(this.session, this.node).scan(scan);
+		return new TableScans(this.session, this.node).scan(scan);
 	}
 
 	@Override

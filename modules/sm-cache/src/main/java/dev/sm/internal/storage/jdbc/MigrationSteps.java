@@ -73,17 +73,17 @@ final class MigrationSteps implements MigrationCommand.MigrationVisitor<Object, 
 
 	@Override
 	public Map<String, NodeRecord> listRecords(MigrationCommand.ListRecords list) throws SQLException {
-		return new Scans(this.session, this.node).records();
+		return new TableScans(this.session, this.node).records();
 	}
 
 	@Override
 	public KeyspacePage scanKeys(MigrationCommand.ScanKeys scan) throws SQLException {
-		return new Scans(this.session, this.node).scanKeys(scan);
+		return new TableScans(this.session, this.node).scanKeys(scan);
 	}
 
 	@Override
 	public FencePage listFences(MigrationCommand.ListFences list) throws SQLException {
-		return new Scans(this.session, this.node).fences(list.cursor());
+		return new TableScans(this.session, this.node).fences(list.cursor());
 	}
 
 	@Override
@@ -191,8 +191,8 @@ final class MigrationSteps implements MigrationCommand.MigrationVisitor<Object, 
 	 */
 	private Entries.@Nullable Row liveRow(byte[] key, boolean change) throws SQLException {
 		Entries.Row row = this.entries.find(key, change);
-		if (row != null && change && row.expiresAt() != null) {
-			row = new Entries.Row(row.value(), row.expiresAt(), this.session.time());
+		if (row != null && change && row.expiresAtEpochMillis() != null) {
+			row = new Entries.Row(row.value(), row.expiresAtEpochMillis(), this.session.nowEpochMillis());
 		}
 		return (row != null && row.live()) ? row : null;
 	}
@@ -239,8 +239,9 @@ final class MigrationSteps implements MigrationCommand.MigrationVisitor<Object, 
 	}
 
 	private static KeyCopy copy(Entries.Row row) {
-		Long at = row.expiresAt();
-		return new KeyCopy(KeyCopy.Kind.STRING, row.value(), (at != null) ? at : KeyCopy.NEVER, row.remaining());
+		Long expiresAtEpochMillis = row.expiresAtEpochMillis();
+		return new KeyCopy(KeyCopy.Kind.STRING, row.value(),
+				(expiresAtEpochMillis != null) ? expiresAtEpochMillis : KeyCopy.NEVER, row.remainingMillis());
 	}
 
 	@Override
@@ -266,8 +267,9 @@ final class MigrationSteps implements MigrationCommand.MigrationVisitor<Object, 
 		if (row == null || !row.live() || seen.kind() != KeyCopy.Kind.STRING) {
 			return false;
 		}
-		Long at = row.expiresAt();
-		return ((at != null) ? at : KeyCopy.NEVER) == seen.expiresAt() && Arrays.equals(row.value(), seen.bytes());
+		Long expiresAtEpochMillis = row.expiresAtEpochMillis();
+		return ((expiresAtEpochMillis != null) ? expiresAtEpochMillis : KeyCopy.NEVER) == seen.expiresAt()
+				&& Arrays.equals(row.value(), seen.bytes());
 	}
 
 	private Stage requireNotSettling(Guard guard) throws SQLException {

@@ -80,7 +80,7 @@ final class StagedCopies {
 				byte[] key = keys.get(Utf8.text(row.getBytes(1)));
 				Entries.Row copy = Entries.mapRow(row);
 				if (key != null && copy.live()) {
-					rows.add(new Entries.Expiring(key, copy.value(), copy.expiresAt()));
+					rows.add(new Entries.Expiring(key, copy.value(), copy.expiresAtEpochMillis()));
 				}
 			});
 		}

@@ -74,7 +74,7 @@ final class WriterLeaseIssuer implements Reconnector.Connector<byte[]> {
 			session.rollback();
 		}
 		catch (SQLException ex) {
-			this.connections.noteFailure(ex);
+			this.connections.replaceAllIfBroken(ex);
 			throw ex;
 		}
 		return this.guard.admit(record).thenApply((admitted) -> lease).whenComplete((admitted, failure) -> {

@@ -6,29 +6,29 @@ package dev.sm.internal.storage.memory;
  */
 final class Item {
 
-	static final long NEVER = Long.MAX_VALUE;
+	static final long NEVER_MONOTONIC_MILLIS = Long.MAX_VALUE;
 
 	private final byte[] value;
 
-	private final long expiresAt;
+	private final long expiresAtMonotonicMillis;
 
 	private boolean used;
 
-	Item(byte[] value, long expiresAt) {
+	Item(byte[] value, long expiresAtMonotonicMillis) {
 		this.value = value;
-		this.expiresAt = expiresAt;
+		this.expiresAtMonotonicMillis = expiresAtMonotonicMillis;
 	}
 
 	byte[] value() {
 		return this.value;
 	}
 
-	long expiresAt() {
-		return this.expiresAt;
+	long expiresAtMonotonicMillis() {
+		return this.expiresAtMonotonicMillis;
 	}
 
-	boolean expired(long now) {
-		return this.expiresAt <= now;
+	boolean expired(long nowMonotonicMillis) {
+		return this.expiresAtMonotonicMillis <= nowMonotonicMillis;
 	}
 
 	void markUsed() {

@@ -84,7 +84,7 @@ final class MemoryMigration implements MigrationCommand.MigrationVisitor<Object,
 
 	@Override
 	public Object raiseFences(MigrationCommand.RaiseFences raise) {
-		raise.fences().forEach((fence) -> this.store.fenced(fence, () -> true));
+		raise.fences().forEach((fence) -> this.store.runFenced(fence, () -> true));
 		return true;
 	}
 
@@ -172,10 +172,12 @@ final class MemoryMigration implements MigrationCommand.MigrationVisitor<Object,
 			String token = this.state.moved.get(key);
 			return (token != null) ? new SourceKeyState(null, token) : SourceKeyState.ABSENT;
 		}
-		boolean never = item.expiresAt() == Item.NEVER;
-		long expiresAt = never ? KeyCopy.NEVER : item.expiresAt();
-		long remaining = never ? KeyCopy.NEVER : Math.max(1, item.expiresAt() - this.store.now());
-		return new SourceKeyState(new KeyCopy(KeyCopy.Kind.STRING, item.value(), expiresAt, remaining), null);
+		boolean never = item.expiresAtMonotonicMillis() == Item.NEVER_MONOTONIC_MILLIS;
+		long expiresAtMonotonicMillis = never ? KeyCopy.NEVER : item.expiresAtMonotonicMillis();
+		long remainingMillis = never ? KeyCopy.NEVER
+				: Math.max(1, item.expiresAtMonotonicMillis() - this.store.nowMonotonicMillis());
+		return new SourceKeyState(
+				new KeyCopy(KeyCopy.Kind.STRING, item.value(), expiresAtMonotonicMillis, remainingMillis), null);
 	}
 
 	@Override
@@ -187,8 +189,9 @@ final class MemoryMigration implements MigrationCommand.MigrationVisitor<Object,
 				throw new NodeCommandException("node '" + this.node + "' can only store Redis values of type string",
 						null);
 			}
-			long expiresAt = (copy.remaining() == KeyCopy.NEVER) ? Item.NEVER : this.store.now() + copy.remaining();
-			this.state.staged.put(staging.token(), new Item(copy.bytes(), expiresAt));
+			long expiresAtMonotonicMillis = (copy.remaining() == KeyCopy.NEVER) ? Item.NEVER_MONOTONIC_MILLIS
+					: this.store.nowMonotonicMillis() + copy.remaining();
+			this.state.staged.put(staging.token(), new Item(copy.bytes(), expiresAtMonotonicMillis));
 		}
 		return true;
 	}
@@ -204,13 +207,15 @@ final class MemoryMigration implements MigrationCommand.MigrationVisitor<Object,
 	}
 
 	private static boolean isUnchanged(@Nullable Item stored, KeyCopy seen) {
-		long expiresAt = (seen.expiresAt() == KeyCopy.NEVER) ? Item.NEVER : seen.expiresAt();
-		return stored != null && stored.expiresAt() == expiresAt && Arrays.equals(stored.value(), seen.bytes());
+		long expiresAtMonotonicMillis = (seen.expiresAt() == KeyCopy.NEVER) ? Item.NEVER_MONOTONIC_MILLIS
+				: seen.expiresAt();
+		return stored != null && stored.expiresAtMonotonicMillis() == expiresAtMonotonicMillis
+				&& Arrays.equals(stored.value(), seen.bytes());
 	}
 
 	private void makeLive(byte[] key, String token) {
 		Item item = this.state.staged.remove(token);
-		if (item != null && !item.expired(this.store.now())) {
+		if (item != null && !item.expired(this.store.nowMonotonicMillis())) {
 			this.store.update(key, (stored) -> new Change<>(item, true));
 		}
 	}

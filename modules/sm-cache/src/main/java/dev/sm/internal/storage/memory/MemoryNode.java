@@ -59,7 +59,7 @@ final class MemoryNode implements NodeStorage, NodeCommand.Visitor<Object, Runti
 
 	private Object apply(NodeCommand<?> command) {
 		Fence fence = command.fence();
-		return (fence == null) ? command.accept(this) : this.store.fenced(fence, () -> command.accept(this))
+		return (fence == null) ? command.accept(this) : this.store.runFenced(fence, () -> command.accept(this))
 			.orElseThrow(() -> new FencedOffException(this.id, fence));
 	}
 
@@ -76,7 +76,7 @@ final class MemoryNode implements NodeStorage, NodeCommand.Visitor<Object, Runti
 	@Override
 	public Boolean put(NodeCommand.Put put) {
 		for (KeyValue entry : put.entries()) {
-			Item item = new Item(entry.value(), expiry(put.ttl()));
+			Item item = new Item(entry.value(), expiryMonotonicMillis(put.ttl()));
 			this.store.update(entry.key(), (stored) -> new Change<>(item, true));
 		}
 		return true;
@@ -84,7 +84,7 @@ final class MemoryNode implements NodeStorage, NodeCommand.Visitor<Object, Runti
 
 	@Override
 	public Boolean putIfAbsent(NodeCommand.PutIfAbsent put) {
-		Item item = new Item(put.entry().value(), expiry(put.ttl()));
+		Item item = new Item(put.entry().value(), expiryMonotonicMillis(put.ttl()));
 		return this.store.update(put.entry().key(),
 				(stored) -> (stored != null) ? new Change<>(stored, false) : new Change<>(item, true));
 	}
@@ -103,25 +103,25 @@ final class MemoryNode implements NodeStorage, NodeCommand.Visitor<Object, Runti
 
 	@Override
 	public Long increment(NodeCommand.Increment increment) {
-		long expiresAt = expiry(increment.ttl());
+		long expiresAtMonotonicMillis = expiryMonotonicMillis(increment.ttl());
 		return this.store.update(increment.key(), (stored) -> {
 			long sum = DecimalNumbers.add(this.id, (stored != null) ? stored.value() : null, increment.delta());
-			return new Change<>(new Item(DecimalNumbers.encode(sum), (stored != null) ? stored.expiresAt() : expiresAt),
-					sum);
+			return new Change<>(new Item(DecimalNumbers.encode(sum),
+					(stored != null) ? stored.expiresAtMonotonicMillis() : expiresAtMonotonicMillis), sum);
 		});
 	}
 
 	@Override
 	public Boolean expire(NodeCommand.Expire expire) {
-		long expiresAt = expiry(expire.ttl());
+		long expiresAtMonotonicMillis = expiryMonotonicMillis(expire.ttl());
 		return this.store.update(expire.key(), (stored) -> (stored != null)
-				? new Change<>(new Item(stored.value(), expiresAt), true) : new Change<>(null, false));
+				? new Change<>(new Item(stored.value(), expiresAtMonotonicMillis), true) : new Change<>(null, false));
 	}
 
 	@Override
 	public Boolean replace(NodeCommand.Replace replace) {
 		byte[] value = replace.value();
-		Item item = (value != null) ? new Item(value, expiry(replace.ttl())) : null;
+		Item item = (value != null) ? new Item(value, expiryMonotonicMillis(replace.ttl())) : null;
 		return this.store.update(replace.key(),
 				(stored) -> (stored != null && Arrays.equals(stored.value(), replace.expected()))
 						? new Change<>(item, true) : new Change<>(stored, false));
@@ -133,8 +133,9 @@ final class MemoryNode implements NodeStorage, NodeCommand.Visitor<Object, Runti
 		if (item == null) {
 			return ValueWithTtl.ABSENT;
 		}
-		boolean never = item.expiresAt() == Item.NEVER;
-		return new ValueWithTtl(item.value(), never ? KeyCopy.NEVER : Math.max(1, item.expiresAt() - this.store.now()));
+		boolean never = item.expiresAtMonotonicMillis() == Item.NEVER_MONOTONIC_MILLIS;
+		return new ValueWithTtl(item.value(),
+				never ? KeyCopy.NEVER : Math.max(1, item.expiresAtMonotonicMillis() - this.store.nowMonotonicMillis()));
 	}
 
 	@Override
@@ -168,8 +169,8 @@ final class MemoryNode implements NodeStorage, NodeCommand.Visitor<Object, Runti
 		return new MemoryMigration(this.id, this.store, this::apply).execute(command);
 	}
 
-	private long expiry(@Nullable Duration ttl) {
-		return (ttl != null) ? this.store.now() + TimeToLive.toMillis(ttl) : Item.NEVER;
+	private long expiryMonotonicMillis(@Nullable Duration ttl) {
+		return (ttl != null) ? this.store.nowMonotonicMillis() + TimeToLive.toMillis(ttl) : Item.NEVER_MONOTONIC_MILLIS;
 	}
 
 	@Override

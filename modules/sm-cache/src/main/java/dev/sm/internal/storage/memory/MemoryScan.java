@@ -30,14 +30,14 @@ final class MemoryScan {
 		boolean first = ScanPage.START.equals(scan.cursor());
 		byte[] from = first ? scan.prefix() : KeyCursors.lastKey(node, scan.cursor(), KEYS);
 		List<byte[]> keys = new ArrayList<>();
-		long now = store.now();
+		long nowMonotonicMillis = store.nowMonotonicMillis();
 		int scanned = 0;
 		for (Map.Entry<byte[], Item> entry : store.from(from, first).entrySet()) {
 			byte[] key = entry.getKey();
 			if (!ByteArrays.startsWith(key, scan.prefix())) {
 				break;
 			}
-			if (!entry.getValue().expired(now) && ReservedKeys.isVisible(key, scan.prefix())) {
+			if (!entry.getValue().expired(nowMonotonicMillis) && ReservedKeys.isVisible(key, scan.prefix())) {
 				keys.add(key);
 			}
 			scanned++;
@@ -62,12 +62,12 @@ final class MemoryScan {
 	}
 
 	private static Stream<Map.Entry<byte[], Item>> live(MemoryStore store, byte[] prefix) {
-		long now = store.now();
+		long nowMonotonicMillis = store.nowMonotonicMillis();
 		return store.from(prefix, true)
 			.entrySet()
 			.stream()
 			.takeWhile((entry) -> ByteArrays.startsWith(entry.getKey(), prefix))
-			.filter((entry) -> !entry.getValue().expired(now));
+			.filter((entry) -> !entry.getValue().expired(nowMonotonicMillis));
 	}
 
 }

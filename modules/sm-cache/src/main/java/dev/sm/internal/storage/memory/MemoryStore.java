@@ -65,7 +65,7 @@ final class MemoryStore {
 		return this.maxEntries;
 	}
 
-	long now() {
+	long nowMonotonicMillis() {
 		return this.clock.getAsLong();
 	}
 
@@ -74,7 +74,7 @@ final class MemoryStore {
 		if (item == null) {
 			return null;
 		}
-		if (item.expired(now())) {
+		if (item.expired(nowMonotonicMillis())) {
 			remove(key, item);
 			return null;
 		}
@@ -89,12 +89,13 @@ final class MemoryStore {
 	 */
 	<R> R update(byte[] key, Function<@Nullable Item, Change<R>> change) {
 		Applied<R> applied = new Applied<>();
-		long now = now();
+		long nowMonotonicMillis = nowMonotonicMillis();
 		this.items.compute(key, (ignored, stored) -> {
-			Item live = (stored == null || stored.expired(now)) ? null : stored;
+			Item live = (stored == null || stored.expired(nowMonotonicMillis)) ? null : stored;
 			Change<R> result = change.apply(live);
 			applied.last = result;
-			if (!this.hasSeenTtl && result.item() != null && result.item().expiresAt() != Item.NEVER) {
+			if (!this.hasSeenTtl && result.item() != null
+					&& result.item().expiresAtMonotonicMillis() != Item.NEVER_MONOTONIC_MILLIS) {
 				this.hasSeenTtl = true;
 			}
 			int itemsBefore = (stored != null) ? 1 : 0;
@@ -114,7 +115,7 @@ final class MemoryStore {
 	 * @param action the action; it must not use fences itself
 	 * @return the result of the action, or empty if it did not run
 	 */
-	<T> Optional<T> fenced(Fence fence, Supplier<T> action) {
+	<T> Optional<T> runFenced(Fence fence, Supplier<T> action) {
 		AtomicLong seen = this.fences.computeIfAbsent(fence.scope(), (scope) -> new AtomicLong(fence.epoch()));
 		synchronized (seen) {
 			boolean highest = seen.accumulateAndGet(fence.epoch(), Math::max) == fence.epoch();
@@ -173,7 +174,7 @@ final class MemoryStore {
 			return;
 		}
 		Item item = entry.getValue();
-		if (item.expired(now()) || (evict && !item.clearUsed())) {
+		if (item.expired(nowMonotonicMillis()) || (evict && !item.clearUsed())) {
 			remove(entry.getKey(), item);
 		}
 	}

@@ -30,25 +30,25 @@ final class GetWithTtlPipeline {
 
 	static CompletionStage<List<ValueWithTtl>> send(NodeConnection connection, List<byte[]> keys) {
 		List<RedisCommand<byte[], byte[], ?>> commands = new ArrayList<>(keys.size() + 1);
-		List<AsyncCommand<byte[], byte[], Long>> times = new ArrayList<>(keys.size());
+		List<AsyncCommand<byte[], byte[], Long>> ttlsMillis = new ArrayList<>(keys.size());
 		for (byte[] key : keys) {
-			AsyncCommand<byte[], byte[], Long> time = new AsyncCommand<>(new Command<>(CommandType.PTTL,
+			AsyncCommand<byte[], byte[], Long> ttlMillis = new AsyncCommand<>(new Command<>(CommandType.PTTL,
 					new IntegerOutput<>(ByteArrayCodec.INSTANCE), arguments().addKey(key)));
-			times.add(time);
-			commands.add(time);
+			ttlsMillis.add(ttlMillis);
+			commands.add(ttlMillis);
 		}
 		if (keys.size() == 1) {
 			AsyncCommand<byte[], byte[], byte[]> value = new AsyncCommand<>(new Command<>(CommandType.GET,
 					new ValueOutput<>(ByteArrayCodec.INSTANCE), arguments().addKey(keys.get(0))));
 			commands.add(value);
 			connection.lettuce().dispatch(commands);
-			return value.thenCombine(times.get(0), (found, time) -> List.of(withTtl(found, time)));
+			return value.thenCombine(ttlsMillis.get(0), (found, ttlMillis) -> List.of(withTtl(found, ttlMillis)));
 		}
 		AsyncCommand<byte[], byte[], List<byte[]>> values = new AsyncCommand<>(new Command<>(CommandType.MGET,
 				new ValueListOutput<>(ByteArrayCodec.INSTANCE), arguments().addKeys(keys)));
 		commands.add(values);
 		connection.lettuce().dispatch(commands);
-		return values.thenCombine(Futures.all(times), (found, all) -> response(found, times));
+		return values.thenCombine(Futures.all(ttlsMillis), (found, all) -> response(found, ttlsMillis));
 	}
 
 	private static CommandArgs<byte[], byte[]> arguments() {
@@ -56,19 +56,19 @@ final class GetWithTtlPipeline {
 	}
 
 	private static List<ValueWithTtl> response(List<byte @Nullable []> found,
-			List<AsyncCommand<byte[], byte[], Long>> times) {
-		List<ValueWithTtl> all = new ArrayList<>(times.size());
-		for (int i = 0; i < times.size(); i++) {
-			all.add(withTtl(found.get(i), times.get(i).join()));
+			List<AsyncCommand<byte[], byte[], Long>> ttlsMillis) {
+		List<ValueWithTtl> all = new ArrayList<>(ttlsMillis.size());
+		for (int i = 0; i < ttlsMillis.size(); i++) {
+			all.add(withTtl(found.get(i), ttlsMillis.get(i).join()));
 		}
 		return all;
 	}
 
-	private static ValueWithTtl withTtl(byte @Nullable [] value, long remaining) {
+	private static ValueWithTtl withTtl(byte @Nullable [] value, long remainingMillis) {
 		if (value == null) {
 			return ValueWithTtl.ABSENT;
 		}
-		return new ValueWithTtl(value, (remaining == -1) ? KeyCopy.NEVER : Math.max(0, remaining));
+		return new ValueWithTtl(value, (remainingMillis == -1) ? KeyCopy.NEVER : Math.max(0, remainingMillis));
 	}
 
 }

@@ -81,9 +81,9 @@ final class Heartbeat extends ChannelDuplexHandler {
 
 	private void attach(Channel channel) {
 		channel.pipeline().addFirst(this);
-		long interval = this.silence.interval();
+		long intervalMillis = this.silence.intervalMillis();
 		Future<?> ticks = channel.eventLoop()
-			.scheduleWithFixedDelay(() -> tick(channel), interval, interval, TimeUnit.MILLISECONDS);
+			.scheduleWithFixedDelay(() -> tick(channel), intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
 		channel.closeFuture().addListener((closed) -> ticks.cancel(false));
 	}
 

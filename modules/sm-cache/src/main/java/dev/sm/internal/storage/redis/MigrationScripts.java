@@ -189,8 +189,9 @@ final class MigrationScripts {
 
 	/**
 	 * Replaces keys by marks, unless their value or expiry has changed since they were
-	 * copied. Without that check, a concurrent write would be lost. Each key has four
-	 * arguments: kind, value, expiry, token.
+	 * copied. Each key has four arguments: kind, value, expiry, token.
+	 * <p>
+	 * Guarantee C2: without the comparison, a concurrent write would be lost.
 	 */
 	static final Script MARK = new Script(ScriptOutputType.MULTI, REQUIRE_RUNNING + EXPIRY + """
 			local results = {}

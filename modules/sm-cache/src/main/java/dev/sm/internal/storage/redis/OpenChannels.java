@@ -25,7 +25,7 @@ final class OpenChannels {
 
 	private Set<SocketAddress> demoted = Collections.emptySet();
 
-	private long demotedAt;
+	private long demotedAtNanos;
 
 	/**
 	 * Registers a new channel, before the node's commands use it.
@@ -33,7 +33,7 @@ final class OpenChannels {
 	 */
 	synchronized void add(Channel channel) {
 		if (this.demoted.contains(channel.remoteAddress())
-				&& System.nanoTime() - this.demotedAt < FAILOVER_TIME.toNanos()) {
+				&& System.nanoTime() - this.demotedAtNanos < FAILOVER_TIME.toNanos()) {
 			throw new RedisConnectionException("a sentinel still names the old primary");
 		}
 		this.channels.add(channel);
@@ -46,7 +46,7 @@ final class OpenChannels {
 	 */
 	synchronized void demote(Set<SocketAddress> server) {
 		this.demoted = server;
-		this.demotedAt = System.nanoTime();
+		this.demotedAtNanos = System.nanoTime();
 	}
 
 	/** Closes all channels that do not lead to one of these addresses. */

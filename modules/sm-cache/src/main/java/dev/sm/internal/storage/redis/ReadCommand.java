@@ -33,18 +33,18 @@ final class ReadCommand<T extends @Nullable Object, R> extends CompletableFuture
 
 	private final String node;
 
-	private final long deadline;
+	private final long deadlineNanos;
 
-	ReadCommand(String node, Command<byte[], byte[], T> command, Function<T, R> mapper, long deadline) {
-		this.deadline = deadline;
+	ReadCommand(String node, Command<byte[], byte[], T> command, Function<T, R> mapper, long deadlineNanos) {
+		this.deadlineNanos = deadlineNanos;
 		this.node = node;
 		this.command = command;
 		this.mapper = mapper;
 	}
 
 	@Override
-	public long deadline() {
-		return this.deadline;
+	public long deadlineNanos() {
+		return this.deadlineNanos;
 	}
 
 	@Override

@@ -10,8 +10,8 @@ import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.lettuce.RedisCredentialsProviderFactory;
 
 /**
- * Gives Lettuce the configured credentials in a form that it can use at once, so that a
- * failed login reports its real reason.
+ * Gives Lettuce the configured credentials in a form that it can use immediately, so that
+ * a failed login reports its real reason.
  * <p>
  * With any other kind of provider, Lettuce waits for the credentials on another thread.
  * It may then notice that the server has closed the connection before it has handled the

@@ -197,7 +197,7 @@ final class RedisCommands implements NodeCommand.Visitor<CompletionStage<?>, Run
 			CommandOutput<byte[], byte[], T> output, CommandArgs<byte[], byte[]> arguments, Function<T, R> mapper) {
 		TimeoutScheduler deadlines = SharedClientResources.deadlines();
 		ReadCommand<T, R> call = new ReadCommand<>(this.node, new Command<>(type, output, arguments), mapper,
-				deadlines.now() + this.timeout.toNanos());
+				deadlines.nowNanos() + this.timeout.toNanos());
 		deadlines.add(call);
 		this.connection.lettuce().dispatch(call);
 		return call;
@@ -236,11 +236,11 @@ final class RedisCommands implements NodeCommand.Visitor<CompletionStage<?>, Run
 
 	static ValueWithTtl withTtl(List<?> response) {
 		byte[] value = (byte[]) response.get(0);
-		long remaining = (Long) Objects.requireNonNull(response.get(1));
+		long remainingMillis = (Long) Objects.requireNonNull(response.get(1));
 		if (value == null) {
 			return ValueWithTtl.ABSENT;
 		}
-		return new ValueWithTtl(value, (remaining < 0) ? KeyCopy.NEVER : Math.max(1, remaining));
+		return new ValueWithTtl(value, (remainingMillis < 0) ? KeyCopy.NEVER : Math.max(1, remainingMillis));
 	}
 
 	@Override
@@ -267,7 +267,7 @@ final class RedisCommands implements NodeCommand.Visitor<CompletionStage<?>, Run
 
 	private <T extends @Nullable Object, R> CompletionStage<R> reply(CompletionStage<T> response,
 			Function<T, R> mapper) {
-		Reply<T, R> reply = new Reply<>(this.node, mapper);
+		ResponseFuture<T, R> reply = new ResponseFuture<>(this.node, mapper);
 		response.whenComplete(reply);
 		return reply;
 	}

@@ -64,7 +64,7 @@ final class RedisConnectionManager implements Reconnector.Connector<NodeConnecti
 
 	private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
-	private long nextReconnect = System.nanoTime();
+	private long nextReconnectAtNanos = System.nanoTime();
 
 	RedisConnectionManager(NodeConfig config, RedisServerSettings settings, RedisTracking tracking) {
 		this.client = new NodeClient(config.id(), settings, config.timeout());
@@ -80,8 +80,8 @@ final class RedisConnectionManager implements Reconnector.Connector<NodeConnecti
 	}
 
 	/** Returns the connection for a command that began at this time. */
-	CompletionStage<NodeConnection> connected(long began) {
-		return this.reconnector.connected(began);
+	CompletionStage<NodeConnection> getOrConnect(long startedAtNanos) {
+		return this.reconnector.getOrConnect(startedAtNanos);
 	}
 
 	/** Returns the exception for a command that has waited too long for a connection. */
@@ -97,13 +97,13 @@ final class RedisConnectionManager implements Reconnector.Connector<NodeConnecti
 	 * @param error the error of Lettuce
 	 * @return whether there will be another connection
 	 */
-	boolean failed(NodeConnection connection, Throwable error) {
+	boolean reportFailure(NodeConnection connection, Throwable error) {
 		if (connection.cluster() != null) {
 			return false;
 		}
 		if (current() == connection && (error instanceof IOException || !connection.channel().isActive()
-				|| (error instanceof RedisCommandExecutionException && mayReconnect()))) {
-			this.reconnector.lost(connection);
+				|| (error instanceof RedisCommandExecutionException && tryAcquireReconnectPermit()))) {
+			this.reconnector.onConnectionLost(connection);
 		}
 		return current() != connection;
 	}
@@ -112,12 +112,12 @@ final class RedisConnectionManager implements Reconnector.Connector<NodeConnecti
 	 * Allows at most one reconnect a second because of refused commands. Otherwise a
 	 * server that remains a replica would cost a new connection for every write.
 	 */
-	private synchronized boolean mayReconnect() {
-		long now = System.nanoTime();
-		if (now - this.nextReconnect < 0) {
+	private synchronized boolean tryAcquireReconnectPermit() {
+		long nowNanos = System.nanoTime();
+		if (nowNanos - this.nextReconnectAtNanos < 0) {
 			return false;
 		}
-		this.nextReconnect = now + RECONNECT_INTERVAL.toNanos();
+		this.nextReconnectAtNanos = nowNanos + RECONNECT_INTERVAL.toNanos();
 		return true;
 	}
 
@@ -190,7 +190,7 @@ final class RedisConnectionManager implements Reconnector.Connector<NodeConnecti
 	@Override
 	public void onConnected(NodeConnection connection) {
 		if (connection.cluster() == null) {
-			connection.channel().closeFuture().addListener((closed) -> this.reconnector.lost(connection));
+			connection.channel().closeFuture().addListener((closed) -> this.reconnector.onConnectionLost(connection));
 		}
 	}
 

@@ -21,9 +21,10 @@ final class RedisErrors {
 
 	/**
 	 * Matches the errors of a server that is temporarily unavailable: the command was not
-	 * executed, and a retry may succeed. For common words, the server's own text must
-	 * follow. Otherwise a script that writes, and then returns an error such as "BUSY try
-	 * later", would be retried and would write twice.
+	 * executed, and a retry may succeed. Error codes that a script might also use match
+	 * only if the server's standard message follows them. Otherwise a script that writes,
+	 * and then returns an error such as "BUSY try later", would be retried and would
+	 * write twice.
 	 */
 	private static final Pattern TEMPORARY = Pattern.compile("(^|-)(LOADING \\S+ is loading|BUSY \\S+ is busy|"
 			+ READ_ONLY.pattern() + "|TRYAGAIN Multiple keys|(MASTERDOWN|CLUSTERDOWN|UNKILLABLE)( |$))");

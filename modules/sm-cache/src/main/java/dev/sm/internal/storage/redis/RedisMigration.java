@@ -212,10 +212,11 @@ final class RedisMigration implements MigrationCommand.MigrationVisitor<Completi
 			return marked ? new SourceKeyState(null, Utf8.text((byte[]) response.get(0))) : SourceKeyState.ABSENT;
 		}
 		boolean string = "string".equals(Utf8.text((byte[]) response.get(0)));
-		long remaining = (Long) response.get(3);
+		long remainingMillis = (Long) response.get(3);
 		Kind format = string ? Kind.STRING : Kind.REDIS_DUMP;
-		long ttl = (remaining < 0) ? KeyCopy.NEVER : Math.max(1, remaining);
-		return new SourceKeyState(new KeyCopy(format, (byte[]) response.get(1), (Long) response.get(2), ttl), null);
+		long ttlMillis = (remainingMillis < 0) ? KeyCopy.NEVER : Math.max(1, remainingMillis);
+		return new SourceKeyState(new KeyCopy(format, (byte[]) response.get(1), (Long) response.get(2), ttlMillis),
+				null);
 	}
 
 	private static byte[] kind(KeyCopy copy) {

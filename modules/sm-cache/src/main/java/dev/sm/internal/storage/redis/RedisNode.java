@@ -86,7 +86,7 @@ final class RedisNode implements TrackingStorage {
 
 		private final NodeCommand<R> command;
 
-		private final long began = System.nanoTime();
+		private final long startedAtNanos = System.nanoTime();
 
 		private @Nullable NodeConnection connection;
 
@@ -107,14 +107,15 @@ final class RedisNode implements TrackingStorage {
 		 * learns why there is no connection, instead of getting a bare timeout.
 		 */
 		void sendWhenConnected() {
-			long timeout = RedisNode.this.timeout.toNanos();
-			long left = this.began + timeout - Math.min(timeout / 10, MAX_MARGIN.toNanos()) - System.nanoTime();
-			if (left <= 0) {
+			long timeoutNanos = RedisNode.this.timeout.toNanos();
+			long remainingNanos = this.startedAtNanos + timeoutNanos - Math.min(timeoutNanos / 10, MAX_MARGIN.toNanos())
+					- System.nanoTime();
+			if (remainingNanos <= 0) {
 				expire();
 				return;
 			}
-			copy().orTimeout(left, TimeUnit.NANOSECONDS).whenComplete((value, error) -> expire());
-			RedisNode.this.connections.connected(this.began).whenComplete((next, error) -> {
+			copy().orTimeout(remainingNanos, TimeUnit.NANOSECONDS).whenComplete((value, error) -> expire());
+			RedisNode.this.connections.getOrConnect(this.startedAtNanos).whenComplete((next, error) -> {
 				if (error != null) {
 					fail(error);
 				}
@@ -135,7 +136,7 @@ final class RedisNode implements TrackingStorage {
 			if (error == null) {
 				complete(response);
 			}
-			else if (mayResend(Futures.unwrap(error)) && this.resent < Resending.MAX_TIMES) {
+			else if (reportFailureAndCheckResend(Futures.unwrap(error)) && this.resent < Resending.MAX_TIMES) {
 				this.resent++;
 				sendWhenConnected();
 			}
@@ -148,12 +149,12 @@ final class RedisNode implements TrackingStorage {
 		 * Reports a failure of the connection, and returns whether the command may be
 		 * sent on the next one. It must be idempotent, or certainly not executed.
 		 */
-		private boolean mayResend(Throwable error) {
+		private boolean reportFailureAndCheckResend(Throwable error) {
 			Throwable cause = error.getCause();
 			if (!(error instanceof NodeUnavailableException) || cause == null || RedisErrors.timedOut(cause)) {
 				return false;
 			}
-			if (this.connection == null || !RedisNode.this.connections.failed(this.connection, cause)) {
+			if (this.connection == null || !RedisNode.this.connections.reportFailure(this.connection, cause)) {
 				return false;
 			}
 			return Resending.isIdempotent(this.command)

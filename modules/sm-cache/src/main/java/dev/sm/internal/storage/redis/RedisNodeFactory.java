@@ -17,8 +17,8 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
  * client.
  * <p>
  * Spring Data Redis configures the client; Lettuce executes the commands. A lost
- * connection is reopened at once, and a command is only sent again if it is idempotent,
- * or if the server has refused it.
+ * connection is reopened immediately, and a command is only sent again if it is
+ * idempotent, or if the server has refused it.
  */
 public final class RedisNodeFactory implements NodeFactory {
 

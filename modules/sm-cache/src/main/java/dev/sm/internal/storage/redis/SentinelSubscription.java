@@ -89,7 +89,7 @@ final class SentinelSubscription extends RedisPubSubAdapter<byte[], byte[]>
 			all.add(new SentinelSubscription(node, (RedisClient) factory.getRequiredNativeClient(), uri, primary,
 					channels));
 		});
-		all.forEach((subscription) -> subscription.reconnector.connected());
+		all.forEach((subscription) -> subscription.reconnector.getOrConnect());
 		return all;
 	}
 
@@ -183,7 +183,7 @@ final class SentinelSubscription extends RedisPubSubAdapter<byte[], byte[]>
 
 	@Override
 	public void onConnected(NodeConnection connection) {
-		connection.channel().closeFuture().addListener((closed) -> this.reconnector.lost(connection));
+		connection.channel().closeFuture().addListener((closed) -> this.reconnector.onConnectionLost(connection));
 	}
 
 	@Override

@@ -35,22 +35,22 @@ final class SilenceDetector {
 	 */
 	private static final int ASK_AFTER_TICKS = 2;
 
-	private final long timeout;
+	private final long timeoutMillis;
 
-	private final long interval;
+	private final long intervalMillis;
 
 	private boolean waiting;
 
 	private long ticks;
 
 	SilenceDetector(Duration timeout) {
-		this.timeout = timeout.toMillis();
-		this.interval = Math.max(50, Math.min(250, this.timeout / 8));
+		this.timeoutMillis = timeout.toMillis();
+		this.intervalMillis = Math.max(50, Math.min(250, this.timeoutMillis / 8));
 	}
 
 	/** Returns the milliseconds between two calls of {@link #tick()}. */
-	long interval() {
-		return this.interval;
+	long intervalMillis() {
+		return this.intervalMillis;
 	}
 
 	void onWrite() {
@@ -68,9 +68,9 @@ final class SilenceDetector {
 	Action tick() {
 		this.ticks++;
 		if (!this.waiting) {
-			return (this.ticks * this.interval >= PING_AFTER_MILLIS) ? Action.PING : Action.NONE;
+			return (this.ticks * this.intervalMillis >= PING_AFTER_MILLIS) ? Action.PING : Action.NONE;
 		}
-		if ((this.ticks - 1) * this.interval >= this.timeout) {
+		if ((this.ticks - 1) * this.intervalMillis >= this.timeoutMillis) {
 			return Action.CLOSE;
 		}
 		return (this.ticks == ASK_AFTER_TICKS) ? Action.ASK_SERVER : Action.NONE;

@@ -45,7 +45,7 @@ class BoundedWaitTests {
 
 	private final Loads loads = new Loads(this.pool);
 
-	private final Lease first = lease(new Loads(this.pool).turn(KEY, DEADLINE));
+	private final Lease first = lease(new Loads(this.pool).requestTurn(KEY, DEADLINE));
 
 	@AfterEach
 	void close() {
@@ -53,8 +53,8 @@ class BoundedWaitTests {
 	}
 
 	@Test
-	void callerGivesUpWhenItsTimeIsOver() {
-		CompletableFuture<Turn> turn = this.loads.turn(KEY, SHORT);
+	void callerStopsWaitingAfterItsMaximumWaitTime() {
+		CompletableFuture<Turn> turn = this.loads.requestTurn(KEY, SHORT);
 		pass(SHORT.minusMillis(1));
 		assertThat(turn).isNotDone();
 		pass(Duration.ofMillis(1));
@@ -62,7 +62,7 @@ class BoundedWaitTests {
 	}
 
 	@Test
-	void callerDoesNotGiveUpBeforeASlowNodeHasReportedAnotherLoad() {
+	void timedOutCallerKeepsWaitingUntilTheNodeReportsAnotherLoad() {
 		Waiter waiter = new Waiter();
 		waiter.onTimeout();
 		assertThat(waiter.turn()).isNotDone();
@@ -71,8 +71,10 @@ class BoundedWaitTests {
 	}
 
 	@Test
-	void callersWaitThroughTwoFailedLoadsAndNoMore() {
-		List<CompletableFuture<Turn>> turns = Stream.generate(() -> this.loads.turn(KEY, DEADLINE)).limit(5).toList();
+	void callersStopWaitingAfterTwoFailedLoads() {
+		List<CompletableFuture<Turn>> turns = Stream.generate(() -> this.loads.requestTurn(KEY, DEADLINE))
+			.limit(5)
+			.toList();
 		pass(SHORT);
 		this.first.release();
 		pass(SHORT);
@@ -84,9 +86,11 @@ class BoundedWaitTests {
 	}
 
 	@Test
-	void oneCallerJoinsALoadAtItsDeadlineAndTheOthersWaitOn() {
+	void oneCallerJoinsALoadAtItsDeadlineAndTheOthersKeepWaiting() {
 		pass(DEADLINE.minusSeconds(1));
-		List<CompletableFuture<Turn>> turns = Stream.generate(() -> this.loads.turn(KEY, DEADLINE)).limit(3).toList();
+		List<CompletableFuture<Turn>> turns = Stream.generate(() -> this.loads.requestTurn(KEY, DEADLINE))
+			.limit(3)
+			.toList();
 		pass(Duration.ofMillis(999));
 		assertThat(turns).noneMatch(CompletableFuture::isDone);
 		pass(SHORT);
@@ -96,23 +100,23 @@ class BoundedWaitTests {
 	}
 
 	@Test
-	void loaderThatHangsDoesNotKeepItsKeyOutOfTheCache() {
+	void hangingLoaderDoesNotPreventALaterLoadFromStoringItsValue() {
 		pass(DEADLINE.multipliedBy(3));
-		assertThat(stores(lease(this.loads.turn(KEY, DEADLINE)))).isTrue();
+		assertThat(stores(lease(this.loads.requestTurn(KEY, DEADLINE)))).isTrue();
 		assertThat(stores(this.first)).isFalse();
 	}
 
 	@Test
 	void slowLoaderStoresItsValueAlthoughLaterCallersLoadToo() {
 		pass(DEADLINE.multipliedBy(3));
-		assertThat(lease(this.loads.turn(KEY, DEADLINE))).isNotNull();
+		assertThat(lease(this.loads.requestTurn(KEY, DEADLINE))).isNotNull();
 		assertThat(stores(this.first)).isTrue();
 	}
 
 	@Test
 	void evictionCancelsAllLoadsThatShareALease() {
 		pass(DEADLINE);
-		Lease later = lease(this.loads.turn(KEY, DEADLINE));
+		Lease later = lease(this.loads.requestTurn(KEY, DEADLINE));
 		new Evictions(this.pool).await(this.pool.requests().delete("k"));
 		assertThat(stores(later)).isFalse();
 		assertThat(stores(this.first)).isFalse();

@@ -112,13 +112,13 @@ class LeaseTests {
 	}
 
 	@Test
-	void leaseOfALoadThatIsStoringIsNotJoined() {
+	void leaseCannotBeAcquiredWhileItsOwnerIsStoringTheValue() {
 		storeSlowly(acquire());
 		assertThat(newLease().claim()).isCompletedWithValue(Claim.TAKEN);
 	}
 
 	@Test
-	void absenceOfAValueIsRememberedForTheNegativeTtl() {
+	void nullResultIsCachedForTheNegativeTtl() {
 		assertThat(acquire().store(null, null)).isCompletedWithValue(true);
 		this.pool.pass(NEGATIVE_TTL.minusMillis(1));
 		assertThat(newLease().claim()).isCompletedWithValue(Claim.NOTHING);
@@ -127,7 +127,7 @@ class LeaseTests {
 	}
 
 	@Test
-	void evictionForgetsTheAbsenceOfAValue() {
+	void evictionClearsACachedNullResult() {
 		acquire().store(null, null);
 		assertThat(evict()).isCompleted();
 		assertLeaseIsFree();
@@ -142,7 +142,7 @@ class LeaseTests {
 	}
 
 	@Test
-	void cancelledLoadDoesNotWriteUnderTheLeaseOfTheNextOne() {
+	void cancelledLoadDoesNotWriteWhileTheNextLoadHoldsTheLease() {
 		Lease cancelled = acquire();
 		assertThat(evict()).isCompleted();
 		acquire();
@@ -157,7 +157,7 @@ class LeaseTests {
 		Lease cancelled = acquire();
 		evict();
 		acquire();
-		CompletableFuture<Turn> waiting = loads.turn(LOAD, DEADLINE);
+		CompletableFuture<Turn> waiting = loads.requestTurn(LOAD, DEADLINE);
 		assertThat(loads.store(LOAD, cancelled, Utf8.bytes("outdated"), new Loads.Expiry(null, false), Duration.ZERO))
 			.isCompleted();
 		assertThat(waiting).isNotDone();
@@ -180,7 +180,7 @@ class LeaseTests {
 	}
 
 	@Test
-	void evictionForgetsAnAbsenceThatWasFoundAfterItsLeaseWasRead() {
+	void evictionClearsANullResultThatWasCachedAfterItReadTheLease() {
 		Lease lease = acquire();
 		this.node.beforeNext(NodeCommand.Replace.class, () -> lease.store(null, null));
 		assertThat(evict()).isCompleted();
@@ -246,7 +246,7 @@ class LeaseTests {
 
 	/** An eviction may have stopped waiting for that write. */
 	@Test
-	void valueThatArrivesAfterItsLeaseHasExpiredIsDeletedAgain() {
+	void valueThatIsWrittenAfterItsLeaseHasExpiredIsDeleted() {
 		Lease lease = acquire();
 		this.node.beforeNext(NodeCommand.PutIfAbsent.class, () -> this.pool.pass(DEADLINE));
 		assertThat(store(lease)).isCompletedWithValue(false);
@@ -255,11 +255,11 @@ class LeaseTests {
 
 	/** An eviction may have looked for its lease on another node. */
 	@Test
-	void loadDoesNotCountIfReplicasHaveTakenOverFromANodeMeanwhile() {
+	void loadedValueIsNotStoredIfAFailoverOccurredDuringTheLoad() {
 		SwitchedNodes nodes = new SwitchedNodes();
-		HealthSettings opensAtOnce = new HealthSettings(1, Duration.ofDays(1), Duration.ofDays(1), 100);
+		HealthSettings opensOnFirstFailure = new HealthSettings(1, Duration.ofDays(1), Duration.ofDays(1), 100);
 		PoolSettings settings = TestPools.settings(List.of("switched:", "switched:"),
-				(pool) -> pool.type(PoolSettings.Type.REPLICATED).health(opensAtOnce));
+				(pool) -> pool.type(PoolSettings.Type.REPLICATED).health(opensOnFirstFailure));
 		try (Pools pools = nodes.open(CacheListener.NONE, settings)) {
 			Pool replicated = ((DefaultShardedTemplate) pools.get("p")).pool();
 			Lease lease = new Lease(replicated, Utf8.bytes(KEY), null);

@@ -312,7 +312,7 @@ final class LoadWorld {
 		/** Waits as a caller does. One in five is in a transaction. */
 		private CompletableFuture<Turn> turn() {
 			Duration maxWait = this.time.chance(0.2) ? Duration.ofMillis(100) : DEADLINE;
-			CompletableFuture<Turn> turn = this.loads.turn(NAME, maxWait);
+			CompletableFuture<Turn> turn = this.loads.requestTurn(NAME, maxWait);
 			this.time.after(maxWait.plus(SLOWEST_POLLS).toNanos(), () -> {
 				if (!turn.isDone()) {
 					fail("a call that may wait for " + maxWait + " still waits");

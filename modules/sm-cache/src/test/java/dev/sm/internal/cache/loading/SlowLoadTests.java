@@ -48,31 +48,31 @@ class SlowLoadTests {
 	}
 
 	@Test
-	void slowLoadThatAnEvictionOverlapsIsKeptForOneSecond() {
+	void resultOfASlowLoadThatOverlapsAnEvictionIsCachedForOneSecond() {
 		load(TTL, () -> evictedDuring(SLOW));
 		assertKeptFor(A_SECOND);
 	}
 
 	@Test
-	void loadOfTwoSecondsThatAnEvictionOverlapsIsNotKept() {
+	void resultOfATwoSecondLoadThatOverlapsAnEvictionIsNotCached() {
 		load(TTL, () -> evictedDuring(Duration.ofSeconds(2)));
 		assertThat(this.node.get(KEY)).isNull();
 	}
 
 	@Test
-	void slowLoadOfACallerThatGaveUpIsKeptForOneSecond() {
+	void resultOfASlowLoadWithoutTheLeaseIsCachedForOneSecond() {
 		endSlowLoadWithoutLease(new Loads.Expiry(null, false));
 		assertKeptFor(A_SECOND);
 	}
 
 	@Test
-	void slowLoadIsNotKeptLongerThanItsTtl() {
+	void resultOfASlowLoadIsNotCachedLongerThanItsTtl() {
 		load(Duration.ofMillis(300), () -> evictedDuring(SLOW));
 		assertKeptFor(Duration.ofMillis(300));
 	}
 
 	@Test
-	void slowLoadReplacesNoOtherValue() {
+	void slowLoadDoesNotOverwriteAnExistingValue() {
 		load(TTL, () -> {
 			String old = evictedDuring(SLOW);
 			this.node.put(KEY, "written");
@@ -83,7 +83,7 @@ class SlowLoadTests {
 	}
 
 	@Test
-	void callerGetsItsValueAlthoughTheNodeCannotKeepIt() {
+	void callerGetsTheResultOfASlowLoadEvenIfStoringItFails() {
 		assertThat(load(TTL, () -> {
 			String old = evictedDuring(SLOW);
 			this.node.loseNext(NodeCommand.PutIfAbsent.class);
@@ -92,7 +92,7 @@ class SlowLoadTests {
 	}
 
 	@Test
-	void briefValueDoesNotKeepTheRightOneOut() {
+	void loadWithTheLeaseReplacesTheShortLivedResultOfASlowLoad() {
 		load(TTL, () -> {
 			endSlowLoadWithoutLease(new Loads.Expiry(TTL, false));
 			return "new";
@@ -102,23 +102,23 @@ class SlowLoadTests {
 	}
 
 	@Test
-	void loadDoesNotTakeAWrittenValueForABriefOne() {
+	void loadDoesNotMistakeAWrittenValueForTheShortLivedResultOfASlowLoad() {
 		assertWrittenValueStays(A_SECOND.plusMillis(1), TTL);
 		assertWrittenValueStays(A_SECOND, A_SECOND);
 	}
 
 	/** A read would give it the whole time-to-idle. */
 	@Test
-	void cacheWithATimeToIdleKeepsNoSlowLoad() {
+	void slowLoadThatOverlapsAnEvictionIsNotCachedIfTimeToIdleIsEnabled() {
 		new PoolCacheWriter((cache) -> this.instance).get("c", Utf8.bytes(KEY), () -> Utf8.bytes(evictedDuring(SLOW)),
 				TTL, true);
 		assertThat(this.node.get(KEY)).isNull();
 	}
 
 	@Test
-	void waitingCallersGetTheValueOfASlowLoadEvenIfItIsNotKept() {
+	void waitingCallersGetTheResultOfASlowLoadEvenIfItIsNotCached() {
 		new Lease(this.instance, Utf8.bytes(KEY), null).claim();
-		CompletableFuture<Turn> waiting = this.loads.turn(LOAD, TTL);
+		CompletableFuture<Turn> waiting = this.loads.requestTurn(LOAD, TTL);
 		endSlowLoadWithoutLease(new Loads.Expiry(TTL, true));
 		assertThat(waiting).isCompletedWithValueMatching(Turn.Loaded.class::isInstance);
 	}

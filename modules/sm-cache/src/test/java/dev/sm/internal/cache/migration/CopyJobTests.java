@@ -46,7 +46,7 @@ class CopyJobTests {
 
 	private final ManualNode newNode = this.pool.second();
 
-	private final List<Progress> reports = new ArrayList<>();
+	private final List<CopyProgress> reports = new ArrayList<>();
 
 	private final CopyJob job = job(ManualPool.ON_FIRST, ManualPool.ON_SECOND, null);
 
@@ -68,7 +68,7 @@ class CopyJobTests {
 		runToTheEnd(job(ManualPool.ON_FIRST, ManualPool.ON_BOTH, null));
 		assertThat(keysOn(this.oldNode)).containsExactly(staying);
 		assertThat(keysOn(this.newNode)).containsExactly(moving);
-		assertThat(this.reports).startsWith(unfinished(0, 1L)).endsWith(new Progress(MIGRATION, 1, 0L, true, null));
+		assertThat(this.reports).startsWith(unfinished(0, 1L)).endsWith(new CopyProgress(MIGRATION, 1, 0L, true, null));
 	}
 
 	@Test
@@ -81,7 +81,7 @@ class CopyJobTests {
 	}
 
 	@Test
-	void leftoverOnAnotherNodeDoesNotReplaceTheValueOfAKey() {
+	void staleCopyOnTheWrongNodeDoesNotOverwriteTheCurrentValue() {
 		String key = this.pool.keyOn("n2");
 		this.oldNode.put(key, "leftover");
 		this.newNode.put(key, "current");
@@ -108,7 +108,7 @@ class CopyJobTests {
 		nextScanFinds();
 		runToTheEnd(this.job);
 		assertThat(keysOn(this.newNode)).containsExactly("a", "b");
-		assertThat(this.reports).filteredOn(Progress::clean).map(Progress::moved).containsExactly(2L);
+		assertThat(this.reports).filteredOn(CopyProgress::clean).map(CopyProgress::moved).containsExactly(2L);
 	}
 
 	@Test
@@ -120,7 +120,7 @@ class CopyJobTests {
 	}
 
 	@Test
-	void busyKeyIsTriedAgainAtGrowingIntervalsWithoutAScan() {
+	void keyThatKeepsChangingIsRetriedWithBackoffWithoutAnotherScan() {
 		store("a");
 		List<Long> times = new ArrayList<>();
 		Set<Integer> scansSoFar = new HashSet<>();
@@ -138,20 +138,20 @@ class CopyJobTests {
 	}
 
 	@Test
-	void rejectedKeyIsReportedAndTriedAgainAfterAPause() {
+	void rejectedKeyIsReportedAndRetriedAfterABackoff() {
 		store("a");
 		this.newNode.failNext(MigrationCommand.Stage.class, new NodeCommandException("too large", null));
 		CompletableFuture<Void> copied = this.job.run();
 		this.pool.pass(Duration.ZERO);
-		assertThat(this.reports)
-			.endsWith(new Progress(MIGRATION, 0, 1L, false, "keys cannot move from node 'n1' to node 'n2': too large"));
+		assertThat(this.reports).endsWith(
+				new CopyProgress(MIGRATION, 0, 1L, false, "keys cannot move from node 'n1' to node 'n2': too large"));
 		this.pool.pass(A_WHILE.multipliedBy(2));
 		assertThat(copied).isCompleted();
 		assertThat(keysOn(this.newNode)).containsExactly("a");
 	}
 
 	@Test
-	void passesBackOffWhileANodeRejectsKeysAndTheProblemStaysUntilItIsSolved() {
+	void jobBacksOffAndKeepsReportingTheProblemWhileANodeRejectsKeys() {
 		store("a");
 		for (int i = 0; i < 6; i++) {
 			this.newNode.failNext(MigrationCommand.Stage.class, new NodeCommandException("too large", null));
@@ -163,7 +163,7 @@ class CopyJobTests {
 		assertThat(this.reports.subList(1, this.reports.size())).allMatch((report) -> report.problem() != null);
 		this.pool.pass(Duration.ofSeconds(2));
 		assertThat(copied).isCompleted();
-		assertThat(this.reports).endsWith(new Progress(MIGRATION, 1, 0L, true, null));
+		assertThat(this.reports).endsWith(new CopyProgress(MIGRATION, 1, 0L, true, null));
 	}
 
 	@Test
@@ -171,7 +171,7 @@ class CopyJobTests {
 		store("a");
 		this.newNode.loseNext(Promote.class);
 		assertThat(this.job.run()).isCompletedExceptionally();
-		assertThat(this.reports).noneMatch(Progress::clean);
+		assertThat(this.reports).noneMatch(CopyProgress::clean);
 	}
 
 	@Test
@@ -184,7 +184,7 @@ class CopyJobTests {
 	}
 
 	@Test
-	void jobThatIsStoppedDuringABatchBeginsNoOther() {
+	void jobThatIsStoppedDuringABatchStartsNoFurtherBatch() {
 		storeMany(CopyRateLimiter.MAX_BATCH + 1);
 		this.oldNode.beforeNext(Peek.class, this.job::stop);
 		assertStops();
@@ -192,7 +192,7 @@ class CopyJobTests {
 	}
 
 	@Test
-	void slowNodeGetsTwoBatchesAtATime() {
+	void atMostTwoBatchesAreInFlightToASlowNode() {
 		storeMany(PAGE_SIZE);
 		this.oldNode.delayNext(Peek.class);
 		this.oldNode.delayNext(Peek.class);
@@ -236,7 +236,7 @@ class CopyJobTests {
 		CompletableFuture<Void> copied = this.job.run();
 		this.pool.pass(A_WHILE);
 		assertThatException().isThrownBy(() -> copied.getNow(null)).havingRootCause().withMessage("stopped");
-		assertThat(this.reports).noneMatch(Progress::clean);
+		assertThat(this.reports).noneMatch(CopyProgress::clean);
 	}
 
 	private void store(String... keys) {
@@ -256,8 +256,8 @@ class CopyJobTests {
 		return node.content().keys().stream().map(Utf8::text).sorted().toList();
 	}
 
-	private static Progress unfinished(int moved, Long remaining) {
-		return new Progress(MIGRATION, moved, remaining, false, null);
+	private static CopyProgress unfinished(int moved, Long remaining) {
+		return new CopyProgress(MIGRATION, moved, remaining, false, null);
 	}
 
 }

@@ -33,7 +33,7 @@ class FollowerStateMachineTests {
 	}
 
 	@Test
-	void viewThatIsAdoptedDuringADrainNeedsADrainOfItsOwn() {
+	void viewThatIsAdoptedDuringADrainRequiresAnotherDrain() {
 		join();
 		see(AWARE, 2);
 		assertThat(see(NEW, 3)).containsExactly(new Adopt(NEW.view()));
@@ -50,7 +50,7 @@ class FollowerStateMachineTests {
 	}
 
 	@Test
-	void instanceWithoutASessionFollowsButConfirmsNothing() {
+	void instanceWithoutASessionAdoptsAViewButDoesNotConfirmIt() {
 		join();
 		on(new FollowerEvent.Ended());
 		assertThat(see(AWARE, 2)).contains(new Adopt(AWARE.view()));
@@ -58,7 +58,7 @@ class FollowerStateMachineTests {
 	}
 
 	@Test
-	void failedDrainIsRepeatedAfterADelayAndConfirmsNothing() {
+	void failedDrainIsRetriedAfterADelayWithoutConfirmingTheView() {
 		join();
 		see(AWARE, 2);
 		assertThat(on(new FollowerEvent.DrainFailed())).isEmpty();
@@ -66,15 +66,15 @@ class FollowerStateMachineTests {
 	}
 
 	@Test
-	void failedConfirmationIsRepeatedAfterADelay() {
+	void failedConfirmationIsRetriedAfterADelay() {
 		on(new FollowerEvent.Began("first"));
 		assertThat(on(new FollowerEvent.Failed())).isEmpty();
 		assertThat(wakeUp()).containsExactly(new Confirm("first", BEFORE.view(), 1));
-		assertThat(this.follower.wakeUpAt()).isEmpty();
+		assertThat(this.follower.wakeUpAtNanos()).isEmpty();
 	}
 
 	@Test
-	void rejectedConfirmationIsRepeatedAsSoonAsTheNewPhaseIsKnown() {
+	void rejectedConfirmationIsRetriedAsSoonAsTheNewPhaseIsKnown() {
 		on(new FollowerEvent.Began("first"));
 		assertThat(on(new FollowerEvent.Written(false))).isEmpty();
 		assertThat(see(BEFORE, 1)).isEmpty();
@@ -82,13 +82,13 @@ class FollowerStateMachineTests {
 	}
 
 	@Test
-	void theNextSessionConfirmsAgain() {
+	void viewIsConfirmedAgainIfTheSessionChangesDuringItsConfirmation() {
 		changeSessionDuringAConfirmation();
 		assertThat(on(new FollowerEvent.Written(true))).containsExactly(new Confirm("second", BEFORE.view(), 1));
 	}
 
 	@Test
-	void aFailedDrainIsNotTakenForTheAnswerToTheWrite() {
+	void failedDrainIsNotMistakenForTheResultOfAPendingConfirmation() {
 		changeSessionDuringAConfirmation();
 		see(AWARE, 2);
 		on(new FollowerEvent.DrainFailed());
@@ -112,7 +112,7 @@ class FollowerStateMachineTests {
 	}
 
 	private List<FollowerAction> wakeUp() {
-		this.now = this.follower.wakeUpAt().orElseThrow();
+		this.now = this.follower.wakeUpAtNanos().orElseThrow();
 		return on(new FollowerEvent.Tick());
 	}
 

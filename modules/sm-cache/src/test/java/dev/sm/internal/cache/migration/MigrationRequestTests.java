@@ -77,14 +77,14 @@ class MigrationRequestTests {
 	@Test
 	void migrationDoesNotEndWhileKeysAreLeft() {
 		store(RUNNING);
-		put(NAMES.progress(), new Progress(RUNNING.migrationId(), 5, 3L, false, null).format());
+		put(NAMES.progress(), new CopyProgress(RUNNING.migrationId(), 5, 3L, false, null).format());
 		assertEndIsRefused("still has keys to move (3)");
 	}
 
 	@Test
 	void abortedMigrationDoesNotEndOnTheProgressFromBeforeTheAbort() {
 		store(RUNNING.reverse().at(MigrationPhase.RUN));
-		put(NAMES.progress(), new Progress(RUNNING.migrationId(), 5, 0L, true, null).format());
+		put(NAMES.progress(), new CopyProgress(RUNNING.migrationId(), 5, 0L, true, null).format());
 		assertEndIsRefused("still has keys to move");
 	}
 

@@ -60,7 +60,7 @@ class MigrationStateMachineTests {
 	}
 
 	@Test
-	void vacantPostOfTheControllerIsClaimed() {
+	void instanceTriesToBecomeControllerIfThereIsNone() {
 		this.controller = null;
 		Transaction claim = transactionIn(store(AWARE));
 		assertThat(claim.compares()).containsExactly(new Compare(NAMES.controller(), 0));
@@ -118,7 +118,7 @@ class MigrationStateMachineTests {
 		confirm("paused", BEFORE);
 		pass(CONFIRMATION_TIMEOUT);
 		store(AWARE);
-		assertThat(this.machine.wakeUpAt()).hasValue(this.now + CONFIRMATION_TIMEOUT.toNanos());
+		assertThat(this.machine.wakeUpAtNanos()).hasValue(this.now + CONFIRMATION_TIMEOUT.toNanos());
 		pass(CONFIRMATION_TIMEOUT.minusNanos(1));
 		assertThat(confirm("slow", AWARE)).isEmpty();
 		assertThat(wakeUp()).containsExactly(new Job(Kind.OPEN, AWARE, Set.of("slow")));
@@ -141,7 +141,7 @@ class MigrationStateMachineTests {
 		assertThat(store(AWARE)).isEmpty();
 		assertThat(pass(REJOIN_TIME.minusNanos(1))).isEmpty();
 		assertThat(jobIn(wakeUp()).kind()).isEqualTo(Kind.OPEN);
-		assertThat(this.machine.wakeUpAt()).isEmpty();
+		assertThat(this.machine.wakeUpAtNanos()).isEmpty();
 	}
 
 	@Test
@@ -151,7 +151,7 @@ class MigrationStateMachineTests {
 	}
 
 	@Test
-	void migrationOfAnOperatorStaysOpenOnceAllKeysAreCopied() {
+	void manualMigrationKeepsRunningAfterAllKeysAreCopied() {
 		assertThat(finish(startCopying(active(MigrationPhase.RUN)))).isEmpty();
 		assertOnlyRefreshesRecords();
 	}
@@ -163,7 +163,7 @@ class MigrationStateMachineTests {
 	}
 
 	@Test
-	void keysAreCopiedBackAfterAnAbortThatFollowsTheCopying() {
+	void keysAreCopiedBackIfTheMigrationIsAbortedAfterCopying() {
 		Phase running = active(MigrationPhase.RUN);
 		finish(startCopying(running));
 		Job copy = startCopying(running.reverse().at(MigrationPhase.RUN));
@@ -172,7 +172,7 @@ class MigrationStateMachineTests {
 
 	/** The copying may have failed because a node has lost its record. */
 	@Test
-	void recordsAreWrittenAgainAfterTheCopyingHasFailed() {
+	void nodeRecordsAreRewrittenAfterTheCopyJobFails() {
 		Job copy = startCopying(automatic(MigrationPhase.RUN));
 		assertThat(on(new ControllerEvent.Failed(copy))).isEmpty();
 		assertThat(confirm("a", AWARE)).isEmpty();
@@ -180,17 +180,17 @@ class MigrationStateMachineTests {
 	}
 
 	@Test
-	void stepIsRepeatedIfItsCommitChangesNothing() {
+	void stepIsRetriedIfItsCommitDoesNotChangeThePhase() {
 		Job open = jobIn(store(AWARE));
 		finish(open);
 		assertThat(pass(CONFIRMATION_TIMEOUT)).isEmpty();
-		assertThat(this.machine.wakeUpAt()).isEmpty();
+		assertThat(this.machine.wakeUpAtNanos()).isEmpty();
 		assertThat(on(new ControllerEvent.CommitEnded())).isEmpty();
 		assertThat(wakeUp()).containsExactly(open);
 	}
 
 	@Test
-	void abortStopsTheCopyingAndIgnoresItsResult() {
+	void abortStopsTheCopyJobAndIgnoresItsResult() {
 		Phase running = automatic(MigrationPhase.RUN);
 		Job copy = startCopying(running);
 		assertThat(store(running.reverse())).containsExactly(new StopCopying(),
@@ -206,7 +206,7 @@ class MigrationStateMachineTests {
 	}
 
 	@Test
-	void jobOfAnEarlierTermDoesNotCountForTheSameJobOfThisTerm() {
+	void resultOfAJobFromAnEarlierTermIsIgnoredEvenIfAnEqualJobIsRunning() {
 		Job earlier = jobIn(store(AWARE));
 		Job current = jobIn(elect("session"));
 		assertThat(finish(earlier)).isEmpty();
@@ -263,7 +263,7 @@ class MigrationStateMachineTests {
 
 	/** Lets the time pass for which the state machine has asked to wait. */
 	private List<ControllerAction> wakeUp() {
-		Duration wait = Duration.ofNanos(this.machine.wakeUpAt().orElseThrow() - this.now);
+		Duration wait = Duration.ofNanos(this.machine.wakeUpAtNanos().orElseThrow() - this.now);
 		assertThat(wait).isPositive().isLessThanOrEqualTo(CONFIRMATION_TIMEOUT);
 		return pass(wait);
 	}

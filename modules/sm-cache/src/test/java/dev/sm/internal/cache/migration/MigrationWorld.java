@@ -35,8 +35,8 @@ import dev.sm.internal.cache.SimulatedTime;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.ContinuumFactory;
 import dev.sm.internal.cache.command.PlainCodec;
-import dev.sm.internal.cache.command.Request;
 import dev.sm.internal.cache.command.RequestFactory;
+import dev.sm.internal.cache.command.SingleKeyRequest;
 import dev.sm.internal.cache.node.ConfiguredNodes;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.node.PoolTimer;
@@ -238,7 +238,7 @@ final class MigrationWorld {
 
 	private void finish() {
 		Phase phase = phase();
-		Progress progress = progress();
+		CopyProgress progress = progress();
 		boolean clean = progress.migrationId() == phase.migrationId() && progress.clean();
 		if (phase.step() == MigrationPhase.RUN && (!phase.copying() || clean)) {
 			change(phase.at(MigrationPhase.CLOSED));
@@ -318,9 +318,9 @@ final class MigrationWorld {
 		}
 	}
 
-	private Progress progress() {
+	private CopyProgress progress() {
 		Entry entry = this.store.get(NAMES.progress());
-		return (entry != null) ? Progress.parse(entry.value()) : Progress.none(0);
+		return (entry != null) ? CopyProgress.parse(entry.value()) : CopyProgress.none(0);
 	}
 
 	private void change(Phase next) {
@@ -687,12 +687,13 @@ final class MigrationWorld {
 		}
 
 		/** At times a thread is slow between looking where a key is and asking there. */
-		private <R, T> void send(History.Operation operation, Request<R, T> request, Function<T, Long> result) {
+		private <R, T> void send(History.Operation operation, SingleKeyRequest<R, T> request,
+				Function<T, Long> result) {
 			Topology topology = this.pool.topologies().current();
 			if (!topology.isMigrating() && this.world.time.chance(0.06)) {
 				Topology begun = this.pool.topologies().acquire();
 				PoolNode node = request.node(begun);
-				if (!this.pool.topologies().needsMigrationCheck(begun, request.placed(), node)) {
+				if (!this.pool.topologies().needsMigrationCheck(begun, request.routingKey(), node)) {
 					later(this.world.time.between(MS, 1_500 * MS), () -> answer(operation, request, result,
 							new InFlightRequest<>(node, node.send(request.command(), null), begun.inFlight())));
 					return;
@@ -702,8 +703,8 @@ final class MigrationWorld {
 			answer(operation, request, result, this.pool.dispatcher().send(request));
 		}
 
-		private <R, T> void answer(History.Operation operation, Request<R, T> request, Function<T, Long> result,
-				InFlightRequest<R> sent) {
+		private <R, T> void answer(History.Operation operation, SingleKeyRequest<R, T> request,
+				Function<T, Long> result, InFlightRequest<R> sent) {
 			sent.future().whenComplete((answer, failure) -> {
 				sent.end();
 				gated(() -> {

@@ -137,7 +137,7 @@ class PoolDataSafetyTests {
 	}
 
 	@Test
-	void applicationsWithNestedPrefixesMigrateAtOnce() {
+	void applicationsWithNestedPrefixesMigrateConcurrently() {
 		CoordinationStore store = emptyStore();
 		Map<Pools, Map<String, String>> applications = new HashMap<>();
 		for (String prefix : List.of("shop:eu:", "", "shop:")) {

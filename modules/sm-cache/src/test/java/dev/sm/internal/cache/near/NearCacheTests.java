@@ -122,7 +122,7 @@ class NearCacheTests {
 	}
 
 	@Test
-	void ownWritesAreSeenAtOnce() {
+	void ownWritesAreSeenImmediately() {
 		for (int i = 0; i < 200; i++) {
 			String value = "v" + i;
 			switch (i % 5) {
@@ -286,7 +286,10 @@ class NearCacheTests {
 		}
 	}
 
-	/** What the other has written is seen soon, and what is written here at once. */
+	/**
+	 * Checks that the other instance's writes are seen soon, and this instance's writes
+	 * immediately.
+	 */
 	private static void writeAndCompare(ShardedTemplate other, ShardedTemplate near, int round) {
 		for (int i = 0; i < 20; i++) {
 			String key = "k" + i;

@@ -38,7 +38,7 @@ class NearNodeRaceTests {
 	void aReadAgainstAWriteFromHere() {
 		Races.holds("near cache, written", () -> {
 			World world = new World(new ConcurrentHashMap<>());
-			Races.atOnce(world::read, () -> world.near.execute(putOf(KEY, new byte[] { 2 })));
+			Races.runConcurrently(world::read, () -> world.near.execute(putOf(KEY, new byte[] { 2 })));
 			Races.require(world.read() == 2, "what is kept is what the node has");
 		});
 	}
@@ -47,7 +47,7 @@ class NearNodeRaceTests {
 	void aReadAgainstALostConnection() {
 		Races.holds("near cache, lost", () -> {
 			World world = new World(new ConcurrentHashMap<>());
-			Races.atOnce(world::read, () -> {
+			Races.runConcurrently(world::read, () -> {
 				world.near.onDisconnected();
 				// nobody is told
 				world.node.value = 2;
@@ -61,7 +61,7 @@ class NearNodeRaceTests {
 	void twoReadsAgainstWhatTheNodeReports() {
 		Races.holds("near cache, two readers", () -> {
 			World world = new World(new ConcurrentHashMap<>());
-			Races.atOnce(world::read, () -> {
+			Races.runConcurrently(world::read, () -> {
 				world.node.value = 2;
 				world.near.changed(KEY);
 				Races.require(world.read() == 2, "nothing older is read once it was told");
@@ -74,7 +74,7 @@ class NearNodeRaceTests {
 	void aNodeThatReportsBeforeItChangesIsCaught() {
 		Races.breaks("near cache, told too soon", () -> {
 			World world = new World(new ConcurrentHashMap<>());
-			Races.atOnce(world::read, () -> {
+			Races.runConcurrently(world::read, () -> {
 				world.near.changed(KEY);
 				world.node.value = 2;
 			});
@@ -83,7 +83,7 @@ class NearNodeRaceTests {
 	}
 
 	private static void reported(World world) {
-		Races.atOnce(world::read, () -> {
+		Races.runConcurrently(world::read, () -> {
 			world.node.value = 2;
 			world.near.changed(KEY);
 		});
@@ -109,7 +109,7 @@ class NearNodeRaceTests {
 
 	}
 
-	/** A node with one value, that answers at once. */
+	/** A node with one value that responds immediately. */
 	private static final class Node implements TrackingStorage {
 
 		private volatile int value = 1;

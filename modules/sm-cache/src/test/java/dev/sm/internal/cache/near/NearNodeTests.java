@@ -223,7 +223,7 @@ class NearNodeTests {
 		return text.getBytes(StandardCharsets.UTF_8);
 	}
 
-	/** A node that executes at once, and answers when it is told to. */
+	/** A node that executes commands immediately, and responds when it is told to. */
 	private static final class Node implements TrackingStorage {
 
 		private final Map<String, String> values = new HashMap<>();

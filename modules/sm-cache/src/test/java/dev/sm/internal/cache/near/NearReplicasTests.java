@@ -86,7 +86,7 @@ class NearReplicasTests {
 	}
 
 	@Test
-	void ownWritesAreSeenAtOnceThoughTheNodesDoNotReport() {
+	void ownWritesAreSeenImmediatelyThoughTheNodesDoNotReport() {
 		this.nodes.silent.addAll(List.of("n1", "n2", "n3"));
 		for (int i = 0; i < 20; i++) {
 			this.reader.set("k", "v" + i);

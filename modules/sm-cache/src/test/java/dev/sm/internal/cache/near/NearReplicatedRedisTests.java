@@ -136,7 +136,7 @@ class NearReplicatedRedisTests {
 
 	/** One node sleeps; whatever this instance has written it reads. */
 	@Test
-	void ownWritesAreSeenAtOnceThoughANodeMissesThem() {
+	void ownWritesAreSeenImmediatelyThoughANodeMissesThem() {
 		ShardedTemplate reader = reader(Write.MAJORITY, Duration.ofMinutes(1));
 		int asleep = reader.nodeFor("k").charAt(1) - '1';
 		await().ignoreExceptionsInstanceOf(DataAccessException.class).untilAsserted(() -> reader.set("k", "first"));

@@ -25,27 +25,27 @@ class CircuitBreakerTests {
 
 	@Test
 	void opensAfterSoManyFailuresInARow() {
-		assertThat(this.circuit.failed(0)).isFalse();
-		assertThat(this.circuit.failed(0)).isFalse();
+		assertThat(this.circuit.recordFailure(0)).isFalse();
+		assertThat(this.circuit.recordFailure(0)).isFalse();
 		this.circuit.onSuccess();
-		assertThat(this.circuit.failed(0)).isFalse();
-		assertThat(this.circuit.failed(0)).isFalse();
+		assertThat(this.circuit.recordFailure(0)).isFalse();
+		assertThat(this.circuit.recordFailure(0)).isFalse();
 		assertThat(this.circuit.state()).isEqualTo(State.CLOSED);
-		assertThat(this.circuit.failed(0)).isTrue();
+		assertThat(this.circuit.recordFailure(0)).isTrue();
 		assertThat(this.circuit.state()).isEqualTo(State.OPEN);
-		assertThat(this.circuit.failed(0)).as("opens once").isFalse();
+		assertThat(this.circuit.recordFailure(0)).as("opens once").isFalse();
 	}
 
 	@Test
 	void probesAfterThePauseAndClosesWhenItSucceeds() {
 		open(0);
-		assertThat(this.circuit.wakeUpAt()).isEqualTo(100 * MS);
+		assertThat(this.circuit.wakeUpAtNanos()).isEqualTo(100 * MS);
 		assertThat(this.circuit.tick(99 * MS)).isFalse();
 		assertThat(this.circuit.tick(100 * MS)).isTrue();
 		assertThat(this.circuit.tick(100 * MS)).as("one probe at a time").isFalse();
 		this.circuit.onSuccess();
 		assertThat(this.circuit.state()).as("a late answer proves nothing").isEqualTo(State.HALF_OPEN);
-		this.circuit.probed(true, 101 * MS);
+		this.circuit.recordProbe(true, 101 * MS);
 		assertThat(this.circuit.state()).isEqualTo(State.CLOSED);
 		assertThat(this.circuit.failures()).isZero();
 	}
@@ -56,34 +56,34 @@ class CircuitBreakerTests {
 		List<Long> pauses = new ArrayList<>();
 		long now = 0;
 		for (int i = 0; i < 4; i++) {
-			now = this.circuit.wakeUpAt();
+			now = this.circuit.wakeUpAtNanos();
 			assertThat(this.circuit.tick(now)).isTrue();
-			this.circuit.probed(false, now);
-			pauses.add((this.circuit.wakeUpAt() - now) / MS);
+			this.circuit.recordProbe(false, now);
+			pauses.add((this.circuit.wakeUpAtNanos() - now) / MS);
 		}
 		assertThat(pauses).containsExactly(200L, 400L, 400L, 400L);
 	}
 
 	@Test
-	void pauseStaysLongForANodeThatFailsAgainAtOnceAndIsShortAfterCalm() {
+	void backoffGrowsIfANodeFailsAgainImmediatelyAndResetsAfterAHealthyPeriod() {
 		open(0);
 		this.circuit.tick(100 * MS);
-		this.circuit.probed(true, 100 * MS);
+		this.circuit.recordProbe(true, 100 * MS);
 		open(110 * MS);
-		assertThat(this.circuit.wakeUpAt()).isEqualTo((110 + 200) * MS);
+		assertThat(this.circuit.wakeUpAtNanos()).isEqualTo((110 + 200) * MS);
 		this.circuit.tick(310 * MS);
-		this.circuit.probed(true, 310 * MS);
+		this.circuit.recordProbe(true, 310 * MS);
 		open(5_000 * MS);
-		assertThat(this.circuit.wakeUpAt()).isEqualTo(5_100 * MS);
+		assertThat(this.circuit.wakeUpAtNanos()).isEqualTo(5_100 * MS);
 	}
 
 	@Test
 	void failedProbeThatNobodyAskedForChangesNothing() {
-		this.circuit.probed(false, 0);
+		this.circuit.recordProbe(false, 0);
 		assertThat(this.circuit.state()).isEqualTo(State.CLOSED);
 		open(0);
-		this.circuit.probed(false, 50 * MS);
-		assertThat(this.circuit.wakeUpAt()).isEqualTo(100 * MS);
+		this.circuit.recordProbe(false, 50 * MS);
+		assertThat(this.circuit.wakeUpAtNanos()).isEqualTo(100 * MS);
 	}
 
 	@ParameterizedTest
@@ -94,23 +94,23 @@ class CircuitBreakerTests {
 		for (int i = 0; i < 2_000; i++) {
 			now += random.nextInt(50) * MS;
 			switch (random.nextInt(4)) {
-				case 0 -> this.circuit.failed(now);
+				case 0 -> this.circuit.recordFailure(now);
 				case 1 -> this.circuit.onSuccess();
 				case 2 -> this.circuit.tick(now);
-				default -> this.circuit.probed(random.nextInt(4) == 0, now);
+				default -> this.circuit.recordProbe(random.nextInt(4) == 0, now);
 			}
 			if (this.circuit.state() == State.OPEN) {
-				assertThat(this.circuit.wakeUpAt() - now).as("seed " + seed).isLessThanOrEqualTo(400 * MS);
+				assertThat(this.circuit.wakeUpAtNanos() - now).as("seed " + seed).isLessThanOrEqualTo(400 * MS);
 			}
 		}
-		this.circuit.tick(this.circuit.wakeUpAt());
-		this.circuit.probed(true, now);
+		this.circuit.tick(this.circuit.wakeUpAtNanos());
+		this.circuit.recordProbe(true, now);
 		assertThat(this.circuit.state()).isEqualTo(State.CLOSED);
 	}
 
 	private void open(long now) {
 		for (int i = 0; i < 3; i++) {
-			this.circuit.failed(now);
+			this.circuit.recordFailure(now);
 		}
 		assertThat(this.circuit.state()).isEqualTo(State.OPEN);
 	}

@@ -165,9 +165,9 @@ class NodeBulkheadTests {
 		long timeout = second.toNanos();
 		NodeBulkhead bulkhead = new NodeBulkhead(new HealthSettings(1, second, second, 1), timeout, () -> 0);
 		bulkhead.onError("down", 0);
-		bulkhead.probed(true, timeout / 2 + 1, bulkhead.wakeUpAt());
+		bulkhead.recordProbe(true, timeout / 2 + 1, bulkhead.wakeUpAtNanos());
 		assertThat(bulkhead.tryAcquirePermission()).isFalse();
-		bulkhead.probed(true, timeout / 2, bulkhead.wakeUpAt());
+		bulkhead.recordProbe(true, timeout / 2, bulkhead.wakeUpAtNanos());
 		assertThat(bulkhead.tryAcquirePermission()).isTrue();
 	}
 

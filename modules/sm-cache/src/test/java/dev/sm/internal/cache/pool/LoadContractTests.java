@@ -216,7 +216,7 @@ abstract class LoadContractTests {
 	}
 
 	@Test
-	void loaderThatThrowsMakesRoomAtOnce() {
+	void loaderThatThrowsReleasesTheLeaseImmediately() {
 		ShardedTemplate first = open(PLAIN);
 		assertThatExceptionOfType(IllegalStateException.class)
 			.isThrownBy(() -> first.getOrLoad("k", String.class, TTL, () -> {
@@ -226,7 +226,7 @@ abstract class LoadContractTests {
 	}
 
 	@Test
-	void callerThatIsInterruptedMakesRoomAtOnce() throws Exception {
+	void interruptedCallerReleasesTheLeaseImmediately() throws Exception {
 		ShardedTemplate first = open(PLAIN);
 		Future<String> interrupted = this.executor
 			.submit(() -> first.getOrLoad("k", String.class, TTL, blocking("never")));

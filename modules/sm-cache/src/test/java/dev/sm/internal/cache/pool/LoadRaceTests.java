@@ -35,7 +35,7 @@ class LoadRaceTests {
 				}
 				Races.require(reported.get() == 1, "told once, and before");
 			};
-			Races.atOnce(writer, writer);
+			Races.runConcurrently(writer, writer);
 		});
 	}
 
@@ -50,7 +50,7 @@ class LoadRaceTests {
 				}
 				Races.require(reported.get() == 1, "told once, and before");
 			};
-			Races.atOnce(writer, writer);
+			Races.runConcurrently(writer, writer);
 		});
 	}
 
@@ -67,14 +67,14 @@ class LoadRaceTests {
 					health.releasePermission();
 				}
 			};
-			Races.atOnce(caller, caller);
+			Races.runConcurrently(caller, caller);
 			Races.require(health.tryAcquirePermission(), "all have left");
 			Races.require(!health.tryAcquirePermission(), "still one place");
 		});
 	}
 
 	@Test
-	void placesThatAreCountedBeforeTheyAreTakenAreCaught() {
+	void checkThenIncrementRaceOnPermitsIsDetected() {
 		Races.breaks("places, counted first", () -> {
 			AtomicInteger inFlight = new AtomicInteger();
 			Runnable caller = () -> {
@@ -83,7 +83,7 @@ class LoadRaceTests {
 					inFlight.decrementAndGet();
 				}
 			};
-			Races.atOnce(caller, caller);
+			Races.runConcurrently(caller, caller);
 		});
 	}
 

@@ -87,7 +87,7 @@ class PoolFailuresTests {
 	}
 
 	@Test
-	void multiOperationsGoToAllNodesAtOnceAndWaitForTheSlowestOnly() {
+	void multiOperationsGoToAllNodesConcurrentlyAndWaitForTheSlowestOnly() {
 		this.nodes.hang("n1");
 		this.nodes.hang("n2");
 		long started = System.nanoTime();

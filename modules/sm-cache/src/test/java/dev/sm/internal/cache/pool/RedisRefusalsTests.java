@@ -86,7 +86,7 @@ class RedisRefusalsTests {
 	}
 
 	@Test
-	void serverWithoutMemoryIsReadFromAndDeletesKeys() {
+	void outOfMemoryServerStillServesReadsAndDeletes() {
 		servers.get(0).execute("CONFIG", "SET", "maxmemory", "1");
 		try {
 			assertWritesAreRefused("OOM");

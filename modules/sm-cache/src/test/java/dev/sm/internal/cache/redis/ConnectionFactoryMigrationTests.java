@@ -171,8 +171,10 @@ class ConnectionFactoryMigrationTests {
 			for (; !this.stop.get(); round++) {
 				List<Object> lengths = redis.executePipelined((RedisCallback<?>) (connection) -> {
 					for (int i = 0; i < 24; i++) {
-						connection.listCommands().rPush(Words.bytes("{" + i / 2 + "}" + writer), Words.bytes("x"));
-						connection.hashCommands().hIncrBy(Words.bytes("{" + i / 2 + "}"), Words.bytes("n"), 1);
+						connection.listCommands()
+							.rPush(CommandArguments.bytes("{" + i / 2 + "}" + writer), CommandArguments.bytes("x"));
+						connection.hashCommands()
+							.hIncrBy(CommandArguments.bytes("{" + i / 2 + "}"), CommandArguments.bytes("n"), 1);
 					}
 					return null;
 				});
@@ -282,11 +284,11 @@ class ConnectionFactoryMigrationTests {
 		}
 
 		String digest = redis.execute((RedisCallback<String>) (connection) -> connection.scriptingCommands()
-			.scriptLoad(Words.bytes("return redis.call('TTL', KEYS[1])")));
+			.scriptLoad(CommandArguments.bytes("return redis.call('TTL', KEYS[1])")));
 		instances.begin(4, MigrationMode.ACTIVE);
 		instances.end();
 		assertThat(redis.execute((RedisCallback<Long>) (connection) -> connection.scriptingCommands()
-			.evalSha(digest, ReturnType.INTEGER, 1, Words.bytes(moved)))).isBetween(3_000L, 3_600L);
+			.evalSha(digest, ReturnType.INTEGER, 1, CommandArguments.bytes(moved)))).isBetween(3_000L, 3_600L);
 	}
 
 	private static Set<String> take(Cursor<String> cursor, int count) {

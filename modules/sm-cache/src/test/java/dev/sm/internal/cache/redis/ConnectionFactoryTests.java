@@ -100,15 +100,15 @@ class ConnectionFactoryTests {
 				Map.entry("DEL sm:node", "reserved"), Map.entry("EVAL redis.call('FLUSHALL') 0", "declares no keys"));
 
 		refusals.forEach((command, reason) -> assertRefused(redis, reason, (connection) -> {
-			List<byte[]> words = Arrays.stream(command.split(" ")).map(Words::bytes).toList();
+			List<byte[]> words = Arrays.stream(command.split(" ")).map(CommandArguments::bytes).toList();
 			connection.execute(Utf8.text(words.get(0)), words.subList(1, words.size()).toArray(byte[][]::new));
 		}));
 		assertRefused(redis, "channels", (connection) -> connection.subscribe((message, pattern) -> {
-		}, Words.bytes("c")));
+		}, CommandArguments.bytes("c")));
 		assertRefused(redis, "MULTI with the keys 'a' and 'b'", (connection) -> {
 			connection.multi();
-			connection.stringCommands().incr(Words.bytes("a"));
-			assertThat(catchThrowable(() -> connection.stringCommands().incr(Words.bytes("b")))).isNotNull();
+			connection.stringCommands().incr(CommandArguments.bytes("a"));
+			assertThat(catchThrowable(() -> connection.stringCommands().incr(CommandArguments.bytes("b")))).isNotNull();
 			connection.exec();
 		});
 		assertThat(RedisServers.values(servers.get(0))).isZero();
@@ -164,7 +164,7 @@ class ConnectionFactoryTests {
 		List<String> keys = IntStream.range(0, 1_200).mapToObj((i) -> "k" + i).toList();
 
 		redis.executePipelined((RedisCallback<?>) (connection) -> {
-			keys.forEach((key) -> connection.stringCommands().incr(Words.bytes(key)));
+			keys.forEach((key) -> connection.stringCommands().incr(CommandArguments.bytes(key)));
 			return null;
 		});
 
@@ -210,9 +210,9 @@ class ConnectionFactoryTests {
 
 	@Test
 	void aNodeInAnotherPhaseExecutesNothing() {
-		byte[] key = Words.bytes("k");
-		NodeCommand.Resp count = new NodeCommand.Resp(List.of(List.of(Words.bytes("INCR"), key)), false, List.of(key),
-				true);
+		byte[] key = CommandArguments.bytes("k");
+		NodeCommand.Resp count = new NodeCommand.Resp(List.of(List.of(CommandArguments.bytes("INCR"), key)), false,
+				List.of(key), true);
 		List<String> executed = new ArrayList<>();
 		try (NodeStorage node = new RedisNodeFactory()
 			.create(new NodeConfig("n", servers.get(0).url(), null, null, Duration.ofSeconds(20), null))) {
@@ -259,7 +259,7 @@ class ConnectionFactoryTests {
 				missing.add(name);
 			}
 			if (command.getFlags().contains(Flag.WRITE)) {
-				assertThat(CommandTable.writes(List.of(Words.bytes(name)))).as(name).isTrue();
+				assertThat(CommandTable.writes(List.of(CommandArguments.bytes(name)))).as(name).isTrue();
 			}
 		}
 

@@ -29,7 +29,7 @@ class HedgeBudgetTests {
 			budget.onRequest();
 			AtomicInteger taken = new AtomicInteger();
 			Runnable caller = () -> taken.addAndGet(budget.tryAcquire() ? 1 : 0);
-			Races.atOnce(caller, caller);
+			Races.runConcurrently(caller, caller);
 			Races.require(taken.get() == 1, "spent once");
 		});
 	}
@@ -47,7 +47,7 @@ class HedgeBudgetTests {
 					taken.incrementAndGet();
 				}
 			};
-			Races.atOnce(caller, caller);
+			Races.runConcurrently(caller, caller);
 			Races.require(taken.get() == 1, "spent once");
 		});
 	}

@@ -47,7 +47,7 @@ class HedgeRaceTests {
 	private final ScriptedNodes nodes = new ScriptedNodes();
 
 	@Test
-	void twoFailuresAtOnceEndARead() {
+	void twoConcurrentFailuresEndARead() {
 		Races.holds("hedged read, locked", () -> {
 			Object lock = new Object();
 			fail((step) -> {
@@ -68,7 +68,7 @@ class HedgeRaceTests {
 		read.start();
 		read.onSlow();
 		Runnable failure = () -> steps.execute(read::onFailure);
-		Races.atOnce(failure, failure);
+		Races.runConcurrently(failure, failure);
 		Races.require(read.done(), "nothing is to be waited for");
 	}
 

@@ -24,73 +24,73 @@ class PendingWritesTests {
 	@Test
 	void keyIsUnsureWhileAWriteIsUnderWay() {
 		assertThat(this.writes.mayBeStale(KEY)).isFalse();
-		long number = this.writes.begun(KEY);
+		long number = this.writes.beginWrite(KEY);
 		assertThat(this.writes.mayBeStale(KEY)).isTrue();
 		assertThat(this.writes.mayBeStale(new byte[] { 'x' })).isFalse();
-		assertThat(this.writes.ended(KEY, number, true)).isFalse();
+		assertThat(this.writes.endWrite(KEY, number, true)).isFalse();
 		assertThat(this.writes.mayBeStale(KEY)).isFalse();
 	}
 
 	@Test
 	void missedKeyIsUnsureUntilItIsRemoved() {
-		assertThat(this.writes.ended(KEY, this.writes.begun(KEY), false)).isTrue();
+		assertThat(this.writes.endWrite(KEY, this.writes.beginWrite(KEY), false)).isTrue();
 		assertThat(this.writes.mayBeStale(KEY)).isTrue();
 		List<PendingWrites.Removal> removals = this.writes.beginRemovals(10);
 		assertThat(removals).hasSize(1);
 		assertThat(removals.get(0).key()).isEqualTo(KEY);
 		assertThat(this.writes.beginRemovals(10)).as("one at a time").isEmpty();
-		this.writes.ended(KEY, removals.get(0).number(), false);
+		this.writes.endWrite(KEY, removals.get(0).number(), false);
 		assertThat(this.writes.missed()).isEqualTo(1);
 		PendingWrites.Removal again = this.writes.beginRemovals(10).get(0);
-		this.writes.ended(KEY, again.number(), true);
+		this.writes.endWrite(KEY, again.number(), true);
 		assertThat(this.writes.missed()).isZero();
 		assertThat(this.writes.mayBeStale(KEY)).isFalse();
 	}
 
 	@Test
 	void laterWriteMakesUpForAnEarlierOneWhicheverGetsAResponseFirst() {
-		long first = this.writes.begun(KEY);
-		long second = this.writes.begun(KEY);
-		this.writes.ended(KEY, second, true);
-		assertThat(this.writes.ended(KEY, first, false)).isFalse();
+		long first = this.writes.beginWrite(KEY);
+		long second = this.writes.beginWrite(KEY);
+		this.writes.endWrite(KEY, second, true);
+		assertThat(this.writes.endWrite(KEY, first, false)).isFalse();
 		assertThat(this.writes.mayBeStale(KEY)).isFalse();
-		long third = this.writes.begun(KEY);
-		long fourth = this.writes.begun(KEY);
-		this.writes.ended(KEY, fourth, false);
-		assertThat(this.writes.ended(KEY, third, true)).as("the earlier one does not make up for it").isTrue();
+		long third = this.writes.beginWrite(KEY);
+		long fourth = this.writes.beginWrite(KEY);
+		this.writes.endWrite(KEY, fourth, false);
+		assertThat(this.writes.endWrite(KEY, third, true)).as("the earlier one does not make up for it").isTrue();
 	}
 
 	@Test
 	void whoWaitsForAKeyWaitsForTheWritesThatAreUnderWayAndNoOthers() {
 		assertThat(this.writes.whenWritesEnd(List.of(KEY))).isDone();
-		long first = this.writes.begun(KEY);
-		long second = this.writes.begun(KEY);
+		long first = this.writes.beginWrite(KEY);
+		long second = this.writes.beginWrite(KEY);
 		CompletableFuture<?> settled = this.writes.whenWritesEnd(List.of(KEY, new byte[] { 'x' }));
-		long third = this.writes.begun(KEY);
-		this.writes.ended(KEY, third, true);
-		this.writes.ended(KEY, second, false);
+		long third = this.writes.beginWrite(KEY);
+		this.writes.endWrite(KEY, third, true);
+		this.writes.endWrite(KEY, second, false);
 		assertThat(settled).isNotDone();
 		assertThat(this.writes.state(KEY)).isEqualTo(PendingWrites.State.WRITING);
-		this.writes.ended(KEY, first, true);
+		this.writes.endWrite(KEY, first, true);
 		assertThat(settled).isDone();
 		assertThat(this.writes.state(KEY)).isEqualTo(PendingWrites.State.KNOWN);
 	}
 
 	@Test
 	void whatNobodyHasMakesUpForNothing() {
-		this.writes.ended(KEY, this.writes.begun(KEY), PendingWrites.End.VOID);
+		this.writes.endWrite(KEY, this.writes.beginWrite(KEY), PendingWrites.End.VOID);
 		assertThat(this.writes.state(KEY)).isEqualTo(PendingWrites.State.KNOWN);
-		this.writes.ended(KEY, this.writes.begun(KEY), PendingWrites.End.MISSED);
-		this.writes.ended(KEY, this.writes.begun(KEY), PendingWrites.End.VOID);
+		this.writes.endWrite(KEY, this.writes.beginWrite(KEY), PendingWrites.End.MISSED);
+		this.writes.endWrite(KEY, this.writes.beginWrite(KEY), PendingWrites.End.VOID);
 		assertThat(this.writes.state(KEY)).isEqualTo(PendingWrites.State.MISSED);
 	}
 
 	@Test
 	void keyThatIsBeingWrittenIsNotRemoved() {
-		this.writes.ended(KEY, this.writes.begun(KEY), false);
-		long number = this.writes.begun(KEY);
+		this.writes.endWrite(KEY, this.writes.beginWrite(KEY), false);
+		long number = this.writes.beginWrite(KEY);
 		assertThat(this.writes.beginRemovals(10)).isEmpty();
-		this.writes.ended(KEY, number, true);
+		this.writes.endWrite(KEY, number, true);
 		assertThat(this.writes.missed()).isZero();
 	}
 
@@ -98,12 +98,12 @@ class PendingWritesTests {
 	void moreThanIsRememberedMakesEverythingUnsure() {
 		for (int i = 0; i < 3; i++) {
 			byte[] key = { (byte) i };
-			this.writes.ended(key, this.writes.begun(key), false);
+			this.writes.endWrite(key, this.writes.beginWrite(key), false);
 		}
 		assertThat(this.writes.missed()).isEqualTo(2);
 		assertThat(this.writes.overflowed()).isTrue();
 		assertThat(this.writes.mayBeStale(KEY)).isTrue();
-		this.writes.beginRemovals(10).forEach((removal) -> this.writes.ended(removal.key(), removal.number(), true));
+		this.writes.beginRemovals(10).forEach((removal) -> this.writes.endWrite(removal.key(), removal.number(), true));
 		this.writes.onCleared();
 		assertThat(this.writes.mayBeStale(KEY)).isFalse();
 	}
@@ -111,10 +111,10 @@ class PendingWritesTests {
 	@Test
 	void fileKeepsMissedKeysAndForgetsThemWhenTheyAreRemoved(@TempDir Path directory) {
 		PendingWrites before = new PendingWrites(2, new MissedKeysFile(directory, "p", "n1"));
-		before.ended(KEY, before.begun(KEY), false);
+		before.endWrite(KEY, before.beginWrite(KEY), false);
 		PendingWrites after = new PendingWrites(2, new MissedKeysFile(directory, "p", "n1"));
 		assertThat(after.mayBeStale(KEY)).isTrue();
-		after.beginRemovals(1).forEach((removal) -> after.ended(removal.key(), removal.number(), true));
+		after.beginRemovals(1).forEach((removal) -> after.endWrite(removal.key(), removal.number(), true));
 		assertThat(new MissedKeysFile(directory, "p", "n1").read().keys()).isEmpty();
 		assertThat(directory).isEmptyDirectory();
 	}
@@ -122,7 +122,7 @@ class PendingWritesTests {
 	@Test
 	void whatCannotBeReadCountsAsForgotten(@TempDir Path directory) throws IOException {
 		PendingWrites before = new PendingWrites(9, new MissedKeysFile(directory, "p", "n1"));
-		before.ended(KEY, before.begun(KEY), false);
+		before.endWrite(KEY, before.beginWrite(KEY), false);
 		Path file = directory.resolve("missed-p-n1.keys");
 		Files.writeString(file, Files.readString(file, StandardCharsets.ISO_8859_1) + "%%%",
 				StandardCharsets.ISO_8859_1);

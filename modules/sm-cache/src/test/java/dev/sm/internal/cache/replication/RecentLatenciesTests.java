@@ -13,9 +13,9 @@ class RecentLatenciesTests {
 	@Test
 	void theDelayIsWhatMostRequestsTake() {
 		RecentLatencies latencies = new RecentLatencies(7);
-		assertThat(latencies.p95()).isEqualTo(7);
+		assertThat(latencies.p95Nanos()).isEqualTo(7);
 		IntStream.rangeClosed(1, 320).forEach((request) -> latencies.record(request % 100));
-		assertThat(latencies.p95()).isBetween(90L, 99L);
+		assertThat(latencies.p95Nanos()).isBetween(90L, 99L);
 	}
 
 	@Test
@@ -24,7 +24,7 @@ class RecentLatenciesTests {
 		// recording that many would take minutes
 		ReflectionTestUtils.setField(latencies, "count", Integer.MAX_VALUE);
 		IntStream.range(0, 1000).forEach((request) -> latencies.record(42));
-		assertThat(latencies.p95()).isEqualTo(42);
+		assertThat(latencies.p95Nanos()).isEqualTo(42);
 	}
 
 }

@@ -15,7 +15,7 @@ class ReplicaRaceTests {
 	void aNodeThatGoesAwayWhenItIsFilledIsNotTakenForWhole() {
 		Races.holds("replica, filled", () -> {
 			Replica replica = warming(1);
-			Races.atOnce(() -> replica.isWarming(2), replica::away);
+			Races.runConcurrently(() -> replica.updateAndCheckWarming(2), replica::onNodeDown);
 			Races.require(replica.stage() == Replica.Stage.CATCHING_UP, "it may have missed writes");
 		});
 	}
@@ -24,15 +24,15 @@ class ReplicaRaceTests {
 	void oneThatOnlyOneOfBothLocksIsCaught() {
 		Races.breaks("replica, half locked", () -> {
 			HalfLocked replica = new HalfLocked();
-			Races.atOnce(replica::filled, replica::away);
+			Races.runConcurrently(replica::filled, replica::away);
 			Races.require(replica.stage == Replica.Stage.CATCHING_UP, "it may have missed writes");
 		});
 	}
 
 	private static Replica warming(long until) {
 		Replica replica = new Replica(null, new PendingWrites(1, Hints.NONE), true);
-		replica.away();
-		replica.caughtUp(until);
+		replica.onNodeDown();
+		replica.onCaughtUp(until);
 		return replica;
 	}
 

@@ -113,7 +113,7 @@ class ReplicaReadTests {
 
 	@ParameterizedTest
 	@ValueSource(longs = { 1, 2, 3, 4, 5, 6 })
-	void whatSomeLivingNodeHasIsFoundAndEveryReadEnds(long seed) {
+	void readAlwaysTerminatesAndFindsTheValueIfAnyLiveReplicaHasIt(long seed) {
 		Random random = new Random(seed);
 		for (int round = 0; round < 500; round++) {
 			int nodes = 1 + random.nextInt(4);

@@ -24,8 +24,8 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * How many commands reads of a replicated pool of three send, with and without repair.
- * These nodes answer at once, so that a node which has the value keeps the next one from
- * being asked.
+ * These nodes respond immediately, so that a node which has the value keeps the next one
+ * from being asked.
  */
 class ReplicaRepairCostTests {
 
@@ -86,7 +86,7 @@ class ReplicaRepairCostTests {
 	}
 
 	@Test
-	void whatManyReadAtOnceIsRepairedOnce() {
+	void keyThatIsReadManyTimesDuringItsRepairIsRepairedOnlyOnce() {
 		open(Write.ALL);
 		String first = this.template.nodeFor("k");
 		lose(first);

@@ -16,29 +16,29 @@ class WriteQuorumTests {
 
 	@Test
 	void isDoneOnceAsManyNodesAsNeededHaveResponded() {
-		this.write.ended(1L, null);
+		this.write.onResult(1L, null);
 		assertThat(this.write).isNotDone();
-		this.write.ended(2L, null);
+		this.write.onResult(2L, null);
 		assertThat(this.write).isCompletedWithValue(2L);
-		this.write.ended(null, FENCED);
+		this.write.onResult(null, FENCED);
 		assertThat(this.write).isCompletedWithValue(2L);
 	}
 
 	@Test
 	void failsOnceTooFewNodesAreLeft() {
-		this.write.ended(null, FAILURE);
+		this.write.onResult(null, FAILURE);
 		assertThat(this.write).isNotDone();
-		this.write.ended(null, FAILURE);
+		this.write.onResult(null, FAILURE);
 		assertThat(this.write).isCompletedExceptionally();
 		assertThat(this.write.handle((response, failure) -> failure).join()).isSameAs(FAILURE);
-		this.write.ended(1L, null);
+		this.write.onResult(1L, null);
 		assertThat(this.write).isCompletedExceptionally();
 	}
 
 	@Test
 	void failsWithTheFirstFailureThatNoOtherNodeCanMakeUpFor() {
-		this.write.ended(1L, null);
-		this.write.ended(null, FENCED);
+		this.write.onResult(1L, null);
+		this.write.onResult(null, FENCED);
 		assertThat(this.write).isCompletedExceptionally();
 	}
 

@@ -354,7 +354,7 @@ class GetOrLoadTests {
 	}
 
 	@Test
-	void whatCouldNotBeReadAgainIsRefusedAtOnce() {
+	void loadedValueThatCannotBeReadBackIsRejectedImmediately() {
 		for (int i = 0; i < 2; i++) {
 			assertThatExceptionOfType(CacheCodecException.class)
 				.isThrownBy(() -> this.template.getOrLoad("k", Object.class, TTL, () -> "text"))

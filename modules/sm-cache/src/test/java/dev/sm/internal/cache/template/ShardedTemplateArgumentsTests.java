@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /**
- * Arguments that are refused at once.
+ * Arguments that are rejected immediately.
  */
 class ShardedTemplateArgumentsTests {
 

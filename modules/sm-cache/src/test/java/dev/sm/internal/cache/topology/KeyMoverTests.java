@@ -55,7 +55,7 @@ class KeyMoverTests {
 	}
 
 	@Test
-	void absentKeyCostsTheNewNodeNoCommand() {
+	void movingAnAbsentKeySendsNoCommandToTheNewNode() {
 		assertThat(move("absent")).isCompletedWithValue(moved(0));
 		assertThat(this.newNode.received(NodeCommand.class)).isEmpty();
 	}
@@ -80,7 +80,7 @@ class KeyMoverTests {
 	}
 
 	@Test
-	void moveOfACrashedMoverIsCompleted() {
+	void moveThatACrashedMoverLeftUnfinishedIsCompleted() {
 		this.pool.moveHalfway(MIGRATION, "a");
 		assertThat(move("a")).isCompletedWithValue(moved(1));
 		assertThat(this.newNode.get("a")).isEqualTo("of a");
@@ -97,7 +97,7 @@ class KeyMoverTests {
 	}
 
 	@Test
-	void valueThatTheNewNodeRejectsDoesNotHoldBackItsBatch() {
+	void valueThatTheNewNodeRejectsDoesNotBlockTheRestOfItsBatch() {
 		// The node rejects the whole batch, and then its first key alone.
 		this.newNode.failNext(MigrationCommand.Stage.class, new NodeCommandException("too large", null));
 		this.newNode.failNext(MigrationCommand.Stage.class, new NodeCommandException("too large", null));

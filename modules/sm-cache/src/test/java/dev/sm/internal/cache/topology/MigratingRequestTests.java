@@ -9,7 +9,7 @@ import java.util.concurrent.TimeoutException;
 import dev.sm.cache.PoolDescription.NodeState;
 import dev.sm.internal.cache.ManualNode;
 import dev.sm.internal.cache.ManualPool;
-import dev.sm.internal.cache.Operation;
+import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.SimulatedTime;
 import dev.sm.internal.cache.migration.Phase;
@@ -101,14 +101,14 @@ class MigratingRequestTests {
 					new NodeUnavailableException("down", null));
 			NodeCommand<?> command = rawCommand ? RAW_COMMAND : INCREMENT;
 			assertThat(instance.dispatcher()
-				.async(instance.requests().request(Operation.INCREMENT, Utf8.bytes(KEY), (key) -> command)))
+				.async(instance.requests().request(PoolOperation.INCREMENT, Utf8.bytes(KEY), (key) -> command)))
 				.isCompletedExceptionally();
 		}
 		assertThat(instance.describe().nodes()).allMatch((node) -> node.state() == NodeState.SERVING);
 	}
 
 	@Test
-	void newNodeServesAHalfMovedKeyWithItsValue() {
+	void newNodeUsesTheCopiedValueOfAPartlyMovedKey() {
 		letKeysMove();
 		this.pool.moveHalfway(MIGRATION, KEY);
 		assertThat(send(INCREMENT)).isCompletedWithValue(11L);
@@ -133,7 +133,7 @@ class MigratingRequestTests {
 	}
 
 	@Test
-	void rejectedRequestIsRetriedInTheViewThatTheInstanceHasByThen() {
+	void rejectedRequestIsRetriedWithTheCurrentTopology() {
 		this.pool.enter(MOVED.migrationId(), Stage.PREP);
 		this.newNode.put(KEY, "20");
 		CompletableFuture<Long> request = send(INCREMENT);
@@ -200,7 +200,7 @@ class MigratingRequestTests {
 	}
 
 	@Test
-	void readOfAnOwnerFencesOffFormerOwnersOnBothNodes() {
+	void fencedReadRaisesTheEpochOnBothNodes() {
 		letKeysMove();
 		assertThat(send(NodeCommand.Get.of(Utf8.bytes(KEY)), FENCE)).isCompleted();
 		assertThat(this.oldNode.fences()).containsExactly(FENCE);
@@ -209,7 +209,7 @@ class MigratingRequestTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void readOfAnOwnerFencesOffFormerOwnersAfterTheMigration(boolean scriptFence) {
+	void fencedReadRaisesTheEpochOnTheNewNodeAfterTheMigration(boolean scriptFence) {
 		this.topologies = new TopologyHistory(this.pool.topology(MOVED), scriptFence);
 		this.pool.enter(MOVED.migrationId(), Stage.PREP);
 		assertThat(send(NodeCommand.Get.of(Utf8.bytes(KEY)), FENCE)).isCompleted();
@@ -233,7 +233,7 @@ class MigratingRequestTests {
 	}
 
 	@Test
-	void rawCommandRunsOnTheNewNodeOnceTheLatestValueIsThere() {
+	void rawCommandRunsOnTheNewNodeAfterTheLatestValueHasMoved() {
 		letKeysMove();
 		this.oldNode.beforeNext(Mark.class, () -> this.oldNode.put(KEY, "11"));
 		this.newNode.answerNext(Step.class, List.of(StepResult.done(RAW_REPLY)));
@@ -249,14 +249,14 @@ class MigratingRequestTests {
 	}
 
 	@Test
-	void rawCommandIsNotSentIfItsMoveFails() {
+	void rawCommandIsNotSentIfMovingItsKeyFails() {
 		letKeysMove();
 		this.newNode.loseNext(Promote.class);
 		assertRawCommandFailsUnsent(NodeUnavailableException.class);
 	}
 
 	@Test
-	void rawCommandIsNotSentIfItsMoveTakesUntilTheDeadline() {
+	void rawCommandIsNotSentIfTheDeadlinePassesWhileItsKeyMoves() {
 		letKeysMove();
 		this.newNode.beforeNext(Promote.class, () -> this.pool.pass(TIMEOUT));
 		assertRawCommandFailsUnsent(TimeoutException.class);

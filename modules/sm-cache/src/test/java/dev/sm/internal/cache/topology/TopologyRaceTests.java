@@ -46,7 +46,7 @@ class TopologyRaceTests {
 			}
 			topology.inFlight().end();
 		};
-		Races.atOnce(operation, () -> {
+		Races.runConcurrently(operation, () -> {
 			topologies.adopt(topology());
 			if (topologies.drained()) {
 				moved.set(true);

@@ -74,7 +74,7 @@ class JdbcNodeTests {
 	}
 
 	@Test
-	void keysOfAnyLengthUpToTheLimitAreTaken() {
+	void keysUpToTheMaximumLengthAreAccepted() {
 		byte[] longest = new byte[Entries.MAX_KEY];
 		run(putOf(longest, bytes("v")));
 		assertThat(run(NodeCommand.Get.of(longest)).get(0)).isEqualTo(bytes("v"));

@@ -174,7 +174,7 @@ class RedisNodeTests {
 	}
 
 	@Test
-	void nodeThatIsDownFailsAtOnce() {
+	void nodeThatIsDownFailsImmediately() {
 		NodeStorage node = node("redis://127.0.0.1:" + Ports.free());
 		assertFails(node, NodeUnavailableException.class, new NodeCommand.Ping(), "node 'n1' is not reachable");
 		assertFails(node, NodeUnavailableException.class, new NodeCommand.Ping(), "node 'n1' is not reachable");

@@ -14,6 +14,7 @@ import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.coordination.polling.PollingBackend.Deadline;
 import dev.sm.internal.jdbc.ApplicationPool;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.jdbc.SqlErrors;
 import dev.sm.internal.schema.Schema;
 import dev.sm.internal.schema.SchemaException;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +68,7 @@ final class JdbcRequests implements AutoCloseable {
 
 	/** Executes one statement that may be executed twice. */
 	<T> T statement(Deadline deadline, Function<Tables, T> statement) {
-		return repeat(deadline, new boolean[1], () -> run(single(statement)));
+		return runWithRetries(deadline, new boolean[1], () -> run(single(statement)));
 	}
 
 	/**
@@ -77,13 +78,14 @@ final class JdbcRequests implements AutoCloseable {
 	boolean renewal(Deadline deadline, Function<Tables, Boolean> statement) {
 		StorePool pool = this.pool;
 		return (pool != null)
-				? repeat(deadline, new boolean[1], () -> pool.renew((connection) -> run(single(statement), connection)))
+				? runWithRetries(deadline, new boolean[1],
+						() -> pool.renew((connection) -> run(single(statement), connection)))
 				: statement(deadline, statement);
 	}
 
 	private <T> Request<T> single(Function<Tables, T> statement) {
 		return (connection) -> statement
-			.apply((this.pool != null && this.sessionsLimited) ? connection.tables() : connection.limited());
+			.apply((this.pool != null && this.sessionsLimited) ? connection.tables() : connection.queueTimeouts());
 	}
 
 	/** Executes statements together or not at all. */
@@ -97,10 +99,10 @@ final class JdbcRequests implements AutoCloseable {
 			sent[0] = true;
 			return result;
 		});
-		return repeat(deadline, sent, () -> run(request));
+		return runWithRetries(deadline, sent, () -> run(request));
 	}
 
-	private <T> T repeat(Deadline deadline, boolean[] sent, Attempt<T> attempt) {
+	private <T> T runWithRetries(Deadline deadline, boolean[] sent, Attempt<T> attempt) {
 		while (true) {
 			Duration before = deadline.left();
 			CoordinationException reason;
@@ -108,12 +110,12 @@ final class JdbcRequests implements AutoCloseable {
 				return attempt.run();
 			}
 			catch (SQLException | DataAccessException | SchemaException ex) {
-				reason = Failures.translate(ex);
+				reason = StoreExceptionTranslator.translate(ex);
 			}
 			// a try that has too little time ends in a timeout, which hides the reason
 			Duration needed = before.minus(deadline.left()).plus(this.settings.requestTimeout().dividedBy(4));
 			if (sent[0] || reason instanceof StoreAccessException || deadline.left().compareTo(needed) < 0
-					|| !deadline.pause()) {
+					|| !deadline.backOff()) {
 				throw reason;
 			}
 		}
@@ -129,7 +131,8 @@ final class JdbcRequests implements AutoCloseable {
 			return request.run(connection);
 		}
 		catch (SQLException | DataAccessException ex) {
-			if (Failures.isConnectionLost(ex) || Failures.translate(ex) instanceof StoreAccessException) {
+			if (StoreExceptionTranslator.isConnectionLost(ex)
+					|| StoreExceptionTranslator.translate(ex) instanceof StoreAccessException) {
 				reconnect(!(Causes.root(ex) instanceof SocketTimeoutException));
 			}
 			throw ex;
@@ -156,9 +159,10 @@ final class JdbcRequests implements AutoCloseable {
 			return this.settings.dataSource().getConnection();
 		}
 		catch (RuntimeException ex) {
-			throw !Failures.causes(ex).isEmpty() ? Failures.translate(ex)
+			throw !StoreExceptionTranslator.causes(ex).isEmpty() ? StoreExceptionTranslator.translate(ex)
 					: new StoreAccessException("the DataSource gives no connection to a background thread: "
-							+ Failures.quote(ex) + ". Set 'sm.coordination.jdbc.data-source' to the name of a"
+							+ StoreExceptionTranslator.quote(ex)
+							+ ". Set 'sm.coordination.jdbc.data-source' to the name of a"
 							+ " DataSource bean for one database, or give a routing DataSource a default target", ex);
 		}
 	}
@@ -204,7 +208,8 @@ final class JdbcRequests implements AutoCloseable {
 		catch (DataAccessException ex) {
 			// A later connection that misses the tables has probably selected another
 			// schema. Tables there would be a second store.
-			if (foundBefore || Failures.causes(ex).stream().noneMatch(Schema::isUnusable)) {
+			if (foundBefore
+					|| StoreExceptionTranslator.causes(ex).stream().noneMatch(SqlErrors::isMissingOrForbidden)) {
 				throw ex;
 			}
 		}
@@ -218,7 +223,7 @@ final class JdbcRequests implements AutoCloseable {
 
 	/** Otherwise a missing right may show only when an instance has crashed. */
 	private static void checkRights(StoreConnection connection) {
-		RIGHTS_PROBES.forEach((statement) -> connection.limited().update(statement));
+		RIGHTS_PROBES.forEach((statement) -> connection.queueTimeouts().update(statement));
 		if (connection.tables().dialect() == Dialect.H2) {
 			connection.tables().query("select id from sm_start", (row, number) -> number);
 		}

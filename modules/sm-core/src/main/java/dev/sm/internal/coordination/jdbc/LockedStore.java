@@ -31,7 +31,7 @@ final class LockedStore {
 	/** The minimum number of revisions for which removed keys are kept. */
 	private static final long REMEMBERED = 10_000;
 
-	private static final long CLEANUP_INTERVAL = 1_000;
+	private static final long REVISIONS_PER_CLEANUP = 1_000;
 
 	private static final String RECORD_START = "insert into sm_start (id) values (random_uuid())";
 
@@ -200,7 +200,7 @@ final class LockedStore {
 			return this.head.revision();
 		}
 		long oldest = this.head.isMoved() ? this.next - 1 : this.head.oldest();
-		if (this.next % CLEANUP_INTERVAL == 0 && this.next - REMEMBERED > oldest) {
+		if (this.next % REVISIONS_PER_CLEANUP == 0 && this.next - REMEMBERED > oldest) {
 			oldest = this.next - REMEMBERED;
 			this.tables.queue(PURGE_REMOVED_KEYS, oldest);
 		}

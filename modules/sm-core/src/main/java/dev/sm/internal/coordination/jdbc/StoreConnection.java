@@ -5,11 +5,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.OptionalInt;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
+import dev.sm.internal.coordination.jdbc.SessionSql.Variables;
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.jdbc.PostgreSql;
 import org.postgresql.PGConnection;
@@ -30,27 +29,25 @@ final class StoreConnection implements AutoCloseable {
 	private static final boolean POSTGRESQL = ClassUtils.isPresent("org.postgresql.PGConnection",
 			StoreConnection.class.getClassLoader());
 
-	private static final String SET_TIMEOUTS = """
-			select set_config('statement_timeout', '%s', true), set_config('idle_in_transaction_session_timeout', '%s', true)""";
-
 	private final Connection connection;
 
 	private final Deque<Reset> resets = new ArrayDeque<>();
 
 	private final long statementMillis;
 
-	private final long idleMillis;
-
 	private final Tables tables;
+
+	private final SessionSql sql;
 
 	/** Takes over a connection, and closes it if it cannot be set up. */
 	StoreConnection(Connection connection, String prefix, Duration timeout) throws SQLException {
 		this.connection = connection;
 		this.statementMillis = timeout.toMillis() * 4 / 5;
-		this.idleMillis = Math.max(1000, 2 * timeout.toMillis());
+		Duration idleTimeout = Duration.ofMillis(Math.max(1000, 2 * timeout.toMillis()));
 		try {
 			this.tables = new Tables(new JdbcTemplate(new SingleConnectionDataSource(connection, true)),
 					StoreSql.requireDialect(connection), Dialect.isMariaDb(connection), prefix);
+			this.sql = SessionSql.of(connection, Duration.ofMillis(this.statementMillis), idleTimeout);
 			setNetworkTimeout((int) timeout.toMillis());
 			configureDriver();
 		}
@@ -60,11 +57,11 @@ final class StoreConnection implements AutoCloseable {
 		}
 	}
 
-	private void setNetworkTimeout(int timeout) throws SQLException {
-		int networkTimeout = this.connection.getNetworkTimeout();
-		if (networkTimeout != timeout) {
-			this.connection.setNetworkTimeout(Runnable::run, timeout);
-			this.resets.push(() -> this.connection.setNetworkTimeout(Runnable::run, networkTimeout));
+	private void setNetworkTimeout(int timeoutMillis) throws SQLException {
+		int previousTimeoutMillis = this.connection.getNetworkTimeout();
+		if (previousTimeoutMillis != timeoutMillis) {
+			this.connection.setNetworkTimeout(Runnable::run, timeoutMillis);
+			this.resets.push(() -> this.connection.setNetworkTimeout(Runnable::run, previousTimeoutMillis));
 		}
 	}
 
@@ -83,75 +80,44 @@ final class StoreConnection implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the tables, for one statement or transaction. PostgreSQL gets its limits
-	 * with it, and not for the session, because PgBouncer gives that to others
-	 * afterwards.
+	 * Returns the tables for one statement or transaction, after queuing the timeouts
+	 * that the database needs with each of those.
 	 */
-	Tables limited() {
-		if (this.tables.dialect() == Dialect.POSTGRESQL) {
-			this.tables.queue(SET_TIMEOUTS.formatted(this.statementMillis, this.idleMillis));
-		}
+	Tables queueTimeouts() {
+		this.sql.setLocalTimeouts().forEach(this.tables::queue);
 		return this.tables;
 	}
 
 	/**
 	 * Limits all further statements of a connection to PostgreSQL, unless its session is
 	 * shared.
-	 * @return whether single statements can do without {@link #limited()}
+	 * @return whether single statements can do without {@link #queueTimeouts()}
 	 */
 	boolean limitSession() throws SQLException {
 		boolean direct = POSTGRESQL && this.connection.isWrapperFor(PGConnection.class)
 				&& PostgreSql.isDirect(this.connection);
 		if (direct) {
-			this.tables.execute("set statement_timeout = " + this.statementMillis);
+			this.sql.setSessionTimeout().forEach(this.tables::execute);
 		}
 		return direct;
 	}
 
 	/**
-	 * Sets what the other databases can only set for a session. This takes round trips,
-	 * so the store's own connections do it only once.
+	 * Applies the settings that the database has only for whole sessions. This takes
+	 * round trips, so the store's own connections do it only once.
 	 */
 	void configureSession() throws SQLException {
-		Dialect dialect = this.tables.dialect();
-		if (dialect == Dialect.POSTGRESQL) {
-			return;
+		OptionalInt isolation = this.sql.sessionIsolation();
+		if (isolation.isPresent()) {
+			int previous = this.connection.getTransactionIsolation();
+			this.connection.setTransactionIsolation(isolation.getAsInt());
+			this.resets.push(() -> this.connection.setTransactionIsolation(previous));
 		}
-		int isolation = this.connection.getTransactionIsolation();
-		// MySQL cannot write at 'read committed' with binlog_format=STATEMENT
-		this.connection.setTransactionIsolation((dialect == Dialect.MYSQL) ? Connection.TRANSACTION_REPEATABLE_READ
-				: Connection.TRANSACTION_READ_COMMITTED);
-		this.resets.push(() -> this.connection.setTransactionIsolation(isolation));
-		if (dialect == Dialect.MYSQL) {
-			Map<String, Object> variables = mySqlVariables();
-			this.tables.execute(set(variables));
-			this.resets.push(() -> this.tables.execute(reset(variables)));
+		Variables variables = this.sql.sessionVariables();
+		if (variables != null) {
+			this.tables.execute(variables.set());
+			this.resets.push(() -> this.tables.execute(variables.reset()));
 		}
-	}
-
-	private Map<String, Object> mySqlVariables() {
-		long seconds = Math.max(1, this.statementMillis / 1000);
-		Map<String, Object> variables = new TreeMap<>(
-				Map.of("innodb_lock_wait_timeout", seconds, "lock_wait_timeout", seconds, "sql_mode",
-						"'STRICT_ALL_TABLES'", "sql_safe_updates", 0, "sql_select_limit", Integer.MAX_VALUE));
-		variables.putAll(this.tables.mariaDb() ? Map.of("max_statement_time", this.statementMillis / 1000.0,
-				"idle_transaction_timeout", this.idleMillis / 1000)
-				: Map.of("max_execution_time", this.statementMillis));
-		return variables;
-	}
-
-	private static String set(Map<String, Object> variables) {
-		return variables.keySet()
-			.stream()
-			.map((name) -> "@sm_" + name + " = @@session." + name + ", @@session." + name + " = " + variables.get(name))
-			.collect(Collectors.joining(", ", "set ", ""));
-	}
-
-	private static String reset(Map<String, Object> variables) {
-		return variables.keySet()
-			.stream()
-			.map((name) -> "@@session." + name + " = @sm_" + name)
-			.collect(Collectors.joining(", ", "set ", ""));
 	}
 
 	Tables tables() {
@@ -162,22 +128,15 @@ final class StoreConnection implements AutoCloseable {
 		// A wait for the store's lock can use up the limit of a statement. The server's
 		// error then needs time to arrive, or the driver would drop a healthy connection.
 		setNetworkTimeout((int) (2 * this.statementMillis));
-		// MySQL has one limit for idle connections, in a transaction or not
-		boolean mySql = this.tables.dialect() == Dialect.MYSQL && !this.tables.mariaDb();
-		Map<String, Object> idleLimit = Map.of("wait_timeout", this.idleMillis / 1000);
+		Variables variables = this.sql.transactionVariables();
 		this.connection.setAutoCommit(false);
 		try {
-			if (mySql) {
-				this.tables.execute(set(idleLimit));
+			if (variables != null) {
+				this.tables.execute(variables.set());
 			}
-			else if (this.tables.dialect() == Dialect.POSTGRESQL) {
-				this.tables.queue("set transaction isolation level read committed");
-			}
-			T result = statements.apply(limited());
-			if (this.tables.dialect() == Dialect.POSTGRESQL) {
-				// with the queued writes; the driver sees that nothing is left to commit
-				this.tables.update("commit");
-			}
+			this.sql.begin().forEach(this.tables::queue);
+			T result = statements.apply(queueTimeouts());
+			this.sql.commit().forEach(this.tables::update);
 			this.connection.commit();
 			return result;
 		}
@@ -188,8 +147,8 @@ final class StoreConnection implements AutoCloseable {
 		finally {
 			orAbort(() -> {
 				this.connection.setAutoCommit(true);
-				if (mySql) {
-					this.tables.execute(reset(idleLimit));
+				if (variables != null) {
+					this.tables.execute(variables.reset());
 				}
 			});
 		}

@@ -19,9 +19,9 @@ import org.springframework.jdbc.core.RowMapper;
 
 /**
  * Executor of SQL statements, in which it replaces the default table prefix {@code sm_}.
- * A statement whose result is not needed at once is queued. PostgreSQL gets the whole
+ * A statement whose result is not needed immediately is queued. PostgreSQL gets the whole
  * queue in one round trip, with the next statement that is not queued. The drivers of the
- * other databases cannot do that, and send each at once. Not thread-safe.
+ * other databases cannot do that, and send each immediately. Not thread-safe.
  */
 final class Tables {
 
@@ -49,16 +49,12 @@ final class Tables {
 		return this.dialect;
 	}
 
-	boolean mariaDb() {
-		return this.mariaDb;
-	}
-
 	private String named(String sql) {
 		// the space spares 'sm_store', the channel on which all instances listen
 		return sql.replace(" sm_", " " + this.prefix);
 	}
 
-	/** Sends a statement at once and as it is, such as a setting of the session. */
+	/** Sends a statement immediately and as it is, such as a setting of the session. */
 	void execute(String sql) {
 		this.jdbc.execute(sql);
 	}

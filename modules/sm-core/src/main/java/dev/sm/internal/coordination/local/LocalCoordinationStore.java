@@ -45,8 +45,8 @@ public final class LocalCoordinationStore implements CoordinationStore {
 
 	@Override
 	public CompletionStage<Void> endSession(String id) {
-		return call((state, now) -> {
-			state.closeSession(id, now);
+		return call((state, nowNanos) -> {
+			state.closeSession(id, nowNanos);
 			return null;
 		});
 	}
@@ -54,16 +54,16 @@ public final class LocalCoordinationStore implements CoordinationStore {
 	@Override
 	public CompletionStage<Session> openSession(Duration ttl) {
 		Session.checkTtl(ttl);
-		return call((state, now) -> {
+		return call((state, nowNanos) -> {
 			String id = UUID.randomUUID().toString();
-			state.openSession(id, ttl.toNanos(), now);
+			state.openSession(id, ttl.toNanos(), nowNanos);
 			return new StoreSession(id, ttl, () -> renew(id));
 		});
 	}
 
 	private CompletionStage<Void> renew(String id) {
-		return call((state, now) -> {
-			state.renewSession(id, now);
+		return call((state, nowNanos) -> {
+			state.renewSession(id, nowNanos);
 			return null;
 		});
 	}
@@ -71,18 +71,18 @@ public final class LocalCoordinationStore implements CoordinationStore {
 	@Override
 	public CompletionStage<@Nullable Entry> get(String key) {
 		Keys.check(key);
-		return call((state, now) -> state.get(key, now));
+		return call((state, nowNanos) -> state.get(key, nowNanos));
 	}
 
 	@Override
 	public CompletionStage<Snapshot> list(String prefix) {
 		Keys.check(prefix);
-		return call((state, now) -> state.list(prefix, now));
+		return call((state, nowNanos) -> state.list(prefix, nowNanos));
 	}
 
 	@Override
 	public CompletionStage<CommitResult> commit(Transaction transaction) {
-		return call((state, now) -> state.commit(transaction, now));
+		return call((state, nowNanos) -> state.commit(transaction, nowNanos));
 	}
 
 	@Override

@@ -37,22 +37,22 @@ final class LocalState {
 		this.entries = new EntryTable(historyCapacity, revisions.getAsLong(), (last) -> revisions.getAsLong());
 	}
 
-	void openSession(String id, long ttlNanos, long now) {
-		expire(now);
-		if (this.sessions.putIfAbsent(id, new SessionLease(ttlNanos, now + ttlNanos)) != null) {
+	void openSession(String id, long ttlNanos, long nowNanos) {
+		expire(nowNanos);
+		if (this.sessions.putIfAbsent(id, new SessionLease(ttlNanos, nowNanos + ttlNanos)) != null) {
 			throw new IllegalArgumentException("session id '" + id + "' is already in use");
 		}
 	}
 
-	void renewSession(String id, long now) {
-		expire(now);
-		if (this.sessions.computeIfPresent(id, (same, lease) -> lease.renewed(now)) == null) {
+	void renewSession(String id, long nowNanos) {
+		expire(nowNanos);
+		if (this.sessions.computeIfPresent(id, (same, lease) -> lease.renewed(nowNanos)) == null) {
 			throw new SessionLostException(id);
 		}
 	}
 
-	void closeSession(String id, long now) {
-		expire(now);
+	void closeSession(String id, long nowNanos) {
+		expire(nowNanos);
 		if (this.sessions.remove(id) != null) {
 			this.entries.removeKeysOf(id);
 		}
@@ -66,36 +66,37 @@ final class LocalState {
 	 * Returns the time at which the next session expires unless it is renewed.
 	 * @return a reading of the clock; empty without sessions
 	 */
-	OptionalLong wakeUp() {
+	OptionalLong nextExpiryAtNanos() {
 		// readings of the clock may overflow: only differences count
 		return this.sessions.values()
 			.stream()
-			.mapToLong(SessionLease::deadline)
-			.reduce((earliest, deadline) -> (deadline - earliest < 0) ? deadline : earliest);
+			.mapToLong(SessionLease::deadlineNanos)
+			.reduce((earliestNanos, deadlineNanos) -> (deadlineNanos - earliestNanos < 0) ? deadlineNanos
+					: earliestNanos);
 	}
 
-	void expire(long now) {
+	void expire(long nowNanos) {
 		List<String> ended = this.sessions.entrySet()
 			.stream()
-			.filter((session) -> session.getValue().deadline() - now <= 0)
+			.filter((session) -> session.getValue().deadlineNanos() - nowNanos <= 0)
 			.map(Map.Entry::getKey)
 			.toList();
 		ended.forEach(this.sessions::remove);
 		ended.forEach(this.entries::removeKeysOf);
 	}
 
-	@Nullable Entry get(String key, long now) {
-		expire(now);
+	@Nullable Entry get(String key, long nowNanos) {
+		expire(nowNanos);
 		return this.entries.get(key);
 	}
 
-	Snapshot list(String prefix, long now) {
-		expire(now);
+	Snapshot list(String prefix, long nowNanos) {
+		expire(nowNanos);
 		return this.entries.list(prefix);
 	}
 
-	CommitResult commit(Transaction transaction, long now) {
-		expire(now);
+	CommitResult commit(Transaction transaction, long nowNanos) {
+		expire(nowNanos);
 		if (!this.entries.allows(transaction)) {
 			return new CommitResult(false, revision());
 		}

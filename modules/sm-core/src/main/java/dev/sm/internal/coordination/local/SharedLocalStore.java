@@ -52,7 +52,7 @@ final class SharedLocalStore implements HistoryWatch.Source {
 
 	private @Nullable ScheduledFuture<?> wakeUp;
 
-	private long wakeUpAt;
+	private long wakeUpAtNanos;
 
 	private SharedLocalStore(String name) {
 		this.name = name;
@@ -82,7 +82,7 @@ final class SharedLocalStore implements HistoryWatch.Source {
 	}
 
 	private void dropIfUnused() {
-		if (this.views > 0 || Boolean.TRUE.equals(locked((state, now) -> state.hasSessions()))) {
+		if (this.views > 0 || Boolean.TRUE.equals(locked((state, nowNanos) -> state.hasSessions()))) {
 			return;
 		}
 		STORES.remove(this.name, this);
@@ -97,13 +97,13 @@ final class SharedLocalStore implements HistoryWatch.Source {
 	 */
 	<T> @Nullable T locked(Action<T> action) {
 		this.lock.lock();
-		long before = this.state.revision();
+		long revisionBefore = this.state.revision();
 		try {
 			return action.apply(this.state, System.nanoTime());
 		}
 		finally {
 			scheduleWakeUp();
-			if (this.state.revision() != before) {
+			if (this.state.revision() != revisionBefore) {
 				this.watches.keySet().forEach(HistoryWatch::signal);
 			}
 			this.lock.unlock();
@@ -122,7 +122,7 @@ final class SharedLocalStore implements HistoryWatch.Source {
 
 	@Override
 	public @Nullable List<Change> changesAfter(long revision) {
-		return locked((state, now) -> state.changesAfter(revision));
+		return locked((state, nowNanos) -> state.changesAfter(revision));
 	}
 
 	Executor deliveries() {
@@ -130,21 +130,22 @@ final class SharedLocalStore implements HistoryWatch.Source {
 	}
 
 	private void scheduleWakeUp() {
-		OptionalLong next = this.state.wakeUp();
-		if (next.isEmpty() || (this.wakeUp != null && this.wakeUpAt - next.getAsLong() <= 0)) {
+		OptionalLong nextExpiryAtNanos = this.state.nextExpiryAtNanos();
+		if (nextExpiryAtNanos.isEmpty()
+				|| (this.wakeUp != null && this.wakeUpAtNanos - nextExpiryAtNanos.getAsLong() <= 0)) {
 			return;
 		}
 		if (this.wakeUp != null) {
 			this.wakeUp.cancel(false);
 		}
-		this.wakeUpAt = next.getAsLong();
-		this.wakeUp = this.timer.schedule(this::expire, this.wakeUpAt - System.nanoTime(), TimeUnit.NANOSECONDS);
+		this.wakeUpAtNanos = nextExpiryAtNanos.getAsLong();
+		this.wakeUp = this.timer.schedule(this::expire, this.wakeUpAtNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
 	}
 
 	private void expire() {
-		locked((state, now) -> {
+		locked((state, nowNanos) -> {
 			this.wakeUp = null;
-			state.expire(now);
+			state.expire(nowNanos);
 			return state.revision();
 		});
 		synchronized (STORES) {
@@ -160,7 +161,7 @@ final class SharedLocalStore implements HistoryWatch.Source {
 	/** Action on the state. */
 	interface Action<T> {
 
-		@Nullable T apply(LocalState state, long now);
+		@Nullable T apply(LocalState state, long nowNanos);
 
 	}
 

@@ -40,7 +40,10 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 
 	private static final String MARKER = "lost-";
 
-	/** The renewals of a session of which only bound keys are left. */
+	/**
+	 * The renewal count of a session that is missing from the store, although keys are
+	 * still bound to it.
+	 */
 	private static final long VANISHED = -1;
 
 	/** The revision of a response that does not tell the current one. */
@@ -69,7 +72,7 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 
 	private long readsBegun;
 
-	private long lastRead;
+	private long lastReadNumber;
 
 	private long revision;
 
@@ -83,7 +86,7 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 	/** The TTL of this instance's sessions; zero before the first. */
 	private Duration ttl = Duration.ZERO;
 
-	private long openedAt;
+	private long openedAtNanos;
 
 	GuardedBackend(String name, PollingBackend backend, StorePoller poller) {
 		this.name = name;
@@ -108,13 +111,13 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 		synchronized (this) {
 			session.open = true;
 			this.ttl = ttl;
-			this.openedAt = System.nanoTime();
+			this.openedAtNanos = System.nanoTime();
 		}
 	}
 
 	@Override
 	public boolean renewSession(String id, Deadline deadline) {
-		long sentAt = System.nanoTime();
+		long sentAtNanos = System.nanoTime();
 		OwnSession session;
 		long renewals;
 		synchronized (this) {
@@ -127,7 +130,7 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 		}
 		boolean renewed = this.backend.renewSession(id, deadline);
 		if (session != null && renewed) {
-			renewed(session, sentAt, renewals + 1);
+			renewed(session, sentAtNanos, renewals + 1);
 		}
 		else if (!renewed) {
 			vanished(id);
@@ -135,8 +138,8 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 		return renewed;
 	}
 
-	private synchronized void renewed(OwnSession session, long sentAt, long renewals) {
-		session.renewedAt = sentAt;
+	private synchronized void renewed(OwnSession session, long sentAtNanos, long renewals) {
+		session.renewedAtNanos = sentAtNanos;
 		session.renewals = Math.max(session.renewals, renewals);
 	}
 
@@ -195,8 +198,8 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 		List<SessionState> sessions = new ArrayList<>(this.backend.sessions(deadline));
 		synchronized (this) {
 			checkRenewals(sessions, expected);
-			if (read > this.lastRead) {
-				this.lastRead = read;
+			if (read > this.lastReadNumber) {
+				this.lastReadNumber = read;
 				see(sessions);
 			}
 			sessions.forEach((session) -> {
@@ -244,7 +247,8 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 
 	/** Whether sessions may be confirmed any moment now. */
 	synchronized boolean expectsConfirmations() {
-		return this.known.hasDoubts() && !this.ttl.isZero() && System.nanoTime() - this.openedAt < GREETING.toNanos();
+		return this.known.hasDoubts() && !this.ttl.isZero()
+				&& System.nanoTime() - this.openedAtNanos < GREETING.toNanos();
 	}
 
 	@Override
@@ -258,7 +262,7 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 	public Snapshot list(String prefix, Deadline deadline) {
 		Snapshot snapshot = read(() -> this.backend.list(prefix, deadline), Snapshot::revision, deadline);
 		requireTold();
-		snapshot.entries().forEach(this::noteSession);
+		snapshot.entries().forEach(this::recordSession);
 		return snapshot;
 	}
 
@@ -266,11 +270,11 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 	public Changes changesAfter(long revision, Deadline deadline) {
 		Changes changes = read(() -> this.backend.changesAfter(revision, deadline), Changes::revision, deadline);
 		requireTold();
-		changes.changes().forEach((change) -> change.events().forEach((event) -> noteSession(event.entry())));
+		changes.changes().forEach((change) -> change.events().forEach((event) -> recordSession(event.entry())));
 		return changes;
 	}
 
-	private void noteSession(@Nullable Entry entry) {
+	private void recordSession(@Nullable Entry entry) {
 		String id = (entry != null) ? entry.sessionId() : null;
 		if (id != null) {
 			synchronized (this) {
@@ -360,7 +364,7 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 		final Duration ttl;
 
 		/** When the last confirmed renewal of its holder was sent. */
-		long renewedAt;
+		long renewedAtNanos;
 
 		/** The least count of renewals that the store must have. */
 		long renewals;
@@ -374,13 +378,13 @@ final class GuardedBackend implements PollingBackend, SessionWitness {
 		/** Whether its holder knows that it was given up. */
 		boolean told;
 
-		OwnSession(Duration ttl, long renewedAt) {
+		OwnSession(Duration ttl, long renewedAtNanos) {
 			this.ttl = ttl;
-			this.renewedAt = renewedAt;
+			this.renewedAtNanos = renewedAtNanos;
 		}
 
 		boolean isOlderThan(double ttls) {
-			return System.nanoTime() - this.renewedAt > ttls * this.ttl.toNanos();
+			return System.nanoTime() - this.renewedAtNanos > ttls * this.ttl.toNanos();
 		}
 
 	}

@@ -78,7 +78,7 @@ public interface PollingBackend extends AutoCloseable {
 	/**
 	 * Registers a callback for changes, if the server supports notifications.
 	 * Notifications may be lost, so polling continues at a longer interval.
-	 * @param changed returns at once
+	 * @param changed returns immediately
 	 */
 	default void listen(Runnable changed) {
 	}
@@ -92,7 +92,7 @@ public interface PollingBackend extends AutoCloseable {
 	 *
 	 * @param renewals how often the session was renewed
 	 * @param server identifies the start of the server that responded: a restart or a
-	 * failover changes it at once, before any write
+	 * failover changes it immediately, before any write
 	 * @param imported whether it may have been copied from another store, even if it is
 	 * new in this one
 	 */
@@ -134,7 +134,7 @@ public interface PollingBackend extends AutoCloseable {
 		 * Waits briefly before a retry.
 		 * @return whether there is time for one
 		 */
-		boolean pause();
+		boolean backOff();
 
 	}
 

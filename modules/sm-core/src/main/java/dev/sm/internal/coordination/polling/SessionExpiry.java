@@ -28,41 +28,41 @@ final class SessionExpiry {
 
 	private Map<String, Sighting> sightings = Map.of();
 
-	private long readAt;
+	private long readAtNanos;
 
 	/** When a new session was last seen. The others answer it with an extra renewal. */
-	private long arrivalAt;
+	private long arrivalAtNanos;
 
-	SessionExpiry(long now) {
-		this.readAt = now;
+	SessionExpiry(long nowNanos) {
+		this.readAtNanos = nowNanos;
 	}
 
 	/** Processes the sessions that were read. */
-	void see(List<SessionState> sessions, long now) {
+	void see(List<SessionState> sessions, long nowNanos) {
 		Map<String, Sighting> next = new HashMap<>();
 		for (SessionState session : sessions) {
 			Sighting before = this.sightings.get(session.id());
 			boolean unchanged = before != null && before.session.equals(session);
 			next.put(session.id(),
-					unchanged ? before : new Sighting(session, this.readAt, now + session.ttl().toNanos()));
-			this.arrivalAt = (before == null) ? now : this.arrivalAt;
+					unchanged ? before : new Sighting(session, this.readAtNanos, nowNanos + session.ttl().toNanos()));
+			this.arrivalAtNanos = (before == null) ? nowNanos : this.arrivalAtNanos;
 		}
 		this.sightings = next;
-		this.readAt = now;
+		this.readAtNanos = nowNanos;
 	}
 
 	/**
 	 * Returns the expired sessions.
 	 * @return the sessions, which are returned again a little later if they still exist
 	 */
-	List<SessionState> takeOverdue(long now) {
+	List<SessionState> takeOverdue(long nowNanos) {
 		List<SessionState> overdue = new ArrayList<>();
 		this.sightings.replaceAll((id, sighting) -> {
-			if (sighting.end - now > 0) {
+			if (sighting.expiresAtNanos - nowNanos > 0) {
 				return sighting;
 			}
 			overdue.add(sighting.session);
-			return new Sighting(sighting.session, sighting.changedAfter, now + REMOVAL_TIMEOUT.toNanos());
+			return new Sighting(sighting.session, sighting.changedAfterNanos, nowNanos + REMOVAL_TIMEOUT.toNanos());
 		});
 		return overdue;
 	}
@@ -71,13 +71,13 @@ final class SessionExpiry {
 	 * Returns when to read the sessions again. The interval grows with their number: the
 	 * first instance that sees a renewal counts, and each reads at another time.
 	 */
-	long nextRead() {
-		long interval = READ_INTERVAL.toNanos() * Math.max(2, this.sightings.size());
+	long nextReadAtNanos() {
+		long intervalNanos = READ_INTERVAL.toNanos() * Math.max(2, this.sightings.size());
 		for (Sighting sighting : this.sightings.values()) {
-			interval = Math.min(interval, sighting.session.ttl().toNanos() / 4);
-			interval = Math.min(interval, Math.max(0, sighting.end - this.readAt));
+			intervalNanos = Math.min(intervalNanos, sighting.session.ttl().toNanos() / 4);
+			intervalNanos = Math.min(intervalNanos, Math.max(0, sighting.expiresAtNanos - this.readAtNanos));
 		}
-		return this.readAt + interval;
+		return this.readAtNanos + intervalNanos;
 	}
 
 	/**
@@ -87,16 +87,17 @@ final class SessionExpiry {
 	 * pause. One that comes early is seen late, which only delays an expiry.
 	 * @param own whether a session is one of this instance
 	 */
-	long nextIdleRead(Predicate<String> own) {
-		long pause = this.sightings.isEmpty() ? 0 : Long.MAX_VALUE;
+	long nextIdleReadAtNanos(Predicate<String> own) {
+		long delayNanos = this.sightings.isEmpty() ? 0 : Long.MAX_VALUE;
 		for (Sighting sighting : this.sightings.values()) {
-			long period = sighting.session.ttl().toNanos() / 4;
-			long due = own.test(sighting.session.id()) ? period
-					: sighting.changedAfter + period - JITTER.toNanos() - this.readAt;
-			boolean regular = this.readAt - this.arrivalAt > 2 * period;
-			pause = Math.min(pause, regular ? Math.min(due, sighting.end - this.readAt) : 0);
+			long periodNanos = sighting.session.ttl().toNanos() / 4;
+			long dueInNanos = own.test(sighting.session.id()) ? periodNanos
+					: sighting.changedAfterNanos + periodNanos - JITTER.toNanos() - this.readAtNanos;
+			boolean regular = this.readAtNanos - this.arrivalAtNanos > 2 * periodNanos;
+			delayNanos = Math.min(delayNanos,
+					regular ? Math.min(dueInNanos, sighting.expiresAtNanos - this.readAtNanos) : 0);
 		}
-		return this.readAt + Math.max(pause, nextRead() - this.readAt);
+		return this.readAtNanos + Math.max(delayNanos, nextReadAtNanos() - this.readAtNanos);
 	}
 
 	int size() {
@@ -106,10 +107,10 @@ final class SessionExpiry {
 	/**
 	 * Session as it was last read.
 	 *
-	 * @param changedAfter the time of the last read that lacked its latest change
-	 * @param end the time at which it expires unless it changes
+	 * @param changedAfterNanos the time of the last read that lacked its latest change
+	 * @param expiresAtNanos the time at which it expires unless it changes
 	 */
-	private record Sighting(SessionState session, long changedAfter, long end) {
+	private record Sighting(SessionState session, long changedAfterNanos, long expiresAtNanos) {
 
 	}
 

@@ -87,7 +87,7 @@ final class StorePoller {
 	private final AtomicBoolean sessionsWanted = new AtomicBoolean();
 
 	/** Read and written by the poll only. */
-	private long changedAt = System.nanoTime() - BUSY_PERIOD.toNanos();
+	private long changedAtNanos = System.nanoTime() - BUSY_PERIOD.toNanos();
 
 	private volatile boolean closed;
 
@@ -112,7 +112,7 @@ final class StorePoller {
 		return this.backend;
 	}
 
-	/** Sends a request whose failure does not matter. Returns at once. */
+	/** Sends a request whose failure does not matter. Returns immediately. */
 	void send(Consumer<Deadline> request) {
 		request("check", (deadline) -> {
 			request.accept(deadline);
@@ -120,13 +120,13 @@ final class StorePoller {
 		});
 	}
 
-	/** Reads the sessions soon. Returns at once. */
+	/** Reads the sessions soon. Returns immediately. */
 	void readSessions() {
 		this.sessionsWanted.set(true);
 		wake();
 	}
 
-	/** Reports a gap to all watches. Returns at once. */
+	/** Reports a gap to all watches. Returns immediately. */
 	void endWatches() {
 		this.feed.endWatches();
 		wake();
@@ -179,14 +179,14 @@ final class StorePoller {
 		return watch;
 	}
 
-	/** Polls at once, because there are new changes. */
+	/** Polls immediately, because there are new changes. */
 	void wake() {
 		this.wakeUps.release();
 	}
 
 	private void poll() {
-		long interval = MIN_POLL_INTERVAL.toNanos();
-		long pollAt = System.nanoTime();
+		long intervalNanos = MIN_POLL_INTERVAL.toNanos();
+		long pollAtNanos = System.nanoTime();
 		boolean woken = false;
 		// whether the server notifies of changes, and has not since the sessions were
 		// read
@@ -196,30 +196,31 @@ final class StorePoller {
 		// and the application's start reports a store that stays away.
 		boolean hasRead = false;
 		boolean mayWarn = false;
-		long failingSince = pollAt;
+		long failingSinceNanos = pollAtNanos;
 		while (!this.closed) {
 			try {
 				if (this.sessionsWanted.getAndSet(false) || this.backend.expectsConfirmations()
-						|| System.nanoTime() - nextSessionsRead(idle) >= 0) {
+						|| System.nanoTime() - nextSessionsReadAtNanos(idle) >= 0) {
 					expireSessions();
 					hasRead = true;
 					idle = true;
 				}
-				if (woken || System.nanoTime() - pollAt >= 0) {
-					interval = pollChanges(interval);
-					pollAt = System.nanoTime() + interval;
+				if (woken || System.nanoTime() - pollAtNanos >= 0) {
+					intervalNanos = pollChanges(intervalNanos);
+					pollAtNanos = System.nanoTime() + intervalNanos;
 				}
-				idle &= !woken && interval == NOTIFIED_POLL_INTERVAL.toNanos();
+				idle &= !woken && intervalNanos == NOTIFIED_POLL_INTERVAL.toNanos();
 				reached = true;
 				mayWarn = hasRead;
-				long now = System.nanoTime();
-				long wait = Math.min(nextSessionsRead(idle) - now, pollAt - now);
-				woken = awaitWakeUp(this.backend.expectsConfirmations() ? Math.min(wait, RETRY_DELAY.toNanos()) : wait);
+				long nowNanos = System.nanoTime();
+				long waitNanos = Math.min(nextSessionsReadAtNanos(idle) - nowNanos, pollAtNanos - nowNanos);
+				woken = awaitWakeUp(
+						this.backend.expectsConfirmations() ? Math.min(waitNanos, RETRY_DELAY.toNanos()) : waitNanos);
 			}
 			catch (RuntimeException ex) {
-				failingSince = reached ? System.nanoTime() : failingSince;
+				failingSinceNanos = reached ? System.nanoTime() : failingSinceNanos;
 				reached = false;
-				if (mayWarn && !this.closed && System.nanoTime() - failingSince >= WARN_AFTER.toNanos()) {
+				if (mayWarn && !this.closed && System.nanoTime() - failingSinceNanos >= WARN_AFTER.toNanos()) {
 					logger.warn("Cannot read {}. Failed instances are not detected until this works: {}", this.name,
 							ex.getMessage());
 					mayWarn = false;
@@ -231,26 +232,27 @@ final class StorePoller {
 
 	/**
 	 * Reads the changes.
-	 * @return how long to wait before the next poll
+	 * @return how long to wait before the next poll, in nanoseconds
 	 */
-	private long pollChanges(long before) {
+	private long pollChanges(long previousIntervalNanos) {
 		boolean notified = this.notified.getAndSet(false);
 		boolean changed = this.feed.poll((revision) -> this.backend.changesAfter(revision, new RequestDeadline()));
 		if (changed) {
-			this.changedAt = System.nanoTime();
+			this.changedAtNanos = System.nanoTime();
 		}
 		// a change without a notification shows that notifications do not arrive
-		if (notified || (before == NOTIFIED_POLL_INTERVAL.toNanos() && !changed)) {
+		if (notified || (previousIntervalNanos == NOTIFIED_POLL_INTERVAL.toNanos() && !changed)) {
 			return NOTIFIED_POLL_INTERVAL.toNanos();
 		}
-		long interval = (this.pollInterval != null) ? this.pollInterval.toNanos() : Math.min(
+		long intervalNanos = (this.pollInterval != null) ? this.pollInterval.toNanos() : Math.min(
 				Math.max(POLL_INTERVAL_PER_INSTANCE.toNanos() * this.expiry.size(), MIN_POLL_INTERVAL.toNanos()),
 				MAX_POLL_INTERVAL.toNanos());
-		return (System.nanoTime() - this.changedAt < BUSY_PERIOD.toNanos()) ? interval / BUSY_FACTOR : interval;
+		return (System.nanoTime() - this.changedAtNanos < BUSY_PERIOD.toNanos()) ? intervalNanos / BUSY_FACTOR
+				: intervalNanos;
 	}
 
-	private long nextSessionsRead(boolean idle) {
-		return idle ? this.expiry.nextIdleRead(this.backend::isOwn) : this.expiry.nextRead();
+	private long nextSessionsReadAtNanos(boolean idle) {
+		return idle ? this.expiry.nextIdleReadAtNanos(this.backend::isOwn) : this.expiry.nextReadAtNanos();
 	}
 
 	private void expireSessions() {
@@ -302,15 +304,15 @@ final class StorePoller {
 	/** Deadline that starts with the request. */
 	private final class RequestDeadline implements Deadline {
 
-		private final long end = System.nanoTime() + StorePoller.this.timeout.toNanos();
+		private final long deadlineNanos = System.nanoTime() + StorePoller.this.timeout.toNanos();
 
 		@Override
 		public Duration left() {
-			return Duration.ofNanos(this.end - System.nanoTime());
+			return Duration.ofNanos(this.deadlineNanos - System.nanoTime());
 		}
 
 		@Override
-		public boolean pause() {
+		public boolean backOff() {
 			if (StorePoller.this.closed || left().toNanos() <= 2 * RETRY_DELAY.toNanos()) {
 				return false;
 			}

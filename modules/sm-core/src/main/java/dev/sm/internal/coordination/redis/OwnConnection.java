@@ -49,7 +49,7 @@ final class OwnConnection implements AutoCloseable {
 
 	private @Nullable CompletableFuture<Client> current;
 
-	private long failedAt;
+	private long failedAtNanos;
 
 	private boolean closed;
 
@@ -67,7 +67,7 @@ final class OwnConnection implements AutoCloseable {
 	 * @param wait how long to wait for a connection; a slow login goes on afterwards
 	 */
 	<T> T send(Duration wait, Function<StringRedisTemplate, T> request) {
-		CompletableFuture<Client> used = connection();
+		CompletableFuture<Client> used = getOrConnect();
 		Client client = await(used, wait);
 		try {
 			if (client.sentinel != null && client.sentinel.primaryWasReplaced()) {
@@ -81,13 +81,13 @@ final class OwnConnection implements AutoCloseable {
 		}
 	}
 
-	private synchronized CompletableFuture<Client> connection() {
+	private synchronized CompletableFuture<Client> getOrConnect() {
 		if (this.closed) {
 			throw new CoordinationException("the store is closed");
 		}
 		CompletableFuture<Client> known = this.current;
 		if (known == null || (known.isCompletedExceptionally()
-				&& System.nanoTime() - this.failedAt > RECONNECT_DELAY.toNanos())) {
+				&& System.nanoTime() - this.failedAtNanos > RECONNECT_DELAY.toNanos())) {
 			known = CompletableFuture.supplyAsync(this::connect, BACKGROUND);
 			this.current = known;
 		}
@@ -125,7 +125,7 @@ final class OwnConnection implements AutoCloseable {
 		catch (RuntimeException ex) {
 			BACKGROUND.execute(client::close);
 			synchronized (this) {
-				this.failedAt = System.nanoTime();
+				this.failedAtNanos = System.nanoTime();
 			}
 			throw ex;
 		}
@@ -154,7 +154,7 @@ final class OwnConnection implements AutoCloseable {
 	private synchronized void giveUp(CompletableFuture<Client> used, RuntimeException failure) {
 		if (this.current == used) {
 			this.current = CompletableFuture.failedFuture(failure);
-			this.failedAt = System.nanoTime();
+			this.failedAtNanos = System.nanoTime();
 			used.thenAcceptAsync(Client::close, BACKGROUND);
 		}
 	}

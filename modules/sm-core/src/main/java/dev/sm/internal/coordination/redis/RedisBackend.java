@@ -61,14 +61,14 @@ final class RedisBackend implements PollingBackend {
 	 * Sends a request, and again after a failure: all are safe to repeat. It stops while
 	 * there is time to report the reason.
 	 */
-	private List<String> repeat(Deadline deadline, String... arguments) {
+	private List<String> askWithRetries(Deadline deadline, String... arguments) {
 		Duration half = deadline.left().dividedBy(2);
 		while (true) {
 			try {
 				return ask(deadline, arguments);
 			}
 			catch (RuntimeException ex) {
-				if (deadline.left().compareTo(half) < 0 || !deadline.pause()) {
+				if (deadline.left().compareTo(half) < 0 || !deadline.backOff()) {
 					throw RedisRefusals.translate(ex, this.keyPrefix);
 				}
 			}
@@ -77,8 +77,8 @@ final class RedisBackend implements PollingBackend {
 
 	@SuppressWarnings("unchecked")
 	private List<String> ask(Deadline deadline, String... arguments) {
-		String micros = Long.toString(ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
-		Object[] all = Stream.concat(Stream.of(micros), Stream.of(arguments)).toArray();
+		String nowEpochMicros = Long.toString(ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
+		Object[] all = Stream.concat(Stream.of(nowEpochMicros), Stream.of(arguments)).toArray();
 		List<String> response = this.connection.send(deadline.left(), (redis) -> {
 			if (deadline.left().isNegative()) {
 				return List.of();
@@ -99,27 +99,27 @@ final class RedisBackend implements PollingBackend {
 
 	@Override
 	public void openSession(String id, Duration ttl, Deadline deadline) {
-		repeat(deadline, "open", id, Long.toString(ttl.toMillis()));
+		askWithRetries(deadline, "open", id, Long.toString(ttl.toMillis()));
 	}
 
 	@Override
 	public boolean renewSession(String id, Deadline deadline) {
-		return !repeat(deadline, "renew", id).isEmpty();
+		return !askWithRetries(deadline, "renew", id).isEmpty();
 	}
 
 	@Override
 	public void closeSession(String id, Deadline deadline) {
-		repeat(deadline, "close", id);
+		askWithRetries(deadline, "close", id);
 	}
 
 	@Override
 	public void expireSession(SessionState seen, Deadline deadline) {
-		repeat(deadline, "expire", seen.id(), Long.toString(seen.renewals()), seen.server());
+		askWithRetries(deadline, "expire", seen.id(), Long.toString(seen.renewals()), seen.server());
 	}
 
 	@Override
 	public List<SessionState> sessions(Deadline deadline) {
-		List<String> response = repeat(deadline, "sessions");
+		List<String> response = askWithRetries(deadline, "sessions");
 		List<SessionState> sessions = new ArrayList<>();
 		for (int i = 1; i < response.size(); i += 3) {
 			sessions.add(new SessionState(response.get(i), Duration.ofMillis(Long.parseLong(response.get(i + 1))),
@@ -130,13 +130,13 @@ final class RedisBackend implements PollingBackend {
 
 	@Override
 	public @Nullable Entry get(String key, Deadline deadline) {
-		List<String> response = repeat(deadline, "get", key);
+		List<String> response = askWithRetries(deadline, "get", key);
 		return response.isEmpty() ? null : entry(response);
 	}
 
 	@Override
 	public Snapshot list(String prefix, Deadline deadline) {
-		List<String> response = repeat(deadline, "list", prefix);
+		List<String> response = askWithRetries(deadline, "list", prefix);
 		List<Entry> entries = new ArrayList<>();
 		for (int i = 1; i < response.size(); i += 4) {
 			entries.add(entry(response.subList(i, i + 4)));
@@ -161,7 +161,7 @@ final class RedisBackend implements PollingBackend {
 				arguments.addAll(List.of(operation.key(), "delete", "", ""));
 			}
 		}
-		List<String> response = repeat(deadline, arguments.toArray(String[]::new));
+		List<String> response = askWithRetries(deadline, arguments.toArray(String[]::new));
 		if (response.get(0).equals("lost")) {
 			throw new SessionLostException(response.get(1));
 		}
@@ -170,7 +170,7 @@ final class RedisBackend implements PollingBackend {
 
 	@Override
 	public Changes changesAfter(long revision, Deadline deadline) {
-		List<String> response = repeat(deadline, "changes", Long.toString(revision));
+		List<String> response = askWithRetries(deadline, "changes", Long.toString(revision));
 		List<WatchEvent> events = new ArrayList<>();
 		boolean removed = false;
 		for (int i = 2; i < response.size(); i += 4) {

@@ -63,11 +63,11 @@ final class SentinelWatch implements AutoCloseable {
 			if (this.sentinel == null) {
 				this.sentinel = this.client.connectSentinel();
 			}
-			SocketAddress now = this.sentinel.sync().getMasterAddrByName(this.name);
+			SocketAddress currentPrimary = this.sentinel.sync().getMasterAddrByName(this.name);
 			if (this.first == null) {
-				this.first = now;
+				this.first = currentPrimary;
 			}
-			else if (now != null && !now.equals(this.first)) {
+			else if (currentPrimary != null && !currentPrimary.equals(this.first)) {
 				this.replaced = true;
 			}
 		}

@@ -36,7 +36,7 @@ public final class BlockingStore {
 
 	private final Duration timeout;
 
-	private final long deadline;
+	private final long deadlineNanos;
 
 	private final boolean retries;
 
@@ -46,7 +46,7 @@ public final class BlockingStore {
 			BiFunction<String, Throwable, RuntimeException> failure) {
 		this.store = store;
 		this.timeout = timeout;
-		this.deadline = System.nanoTime() + timeout.toNanos();
+		this.deadlineNanos = System.nanoTime() + timeout.toNanos();
 		this.retries = retries;
 		this.failure = failure;
 	}
@@ -63,7 +63,7 @@ public final class BlockingStore {
 	/**
 	 * Creates a view that repeats a failed request until the deadline. A failed commit
 	 * may have been applied, so each transaction needs a compare that makes it safe to
-	 * repeat. A {@link StoreAccessException} is thrown at once, as it is.
+	 * repeat. A {@link StoreAccessException} is thrown immediately, as it is.
 	 * @param failure creates the exception to throw from a reason and a cause
 	 */
 	public static BlockingStore retrying(CoordinationStore store, Duration timeout,
@@ -96,11 +96,11 @@ public final class BlockingStore {
 
 	private <T extends @Nullable Object> T send(Supplier<? extends CompletionStage<T>> request)
 			throws InterruptedException {
-		long warnAt = System.nanoTime() + WARNING_INTERVAL.toNanos();
+		long warnAtNanos = System.nanoTime() + WARNING_INTERVAL.toNanos();
 		Throwable lastError = null;
 		do {
 			try {
-				return Futures.send(request).toCompletableFuture().get(remaining(), TimeUnit.NANOSECONDS);
+				return Futures.send(request).toCompletableFuture().get(remainingNanos(), TimeUnit.NANOSECONDS);
 			}
 			catch (TimeoutException ex) {
 				throw timedOut(
@@ -118,18 +118,18 @@ public final class BlockingStore {
 			if (lastError instanceof StoreAccessException refusal) {
 				throw refusal;
 			}
-			if (System.nanoTime() - warnAt >= 0) {
-				warnAt = System.nanoTime() + WARNING_INTERVAL.toNanos();
+			if (System.nanoTime() - warnAtNanos >= 0) {
+				warnAtNanos = System.nanoTime() + WARNING_INTERVAL.toNanos();
 				logger.warn("Still waiting for {}: {}", this.store, Futures.reason(lastError));
 			}
-			TimeUnit.NANOSECONDS.sleep(Math.min(RETRY_DELAY.toNanos(), remaining()));
+			TimeUnit.NANOSECONDS.sleep(Math.min(RETRY_DELAY.toNanos(), remainingNanos()));
 		}
-		while (remaining() > 0);
+		while (remainingNanos() > 0);
 		throw timedOut(lastError);
 	}
 
-	private long remaining() {
-		return Math.max(this.deadline - System.nanoTime(), 0);
+	private long remainingNanos() {
+		return Math.max(this.deadlineNanos - System.nanoTime(), 0);
 	}
 
 	private RuntimeException timedOut(Throwable cause) {

@@ -49,7 +49,7 @@ public final class SessionDriver {
 
 	private final EventLoop loop;
 
-	private final long stuckAfter;
+	private final long stuckAfterNanos;
 
 	private final EventLoop renewals = new EventLoop("sm-session");
 
@@ -73,7 +73,7 @@ public final class SessionDriver {
 
 	private boolean ended;
 
-	private @Nullable Long probedAt;
+	private @Nullable Long probedAtNanos;
 
 	private boolean stuck;
 
@@ -81,7 +81,7 @@ public final class SessionDriver {
 
 	private volatile @Nullable SessionValidity validity;
 
-	private volatile @Nullable Long respondedAt;
+	private volatile @Nullable Long respondedAtNanos;
 
 	/** Why the last session ended, until the log has the refusal of a new one. */
 	private final AtomicReference<@Nullable String> endReason = new AtomicReference<>();
@@ -98,17 +98,17 @@ public final class SessionDriver {
 	SessionDriver(CoordinationStore store, Duration ttl, EventLoop loop, Duration stuckAfter) {
 		this.store = store;
 		this.loop = loop;
-		this.stuckAfter = Math.max(stuckAfter.toNanos(), 3 * ttl.toNanos());
+		this.stuckAfterNanos = Math.max(stuckAfter.toNanos(), 3 * ttl.toNanos());
 		this.machine = new SessionStateMachine(ttl);
 		this.wakeUp = this.renewals.wakeUp(() -> step(new SessionEvent.Tick()));
 	}
 
-	/** Adds a listener. It is notified at once if there is a session. */
+	/** Adds a listener. It is notified immediately if there is a session. */
 	public void addListener(MembershipListener listener) {
 		this.renewals.execute(() -> {
 			this.listeners.add(listener);
 			this.machine.session()
-				.filter((validity) -> validity.validAt(this.loop.now()))
+				.filter((validity) -> validity.checkValidAt(this.loop.nowNanos()))
 				.ifPresent(
 						(validity) -> this.loop.execute(() -> notifySafely(listener, (each) -> each.began(validity))));
 		});
@@ -145,10 +145,11 @@ public final class SessionDriver {
 	/** Never calls the store. */
 	public MembershipStatus status() {
 		SessionValidity validity = this.validity;
-		boolean valid = validity != null && validity.validAt(this.loop.now());
-		Long respondedAt = this.respondedAt;
+		boolean valid = validity != null && validity.checkValidAt(this.loop.nowNanos());
+		Long respondedAtNanos = this.respondedAtNanos;
 		String sessionId = (validity != null) ? validity.id() : null;
-		Duration silence = (respondedAt != null) ? Duration.ofNanos(this.loop.now() - respondedAt) : null;
+		Duration silence = (respondedAtNanos != null) ? Duration.ofNanos(this.loop.nowNanos() - respondedAtNanos)
+				: null;
 		return new MembershipStatus(valid, sessionId, this.lastError, silence);
 	}
 
@@ -160,7 +161,7 @@ public final class SessionDriver {
 		Duration minDelay = MIN_TICK_DELAY;
 		List<SessionAction> actions = List.of();
 		try {
-			actions = this.machine.on(event, this.loop.now());
+			actions = this.machine.on(event, this.loop.nowNanos());
 		}
 		catch (RuntimeException ex) {
 			this.failures.failed("The session's state machine", ex);
@@ -169,7 +170,7 @@ public final class SessionDriver {
 		this.validity = this.machine.session().orElse(null);
 		this.lastError = this.machine.lastError();
 		actions.forEach(this::performSafely);
-		this.wakeUp.set(this.machine.wakeUpAt(), minDelay.toNanos());
+		this.wakeUp.set(this.machine.wakeUpAtNanos(), minDelay.toNanos());
 		if (this.validity != null) {
 			probeLoop();
 		}
@@ -180,20 +181,20 @@ public final class SessionDriver {
 	 * does not for too long.
 	 */
 	private void probeLoop() {
-		long now = this.loop.now();
-		if (this.probedAt == null) {
-			this.probedAt = now;
+		long nowNanos = this.loop.nowNanos();
+		if (this.probedAtNanos == null) {
+			this.probedAtNanos = nowNanos;
 			this.loop.execute(() -> this.renewals.execute(this::loopResponded));
 		}
-		else if (now - this.probedAt - this.stuckAfter >= 0) {
+		else if (nowNanos - this.probedAtNanos - this.stuckAfterNanos >= 0) {
 			this.stuck = true;
 			step(new SessionEvent.Suspend("the thread of this instance's ownership has not responded for "
-					+ TimeUnit.NANOSECONDS.toSeconds(now - this.probedAt) + " s"));
+					+ TimeUnit.NANOSECONDS.toSeconds(nowNanos - this.probedAtNanos) + " s"));
 		}
 	}
 
 	private void loopResponded() {
-		this.probedAt = null;
+		this.probedAtNanos = null;
 		if (this.stuck && !this.stopping) {
 			step(new SessionEvent.Start());
 		}
@@ -248,23 +249,24 @@ public final class SessionDriver {
 		List<MembershipListener> current = List.copyOf(this.listeners);
 		current.forEach((listener) -> notifySafely(listener, (each) -> each.expired(validity)));
 		Level level = this.stopping ? Level.DEBUG : Level.WARN;
-		Long respondedAt = this.respondedAt;
-		Object silence = (respondedAt != null) ? TimeUnit.NANOSECONDS.toMillis(this.loop.now() - respondedAt) : "?";
+		Long respondedAtNanos = this.respondedAtNanos;
+		Object silenceMillis = (respondedAtNanos != null)
+				? TimeUnit.NANOSECONDS.toMillis(this.loop.nowNanos() - respondedAtNanos) : "?";
 		this.loop.execute(() -> {
 			logger.atLevel(level)
 				.log("Session '{}' has ended: {}; the coordination store last responded {} ms ago", validity.id(),
-						reason, silence);
+						reason, silenceMillis);
 			current.forEach((listener) -> notifySafely(listener, (each) -> each.ended(validity, reason)));
 		});
 	}
 
 	private void open(Duration ttl) {
-		long sentAt = this.loop.now();
+		long sentAtNanos = this.loop.nowNanos();
 		this.opening = Futures.send(() -> this.store.openSession(ttl)).whenComplete((session, error) -> {
 			if (error == null) {
-				this.respondedAt = this.loop.now();
+				this.respondedAtNanos = this.loop.nowNanos();
 				this.sessions.put(session.id(), session);
-				post(new SessionEvent.Opened(session.id(), session.ttl(), sentAt));
+				post(new SessionEvent.Opened(session.id(), session.ttl(), sentAtNanos));
 			}
 			else {
 				if (Futures.unwrap(error) instanceof StoreAccessException refusal) {
@@ -290,11 +292,11 @@ public final class SessionDriver {
 			post(new SessionEvent.Lost(sessionId));
 			return;
 		}
-		long sentAt = this.loop.now();
+		long sentAtNanos = this.loop.nowNanos();
 		Futures.send(session::renew).whenComplete((result, error) -> {
 			if (error == null) {
-				this.respondedAt = this.loop.now();
-				post(new SessionEvent.Renewed(sessionId, sentAt));
+				this.respondedAtNanos = this.loop.nowNanos();
+				post(new SessionEvent.Renewed(sessionId, sentAtNanos));
 			}
 			else if (Futures.unwrap(error) instanceof SessionLostException) {
 				post(new SessionEvent.Lost(sessionId));

@@ -17,9 +17,9 @@ public sealed interface SessionEvent {
 	/**
 	 * Event for an opened session.
 	 *
-	 * @param sentAt when the request was <em>sent</em>, read before that
+	 * @param sentAtNanos when the request was <em>sent</em>, read before that
 	 */
-	record Opened(String sessionId, Duration ttl, long sentAt) implements SessionEvent {
+	record Opened(String sessionId, Duration ttl, long sentAtNanos) implements SessionEvent {
 
 	}
 
@@ -31,9 +31,9 @@ public sealed interface SessionEvent {
 	/**
 	 * Event for a successful renewal.
 	 *
-	 * @param sentAt when the renewal was <em>sent</em>, read before that
+	 * @param sentAtNanos when the renewal was <em>sent</em>, read before that
 	 */
-	record Renewed(String sessionId, long sentAt) implements SessionEvent {
+	record Renewed(String sessionId, long sentAtNanos) implements SessionEvent {
 
 	}
 

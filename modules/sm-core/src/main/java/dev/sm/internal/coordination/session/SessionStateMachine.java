@@ -9,31 +9,35 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * State machine for the one session of this instance. It is passive: it receives events
- * together with the monotonic time, and returns actions and the time of the next
+ * State machine that opens and renews this instance's session in the coordination store.
+ * It has no thread or clock of its own: the driver passes in each event with the
+ * monotonic time, executes the returned actions, and asks when to send the next
  * {@link SessionEvent.Tick}. Not thread-safe.
  * <p>
- * All safety depends on this rule: a session is valid until the time at which the last
- * <em>confirmed</em> renewal was <em>sent</em>, plus its TTL, less a margin. The store
- * counts from the time when it processed that renewal, which is later. So it expires the
- * session later, as long as both clocks run at rates within one percent. Two percent of
- * margin are enough for that, and the rest is for the time between a check and the
- * following action. An ended session never becomes valid again, even if a late response
- * arrives.
+ * Exclusive ownership of shards depends on this rule: a session is valid until the time
+ * at which the last <em>confirmed</em> renewal was <em>sent</em>, plus the TTL, minus a
+ * margin. The store starts the TTL later, when it processes that renewal. So the session
+ * ends here before it expires in the store, provided that each clock's rate is accurate
+ * to 1%. Clock drift needs 2% of the TTL as margin. The rest of the margin covers the
+ * time between a validity check and the action that relies on the check. An ended session
+ * never becomes valid again, even if a late response arrives.
  * <p>
- * A renewal is sent every quarter of the TTL, whether or not earlier ones were confirmed;
- * a failed one is retried sooner.
+ * A renewal is sent every quarter of the TTL, whether or not earlier renewals were
+ * confirmed. A failed renewal is retried sooner.
  */
 public final class SessionStateMachine {
 
-	/** The margin that is subtracted from the TTL: 10 percent. */
+	/** The fraction of the TTL that is subtracted as a safety margin. */
 	public static final double MARGIN = 0.1;
 
 	private static final int RENEWALS_PER_TTL = 4;
 
 	private static final int RETRIES_PER_TTL = 16;
 
-	/** Short, because all work of this instance waits until it has a session again. */
+	/**
+	 * The maximum delay between attempts to open a session. It is short, because this
+	 * instance cannot own any shard until it has a session again.
+	 */
 	private static final Duration MAX_RETRY_DELAY = Duration.ofMillis(500);
 
 	private final Duration ttl;
@@ -44,20 +48,27 @@ public final class SessionStateMachine {
 
 	private boolean opening;
 
-	private long openAt;
+	private long openAtNanos;
 
-	private long renewedAt;
+	private long renewedAtNanos;
 
-	private long renewAt;
+	private long renewAtNanos;
 
-	private long grantedTtl;
+	private long grantedTtlNanos;
 
 	private @Nullable SessionValidity session;
 
-	/** When the store lost a session that was renewed in time. */
-	private @Nullable Long lostAt;
+	/**
+	 * When the store last reported the loss of a session that was still valid here, or
+	 * {@code null} if that has never happened.
+	 */
+	private @Nullable Long lostAtNanos;
 
-	/** The last session that this instance has given up, until it has a new one. */
+	/**
+	 * The id of the last session that this instance has ended itself. The id is kept
+	 * until a new session opens, so that the request to close the old session can be
+	 * retried.
+	 */
 	private @Nullable String abandoned;
 
 	private @Nullable String lastError;
@@ -69,39 +80,39 @@ public final class SessionStateMachine {
 
 	/**
 	 * Processes an event.
-	 * @param now the monotonic time in nanoseconds
+	 * @param nowNanos the monotonic time in nanoseconds
 	 */
-	public List<SessionAction> on(SessionEvent event, long now) {
+	public List<SessionAction> on(SessionEvent event, long nowNanos) {
 		this.actions.clear();
-		if (this.session != null && !this.session.validAt(now)) {
-			end("it was not renewed in time" + ((this.lastError != null) ? " (" + this.lastError + ")" : ""), now,
+		if (this.session != null && !this.session.checkValidAt(nowNanos)) {
+			end("it was not renewed in time" + ((this.lastError != null) ? " (" + this.lastError + ")" : ""), nowNanos,
 					true);
 		}
-		take(event, now);
-		proceed(now);
+		handle(event, nowNanos);
+		sendDueRequests(nowNanos);
 		return List.copyOf(this.actions);
 	}
 
-	private void take(SessionEvent event, long now) {
+	private void handle(SessionEvent event, long nowNanos) {
 		if (event instanceof SessionEvent.Start) {
 			this.wanted = true;
-			this.openAt = now;
+			this.openAtNanos = nowNanos;
 		}
 		else if (event instanceof SessionEvent.Suspend suspend) {
 			this.wanted = false;
-			end(suspend.reason(), now, true);
+			end(suspend.reason(), nowNanos, true);
 			this.lastError = suspend.reason();
 		}
 		else if (event instanceof SessionEvent.Stop) {
 			this.wanted = false;
-			end("this instance stops", now, true);
+			end("this instance stops", nowNanos, true);
 		}
 		else if (event instanceof SessionEvent.Opened opened) {
-			opened(opened, now);
+			opened(opened, nowNanos);
 		}
 		else if (event instanceof SessionEvent.OpenFailed failed) {
 			this.opening = false;
-			retryOpen(failed.reason(), now);
+			scheduleOpenRetry(failed.reason(), nowNanos);
 		}
 		else if (event instanceof SessionEvent.Renewed renewed) {
 			renewed(renewed);
@@ -110,37 +121,38 @@ public final class SessionStateMachine {
 			renewFailed(failed);
 		}
 		else if (event instanceof SessionEvent.Lost lost && isCurrent(lost.sessionId())) {
-			this.lostAt = now;
-			end("it expired in the store", now, false);
+			this.lostAtNanos = nowNanos;
+			end("it expired in the store", nowNanos, false);
 		}
 	}
 
-	private void opened(SessionEvent.Opened opened, long now) {
+	private void opened(SessionEvent.Opened opened, long nowNanos) {
 		this.opening = false;
-		long validUntil = validUntil(opened.sentAt(), opened.ttl().toNanos());
-		if (!this.wanted || this.session != null || now - validUntil >= 0) {
+		long validUntilNanos = validUntilNanos(opened.sentAtNanos(), opened.ttl().toNanos());
+		if (!this.wanted || this.session != null || nowNanos - validUntilNanos >= 0) {
 			this.actions.add(new SessionAction.Close(opened.sessionId()));
-			retryOpen("the session was opened too late", now);
+			scheduleOpenRetry("the session was opened too late", nowNanos);
 			return;
 		}
 		if (this.abandoned != null) {
-			// The store may have been away at the first try. A store that has restarted
-			// would keep the old session, and with it its shards, for another TTL.
+			// Close the previous session again, because the store may have been
+			// unavailable at the first attempt. After a restart, the store would
+			// otherwise keep that session, and block its shards, for another TTL.
 			this.actions.add(new SessionAction.Close(this.abandoned));
 			this.abandoned = null;
 		}
 		this.lastError = null;
-		this.grantedTtl = opened.ttl().toNanos();
-		boolean afterLoss = this.lostAt != null && now - this.lostAt - this.grantedTtl < 0;
-		this.session = new SessionValidity(opened.sessionId(), opened.ttl(), validUntil, afterLoss);
-		this.renewedAt = opened.sentAt();
-		this.renewAt = opened.sentAt() + this.grantedTtl / RENEWALS_PER_TTL;
+		this.grantedTtlNanos = opened.ttl().toNanos();
+		boolean afterLoss = this.lostAtNanos != null && nowNanos - this.lostAtNanos - this.grantedTtlNanos < 0;
+		this.session = new SessionValidity(opened.sessionId(), opened.ttl(), validUntilNanos, afterLoss);
+		this.renewedAtNanos = opened.sentAtNanos();
+		this.renewAtNanos = opened.sentAtNanos() + this.grantedTtlNanos / RENEWALS_PER_TTL;
 		this.actions.add(new SessionAction.Began(this.session));
 	}
 
 	private void renewed(SessionEvent.Renewed renewed) {
 		if (this.session != null && isCurrent(renewed.sessionId())) {
-			this.session.extendTo(validUntil(renewed.sentAt(), this.grantedTtl));
+			this.session.extendTo(validUntilNanos(renewed.sentAtNanos(), this.grantedTtlNanos));
 			this.lastError = null;
 		}
 	}
@@ -148,37 +160,37 @@ public final class SessionStateMachine {
 	private void renewFailed(SessionEvent.RenewFailed failed) {
 		if (isCurrent(failed.sessionId())) {
 			this.lastError = failed.reason();
-			long soon = this.renewedAt + this.grantedTtl / RETRIES_PER_TTL;
-			if (soon - this.renewAt < 0) {
-				this.renewAt = soon;
+			long retryAtNanos = this.renewedAtNanos + this.grantedTtlNanos / RETRIES_PER_TTL;
+			if (retryAtNanos - this.renewAtNanos < 0) {
+				this.renewAtNanos = retryAtNanos;
 			}
 		}
 	}
 
-	private void proceed(long now) {
-		if (this.session != null && now - this.renewAt >= 0) {
-			this.renewedAt = now;
-			this.renewAt = now + this.grantedTtl / RENEWALS_PER_TTL;
+	private void sendDueRequests(long nowNanos) {
+		if (this.session != null && nowNanos - this.renewAtNanos >= 0) {
+			this.renewedAtNanos = nowNanos;
+			this.renewAtNanos = nowNanos + this.grantedTtlNanos / RENEWALS_PER_TTL;
 			this.actions.add(new SessionAction.Renew(this.session.id()));
 		}
-		if (this.wanted && this.session == null && !this.opening && now - this.openAt >= 0) {
+		if (this.wanted && this.session == null && !this.opening && nowNanos - this.openAtNanos >= 0) {
 			this.opening = true;
 			this.actions.add(new SessionAction.Open(this.ttl));
 		}
 	}
 
-	private void retryOpen(String reason, long now) {
+	private void scheduleOpenRetry(String reason, long nowNanos) {
 		this.lastError = reason;
-		this.openAt = now + Math.min(this.ttl.toNanos() / RETRIES_PER_TTL, MAX_RETRY_DELAY.toNanos());
+		this.openAtNanos = nowNanos + Math.min(this.ttl.toNanos() / RETRIES_PER_TTL, MAX_RETRY_DELAY.toNanos());
 	}
 
-	private void end(String reason, long now, boolean close) {
+	private void end(String reason, long nowNanos, boolean close) {
 		SessionValidity ended = this.session;
 		if (ended == null) {
 			return;
 		}
 		this.session = null;
-		this.openAt = now;
+		this.openAtNanos = nowNanos;
 		ended.end();
 		this.actions.add(new SessionAction.Ended(ended, reason));
 		if (close) {
@@ -191,25 +203,28 @@ public final class SessionStateMachine {
 		return this.session != null && this.session.id().equals(sessionId);
 	}
 
-	private long validUntil(long sentAt, long ttlNanos) {
-		return sentAt + (long) (ttlNanos * (1 - MARGIN));
+	private long validUntilNanos(long sentAtNanos, long ttlNanos) {
+		// Guarantee O1: the session must end here before the store can expire it, or two
+		// instances could hold the same shard. So the TTL counts from when the request
+		// was sent, not from the response, and is shortened by a margin.
+		return sentAtNanos + (long) (ttlNanos * (1 - MARGIN));
 	}
 
 	/**
 	 * Returns the time at which the state machine needs the next tick.
 	 * @return an instant of the monotonic clock, in nanoseconds
 	 */
-	public OptionalLong wakeUpAt() {
+	public OptionalLong wakeUpAtNanos() {
 		if (this.session != null) {
-			long validUntil = this.session.validUntil();
-			return OptionalLong.of((validUntil - this.renewAt < 0) ? validUntil : this.renewAt);
+			long validUntilNanos = this.session.validUntilNanos();
+			return OptionalLong.of((validUntilNanos - this.renewAtNanos < 0) ? validUntilNanos : this.renewAtNanos);
 		}
-		return (this.wanted && !this.opening) ? OptionalLong.of(this.openAt) : OptionalLong.empty();
+		return (this.wanted && !this.opening) ? OptionalLong.of(this.openAtNanos) : OptionalLong.empty();
 	}
 
 	/**
-	 * Returns the current session, if there is one; it may have ended by the clock
-	 * already.
+	 * Returns the current session, if there is one. The session may have expired since
+	 * the last event, so the caller must check its validity.
 	 */
 	public Optional<SessionValidity> session() {
 		return Optional.ofNullable(this.session);

@@ -15,14 +15,14 @@ public final class SessionValidity {
 
 	private final boolean afterLoss;
 
-	private volatile long validUntil;
+	private volatile long validUntilNanos;
 
 	private volatile boolean ended;
 
-	SessionValidity(String id, Duration ttl, long validUntil, boolean afterLoss) {
+	SessionValidity(String id, Duration ttl, long validUntilNanos, boolean afterLoss) {
 		this.id = id;
 		this.ttl = ttl;
-		this.validUntil = validUntil;
+		this.validUntilNanos = validUntilNanos;
 		this.afterLoss = afterLoss;
 	}
 
@@ -43,8 +43,8 @@ public final class SessionValidity {
 	 * Returns when the session becomes invalid unless it is renewed.
 	 * @return an instant of the instance's monotonic clock, in nanoseconds
 	 */
-	public long validUntil() {
-		return this.validUntil;
+	public long validUntilNanos() {
+		return this.validUntilNanos;
 	}
 
 	/**
@@ -52,8 +52,8 @@ public final class SessionValidity {
 	 * other instance takes over the shards of this one.
 	 * @return an instant of the instance's monotonic clock, in nanoseconds
 	 */
-	public long earliestExpiry() {
-		return this.validUntil + (long) (this.ttl.toNanos() * SessionStateMachine.MARGIN);
+	public long earliestExpiryNanos() {
+		return this.validUntilNanos + (long) (this.ttl.toNanos() * SessionStateMachine.MARGIN);
 	}
 
 	/**
@@ -67,18 +67,21 @@ public final class SessionValidity {
 	/**
 	 * Whether the session is valid. Once this method has returned {@code false}, it
 	 * always does, even if a response arrives at the very instant of the end.
-	 * @param now an instant of the instance's monotonic clock, in nanoseconds
+	 * @param nowNanos an instant of the instance's monotonic clock, in nanoseconds
 	 */
-	public boolean validAt(long now) {
-		if (now - this.validUntil >= 0) {
+	public boolean checkValidAt(long nowNanos) {
+		// Guarantee O1: every check reads the clock, because a frozen JVM misses its
+		// timers while other instances take over its shards. The expiry is permanent, so
+		// that a late renewal cannot make those shards held again.
+		if (nowNanos - this.validUntilNanos >= 0) {
 			this.ended = true;
 		}
 		return !this.ended;
 	}
 
-	void extendTo(long validUntil) {
-		if (!this.ended && validUntil - this.validUntil > 0) {
-			this.validUntil = validUntil;
+	void extendTo(long validUntilNanos) {
+		if (!this.ended && validUntilNanos - this.validUntilNanos > 0) {
+			this.validUntilNanos = validUntilNanos;
 		}
 	}
 

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 
 import dev.sm.coordination.Entry;
 import dev.sm.coordination.Transaction;
-import dev.sm.internal.job.machine.Command.Kind;
+import dev.sm.internal.job.machine.JobCommand.Kind;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,11 +23,11 @@ final class Commands {
 
 	private static final Logger logger = LoggerFactory.getLogger(Commands.class);
 
-	private final Map<String, Command> byStoreKey = new LinkedHashMap<>();
+	private final Map<String, JobCommand> byStoreKey = new LinkedHashMap<>();
 
-	private final Map<JobKey, Command> runRequests = new HashMap<>();
+	private final Map<JobKey, JobCommand> runRequests = new HashMap<>();
 
-	private final Map<JobKey, Command> pausesAndResumes = new HashMap<>();
+	private final Map<JobKey, JobCommand> pausesAndResumes = new HashMap<>();
 
 	/** The store keys that could not be parsed, so that each is logged only once. */
 	private final Set<String> reportedMalformedKeys = new HashSet<>();
@@ -42,13 +42,13 @@ final class Commands {
 		Set<String> present = new HashSet<>();
 		for (Entry entry : entries) {
 			present.add(entry.key());
-			Command known = this.byStoreKey.get(entry.key());
+			JobCommand known = this.byStoreKey.get(entry.key());
 			if (known == null || (known.revision() != entry.revision() && known.revision() <= revision)) {
 				read(entry, changed);
 			}
 		}
 		this.byStoreKey.entrySet().removeIf((known) -> {
-			Command command = known.getValue();
+			JobCommand command = known.getValue();
 			boolean gone = !present.contains(known.getKey()) && command.revision() <= revision;
 			if (gone) {
 				indexFor(command).remove(command.target());
@@ -61,7 +61,7 @@ final class Commands {
 
 	private void read(Entry entry, List<JobKey> changed) {
 		try {
-			Command command = Command.decode(entry);
+			JobCommand command = JobCommand.decode(entry);
 			put(entry.key(), command);
 			changed.add(command.target());
 		}
@@ -73,15 +73,15 @@ final class Commands {
 	}
 
 	/** Adds a command, unless a later one is known under the same key. */
-	void put(String storeKey, Command command) {
-		Command known = this.byStoreKey.get(storeKey);
+	void put(String storeKey, JobCommand command) {
+		JobCommand known = this.byStoreKey.get(storeKey);
 		if (known == null || known.revision() < command.revision()) {
 			this.byStoreKey.put(storeKey, command);
 			indexFor(command).put(command.target(), command);
 		}
 	}
 
-	private Map<JobKey, Command> indexFor(Command command) {
+	private Map<JobKey, JobCommand> indexFor(JobCommand command) {
 		return (command.kind() == Kind.RUN) ? this.runRequests : this.pausesAndResumes;
 	}
 
@@ -89,18 +89,18 @@ final class Commands {
 	 * Returns the latest request to run a job for a shard, even if it has been carried
 	 * out already.
 	 */
-	@Nullable Command lastRunRequest(JobKey key) {
+	@Nullable JobCommand lastRunRequest(JobKey key) {
 		return latest(this.runRequests, key);
 	}
 
 	/** Returns the last command to pause or resume a job for a shard. */
-	@Nullable Command lastPauseOrResume(JobKey key) {
+	@Nullable JobCommand lastPauseOrResume(JobKey key) {
 		return latest(this.pausesAndResumes, key);
 	}
 
-	private static @Nullable Command latest(Map<JobKey, Command> commands, JobKey key) {
-		Command forShard = commands.get(key);
-		Command forAllShards = commands.get(JobKey.allShards(key.job()));
+	private static @Nullable JobCommand latest(Map<JobKey, JobCommand> commands, JobKey key) {
+		JobCommand forShard = commands.get(key);
+		JobCommand forAllShards = commands.get(JobKey.allShards(key.job()));
 		return (forShard == null || (forAllShards != null && forAllShards.revision() > forShard.revision()))
 				? forAllShards : forShard;
 	}
@@ -109,7 +109,7 @@ final class Commands {
 	 * Builds a transaction that deletes finished and superseded commands, as many as fit.
 	 * @return the transaction, or {@code null} if there are none
 	 */
-	@Nullable Transaction deleteFinished(Predicate<Command> finished) {
+	@Nullable Transaction buildRemovalOfFinished(Predicate<JobCommand> finished) {
 		Transaction.Builder transaction = Transaction.builder();
 		this.byStoreKey.forEach((storeKey, command) -> {
 			if (transaction.size() + 2 <= Transaction.MAX_SIZE && (isSuperseded(command) || finished.test(command))) {
@@ -119,7 +119,7 @@ final class Commands {
 		return (transaction.size() > 0) ? transaction.build() : null;
 	}
 
-	private boolean isSuperseded(Command command) {
+	private boolean isSuperseded(JobCommand command) {
 		return command.kind() != Kind.RUN && !command.equals(lastPauseOrResume(command.target()));
 	}
 

@@ -15,7 +15,7 @@ final class Fields {
 	 * About 30,000 years. Decoded times are clamped to this, so that a damaged value
 	 * cannot overflow later arithmetic.
 	 */
-	private static final long MAX_EPOCH_MILLI = 1_000_000_000_000_000L;
+	private static final long MAX_EPOCH_MILLIS = 1_000_000_000_000_000L;
 
 	private Fields() {
 	}
@@ -50,7 +50,8 @@ final class Fields {
 		return switch (field) {
 			case "_" -> Time.WALL_NONE;
 			case "~" -> Time.WALL_NEVER;
-			default -> Instant.ofEpochMilli(Math.max(-MAX_EPOCH_MILLI, Math.min(MAX_EPOCH_MILLI, decodeNumber(field))));
+			default ->
+				Instant.ofEpochMilli(Math.max(-MAX_EPOCH_MILLIS, Math.min(MAX_EPOCH_MILLIS, decodeNumber(field))));
 		};
 	}
 
@@ -61,6 +62,8 @@ final class Fields {
 	 */
 	static String[] split(String line, int count) {
 		String[] fields = line.split(" ", -1);
+		// Guarantee U2: only missing fields are an error. During a rolling update, the
+		// next release may write lines with additional fields.
 		if (fields.length < count) {
 			throw new IllegalArgumentException("a line must have " + count + " fields (had " + fields.length + ")");
 		}

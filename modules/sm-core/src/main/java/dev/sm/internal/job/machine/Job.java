@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param single whether the job runs once among all instances instead of once for each
  * shard. It then runs for a shard of its own, whose id is the job's id
  * @param missed what happens to a run that was missed or aborted
- * @param concurrency how many runs may execute at once on this instance
+ * @param concurrency how many runs may execute concurrently on this instance
  * @param timeout the longest time for a run, or {@code null} for no limit
  * @param retries how often a failed run is repeated
  * @param enabled whether this instance starts scheduled runs; if not, they stay due for

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many runs of one job execute at once on this instance. It has as many
+ * Limits how many runs of one job execute concurrently on this instance. It has as many
  * permits as the job's concurrency, and a queue of the shards that wait for one.
  */
 final class JobBulkhead {
@@ -24,7 +24,7 @@ final class JobBulkhead {
 	static final int MAX_RUNS_PER_PERMIT = 4;
 
 	/** A burst of runs is over when no short run has ended for this long. */
-	private static final long MAX_GAP_IN_BURST = Duration.ofSeconds(5).toNanos();
+	private static final long MAX_GAP_IN_BURST_NANOS = Duration.ofSeconds(5).toNanos();
 
 	final Job job;
 
@@ -43,7 +43,7 @@ final class JobBulkhead {
 	 */
 	final Set<Run> stuck = new HashSet<>();
 
-	private long burstEndsAt = Time.NONE;
+	private long burstEndsAtNanos = Time.NONE_NANOS;
 
 	JobBulkhead(Job job) {
 		this.job = job;
@@ -53,6 +53,8 @@ final class JobBulkhead {
 	int availablePermits() {
 		long permits = this.job.concurrency();
 		long freed = this.stuck.isEmpty() ? 0 : this.runs.values().stream().filter(this.stuck::contains).count();
+		// Guarantee J6: stuck and orphaned runs hold no permit, so a second limit keeps
+		// their threads from accumulating.
 		return (int) (Math.min(permits + freed, MAX_RUNS_PER_PERMIT * permits - this.orphans.size())
 				- this.runs.size());
 	}
@@ -61,7 +63,7 @@ final class JobBulkhead {
 	 * Whether a run in progress keeps another from starting for a shard. A run that is
 	 * both orphaned and stuck does not: it would not hold up any other owner either, and
 	 * might block the shard here for ever. But a restart is no fault that would excuse
-	 * two runs at once.
+	 * two concurrent runs.
 	 */
 	boolean isRunning(String shardId) {
 		return running(shardId) != null;
@@ -92,22 +94,23 @@ final class JobBulkhead {
 	 * ends are then stored in the periodic batches, because a write for each would
 	 * overload the store.
 	 */
-	boolean isInBurst(long now) {
-		return now < this.burstEndsAt;
+	boolean isInBurst(long nowNanos) {
+		return nowNanos < this.burstEndsAtNanos;
 	}
 
 	/**
 	 * Removes a run that has ended.
-	 * @return whether to store its end at once, because it is not part of a burst
+	 * @return whether to store its end immediately, because it is not part of a burst
 	 */
-	boolean finished(Run run, long now) {
+	boolean finished(Run run, long nowNanos) {
 		if (!this.runs.remove(run.shard().id(), run)) {
 			this.orphans.remove(run);
 		}
 		this.stuck.remove(run);
-		boolean wasInBurst = isInBurst(now);
-		this.burstEndsAt = (now - run.startedAt < Run.LONG_RUN_THRESHOLD) ? now + MAX_GAP_IN_BURST : Time.NONE;
-		return !wasInBurst || !isInBurst(now);
+		boolean wasInBurst = isInBurst(nowNanos);
+		this.burstEndsAtNanos = (nowNanos - run.startedAtNanos < Run.LONG_RUN_THRESHOLD_NANOS)
+				? nowNanos + MAX_GAP_IN_BURST_NANOS : Time.NONE_NANOS;
+		return !wasInBurst || !isInBurst(nowNanos);
 	}
 
 }

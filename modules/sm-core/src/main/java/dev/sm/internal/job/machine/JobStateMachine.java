@@ -15,40 +15,43 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 import dev.sm.coordination.Entry;
-import dev.sm.internal.job.machine.OwnedShard.Stage;
 import dev.sm.internal.job.machine.Run.Interruption;
+import dev.sm.internal.job.machine.ScheduledShard.Stage;
 import dev.sm.internal.ownership.BackgroundWork;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the jobs of one service start, are interrupted and are stored, on one
- * instance. A driver calls {@link #on(Time, Runnable)} with each event, and again when
- * the returned time has come. Not thread-safe.
+ * Decides when this instance starts and interrupts the runs of one service's jobs, and
+ * when it stores their progress. The driver calls {@link #on(Time, Runnable)} for each
+ * event, and again at the wake-up time that the method returns. Not thread-safe.
  * <p>
  * A run is <em>orphaned</em> if it is still executing after this instance has lost its
- * shard. A long run may do so under a lease; see {@link Run}. A <em>barrier</em> is a
- * write of this instance to the progress log: having read the log up to it, we know all
- * that a shard's earlier owners wrote before.
+ * shard. A long run may continue in that state under a lease; see {@link Run}. A
+ * <em>barrier</em> is a write that this instance makes to the progress log after it has
+ * acquired a shard. Once this instance has read the log up to the barrier, it has seen
+ * everything that the shard's previous owners wrote before the barrier. A <em>planned
+ * release</em> gives up a shard for a handoff, a restart or a deletion.
  */
 public final class JobStateMachine {
 
 	/**
-	 * If the wall clock moves by more than this against the monotonic clock, all jobs
-	 * check their due times again.
+	 * If the wall clock jumps by more than this amount relative to the monotonic clock,
+	 * the due times of all jobs are recalculated.
 	 */
 	private static final Duration MAX_CLOCK_STEP = Duration.ofSeconds(30);
 
 	/**
-	 * After this long, a shard that is still loading gets a new barrier. Our watch may
-	 * never see the barrier's segment if another instance compacts it at once, and the
-	 * shard would then wait for ever.
+	 * How long a shard waits to read its barrier from the progress log before a new
+	 * barrier is written. If another instance compacts the log immediately after the
+	 * write, this instance's watch may never report the barrier. Without a retry, the
+	 * shard's jobs would then never start.
 	 */
-	private static final long BARRIER_TIMEOUT = Duration.ofSeconds(5).toNanos();
+	private static final long BARRIER_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
 	/**
-	 * Timers fire one millisecond late for each this many shards. One wake-up then starts
-	 * several runs, which saves thread switches in a large service.
+	 * The number of shards for which timers are delayed by 1 millisecond. The delay lets
+	 * one wake-up start several runs, which saves thread switches in a large service.
 	 */
 	private static final int SHARDS_PER_MILLI_OF_SLACK = 100;
 
@@ -64,19 +67,23 @@ public final class JobStateMachine {
 
 	private final Map<String, JobBulkhead> bulkheads = new LinkedHashMap<>();
 
-	private final Map<String, OwnedShard> shards = new LinkedHashMap<>();
+	private final Map<String, ScheduledShard> shards = new LinkedHashMap<>();
 
-	private final Set<OwnedShard> loading = new LinkedHashSet<>();
+	private final Set<ScheduledShard> loading = new LinkedHashSet<>();
 
-	private final Set<OwnedShard> saving = new LinkedHashSet<>();
+	private final Set<ScheduledShard> saving = new LinkedHashSet<>();
 
-	/** The jobs with an orphaned run under a lease, until the store has the run's end. */
+	/**
+	 * The jobs whose run continues under a lease after the loss of its shard. A job stays
+	 * in this set until the end of the run is stored.
+	 */
 	private final Set<ShardJob> jobsWithLeasedOrphans = new LinkedHashSet<>();
 
-	/** The callbacks of {@link #awaitOrphans} that are still waiting. */
+	/** The callbacks of {@link #whenOrphansEnded} that are still waiting. */
 	private final List<Runnable> orphanCallbacks = new ArrayList<>();
 
-	private final JobQueue<Long> monotonicTimers = new JobQueue<>(Time.NEVER);
+	/** The jobs that wait for a time on the monotonic clock, in nanoseconds. */
+	private final JobQueue<Long> monotonicTimers = new JobQueue<>(Time.NEVER_NANOS);
 
 	private final JobQueue<Instant> wallTimers = new JobQueue<>(Time.WALL_NEVER);
 
@@ -90,34 +97,37 @@ public final class JobStateMachine {
 
 	private Time time = new Time(0, Instant.EPOCH);
 
-	/** Both clocks as they were when the wall clock was last seen to jump. */
+	/** The readings of both clocks when the last jump of the wall clock was detected. */
 	private Time lastClockStep = this.time;
 
 	/** The store revision up to which this instance has read progress and commands. */
 	private long revision;
 
-	/** When the application began to start, or {@code null} once it is ready. */
+	/**
+	 * When the application's startup began, or {@code null} once the application is
+	 * ready.
+	 */
 	private @Nullable Instant startingSince;
 
 	/**
-	 * The store sessions of processes that have recently crashed. Their runs cannot be
-	 * going on, so nobody needs to wait for their leases.
+	 * The session ids of the processes that have recently crashed. The runs of those
+	 * processes have certainly ended, so there is no need to wait for their leases.
 	 */
 	private Set<String> crashedSessions = Set.of();
 
 	private boolean stopping;
 
-	private long checkRunsAt = Time.NEVER;
+	private long checkRunsAtNanos = Time.NEVER_NANOS;
 
-	private long repeatBarrierAt = Time.NEVER;
+	private long retryBarrierAtNanos = Time.NEVER_NANOS;
 
 	/**
-	 * Creates a machine.
-	 * @param root the prefix of its keys in the store
-	 * @param processId a name that no other process ever has
+	 * Creates a state machine.
+	 * @param root the prefix of the jobs' keys in the store
+	 * @param processId an id that is unique to this process and is never reused
 	 * @param participant the id of this instance
-	 * @param maxHandoffTime how long a planned handoff may take before the runs that were
-	 * due meanwhile count as missed
+	 * @param maxHandoffTime how long a planned handoff may take before the runs that
+	 * became due during the handoff count as missed
 	 */
 	public JobStateMachine(String root, String processId, String participant, List<Job> jobs, Duration maxHandoffTime,
 			JobActions actions) {
@@ -133,24 +143,28 @@ public final class JobStateMachine {
 
 	/**
 	 * Processes an event, and then does all work that is due.
-	 * @param event calls other methods of this machine; does nothing for a mere wake-up
-	 * @return the monotonic time for the next call, or {@link Time#NEVER}
+	 * @param event a callback that invokes other methods of this state machine, or does
+	 * nothing if the driver only wants to wake the state machine up
+	 * @return when to call this method again, in nanoseconds of the monotonic clock, or
+	 * {@link Time#NEVER_NANOS}
 	 */
 	public long on(Time time, Runnable event) {
 		this.time = time;
-		if (Duration.between(this.lastClockStep.toWall(time.now()), time.wall()).abs().compareTo(MAX_CLOCK_STEP) > 0) {
+		if (Duration.between(this.lastClockStep.toWall(time.nowNanos()), time.wall())
+			.abs()
+			.compareTo(MAX_CLOCK_STEP) > 0) {
 			this.lastClockStep = time;
 			this.shards.values().forEach(this::plan);
 		}
 		event.run();
-		if (time.now() >= this.checkRunsAt) {
+		if (time.nowNanos() >= this.checkRunsAtNanos) {
 			checkRuns();
 		}
-		if (time.now() >= this.repeatBarrierAt) {
-			this.repeatBarrierAt = Time.NEVER;
+		if (time.nowNanos() >= this.retryBarrierAtNanos) {
+			this.retryBarrierAtNanos = Time.NEVER_NANOS;
 			this.loading.forEach((owned) -> this.writer.requestBarrier(owned, time));
 		}
-		this.monotonicTimers.drainDue(time.now(), this::plan);
+		this.monotonicTimers.drainDue(time.nowNanos(), this::plan);
 		this.wallTimers.drainDue(time.wall(), this::plan);
 		this.bulkheads.values().forEach(this::startRuns);
 		this.writer.writeIfDue(time);
@@ -160,44 +174,47 @@ public final class JobStateMachine {
 			this.orphanCallbacks.forEach(Runnable::run);
 			this.orphanCallbacks.clear();
 		}
-		long timers = Math.min(this.monotonicTimers.earliestTime(), time.toMonotonic(this.wallTimers.earliestTime()));
-		if (timers != Time.NEVER) {
-			timers += TimeUnit.MILLISECONDS
+		long nextTimerAtNanos = Math.min(this.monotonicTimers.earliestTime(),
+				time.toMonotonicNanos(this.wallTimers.earliestTime()));
+		if (nextTimerAtNanos != Time.NEVER_NANOS) {
+			nextTimerAtNanos += TimeUnit.MILLISECONDS
 				.toNanos(Math.min(this.shards.size() / SHARDS_PER_MILLI_OF_SLACK, MAX_SLACK_MILLIS));
 		}
-		long store = Math.min(this.repeatBarrierAt, Math.min(this.writer.wakeUpAt(), this.cleaner.wakeUpAt()));
-		return Math.min(this.checkRunsAt, Math.min(timers, store));
+		long nextStoreWorkAtNanos = Math.min(this.retryBarrierAtNanos,
+				Math.min(this.writer.wakeUpAtNanos(), this.cleaner.wakeUpAtNanos()));
+		return Math.min(this.checkRunsAtNanos, Math.min(nextTimerAtNanos, nextStoreWorkAtNanos));
 	}
 
 	/**
-	 * Sets whether the application is starting. Scheduled runs wait until it is ready.
-	 * Runs that are requested during the start do not, because the start may be waiting
-	 * for them.
+	 * Sets whether the application is starting. Scheduled runs wait until the application
+	 * is ready. Runs that are requested during startup do not wait, because the startup
+	 * code may be waiting for them.
 	 */
-	public void starting(boolean starting) {
+	public void setStarting(boolean starting) {
 		this.startingSince = starting ? this.time.wall() : null;
 		this.shards.values().forEach(this::plan);
 	}
 
 	/**
-	 * Sets whether the application is stopping. If so, a planned drop no longer waits for
-	 * a previous owner's run on another instance.
+	 * Sets whether the application is shutting down. During shutdown, the release of a
+	 * shard no longer waits for a run that the shard's previous owner is still executing.
 	 */
-	public void stopping(boolean stopping) {
+	public void setStopping(boolean stopping) {
 		this.stopping = stopping;
 		this.shards.values().forEach(this::plan);
 	}
 
 	/**
 	 * Adds a shard. Its jobs start as soon as their stored progress has been read.
-	 * @param ownedAt the monotonic time at which this instance became its owner
+	 * @param ownedAtNanos the monotonic time at which this instance became the shard's
+	 * owner
 	 */
-	public void add(Shard shard, long ownedAt, Function<Job, Schedule> schedules) {
-		OwnedShard last = this.shards.get(shard.id());
+	public void add(Shard shard, long ownedAtNanos, Function<Job, Schedule> schedules) {
+		ScheduledShard last = this.shards.get(shard.id());
 		if (last != null) {
 			drop(last.shard);
 		}
-		OwnedShard owned = new OwnedShard(shard, this.participant, ownedAt);
+		ScheduledShard owned = new ScheduledShard(shard, this.participant, ownedAtNanos);
 		for (JobBulkhead bulkhead : this.bulkheads.values()) {
 			if (bulkhead.job.runsFor(shard.id())) {
 				owned.jobs.add(new ShardJob(bulkhead.job, owned, schedules.apply(bulkhead.job)));
@@ -209,10 +226,11 @@ public final class JobStateMachine {
 	}
 
 	/**
-	 * Changes the schedules of a shard. A job that is running switches after that run.
+	 * Changes the schedules of a shard's jobs. If a job is running, its new schedule
+	 * takes effect when the run ends.
 	 */
 	public void reschedule(Shard shard, Function<Job, Schedule> schedules) {
-		OwnedShard owned = owned(shard);
+		ScheduledShard owned = owned(shard);
 		if (owned != null) {
 			owned.jobs.forEach((job) -> job.reschedule(schedules.apply(job.job)));
 			plan(owned);
@@ -220,13 +238,14 @@ public final class JobStateMachine {
 	}
 
 	/**
-	 * Prepares a drop: starts no more runs for the shard, lets those in progress end, and
-	 * stores their progress. A planned drop drains the shard's {@link BackgroundWork}
-	 * first.
-	 * @param done is called when that has happened, or at the drop if that comes first
+	 * Prepares the release of a shard: starts no more runs for the shard, waits for the
+	 * runs in progress to end, and stores their progress. For a planned release, the
+	 * caller drains the shard's {@link BackgroundWork} first.
+	 * @param done called when the progress is stored, or when the shard is removed with
+	 * {@link #drop}, whichever happens first
 	 */
 	public void quiesce(Shard shard, Runnable done) {
-		OwnedShard owned = owned(shard);
+		ScheduledShard owned = owned(shard);
 		if (owned == null) {
 			done.run();
 			return;
@@ -235,8 +254,10 @@ public final class JobStateMachine {
 		if (owned.mayRun()) {
 			owned.stage = Stage.LEAVING;
 			if (owned.shard.isValid() && owned.jobs.stream().anyMatch(this::isBusy)) {
-				// The busy job may ignore its interrupt. The next owner would then assume
-				// a crash of the idle ones too, and skip their at-most-once runs.
+				// Store the handoff of the idle jobs now, because a busy job may ignore
+				// its interrupt and prevent the final write. The next owner would then
+				// assume that the idle jobs had crashed too, and skip their at-most-once
+				// runs.
 				handOver(owned.jobs.stream().filter((job) -> job.hasTakenOver() && !isBusy(job)).toList());
 			}
 			plan(owned);
@@ -247,12 +268,12 @@ public final class JobStateMachine {
 	}
 
 	/**
-	 * Interrupts the runs of a shard whose drop can wait no longer. If the shard is lost
-	 * already, runs with a valid lease go on.
-	 * @return whether the drop should wait for a run that has been interrupted
+	 * Interrupts the runs of a shard whose release cannot wait any longer. If the shard
+	 * is already lost, runs with a valid lease continue.
+	 * @return whether the caller should wait for an interrupted run to end
 	 */
 	public boolean interruptRuns(Shard shard) {
-		OwnedShard owned = owned(shard);
+		ScheduledShard owned = owned(shard);
 		if (owned == null) {
 			return false;
 		}
@@ -266,26 +287,32 @@ public final class JobStateMachine {
 		if (!runs.isEmpty()) {
 			plan(owned);
 		}
-		return runs.stream().anyMatch((run) -> run.interruption() != null && !isLeftBehind(run, owned));
+		return runs.stream().anyMatch((run) -> run.interruption() != null && !isTimedOutOnObsoleteShard(run, owned));
 	}
 
-	/** Interrupts all orphaned runs, because the application is stopping. */
+	/**
+	 * Interrupts, at shutdown, all runs that are still executing although this instance
+	 * has lost their shard.
+	 */
 	public void interruptOrphans() {
 		this.bulkheads.values()
 			.forEach((bulkhead) -> bulkhead.orphans.forEach((run) -> interrupt(run, Interruption.SHUTDOWN)));
 	}
 
 	/**
-	 * Calls back when all orphaned runs with a lease have ended and their ends are
-	 * stored, so that the next owners need not wait for the leases to expire.
+	 * Registers a callback that is invoked when all runs that continue under a lease have
+	 * ended, and their ends are stored. The shutdown waits for the callback, so that the
+	 * next owners do not have to wait for the leases to expire.
 	 */
-	public void awaitOrphans(Runnable done) {
+	public void whenOrphansEnded(Runnable done) {
 		this.orphanCallbacks.add(done);
 	}
 
-	/** Removes a shard, and interrupts its runs unless a lease lets them go on. */
+	/**
+	 * Removes a shard, and interrupts its runs unless they may continue under a lease.
+	 */
 	public void drop(Shard shard) {
-		OwnedShard owned = owned(shard);
+		ScheduledShard owned = owned(shard);
 		if (owned != null) {
 			interruptRuns(shard);
 			this.shards.remove(shard.id());
@@ -295,9 +322,10 @@ public final class JobStateMachine {
 	}
 
 	/**
-	 * Stops all jobs of a shard for good, and lets a drop that waits for that go ahead.
+	 * Permanently stops scheduling the jobs of a shard, and invokes the callbacks that
+	 * were passed to {@link #quiesce}.
 	 */
-	private void end(OwnedShard owned) {
+	private void end(ScheduledShard owned) {
 		boolean loaded = owned.stage != Stage.LOADING && owned.stage != Stage.ENDED;
 		this.loading.remove(owned);
 		owned.stage = Stage.ENDED;
@@ -309,19 +337,19 @@ public final class JobStateMachine {
 		owned.quiesceCallbacks.clear();
 	}
 
-	private @Nullable OwnedShard owned(Shard shard) {
-		OwnedShard owned = this.shards.get(shard.id());
+	private @Nullable ScheduledShard owned(Shard shard) {
+		ScheduledShard owned = this.shards.get(shard.id());
 		return (owned != null && owned.shard.epoch() == shard.epoch()) ? owned : null;
 	}
 
 	/**
 	 * Processes the end of a run.
-	 * @param error the class of the exception that it threw, or {@code null}
-	 * @param held whether its shard was held when it ended
+	 * @param error the class name of the exception that the run threw, or {@code null}
+	 * @param held whether this instance still held the shard when the run ended
 	 */
 	public void finished(Run run, @Nullable String error, boolean held) {
 		ShardJob job = run.shardJob;
-		if (bulkhead(job).finished(run, this.time.now())) {
+		if (bulkhead(job).finished(run, this.time.nowNanos())) {
 			this.writer.flushSoon();
 		}
 		job.finished(run, error, held, this.time);
@@ -329,7 +357,7 @@ public final class JobStateMachine {
 			this.cleaner.scanSoon(0, this.time);
 		}
 		this.writer.save(job, this.time);
-		OwnedShard current = this.shards.get(job.key.shard());
+		ScheduledShard current = this.shards.get(job.key.shard());
 		if (job.owned.stage == Stage.ACTIVE) {
 			plan(job);
 		}
@@ -339,65 +367,68 @@ public final class JobStateMachine {
 	}
 
 	/**
-	 * Checks all runs in progress: writes or renews the leases of long runs, and
-	 * interrupts those that have timed out or have neither their shard nor a lease. A
-	 * driver calls this when a shard is lost. It also calls it now and then while
-	 * {@link #hasRuns()}, because a lease counts from the last check that found the shard
-	 * valid.
+	 * Checks all runs in progress. This writes or renews the leases of long runs, and
+	 * interrupts each run that has timed out, or has lost its shard and has no valid
+	 * lease. The driver calls this method when a shard is lost. The driver also calls it
+	 * periodically while {@link #hasRuns()} is true, because a lease is measured from the
+	 * last check at which the shard was still held.
 	 */
 	public void checkRuns() {
-		this.checkRunsAt = Time.NEVER;
+		this.checkRunsAtNanos = Time.NEVER_NANOS;
 		runs().forEach(this::check);
 	}
 
 	private void check(Run run) {
 		boolean held = run.shard().isValid();
-		if (!run.extendLease(held, this.time.now()) || (!held && hasNewerOwnerWritten(run))) {
+		// Guarantee J1: a run that has neither its shard nor a valid lease must be
+		// interrupted, because the next owner may start the same run again.
+		if (!run.extendLease(held, this.time.nowNanos()) || (!held && hasNewerOwnerWritten(run))) {
 			interrupt(run, Interruption.NOT_HELD);
 		}
 		if (!held) {
 			bulkhead(run.shardJob).markOrphaned(run);
 		}
-		if (run.isOverdue(this.time.now()) && run.interruption() == null) {
+		if (run.isOverdue(this.time.nowNanos()) && run.interruption() == null) {
 			interrupt(run, Interruption.TIMEOUT);
 			run.shardJob.timedOut(run, this.time);
 			this.writer.save(run.shardJob, this.time);
 		}
-		else if (run.isOverdue(this.time.now())) {
+		else if (run.isOverdue(this.time.nowNanos())) {
 			run.markStuck();
 			bulkhead(run.shardJob).stuck.add(run);
 			this.actions.ignoredInterrupt(run);
 			this.jobsWithLeasedOrphans.remove(run.shardJob);
-			OwnedShard owned = this.shards.get(run.shard().id());
+			ScheduledShard owned = this.shards.get(run.shard().id());
 			if (owned != null) {
 				plan(owned);
 			}
 		}
-		OwnedShard current = this.shards.get(run.shard().id());
-		if (current != null && current.mayRun() && isLeftBehind(run, current)) {
+		ScheduledShard current = this.shards.get(run.shard().id());
+		if (current != null && current.mayRun() && isTimedOutOnObsoleteShard(run, current)) {
 			plan(current);
 		}
 		if (run.interruption() == null) {
 			maintainLease(run, held);
 		}
-		this.checkRunsAt = Math.min(this.checkRunsAt, run.deadlineAt());
+		this.checkRunsAtNanos = Math.min(this.checkRunsAtNanos, run.deadlineNanos());
 	}
 
 	private void maintainLease(Run run, boolean held) {
-		if (this.time.now() >= run.nextLeaseWriteAt(held)) {
-			run.writeLease(this.time.now());
+		if (this.time.nowNanos() >= run.nextLeaseWriteAtNanos(held)) {
+			run.requestLeaseWrite(this.time.nowNanos());
 			this.writer.save(run.shardJob, this.time);
 			this.writer.flushSoon();
 		}
 		if (!held) {
 			this.jobsWithLeasedOrphans.add(run.shardJob);
 		}
-		this.checkRunsAt = Math.min(this.checkRunsAt, run.nextLeaseCheckAt(held));
+		this.checkRunsAtNanos = Math.min(this.checkRunsAtNanos, run.nextLeaseCheckAtNanos(held));
 	}
 
 	/**
-	 * Whether a later owner has taken the job over, so that our run must stop. While the
-	 * lease is valid, that happens only if the store has lost the record of the lease.
+	 * Whether a later owner of the shard has taken over the job, in which case the given
+	 * run must stop. During a valid lease, this happens only if the store has lost the
+	 * record of the lease.
 	 */
 	private boolean hasNewerOwnerWritten(Run run) {
 		Progress stored = this.log.get(run.shardJob.key);
@@ -405,10 +436,10 @@ public final class JobStateMachine {
 	}
 
 	private void interrupt(Run run, Interruption reason) {
-		if (!run.markInterrupted(reason, this.time.now())) {
+		if (!run.markInterrupted(reason, this.time.nowNanos())) {
 			return;
 		}
-		this.checkRunsAt = Math.min(this.checkRunsAt, run.deadlineAt());
+		this.checkRunsAtNanos = Math.min(this.checkRunsAtNanos, run.deadlineNanos());
 		this.actions.interrupt(run);
 		if (run.withdrawLeaseIfHeld()) {
 			this.writer.save(run.shardJob, this.time);
@@ -416,8 +447,8 @@ public final class JobStateMachine {
 	}
 
 	/**
-	 * Sets the store sessions of the processes that have recently crashed, and stops
-	 * waiting for their runs.
+	 * Sets the session ids of the processes that have recently crashed, and stops waiting
+	 * for the runs of those processes.
 	 */
 	public void setCrashedSessions(Set<String> sessions) {
 		this.crashedSessions = sessions;
@@ -446,11 +477,12 @@ public final class JobStateMachine {
 	}
 
 	/**
-	 * Writes the progress of our jobs again if it has vanished from the store. Another
-	 * instance may have deleted it, in the belief that the shard was removed.
+	 * Writes the progress of this instance's jobs again if it is missing from the store.
+	 * Another instance may have deleted the progress because it wrongly assumed that the
+	 * shard had been removed.
 	 */
 	private void restoreLostProgress() {
-		for (OwnedShard owned : this.shards.values()) {
+		for (ScheduledShard owned : this.shards.values()) {
 			for (ShardJob job : owned.jobs) {
 				if (owned.mayRun() && job.hasTakenOver() && job.isStored() && this.log.get(job.key) == null) {
 					job.requireWrite();
@@ -464,7 +496,7 @@ public final class JobStateMachine {
 	 * Applies a command that this instance has just stored, without waiting for the next
 	 * snapshot of the store.
 	 */
-	public void onCommandStored(Command command) {
+	public void onCommandStored(JobCommand command) {
 		if (command.revision() > this.revision) {
 			this.commands.put(command.key(this.root), command);
 			onCommandChanged(command.target());
@@ -473,7 +505,7 @@ public final class JobStateMachine {
 
 	private void onCommandChanged(JobKey target) {
 		this.cleaner.scanSoon(0, this.time);
-		OwnedShard one = this.shards.get(target.shard());
+		ScheduledShard one = this.shards.get(target.shard());
 		if (one != null) {
 			plan(one);
 		}
@@ -485,28 +517,34 @@ public final class JobStateMachine {
 	private void onWritten() {
 		checkRuns();
 		this.cleaner.compactSoon(this.time);
-		this.repeatBarrierAt = this.time.now() + BARRIER_TIMEOUT;
+		this.retryBarrierAtNanos = this.time.nowNanos() + BARRIER_TIMEOUT_NANOS;
 		load();
-		for (OwnedShard owned : List.copyOf(this.saving)) {
+		for (ScheduledShard owned : List.copyOf(this.saving)) {
 			if (owned.jobs.stream().allMatch(ShardJob::isStored)) {
 				end(owned);
 			}
 		}
 	}
 
-	/** Loads the progress of each shard whose barrier we have read up to. */
+	/**
+	 * Loads the progress of each waiting shard for which this instance has read the log
+	 * up to the shard's barrier.
+	 */
 	private void load() {
+		// Guarantee J4: before the barrier has been read, the local copy of the log may
+		// lack the previous owner's last write. A job would then continue from a stale
+		// due time, and repeat a completed run.
 		this.loading.stream().filter((each) -> each.barrierRevision <= this.revision).toList().forEach(this::load);
 		if (this.loading.isEmpty()) {
-			this.repeatBarrierAt = Time.NEVER;
+			this.retryBarrierAtNanos = Time.NEVER_NANOS;
 		}
 	}
 
 	/**
-	 * Takes over each job of a shard from its stored progress, except those that must
+	 * Resumes each job of a shard from its stored progress, except for the jobs that must
 	 * still wait for a run of the previous owner.
 	 */
-	private void load(OwnedShard owned) {
+	private void load(ScheduledShard owned) {
 		if (owned.stage == Stage.LOADING) {
 			owned.stage = Stage.ACTIVE;
 			this.cleaner.scanSoon(owned.shard.epoch(), this.time);
@@ -514,7 +552,7 @@ public final class JobStateMachine {
 		for (ShardJob job : owned.jobs) {
 			Progress last = Objects.requireNonNullElseGet(this.log.get(job.key), job::lastSeenProgress);
 			if (!job.hasTakenOver() && (this.crashedSessions.contains(last.run().session())
-					|| !job.mustWaitForPreviousOwner(last, this.time))) {
+					|| !job.keepWaitingForPreviousOwner(last, this.time))) {
 				job.takeOver(last, this.commands.lastRunRequest(job.key), this.maxHandoffTime, this.time);
 			}
 		}
@@ -525,11 +563,14 @@ public final class JobStateMachine {
 	}
 
 	/**
-	 * Plans all jobs of a shard. If a planned drop has no more runs to wait for, this
-	 * first begins the final write of their progress.
+	 * Decides the next step for all jobs of a shard. If the shard is being released and
+	 * no run delays the release any more, this method first schedules the final write of
+	 * the jobs' progress.
 	 */
-	private void plan(OwnedShard owned) {
-		if (owned.stage == Stage.LEAVING && owned.jobs.stream().noneMatch(this::delaysDrop)) {
+	private void plan(ScheduledShard owned) {
+		// Guarantee J3: the release waits until the shard's runs have ended by
+		// themselves. Releasing the shard earlier would interrupt them.
+		if (owned.stage == Stage.LEAVING && owned.jobs.stream().noneMatch(this::delaysRelease)) {
 			List<ShardJob> takenOver = owned.jobs.stream().filter(ShardJob::hasTakenOver).toList();
 			if (takenOver.isEmpty()) {
 				end(owned);
@@ -552,71 +593,73 @@ public final class JobStateMachine {
 	}
 
 	/**
-	 * Whether a job is running for its shard. It is also busy while we wait for the
-	 * previous owner's run, because moving the shard now would restart that wait on the
-	 * next owner.
+	 * Whether a job is running for its shard. Except during shutdown, a job also counts
+	 * as busy while this instance waits for the previous owner's run. If the shard moved
+	 * during that wait, the next owner would have to wait from the beginning.
 	 */
 	private boolean isBusy(ShardJob job) {
 		return bulkhead(job).isRunning(job.key.shard()) || (!job.hasTakenOver() && !this.stopping);
 	}
 
 	/**
-	 * Whether a planned drop must wait for a job. A restart or a deletion does not wait
-	 * for a run that is past its timeout, which may hang on the very connection that the
-	 * drop will close.
+	 * Whether the planned release of a shard must wait for a job. The restart or deletion
+	 * of a shard does not wait for a run that has timed out. Such a run may be blocked on
+	 * a connection that only the {@code @OnShardDrop} method will close.
 	 */
-	private boolean delaysDrop(ShardJob job) {
+	private boolean delaysRelease(ShardJob job) {
 		Run run = bulkhead(job).running(job.key.shard());
-		return isBusy(job) && (run == null || !isLeftBehind(run, job.owned));
+		return isBusy(job) && (run == null || !isTimedOutOnObsoleteShard(run, job.owned));
 	}
 
-	private static boolean isLeftBehind(Run run, OwnedShard owned) {
+	private static boolean isTimedOutOnObsoleteShard(Run run, ScheduledShard owned) {
 		return run.interruption() == Interruption.TIMEOUT && owned.shard.isObsolete();
 	}
 
 	/**
-	 * Decides what a job does next: it queues for a permit, gets a timer, or waits for an
-	 * event. Call this after anything that may affect the job.
+	 * Decides the next step for a job: queuing it for a bulkhead permit, setting a timer,
+	 * or waiting for an event. Call this method after every change that may affect the
+	 * job.
 	 */
 	private void plan(ShardJob job) {
-		if (job.run() == null && job.owned.mayRun() && delaysDrop(job)) {
+		if (job.run() == null && job.owned.mayRun() && delaysRelease(job)) {
 			job.holdPermitForEarlierRun();
 		}
-		else if (job.run() == null || !delaysDrop(job)) {
+		else if (job.run() == null || !delaysRelease(job)) {
 			job.releasePermit();
 		}
 		ShardJob.Trigger trigger = null;
-		long wakeUpAt = Time.NEVER;
+		long wakeUpAtNanos = Time.NEVER_NANOS;
 		Instant wakeUpByWall = Time.WALL_NEVER;
 		if (job.owned.mayRun() && !job.hasTakenOver()) {
-			if (this.time.now() < job.previousLeaseEndsAt()) {
-				wakeUpAt = job.previousLeaseEndsAt();
+			if (this.time.nowNanos() < job.previousLeaseEndsAtNanos()) {
+				wakeUpAtNanos = job.previousLeaseEndsAtNanos();
 			}
-			else if (job.owned.barrierSentAt < job.previousLeaseEndsAt()) {
+			else if (job.owned.barrierSentAtNanos < job.previousLeaseEndsAtNanos()) {
 				this.writer.requestBarrier(job.owned, this.time);
 			}
 		}
 		else if (job.owned.mayRun() && job.run() == null) {
 			job.reconcile(this.commands.lastPauseOrResume(job.key), this.time);
-			long earliestStartAt = earliestStartAt(job);
-			if (earliestStartAt > this.time.now()) {
-				wakeUpAt = earliestStartAt;
+			long earliestStartAtNanos = earliestStartAtNanos(job);
+			if (earliestStartAtNanos > this.time.nowNanos()) {
+				wakeUpAtNanos = earliestStartAtNanos;
 			}
 			else {
-				trigger = job.dueTrigger(this.commands.lastRunRequest(job.key), this.time);
+				trigger = job.evaluateTrigger(this.commands.lastRunRequest(job.key), this.time);
 				if (trigger != null && job.giveUpIfAbortedTooOften(trigger, this.time)) {
 					this.actions.gaveUp(job.job, job.owned.shard);
 					plan(job);
 					return;
 				}
-				wakeUpAt = (trigger == null) ? job.wakeUpAt(this.time) : Time.NEVER;
-				wakeUpByWall = (trigger == null && wakeUpAt == Time.NEVER) ? job.wakeUpByWallClock() : Time.WALL_NEVER;
+				wakeUpAtNanos = (trigger == null) ? job.wakeUpAtNanos(this.time) : Time.NEVER_NANOS;
+				wakeUpByWall = (trigger == null && wakeUpAtNanos == Time.NEVER_NANOS) ? job.wakeUpByWallClock()
+						: Time.WALL_NEVER;
 			}
 		}
 		else if (job.owned.mayRun()) {
 			job.applyPauseOrResume(this.commands.lastPauseOrResume(job.key), this.time);
 		}
-		this.monotonicTimers.set(job, wakeUpAt);
+		this.monotonicTimers.set(job, wakeUpAtNanos);
 		this.wallTimers.set(job, wakeUpByWall);
 		bulkhead(job).queue.set(job, (trigger != null) ? job.queueOrder(trigger, this.time) : Time.WALL_NEVER);
 		if (job.run() == null && job.setTrigger(trigger)) {
@@ -626,39 +669,44 @@ public final class JobStateMachine {
 	}
 
 	/**
-	 * Returns the monotonic time from which a job may start, or {@link Time#NEVER} for
-	 * not before another event.
+	 * Returns the earliest monotonic time at which a job may start, or
+	 * {@link Time#NEVER_NANOS} if the job must wait for another event.
 	 */
-	private long earliestStartAt(ShardJob job) {
-		if (job.owned.stage != Stage.ACTIVE || isBusy(job) || !job.owned.shard.isValid()
-				|| waitsForApplicationStart(job)) {
-			return Time.NEVER;
+	private long earliestStartAtNanos(ShardJob job) {
+		// Guarantee J1: a run that started while the job is busy, or after the loss of
+		// the shard, could overlap with another run for the same shard.
+		if (job.owned.stage != Stage.ACTIVE || isBusy(job) || !job.owned.shard.isValid() || waitsForStartup(job)) {
+			return Time.NEVER_NANOS;
 		}
-		// The end of the shutdown could cut the run off, and nobody repeats an
-		// at-most-once run.
+		// Start no run while the shard is draining for shutdown. The shutdown timeout
+		// could interrupt the run, and an at-most-once run is never retried.
 		if (this.stopping && job.owned.shard.backgroundWork().isDraining()) {
-			return Time.NEVER;
+			return Time.NEVER_NANOS;
 		}
-		OptionalLong delay = job.admissionDelay();
-		return delay.isPresent() ? this.time.now() + delay.getAsLong() : Time.NEVER;
+		OptionalLong delayNanos = job.admissionDelayNanos();
+		return delayNanos.isPresent() ? this.time.nowNanos() + delayNanos.getAsLong() : Time.NEVER_NANOS;
 	}
 
-	private boolean waitsForApplicationStart(ShardJob job) {
-		Command request = job.ifPending(this.commands.lastRunRequest(job.key));
+	private boolean waitsForStartup(ShardJob job) {
+		JobCommand request = job.ifPending(this.commands.lastRunRequest(job.key));
 		return this.startingSince != null && (request == null || request.issued().isBefore(this.startingSince));
 	}
 
 	/**
-	 * Starts queued runs of a job while it has permits. Outside a burst of short runs,
-	 * and always after an abort, a run first waits until its start is stored.
+	 * Starts the queued runs of a job for as long as its bulkhead has free permits. A run
+	 * first waits until its start is stored, so that a crash can be counted. To save
+	 * writes, that wait is skipped during a burst of short runs, unless the previous
+	 * attempt was aborted.
 	 */
 	private void startRuns(JobBulkhead bulkhead) {
+		// Guarantee J6: each run needs a permit, or all shards that are due at the same
+		// time would get a thread concurrently.
 		while (bulkhead.availablePermits() > 0) {
 			ShardJob job = bulkhead.queue.first();
 			if (job == null || !job.mayStart()) {
 				return;
 			}
-			if (job.wasAborted() || !bulkhead.isInBurst(this.time.now())) {
+			if (job.wasAborted() || !bulkhead.isInBurst(this.time.nowNanos())) {
 				writeStartsAhead(bulkhead.queue.first(bulkhead.availablePermits()));
 			}
 			if (!job.mayStart()) {
@@ -666,15 +714,17 @@ public final class JobStateMachine {
 				return;
 			}
 			bulkhead.queue.set(job, Time.WALL_NEVER);
-			if (earliestStartAt(job) <= this.time.now() && job.tryAcquirePermit()) {
+			if (earliestStartAtNanos(job) <= this.time.nowNanos() && job.tryAcquirePermit()) {
 				Run run = job.start(this.time);
 				bulkhead.runs.put(job.key.shard(), run);
-				this.checkRunsAt = Math.min(this.checkRunsAt, Math.min(run.deadlineAt(), run.nextLeaseWriteAt(true)));
+				this.checkRunsAtNanos = Math.min(this.checkRunsAtNanos,
+						Math.min(run.deadlineNanos(), run.nextLeaseWriteAtNanos(true)));
 				this.writer.save(job, this.time);
 				this.actions.start(run);
 			}
 			else if (job.owned.shard.isValid()) {
-				// a planned drop has begun to wait since the run was queued
+				// The shard has begun to drain since the run was queued, so the run may
+				// not start now.
 				plan(job);
 			}
 		}
@@ -706,12 +756,13 @@ public final class JobStateMachine {
 	}
 
 	/**
-	 * Returns the latest progress that this instance knows, from memory for its own
-	 * shards and otherwise from the log, or {@code null} if there is none.
+	 * Returns the latest known progress of a job, or {@code null} if there is none. The
+	 * progress comes from memory if this instance owns the shard, and otherwise from the
+	 * log.
 	 */
 	public @Nullable Progress progress(JobKey key) {
 		Progress stored = this.log.get(key);
-		OwnedShard owned = this.shards.get(key.shard());
+		ScheduledShard owned = this.shards.get(key.shard());
 		if (owned != null && (stored == null || stored.version().epoch() <= owned.shard.epoch())) {
 			for (ShardJob job : owned.jobs) {
 				if (job.hasTakenOver() && job.key.equals(key)) {
@@ -723,9 +774,9 @@ public final class JobStateMachine {
 	}
 
 	public boolean isPaused(JobKey key) {
-		Command last = this.commands.lastPauseOrResume(key);
+		JobCommand last = this.commands.lastPauseOrResume(key);
 		Progress progress = (last == null) ? progress(key) : null;
-		return (last != null) ? last.kind() == Command.Kind.PAUSE
+		return (last != null) ? last.kind() == JobCommand.Kind.PAUSE
 				: progress != null && !progress.schedule().pausedSince().equals(Time.WALL_NONE);
 	}
 

@@ -19,21 +19,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogCleaner {
 
-	private static final long MIN_DELAY = Duration.ofMillis(100).toNanos();
+	private static final long MIN_DELAY_NANOS = Duration.ofMillis(100).toNanos();
 
 	/**
 	 * Spaces the scans out in a large service. A scan takes time in proportion to the log
 	 * and the shards, and no run can start meanwhile.
 	 */
-	private static final long DELAY_PER_ITEM = Duration.ofNanos(500_000).toNanos();
+	private static final long DELAY_PER_ITEM_NANOS = Duration.ofNanos(500_000).toNanos();
 
-	private static final long MAX_DELAY = Duration.ofSeconds(30).toNanos();
+	private static final long MAX_DELAY_NANOS = Duration.ofSeconds(30).toNanos();
 
 	/**
 	 * How long after a shard's progress appears in the log this instance may still be
 	 * unaware of the shard itself.
 	 */
-	private static final long MAX_SHARDS_LAG = Duration.ofSeconds(5).toNanos();
+	private static final long MAX_SHARDS_LAG_NANOS = Duration.ofSeconds(5).toNanos();
 
 	/**
 	 * How long to keep the data of a job that this instance does not have. Another
@@ -65,7 +65,7 @@ final class LogCleaner {
 	 * For the progress of removed shards that shows a run with a lease: the monotonic
 	 * time at which the lease expires unless it is renewed.
 	 */
-	private final Map<Progress, Long> leaseEndsAt = new HashMap<>();
+	private final Map<Progress, Long> leaseEndsAtNanos = new HashMap<>();
 
 	/**
 	 * This instance has heard of every shard that got an owner up to this epoch. So if
@@ -75,19 +75,19 @@ final class LogCleaner {
 
 	/**
 	 * The highest epoch in the log at an earlier scan. It becomes {@link #knownEpoch} at
-	 * {@link #loggedEpochKnownAt}, when the list of shards has surely caught up.
+	 * {@link #loggedEpochKnownAtNanos}, when the list of shards has surely caught up.
 	 */
 	private long loggedEpoch;
 
-	private long loggedEpochKnownAt;
+	private long loggedEpochKnownAtNanos;
 
 	private int shardCount;
 
-	private long scanDelay = MIN_DELAY;
+	private long scanDelayNanos = MIN_DELAY_NANOS;
 
-	private long scanAt = MAX_SHARDS_LAG;
+	private long scanAtNanos = MAX_SHARDS_LAG_NANOS;
 
-	private long compactAt = Time.NEVER;
+	private long compactAtNanos = Time.NEVER_NANOS;
 
 	private boolean committing;
 
@@ -105,34 +105,35 @@ final class LogCleaner {
 	 */
 	void scanSoon(long epoch, Time time) {
 		this.knownEpoch = Math.max(this.knownEpoch, epoch);
-		this.scanDelay = Math.min(MIN_DELAY + DELAY_PER_ITEM * Math.max(this.log.size(), this.shardCount), MAX_DELAY);
-		this.scanAt = Math.min(this.scanAt, time.now() + this.scanDelay);
+		this.scanDelayNanos = Math
+			.min(MIN_DELAY_NANOS + DELAY_PER_ITEM_NANOS * Math.max(this.log.size(), this.shardCount), MAX_DELAY_NANOS);
+		this.scanAtNanos = Math.min(this.scanAtNanos, time.nowNanos() + this.scanDelayNanos);
 	}
 
 	void compactSoon(Time time) {
-		this.compactAt = Math.min(this.compactAt, time.now() + MIN_DELAY);
+		this.compactAtNanos = Math.min(this.compactAtNanos, time.nowNanos() + MIN_DELAY_NANOS);
 	}
 
-	long wakeUpAt() {
-		return this.committing ? Time.NEVER : Math.min(this.scanAt, this.compactAt);
+	long wakeUpAtNanos() {
+		return this.committing ? Time.NEVER_NANOS : Math.min(this.scanAtNanos, this.compactAtNanos);
 	}
 
 	void cleanIfDue(Time time) {
-		if (time.now() < wakeUpAt()) {
+		if (time.nowNanos() < wakeUpAtNanos()) {
 			return;
 		}
 		Transaction transaction;
-		if (time.now() >= this.scanAt) {
-			this.scanAt = time.now() + this.scanDelay;
-			this.scanDelay = Math.min(2 * this.scanDelay, MAX_DELAY);
+		if (time.nowNanos() >= this.scanAtNanos) {
+			this.scanAtNanos = time.nowNanos() + this.scanDelayNanos;
+			this.scanDelayNanos = Math.min(2 * this.scanDelayNanos, MAX_DELAY_NANOS);
 			transaction = scanForObsolete(time);
 			if (transaction != null) {
 				scanSoon(0, time);
 			}
 		}
 		else {
-			this.compactAt = Time.NEVER;
-			transaction = this.log.compact();
+			this.compactAtNanos = Time.NEVER_NANOS;
+			transaction = this.log.buildCompaction();
 		}
 		if (transaction != null) {
 			this.committing = true;
@@ -147,14 +148,14 @@ final class LogCleaner {
 		}
 		this.shardCount = shards.size();
 		shards.values().forEach((epoch) -> this.knownEpoch = Math.max(this.knownEpoch, epoch));
-		if (time.now() >= this.loggedEpochKnownAt) {
+		if (time.nowNanos() >= this.loggedEpochKnownAtNanos) {
 			// Learn epochs from the log too. A removed shard may have had a higher epoch
 			// than all remaining ones, and its progress would otherwise stay for ever.
 			this.knownEpoch = Math.max(this.knownEpoch, this.loggedEpoch);
 			this.loggedEpoch = this.log.all().stream().mapToLong((each) -> each.version().epoch()).max().orElse(0);
-			this.loggedEpochKnownAt = time.now() + MAX_SHARDS_LAG;
+			this.loggedEpochKnownAtNanos = time.nowNanos() + MAX_SHARDS_LAG_NANOS;
 		}
-		this.leaseEndsAt.keySet().removeIf((progress) -> !progress.equals(this.log.get(progress.key())));
+		this.leaseEndsAtNanos.keySet().removeIf((progress) -> !progress.equals(this.log.get(progress.key())));
 		Set<String> removed = new HashSet<>();
 		Set<JobKey> obsolete = this.log.all().stream().filter((progress) -> {
 			// A single job's shard disappears whenever no instance with that job is
@@ -164,8 +165,8 @@ final class LogCleaner {
 				removed.add(progress.key().shard());
 				// Keep the progress while a run's lease lasts. If the shard is added
 				// again, its new owner must wait for that run.
-				return progress.run().leaseMillis() == 0 || time.now() >= this.leaseEndsAt.computeIfAbsent(progress,
-						(first) -> time.now() + progress.takeoverDelay());
+				return progress.run().leaseMillis() == 0 || time.nowNanos() >= this.leaseEndsAtNanos
+					.computeIfAbsent(progress, (first) -> time.nowNanos() + progress.takeoverDelayNanos());
 			}
 			Instant due = progress.schedule().due();
 			Instant used = Time.max(progress.version().written(), due.equals(Time.WALL_NEVER) ? Time.WALL_NONE : due);
@@ -173,17 +174,17 @@ final class LogCleaner {
 					&& used.isBefore(time.wall().minus(UNKNOWN_JOB_RETENTION));
 		}).map(Progress::key).collect(Collectors.toSet());
 		Transaction commands = this.commands
-			.deleteFinished((command) -> isFinished(command, shards.keySet(), removed, time));
-		return (commands != null) ? commands : this.log.remove(obsolete);
+			.buildRemovalOfFinished((command) -> isFinished(command, shards.keySet(), removed, time));
+		return (commands != null) ? commands : this.log.buildRemoval(obsolete);
 	}
 
-	private boolean isFinished(Command command, Set<String> shards, Set<String> removed, Time time) {
+	private boolean isFinished(JobCommand command, Set<String> shards, Set<String> removed, Time time) {
 		JobKey target = command.target();
 		if (!target.isAllShards() && !this.hasSingleJobs && !shards.contains(target.shard())) {
 			return removed.contains(target.shard()) || (this.log.get(target) == null
 					&& command.issued().isBefore(time.wall().minus(UNKNOWN_SHARD_RETENTION)));
 		}
-		if (command.kind() != Command.Kind.RUN) {
+		if (command.kind() != JobCommand.Kind.RUN) {
 			return false;
 		}
 		if (!this.jobIds.contains(target.job())) {

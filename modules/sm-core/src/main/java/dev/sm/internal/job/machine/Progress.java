@@ -15,8 +15,8 @@ import static dev.sm.internal.job.machine.Fields.encodeTime;
  * can go on from there. Only an owner of the shard writes it.
  *
  * @param nextRun when the next run or retry is expected to start
- * @param doneRequest the store revision of the last {@link Command.Kind#RUN} command that
- * has been carried out
+ * @param doneRequest the store revision of the last {@link JobCommand.Kind#RUN} command
+ * that has been carried out
  * @param doneInAdvance whether this shows a run as done that has not ended yet. That is
  * how an at-most-once job keeps the next owner from repeating the run after a crash
  * @param handedOver whether the owner wrote this for a planned handoff. If not, the next
@@ -43,8 +43,8 @@ public record Progress(JobKey key, Version version, ScheduleState schedule, Inst
 	 * Returns for how many nanoseconds this progress must stay unchanged before another
 	 * owner may assume that the lease of its run has expired, and repeat the run.
 	 */
-	long takeoverDelay() {
-		return TimeUnit.MILLISECONDS.toNanos(this.run.leaseMillis) + Run.LEASE_MARGIN;
+	long takeoverDelayNanos() {
+		return TimeUnit.MILLISECONDS.toNanos(this.run.leaseMillis) + Run.LEASE_MARGIN_NANOS;
 	}
 
 	/**

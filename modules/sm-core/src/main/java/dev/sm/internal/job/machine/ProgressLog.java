@@ -134,6 +134,8 @@ final class ProgressLog {
 	 * appended to the line that it replaces.
 	 */
 	String encode(Progress progress) {
+		// Guarantee U2: during a rolling update, this release must not erase the fields
+		// that the next release has stored.
 		Line replaced = this.latest.get(progress.key());
 		return progress.encode() + ((replaced != null) ? Progress.unknownFields(replaced.text()) : "");
 	}
@@ -171,13 +173,13 @@ final class ProgressLog {
 	 * Builds a transaction that merges the segments whose lines are mostly outdated.
 	 * @return the transaction, or {@code null} if there are too few such segments
 	 */
-	@Nullable Transaction compact() {
+	@Nullable Transaction buildCompaction() {
 		List<Segment> sparse = this.segments.values()
 			.stream()
 			.filter((segment) -> segment.readable && segment.liveBytes < SEGMENT_BYTES / 2)
 			.sorted(Comparator.comparingInt((segment) -> segment.liveBytes))
 			.toList();
-		return (sparse.size() >= MIN_SEGMENTS_TO_COMPACT) ? rewrite(sparse, Set.of()) : null;
+		return (sparse.size() >= MIN_SEGMENTS_TO_COMPACT) ? buildRewrite(sparse, Set.of()) : null;
 	}
 
 	/**
@@ -186,16 +188,16 @@ final class ProgressLog {
 	 * version would bring an outdated one back.
 	 * @return the transaction, or {@code null} if no segment has such progress
 	 */
-	@Nullable Transaction remove(Set<JobKey> keys) {
+	@Nullable Transaction buildRemoval(Set<JobKey> keys) {
 		List<Segment> affected = keys.isEmpty() ? List.of() : this.segments.values()
 			.stream()
 			.filter((segment) -> segment.lines.stream().anyMatch((line) -> keys.contains(line.progress().key())))
 			.sorted(Comparator.comparingLong((segment) -> segment.revision))
 			.toList();
-		return affected.isEmpty() ? null : rewrite(affected, keys);
+		return affected.isEmpty() ? null : buildRewrite(affected, keys);
 	}
 
-	private Transaction rewrite(List<Segment> segments, Set<JobKey> removed) {
+	private Transaction buildRewrite(List<Segment> segments, Set<JobKey> removed) {
 		Transaction.Builder transaction = Transaction.builder();
 		List<String> kept = new ArrayList<>();
 		int bytes = 0;

@@ -21,29 +21,29 @@ final class ProgressWriter {
 	 * The normal time between two writes. A crash can lose the changes of this long, so
 	 * that the next owner repeats those runs, unless the job says {@code SKIP}.
 	 */
-	private static final long WRITE_INTERVAL = Duration.ofSeconds(1).toNanos();
+	private static final long WRITE_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
 	/**
 	 * How long a change waits at least, so that the start and the end of a short run
 	 * share one write.
 	 */
-	private static final long LINGER = Duration.ofMillis(100).toNanos();
+	private static final long LINGER_NANOS = Duration.ofMillis(100).toNanos();
 
 	/**
 	 * The shortest time between two writes, used when a run or a handoff waits for one.
 	 */
-	private static final long URGENT_WRITE_INTERVAL = Duration.ofMillis(20).toNanos();
+	private static final long URGENT_WRITE_INTERVAL_NANOS = Duration.ofMillis(20).toNanos();
 
 	/**
 	 * How long the write for a barrier waits for further shards. Shards that arrive
 	 * together then become active together, and their runs start in order of due time
 	 * instead of order of arrival.
 	 */
-	private static final long BARRIER_LINGER = Duration.ofMillis(50).toNanos();
+	private static final long BARRIER_LINGER_NANOS = Duration.ofMillis(50).toNanos();
 
-	private static final long MAX_BARRIER_LINGER = Duration.ofMillis(400).toNanos();
+	private static final long MAX_BARRIER_LINGER_NANOS = Duration.ofMillis(400).toNanos();
 
-	private static final long RETRY_DELAY = Duration.ofMillis(500).toNanos();
+	private static final long RETRY_DELAY_NANOS = Duration.ofMillis(500).toNanos();
 
 	private final ProgressLog log;
 
@@ -54,20 +54,20 @@ final class ProgressWriter {
 	/** The jobs whose progress has changed since it was last sent to the store. */
 	private final Set<ShardJob> dirty = new LinkedHashSet<>();
 
-	private final Set<OwnedShard> needBarrier = new LinkedHashSet<>();
+	private final Set<ScheduledShard> needBarrier = new LinkedHashSet<>();
 
-	private long writeAt = Time.NEVER;
+	private long writeAtNanos = Time.NEVER_NANOS;
 
-	private long barrierAt = Time.NEVER;
+	private long barrierAtNanos = Time.NEVER_NANOS;
 
 	/**
 	 * When the write for a barrier is sent at the latest, even if shards keep arriving.
 	 */
-	private long barrierDeadlineAt;
+	private long barrierDeadlineNanos;
 
-	private long lastWriteAt = -WRITE_INTERVAL;
+	private long lastWriteAtNanos = -WRITE_INTERVAL_NANOS;
 
-	private long retryAt = Time.NONE;
+	private long retryAtNanos = Time.NONE_NANOS;
 
 	private boolean writing;
 
@@ -84,7 +84,8 @@ final class ProgressWriter {
 	/** Schedules a write of a job's progress, if the store lacks its latest change. */
 	void save(ShardJob job, Time time) {
 		if (!job.isStored() && this.dirty.add(job)) {
-			this.writeAt = Math.min(this.writeAt, Math.max(time.now() + LINGER, this.lastWriteAt + WRITE_INTERVAL));
+			this.writeAtNanos = Math.min(this.writeAtNanos,
+					Math.max(time.nowNanos() + LINGER_NANOS, this.lastWriteAtNanos + WRITE_INTERVAL_NANOS));
 		}
 	}
 
@@ -93,30 +94,31 @@ final class ProgressWriter {
 	 * Once this instance has read the log up to that revision, it has seen all that the
 	 * shard's earlier owners wrote before, and can safely continue from there.
 	 */
-	void requestBarrier(OwnedShard shard, Time time) {
+	void requestBarrier(ScheduledShard shard, Time time) {
 		if (this.needBarrier.isEmpty()) {
-			this.barrierDeadlineAt = time.now() + MAX_BARRIER_LINGER;
+			this.barrierDeadlineNanos = time.nowNanos() + MAX_BARRIER_LINGER_NANOS;
 		}
 		this.needBarrier.add(shard);
-		this.barrierAt = Math.min(time.now() + BARRIER_LINGER, this.barrierDeadlineAt);
+		this.barrierAtNanos = Math.min(time.nowNanos() + BARRIER_LINGER_NANOS, this.barrierDeadlineNanos);
 	}
 
 	/** Brings the next write forward, because something is waiting for it. */
 	void flushSoon() {
-		this.writeAt = Math.min(this.writeAt, this.lastWriteAt + URGENT_WRITE_INTERVAL);
+		this.writeAtNanos = Math.min(this.writeAtNanos, this.lastWriteAtNanos + URGENT_WRITE_INTERVAL_NANOS);
 	}
 
-	long wakeUpAt() {
-		return this.writing ? Time.NEVER : Math.max(Math.min(this.writeAt, this.barrierAt), this.retryAt);
+	long wakeUpAtNanos() {
+		return this.writing ? Time.NEVER_NANOS
+				: Math.max(Math.min(this.writeAtNanos, this.barrierAtNanos), this.retryAtNanos);
 	}
 
 	void writeIfDue(Time time) {
-		if (time.now() < wakeUpAt()) {
+		if (time.nowNanos() < wakeUpAtNanos()) {
 			return;
 		}
-		this.writeAt = Time.NEVER;
-		this.barrierAt = Time.NEVER;
-		this.needBarrier.removeIf((shard) -> shard.stage == OwnedShard.Stage.ENDED);
+		this.writeAtNanos = Time.NEVER_NANOS;
+		this.barrierAtNanos = Time.NEVER_NANOS;
+		this.needBarrier.removeIf((shard) -> shard.stage == ScheduledShard.Stage.ENDED);
 		Map<ShardJob, Long> sequences = new LinkedHashMap<>();
 		List<String> lines = new ArrayList<>();
 		int bytes = 0;
@@ -134,14 +136,15 @@ final class ProgressWriter {
 		// Hold the barriers back while progress of a dropped shard is still unwritten. If
 		// that shard has returned to this instance, its barrier must come after that
 		// progress, or we would continue from an outdated state.
-		boolean droppedShardsDirty = this.dirty.stream().anyMatch((job) -> job.owned.stage == OwnedShard.Stage.ENDED);
-		List<OwnedShard> barriers = droppedShardsDirty ? List.of() : List.copyOf(this.needBarrier);
+		boolean droppedShardsDirty = this.dirty.stream()
+			.anyMatch((job) -> job.owned.stage == ScheduledShard.Stage.ENDED);
+		List<ScheduledShard> barriers = droppedShardsDirty ? List.of() : List.copyOf(this.needBarrier);
 		if (lines.isEmpty() && barriers.isEmpty()) {
 			return;
 		}
 		barriers.forEach(this.needBarrier::remove);
 		this.writing = true;
-		this.lastWriteAt = time.now();
+		this.lastWriteAtNanos = time.nowNanos();
 		if (!this.dirty.isEmpty()) {
 			flushSoon();
 		}
@@ -149,19 +152,19 @@ final class ProgressWriter {
 				(revision) -> onCommitResult(sequences, barriers, revision));
 	}
 
-	private void onCommitResult(Map<ShardJob, Long> sequences, List<OwnedShard> barriers, long revision) {
+	private void onCommitResult(Map<ShardJob, Long> sequences, List<ScheduledShard> barriers, long revision) {
 		this.writing = false;
 		if (revision == 0) {
 			this.dirty.addAll(sequences.keySet());
 			this.needBarrier.addAll(barriers);
-			this.retryAt = this.lastWriteAt + RETRY_DELAY;
+			this.retryAtNanos = this.lastWriteAtNanos + RETRY_DELAY_NANOS;
 			flushSoon();
 			return;
 		}
 		sequences.forEach(ShardJob::writeConfirmed);
-		for (OwnedShard shard : barriers) {
+		for (ScheduledShard shard : barriers) {
 			shard.barrierRevision = revision;
-			shard.barrierSentAt = this.lastWriteAt;
+			shard.barrierSentAtNanos = this.lastWriteAtNanos;
 		}
 		this.onWritten.run();
 	}

@@ -7,71 +7,74 @@ import dev.sm.internal.ownership.ManagedShard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a job's method for one shard. Its public methods are thread-safe.
+ * One invocation of a job's method for one shard. The public methods are thread-safe.
  * <p>
- * A run that lasts longer than a second gets a lease, so that it can go on if this
- * instance loses the shard, as in a short outage of the coordination store. The lease is
- * written with the job's progress while the shard is still held. It expires
- * {@link #LEASE_DURATION} after the shard was last held or the last confirmed renewal was
- * requested, and at the run's timeout at the latest. The shard's next owner waits until
- * the progress shows the end of the run, or has not changed for longer than the lease.
+ * A run that lasts longer than 1 second gets a lease, so that it can continue if this
+ * instance loses the shard, for example in a short outage of the coordination store. The
+ * lease is written with the job's progress while the shard is still held. The lease
+ * expires {@link #LEASE_DURATION} after the shard was last held, or after the last
+ * confirmed renewal was requested, whichever is later. It never lasts beyond the run's
+ * timeout. The shard's next owner waits until the stored progress shows the end of the
+ * run, or has not changed for longer than the lease.
  */
 public final class Run {
 
 	/**
-	 * How long a run may go on without its shard or a renewal. That covers a one-minute
-	 * outage of the store, plus the time to reconnect.
+	 * How long a run may continue after the loss of its shard without renewing its lease.
+	 * The duration covers an outage of the store of 1 minute, plus the time to reconnect.
 	 */
 	public static final Duration LEASE_DURATION = Duration.ofSeconds(65);
 
 	/**
-	 * How much longer than the lease the next owner waits. It covers the drift between
-	 * two clocks that are each 1 % off, so that two runs cannot overlap.
+	 * The extra time that the next owner waits after a lease has expired. The margin
+	 * keeps two runs from overlapping even if the clock rates of both instances are off
+	 * by 1%.
 	 */
-	static final long LEASE_MARGIN = Duration.ofMillis(1500).toNanos();
+	static final long LEASE_MARGIN_NANOS = Duration.ofMillis(1500).toNanos();
 
 	/** A run that has lasted this long counts as a long run, and gets a lease. */
-	static final long LONG_RUN_THRESHOLD = Duration.ofSeconds(1).toNanos();
+	static final long LONG_RUN_THRESHOLD_NANOS = Duration.ofSeconds(1).toNanos();
 
-	private static final long RENEWAL_INTERVAL = Duration.ofSeconds(5).toNanos();
+	private static final long RENEWAL_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
 
-	/** How long a run may go on after its interrupt before it is reported as stuck. */
-	private static final long INTERRUPT_GRACE = Duration.ofSeconds(5).toNanos();
+	/** How long a run may continue after an interrupt before it is reported as stuck. */
+	private static final long INTERRUPT_GRACE_NANOS = Duration.ofSeconds(5).toNanos();
 
 	final ShardJob shardJob;
 
 	final ShardJob.Trigger trigger;
 
 	/** The monotonic time of the run's start. */
-	final long startedAt;
+	final long startedAtNanos;
 
-	/** The wall time of the run's start. */
+	/** The wall-clock time of the run's start. */
 	final Instant started;
 
 	/**
-	 * When the run times out. Once it is interrupted, this is instead the time from which
-	 * it counts as ignoring the interrupt.
+	 * When the run times out. After an interrupt, this field instead holds the end of the
+	 * grace period, after which the run counts as stuck.
 	 */
-	private long deadlineAt;
+	private long deadlineNanos;
 
 	private volatile @Nullable Interruption interruption;
 
 	/**
-	 * The sequence number of the progress that last wrote or renewed the run's lease, or
-	 * 0 if the run has asked for no lease.
+	 * The sequence number of the job's progress that contains the latest write or renewal
+	 * of the lease, or 0 if no lease has been requested.
 	 */
 	private long leaseSequence;
 
 	/**
-	 * Whether the store confirmed the lease while the shard was still held. Only then is
-	 * the next owner sure to see it, and only then may the run go on without the shard.
+	 * Whether the store confirmed the lease while the shard was still held. Only such a
+	 * lease is certain to be seen by the next owner, so only such a lease allows the run
+	 * to continue after the loss of the shard.
 	 */
 	volatile boolean leased;
 
-	/** Until when the run may go on without its shard, if it is {@link #leased}. */
-	private long leaseEndsAt;
+	/** When the lease expires. Relevant only if the run is {@link #leased}. */
+	private long leaseEndsAtNanos;
 
-	private long leaseWrittenAt;
+	private long leaseWrittenAtNanos;
 
 	private final Instant due;
 
@@ -82,53 +85,57 @@ public final class Run {
 	Run(ShardJob shardJob, ShardJob.Trigger trigger, Time time, Instant due, int attempt, Instant lastSuccess) {
 		this.shardJob = shardJob;
 		this.trigger = trigger;
-		this.startedAt = time.now();
+		this.startedAtNanos = time.nowNanos();
 		this.started = time.wall();
-		this.deadlineAt = (job().timeout() != null) ? time.now() + job().timeout().toNanos() : Time.NEVER;
+		this.deadlineNanos = (job().timeout() != null) ? time.nowNanos() + job().timeout().toNanos() : Time.NEVER_NANOS;
 		this.due = due;
 		this.attempt = attempt;
 		this.lastSuccess = lastSuccess;
 	}
 
-	long deadlineAt() {
-		return this.deadlineAt;
+	long deadlineNanos() {
+		return this.deadlineNanos;
 	}
 
-	boolean isOverdue(long now) {
-		return now >= this.deadlineAt;
+	boolean isOverdue(long nowNanos) {
+		return nowNanos >= this.deadlineNanos;
 	}
 
 	/**
-	 * Records an interrupt, and gives the run a grace period to end.
-	 * @return {@code false} if it was interrupted before; the first reason then stays
+	 * Records an interrupt, and gives the run a grace period in which to end.
+	 * @return {@code false} if the run was already interrupted, in which case the first
+	 * reason is kept
 	 */
-	boolean markInterrupted(Interruption reason, long now) {
+	boolean markInterrupted(Interruption reason, long nowNanos) {
 		if (this.interruption != null) {
 			return false;
 		}
 		this.interruption = reason;
-		this.deadlineAt = now + INTERRUPT_GRACE;
+		this.deadlineNanos = nowNanos + INTERRUPT_GRACE_NANOS;
 		return true;
 	}
 
 	/** Ends the grace period, so that a stuck run is reported only once. */
 	void markStuck() {
-		this.deadlineAt = Time.NEVER;
+		this.deadlineNanos = Time.NEVER_NANOS;
 	}
 
 	/**
-	 * Moves the end of the lease forward if the shard is held or a renewal is confirmed.
-	 * @return whether the run may go on, because it has its shard or a valid lease
+	 * Extends the lease if the shard is still held, or if the store has confirmed a
+	 * renewal.
+	 * @return whether the run may continue, because its shard is held or its lease is
+	 * valid
 	 */
-	boolean extendLease(boolean held, long now) {
+	boolean extendLease(boolean held, long nowNanos) {
 		if (held) {
 			this.leased = isLeaseStored();
-			this.leaseEndsAt = now + LEASE_DURATION.toNanos();
+			this.leaseEndsAtNanos = nowNanos + LEASE_DURATION.toNanos();
 		}
-		else if (now < this.leaseEndsAt && isLeaseStored()) {
-			this.leaseEndsAt = Math.max(this.leaseEndsAt, this.leaseWrittenAt + LEASE_DURATION.toNanos());
+		else if (nowNanos < this.leaseEndsAtNanos && isLeaseStored()) {
+			this.leaseEndsAtNanos = Math.max(this.leaseEndsAtNanos,
+					this.leaseWrittenAtNanos + LEASE_DURATION.toNanos());
 		}
-		return held || (this.leased && now < this.leaseEndsAt);
+		return held || (this.leased && nowNanos < this.leaseEndsAtNanos);
 	}
 
 	private boolean isLeaseStored() {
@@ -136,31 +143,32 @@ public final class Run {
 	}
 
 	/**
-	 * Returns when to write the lease for the first time, or to renew it. It needs
-	 * renewing only after the shard is lost.
+	 * Returns when to write the lease for the first time, or when to renew it. Renewals
+	 * are needed only after the shard is lost.
 	 */
-	long nextLeaseWriteAt(boolean held) {
+	long nextLeaseWriteAtNanos(boolean held) {
 		if (this.leaseSequence == 0) {
-			return this.startedAt + LONG_RUN_THRESHOLD;
+			return this.startedAtNanos + LONG_RUN_THRESHOLD_NANOS;
 		}
-		return (!held && isLeaseStored()) ? this.leaseWrittenAt + RENEWAL_INTERVAL : Time.NEVER;
+		return (!held && isLeaseStored()) ? this.leaseWrittenAtNanos + RENEWAL_INTERVAL_NANOS : Time.NEVER_NANOS;
 	}
 
-	/** Returns when the lease needs a write or expires, whichever comes first. */
-	long nextLeaseCheckAt(boolean held) {
-		return Math.min(nextLeaseWriteAt(held), held ? Time.NEVER : this.leaseEndsAt);
+	/** Returns when the lease must be written or expires, whichever comes first. */
+	long nextLeaseCheckAtNanos(boolean held) {
+		return Math.min(nextLeaseWriteAtNanos(held), held ? Time.NEVER_NANOS : this.leaseEndsAtNanos);
 	}
 
-	/** Marks the job's progress as changed, so that its next write carries the lease. */
-	void writeLease(long now) {
+	/** Marks the job's progress as changed, so that the next write includes the lease. */
+	void requestLeaseWrite(long nowNanos) {
 		this.shardJob.requireWrite();
 		this.leaseSequence = this.shardJob.sequence();
-		this.leaseWrittenAt = now;
+		this.leaseWrittenAtNanos = nowNanos;
 	}
 
 	/**
-	 * An interrupted run whose shard is still held will end before the shard is released,
-	 * so the next owner need not wait for its lease.
+	 * Withdraws the lease of an interrupted run if its shard is still held. The release
+	 * of the shard waits for such a run to end, so the next owner does not need to wait
+	 * for the lease.
 	 * @return whether the job's progress has changed
 	 */
 	boolean withdrawLeaseIfHeld() {
@@ -173,19 +181,20 @@ public final class Run {
 	}
 
 	/**
-	 * Returns the length of the lease to store, which never reaches past the run's
-	 * timeout; 0 if the run has asked for no lease.
+	 * Returns the lease duration to store, or 0 if no lease has been requested. The lease
+	 * never extends beyond the run's timeout.
 	 */
-	long leaseMillis(long now) {
+	long leaseMillis(long nowNanos) {
 		Duration timeout = job().timeout();
-		long left = (timeout != null) ? timeout.minusNanos(now - this.startedAt).toMillis() : Long.MAX_VALUE;
-		return (this.leaseSequence > 0) ? Math.max(1, Math.min(left, LEASE_DURATION.toMillis())) : 0;
+		long remainingMillis = (timeout != null) ? timeout.minusNanos(nowNanos - this.startedAtNanos).toMillis()
+				: Long.MAX_VALUE;
+		return (this.leaseSequence > 0) ? Math.max(1, Math.min(remainingMillis, LEASE_DURATION.toMillis())) : 0;
 	}
 
 	/**
-	 * Classifies the end of the run. An exception after the loss of the shard counts as
-	 * an abort and not as a failure, because the loss probably caused it.
-	 * @param held whether its shard was held when it ended
+	 * Determines the outcome of the run. An exception after the loss of the shard counts
+	 * as an abort and not as a failure, because the loss probably caused the exception.
+	 * @param held whether this instance still held the shard when the run ended
 	 */
 	public Outcome outcome(boolean threw, boolean held) {
 		if (this.interruption == Interruption.TIMEOUT) {
@@ -234,15 +243,21 @@ public final class Run {
 	public enum Outcome {
 
 		/**
-		 * The method returned normally without an interrupt, while the run had its shard
-		 * or a lease.
+		 * The method returned normally and was not interrupted, and the run still had its
+		 * shard or a lease.
 		 */
 		SUCCESS,
 
-		/** The method threw, or the run timed out. That uses up a retry. */
+		/**
+		 * The method threw an exception, or the run timed out. A failure counts toward
+		 * the job's retry limit.
+		 */
 		FAILURE,
 
-		/** The run lost its shard, or the application stopped. That uses no retry. */
+		/**
+		 * The shard was lost, or the application shut down. An abort does not count
+		 * toward the job's retry limit.
+		 */
 		ABORTED
 
 	}

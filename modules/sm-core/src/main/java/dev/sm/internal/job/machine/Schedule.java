@@ -84,9 +84,9 @@ public sealed interface Schedule {
 		private static final Pattern FREQUENT = Pattern
 			.compile("(?i)@hourly|\\S+ (\\S+ (\\*|[*0]/1|0-23)|\\S*[*/]\\S* \\S+) .*");
 
-		private static final long MIN_TOLERATED_STEP = Duration.ofMinutes(2).toMillis();
+		private static final long MIN_TOLERATED_STEP_MILLIS = Duration.ofMinutes(2).toMillis();
 
-		private static final long MAX_TOLERATED_STEP = Duration.ofHours(3).toMillis();
+		private static final long MAX_TOLERATED_STEP_MILLIS = Duration.ofHours(3).toMillis();
 
 		private final CronExpression expression;
 
@@ -187,9 +187,11 @@ public sealed interface Schedule {
 			if (!first.isBefore(due)) {
 				return false;
 			}
-			long interval = Math.min(next(first).toEpochMilli() - first.toEpochMilli(), MAX_TOLERATED_STEP);
-			long toleratedStep = Math.max(MIN_TOLERATED_STEP, Math.min(3 * interval, MAX_TOLERATED_STEP));
-			return next(wall.plusMillis(toleratedStep)).isBefore(due);
+			long intervalMillis = Math.min(next(first).toEpochMilli() - first.toEpochMilli(),
+					MAX_TOLERATED_STEP_MILLIS);
+			long toleratedStepMillis = Math.max(MIN_TOLERATED_STEP_MILLIS,
+					Math.min(3 * intervalMillis, MAX_TOLERATED_STEP_MILLIS));
+			return next(wall.plusMillis(toleratedStepMillis)).isBefore(due);
 		}
 
 		/** A time that was asked for, and the first matching time after it. */

@@ -37,7 +37,7 @@ final class ScheduleCursor {
 	 * {@link #due} by the monotonic clock. A periodic job starts by this time. A cron job
 	 * uses it only to notice that the wall clock has jumped.
 	 */
-	long dueAt = Time.NEVER;
+	long dueAtNanos = Time.NEVER_NANOS;
 
 	/** Whether an attempt of the run for {@link #due} has started, on any owner. */
 	boolean begun;
@@ -67,7 +67,7 @@ final class ScheduleCursor {
 	 * @param asIfDone whether to show the due run as done already
 	 */
 	ScheduleState toState(boolean asIfDone, Time time) {
-		return new ScheduleState(this.fingerprint, asIfDone ? nextDue(time.now(), time) : this.due,
+		return new ScheduleState(this.fingerprint, asIfDone ? nextDue(time.nowNanos(), time) : this.due,
 				this.begun && !asIfDone, this.abandonedDue, this.pausedSince);
 	}
 
@@ -107,15 +107,15 @@ final class ScheduleCursor {
 	 * capped at one period or the initial delay, because the wall time may come from an
 	 * owner whose clock was far ahead.
 	 */
-	void deriveDueAt(Periodic periodic, Time time) {
-		long maxWait = this.begun ? 0 : Math.max(periodic.period().toNanos(), periodic.initialDelay().toNanos());
-		this.dueAt = this.due.equals(Time.WALL_NEVER) ? Time.NEVER
-				: Math.min(time.toMonotonic(this.due), time.now() + maxWait);
+	void deriveMonotonicDueTime(Periodic periodic, Time time) {
+		long maxWaitNanos = this.begun ? 0 : Math.max(periodic.period().toNanos(), periodic.initialDelay().toNanos());
+		this.dueAtNanos = this.due.equals(Time.WALL_NEVER) ? Time.NEVER_NANOS
+				: Math.min(time.toMonotonicNanos(this.due), time.nowNanos() + maxWaitNanos);
 	}
 
 	/** Corrects the due time if the wall clock has jumped or drifted. */
 	void adjustToClock(Time time) {
-		Instant dueByMonotonic = time.toWall(this.dueAt);
+		Instant dueByMonotonic = time.toWall(this.dueAtNanos);
 		if (this.schedule instanceof Periodic
 				&& Duration.between(this.due, dueByMonotonic).abs().compareTo(MAX_DRIFT) > 0) {
 			this.due = dueByMonotonic;
@@ -135,7 +135,7 @@ final class ScheduleCursor {
 				this.abandonedDue = this.due;
 				this.due = cron.next(time.wall());
 			}
-			this.dueAt = time.toMonotonic(this.due);
+			this.dueAtNanos = time.toMonotonicNanos(this.due);
 		}
 	}
 
@@ -153,44 +153,47 @@ final class ScheduleCursor {
 
 	/** Whether the due time has come, or its run has started before and is not done. */
 	boolean isDue(Time time) {
-		return this.begun
-				|| ((this.schedule instanceof Cron) ? !this.due.isAfter(time.wall()) : this.dueAt <= time.now());
+		return this.begun || ((this.schedule instanceof Cron) ? !this.due.isAfter(time.wall())
+				: this.dueAtNanos <= time.nowNanos());
 	}
 
 	/** Moves on to the next due time, because the due run is done or skipped. */
-	void advance(long startedAt, Time time) {
-		// In this order, because the next wall time is computed from the old dueAt.
-		this.due = nextDue(startedAt, time);
-		this.dueAt = nextDueAt(startedAt, time);
+	void advance(long startedAtNanos, Time time) {
+		// In this order, because the next wall time is computed from the old dueAtNanos.
+		this.due = nextDue(startedAtNanos, time);
+		this.dueAtNanos = nextDueAtNanos(startedAtNanos, time);
 		this.begun = false;
 	}
 
 	/** Returns the wall time at which the next run would be due if this one ended now. */
-	Instant nextDue(long startedAt, Time time) {
+	Instant nextDue(long startedAtNanos, Time time) {
 		if (this.schedule instanceof Cron cron) {
 			return cron.next(Time.max(this.due, time.wall()));
 		}
-		long nextDueAt = nextDueAt(startedAt, time);
+		long nextDueAtNanos = nextDueAtNanos(startedAtNanos, time);
 		// A fixed rate adds whole periods to the last due time. Converting from the
 		// monotonic clock each time would let its due times drift.
-		return (isFixedRate() && nextDueAt != Time.NEVER)
-				? this.due.plusMillis(Duration.ofNanos(nextDueAt - this.dueAt).toMillis()) : time.toWall(nextDueAt);
+		return (isFixedRate() && nextDueAtNanos != Time.NEVER_NANOS)
+				? this.due.plusMillis(Duration.ofNanos(nextDueAtNanos - this.dueAtNanos).toMillis())
+				: time.toWall(nextDueAtNanos);
 	}
 
 	/**
 	 * Returns the monotonic time at which the next run would be due if this one ended
 	 * now.
 	 */
-	long nextDueAt(long startedAt, Time time) {
+	long nextDueAtNanos(long startedAtNanos, Time time) {
 		if (this.schedule instanceof Cron cron) {
-			return time.toMonotonic(cron.next(time.wall()));
+			return time.toMonotonicNanos(cron.next(time.wall()));
 		}
 		if (!(this.schedule instanceof Periodic periodic) || periodic.kind() == Periodic.Kind.ONCE
-				|| this.dueAt == Time.NEVER) {
-			return Time.NEVER;
+				|| this.dueAtNanos == Time.NEVER_NANOS) {
+			return Time.NEVER_NANOS;
 		}
-		long period = periodic.period().toNanos();
-		return isFixedRate() ? startedAt + period - Math.floorMod(startedAt - this.dueAt, period) : time.now() + period;
+		long periodNanos = periodic.period().toNanos();
+		return isFixedRate()
+				? startedAtNanos + periodNanos - Math.floorMod(startedAtNanos - this.dueAtNanos, periodNanos)
+				: time.nowNanos() + periodNanos;
 	}
 
 	private boolean isFixedRate() {

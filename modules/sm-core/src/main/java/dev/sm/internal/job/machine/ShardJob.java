@@ -21,14 +21,16 @@ import dev.sm.job.ShardScheduled.Missed;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one job for one shard on the shard's owner: which run is due, and what
- * follows from its end. After {@link #takeOver}, each run passes through
- * {@link #dueTrigger}, {@link #setTrigger}, {@link #start} and {@link #finished}.
+ * The state of one job for one shard, as kept by the shard's owner. This class determines
+ * which run is due, and what to do when a run ends. After {@link #takeOver}, each run
+ * passes through {@link #evaluateTrigger}, {@link #setTrigger}, {@link #start} and
+ * {@link #finished}.
  * <p>
- * A run is <em>scheduled</em>, or <em>requested</em> by a user's command, or both. It
- * <em>fails</em> if it throws or times out, which uses up a retry. It is <em>aborted</em>
- * if a crash, a shutdown or the loss of the shard ends it, and is then repeated without
- * using a retry, unless the job runs at most once.
+ * A run is <em>scheduled</em>, or <em>requested</em> by a user's command, or both. A run
+ * <em>fails</em> if it throws an exception or times out, which counts toward the job's
+ * retry limit. A run is <em>aborted</em> if a crash, a shutdown or the loss of the shard
+ * ends it. An aborted run is retried without counting toward that limit, unless the job
+ * is <em>at-most-once</em> ({@code missed = SKIP}).
  */
 final class ShardJob {
 
@@ -41,35 +43,37 @@ final class ShardJob {
 	private static final int MAX_ABORTS_IN_A_ROW = 3;
 
 	/**
-	 * How long a job waits after the second and third abort in a row. The run itself may
-	 * be what crashes its process, and would otherwise take down all instances within
-	 * seconds.
+	 * The backoff after the second and third consecutive abort. The run itself may be the
+	 * cause of the crashes, and would otherwise crash all instances within seconds.
 	 */
-	private static final long CRASH_BACKOFF = Duration.ofMinutes(1).toNanos();
+	private static final long CRASH_BACKOFF_NANOS = Duration.ofMinutes(1).toNanos();
 
-	private static final long FIRST_BACKOFF = Duration.ofSeconds(1).toNanos();
+	private static final long FIRST_BACKOFF_NANOS = Duration.ofSeconds(1).toNanos();
 
-	private static final long MAX_BACKOFF = Duration.ofMinutes(5).toNanos();
+	private static final long MAX_BACKOFF_NANOS = Duration.ofMinutes(5).toNanos();
 
 	final Job job;
 
-	final OwnedShard owned;
+	final ScheduledShard owned;
 
 	final JobKey key;
 
-	/** The shard's latest schedule. It takes effect as soon as no run is in progress. */
+	/**
+	 * The latest schedule for this shard, which takes effect as soon as no run is in
+	 * progress.
+	 */
 	private Schedule desiredSchedule;
 
-	/** The run in progress, until its method returns. */
+	/** The run in progress, or {@code null} once the job's method has returned. */
 	private @Nullable Run run;
 
 	/**
-	 * Delays a planned drop during a run, or during the wait for a run of an earlier
-	 * ownership.
+	 * The permit that delays a planned release of the shard. It is held during a run, and
+	 * while waiting for a run that was started under an earlier ownership of the shard.
 	 */
 	private @Nullable Permit permit;
 
-	/** Counts the changes of this state that must be written to the store. */
+	/** A sequence number that is incremented for each change that must be stored. */
 	private long sequence;
 
 	/** The highest {@link #sequence} whose write the store has confirmed. */
@@ -78,11 +82,14 @@ final class ShardJob {
 	/** The {@link #sequence} that must be stored before the next run may start. */
 	private long sequenceRequiredToStart;
 
-	/** The progress last seen while waiting for a run of the previous owner to end. */
+	/**
+	 * The stored progress that was last read while waiting for the previous owner's run
+	 * to end.
+	 */
 	private @Nullable Progress previousOwnersProgress;
 
 	/** When the lease of the previous owner's run expires, unless it is renewed. */
-	private long previousLeaseEndsAt = Time.NONE;
+	private long previousLeaseEndsAtNanos = Time.NONE_NANOS;
 
 	private final ScheduleCursor cursor = new ScheduleCursor();
 
@@ -99,38 +106,44 @@ final class ShardJob {
 
 	private LastResult lastResult = LastResult.NONE;
 
-	/** The end of the backoff after a failure or an abort, or {@link Time#NONE}. */
-	private long retryAt = Time.NONE;
+	/** The end of the backoff after a failure or an abort, or {@link Time#NONE_NANOS}. */
+	private long retryAtNanos = Time.NONE_NANOS;
 
-	/** The store revision of the last request to run that has been carried out. */
+	/** The store revision of the last run request that has been completed. */
 	private long doneRequest;
 
 	/**
-	 * The store revision of the last request that a run has attempted. A newer request
-	 * starts at once, without waiting for the backoff.
+	 * The store revision of the last run request that has been attempted. A newer request
+	 * starts immediately, without waiting for the backoff.
 	 */
 	private long attemptedRequest;
 
-	/** Whether the stored progress counts the queued run as started already. */
+	/** Whether the progress is written as if the queued run had already started. */
 	private boolean startWrittenAhead;
 
 	/**
-	 * Whether the previous owner may have crashed in a run whose start it had not stored.
-	 * If the next attempt crashes too, it then counts as two aborts.
+	 * Whether the previous owner may have crashed during a run whose start it had not yet
+	 * stored. If so, a crash of the next attempt counts as two aborts.
 	 */
 	private boolean unrecordedCrashSuspected;
 
-	/** Whether the progress tells the next owner that this was a planned handoff. */
+	/**
+	 * Whether the progress is marked as handed over, which tells the next owner that the
+	 * shard moved in a planned handoff and not after a crash.
+	 */
 	private boolean handedOver;
 
-	ShardJob(Job job, OwnedShard owned, Schedule schedule) {
+	ShardJob(Job job, ScheduledShard owned, Schedule schedule) {
 		this.job = job;
 		this.owned = owned;
 		this.key = new JobKey(job.id(), owned.shard.id());
 		this.desiredSchedule = schedule;
 	}
 
-	/** Makes the progress count as not stored, until a later write is confirmed. */
+	/**
+	 * Marks the progress as changed. The progress does not count as stored until the
+	 * store confirms a write that includes this change.
+	 */
 	void requireWrite() {
 		this.sequence++;
 	}
@@ -157,35 +170,41 @@ final class ShardJob {
 	}
 
 	/**
-	 * Whether {@link #takeOver} has happened. Until then this owner must write nothing,
-	 * because its higher epoch would hide what the previous owner still writes.
+	 * Whether {@link #takeOver} has been called. Until then, this instance must not write
+	 * the job's progress. Its write would have a higher epoch, and would hide the updates
+	 * that the previous owner is still writing.
 	 */
 	boolean hasTakenOver() {
 		return this.sequence > 0;
 	}
 
 	/**
-	 * Returns whether a run of the previous owner may still be going on under its lease.
-	 * Each change of the stored progress restarts the wait. It is over only when we have
-	 * read the store up to a write of our own (a barrier) that was sent after the lease's
-	 * end, because an older view could lack a renewal.
+	 * Updates the wait for a run that the previous owner may still be executing under a
+	 * lease. Each change of the stored progress restarts the wait.
+	 * @return whether this instance must keep waiting
 	 */
-	boolean mustWaitForPreviousOwner(Progress stored, Time time) {
+	boolean keepWaitingForPreviousOwner(Progress stored, Time time) {
 		if (stored.run().leaseMillis() == 0) {
 			return false;
 		}
 		if (!stored.equals(this.previousOwnersProgress)) {
 			this.previousOwnersProgress = stored;
-			this.previousLeaseEndsAt = time.now() + stored.takeoverDelay();
+			this.previousLeaseEndsAtNanos = time.nowNanos() + stored.takeoverDelayNanos();
 		}
-		return this.owned.barrierSentAt < this.previousLeaseEndsAt;
+		// Guarantee J1: the wait ends only when this instance has read the log up to one
+		// of its own writes (a barrier) that was sent after the lease expired. An older
+		// view of the log could lack a renewal, and the two runs would overlap.
+		return this.owned.barrierSentAtNanos < this.previousLeaseEndsAtNanos;
 	}
 
-	long previousLeaseEndsAt() {
-		return this.previousLeaseEndsAt;
+	long previousLeaseEndsAtNanos() {
+		return this.previousLeaseEndsAtNanos;
 	}
 
-	/** Returns the progress to take over from if the store has none. */
+	/**
+	 * Returns the progress to continue from if the store has none: the last progress that
+	 * was read, or else empty progress.
+	 */
 	Progress lastSeenProgress() {
 		return Objects.requireNonNullElse(this.previousOwnersProgress, Progress.none(this.key));
 	}
@@ -193,41 +212,49 @@ final class ShardJob {
 	/**
 	 * Continues from the progress that the previous owner has stored.
 	 * @param request the latest request to run the job, if any
-	 * @param maxHandoffTime how long a planned handoff may take before the runs that were
-	 * due meanwhile count as missed
+	 * @param maxHandoffTime how long a planned handoff may take before the runs that
+	 * became due during the handoff count as missed
 	 */
-	void takeOver(Progress stored, @Nullable Command request, Duration maxHandoffTime, Time time) {
+	void takeOver(Progress stored, @Nullable JobCommand request, Duration maxHandoffTime, Time time) {
 		Version version = stored.version();
 		this.sequence = ((version.epoch() == this.owned.shard.epoch()) ? version.sequence() : 0) + 1;
 		// Persist the takeover before the first run. Otherwise the store still says
 		// "handed over", and the next owner would mistake a crash for a planned handoff.
 		this.sequenceRequiredToStart = this.sequence;
+		// Guarantee J4: continue from the stored due time, or every handoff and restart
+		// would begin the schedule again.
 		this.cursor.restore(stored.schedule());
 		this.doneRequest = stored.doneRequest();
 		this.attempts = stored.attempts();
 		this.lastResult = stored.lastResult();
 		this.unrecordedCrashSuspected = version.epoch() > 0 && !stored.handedOver() && !wasAborted();
 		if (this.attempts.failures() > 0 && stored.run().started().equals(Time.WALL_NONE)) {
-			backOffUntil(Math.min(time.toMonotonic(stored.nextRun()), time.now() + retryDelay()), request);
+			backOffUntil(Math.min(time.toMonotonicNanos(stored.nextRun()), time.nowNanos() + retryDelayNanos()),
+					request);
 		}
 		if (this.attempts.abortsInARow() == MAX_ABORTS_IN_A_ROW - 1 && !stored.handedOver()) {
 			recordFailure(ABORTED_TWICE, time);
 		}
-		// The backoff after repeated aborts counts from the stored time of the failure,
-		// so that a handoff neither ends nor restarts it.
+		// The backoff after consecutive aborts is measured from the stored time of the
+		// failure, so that a handoff neither cancels nor restarts the backoff.
 		if (this.attempts.abortsInARow() < MAX_ABORTS_IN_A_ROW
 				&& (isFailingWith(ABORTED_TWICE) || isFailingWith(ABORTED_TOO_OFTEN))) {
-			backOffUntil(Math.min(time.toMonotonic(this.lastResult.failed()), time.now()) + CRASH_BACKOFF, request);
+			backOffUntil(
+					Math.min(time.toMonotonicNanos(this.lastResult.failed()), time.nowNanos()) + CRASH_BACKOFF_NANOS,
+					request);
 		}
-		Instant ownedSince = time.toWall(this.owned.ownedAt);
+		Instant ownedSince = time.toWall(this.owned.ownedAtNanos);
 		if (!stored.handedOver() || version.written().isBefore(ownedSince.minusMillis(maxHandoffTime.toMillis()))) {
 			this.missedBefore = ownedSince;
 		}
 	}
 
-	/** Delays the next run. Only a request newer than the given one can start earlier. */
-	private void backOffUntil(long retryAt, @Nullable Command request) {
-		this.retryAt = retryAt;
+	/**
+	 * Delays the next run until the given time. Only a run request that is newer than the
+	 * given request can start a run earlier.
+	 */
+	private void backOffUntil(long retryAtNanos, @Nullable JobCommand request) {
+		this.retryAtNanos = retryAtNanos;
 		this.attemptedRequest = (request != null) ? request.revision() : 0;
 	}
 
@@ -236,11 +263,13 @@ final class ShardJob {
 	}
 
 	/**
-	 * Updates the due time after a change of the schedule, a pause or a jump of the
-	 * clock. Call it only while no run is in progress.
+	 * Updates the due time after the schedule has changed, the job was paused or resumed,
+	 * or the wall clock has jumped. Call this method only while no run is in progress.
 	 */
-	void reconcile(@Nullable Command pauseOrResume, Time time) {
+	void reconcile(@Nullable JobCommand pauseOrResume, Time time) {
 		Instant dueBefore = this.cursor.due;
+		// Guarantee J5: the due time may have been computed from a previous schedule, and
+		// would start a run at a time that the current schedule does not include.
 		if (!this.desiredSchedule.equals(this.cursor.schedule)) {
 			applySchedule(this.desiredSchedule, time);
 		}
@@ -254,15 +283,16 @@ final class ShardJob {
 	}
 
 	/**
-	 * Pauses or resumes the job as the latest command says. A run in progress goes on.
-	 * The pause is stored with the progress, so it lasts even if the command is lost.
+	 * Pauses or resumes the job according to the latest command. A run in progress
+	 * continues. The paused state is stored with the progress, so the job stays paused
+	 * even if the store loses the command.
 	 */
-	void applyPauseOrResume(@Nullable Command command, Time time) {
-		if (command != null && command.kind() == Command.Kind.PAUSE && !this.cursor.isPaused()) {
+	void applyPauseOrResume(@Nullable JobCommand command, Time time) {
+		if (command != null && command.kind() == JobCommand.Kind.PAUSE && !this.cursor.isPaused()) {
 			this.cursor.pausedSince = Time.min(command.issued(), time.wall());
 			requireWrite();
 		}
-		else if (command != null && command.kind() == Command.Kind.RESUME && this.cursor.isPaused()) {
+		else if (command != null && command.kind() == JobCommand.Kind.RESUME && this.cursor.isPaused()) {
 			this.cursor.resume(time);
 			requireWrite();
 		}
@@ -284,48 +314,53 @@ final class ShardJob {
 		}
 		if (this.cursor.restartIfChanged(schedule, lastRunEnd(), time)) {
 			this.attempts = Attempts.NONE;
-			this.retryAt = Time.NONE;
+			this.retryAtNanos = Time.NONE_NANOS;
 			this.missedBefore = Time.WALL_NONE;
 		}
 		if (schedule instanceof Periodic periodic) {
-			this.cursor.deriveDueAt(periodic, time);
+			this.cursor.deriveMonotonicDueTime(periodic, time);
 		}
 		if (isAtMostOnce() && this.cursor.due.isBefore(this.missedBefore) && this.attempts.failures() == 0) {
-			this.cursor.advance(time.now(), time);
+			this.cursor.advance(time.nowNanos(), time);
 		}
 		this.missedBefore = Time.WALL_NONE;
 	}
 
-	/** Returns the given request to run, or {@code null} if it has been carried out. */
-	@Nullable Command ifPending(@Nullable Command request) {
+	/**
+	 * Returns the given run request, or {@code null} if it has already been completed.
+	 */
+	@Nullable JobCommand ifPending(@Nullable JobCommand request) {
+		// Guarantee J5: a request stays in the store for a while after its run, and must
+		// not start a second run.
 		return (request != null && request.revision() > this.doneRequest) ? request : null;
 	}
 
 	/** Returns the reason to start a run now, or {@code null} if there is none. */
-	@Nullable Trigger dueTrigger(@Nullable Command request, Time time) {
-		Command pending = ifPending(request);
-		if (time.now() < this.retryAt && (pending == null || pending.revision() <= this.attemptedRequest)) {
+	@Nullable Trigger evaluateTrigger(@Nullable JobCommand request, Time time) {
+		JobCommand pending = ifPending(request);
+		if (time.nowNanos() < this.retryAtNanos && (pending == null || pending.revision() <= this.attemptedRequest)) {
 			return null;
 		}
 		boolean scheduled = isScheduleActive() && this.cursor.isDue(time);
-		// If a scheduled run has begun but is not done, a request counts as its next
-		// attempt, even while the job is paused.
+		// If a scheduled run has been attempted but is not complete, a requested run
+		// counts as its next attempt, even while the job is paused.
 		scheduled |= pending != null && this.cursor.begun && !(this.cursor.schedule instanceof Off);
-		// If nothing is due, the previous owner cannot have crashed in a run.
+		// If no run is due, the previous owner cannot have crashed during a run.
 		this.unrecordedCrashSuspected &= scheduled || pending != null;
 		return (scheduled || pending != null) ? new Trigger(scheduled, pending) : null;
 	}
 
 	/**
-	 * Returns the time by which this run is sorted among the shards that wait for a
-	 * permit. First come runs that were aborted or requested for this very shard, then
-	 * the others by their due time. A retry goes to the back.
+	 * Returns the sort key of this run in the queue of shards that wait for a bulkhead
+	 * permit. Runs that were aborted, or were requested specifically for this shard, come
+	 * first. The other runs follow in the order of their due times. The retry of a failed
+	 * run goes to the end of the queue.
 	 */
 	Instant queueOrder(Trigger trigger, Time time) {
 		if (this.attempts.failures() > 0) {
 			return time.wall();
 		}
-		Command request = trigger.request();
+		JobCommand request = trigger.request();
 		// A request gets priority only if it came after the last run ended. Otherwise a
 		// shard that is requested again during each run would starve the others.
 		boolean urgent = request != null && !request.target().isAllShards() && request.issued().isAfter(lastRunEnd());
@@ -346,13 +381,14 @@ final class ShardJob {
 
 	/**
 	 * Returns the monotonic time at which the backoff ends or a periodic run is due, or
-	 * {@link Time#NEVER}.
+	 * {@link Time#NEVER_NANOS}.
 	 */
-	long wakeUpAt(Time time) {
-		if (time.now() < this.retryAt) {
-			return this.retryAt;
+	long wakeUpAtNanos(Time time) {
+		if (time.nowNanos() < this.retryAtNanos) {
+			return this.retryAtNanos;
 		}
-		return (isScheduleActive() && this.cursor.schedule instanceof Periodic) ? this.cursor.dueAt : Time.NEVER;
+		return (isScheduleActive() && this.cursor.schedule instanceof Periodic) ? this.cursor.dueAtNanos
+				: Time.NEVER_NANOS;
 	}
 
 	/** Returns when a cron run is due, or {@link Time#WALL_NEVER}. */
@@ -361,9 +397,9 @@ final class ShardJob {
 	}
 
 	/**
-	 * Sets the reason for the queued run, or {@code null} if none is queued. An
-	 * at-most-once job stores that run as done before it starts, so that no later owner
-	 * repeats it.
+	 * Sets the trigger of the queued run, or {@code null} if no run is queued. An
+	 * at-most-once job stores the run as completed before starting it, so that no later
+	 * owner executes the run again.
 	 * @return whether the run must wait for a write to the store
 	 */
 	boolean setTrigger(@Nullable Trigger trigger) {
@@ -372,8 +408,9 @@ final class ShardJob {
 		}
 		this.trigger = trigger;
 		if (trigger != null && this.unrecordedCrashSuspected) {
-			// Write ahead now instead of when a permit is free. A crash leaves thousands
-			// of shards overdue, and this way they all share one write.
+			// Store the start of the run now, without waiting for a free bulkhead permit.
+			// A crash can leave thousands of shards overdue, and their starts can then
+			// share one write.
 			writeStartAhead();
 		}
 		else if (trigger == null && this.startWrittenAhead) {
@@ -384,8 +421,8 @@ final class ShardJob {
 	}
 
 	/**
-	 * Makes the queued run wait until the store counts it as started. Otherwise a run
-	 * that crashes its process at once would never be counted as aborted.
+	 * Makes the queued run wait until it is recorded as started in the store. Otherwise a
+	 * run that immediately crashes its process would never be counted as aborted.
 	 */
 	void writeStartAhead() {
 		if (!this.startWrittenAhead && !isAtMostOnce()) {
@@ -399,21 +436,26 @@ final class ShardJob {
 	}
 
 	/**
-	 * Counts the due run as failed and done if it was aborted too often in a row.
-	 * @return whether it was given up
+	 * Records the due run as failed, and stops retrying it, if it has been aborted too
+	 * many times in a row.
+	 * @return whether the run was given up
 	 */
 	boolean giveUpIfAbortedTooOften(Trigger trigger, Time time) {
+		// Guarantee J2: without this limit, a run that crashes its process would be
+		// retried forever, and crash one instance after another.
 		if (this.attempts.abortsInARow() < MAX_ABORTS_IN_A_ROW) {
 			return false;
 		}
 		recordFailure(ABORTED_TOO_OFTEN, time);
-		markDone(trigger, time.now(), time);
-		backOffUntil(time.now() + CRASH_BACKOFF, trigger.request());
+		markDone(trigger, time.nowNanos(), time);
+		backOffUntil(time.nowNanos() + CRASH_BACKOFF_NANOS, trigger.request());
 		requireWrite();
 		return true;
 	}
 
-	/** Whether the store has confirmed all that must be written before a run starts. */
+	/**
+	 * Whether the store has confirmed every write that must precede the start of a run.
+	 */
 	boolean mayStart() {
 		return isStoredUpTo(this.sequenceRequiredToStart);
 	}
@@ -422,14 +464,14 @@ final class ShardJob {
 		return this.job.missed() == Missed.SKIP;
 	}
 
-	/** See {@link BackgroundWork#admissionDelay}. */
-	OptionalLong admissionDelay() {
-		return this.owned.shard.backgroundWork().admissionDelay(source());
+	/** See {@link BackgroundWork#admissionDelayNanos}. */
+	OptionalLong admissionDelayNanos() {
+		return this.owned.shard.backgroundWork().admissionDelayNanos(source());
 	}
 
 	/**
-	 * Acquires the shard's permit for a run, unless a planned drop does not admit one
-	 * now.
+	 * Tries to acquire the permit that delays the release of the shard during a run. This
+	 * fails if the shard is draining and currently admits no new work.
 	 */
 	boolean tryAcquirePermit() {
 		this.permit = this.owned.shard.backgroundWork().tryAcquire(source());
@@ -463,7 +505,7 @@ final class ShardJob {
 		}
 		this.cursor.begun |= trigger.scheduled();
 		this.attemptedRequest = trigger.requestRevision();
-		this.retryAt = Time.NONE;
+		this.retryAtNanos = Time.NONE_NANOS;
 		this.startWrittenAhead = false;
 		requireWrite();
 		int attempt = this.attempts.failures() + this.attempts.totalAborts() + 1;
@@ -475,7 +517,10 @@ final class ShardJob {
 		return this.run;
 	}
 
-	/** Counts a run as failed at once, while the job's method may still be executing. */
+	/**
+	 * Records a timed-out run as failed immediately, although the job's method may still
+	 * be executing.
+	 */
 	void timedOut(Run run, Time time) {
 		end(run, Run.Outcome.FAILURE, TimeoutException.class.getName(), time);
 	}
@@ -485,7 +530,8 @@ final class ShardJob {
 		this.run = null;
 		releasePermit();
 		if (run.interruption() == Run.Interruption.TIMEOUT) {
-			// The failure was recorded at the timeout. Only store that the run is over.
+			// The failure was already recorded at the timeout, so only the end of the run
+			// remains to be stored.
 			requireWrite();
 		}
 		else {
@@ -493,13 +539,14 @@ final class ShardJob {
 		}
 	}
 
-	/** Records the outcome of a run, and decides whether it is done or tried again. */
+	/** Records the outcome of a run, and decides whether to retry the run. */
 	private void end(Run run, Run.Outcome outcome, String error, Time time) {
 		this.trigger = null;
 		this.unrecordedCrashSuspected = false;
 		requireWrite();
 		if (outcome == Run.Outcome.SUCCESS) {
-			// With an invalid schedule, the job stays failing after a requested run.
+			// If the schedule is invalid, the job is still reported as failing, even
+			// after a requested run has succeeded.
 			this.lastResult = new LastResult(time.wall(), this.lastResult.failed(), this.lastResult.error(),
 					this.cursor.schedule == Off.INVALID);
 		}
@@ -508,30 +555,32 @@ final class ShardJob {
 		}
 		if (outcome == Run.Outcome.FAILURE && this.attempts.failures() < this.job.retries()) {
 			this.attempts = new Attempts(this.attempts.failures() + 1, 0, this.attempts.totalAborts());
-			// The backoff ends at the next scheduled time at the latest. After a run that
-			// was only requested, that is still the present due time.
+			// The backoff must not delay the next scheduled run. If the failed run was
+			// requested and not scheduled, the next scheduled run is the one at the
+			// current due time.
 			boolean stillDue = !run.trigger.scheduled() && isScheduleActive();
-			this.retryAt = Math.min(time.now() + retryDelay(),
-					stillDue ? this.cursor.dueAt : this.cursor.nextDueAt(run.startedAt, time));
+			this.retryAtNanos = Math.min(time.nowNanos() + retryDelayNanos(),
+					stillDue ? this.cursor.dueAtNanos : this.cursor.nextDueAtNanos(run.startedAtNanos, time));
 		}
 		else if (outcome == Run.Outcome.ABORTED && !isAtMostOnce()) {
-			// A shutdown does not count against the run, because a rolling deploy may
-			// stop one owner after the other.
+			// An abort by a shutdown does not count toward the limit of aborts, because a
+			// rolling update may stop several owners in a row.
 			int counted = (run.interruption() != Run.Interruption.SHUTDOWN) ? 1 : 0;
 			this.attempts = new Attempts(this.attempts.failures(), this.attempts.abortsInARow() + counted,
 					this.attempts.totalAborts() + counted);
-			// Do not repeat at once. The database's fence may have rejected the run while
-			// this instance still believes that it holds the shard.
-			this.retryAt = time.now() + FIRST_BACKOFF;
+			// Do not retry immediately. The database's fence may have rejected the run
+			// while the shard still appears to be held on this instance.
+			this.retryAtNanos = time.nowNanos() + FIRST_BACKOFF_NANOS;
 		}
 		else {
-			markDone(run.trigger, run.startedAt, time);
+			markDone(run.trigger, run.startedAtNanos, time);
 		}
 	}
 
 	private void recordFailure(String error, Time time) {
-		// An invalid schedule keeps the old time of failure. That time counts as the end
-		// of a run, and would postpone the next periodic run.
+		// An invalid schedule does not update the time of the last failure. That time is
+		// treated as the end of a run, so updating it would postpone the next periodic
+		// run.
 		Instant failed = error.equals(INVALID_SCHEDULE) ? this.lastResult.failed() : time.wall();
 		this.lastResult = new LastResult(this.lastResult.succeeded(), failed, error, true);
 	}
@@ -540,37 +589,43 @@ final class ShardJob {
 		return this.lastResult.failing() && this.lastResult.error().equals(error);
 	}
 
-	private long retryDelay() {
-		return ExponentialBackoff.delay(FIRST_BACKOFF, MAX_BACKOFF, this.attempts.failures() - 1);
+	private long retryDelayNanos() {
+		return ExponentialBackoff.delay(FIRST_BACKOFF_NANOS, MAX_BACKOFF_NANOS, this.attempts.failures() - 1);
 	}
 
-	/** Finishes with a run for good, whether it has succeeded or not. */
-	private void markDone(Trigger trigger, long startedAt, Time time) {
+	/**
+	 * Marks a run as completed, whether or not it succeeded, so that it is not retried.
+	 */
+	private void markDone(Trigger trigger, long startedAtNanos, Time time) {
 		this.attempts = Attempts.NONE;
 		this.doneRequest = Math.max(this.doneRequest, trigger.requestRevision());
 		if (trigger.scheduled()) {
-			this.cursor.advance(startedAt, time);
+			this.cursor.advance(startedAtNanos, time);
 		}
 	}
 
 	/** Prepares the last write before a planned handoff. */
 	void handOver() {
-		// Two cases must look like a crash to the next owner: if jobs are disabled here,
-		// so that it counts the due runs as missed, and if we still suspect a crash of
-		// the previous owner, so that it inherits the suspicion.
+		// In two cases, the handoff must look like a crash to the next owner. If jobs are
+		// disabled on this instance, the next owner must count the due runs as missed. If
+		// this instance still suspects that the previous owner crashed during a run, the
+		// next owner must suspect that too.
 		this.handedOver = this.job.enabled() && (!this.unrecordedCrashSuspected || isAtMostOnce());
 		requireWrite();
 	}
 
 	/**
-	 * Returns the progress to write to the store. For an at-most-once job, it shows the
-	 * queued or running run as done in advance.
+	 * Returns the progress to write to the store. For an at-most-once job, the progress
+	 * shows a queued or executing run as already completed.
 	 */
 	Progress progressToStore(Time time) {
 		return progress(isAtMostOnce() ? this.trigger : null, time);
 	}
 
-	/** Returns the progress for status queries, which shows no run as done in advance. */
+	/**
+	 * Returns the progress for status queries. Unlike the stored progress, it never shows
+	 * an unfinished run as completed.
+	 */
 	Progress progressToReport(Time time) {
 		return progress(null, time);
 	}
@@ -579,21 +634,21 @@ final class ShardJob {
 		ScheduleState schedule = this.cursor.toState(doneInAdvance != null && doneInAdvance.scheduled(), time);
 		Instant nextRun = schedule.due();
 		if (this.run != null && this.trigger != null && this.trigger.scheduled()) {
-			nextRun = this.cursor.nextDue(this.run.startedAt, time);
+			nextRun = this.cursor.nextDue(this.run.startedAtNanos, time);
 		}
-		else if (this.attempts.failures() > 0 && this.retryAt != Time.NONE && doneInAdvance == null) {
-			nextRun = time.toWall(this.retryAt);
+		else if (this.attempts.failures() > 0 && this.retryAtNanos != Time.NONE_NANOS && doneInAdvance == null) {
+			nextRun = time.toWall(this.retryAtNanos);
 		}
 		else if (this.cursor.schedule instanceof Off) {
 			nextRun = Time.WALL_NEVER;
 		}
-		else if (this.retryAt > time.now()) {
-			nextRun = Time.max(nextRun, time.toWall(this.retryAt));
+		else if (this.retryAtNanos > time.nowNanos()) {
+			nextRun = Time.max(nextRun, time.toWall(this.retryAtNanos));
 		}
 		Attempts attempts = attemptsToStore(doneInAdvance != null);
 		String session = this.owned.shard.sessionId();
-		ActiveRun run = (this.run == null) ? ActiveRun.NONE
-				: new ActiveRun(this.owned.participant, session, this.run.started, this.run.leaseMillis(time.now()));
+		ActiveRun run = (this.run == null) ? ActiveRun.NONE : new ActiveRun(this.owned.participant, session,
+				this.run.started, this.run.leaseMillis(time.nowNanos()));
 		long doneRequest = Math.max(this.doneRequest, (doneInAdvance != null) ? doneInAdvance.requestRevision() : 0);
 		return new Progress(this.key, new Version(this.owned.shard.epoch(), this.sequence, time.wall()), schedule,
 				nextRun, doneRequest, attempts, run, this.lastResult, doneInAdvance != null, this.handedOver);
@@ -603,7 +658,9 @@ final class ShardJob {
 		int failures = doneInAdvance ? 0 : this.attempts.failures();
 		int abortsInARow = this.attempts.abortsInARow();
 		int totalAborts = this.attempts.totalAborts();
-		// Count the attempt in progress as aborted: a crash would leave no time to do so.
+		// Guarantee J2: the attempt in progress is stored as aborted in advance, because
+		// nothing can be written after a crash. Otherwise the next owner could not count
+		// the crashes.
 		boolean hasRepeatableRun = this.run != null && this.trigger != null && !isAtMostOnce();
 		if (this.startWrittenAhead || hasRepeatableRun) {
 			abortsInARow += this.unrecordedCrashSuspected ? 2 : 1;
@@ -618,7 +675,7 @@ final class ShardJob {
 	 * @param scheduled whether the schedule asks for the run
 	 * @param request the user's command that asks for the run, or {@code null}
 	 */
-	record Trigger(boolean scheduled, @Nullable Command request) {
+	record Trigger(boolean scheduled, @Nullable JobCommand request) {
 
 		long requestRevision() {
 			return (this.request != null) ? this.request.revision() : 0;

@@ -20,32 +20,41 @@ import dev.sm.internal.ownership.view.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects changes of assignment documents into one transaction of the controller. The
- * store limits the size of a transaction, so each method that adds a change returns false
- * if the change does not fit. It is then tried again in a later transaction.
+ * Collects the controller's changes to assignment documents into one transaction. The
+ * store limits the size of a transaction, so each method that adds a change returns
+ * {@code false} if the change does not fit. The controller then retries that change in a
+ * later transaction.
  * <p>
- * The controller's view of the store may be stale. So the transaction compares the
- * revisions of the keys that the changes are based on. A stale view then causes a
- * rejected transaction, and never two owners.
+ * The controller's view of the store may be stale, so the transaction is conditional on
+ * the revisions of the keys that the changes are based on. A stale view therefore causes
+ * a rejected transaction, and never a shard with two owners.
  */
 final class AssignmentTransaction {
 
-	/** Operations to compare the term, and to compare and write the epoch counter. */
+	/**
+	 * The number of operations needed to compare the controller's term, and to compare
+	 * and write the epoch counter.
+	 */
 	private static final int FIXED_OPERATIONS = 3;
 
-	/** Operations to compare a written document and its participant's registration. */
+	/**
+	 * The number of operations needed to compare the revisions of a modified document and
+	 * of its participant's registration.
+	 */
 	private static final int PER_DOCUMENT = 2;
 
-	/** Operations to compare a document that is only read. */
+	/** The number of operations needed to compare a document that is only read. */
 	private static final int PER_READ = 1;
 
-	/** Operations to compare and delete an operator's request to move a shard. */
+	/**
+	 * The number of operations needed to compare and delete an operator's move request.
+	 */
 	private static final int PER_MOVE = 2;
 
 	/**
-	 * The transaction counts as full after this many changes in a row did not fit. One
-	 * refusal is not enough, because a shard in a document or chunk that is written
-	 * anyway may still fit.
+	 * The transaction counts as full after this many consecutive changes have been
+	 * rejected as too large. A single rejection is not enough, because a change to a
+	 * document or chunk that the transaction already writes may still fit.
 	 */
 	private static final int MAX_REFUSED_SHARDS = 100;
 
@@ -56,26 +65,29 @@ final class AssignmentTransaction {
 	/** The documents that this transaction edits, by participant. */
 	private final Map<String, AssignmentDocumentBuilder> drafts = new TreeMap<>();
 
-	/** The documents that were opened only to check their size or revision. */
+	/** The documents that were loaded only to check their size or revision. */
 	private final Map<String, AssignmentDocumentBuilder> unchanged = new TreeMap<>();
 
 	/**
-	 * Participants whose documents must not have changed since they were read, whether
-	 * they are written or not.
+	 * The participants whose documents must be unchanged in the store for the transaction
+	 * to commit, even if the transaction does not write those documents.
 	 */
 	private final Set<String> compared = new TreeSet<>();
 
-	/** The shards whose move request is deleted, because they go elsewhere. */
+	/**
+	 * The shards whose move request is deleted, because they are assigned to a
+	 * participant other than the requested one.
+	 */
 	private final Set<String> overruledMoves = new TreeSet<>();
 
-	/** The last epoch that has been used, including those of this transaction. */
+	/** The highest epoch that has been issued so far, including by this transaction. */
 	private long epoch;
 
 	private int refusedInARow;
 
 	/**
 	 * Creates an empty transaction.
-	 * @param lastEpoch new epochs begin above this one
+	 * @param lastEpoch the epoch that all new epochs must exceed
 	 */
 	AssignmentTransaction(ServiceState state, long lastEpoch) {
 		this.state = state;
@@ -83,7 +95,10 @@ final class AssignmentTransaction {
 		this.epoch = lastEpoch;
 	}
 
-	/** Builds a transaction that gives a registered session its first, empty document. */
+	/**
+	 * Builds a transaction that writes the first, empty assignment document for a
+	 * participant's current session.
+	 */
 	static Transaction.@Nullable Builder emptyAssignment(ServiceState state, String participant) {
 		AssignmentTransaction change = new AssignmentTransaction(state, state.highestEpoch());
 		change.draft(participant).address(Objects.requireNonNull(state.sessionId(participant)));
@@ -92,16 +107,17 @@ final class AssignmentTransaction {
 
 	/**
 	 * Assigns a shard to a registered participant with a new epoch, and removes all other
-	 * entries of the shard. The caller must have checked that nobody holds it any more.
+	 * entries of the shard. The caller must have checked that no participant still holds
+	 * the shard.
 	 */
 	boolean assign(String shard, String participant, String sessionId) {
 		Set<String> touched = new HashSet<>(this.state.index().participants(shard));
 		touched.add(participant);
 		Versioned<String> move = this.state.moves().get(shard);
-		// An operator's request to move the shard elsewhere is deleted. Otherwise a later
-		// plan would still follow it.
+		// An operator's request to move the shard to a different participant is deleted.
+		// Otherwise a later plan would still follow that request.
 		boolean overruled = move != null && !move.value().equals(participant);
-		if (!fits(shard, touched, null, overruled ? 1 : 0)) {
+		if (!checkFits(shard, touched, null, overruled ? 1 : 0)) {
 			return false;
 		}
 		touched.forEach((other) -> draft(other).remove(shard));
@@ -117,7 +133,7 @@ final class AssignmentTransaction {
 
 	/** Orders a participant to prepare a shard. */
 	boolean prepare(String shard, String participant, String sessionId) {
-		if (!fits(shard, Set.of(participant), null, 0)) {
+		if (!checkFits(shard, Set.of(participant), null, 0)) {
 			return false;
 		}
 		AssignmentDocumentBuilder target = draft(participant);
@@ -127,21 +143,21 @@ final class AssignmentTransaction {
 	}
 
 	/**
-	 * Orders an owner to drop a shard, and then to assign it to the next owner itself,
-	 * which saves one transaction. The next owner's epoch is reserved now. The owner's
-	 * entry stays until it has dropped the shard.
+	 * Orders an owner to drop a shard and then to assign the shard directly to the next
+	 * owner, which saves one transaction. The next owner's epoch is reserved now. The
+	 * current owner's entry remains until that owner has dropped the shard.
 	 */
 	boolean orderHandoff(String shard, String participant, String nextOwner, String sessionId) {
 		Item item = this.state.item(participant, shard);
-		if (item == null || !fits(shard, Set.of(participant), nextOwner, 0)) {
+		if (item == null || !checkFits(shard, Set.of(participant), nextOwner, 0)) {
 			return false;
 		}
 		this.compared.add(nextOwner);
 		AssignmentDocumentBuilder draft = draft(participant);
 		Item taken = new Item(Mark.DROP, item.epoch(), new NextOwner(nextOwner, sessionId, this.epoch + 1));
 		if (!draft.hasRoomFor(shard, taken)) {
-			// Without a next owner the entry does not grow. The controller assigns the
-			// shard after the drop.
+			// The document has no room for an entry that names the next owner. Order the
+			// owner only to drop the shard, and let the controller assign it afterwards.
 			markDropping(shard, participant, item);
 			return true;
 		}
@@ -151,11 +167,12 @@ final class AssignmentTransaction {
 	}
 
 	/**
-	 * Orders an owner to drop a shard. The entry stays until the owner has dropped it.
+	 * Orders an owner to drop a shard. The owner's entry remains until the shard has been
+	 * dropped.
 	 */
 	boolean orderDrop(String shard, String participant) {
 		Item item = this.state.item(participant, shard);
-		if (item == null || !fits(shard, Set.of(participant), null, 0)) {
+		if (item == null || !checkFits(shard, Set.of(participant), null, 0)) {
 			return false;
 		}
 		markDropping(shard, participant, item);
@@ -163,8 +180,8 @@ final class AssignmentTransaction {
 	}
 
 	/**
-	 * Marks the owner's entry instead of removing it. Without an entry, the shard would
-	 * look free while its owner still holds it.
+	 * Marks the owner's entry with {@code DROP} instead of removing the entry. Without an
+	 * entry, the shard would look unassigned while its owner still holds it.
 	 */
 	private void markDropping(String shard, String participant, Item owned) {
 		draft(participant).put(shard, new Item(Mark.DROP, owned.epoch()));
@@ -172,11 +189,12 @@ final class AssignmentTransaction {
 
 	/**
 	 * Removes a shard's entries from the documents of participants that do not hold it.
-	 * @param owner the shard's owner, or {@code null}. Its document is compared, in case
-	 * it has meanwhile been ordered to hand the shard to one of these participants
+	 * @param owner the shard's owner, or {@code null}. The owner's document must be
+	 * unchanged, because the owner may meanwhile have been ordered to hand the shard off
+	 * to one of these participants
 	 */
 	boolean removeEntries(String shard, Set<String> participants, @Nullable String owner) {
-		if (!fits(shard, participants, owner, 0)) {
+		if (!checkFits(shard, participants, owner, 0)) {
 			return false;
 		}
 		if (owner != null) {
@@ -191,13 +209,14 @@ final class AssignmentTransaction {
 	}
 
 	/**
-	 * Whether the transaction stays within the store's limits with one more change. Also
-	 * counts the refusals for {@link #isFull()}.
+	 * Checks whether the transaction stays within the store's limits after one more
+	 * change, and counts consecutive rejections for {@link #isFull()}.
 	 * @param touched the participants whose documents the change writes
-	 * @param compared a participant whose document it only compares, or {@code null}
-	 * @param moves the number of move requests that it deletes
+	 * @param compared a participant whose document the change only compares, or
+	 * {@code null}
+	 * @param moves the number of move requests that the change deletes
 	 */
-	private boolean fits(String shard, Set<String> touched, @Nullable String compared, int moves) {
+	private boolean checkFits(String shard, Set<String> touched, @Nullable String compared, int moves) {
 		long size = FIXED_OPERATIONS + (long) PER_MOVE * (this.overruledMoves.size() + moves);
 		size += PER_READ * (this.compared.size() + ((compared != null && !this.compared.contains(compared)) ? 1L : 0L));
 		long bytes = 0;
@@ -235,7 +254,7 @@ final class AssignmentTransaction {
 
 	/**
 	 * Returns the transaction, or {@code null} if nothing has changed. The caller must
-	 * add the comparison of the controller's term.
+	 * add the condition that the controller's term is unchanged.
 	 */
 	Transaction.@Nullable Builder build() {
 		if (this.drafts.values().stream().noneMatch(AssignmentDocumentBuilder::changed)) {
@@ -244,9 +263,10 @@ final class AssignmentTransaction {
 		ServiceKeys keys = this.state.keys();
 		Transaction.Builder transaction = Transaction.builder();
 		if (this.epoch > this.firstEpoch) {
-			// If the counter has changed since it was read, these epochs may be in use.
+			// Guarantee O2: if the epoch counter has changed since it was read, the new
+			// epochs may already belong to other owners.
 			transaction.ifUnchanged(keys.epoch(), this.state.epochRevision());
-			transaction.put(keys.epoch(), DocumentCodec.epoch(this.epoch));
+			transaction.put(keys.epoch(), DocumentCodec.encodeEpoch(this.epoch));
 		}
 		this.drafts.forEach((participant, draft) -> write(transaction, participant, draft));
 		this.compared.forEach((participant) -> compare(transaction, participant));
@@ -262,8 +282,8 @@ final class AssignmentTransaction {
 	private void compare(Transaction.Builder transaction, String participant) {
 		AssignmentDocumentBuilder draft = peek(participant);
 		if (!draft.changed()) {
-			// A next owner must still be preparing the shard when its owner is told to
-			// hand it over.
+			// The next owner must still be preparing the shard when the current owner is
+			// ordered to hand the shard off.
 			transaction.ifUnchanged(this.state.keys().assignment(participant), draft.revision());
 		}
 	}
@@ -273,9 +293,11 @@ final class AssignmentTransaction {
 			return;
 		}
 		ServiceKeys keys = this.state.keys();
-		// An owner may have handed a shard over since the document was read.
+		// An owner may have completed a handoff since this document was read. Overwriting
+		// that change could give a shard two owners.
 		transaction.ifUnchanged(keys.assignment(participant), draft.revision());
-		// A participant that is taken for dead may have registered since.
+		// A participant that the controller considers dead may have registered again
+		// since the registrations were read.
 		transaction.ifUnchanged(keys.participant(participant), this.state.registrationRevision(participant));
 		if (draft.isEmpty() && this.state.sessionId(participant) == null) {
 			transaction.delete(keys.assignment(participant));

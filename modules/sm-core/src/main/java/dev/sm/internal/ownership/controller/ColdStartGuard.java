@@ -7,14 +7,16 @@ import dev.sm.internal.ownership.view.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a controller from assigning named shards before any running instance has asked
- * the {@code @ShardIds} method. The stored specs may be days old, or come with a copy of
- * production's database, and handlers would then connect to the wrong devices.
+ * Prevents the controller from assigning named shards until a running instance has called
+ * the {@code @ShardIds} method. The stored shard specs may be days old, or may come from
+ * a copy of the production database, and handlers would then connect to the wrong
+ * devices.
  * <p>
- * An instance stops waiting after a refresh of its own, or when it gets an assignment,
- * because the controller that wrote it had stopped waiting. So a takeover among running
- * instances needs no query. The documents of other instances prove nothing: a copied
- * store has them too.
+ * An instance stops waiting when it has refreshed the shards itself. It also stops
+ * waiting when its current session receives an assignment, because the controller that
+ * wrote the assignment had already stopped waiting. A failover between running instances
+ * therefore needs no query. The documents of other instances do not end the wait, because
+ * a copied store contains such documents too.
  */
 public final class ColdStartGuard {
 
@@ -42,7 +44,7 @@ public final class ColdStartGuard {
 	/**
 	 * Ends the wait if the stored specs can be used now.
 	 * @param sessionId the current session of this instance
-	 * @return whether this call has ended it
+	 * @return whether this call has ended the wait
 	 */
 	public boolean tryEndWait(String sessionId) {
 		if (!this.waiting) {
@@ -59,11 +61,12 @@ public final class ColdStartGuard {
 	}
 
 	/**
-	 * Returns a transaction that gives one participant without shards an empty
-	 * assignment, or {@code null} if each has an assignment. A leader's standby would
-	 * otherwise take the leader's crash for a cold start.
+	 * Returns a transaction that writes an empty assignment for one participant that has
+	 * no shards and no assignment yet, or {@code null} if there is no such participant.
+	 * The assignment ends that participant's wait. Otherwise a standby instance would
+	 * treat the crash of the active instance as a cold start, and delay the failover.
 	 */
-	Transaction.@Nullable Builder notifyNextStandby() {
+	Transaction.@Nullable Builder emptyAssignmentForNextStandby() {
 		if (!this.namedShards) {
 			return null;
 		}

@@ -90,14 +90,16 @@ public final class ControllerStateMachine {
 	/** The state's version when a transaction was first rejected, or -1. */
 	private long conflictVersion = -1;
 
-	private long conflictUntil;
+	private long conflictUntilNanos;
 
 	private @Nullable String session;
 
-	private long wallMillis;
+	private long wallClockEpochMillis;
 
-	/** The monotonic time at which the wall clock showed {@link #wallMillis}. */
-	private long wallReadAt;
+	/**
+	 * The monotonic time at which the wall clock showed {@link #wallClockEpochMillis}.
+	 */
+	private long wallClockReadAtNanos;
 
 	/** Whether all keys have been read since this instance won the election. */
 	private boolean readInTerm;
@@ -110,7 +112,7 @@ public final class ControllerStateMachine {
 	/** The {@link ServiceState#planVersion()} that the current plan is based on. */
 	private long planVersion = -1;
 
-	private long plannedAt;
+	private long plannedAtNanos;
 
 	/** The {@link ServiceState#assignmentVersion()} that the executor has seen. */
 	private long followedVersion = -1;
@@ -118,10 +120,10 @@ public final class ControllerStateMachine {
 	/** The {@link ServiceState#version()} at the last {@link #control}, or -1. */
 	private long actedVersion = -1;
 
-	private long actedAt;
+	private long actedAtNanos;
 
 	/** When {@link #control} must run again, even if nothing changes in the store. */
-	private OptionalLong dueAt = OptionalLong.empty();
+	private OptionalLong dueAtNanos = OptionalLong.empty();
 
 	public ControllerStateMachine(OwnershipSettings settings, ServiceSettings service, ServiceState state,
 			ServiceCache cache, ColdStartGuard coldStart, ActionQueue out) {
@@ -143,11 +145,11 @@ public final class ControllerStateMachine {
 	}
 
 	/** Called when this instance has a new session, with which it can be elected. */
-	public void begin(SessionValidity session, long wallMillis, long now) {
+	public void begin(SessionValidity session, long wallClockEpochMillis, long nowNanos) {
 		this.session = session.id();
 		this.election.begin(session.id());
-		this.wallMillis = wallMillis;
-		this.wallReadAt = now;
+		this.wallClockEpochMillis = wallClockEpochMillis;
+		this.wallClockReadAtNanos = nowNanos;
 		this.storeLoss.begin(session.ttl().toNanos(), session.afterLoss());
 	}
 
@@ -185,24 +187,25 @@ public final class ControllerStateMachine {
 	 * Takes the next step: as the controller, or else in the election.
 	 * @param candidate whether this instance may try to become the controller
 	 */
-	public void advance(boolean candidate, long now) {
+	public void advance(boolean candidate, long nowNanos) {
 		boolean wasController = isController();
 		if (this.election.see(this.state.controller())) {
 			termChanged(wasController);
 		}
-		if (this.committing || !this.cache.synced() || this.backoff.waiting(now) || awaitsConflictEvent(now)) {
+		if (this.committing || !this.cache.synced() || this.backoff.waiting(nowNanos)
+				|| awaitsConflictEvent(nowNanos)) {
 			return;
 		}
 		if (isController()) {
 			this.readInTerm |= this.election.isReadInTerm(this.cache.listRevision());
-			boolean due = this.dueAt.isPresent() && now - this.dueAt.getAsLong() >= 0;
+			boolean due = this.dueAtNanos.isPresent() && nowNanos - this.dueAtNanos.getAsLong() >= 0;
 			boolean changed = this.actedVersion != this.state.version()
-					&& now - this.actedAt - this.executor.pause() >= 0;
+					&& nowNanos - this.actedAtNanos - this.executor.roundDelayNanos() >= 0;
 			if (this.readInTerm && (due || changed)) {
 				this.actedVersion = this.state.version();
-				this.actedAt = now;
-				control(now);
-				this.dueAt = dueAt(now);
+				this.actedAtNanos = nowNanos;
+				control(nowNanos);
+				this.dueAtNanos = nextDueAtNanos(nowNanos);
 			}
 		}
 		else if (candidate && this.session != null && this.election.isVacant()) {
@@ -217,7 +220,9 @@ public final class ControllerStateMachine {
 		}
 		if (isController()) {
 			this.out.detail("is controller, term " + term());
-			// The last controller may have written after this instance last read.
+			// Guarantee O4: read the store again before planning. The previous controller
+			// may have written since the last read, and a plan based on stale owners
+			// could move shards.
 			this.readInTerm = false;
 			this.cache.refresh();
 		}
@@ -225,18 +230,18 @@ public final class ControllerStateMachine {
 
 	private void campaign(String session) {
 		ServiceKeys keys = this.state.keys();
-		commit(this.election.claim(DocumentCodec.controller(session, this.id))
+		commit(this.election.claim(DocumentCodec.encodeController(session, this.id))
 			.ifUnchanged(keys.participant(this.id), this.state.registrationRevision(this.id))
 			.build());
 	}
 
 	/** Does one round of the controller's work, which commits at most one transaction. */
-	private void control(long now) {
+	private void control(long nowNanos) {
 		if (this.storeLoss.isNewLoss()) {
 			this.out
 				.warn("the store has lost its data; no shards are assigned until all earlier sessions have expired");
 		}
-		if (this.storeLoss.mustWait(now)) {
+		if (this.storeLoss.updateAndCheckWait(nowNanos)) {
 			return;
 		}
 		Transaction.Builder count = this.count.next();
@@ -244,15 +249,15 @@ public final class ControllerStateMachine {
 			commitInTerm(count);
 			return;
 		}
-		if (this.coldStart.mustWait() || this.firstAssignment.mustWait(fixedShards(), now)) {
+		if (this.coldStart.mustWait() || this.firstAssignment.updateAndCheckWait(fixedShards(), nowNanos)) {
 			return;
 		}
-		replan(now);
-		AssignmentTransaction change = new AssignmentTransaction(this.state, lastEpoch(now));
-		this.executor.addSteps(change, now);
+		replan(nowNanos);
+		AssignmentTransaction change = new AssignmentTransaction(this.state, lastEpoch(nowNanos));
+		this.executor.addSteps(change, nowNanos);
 		Transaction.Builder transaction = change.build();
 		if (transaction == null) {
-			transaction = this.coldStart.notifyNextStandby();
+			transaction = this.coldStart.emptyAssignmentForNextStandby();
 		}
 		if (transaction != null) {
 			commitInTerm(transaction);
@@ -267,8 +272,8 @@ public final class ControllerStateMachine {
 		return (count != null) ? count.assignable() : 0;
 	}
 
-	private OptionalLong dueAt(long now) {
-		NextDeadline due = new NextDeadline(now);
+	private OptionalLong nextDueAtNanos(long nowNanos) {
+		NextDeadline due = new NextDeadline(nowNanos);
 		this.firstAssignment.wake(due);
 		this.imbalance.wake(due);
 		this.replanThrottle.wake(due);
@@ -276,20 +281,20 @@ public final class ControllerStateMachine {
 		this.executor.wake(due);
 		this.recoveryGrace.wake(due);
 		this.storeLoss.wake(due);
-		due.at(this.plannedAt + REPLAN_INTERVAL.toNanos());
-		return due.get();
+		due.at(this.plannedAtNanos + REPLAN_INTERVAL.toNanos());
+		return due.earliestNanos();
 	}
 
 	/**
 	 * Computes a new plan if the current one is out of date. Otherwise only tells the
 	 * executor of changed assignments.
 	 */
-	private void replan(long now) {
-		Set<String> awaited = this.recoveryGrace.awaited(now);
-		Map<String, Double> measured = this.imbalance.loadsToBalance(now);
-		Map<String, String> failing = this.failingOwners.pollOverdue(now);
-		boolean stale = !measured.isEmpty() || !failing.isEmpty() || this.replanThrottle.needsPlan(now)
-				|| !awaited.equals(this.planAwaited) || now - this.plannedAt - REPLAN_INTERVAL.toNanos() >= 0;
+	private void replan(long nowNanos) {
+		Set<String> awaited = this.recoveryGrace.updateAwaited(nowNanos);
+		Map<String, Double> measured = this.imbalance.pollLoadsToBalance(nowNanos);
+		Map<String, String> failing = this.failingOwners.pollOverdue(nowNanos);
+		boolean stale = !measured.isEmpty() || !failing.isEmpty() || this.replanThrottle.needsPlan(nowNanos)
+				|| !awaited.equals(this.planAwaited) || nowNanos - this.plannedAtNanos - REPLAN_INTERVAL.toNanos() >= 0;
 		if (this.plan != null && !stale) {
 			if (this.followedVersion != this.state.assignmentVersion()) {
 				this.followedVersion = this.state.assignmentVersion();
@@ -297,11 +302,11 @@ public final class ControllerStateMachine {
 			}
 			return;
 		}
-		Plan fresh = this.planning.plan(awaited, measured, failing, now);
+		Plan fresh = this.planning.plan(awaited, measured, failing, nowNanos);
 		this.planVersion = this.state.planVersion();
-		this.replanThrottle.planned(now);
+		this.replanThrottle.planned(nowNanos);
 		this.planAwaited = awaited;
-		this.plannedAt = now;
+		this.plannedAtNanos = nowNanos;
 		this.moveReasons.keySet().retainAll(fresh.targets().keySet());
 		failing.forEach((shard, owner) -> this.moveReasons.put(shard, "its handler kept failing on '" + owner + "'"));
 		fresh.moves().forEach((move) -> this.moveReasons.put(move.shardId(), move.reason()));
@@ -320,9 +325,12 @@ public final class ControllerStateMachine {
 	 * took over. So new epochs are above the counter, above all epochs that this instance
 	 * has seen, and above the wall clock.
 	 */
-	private long lastEpoch(long now) {
-		long wall = this.wallMillis + Duration.ofNanos(now - this.wallReadAt).toMillis();
-		return Math.max(this.state.highestEpoch(), wall << WALL_CLOCK_SHIFT);
+	private long lastEpoch(long nowNanos) {
+		long nowEpochMillis = this.wallClockEpochMillis
+				+ Duration.ofNanos(nowNanos - this.wallClockReadAtNanos).toMillis();
+		// Guarantee O2: an epoch that is not above all earlier epochs would let a former
+		// owner pass the fence.
+		return Math.max(this.state.highestEpoch(), nowEpochMillis << WALL_CLOCK_SHIFT);
 	}
 
 	/**
@@ -331,7 +339,7 @@ public final class ControllerStateMachine {
 	 */
 	private void reportAndCleanUp() {
 		Plan current = this.plan;
-		if (current == null || this.executor.pause() > 0) {
+		if (current == null || this.executor.roundDelayNanos() > 0) {
 			return;
 		}
 		Map<String, String> refused = new HashMap<>(this.executor.refused());
@@ -364,10 +372,10 @@ public final class ControllerStateMachine {
 
 	private void commit(Transaction transaction) {
 		this.committing = true;
-		this.out.commit(transaction, (outcome, reason, now) -> {
+		this.out.commit(transaction, (outcome, reason, nowNanos) -> {
 			this.committing = false;
 			this.actedVersion = -1;
-			this.dueAt = OptionalLong.of(now);
+			this.dueAtNanos = OptionalLong.of(nowNanos);
 			boolean refusedBefore = this.conflictVersion >= 0;
 			this.conflictVersion = -1;
 			if (outcome == ActionQueue.Outcome.APPLIED) {
@@ -378,10 +386,10 @@ public final class ControllerStateMachine {
 				// Another instance has written first. Its watch event is cheaper than
 				// listing all keys again, which follows only after a second rejection.
 				this.conflictVersion = this.state.version();
-				this.conflictUntil = now + CONFLICT_EVENT_TIMEOUT.toNanos();
+				this.conflictUntilNanos = nowNanos + CONFLICT_EVENT_TIMEOUT.toNanos();
 				return;
 			}
-			this.backoff.failed(now);
+			this.backoff.failed(nowNanos);
 			this.cache.refresh();
 		});
 	}
@@ -389,19 +397,19 @@ public final class ControllerStateMachine {
 	/**
 	 * Whether the watch event that explains a rejected transaction is still outstanding.
 	 */
-	private boolean awaitsConflictEvent(long now) {
-		return this.conflictVersion == this.state.version() && now - this.conflictUntil < 0;
+	private boolean awaitsConflictEvent(long nowNanos) {
+		return this.conflictVersion == this.state.version() && nowNanos - this.conflictUntilNanos < 0;
 	}
 
-	public void wake(NextDeadline wakeUp, long now) {
-		this.backoff.wake(wakeUp, now);
+	public void wake(NextDeadline wakeUp, long nowNanos) {
+		this.backoff.wake(wakeUp, nowNanos);
 		if (this.conflictVersion >= 0) {
-			wakeUp.at(this.conflictUntil);
+			wakeUp.at(this.conflictUntilNanos);
 		}
 		if (this.readInTerm && !this.committing) {
-			this.dueAt.ifPresent(wakeUp::at);
+			this.dueAtNanos.ifPresent(wakeUp::at);
 			if (this.actedVersion != this.state.version()) {
-				wakeUp.at(this.actedAt + this.executor.pause());
+				wakeUp.at(this.actedAtNanos + this.executor.roundDelayNanos());
 			}
 		}
 	}

@@ -15,38 +15,40 @@ import dev.sm.internal.ownership.view.ServiceState;
  */
 final class FailingOwners {
 
-	private static final long TIMEOUT = Duration.ofMinutes(1).toNanos();
+	private static final long TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
 
 	private final ServiceState state;
 
 	/** When each failing shard is next offered to another participant. */
-	private Map<Failure, Long> deadlines = Map.of();
+	private Map<Failure, Long> deadlinesNanos = Map.of();
 
 	FailingOwners(ServiceState state) {
 		this.state = state;
 	}
 
 	/** Returns the owners of the shards that have failed for another minute, by shard. */
-	Map<String, String> pollOverdue(long now) {
+	Map<String, String> pollOverdue(long nowNanos) {
 		Map<String, String> overdue = new TreeMap<>();
-		Map<Failure, Long> next = new HashMap<>();
+		Map<Failure, Long> nextDeadlinesNanos = new HashMap<>();
+		// Guarantee O7: in a larger service, moving a failing shard would make the
+		// planner move a healthy shard to restore the balance.
 		if (this.state.index().shards().size() < this.state.registrations().size()) {
 			this.state.currentStatuses().forEach((owner, status) -> status.failing().forEach((shard, reason) -> {
 				Failure failure = new Failure(shard, owner);
-				long deadline = this.deadlines.getOrDefault(failure, now + TIMEOUT);
-				if (now - deadline >= 0) {
+				long deadlineNanos = this.deadlinesNanos.getOrDefault(failure, nowNanos + TIMEOUT_NANOS);
+				if (nowNanos - deadlineNanos >= 0) {
 					overdue.put(shard, owner);
-					deadline = now + TIMEOUT;
+					deadlineNanos = nowNanos + TIMEOUT_NANOS;
 				}
-				next.put(failure, deadline);
+				nextDeadlinesNanos.put(failure, deadlineNanos);
 			}));
 		}
-		this.deadlines = next;
+		this.deadlinesNanos = nextDeadlinesNanos;
 		return overdue;
 	}
 
 	void wake(NextDeadline wakeUp) {
-		this.deadlines.values().forEach(wakeUp::at);
+		this.deadlinesNanos.values().forEach(wakeUp::at);
 	}
 
 	private record Failure(String shard, String owner) {

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delays the first assignment of a service with many shards, so that instances that start
- * together get their shares at once. Otherwise the first instance would add all shards,
- * and hand most of them off a moment later.
+ * together get their shares in the first assignment. Otherwise the first instance would
+ * add all shards, and hand most of them off a moment later.
  */
 final class FirstAssignmentDelay {
 
@@ -32,10 +32,10 @@ final class FirstAssignmentDelay {
 
 	private int participants;
 
-	private @Nullable Long waitingSince;
+	private @Nullable Long waitingSinceNanos;
 
 	/** When the number of participants last changed. */
-	private @Nullable Long joinedAt;
+	private @Nullable Long joinedAtNanos;
 
 	FirstAssignmentDelay(ServiceState state) {
 		this.state = state;
@@ -45,23 +45,24 @@ final class FirstAssignmentDelay {
 	 * Whether to wait for more instances.
 	 * @param shards the number of shards to assign
 	 */
-	boolean mustWait(int shards, long now) {
+	boolean updateAndCheckWait(int shards, long nowNanos) {
 		if (shards <= MAX_SHARDS_WITHOUT_DELAY || isAssigned()) {
-			this.waitingSince = null;
-			this.joinedAt = null;
+			this.waitingSinceNanos = null;
+			this.joinedAtNanos = null;
 			return false;
 		}
-		if (this.waitingSince == null) {
-			this.waitingSince = now;
+		if (this.waitingSinceNanos == null) {
+			this.waitingSinceNanos = nowNanos;
 		}
-		if (this.joinedAt == null || this.participants != this.state.registrations().size()) {
+		if (this.joinedAtNanos == null || this.participants != this.state.registrations().size()) {
 			this.participants = this.state.registrations().size();
-			this.joinedAt = now;
+			this.joinedAtNanos = nowNanos;
 		}
-		return now - this.joinedAt - delay() < 0 && now - this.waitingSince - MAX_DELAY.toNanos() < 0;
+		return nowNanos - this.joinedAtNanos - delayNanos() < 0
+				&& nowNanos - this.waitingSinceNanos - MAX_DELAY.toNanos() < 0;
 	}
 
-	private long delay() {
+	private long delayNanos() {
 		return (this.participants > 1) ? FURTHER_INSTANCE_DELAY.toNanos() : SECOND_INSTANCE_DELAY.toNanos();
 	}
 
@@ -75,8 +76,8 @@ final class FirstAssignmentDelay {
 	}
 
 	void wake(NextDeadline wakeUp) {
-		if (this.joinedAt != null) {
-			wakeUp.at(this.joinedAt + delay());
+		if (this.joinedAtNanos != null) {
+			wakeUp.at(this.joinedAtNanos + delayNanos());
 		}
 	}
 

@@ -29,7 +29,7 @@ final class KnownOwners {
 	private final Map<String, String> owners = new HashMap<>();
 
 	/** When each shard last moved away from a participant that had not left. */
-	private final Map<String, Long> movedAt = new HashMap<>();
+	private final Map<String, Long> movedAtNanos = new HashMap<>();
 
 	/** The participants that are registered and not draining. */
 	private Set<String> active = Set.of();
@@ -44,10 +44,10 @@ final class KnownOwners {
 		this.changed = new ChangedEntries(state);
 	}
 
-	void refresh(Map<String, Participant> participants, long now) {
+	void refresh(Map<String, Participant> participants, long nowNanos) {
 		Set<String> touched = this.changed.poll();
 		addAffectedHandoffs(touched, participants);
-		touched.forEach((shard) -> update(shard, participants, now));
+		touched.forEach((shard) -> update(shard, participants, nowNanos));
 	}
 
 	/**
@@ -74,7 +74,7 @@ final class KnownOwners {
 		this.active = nowActive;
 	}
 
-	private void update(String shard, Map<String, Participant> participants, long now) {
+	private void update(String shard, Map<String, Participant> participants, long nowNanos) {
 		String owner = owner(shard);
 		String before = (owner != null) ? this.owners.put(shard, owner) : this.owners.remove(shard);
 		if (Objects.equals(before, owner)) {
@@ -84,7 +84,7 @@ final class KnownOwners {
 			this.differingFromPlan.add(shard);
 		}
 		if (before != null && owner != null && participants.containsKey(before)) {
-			this.movedAt.put(shard, now);
+			this.movedAtNanos.put(shard, nowNanos);
 		}
 	}
 
@@ -116,11 +116,11 @@ final class KnownOwners {
 	/**
 	 * Returns the shards that have moved recently, and that load balancing should leave
 	 * in place.
-	 * @param coolDown how long a move counts as recent
+	 * @param coolDownNanos how long a move counts as recent
 	 */
-	Set<String> resting(long coolDown, long now) {
-		this.movedAt.values().removeIf((at) -> now - at - coolDown >= 0);
-		return this.movedAt.keySet();
+	Set<String> resting(long coolDownNanos, long nowNanos) {
+		this.movedAtNanos.values().removeIf((lastMoveNanos) -> nowNanos - lastMoveNanos - coolDownNanos >= 0);
+		return this.movedAtNanos.keySet();
 	}
 
 	/**

@@ -29,19 +29,19 @@ final class MeasuredImbalance {
 	private static final long MIN_OVERLOAD_NANOS = Duration.ofSeconds(21).toNanos();
 
 	/** An excess below this many microseconds a second is not worth a move. */
-	private static final double MIN_EXCESS = 10_000;
+	private static final double MIN_EXCESS_MICROS_PER_SECOND = 10_000;
 
 	private final ServiceState state;
 
 	private final LoadTrackingSettings settings;
 
 	/** For each overloaded participant, when to act if it stays so. */
-	private final Map<String, Long> dueAt = new HashMap<>();
+	private final Map<String, Long> dueAtNanos = new HashMap<>();
 
 	/** Caches the total of each status, so that only changed ones are added up again. */
 	private IdentityHashMap<StatusDocument, Total> totals = new IdentityHashMap<>();
 
-	private @Nullable Long actedAt;
+	private @Nullable Long actedAtNanos;
 
 	MeasuredImbalance(ServiceState state, LoadTrackingSettings settings) {
 		this.state = state;
@@ -49,19 +49,20 @@ final class MeasuredImbalance {
 	}
 
 	/** Returns the loads by shard if a plan should use them now, and otherwise none. */
-	Map<String, Double> loadsToBalance(long now) {
+	Map<String, Double> pollLoadsToBalance(long nowNanos) {
 		Map<String, Double> loads = new HashMap<>();
-		boolean coolingDown = this.actedAt != null && now - this.actedAt < this.settings.coolDown().toNanos();
-		if (this.settings.measuredLoad() && !coolingDown && isDue(now)) {
-			this.actedAt = now;
-			this.dueAt.clear();
+		boolean coolingDown = this.actedAtNanos != null
+				&& nowNanos - this.actedAtNanos < this.settings.coolDown().toNanos();
+		if (this.settings.measuredLoad() && !coolingDown && updateAndCheckDue(nowNanos)) {
+			this.actedAtNanos = nowNanos;
+			this.dueAtNanos.clear();
 			this.state.currentStatuses()
 				.forEach((id, status) -> status.held().forEach((shard, held) -> loads.put(shard, held.shownLoad())));
 		}
 		return loads;
 	}
 
-	private boolean isDue(long now) {
+	private boolean updateAndCheckDue(long nowNanos) {
 		Map<String, StatusDocument> statuses = new HashMap<>(this.state.currentStatuses());
 		statuses.values().removeIf((status) -> status.held().isEmpty());
 		IdentityHashMap<StatusDocument, Total> current = new IdentityHashMap<>();
@@ -69,13 +70,13 @@ final class MeasuredImbalance {
 		this.totals = current;
 		DoubleSummaryStatistics all = current.values().stream().mapToDouble(Total::perShard).summaryStatistics();
 		statuses.values().removeIf((status) -> !Objects.requireNonNull(current.get(status)).isOverloadedAmong(all));
-		this.dueAt.keySet().retainAll(statuses.keySet());
-		statuses.keySet().forEach((id) -> this.dueAt.putIfAbsent(id, now + MIN_OVERLOAD_NANOS));
-		return this.dueAt.values().stream().anyMatch((at) -> now - at >= 0);
+		this.dueAtNanos.keySet().retainAll(statuses.keySet());
+		statuses.keySet().forEach((id) -> this.dueAtNanos.putIfAbsent(id, nowNanos + MIN_OVERLOAD_NANOS));
+		return this.dueAtNanos.values().stream().anyMatch((deadlineNanos) -> nowNanos - deadlineNanos >= 0);
 	}
 
 	void wake(NextDeadline wakeUp) {
-		this.dueAt.values().forEach(wakeUp::at);
+		this.dueAtNanos.values().forEach(wakeUp::at);
 	}
 
 	/** The loads of one participant's shards, and the variance of their sum. */
@@ -107,7 +108,7 @@ final class MeasuredImbalance {
 		 * @param perShard the statistics of {@link #perShard()} over all participants
 		 */
 		boolean isOverloadedAmong(DoubleSummaryStatistics perShard) {
-			double load = this.loads.getSum() - Math.sqrt(this.variance) - MIN_EXCESS;
+			double load = this.loads.getSum() - Math.sqrt(this.variance) - MIN_EXCESS_MICROS_PER_SECOND;
 			double movable = load - this.loads.getMax() - perShard.getMin() * this.loads.getCount();
 			return load > 1.5 * perShard.getAverage() * this.loads.getCount() && movable > load / 4;
 		}

@@ -10,9 +10,9 @@ import dev.sm.internal.ownership.view.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many planned handoffs are in progress at once, so that a rebalance
- * interrupts only some of the shards at a time. Shards that have no owner are assigned
- * regardless of this limit.
+ * Limits how many planned handoffs run concurrently, so that a rebalance interrupts only
+ * some of the shards at a time. Shards that have no owner are assigned regardless of this
+ * limit.
  */
 final class MoveBudget {
 
@@ -25,7 +25,7 @@ final class MoveBudget {
 	private static final int MAX_DEFAULT = 20_000;
 
 	/**
-	 * Above this number of shards, half of them may move at once by default. The
+	 * Above this number of shards, half of them may move concurrently by default. The
 	 * participants then limit their handler calls themselves.
 	 */
 	private static final int LARGE_SERVICE_SHARDS = 2000;

@@ -29,19 +29,19 @@ final class PendingHandoffs {
 	private final ServiceState state;
 
 	/** When the controller first saw the order for each shard's handoff. */
-	private final Map<String, Long> firstSeenAt = new HashMap<>();
+	private final Map<String, Long> firstSeenAtNanos = new HashMap<>();
 
 	/** The participants whose documents the controller should not write now. */
 	private final Set<String> reserved = new HashSet<>();
 
-	private long holdOff = BASE_HOLD_OFF.toNanos();
+	private long holdOffNanos = BASE_HOLD_OFF.toNanos();
 
 	PendingHandoffs(ServiceState state) {
 		this.state = state;
 	}
 
 	void reset() {
-		this.firstSeenAt.clear();
+		this.firstSeenAtNanos.clear();
 		this.reserved.clear();
 	}
 
@@ -49,9 +49,9 @@ final class PendingHandoffs {
 	 * Determines which documents are reserved now.
 	 * @param shards the shards whose handoff has started
 	 */
-	void refresh(Collection<String> shards, long now) {
+	void refresh(Collection<String> shards, long nowNanos) {
 		this.reserved.clear();
-		this.holdOff = BASE_HOLD_OFF.toNanos() + HOLD_OFF_PER_SHARD.toNanos() * this.state.index().shards().size();
+		this.holdOffNanos = BASE_HOLD_OFF.toNanos() + HOLD_OFF_PER_SHARD.toNanos() * this.state.index().shards().size();
 		Set<String> inFlight = new HashSet<>();
 		for (String shard : shards) {
 			for (String participant : this.state.index().participants(shard)) {
@@ -59,14 +59,15 @@ final class PendingHandoffs {
 				NextOwner nextOwner = (item != null) ? item.nextOwner() : null;
 				if (nextOwner != null) {
 					inFlight.add(shard);
-					if (now - this.firstSeenAt.computeIfAbsent(shard, (any) -> now) - this.holdOff < 0) {
+					if (nowNanos - this.firstSeenAtNanos.computeIfAbsent(shard, (any) -> nowNanos)
+							- this.holdOffNanos < 0) {
 						this.reserved.add(participant);
 						this.reserved.add(nextOwner.participant());
 					}
 				}
 			}
 		}
-		this.firstSeenAt.keySet().retainAll(inFlight);
+		this.firstSeenAtNanos.keySet().retainAll(inFlight);
 	}
 
 	/** Whether the controller can write documents without a conflict with an owner. */
@@ -84,7 +85,7 @@ final class PendingHandoffs {
 	}
 
 	void wake(NextDeadline wakeUp) {
-		this.firstSeenAt.values().forEach((from) -> wakeUp.at(from + this.holdOff));
+		this.firstSeenAtNanos.values().forEach((sinceNanos) -> wakeUp.at(sinceNanos + this.holdOffNanos));
 	}
 
 }

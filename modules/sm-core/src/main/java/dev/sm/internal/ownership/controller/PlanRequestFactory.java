@@ -65,7 +65,7 @@ final class PlanRequestFactory {
 
 	private Set<String> offered = Set.of();
 
-	private OptionalLong warmUpUntil = OptionalLong.empty();
+	private OptionalLong warmUpUntilNanos = OptionalLong.empty();
 
 	PlanRequestFactory(ServiceSettings settings, ServiceState state) {
 		this.settings = settings;
@@ -83,13 +83,13 @@ final class PlanRequestFactory {
 	 * cool-down
 	 * @param failing the owners from {@link FailingOwners}, by shard
 	 */
-	Plan plan(Set<String> awaited, Map<String, Double> measured, Map<String, String> failing, long now) {
+	Plan plan(Set<String> awaited, Map<String, Double> measured, Map<String, String> failing, long nowNanos) {
 		Map<String, String> reserved = reservedShards(awaited);
-		Map<String, Participant> participants = participants(awaited, reserved.values());
+		Map<String, Participant> participants = updateParticipants(awaited, reserved.values());
 		List<ShardSpec> shards = specs();
-		this.owners.refresh(participants, now);
-		Map<String, Double> loads = this.loads.at(now);
-		Set<String> resting = resting(participants.values(), now);
+		this.owners.refresh(participants, nowNanos);
+		Map<String, Double> loads = this.loads.updateLoads(nowNanos);
+		Set<String> resting = updateResting(participants.values(), nowNanos);
 		// Busy times are used only if no handler reports loads, and all shards have the
 		// same weight. With different weights, the next plan would undo the moves.
 		if (!measured.isEmpty() && loads.isEmpty() && shards.stream().map(ShardSpec::weight).distinct().count() == 1) {
@@ -97,6 +97,8 @@ final class PlanRequestFactory {
 			resting = Set.of();
 		}
 		PlanOptions options = new PlanOptions(this.settings.tolerance(), this.settings.zoneSpread());
+		// Guarantee O4: plan from the owners that are recorded in the store. Otherwise a
+		// new controller would compute a different assignment, and move shards.
 		PlanRequest request = new PlanRequest(shards, List.copyOf(participants.values()), this.owners.owners(),
 				preferred(reserved), loads, resting, excluded(), options);
 		for (Map.Entry<String, String> shard : failing.entrySet()) {
@@ -135,7 +137,7 @@ final class PlanRequestFactory {
 
 	/** Makes the next term as controller begin with a new {@link #LOAD_WARM_UP}. */
 	void resetWarmUp() {
-		this.warmUpUntil = OptionalLong.empty();
+		this.warmUpUntilNanos = OptionalLong.empty();
 	}
 
 	/**
@@ -144,14 +146,14 @@ final class PlanRequestFactory {
 	 * as those of the previous controller, and would swap shards for no good reason. So
 	 * all shards rest during its warm-up, unless a participant has none yet.
 	 */
-	private Set<String> resting(Collection<Participant> participants, long now) {
-		if (this.warmUpUntil.isEmpty()) {
-			this.warmUpUntil = OptionalLong.of(now + LOAD_WARM_UP.toNanos());
+	private Set<String> updateResting(Collection<Participant> participants, long nowNanos) {
+		if (this.warmUpUntilNanos.isEmpty()) {
+			this.warmUpUntilNanos = OptionalLong.of(nowNanos + LOAD_WARM_UP.toNanos());
 		}
 		Map<String, String> owners = this.owners.owners();
-		boolean warmingUp = now - this.warmUpUntil.getAsLong() < 0 && this.loads.arePartial();
+		boolean warmingUp = nowNanos - this.warmUpUntilNanos.getAsLong() < 0 && this.loads.arePartial();
 		return (warmingUp && allHoldShards(participants, owners)) ? owners.keySet()
-				: this.owners.resting(this.settings.loads().coolDown().toNanos(), now);
+				: this.owners.resting(this.settings.loads().coolDown().toNanos(), nowNanos);
 	}
 
 	private static boolean allHoldShards(Collection<Participant> participants, Map<String, String> owners) {
@@ -214,11 +216,13 @@ final class PlanRequestFactory {
 		return reserved;
 	}
 
-	private Map<String, Participant> participants(Set<String> awaited, Collection<String> keepers) {
+	private Map<String, Participant> updateParticipants(Set<String> awaited, Collection<String> keepers) {
 		Map<String, Participant> participants = new TreeMap<>();
 		this.state.registrations()
 			.forEach((id, registration) -> participants.put(id,
 					registration.value().participant(id, this.state.drains().contains(id))));
+		// Guarantee O8: a starting instance may not have loaded its data yet, so it must
+		// not take shards from instances that are ready.
 		leaveOutStarting(participants);
 		this.lastSeen.putAll(participants);
 		this.lastSeen.keySet().removeIf((id) -> !participants.containsKey(id) && !awaited.contains(id));
@@ -295,6 +299,8 @@ final class PlanRequestFactory {
 		this.state.registrations().forEach((id, registration) -> {
 			Offer offer = registration.value().offered();
 			if (!registration.value().draining() && offer.shards().contains(shard)) {
+				// Guarantee O8: an instance that is not ready must not take a job from an
+				// instance that is ready.
 				if (offer.stage() != Stage.READY || offer.lastResort().contains(shard)) {
 					lastResort.add(id);
 				}

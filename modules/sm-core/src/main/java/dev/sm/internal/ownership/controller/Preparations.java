@@ -19,13 +19,13 @@ final class Preparations {
 
 	private final ServiceState state;
 
-	private final long timeout;
+	private final long timeoutNanos;
 
-	private final Map<String, Long> waitingSince = new HashMap<>();
+	private final Map<String, Long> waitingSinceNanos = new HashMap<>();
 
-	Preparations(ServiceState state, long timeout) {
+	Preparations(ServiceState state, long timeoutNanos) {
 		this.state = state;
-		this.timeout = timeout;
+		this.timeoutNanos = timeoutNanos;
 	}
 
 	/** Whether a participant has something to do before it gets a shard. */
@@ -38,9 +38,9 @@ final class Preparations {
 	 * Whether the owner may be ordered to drop a shard, because the next owner has
 	 * prepared it or has timed out. The first call for a shard starts the timeout.
 	 */
-	boolean mayProceed(String shard, String target, long now) {
-		long waited = now - this.waitingSince.computeIfAbsent(shard, (any) -> now);
-		return waited >= this.timeout || isPrepared(shard, target);
+	boolean tryProceed(String shard, String target, long nowNanos) {
+		long waitedNanos = nowNanos - this.waitingSinceNanos.computeIfAbsent(shard, (any) -> nowNanos);
+		return waitedNanos >= this.timeoutNanos || isPrepared(shard, target);
 	}
 
 	private boolean isPrepared(String shard, String target) {
@@ -50,15 +50,15 @@ final class Preparations {
 	}
 
 	void remove(String shard) {
-		this.waitingSince.remove(shard);
+		this.waitingSinceNanos.remove(shard);
 	}
 
 	void retain(Set<String> shards) {
-		this.waitingSince.keySet().retainAll(shards);
+		this.waitingSinceNanos.keySet().retainAll(shards);
 	}
 
 	void wake(NextDeadline wakeUp) {
-		this.waitingSince.values().forEach((from) -> wakeUp.at(from + this.timeout));
+		this.waitingSinceNanos.values().forEach((sinceNanos) -> wakeUp.at(sinceNanos + this.timeoutNanos));
 	}
 
 }

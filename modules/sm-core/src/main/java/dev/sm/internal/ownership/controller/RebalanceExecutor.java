@@ -71,10 +71,10 @@ final class RebalanceExecutor {
 
 	private Map<String, String> targets = Map.of();
 
-	RebalanceExecutor(ServiceState state, long prepareTimeout, @Nullable Integer maxMoves) {
+	RebalanceExecutor(ServiceState state, long prepareTimeoutNanos, @Nullable Integer maxMoves) {
 		this.state = state;
 		this.changed = new ChangedEntries(state);
-		this.preparations = new Preparations(state, prepareTimeout);
+		this.preparations = new Preparations(state, prepareTimeoutNanos);
 		this.budget = new MoveBudget(state, maxMoves, this::hasReleased);
 		this.handoffs = new PendingHandoffs(state);
 	}
@@ -207,25 +207,27 @@ final class RebalanceExecutor {
 	}
 
 	/** Adds all steps that are possible now. */
-	void addSteps(AssignmentTransaction change, long now) {
+	void addSteps(AssignmentTransaction change, long nowNanos) {
 		this.refused.clear();
-		this.handoffs.refresh(this.inFlight, now);
+		this.handoffs.refresh(this.inFlight, nowNanos);
 		this.budget.recount(this.inFlight.stream().filter((shard) -> !isBusy(shard)), this.targets.size());
 		for (String shard : this.pending) {
 			if (change.isFull()) {
 				return;
 			}
-			step(shard, change, now);
+			step(shard, change, nowNanos);
 		}
 		if (this.handoffs.blocksAll()) {
 			return;
 		}
 		this.state.ended().forEach((owner, shards) -> renewEpochs(owner, shards, change));
 		for (String shard : this.planned) {
+			// Guarantee O6: without the budget, a rebalance would interrupt all moving
+			// shards at the same time.
 			if (change.isFull() || !this.budget.hasRoom()) {
 				return;
 			}
-			step(shard, change, now);
+			step(shard, change, nowNanos);
 		}
 	}
 
@@ -260,7 +262,7 @@ final class RebalanceExecutor {
 	}
 
 	/** Adds the next step of one shard to the transaction, if one is possible now. */
-	private void step(String shard, AssignmentTransaction change, long now) {
+	private void step(String shard, AssignmentTransaction change, long nowNanos) {
 		Set<String> withEntry = this.state.index().participants(shard);
 		Set<String> notHolding = new HashSet<>();
 		String owner = null;
@@ -283,6 +285,8 @@ final class RebalanceExecutor {
 				}
 			}
 		}
+		// Guarantee O1: assign the shard only when no participant can still hold it.
+		// Otherwise the next owner would start while the previous owner is still working.
 		if (owner == null && !waiting) {
 			assignOrRemove(shard, target, withEntry, change);
 		}
@@ -294,7 +298,7 @@ final class RebalanceExecutor {
 				change.removeEntries(shard, notHolding, owner);
 			}
 			if (!owner.equals(target) && this.handoffs.canWrite(owner, target)) {
-				move(shard, owner, target, change, now);
+				move(shard, owner, target, change, nowNanos);
 			}
 		}
 	}
@@ -339,7 +343,8 @@ final class RebalanceExecutor {
 	 * Takes the next step for a shard whose owner is not its target: first orders the
 	 * target to prepare it, and later orders the owner to hand it off.
 	 */
-	private void move(String shard, String owner, @Nullable String target, AssignmentTransaction change, long now) {
+	private void move(String shard, String owner, @Nullable String target, AssignmentTransaction change,
+			long nowNanos) {
 		String sessionId = (target != null) ? this.state.sessionId(target) : null;
 		if (target == null) {
 			change.orderDrop(shard, owner);
@@ -347,7 +352,10 @@ final class RebalanceExecutor {
 		else if (sessionId != null && checkRoom(shard, target, change)) {
 			Item item = this.state.item(target, shard);
 			if (item != null && item.prepares() && this.state.currentAssignment(target) != null) {
-				if (this.preparations.mayProceed(shard, target, now)
+				// Guarantee O5: the owner keeps the shard until the next owner has
+				// prepared it or has timed out. Otherwise the shard would be down while
+				// its data loads.
+				if (this.preparations.tryProceed(shard, target, nowNanos)
 						&& change.orderHandoff(shard, owner, target, sessionId)) {
 					this.preparations.remove(shard);
 				}
@@ -387,6 +395,8 @@ final class RebalanceExecutor {
 	 */
 	private boolean hasReleased(String participant, String shard) {
 		Versioned<AssignmentDocument> document = this.state.assignments().get(participant);
+		// Guarantee O3: an ended session releases its shards without confirmation.
+		// Otherwise the shards of a crashed owner would never be reassigned.
 		return document == null || hasSessionEnded(participant, document.value())
 				|| hasDropped(participant, shard, document);
 	}
@@ -462,7 +472,7 @@ final class RebalanceExecutor {
 	 * looks at all handoffs in progress, so with many of them, a round for every change
 	 * would be too expensive.
 	 */
-	long pause() {
+	long roundDelayNanos() {
 		return (this.inFlight.size() > MANY_SHARDS) ? PAUSE_PER_HANDOFF.toNanos() * this.inFlight.size() : 0;
 	}
 

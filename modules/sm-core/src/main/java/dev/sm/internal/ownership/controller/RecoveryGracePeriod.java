@@ -20,27 +20,27 @@ final class RecoveryGracePeriod {
 
 	private final ServiceState state;
 
-	private final long grace;
+	private final long graceNanos;
 
-	private final Map<String, Long> missingSince = new HashMap<>();
+	private final Map<String, Long> missingSinceNanos = new HashMap<>();
 
-	RecoveryGracePeriod(ServiceState state, long grace) {
+	RecoveryGracePeriod(ServiceState state, long graceNanos) {
 		this.state = state;
-		this.grace = grace;
+		this.graceNanos = graceNanos;
 	}
 
 	/**
 	 * Returns the awaited participants. A grace period begins when this method first
 	 * finds its participant missing.
 	 */
-	Set<String> awaited(long now) {
+	Set<String> updateAwaited(long nowNanos) {
 		Set<String> awaited = new TreeSet<>();
-		this.missingSince.keySet().removeIf((id) -> !isMissingWithShards(id));
-		if (this.grace > 0) {
+		this.missingSinceNanos.keySet().removeIf((id) -> !isMissingWithShards(id));
+		if (this.graceNanos > 0) {
 			for (String id : this.state.assignments().keySet()) {
 				if (isMissingWithShards(id) && !this.state.drains().contains(id)) {
-					long since = this.missingSince.computeIfAbsent(id, (any) -> now);
-					if (now - since < this.grace) {
+					long sinceNanos = this.missingSinceNanos.computeIfAbsent(id, (any) -> nowNanos);
+					if (nowNanos - sinceNanos < this.graceNanos) {
 						awaited.add(id);
 					}
 				}
@@ -55,7 +55,7 @@ final class RecoveryGracePeriod {
 	}
 
 	void wake(NextDeadline wakeUp) {
-		this.missingSince.values().forEach((from) -> wakeUp.at(from + this.grace));
+		this.missingSinceNanos.values().forEach((sinceNanos) -> wakeUp.at(sinceNanos + this.graceNanos));
 	}
 
 }

@@ -23,24 +23,24 @@ final class ReplanThrottle {
 
 	private long specVersion;
 
-	private long collectUntil;
+	private long collectUntilNanos;
 
 	ReplanThrottle(ServiceState state) {
 		this.state = state;
 	}
 
-	void planned(long now) {
+	void planned(long nowNanos) {
 		// A single changed spec causes no pause.
 		long further = Math.max(0, changedSpecs() - 1);
-		this.collectUntil = now + Math.min(PAUSE_PER_SPEC.toNanos() * further, MAX_PAUSE.toNanos());
+		this.collectUntilNanos = nowNanos + Math.min(PAUSE_PER_SPEC.toNanos() * further, MAX_PAUSE.toNanos());
 		this.planVersion = this.state.planVersion();
 		this.specVersion = this.state.requested().version();
 	}
 
 	/** Whether the changes since the last plan need a new one now. */
-	boolean needsPlan(long now) {
+	boolean needsPlan(long nowNanos) {
 		long changes = this.state.planVersion() - this.planVersion;
-		return changes != changedSpecs() || (changes != 0 && now - this.collectUntil >= 0);
+		return changes != changedSpecs() || (changes != 0 && nowNanos - this.collectUntilNanos >= 0);
 	}
 
 	private long changedSpecs() {
@@ -49,7 +49,7 @@ final class ReplanThrottle {
 
 	void wake(NextDeadline wakeUp) {
 		if (changedSpecs() != 0) {
-			wakeUp.at(this.collectUntil);
+			wakeUp.at(this.collectUntilNanos);
 		}
 	}
 

@@ -11,8 +11,8 @@ import dev.sm.internal.ownership.view.ServiceState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the number of fixed shards for all instances at once. Keys are mapped to shards
- * by that number, so with two numbers in use, a key could have two owners.
+ * Changes the number of fixed shards for all instances together. Keys are mapped to
+ * shards by that number, so with two numbers in use, a key could have two owners.
  * <p>
  * A change takes two steps. When all registered instances are configured with the same
  * new number, it is stored as {@link ShardCount#next()}, and all fixed shards are

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StaleKeyCleanup {
 
-	private static final int MAX_AT_ONCE = 40;
+	private static final int MAX_BATCH_SIZE = 40;
 
 	private final ServiceState state;
 
@@ -26,10 +26,12 @@ final class StaleKeyCleanup {
 	Transaction.@Nullable Builder transaction() {
 		Transaction.Builder transaction = Transaction.builder();
 		this.state.chunked().unlisted().forEach((head, names) -> {
-			if (transaction.size() + names.size() < MAX_AT_ONCE || transaction.size() == 0) {
+			if (transaction.size() + names.size() < MAX_BATCH_SIZE || transaction.size() == 0) {
 				// A newer head may list these chunks again.
 				transaction.ifUnchanged(head, this.state.headRevision(head));
-				names.stream().limit(MAX_AT_ONCE).forEach((name) -> transaction.delete(ServiceKeys.chunk(head, name)));
+				names.stream()
+					.limit(MAX_BATCH_SIZE)
+					.forEach((name) -> transaction.delete(ServiceKeys.chunk(head, name)));
 			}
 		});
 		if (transaction.size() == 0) {
@@ -41,7 +43,7 @@ final class StaleKeyCleanup {
 	private void deleteEmptyAssignments(Transaction.Builder transaction) {
 		ServiceKeys keys = this.state.keys();
 		this.state.assignments().forEach((id, document) -> {
-			if (transaction.size() < MAX_AT_ONCE && this.state.sessionId(id) == null
+			if (transaction.size() < MAX_BATCH_SIZE && this.state.sessionId(id) == null
 					&& document.value().entries().isEmpty()) {
 				// The participant may have come back since this was read.
 				transaction.ifUnchanged(keys.assignment(id), document.revision())

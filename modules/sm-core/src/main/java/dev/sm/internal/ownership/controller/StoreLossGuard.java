@@ -20,14 +20,14 @@ final class StoreLossGuard {
 
 	private final ServiceState state;
 
-	private long ttl;
+	private long ttlNanos;
 
 	private boolean afterLoss;
 
 	/** How many sessions this instance has had. */
 	private int sessions;
 
-	private @Nullable Long detectedAt;
+	private @Nullable Long detectedAtNanos;
 
 	StoreLossGuard(ServiceState state) {
 		this.state = state;
@@ -35,34 +35,37 @@ final class StoreLossGuard {
 
 	/**
 	 * Called when this instance has a new session.
-	 * @param ttl the TTL of sessions, in nanoseconds
+	 * @param ttlNanos the TTL of sessions, in nanoseconds
 	 * @param afterLoss whether the store has just lost a session of this instance
 	 */
-	void begin(long ttl, boolean afterLoss) {
-		this.ttl = ttl;
+	void begin(long ttlNanos, boolean afterLoss) {
+		this.ttlNanos = ttlNanos;
 		this.afterLoss = afterLoss;
 		this.sessions++;
-		this.detectedAt = null;
+		this.detectedAtNanos = null;
 	}
 
 	/**
 	 * Whether no shards may be assigned yet, because an instance may still hold shards
 	 * that the store has lost. The first call after a loss starts the wait.
 	 */
-	boolean mustWait(long now) {
+	boolean updateAndCheckWait(long nowNanos) {
 		if (!isLost()) {
-			this.detectedAt = null;
+			this.detectedAtNanos = null;
 			return false;
 		}
-		if (this.detectedAt == null) {
-			this.detectedAt = now;
+		if (this.detectedAtNanos == null) {
+			this.detectedAtNanos = nowNanos;
 		}
-		return now - this.detectedAt - this.ttl < 0;
+		return nowNanos - this.detectedAtNanos - this.ttlNanos < 0;
 	}
 
-	/** Whether data was lost, and {@link #mustWait} has not yet started the wait. */
+	/**
+	 * Whether data was lost, and {@link #updateAndCheckWait} has not yet started the
+	 * wait.
+	 */
 	boolean isNewLoss() {
-		return this.detectedAt == null && isLost();
+		return this.detectedAtNanos == null && isLost();
 	}
 
 	private boolean isLost() {
@@ -73,8 +76,8 @@ final class StoreLossGuard {
 	}
 
 	void wake(NextDeadline wakeUp) {
-		if (this.detectedAt != null) {
-			wakeUp.at(this.detectedAt + this.ttl);
+		if (this.detectedAtNanos != null) {
+			wakeUp.at(this.detectedAtNanos + this.ttlNanos);
 		}
 	}
 

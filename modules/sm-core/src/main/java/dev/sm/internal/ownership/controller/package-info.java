@@ -9,8 +9,11 @@
  * previous one stopped.
  * <p>
  * These classes run on the event loop, and are not thread-safe. They do no I/O and read
- * no clock: {@code now} is the monotonic time in nanoseconds, and each {@code wake}
+ * no clock: {@code nowNanos} is the monotonic time in nanoseconds, and each {@code wake}
  * method reports when its class needs to be called again.
+ * <p>
+ * The reasons for the design are in {@code docs/decisions/0004-epochs.md} and
+ * {@code docs/decisions/0006-direct-handoff.md}.
  */
 @NullMarked
 package dev.sm.internal.ownership.controller;

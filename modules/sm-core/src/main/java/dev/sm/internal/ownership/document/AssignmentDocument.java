@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record AssignmentDocument(String sessionId, ShardMap<Item> entries, boolean readable) {
 
-	/** The number of bytes for mark, epoch, and the epoch of a next owner. */
+	/**
+	 * The estimated size of an entry without its shard id: its mark, its epoch and the
+	 * next owner's epoch.
+	 */
 	private static final int BYTES_BESIDE_NAME = 44;
 
 	/** The number of bytes for mark and epoch. */

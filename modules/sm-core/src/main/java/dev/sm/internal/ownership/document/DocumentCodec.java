@@ -7,14 +7,15 @@ import java.util.function.Function;
 import dev.sm.internal.ownership.Application;
 
 /**
- * Encodes and decodes the small documents {@code controller}, {@code epoch} and {@code
- * application}, and has the checks that all documents share.
+ * Encodes and decodes the small documents {@code controller}, {@code epoch} and
+ * {@code application}, and provides the validation that is common to all documents.
  */
 public final class DocumentCodec {
 
 	/**
 	 * The highest epoch that a document may contain. Lua and JavaScript compare integers
-	 * exactly only up to 2^53, and this leaves room for further epochs below that.
+	 * exactly only up to 2^53, and this maximum leaves room for further epochs below that
+	 * limit.
 	 */
 	private static final long MAX_EPOCH = (1L << 53) - (1L << 32);
 
@@ -24,9 +25,9 @@ public final class DocumentCodec {
 	}
 
 	/**
-	 * Splits a document into lines of fields, and passes them to a reader. Any failure
-	 * becomes a {@link CorruptDocumentException}, so readers need not check for missing
-	 * fields or malformed numbers.
+	 * Splits a document into lines of fields, and passes the lines to a reader. Any
+	 * runtime exception is translated into a {@link CorruptDocumentException}, so readers
+	 * need not check for missing fields or malformed numbers.
 	 */
 	static <T> T read(String text, Function<List<List<String>>, T> reader) {
 		try {
@@ -40,25 +41,29 @@ public final class DocumentCodec {
 		}
 	}
 
-	public static String controller(String sessionId, String participantId) {
+	public static String encodeController(String sessionId, String participantId) {
 		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, sessionId, participantId);
 	}
 
-	/** Returns the id of the participant that the document {@code controller} names. */
+	/**
+	 * Decodes the {@code controller} document, and returns the controller's participant
+	 * id.
+	 */
 	public static String readController(String text) {
 		return read(text, (lines) -> lines.get(0).get(2));
 	}
 
 	/**
-	 * Shortens a reason to the maximum length. If that cuts a surrogate pair, the round
-	 * trip through UTF-8 replaces the remaining half with a question mark.
+	 * Truncates a reason to the maximum length. If the truncation splits a surrogate
+	 * pair, the round trip through UTF-8 replaces the remaining half with a question
+	 * mark.
 	 */
-	public static String reason(String text) {
+	public static String truncateReason(String text) {
 		String reason = text.substring(0, Math.min(MAX_REASON_LENGTH, text.length()));
 		return new String(reason.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
 	}
 
-	public static String epoch(long epoch) {
+	public static String encodeEpoch(long epoch) {
 		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, epoch);
 	}
 
@@ -73,8 +78,11 @@ public final class DocumentCodec {
 		return read(text, (lines) -> checkEpoch(Long.parseLong(lines.get(0).get(1))));
 	}
 
-	/** Writes the document {@code application}: whom the service belongs to. */
-	public static String application(Application application) {
+	/**
+	 * Encodes the {@code application} document, which records the application that the
+	 * service belongs to.
+	 */
+	public static String encodeApplication(Application application) {
 		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, application.name(), application.mainClass());
 	}
 

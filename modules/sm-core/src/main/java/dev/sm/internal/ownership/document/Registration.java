@@ -141,8 +141,10 @@ public record Registration(String sessionId, @Nullable String address, String zo
 				case UNREACHABLE -> unreachable = true;
 				case RELEASE -> release = new Release(line.get(1), Integer.parseInt(line.get(2)));
 				default -> {
-					// Skip the lines that a later release has added. It cannot add
-					// fields to the first line, where they would be read as tags.
+					// Guarantee U2: skip lines that a later release has added, or
+					// instances of that release would look unreadable during a rolling
+					// update. New fields cannot go into the first line, where they would
+					// be read as tags.
 				}
 			}
 		}

@@ -38,7 +38,7 @@ public record ReportDocument(Map<String, String> reasons) {
 			});
 		}
 		kept.replaceAll((shard, reason) -> DocumentCodec
-			.reason(reason.substring(0, Math.min(MAX_REASON_LENGTH, reason.length()))));
+			.truncateReason(reason.substring(0, Math.min(MAX_REASON_LENGTH, reason.length()))));
 		return new ReportDocument(firstThatFit(kept));
 	}
 

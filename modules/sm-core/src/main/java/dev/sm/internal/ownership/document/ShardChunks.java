@@ -87,7 +87,7 @@ public final class ShardChunks {
 	 * Like {@link #change(String)}, but measures each chunk only once. Use it only if the
 	 * document already has its final content.
 	 */
-	public void differs(String shard) {
+	public void markChangedOnce(String shard) {
 		Chunk chunk = chunk(shard);
 		if (!chunk.changed) {
 			change(chunk);
@@ -164,8 +164,10 @@ public final class ShardChunks {
 	}
 
 	/**
-	 * Hashes a shard's id to its position, which selects its chunk. The hash is part of
-	 * the stored format, and must not change.
+	 * Hashes a shard's id to its position, which selects its chunk.
+	 * <p>
+	 * Guarantee U2: the hash is part of the stored format and must not change, or two
+	 * releases would put the same shard into different chunks.
 	 * @return a number of {@value #MAX_BITS} bits
 	 */
 	public static int position(String shard) {

@@ -17,7 +17,7 @@ public final class UserRequests {
 	private UserRequests() {
 	}
 
-	public static String spec(ShardSpec spec) {
+	public static String encodeSpec(ShardSpec spec) {
 		List<Object> fields = new ArrayList<>(
 				List.of(TabSeparatedFormat.VERSION, TabSeparatedFormat.optional(spec.task()), spec.weight(),
 						TabSeparatedFormat.optional(spec.pin()), spec.group()));
@@ -34,7 +34,7 @@ public final class UserRequests {
 		});
 	}
 
-	public static String move(String participantId) {
+	public static String encodeMove(String participantId) {
 		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, participantId);
 	}
 
@@ -42,7 +42,7 @@ public final class UserRequests {
 		return DocumentCodec.read(text, (lines) -> lines.get(0).get(1));
 	}
 
-	public static String drain() {
+	public static String encodeDrain() {
 		return TabSeparatedFormat.line(TabSeparatedFormat.VERSION, "drain");
 	}
 

@@ -12,49 +12,49 @@ import dev.sm.internal.concurrent.ExponentialBackoff;
  */
 final class AddBackoff {
 
-	private static final long FIRST_PAUSE = Duration.ofMillis(250).toNanos();
+	private static final long INITIAL_DELAY_NANOS = Duration.ofMillis(250).toNanos();
 
-	private static final long MAX_PAUSE = Duration.ofSeconds(10).toNanos();
+	private static final long MAX_DELAY_NANOS = Duration.ofSeconds(10).toNanos();
 
 	/** The failed adds and restarts since the shard last worked for a while. */
 	private int failures;
 
-	private long addedAt;
+	private long addedAtNanos;
 
-	void added(long now) {
-		this.addedAt = now;
+	void added(long nowNanos) {
+		this.addedAtNanos = nowNanos;
 	}
 
 	/**
 	 * Returns a pause with jitter, so that the devices of a broker that was down do not
 	 * all connect at the same instant.
 	 */
-	long afterFailure(String shard, long now) {
-		long limit = limit();
+	long nextDelayAfterFailureNanos(String shard, long nowNanos) {
+		long limitNanos = limitNanos();
 		this.failures++;
 		// The seed comes from the arguments, so that a simulation repeats exactly.
-		return new SplittableRandom(now + shard.hashCode()).nextLong(limit / 2, limit);
+		return new SplittableRandom(nowNanos + shard.hashCode()).nextLong(limitNanos / 2, limitNanos);
 	}
 
 	/** Returns the pause after a restart, which is 0 unless the shard has just failed. */
-	long afterRestart(String shard, long now) {
-		if (this.failures == 0 || now - this.addedAt >= MAX_PAUSE) {
+	long nextDelayAfterRestartNanos(String shard, long nowNanos) {
+		if (this.failures == 0 || nowNanos - this.addedAtNanos >= MAX_DELAY_NANOS) {
 			this.failures = 1;
 			return 0;
 		}
-		return afterFailure(shard, now);
+		return nextDelayAfterFailureNanos(shard, nowNanos);
 	}
 
 	boolean isAtMaximum() {
-		return limit() == MAX_PAUSE;
+		return limitNanos() == MAX_DELAY_NANOS;
 	}
 
 	void reset() {
 		this.failures = 0;
 	}
 
-	private long limit() {
-		return ExponentialBackoff.delay(FIRST_PAUSE, MAX_PAUSE, this.failures);
+	private long limitNanos() {
+		return ExponentialBackoff.delay(INITIAL_DELAY_NANOS, MAX_DELAY_NANOS, this.failures);
 	}
 
 }

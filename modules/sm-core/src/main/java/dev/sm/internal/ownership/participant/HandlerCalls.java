@@ -30,7 +30,7 @@ final class HandlerCalls {
 	private final Set<LocalShard> waiting = new LinkedHashSet<>();
 
 	/** The earliest time at which the call of a waiting shard times out. */
-	private OptionalLong nextTimeout = OptionalLong.empty();
+	private OptionalLong nextDeadlineNanos = OptionalLong.empty();
 
 	/** Whether the desired state of a waiting shard has changed since the last check. */
 	private boolean desiredStateChanged;
@@ -48,17 +48,17 @@ final class HandlerCalls {
 	}
 
 	/** Starts the timeout of a call that has got a thread. */
-	void started(long invocationId, long now) {
+	void started(long invocationId, long nowNanos) {
 		LocalShard local = this.invocations.get(invocationId);
 		if (local == null) {
 			return;
 		}
-		local.started(now);
-		NextDeadline deadline = new NextDeadline(now);
+		local.started(nowNanos);
+		NextDeadline deadline = new NextDeadline(nowNanos);
 		local.wake(deadline);
-		deadline.get().ifPresent((timeout) -> {
-			if (this.nextTimeout.isEmpty() || timeout - this.nextTimeout.getAsLong() < 0) {
-				this.nextTimeout = OptionalLong.of(timeout);
+		deadline.earliestNanos().ifPresent((deadlineNanos) -> {
+			if (this.nextDeadlineNanos.isEmpty() || deadlineNanos - this.nextDeadlineNanos.getAsLong() < 0) {
+				this.nextDeadlineNanos = OptionalLong.of(deadlineNanos);
 			}
 		});
 	}
@@ -67,7 +67,7 @@ final class HandlerCalls {
 	 * Notes the end of a call.
 	 * @return its shard, or {@code null} if it is not one of these calls
 	 */
-	@Nullable LocalShard ended(long invocationId) {
+	@Nullable LocalShard endCall(long invocationId) {
 		LocalShard local = this.invocations.remove(invocationId);
 		if (local != null) {
 			this.waiting.remove(local);
@@ -91,22 +91,23 @@ final class HandlerCalls {
 	 * Advances the waiting shards, but only if a timeout is due or a desired state has
 	 * changed. So most steps do not have to visit them.
 	 */
-	void checkWaiting(long now, Consumer<String> onAdvanced) {
-		if (!this.desiredStateChanged && (this.nextTimeout.isEmpty() || now - this.nextTimeout.getAsLong() < 0)) {
+	void checkWaiting(long nowNanos, Consumer<String> onAdvanced) {
+		if (!this.desiredStateChanged
+				&& (this.nextDeadlineNanos.isEmpty() || nowNanos - this.nextDeadlineNanos.getAsLong() < 0)) {
 			return;
 		}
 		this.desiredStateChanged = false;
-		NextDeadline nextTimeout = new NextDeadline(now);
+		NextDeadline nextTimeout = new NextDeadline(nowNanos);
 		for (LocalShard local : this.waiting) {
-			local.advance(now);
+			local.advance(nowNanos);
 			local.wake(nextTimeout);
 			onAdvanced.accept(local.id());
 		}
-		this.nextTimeout = nextTimeout.get();
+		this.nextDeadlineNanos = nextTimeout.earliestNanos();
 	}
 
 	void wake(NextDeadline wakeUp) {
-		this.nextTimeout.ifPresent(wakeUp::at);
+		this.nextDeadlineNanos.ifPresent(wakeUp::at);
 	}
 
 }

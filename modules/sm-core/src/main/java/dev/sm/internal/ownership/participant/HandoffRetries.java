@@ -29,16 +29,16 @@ final class HandoffRetries {
 
 	private long refusedAtVersion;
 
-	private @Nullable Long waitUntil;
+	private @Nullable Long waitUntilNanos;
 
 	HandoffRetries(ServiceState state) {
 		this.state = state;
 	}
 
-	void refused(Set<String> shards, long now) {
+	void refused(Set<String> shards, long nowNanos) {
 		shards.forEach((shard) -> this.refusals.merge(shard, 1, Integer::sum));
 		this.refusedAtVersion = this.state.version();
-		this.waitUntil = now + CONFLICT_TIMEOUT.toNanos();
+		this.waitUntilNanos = nowNanos + CONFLICT_TIMEOUT.toNanos();
 	}
 
 	/** Forgets the shards for which a new assignment names no next owner. */
@@ -53,11 +53,12 @@ final class HandoffRetries {
 	 * Whether a retry should still wait for the conflicting change to arrive. Before
 	 * that, it would compare the same revisions, and be refused again.
 	 */
-	boolean waiting(long now) {
-		if (this.waitUntil != null && (this.state.version() != this.refusedAtVersion || now - this.waitUntil >= 0)) {
-			this.waitUntil = null;
+	boolean waiting(long nowNanos) {
+		if (this.waitUntilNanos != null
+				&& (this.state.version() != this.refusedAtVersion || nowNanos - this.waitUntilNanos >= 0)) {
+			this.waitUntilNanos = null;
 		}
-		return this.waitUntil != null;
+		return this.waitUntilNanos != null;
 	}
 
 	/** The shards that have used up their attempts, and are left to the controller. */
@@ -70,8 +71,8 @@ final class HandoffRetries {
 	}
 
 	void wake(NextDeadline wakeUp) {
-		if (this.waitUntil != null) {
-			wakeUp.at(this.waitUntil);
+		if (this.waitUntilNanos != null) {
+			wakeUp.at(this.waitUntilNanos);
 		}
 	}
 

@@ -20,26 +20,32 @@ import dev.sm.manager.DropTimeoutPolicy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life cycle of one shard on one participant. It compares the shard's entry in the
- * assignment document (none, prepare, own at an epoch, or drop) with what the handler has
- * done so far, and requests the next handler call. At most one call runs at a time.
+ * Manages the lifecycle of one shard on one participant. This class compares the shard's
+ * entry in the assignment document (none, prepare, own at an epoch, or drop) with the
+ * handler's progress so far, and requests the next handler callback. At most one callback
+ * runs at a time.
  * <p>
- * Each add gets a new {@link OwnedShard}, and is followed by one drop. After a failed add
- * and its drop, the shard pauses, and is added again at the same epoch, so that an
- * offline device causes no writes to the store. A restart instead <em>ends</em> the
- * epoch: the shard is dropped, and its status asks the controller for a new one.
+ * Each add callback receives a new {@link OwnedShard}, and is followed by exactly one
+ * drop callback. If adding fails, the shard is dropped, and is added again at the same
+ * epoch after a backoff. Keeping the epoch means that the retries for an offline device
+ * cause no writes to the store. A restart, in contrast, <em>ends</em> the epoch: the
+ * shard is dropped, and the status document asks the controller for a new epoch.
  * <p>
- * A planned drop of a busy shard waits until the shard's work has ended, and the
- * handler's timeout does not apply to that wait.
+ * In a planned handoff, a busy shard is dropped only after its work has finished. The
+ * handler timeout does not apply to that wait.
  */
 final class LocalShard {
 
-	/** Limits how fast two copies of an application take a fence from each other. */
-	private static final Duration FENCED_OFF_PAUSE = Duration.ofSeconds(1);
+	/**
+	 * The delay before a fenced-off shard is added again. It limits how often two
+	 * deployments that share a database take the fence from each other.
+	 */
+	private static final Duration FENCED_OFF_BACKOFF = Duration.ofSeconds(1);
 
 	/**
-	 * How long adds may fail before the shard is reported as failing. Calls to such a
-	 * shard are refused, and one stale connection during a handoff should not cause that.
+	 * How long the add callback may keep failing before the shard is reported as failing.
+	 * Calls to a failing shard are rejected, which should not happen just because of one
+	 * stale connection during a handoff.
 	 */
 	private static final Duration FAILING_AFTER = Duration.ofSeconds(1);
 
@@ -52,16 +58,20 @@ final class LocalShard {
 	/** The shard's entry in the assignment document, or {@code null} if it has none. */
 	private @Nullable Item desired;
 
-	/** The current ownership, from its add until its drop has returned. */
+	/**
+	 * The current ownership. It is set when the add callback is requested, and cleared
+	 * when the drop callback has returned.
+	 */
 	private @Nullable OwnedShard shard;
 
-	/** The ownership of the latest add, even if it was dropped since. */
+	/** The most recent ownership, even if the shard has been dropped since. */
 	private @Nullable OwnedShard latest;
 
 	private @Nullable RunningCall running;
 
 	/**
-	 * Whether the handler was called to prepare it, and may have something to discard.
+	 * Whether the handler was called to prepare the shard, and so may have resources to
+	 * discard.
 	 */
 	private boolean prepared;
 
@@ -71,22 +81,29 @@ final class LocalShard {
 
 	private final AddBackoff backoff = new AddBackoff();
 
-	/** Why the shard is failing, as all instances show it, until an add succeeds. */
+	/**
+	 * The reason why the shard is failing, which is visible to all instances. It is
+	 * cleared when the shard is added successfully.
+	 */
 	private @Nullable String failure;
 
-	/** When the first add since the last successful one began. */
-	private @Nullable Long addingSince;
+	/**
+	 * When the current series of attempts to add the shard began, or {@code null} if
+	 * there has been no attempt since the last success.
+	 */
+	private @Nullable Long addingSinceNanos;
 
 	private SmoothedLoad load;
 
 	private Sample busy = Sample.IDLE;
 
 	/**
-	 * The source of the work that delays the drop, as last seen; empty if there is none.
+	 * The inbox or job that was last seen to delay dropping the shard, or an empty string
+	 * if there is none.
 	 */
 	private String waitsFor = "";
 
-	/** The last {@link #waitsFor} that the log has named. */
+	/** The last value of {@link #waitsFor} that was logged. */
 	private String loggedWaitsFor = "";
 
 	LocalShard(String id, LocalShards localShards, ActionQueue out) {
@@ -98,8 +115,8 @@ final class LocalShard {
 
 	/**
 	 * Updates the desired state, and returns whether it has changed. If the entry no
-	 * longer grants the current epoch, the shard becomes invalid at once, before the
-	 * handler is told: another participant may own it already.
+	 * longer grants the current epoch, the shard becomes invalid immediately, before the
+	 * handler is called, because another participant may already own the shard.
 	 * @param item the entry in the assignment document, or {@code null} if there is none
 	 */
 	boolean setDesired(@Nullable Item item) {
@@ -111,10 +128,16 @@ final class LocalShard {
 		return changed;
 	}
 
-	/** Requests the next handler call, or checks the timeouts of the running one. */
-	void advance(long now) {
+	/**
+	 * Requests the next handler callback, or checks the timeouts if a callback is
+	 * running.
+	 */
+	void advance(long nowNanos) {
+		// Guarantee O10: the shard is added only if no callback is running and the
+		// previous ownership has been dropped. Otherwise a handler could open a second
+		// connection before it has closed the first.
 		if (this.running != null) {
-			checkTimeouts(this.running, now);
+			checkTimeouts(this.running, nowNanos);
 		}
 		else if (this.shard != null) {
 			if (!shouldKeep(this.shard) && !isDeferred()) {
@@ -124,8 +147,8 @@ final class LocalShard {
 		else if (this.desired == null && this.prepared) {
 			invoke(Call.DISCARD, this.localShards.newShard(this.id, 0));
 		}
-		// An assignment can arrive before the shard's spec. The shard then waits, or the
-		// handler would get it without its task.
+		// An assignment can arrive before the shard's spec. Wait for the spec, or the
+		// handler would receive the shard without its task.
 		else if (this.desired != null && this.localShards.exists(this.id)) {
 			if (needsAdd()) {
 				beginOwnership(this.desired.epoch());
@@ -156,12 +179,12 @@ final class LocalShard {
 		return this.desired != null && this.desired.mark() == mark;
 	}
 
-	/** Whether the controller wants an ownership to stay. */
+	/** Whether the assignment still grants this ownership, with no order to drop it. */
 	private boolean isAssigned(OwnedShard current) {
 		return this.desired != null && isDesired(Mark.OWN) && this.desired.epoch() == current.epoch();
 	}
 
-	/** Whether an ownership is still assigned here, and has not begun to end. */
+	/** Whether an ownership is still assigned to this participant, and is not ending. */
 	private boolean shouldKeep(OwnedShard current) {
 		return isAssigned(current) && current.owned() && !hasEnded(current.epoch()) && this.add != AddState.FAILED
 				&& this.drop == DropState.NOT_ASKED;
@@ -172,8 +195,9 @@ final class LocalShard {
 	}
 
 	/**
-	 * Rules out further adds at an ownership's epoch, which the assignment may still
-	 * grant. An order to drop does that already.
+	 * Prevents the shard from being added again at an ownership's epoch, which the
+	 * assignment may still grant. This is unnecessary if the assignment already orders
+	 * the shard to be dropped.
 	 */
 	private void endEpoch(OwnedShard ownership) {
 		if (!isDesired(Mark.DROP)) {
@@ -181,23 +205,25 @@ final class LocalShard {
 		}
 	}
 
-	/** Restarts the shard, unless it is ending anyway. */
-	void restart(long epoch, long now) {
+	/** Restarts the shard, unless the ownership with this epoch is already ending. */
+	void restart(long epoch, long nowNanos) {
 		if (this.shard == null || this.shard.epoch() != epoch || !shouldKeep(this.shard)) {
 			return;
 		}
 		this.shard.markObsolete();
 		endEpoch(this.shard);
-		long pause = this.backoff.afterRestart(this.id, now);
-		if (pause > 0) {
-			this.localShards.pauses().begin(this, now + pause);
+		long backoffNanos = this.backoff.nextDelayAfterRestartNanos(this.id, nowNanos);
+		if (backoffNanos > 0) {
+			this.localShards.pauses().begin(this, nowNanos + backoffNanos);
 		}
 		if (this.backoff.isAtMaximum()) {
-			failed("its handler restarts it again and again", now);
+			recordFailure("its handler restarts it again and again", nowNanos);
 		}
 	}
 
-	/** Restarts the shard without a pause if its latest add had another task. */
+	/**
+	 * Restarts the shard without a backoff if it was last added with a different task.
+	 */
 	void taskChanged(@Nullable String task) {
 		if (this.latest != null && !Objects.equals(task, this.latest.task())) {
 			if (isAssigned(this.latest)) {
@@ -218,31 +244,35 @@ final class LocalShard {
 	}
 
 	/**
-	 * Ends an ownership, and forgets its failures, which say nothing about the next. Only
-	 * a call that hangs stays a failure, because the next ownership has to wait for it.
+	 * Ends an ownership, and resets the backoff and the failure, which do not apply to
+	 * the next ownership. The failure is kept only if a callback is hanging, because the
+	 * next ownership has to wait for that callback.
 	 */
 	private void startOver(OwnedShard ownership) {
 		ownership.refuseNewWork();
 		endEpoch(ownership);
 		this.backoff.reset();
-		this.addingSince = null;
+		this.addingSinceNanos = null;
 		if (this.running == null || !this.running.hasTimedOut()) {
 			this.failure = null;
 		}
 		this.localShards.pauses().cancel(this);
 	}
 
-	/** Whether a drop is planned, so that there is time to wait for the shard's work. */
+	/**
+	 * Whether dropping the shard may wait for its work to finish. This requires that the
+	 * shard was added and is still owned, and that no shutdown has run out of time.
+	 */
 	private boolean mayDeferDrop() {
 		return this.shard != null && this.shard.owned() && isAdded() && this.localShards.waitsForBusyShards();
 	}
 
-	/** Whether the shard stays held only because its work has not ended. */
+	/** Whether the shard is still held only because its work has not finished. */
 	boolean isDeferred() {
 		return this.drop == DropState.DEFERRED && mayDeferDrop();
 	}
 
-	/** Processes the response that the shard is busy, and was not dropped. */
+	/** Handles the response that the shard was not dropped because it is busy. */
 	void deferred() {
 		this.running = null;
 		this.drop = DropState.DEFERRED;
@@ -250,7 +280,8 @@ final class LocalShard {
 	}
 
 	/**
-	 * Looks which work delays the drop, and logs that once if it is long.
+	 * Determines which inbox or job prevents the shard from being dropped. Long-running
+	 * work is logged once.
 	 * @return whether the status has changed
 	 */
 	boolean updateWaitsFor() {
@@ -273,8 +304,8 @@ final class LocalShard {
 
 	private void endOwnership() {
 		if (this.shard != null) {
-			boolean repeatsAdd = this.add == AddState.FAILED && this.shard.owned();
-			if (!repeatsAdd) {
+			boolean retriesAdd = this.add == AddState.FAILED && this.shard.owned();
+			if (!retriesAdd) {
 				endEpoch(this.shard);
 			}
 			this.shard.release();
@@ -298,25 +329,29 @@ final class LocalShard {
 		this.localShards.invoke(this, new ServiceAction.Invoke(invocationId, call, shard, deferrable, retry));
 	}
 
-	/** Starts the timeout of the running call, which has got a thread. */
-	void started(long now) {
+	/**
+	 * Starts the timeout of the current callback, which has just begun to run on a
+	 * thread.
+	 */
+	void started(long nowNanos) {
 		if (this.running != null) {
-			this.running.started(now);
-			if (this.running.call == Call.ADD && this.addingSince == null) {
-				this.addingSince = now;
+			this.running.markStarted(nowNanos);
+			if (this.running.call == Call.ADD && this.addingSinceNanos == null) {
+				this.addingSinceNanos = nowNanos;
 			}
 		}
 	}
 
-	/** Processes the end of a handler call. */
-	void done(ServiceEvent.InvocationDone result, long now) {
+	/** Handles the completion of a handler callback. */
+	void done(ServiceEvent.InvocationDone result, long nowNanos) {
 		String error = result.error();
 		RunningCall done = this.running;
 		if (done == null) {
 			return;
 		}
 		this.running = null;
-		// Nobody waits for the drop between two attempts to add.
+		// Dropping the shard between two attempts to add it is not urgent, because no
+		// other participant is waiting for the shard.
 		if (done.call != Call.ADD && (this.shard == null || !isRetrying(this.shard))) {
 			this.localShards.reportUrgently();
 		}
@@ -325,7 +360,7 @@ final class LocalShard {
 				this.prepared = done.call == Call.PREPARE;
 				this.failure = null;
 			}
-			case ADD -> addDone(Objects.requireNonNull(this.shard), error, now);
+			case ADD -> addDone(Objects.requireNonNull(this.shard), error, nowNanos);
 			case DROP -> endOwnership();
 		}
 		if (error != null && done.call != Call.ADD) {
@@ -334,48 +369,54 @@ final class LocalShard {
 		}
 	}
 
-	private void addDone(OwnedShard current, @Nullable String error, long now) {
+	private void addDone(OwnedShard current, @Nullable String error, long nowNanos) {
 		if (error == null) {
 			this.add = AddState.ADDED;
 			this.failure = null;
-			this.addingSince = null;
-			this.backoff.added(now);
+			this.addingSinceNanos = null;
+			this.backoff.added(nowNanos);
 			current.markAdded();
 			return;
 		}
 		if (shouldKeep(current)) {
-			this.localShards.pauses().begin(this, now + this.backoff.afterFailure(this.id, now));
-			this.localShards.failed(this.id, error, now);
-			if (this.addingSince == null || now - this.addingSince >= FAILING_AFTER.toNanos()) {
-				// All instances show this reason, so it has only the exception's type.
-				// The message may contain a password, and stays in this instance's log.
-				this.failure = DocumentCodec.reason("its add fails with " + error.split(":", 2)[0]);
+			// Guarantee O7: retry on this instance, with backoff and at the same epoch.
+			// Asking for a new assignment instead could move healthy shards.
+			this.localShards.pauses()
+				.begin(this, nowNanos + this.backoff.nextDelayAfterFailureNanos(this.id, nowNanos));
+			this.localShards.failed(this.id, error, nowNanos);
+			if (this.addingSinceNanos == null || nowNanos - this.addingSinceNanos >= FAILING_AFTER.toNanos()) {
+				// This reason is visible to all instances, so it contains only the type
+				// of the exception. The message may contain a password, and is only
+				// logged locally.
+				this.failure = DocumentCodec.truncateReason("its add fails with " + error.split(":", 2)[0]);
 			}
 		}
 		this.add = AddState.FAILED;
 	}
 
-	/** Whether an ownership ends only so that its add can be repeated. */
+	/**
+	 * Whether an ownership is ending only so that the failed add callback can be retried.
+	 */
 	private boolean isRetrying(OwnedShard current) {
 		return this.add == AddState.FAILED && isAssigned(current) && !hasEnded(current.epoch());
 	}
 
-	private void failed(String reason, long now) {
+	private void recordFailure(String reason, long nowNanos) {
 		this.failure = reason;
-		this.localShards.failed(this.id, reason, now);
+		this.localShards.failed(this.id, reason, nowNanos);
 	}
 
 	/**
-	 * Gives the shard up because its fence has a higher epoch. The participant never
-	 * raises an epoch itself, because a former owner could then take the fence back from
-	 * the current one.
+	 * Releases the shard because its fence has a higher epoch. The participant waits for
+	 * the controller to issue a new epoch. If participants raised epochs themselves, a
+	 * former owner could take the fence back from the current owner.
 	 */
-	void fencedOff(long epoch, long now) {
+	void fencedOff(long epoch, long nowNanos) {
 		if (this.shard == null || this.shard.epoch() != epoch || !this.shard.owned() || !isAssigned(this.shard)) {
 			return;
 		}
 		release();
-		this.localShards.pauses().begin(this, now + FENCED_OFF_PAUSE.toNanos());
+		this.localShards.pauses().begin(this, nowNanos + FENCED_OFF_BACKOFF.toNanos());
 		this.out.warn("shard '" + this.id
 				+ "' is restarted: the database has a higher epoch, so another instance has added it. "
 				+ "Give all copies of the application on this database the same coordination store and 'sm.coordination.prefix'");
@@ -388,42 +429,44 @@ final class LocalShard {
 	}
 
 	/**
-	 * Reports a call as failing after one timeout, and may interrupt it. For a drop, the
-	 * {@link DropTimeoutPolicy} applies at once. Any other call gets a second timeout to
-	 * react, and is then abandoned.
+	 * Reports a callback as failing once it exceeds the handler timeout, and interrupts
+	 * it if that is allowed. For the drop callback, the {@link DropTimeoutPolicy} applies
+	 * immediately. Any other callback gets a second timeout period to react to the
+	 * interrupt, and is then abandoned.
 	 */
-	private void checkTimeouts(RunningCall invocation, long now) {
-		if (invocation.isHungAdd(now)) {
-			restart(Objects.requireNonNull(this.shard).epoch(), now);
+	private void checkTimeouts(RunningCall invocation, long nowNanos) {
+		if (invocation.isHungAdd(nowNanos)) {
+			restart(Objects.requireNonNull(this.shard).epoch(), nowNanos);
 		}
-		if (invocation.isInterruptDue(now) && mayInterrupt(invocation)) {
-			invocation.interrupted(now);
+		if (invocation.isInterruptDue(nowNanos) && mayInterrupt(invocation)) {
+			invocation.markInterrupted(nowNanos);
 			this.out.add(new ServiceAction.Interrupt(invocation.id));
 		}
-		if (invocation.timeOutIfDue(now)) {
-			failed("its " + invocation.call.name().toLowerCase(Locale.ROOT)
-					+ " has not returned within 'sm.shards.handler-timeout'", now);
+		if (invocation.timeOutIfDue(nowNanos)) {
+			recordFailure("its " + invocation.call.name().toLowerCase(Locale.ROOT)
+					+ " has not returned within 'sm.shards.handler-timeout'", nowNanos);
 			if (invocation.call == Call.DROP) {
 				dropTimedOut();
 			}
 		}
-		if (invocation.call != Call.DROP && invocation.ignoresInterrupt(now)) {
+		if (invocation.call != Call.DROP && invocation.ignoresInterrupt(nowNanos)) {
 			abandonCall(invocation);
 		}
 	}
 
 	/**
-	 * An add is interrupted only when its ownership is ending. One that catches the
-	 * interrupt and returns looks like a success, so the shard would otherwise stay held
-	 * without a connection.
+	 * The add callback is interrupted only if its ownership is ending. A callback that
+	 * catches the interrupt and returns appears to have succeeded, so the shard could
+	 * otherwise remain held without a connection.
 	 */
 	private boolean mayInterrupt(RunningCall invocation) {
 		return invocation.call != Call.ADD || !shouldKeep(Objects.requireNonNull(this.shard));
 	}
 
 	/**
-	 * Stops a call that ignores its interrupt from holding up other participants. The
-	 * call still counts as running, so no second one starts for this shard.
+	 * Stops waiting for a callback that ignores its interrupt, so that the callback does
+	 * not block other participants. The callback still counts as running, so no second
+	 * callback starts for this shard.
 	 */
 	private void abandonCall(RunningCall invocation) {
 		if (invocation.call == Call.PREPARE || invocation.call == Call.DISCARD) {
@@ -443,8 +486,8 @@ final class LocalShard {
 			case FENCE -> {
 				this.drop = DropState.TIMED_OUT;
 				this.localShards.reportUrgently();
-				// The shard may now go to its next owner. The handler is still running,
-				// and must no longer see it as held.
+				// Guarantee O1: the shard may now move to its next owner, so the handler
+				// that is still running must no longer see the shard as held.
 				release();
 				this.out.warn("shard '" + this.id + "' is released, although its handler has not returned");
 			}
@@ -460,9 +503,9 @@ final class LocalShard {
 	}
 
 	/**
-	 * The entry of this shard in the status document.
-	 * @return the entry, or {@code null} if the shard is not held and no handler acts on
-	 * it
+	 * Returns this shard's entry for the status document.
+	 * @return the entry, or {@code null} if the shard is neither held nor waiting to be
+	 * added
 	 */
 	StatusDocument.@Nullable Held status() {
 		OwnedShard current = this.shard;
@@ -470,8 +513,8 @@ final class LocalShard {
 				&& this.localShards.settings().onDropTimeout() == DropTimeoutPolicy.FENCE)) {
 			return (this.desired != null && isDesired(Mark.OWN)) ? statusBeforeAdd(this.desired.epoch()) : null;
 		}
-		// A shard is reported even while it is being dropped. As soon as it is missing
-		// from the status, it goes to its next owner.
+		// The shard is reported even while it is being dropped, because it moves to its
+		// next owner as soon as it is missing from the status.
 		return new StatusDocument.Held(stage(current), current.epoch(), this.load.load(), this.busy, this.waitsFor);
 	}
 
@@ -485,18 +528,22 @@ final class LocalShard {
 		if (shouldKeep(current) || isRetrying(current)) {
 			return isAdded() ? Stage.HELD : Stage.ADDING;
 		}
-		// A running add counts as work. The moves of offline devices would otherwise use
-		// up the controller's budget, and hold up those of healthy ones.
+		// A running add callback counts as busy. Otherwise the handoffs of offline
+		// devices would use up the controller's move budget, and delay the handoffs of
+		// healthy shards.
 		boolean working = isDeferred() || this.add == AddState.RUNNING;
 		return (working || this.localShards.isShortOfTime()) ? Stage.BUSY : Stage.DROPPING;
 	}
 
-	/** Why a shard that should be held here is not, or {@code null} if nothing fails. */
+	/**
+	 * Returns why the shard is failing, or {@code null} if it is healthy or is not
+	 * assigned to this participant.
+	 */
 	@Nullable String failure() {
 		return (this.desired != null && this.desired.owns()) ? this.failure : null;
 	}
 
-	/** Whether the shard is prepared, and waits to be owned. */
+	/** Whether the shard has been prepared, and is waiting to be assigned here. */
 	boolean isPrepared() {
 		boolean discarding = this.running != null && this.running.call == Call.DISCARD;
 		return this.prepared && this.shard == null && !discarding && isDesired(Mark.PREPARE);
@@ -506,12 +553,14 @@ final class LocalShard {
 		return this.id;
 	}
 
-	/** Whether the shard needs no more calls and can be forgotten. */
+	/**
+	 * Whether the shard needs no further callbacks, so that this object can be removed.
+	 */
 	boolean isIdle() {
 		return this.shard == null && this.running == null && this.desired == null && !this.prepared;
 	}
 
-	/** Whether there is nothing to do until the next event, or the end of a pause. */
+	/** Whether there is nothing to do until the next event, or until a backoff ends. */
 	boolean isSettled() {
 		if (this.running != null) {
 			return false;
@@ -522,7 +571,7 @@ final class LocalShard {
 		return (this.desired != null) ? !needsAdd() && !needsPrepare() : !this.prepared;
 	}
 
-	/** Whether there is nothing to do until a handler call returns or times out. */
+	/** Whether there is nothing to do until a handler callback returns or times out. */
 	boolean isCalling() {
 		return this.running != null;
 	}
@@ -535,9 +584,9 @@ final class LocalShard {
 		return this.add == AddState.ADDED;
 	}
 
-	/** Processes a measurement, and returns whether the load may have changed. */
-	boolean recordLoad(double measured, long now) {
-		return this.load.measured(measured, now);
+	/** Records a load measurement, and returns whether the load may have changed. */
+	boolean recordLoad(double measured, long nowNanos) {
+		return this.load.addMeasurement(measured, nowNanos);
 	}
 
 	/** Takes a sample of the busy time, and returns whether the status has changed. */
@@ -554,23 +603,27 @@ final class LocalShard {
 		}
 	}
 
-	/** How far the add of the current ownership is. */
+	/** The progress of the add callback for the current ownership. */
 	private enum AddState {
 
 		NOT_CALLED, RUNNING, ADDED, FAILED
 
 	}
 
-	/** How far the drop of the current ownership is. */
+	/** The progress of dropping the current ownership. */
 	private enum DropState {
 
-		/** A planned drop first asks whether the shard is busy. */
+		/**
+		 * The initial state. A planned handoff first checks whether the shard is busy.
+		 */
 		NOT_ASKED,
 
-		/** It is busy, and stays until its work has ended. */
+		/** The shard is busy, and remains held until its work has finished. */
 		DEFERRED,
 
-		/** Its work has ended, so it is dropped without asking again. */
+		/**
+		 * The shard's work has finished, so the shard is dropped without another check.
+		 */
 		QUIESCED,
 
 		/** The handler has not returned in time, and sm no longer waits for it. */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All {@link LocalShard}s of one participant. This class passes assignments and the
- * results of handler calls on to them, limits how many call the handler at once, and
+ * results of handler calls on to them, limits how many call the handler concurrently, and
  * decides how soon their changes must be written to the status. A participant can have
  * many thousands of shards, so a step visits only those that have something to do.
  */
@@ -87,7 +87,7 @@ public final class LocalShards {
 	/**
 	 * The earliest time of the next summary, or {@code null} before the first failure.
 	 */
-	private @Nullable Long summaryAt;
+	private @Nullable Long summaryAtNanos;
 
 	/**
 	 * The epochs of ownerships that have ended without an order to drop. The assignment
@@ -161,22 +161,22 @@ public final class LocalShards {
 		assign(drops);
 	}
 
-	public void started(long invocationId, long now) {
-		this.calls.started(invocationId, now);
+	public void started(long invocationId, long nowNanos) {
+		this.calls.started(invocationId, nowNanos);
 	}
 
-	public void done(ServiceEvent.InvocationDone done, long now) {
-		LocalShard local = this.calls.ended(done.invocationId());
+	public void done(ServiceEvent.InvocationDone done, long nowNanos) {
+		LocalShard local = this.calls.endCall(done.invocationId());
 		if (local != null) {
 			this.changes++;
-			local.done(done, now);
+			local.done(done, nowNanos);
 			activate(local);
 		}
 	}
 
 	/** Processes the response that a shard is busy, and was not dropped. */
 	public void deferred(long invocationId) {
-		LocalShard local = this.calls.ended(invocationId);
+		LocalShard local = this.calls.endCall(invocationId);
 		if (local != null) {
 			// Once the controller knows of the delay, it can start another move.
 			reportUrgently();
@@ -193,12 +193,12 @@ public final class LocalShards {
 		}
 	}
 
-	public void fencedOff(String id, long epoch, long now) {
-		change(id, (local) -> local.fencedOff(epoch, now));
+	public void fencedOff(String id, long epoch, long nowNanos) {
+		change(id, (local) -> local.fencedOff(epoch, nowNanos));
 	}
 
-	public void restart(String id, long epoch, long now) {
-		change(id, (local) -> local.restart(epoch, now));
+	public void restart(String id, long epoch, long nowNanos) {
+		change(id, (local) -> local.restart(epoch, nowNanos));
 	}
 
 	void taskChanged(String id, @Nullable String task) {
@@ -271,23 +271,23 @@ public final class LocalShards {
 		}
 	}
 
-	void advance(long now) {
+	void advance(long nowNanos) {
 		boolean wasBusy = isBusy();
-		this.calls.checkWaiting(now, this.reported::changed);
-		endPauses(now);
-		startCalls(now);
-		logFailuresIfDue(now);
+		this.calls.checkWaiting(nowNanos, this.reported::changed);
+		endPauses(nowNanos);
+		startCalls(nowNanos);
+		logFailuresIfDue(nowNanos);
 		if (wasBusy && !isBusy()) {
 			reportUrgently();
 		}
 	}
 
 	/** Advances the active shards, until the limit of concurrent calls is reached. */
-	private void startCalls(long now) {
+	private void startCalls(long nowNanos) {
 		Iterator<LocalShard> iterator = this.active.iterator();
 		while (iterator.hasNext() && this.calls.hasRoom()) {
 			LocalShard local = iterator.next();
-			local.advance(now);
+			local.advance(nowNanos);
 			this.reported.changed(local.id());
 			if (local.isSettled()) {
 				iterator.remove();
@@ -303,7 +303,9 @@ public final class LocalShards {
 		}
 	}
 
-	/** Whether so many shards wait for a call that a status would be outdated at once. */
+	/**
+	 * Whether so many shards wait for a call that a status would be outdated immediately.
+	 */
 	boolean isBusyWithMany() {
 		return this.active.size() + this.calls.waitingCount() > MANY_SHARDS;
 	}
@@ -312,9 +314,9 @@ public final class LocalShards {
 		return !this.active.isEmpty() || this.calls.waitingCount() > 0;
 	}
 
-	private void endPauses(long now) {
+	private void endPauses(long nowNanos) {
 		for (int room = this.calls.roomForRetries(); room > 0; room--) {
-			LocalShard local = this.pauses.pollDue(now);
+			LocalShard local = this.pauses.pollDue(nowNanos);
 			if (local == null) {
 				return;
 			}
@@ -323,18 +325,18 @@ public final class LocalShards {
 	}
 
 	/** Notes a failure for the status, and for the next summary in the log. */
-	void failed(String id, String reason, long now) {
+	void failed(String id, String reason, long nowNanos) {
 		this.changes++;
 		this.out.detail("the handler has failed for shard '" + id + "': " + reason);
-		if (this.summaryAt == null || (this.failures.isEmpty() && now - this.summaryAt >= 0)) {
-			this.summaryAt = now + SUMMARY_DELAY.toNanos();
+		if (this.summaryAtNanos == null || (this.failures.isEmpty() && nowNanos - this.summaryAtNanos >= 0)) {
+			this.summaryAtNanos = nowNanos + SUMMARY_DELAY.toNanos();
 		}
 		this.failures.add(id, reason);
 	}
 
-	private void logFailuresIfDue(long now) {
-		if (this.summaryAt != null && now - this.summaryAt >= 0 && !this.failures.isEmpty()) {
-			this.summaryAt = now + FailureSummary.INTERVAL.toNanos();
+	private void logFailuresIfDue(long nowNanos) {
+		if (this.summaryAtNanos != null && nowNanos - this.summaryAtNanos >= 0 && !this.failures.isEmpty()) {
+			this.summaryAtNanos = nowNanos + FailureSummary.INTERVAL.toNanos();
 			this.out.warn("the handler has failed for " + this.failures.take()
 					+ ". sm repeats failed adds, and /actuator/shards lists the shards that still fail");
 		}
@@ -343,8 +345,8 @@ public final class LocalShards {
 	void wake(NextDeadline wakeUp) {
 		this.pauses.wake(wakeUp);
 		this.calls.wake(wakeUp);
-		if (this.summaryAt != null) {
-			wakeUp.at(this.summaryAt);
+		if (this.summaryAtNanos != null) {
+			wakeUp.at(this.summaryAtNanos);
 		}
 	}
 
@@ -383,7 +385,7 @@ public final class LocalShards {
 	 * and only while further handler calls are pending.
 	 * @param written the value of {@link #urgentChanges()} at the last write
 	 */
-	long statusDelay(long written) {
+	long statusDelayNanos(long written) {
 		int shards = Math.max(this.settings.count(), this.localShards.size());
 		if (this.urgentChanges == written) {
 			return Math.max((isBusyWithMany() ? 20 : 1) * STATUS_DELAY.toNanos(),
@@ -417,8 +419,8 @@ public final class LocalShards {
 		return added;
 	}
 
-	public void recordLoads(Map<String, Double> loads, long now) {
-		updateEach((id, local) -> local.recordLoad(loads.getOrDefault(id, Double.NaN), now));
+	public void recordLoads(Map<String, Double> loads, long nowNanos) {
+		updateEach((id, local) -> local.recordLoad(loads.getOrDefault(id, Double.NaN), nowNanos));
 	}
 
 	/** Applies an update, which returns whether the shard's status may have changed. */

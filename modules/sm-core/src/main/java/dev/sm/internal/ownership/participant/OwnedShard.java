@@ -58,7 +58,10 @@ final class OwnedShard extends ManagedShard {
 
 	@Override
 	public boolean isValid() {
-		return this.owned && (this.session == null || this.session.validAt(this.clock.getAsLong()));
+		// Guarantee O1: read the clock on each check. After a long JVM pause, the shard
+		// may have a new owner before the event loop notices that the session has
+		// expired.
+		return this.owned && (this.session == null || this.session.checkValidAt(this.clock.getAsLong()));
 	}
 
 	@Override

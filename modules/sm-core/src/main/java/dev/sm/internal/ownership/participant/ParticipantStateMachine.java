@@ -30,11 +30,12 @@ import dev.sm.shard.ShardSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of one service's participant. In each {@linkplain #advance step}, it
- * keeps the instance registered, passes a new assignment document to the
- * {@link LocalShards}, and writes their progress to the status document. The status names
- * the revision of the assignment that it reflects, so that the controller cannot mistake
- * an old status for the confirmation of a drop. Runs on the event loop.
+ * The state machine of this instance's participant in one service. Each
+ * {@linkplain #advance step} keeps the instance registered, passes any new assignment
+ * document to the {@link LocalShards}, and writes their progress to the status document.
+ * The status includes the revision of the assignment that it reflects, so that the
+ * controller cannot mistake a stale status for confirmation that a shard was dropped.
+ * This class runs on the event loop.
  */
 public final class ParticipantStateMachine {
 
@@ -80,7 +81,7 @@ public final class ParticipantStateMachine {
 
 	private @Nullable WrittenStatus written;
 
-	private @Nullable Long measuredAt;
+	private @Nullable Long measuredAtNanos;
 
 	private long measurements;
 
@@ -100,7 +101,8 @@ public final class ParticipantStateMachine {
 
 	private OwnedShard newShard(String shard, long epoch) {
 		ShardSpec spec = this.state.requested().specs().get(shard);
-		// Once the session has expired, the controller gives the shard to another owner.
+		// Guarantee O1: the shard must become invalid together with the session, because
+		// the controller reassigns the shards of an expired session.
 		boolean endsWithSession = this.service.ownership() == OwnershipMode.EXCLUSIVE;
 		String task = (spec != null) ? spec.task() : null;
 		return new OwnedShard(this.service.service(), this.fencedService, shard, task, epoch, count(), this.clock,
@@ -122,14 +124,14 @@ public final class ParticipantStateMachine {
 		awaitSyncedCache();
 	}
 
-	/** Applies no further assignment until the cache is in sync with the store. */
+	/** Ignores further assignments until the cache is in sync with the store. */
 	public void awaitSyncedCache() {
 		this.awaitsSync = true;
 	}
 
 	/**
-	 * Processes the end of the session: releases all shards, unless the participant may
-	 * keep them without the store.
+	 * Handles the end of the session. With exclusive ownership, all shards are released.
+	 * With affinity, the participant keeps its shards.
 	 */
 	public void end() {
 		if (this.session == null) {
@@ -144,8 +146,8 @@ public final class ParticipantStateMachine {
 	}
 
 	/**
-	 * Drops all shards without a handoff, because no other participant is running or no
-	 * time is left.
+	 * Drops all shards without a handoff. Called during shutdown if no other participant
+	 * can take the shards, or if the time has run out.
 	 */
 	public void release() {
 		if (!this.released) {
@@ -154,17 +156,17 @@ public final class ParticipantStateMachine {
 		}
 	}
 
-	public void advance(boolean draining, long now) {
-		this.registrar.advance(this.released ? null : this.session, draining, now);
+	public void advance(boolean draining, long nowNanos) {
+		this.registrar.advance(this.released ? null : this.session, draining, nowNanos);
 		applyDocument();
-		this.localShards.advance(now);
-		measureLoadsIfDue(now);
-		writeStatus(now);
+		this.localShards.advance(nowNanos);
+		measureLoadsIfDue(nowNanos);
+		writeStatus(nowNanos);
 	}
 
 	/**
-	 * Passes a changed assignment on to the shards. A new session first waits until the
-	 * cache is in sync with the store.
+	 * Applies a changed assignment to the local shards. At the beginning of a session,
+	 * this waits until the cache is in sync with the store.
 	 */
 	private void applyDocument() {
 		Versioned<AssignmentDocument> document = this.state.assignments().get(this.id);
@@ -175,8 +177,8 @@ public final class ParticipantStateMachine {
 		this.awaitsSync = false;
 		this.appliedDocument = document;
 		if (this.released) {
-			// This participant adds no more shards. So its status may name the new
-			// revision although the entries are ignored.
+			// This participant will not add any more shards, so its status may safely
+			// report the new revision even though the entries are ignored.
 			return;
 		}
 		if (document != null) {
@@ -189,8 +191,9 @@ public final class ParticipantStateMachine {
 			this.localShards.assign(document.value().entries());
 		}
 		else {
-			// The document is meant for an earlier session. The controller gives those
-			// shards away, so adding them here could create a second owner.
+			// The document is addressed to an earlier session. The controller reassigns
+			// the shards of that session, so adding them here could create a second
+			// owner.
 			this.localShards.assign(retained(document.value()));
 		}
 		Set<String> nextOwners = new TreeSet<>();
@@ -204,8 +207,8 @@ public final class ParticipantStateMachine {
 	}
 
 	/**
-	 * With affinity, returns the shards of an earlier session, which are kept until
-	 * another participant gets them.
+	 * Returns the shards of the previous session that this participant keeps until they
+	 * are reassigned. The result is empty unless the ownership mode is affinity.
 	 */
 	private ShardMap<AssignmentDocument.Item> retained(AssignmentDocument document) {
 		ShardMap<AssignmentDocument.Item> retained = AssignmentDocument.NOTHING;
@@ -220,13 +223,16 @@ public final class ParticipantStateMachine {
 		return retained;
 	}
 
-	/** Writes the status, unless the stored one is recent enough or a write must wait. */
-	private void writeStatus(long now) {
+	/**
+	 * Writes the status document, unless the stored status is recent enough or the write
+	 * has to wait.
+	 */
+	private void writeStatus(long nowNanos) {
 		if (this.session == null || this.writingStatus || !shouldReportStatus()
 				|| !this.registrar.registered(this.session)) {
 			return;
 		}
-		boolean backingOff = this.statusBackoff.waiting(now) || this.handoffRetries.waiting(now);
+		boolean backingOff = this.statusBackoff.waiting(nowNanos) || this.handoffRetries.waiting(nowNanos);
 		if (backingOff || awaitsDocumentsOfNextOwners()) {
 			return;
 		}
@@ -236,7 +242,8 @@ public final class ParticipantStateMachine {
 			StatusDocument stored = known.value();
 			boolean revisionSuffices = stored.docRevision() == revision || this.localShards.isBusyWithMany();
 			boolean ofThisSession = stored.sessionId().equals(this.session.id());
-			boolean recentEnough = revisionSuffices && ofThisSession && !this.written.outdated(this.localShards, now);
+			boolean recentEnough = revisionSuffices && ofThisSession
+					&& !this.written.outdated(this.localShards, nowNanos);
 			if (recentEnough && stored.equals(this.written.status())) {
 				this.written = this.written.withStatus(stored);
 				return;
@@ -246,7 +253,7 @@ public final class ParticipantStateMachine {
 				assignmentOfSession(this.session.id()));
 		write.handOver(this.handoffRetries.exhausted());
 		this.written = new WrittenStatus(write.status(), this.localShards.changes(), this.localShards.urgentChanges(),
-				now);
+				nowNanos);
 		if (known != null && known.value().equals(write.status()) && write.handedOver().isEmpty()) {
 			return;
 		}
@@ -254,9 +261,10 @@ public final class ParticipantStateMachine {
 	}
 
 	/**
-	 * Whether the status still has to be written. After the release of all shards, that
-	 * is so only while busy ones delay the shutdown. An instance that starts meanwhile
-	 * can then get the shards that are dropped already.
+	 * Whether the status still has to be written. After a shutdown has released all
+	 * shards, the status is needed only while busy shards delay the shutdown. An instance
+	 * that starts during that time can then take over the shards that have already been
+	 * dropped.
 	 */
 	private boolean shouldReportStatus() {
 		return !this.released || this.localShards.hasDeferredDrops();
@@ -264,7 +272,7 @@ public final class ParticipantStateMachine {
 
 	private void commit(StatusWrite write) {
 		this.writingStatus = true;
-		this.out.commit(write.build(), (outcome, reason, at) -> {
+		this.out.commit(write.build(), (outcome, reason, nowNanos) -> {
 			this.writingStatus = false;
 			if (outcome == ActionQueue.Outcome.APPLIED) {
 				this.statusBackoff.succeeded();
@@ -275,42 +283,52 @@ public final class ParticipantStateMachine {
 			}
 			else if (outcome == ActionQueue.Outcome.REFUSED && !write.handedOver().isEmpty()) {
 				this.written = null;
-				this.handoffRetries.refused(write.handedOver(), at);
+				this.handoffRetries.refused(write.handedOver(), nowNanos);
 			}
 			else {
-				this.statusBackoff.failed(at);
+				this.statusBackoff.failed(nowNanos);
 				this.cache.refresh();
 			}
 		});
 	}
 
-	/** Whether documents that a handoff has to compare are still unknown. */
+	/**
+	 * Whether a handoff is pending, and the next owners' documents may not have been read
+	 * yet. The handoff transaction needs their revisions.
+	 */
 	private boolean awaitsDocumentsOfNextOwners() {
 		return !this.nextOwners.isEmpty() && !this.cache.synced();
 	}
 
-	/** Returns the applied assignment, if it is readable and meant for the session. */
+	/**
+	 * Returns the applied assignment, or {@code null} unless it is readable and addressed
+	 * to the given session.
+	 */
 	private @Nullable Versioned<AssignmentDocument> assignmentOfSession(String sessionId) {
 		Versioned<AssignmentDocument> document = this.appliedDocument;
 		return (document != null && document.value().readable() && document.value().sessionId().equals(sessionId))
 				? document : null;
 	}
 
-	/** The participants that get shards as soon as this one has dropped them. */
+	/**
+	 * Returns the participants that receive shards as soon as this participant has
+	 * dropped those shards.
+	 */
 	public Set<String> nextOwners() {
 		return this.nextOwners;
 	}
 
-	private void measureLoadsIfDue(long now) {
-		if (this.measuredAt == null) {
-			this.measuredAt = now;
+	private void measureLoadsIfDue(long nowNanos) {
+		if (this.measuredAtNanos == null) {
+			this.measuredAtNanos = nowNanos;
 		}
-		if (now - this.measuredAt - LOAD_INTERVAL.toNanos() >= 0) {
-			this.measuredAt = now;
+		if (nowNanos - this.measuredAtNanos - LOAD_INTERVAL.toNanos() >= 0) {
+			this.measuredAtNanos = nowNanos;
 			this.localShards.updateEach((shard, local) -> local.updateWaitsFor());
 			List<Shard> added = this.localShards.added();
-			// Each sample rewrites the status of all busy shards. If the load is only
-			// shown, many shards are sampled less often, which bounds those writes.
+			// Each sample rewrites the status entries of all busy shards. If the load is
+			// only displayed and not used for balancing, a participant with many shards
+			// samples less often, to limit those writes.
 			int sampleEvery = this.service.loads().measuredLoad() ? 1 : 1 + added.size() / 500;
 			if (this.measurements % sampleEvery == 0) {
 				this.localShards.updateEach((shard, local) -> local.sampleBusyTime());
@@ -322,9 +340,7 @@ public final class ParticipantStateMachine {
 		}
 	}
 
-	/**
-	 * Processes the change or removal of a spec. One that is unreadable changes nothing.
-	 */
+	/** Handles the change or removal of a shard spec. An unreadable spec is ignored. */
 	public void specChanged(String shard) {
 		if (!exists(shard)) {
 			this.localShards.deleted(shard);
@@ -339,8 +355,8 @@ public final class ParticipantStateMachine {
 		this.registrar.offer(offer);
 	}
 
-	public void cannotReach(Set<String> sessions) {
-		this.registrar.cannotReach(sessions);
+	public void setUnreachableSessions(Set<String> sessions) {
+		this.registrar.setUnreachableSessions(sessions);
 	}
 
 	public boolean registered() {
@@ -351,38 +367,39 @@ public final class ParticipantStateMachine {
 		return this.localShards;
 	}
 
-	public void wake(NextDeadline wakeUp, long now) {
-		this.registrar.wake(wakeUp, now);
+	public void wake(NextDeadline wakeUp, long nowNanos) {
+		this.registrar.wake(wakeUp, nowNanos);
 		this.localShards.wake(wakeUp);
-		this.statusBackoff.wake(wakeUp, now);
+		this.statusBackoff.wake(wakeUp, nowNanos);
 		this.handoffRetries.wake(wakeUp);
 		if (this.written != null && this.written.changes() != this.localShards.changes()) {
-			wakeUp.at(this.written.at() + this.localShards.statusDelay(this.written.urgentChanges()));
+			wakeUp.at(this.written.builtAtNanos() + this.localShards.statusDelayNanos(this.written.urgentChanges()));
 		}
-		if (this.measuredAt != null) {
-			wakeUp.at(this.measuredAt + LOAD_INTERVAL.toNanos());
+		if (this.measuredAtNanos != null) {
+			wakeUp.at(this.measuredAtNanos + LOAD_INTERVAL.toNanos());
 		}
 	}
 
 	/**
-	 * The status that was last prepared for writing.
+	 * The status that was most recently built for writing.
 	 *
-	 * @param changes the value of {@link LocalShards#changes()} at that time
-	 * @param urgentChanges the value of {@link LocalShards#urgentChanges()} at that time
+	 * @param changes the value of {@link LocalShards#changes()} when the status was built
+	 * @param urgentChanges the value of {@link LocalShards#urgentChanges()} when the
+	 * status was built
 	 */
-	private record WrittenStatus(StatusDocument status, long changes, long urgentChanges, long at) {
+	private record WrittenStatus(StatusDocument status, long changes, long urgentChanges, long builtAtNanos) {
 
 		/**
-		 * Returns a copy that holds the equal status that was read from the store. Later
-		 * comparisons then find the same object, and need not look at each shard.
+		 * Returns a copy that refers to the equal status object that was read from the
+		 * store. Later comparisons then succeed by identity, without visiting each shard.
 		 */
 		private WrittenStatus withStatus(StatusDocument known) {
-			return new WrittenStatus(known, this.changes, this.urgentChanges, this.at);
+			return new WrittenStatus(known, this.changes, this.urgentChanges, this.builtAtNanos);
 		}
 
-		boolean outdated(LocalShards localShards, long now) {
+		boolean outdated(LocalShards localShards, long nowNanos) {
 			return localShards.changes() != this.changes
-					&& now - this.at - localShards.statusDelay(this.urgentChanges) >= 0;
+					&& nowNanos - this.builtAtNanos - localShards.statusDelayNanos(this.urgentChanges) >= 0;
 		}
 
 	}

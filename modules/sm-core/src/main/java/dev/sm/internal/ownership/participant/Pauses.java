@@ -18,9 +18,9 @@ final class Pauses {
 
 	private final NavigableSet<Pause> byEnd = new TreeSet<>();
 
-	void begin(LocalShard local, long until) {
+	void begin(LocalShard local, long untilNanos) {
 		cancel(local);
-		Pause pause = new Pause(local, until);
+		Pause pause = new Pause(local, untilNanos);
 		this.byShard.put(local, pause);
 		this.byEnd.add(pause);
 	}
@@ -37,8 +37,8 @@ final class Pauses {
 	}
 
 	/** Removes and returns a shard whose pause is over, if there is one. */
-	@Nullable LocalShard pollDue(long now) {
-		if (this.byEnd.isEmpty() || now - this.byEnd.first().until() < 0) {
+	@Nullable LocalShard pollDue(long nowNanos) {
+		if (this.byEnd.isEmpty() || nowNanos - this.byEnd.first().untilNanos() < 0) {
 			return null;
 		}
 		LocalShard local = this.byEnd.first().local();
@@ -48,15 +48,15 @@ final class Pauses {
 
 	void wake(NextDeadline wakeUp) {
 		if (!this.byEnd.isEmpty()) {
-			wakeUp.at(this.byEnd.first().until());
+			wakeUp.at(this.byEnd.first().untilNanos());
 		}
 	}
 
-	private record Pause(LocalShard local, long until) implements Comparable<Pause> {
+	private record Pause(LocalShard local, long untilNanos) implements Comparable<Pause> {
 
 		@Override
 		public int compareTo(Pause other) {
-			return (this.until != other.until) ? Long.signum(this.until - other.until)
+			return (this.untilNanos != other.untilNanos) ? Long.signum(this.untilNanos - other.untilNanos)
 					: this.local.id().compareTo(other.local.id());
 		}
 

@@ -57,7 +57,7 @@ final class Registrar {
 	/** Another session that is registered with this participant's id, if there is one. */
 	private @Nullable String otherSession;
 
-	private long otherSessionSince;
+	private long otherSessionSinceNanos;
 
 	private boolean duplicateReported;
 
@@ -94,11 +94,11 @@ final class Registrar {
 		return session != null && session.id().equals(this.state.sessionId(this.settings.participantId()));
 	}
 
-	void cannotReach(Set<String> sessions) {
+	void setUnreachableSessions(Set<String> sessions) {
 		this.cannotReach = sessions;
 	}
 
-	void advance(@Nullable SessionValidity session, boolean draining, long now) {
+	void advance(@Nullable SessionValidity session, boolean draining, long nowNanos) {
 		if (session == null || !this.cache.synced()) {
 			this.otherSession = null;
 			return;
@@ -107,7 +107,7 @@ final class Registrar {
 		if (present != null && !present.value().sessionId().equals(session.id())) {
 			// Never overwrite it: the controller would conclude that the other session
 			// has ended, and give away shards that may still be held.
-			waitForOtherSession(present.value().sessionId(), now);
+			waitForOtherSession(present.value().sessionId(), nowNanos);
 			return;
 		}
 		this.otherSession = null;
@@ -124,7 +124,7 @@ final class Registrar {
 		Registration wanted = Registration.of(this.settings, session.id(), draining, this.seenEpoch, this.count,
 				this.prepares, this.offered, this.cannotReach, this.unreachable);
 		boolean upToDate = present != null && present.value().equals(wanted);
-		if (upToDate || this.writing || this.backoff.waiting(now)) {
+		if (upToDate || this.writing || this.backoff.waiting(nowNanos)) {
 			return;
 		}
 		register(wanted, present);
@@ -136,6 +136,8 @@ final class Registrar {
 		}
 		this.reachabilityVersion = this.state.planVersion();
 		boolean before = this.unreachable;
+		// Guarantee R5: an unreachable owner still renews its session, so it would keep
+		// its shards, and calls to them would fail, unless it gives them up itself.
 		this.unreachable = UnreachableParticipants.includes(this.state, this.settings.participantId());
 		if (this.unreachable && !before) {
 			this.out.warn("gives up its shards until most other instances can reach its port for calls. "
@@ -152,16 +154,16 @@ final class Registrar {
 		transaction.ifUnchanged(key, (present != null) ? present.revision() : 0);
 		String claim = this.state.keys().application();
 		if (present == null && this.state.application() == null && !this.state.corrupt().containsKey(claim)) {
-			transaction.ifUnchanged(claim, 0).put(claim, DocumentCodec.application(this.settings.application()));
+			transaction.ifUnchanged(claim, 0).put(claim, DocumentCodec.encodeApplication(this.settings.application()));
 		}
 		this.writing = true;
-		this.out.commit(transaction.build(), (outcome, reason, now) -> {
+		this.out.commit(transaction.build(), (outcome, reason, nowNanos) -> {
 			this.writing = false;
 			if (outcome == ActionQueue.Outcome.APPLIED) {
 				this.backoff.succeeded();
 				return;
 			}
-			this.backoff.failed(now);
+			this.backoff.failed(nowNanos);
 			this.cache.refresh();
 		});
 	}
@@ -174,7 +176,7 @@ final class Registrar {
 		}
 	}
 
-	private void waitForOtherSession(String sessionId, long now) {
+	private void waitForOtherSession(String sessionId, long nowNanos) {
 		if (sessionId.equals(Registration.UNKNOWN)) {
 			// The registration is unreadable and has no session, so it never expires. It
 			// has been logged, and an operator has to delete it.
@@ -183,11 +185,11 @@ final class Registrar {
 		}
 		if (!sessionId.equals(this.otherSession)) {
 			this.otherSession = sessionId;
-			this.otherSessionSince = now;
+			this.otherSessionSinceNanos = nowNanos;
 			this.out
 				.notice("waiting for the expiry of session '" + sessionId + "', which uses the same participant id");
 		}
-		if (!this.duplicateReported && now - this.otherSessionSince - maxSessionLifetime() >= 0) {
+		if (!this.duplicateReported && nowNanos - this.otherSessionSinceNanos - maxSessionLifetimeNanos() >= 0) {
 			this.duplicateReported = true;
 			this.out.warn("another running instance uses the same participant id");
 			this.out.add(new ServiceAction.Duplicate());
@@ -199,14 +201,14 @@ final class Registrar {
 	 * session of a dead instance lasts one TTL, or two after a failover of the store.
 	 * Half a TTL is added as a margin.
 	 */
-	private long maxSessionLifetime() {
+	private long maxSessionLifetimeNanos() {
 		return this.settings.sessionTtl().toNanos() * 5 / 2;
 	}
 
-	void wake(NextDeadline wakeUp, long now) {
-		this.backoff.wake(wakeUp, now);
+	void wake(NextDeadline wakeUp, long nowNanos) {
+		this.backoff.wake(wakeUp, nowNanos);
 		if (this.otherSession != null && !this.duplicateReported) {
-			wakeUp.at(this.otherSessionSince + maxSessionLifetime());
+			wakeUp.at(this.otherSessionSinceNanos + maxSessionLifetimeNanos());
 		}
 	}
 

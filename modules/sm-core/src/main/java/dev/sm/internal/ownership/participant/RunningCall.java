@@ -7,45 +7,58 @@ import dev.sm.internal.ownership.view.ServiceAction.Call;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call of the handler that is in progress, and its deadlines. They count from when the
- * call gets a thread. {@link LocalShard} decides what a missed one means for the shard.
+ * A handler callback that is in progress, together with its deadlines. The deadlines are
+ * measured from the moment the callback starts running on a thread. {@link LocalShard}
+ * decides what happens to the shard when a deadline is missed.
  */
 final class RunningCall {
 
-	/** After so many timeouts, an add counts as hung, and its shard is restarted. */
+	/**
+	 * An add callback that has run for this many handler timeouts counts as hung, and its
+	 * shard is restarted.
+	 */
 	private static final int TIMEOUTS_OF_A_HUNG_ADD = 6;
 
-	/** How long a move waits for a long overdue add that it has only now interrupted. */
+	/**
+	 * How long an add callback gets to react to an interrupt that is sent long after its
+	 * timeout, for example because the shard now has to move.
+	 */
 	private static final Duration REACTION_TIME = Duration.ofSeconds(1);
 
 	final long id;
 
 	final Call call;
 
-	/** How long the call may take before it counts as failing, in nanoseconds. */
-	private final long timeout;
+	/** How long the callback may run before it counts as failing. */
+	private final long timeoutNanos;
 
-	/** When the call got its thread, or {@code null} while it waits for one. */
-	private @Nullable Long startedAt;
+	/** When the callback started running, or {@code null} while it waits for a thread. */
+	private @Nullable Long startedAtNanos;
 
 	private boolean timedOut;
 
-	/** Until when the call may react to its interrupt, or {@code null} before that. */
-	private @Nullable Long reactionDeadline;
+	/**
+	 * The deadline for the callback to react to its interrupt, or {@code null} if the
+	 * callback has not been interrupted.
+	 */
+	private @Nullable Long reactionDeadlineNanos;
 
 	RunningCall(long id, Call call, Duration timeout) {
 		this.id = id;
 		this.call = call;
-		this.timeout = timeout.toNanos();
+		this.timeoutNanos = timeout.toNanos();
 	}
 
-	void started(long now) {
-		this.startedAt = now;
+	void markStarted(long nowNanos) {
+		this.startedAtNanos = nowNanos;
 	}
 
-	/** Returns {@code true} only the first time that the call is past its timeout. */
-	boolean timeOutIfDue(long now) {
-		if (this.timedOut || !hasLasted(1, now)) {
+	/**
+	 * Marks the callback as timed out once its timeout has passed. Returns {@code true}
+	 * only the first time.
+	 */
+	boolean timeOutIfDue(long nowNanos) {
+		if (this.timedOut || !hasLasted(1, nowNanos)) {
 			return false;
 		}
 		this.timedOut = true;
@@ -57,37 +70,44 @@ final class RunningCall {
 	}
 
 	/**
-	 * A call is interrupted only once, and not before its timeout. A client that connects
-	 * in the background would still log in, and nobody could close that connection.
+	 * Whether the callback has exceeded its timeout, and has not been interrupted yet.
+	 * <p>
+	 * Guarantee O10: a callback is never interrupted before its timeout. A client that
+	 * connects in the background would log in despite the interrupt, and the handler
+	 * would have no way to close that connection.
 	 */
-	boolean isInterruptDue(long now) {
-		return this.reactionDeadline == null && hasLasted(1, now);
+	boolean isInterruptDue(long nowNanos) {
+		return this.reactionDeadlineNanos == null && hasLasted(1, nowNanos);
 	}
 
-	void interrupted(long now) {
-		this.reactionDeadline = now + Math.min(REACTION_TIME.toNanos(), this.timeout / 2);
+	void markInterrupted(long nowNanos) {
+		this.reactionDeadlineNanos = nowNanos + Math.min(REACTION_TIME.toNanos(), this.timeoutNanos / 2);
 	}
 
-	/** Whether the call has used up both a second timeout and its time to react. */
-	boolean ignoresInterrupt(long now) {
-		return hasLasted(2, now) && this.reactionDeadline != null && now - this.reactionDeadline >= 0;
+	/**
+	 * Whether the callback has run for twice its timeout, and has also missed the
+	 * deadline to react to its interrupt.
+	 */
+	boolean ignoresInterrupt(long nowNanos) {
+		return hasLasted(2, nowNanos) && this.reactionDeadlineNanos != null
+				&& nowNanos - this.reactionDeadlineNanos >= 0;
 	}
 
-	boolean isHungAdd(long now) {
-		return this.call == Call.ADD && hasLasted(TIMEOUTS_OF_A_HUNG_ADD, now);
+	boolean isHungAdd(long nowNanos) {
+		return this.call == Call.ADD && hasLasted(TIMEOUTS_OF_A_HUNG_ADD, nowNanos);
 	}
 
-	private boolean hasLasted(int timeouts, long now) {
-		return this.startedAt != null && now - (this.startedAt + timeouts * this.timeout) >= 0;
+	private boolean hasLasted(int timeouts, long nowNanos) {
+		return this.startedAtNanos != null && nowNanos - (this.startedAtNanos + timeouts * this.timeoutNanos) >= 0;
 	}
 
 	void wake(NextDeadline wakeUp) {
-		if (this.startedAt != null) {
-			wakeUp.at(this.startedAt + (this.timedOut ? 2 : 1) * this.timeout);
-			wakeUp.at(this.startedAt + TIMEOUTS_OF_A_HUNG_ADD * this.timeout);
+		if (this.startedAtNanos != null) {
+			wakeUp.at(this.startedAtNanos + (this.timedOut ? 2 : 1) * this.timeoutNanos);
+			wakeUp.at(this.startedAtNanos + TIMEOUTS_OF_A_HUNG_ADD * this.timeoutNanos);
 		}
-		if (this.reactionDeadline != null) {
-			wakeUp.at(this.reactionDeadline);
+		if (this.reactionDeadlineNanos != null) {
+			wakeUp.at(this.reactionDeadlineNanos);
 		}
 	}
 

@@ -15,7 +15,7 @@ final class SmoothedLoad {
 
 	private double average = Double.NaN;
 
-	private long measuredAt;
+	private long measuredAtNanos;
 
 	SmoothedLoad(LoadTrackingSettings settings) {
 		this.settings = settings;
@@ -26,18 +26,18 @@ final class SmoothedLoad {
 	 * @param measured the load. A negative, infinite or {@code NaN} value counts as no
 	 * measurement, and only lets an old average expire
 	 */
-	boolean measured(double measured, long now) {
+	boolean addMeasurement(double measured, long nowNanos) {
 		boolean known = !Double.isNaN(this.average);
-		boolean expired = !known || now - this.measuredAt - this.settings.maxAge().toNanos() >= 0;
+		boolean expired = !known || nowNanos - this.measuredAtNanos - this.settings.maxAge().toNanos() >= 0;
 		if (!StatusDocument.Held.isLoad(measured)) {
 			if (expired) {
 				this.average = Double.NaN;
 			}
 			return known;
 		}
-		this.average = expired ? measured
-				: this.average + (measured - this.average) * this.settings.sampleWeight(now - this.measuredAt);
-		this.measuredAt = now;
+		this.average = expired ? measured : this.average
+				+ (measured - this.average) * this.settings.sampleWeight(nowNanos - this.measuredAtNanos);
+		this.measuredAtNanos = nowNanos;
 		return true;
 	}
 

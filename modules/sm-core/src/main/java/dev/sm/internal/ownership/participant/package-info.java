@@ -7,6 +7,8 @@
  * the life cycle of one shard. {@code StatusWrite} hands a dropped shard to its next
  * owner. These classes run on the event loop, and only request I/O and handler calls as
  * actions. Other threads see just the {@code OwnedShard}s.
+ * <p>
+ * The reasons for the design are in {@code docs/decisions/0006-direct-handoff.md}.
  */
 @NullMarked
 package dev.sm.internal.ownership.participant;

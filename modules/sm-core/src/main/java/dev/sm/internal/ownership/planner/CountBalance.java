@@ -48,6 +48,8 @@ final class CountBalance {
 		double[] shares = EvenShares.of(amount, this.eligible.weight, this.base, room);
 		int[] counts = new Rounding(shares, this.eligible.current, total, this.eligible.zone, this.eligible.zones)
 			.round(amount);
+		// Guarantee O6: each owner keeps as many of its shards as its share allows.
+		// Otherwise shards would move without improving the balance.
 		int[] unassigned = keep(counts, shares);
 		if (this.cohort.isByCountOnly(this.model)) {
 			fill(counts, unassigned);

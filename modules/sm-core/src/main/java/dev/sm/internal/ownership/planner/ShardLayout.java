@@ -51,7 +51,7 @@ final class ShardLayout {
 		this.ids = Arrays.stream(this.shards).map(ShardSpec::id).toArray(String[]::new);
 		this.weights = Arrays.stream(this.shards).mapToDouble(ShardSpec::weight).toArray();
 		this.group = new int[this.shards.length];
-		this.counted = groups(this.shards, this.group);
+		this.counted = numberGroups(this.shards, this.group);
 		this.pinned = IntStream.range(0, this.shards.length).filter((s) -> this.shards[s].pin() != null).toArray();
 		this.kinds = kinds(this.shards, this.group);
 	}
@@ -92,7 +92,7 @@ final class ShardLayout {
 	 * Writes the number of each shard's group into {@code group}, and returns for each
 	 * group whether all its shards have the same weight.
 	 */
-	private static boolean[] groups(ShardSpec[] shards, int[] group) {
+	private static boolean[] numberGroups(ShardSpec[] shards, int[] group) {
 		Map<String, Integer> numbers = new LinkedHashMap<>();
 		double[] weight = new double[shards.length];
 		boolean[] counted = new boolean[shards.length];

@@ -56,7 +56,7 @@ final class AddedShards {
 
 	/** Drops the shards of a session that has ended. */
 	void expire(SessionValidity session) {
-		Expiry expiry = new Expiry(session.earliestExpiry());
+		Expiry expiry = new Expiry(session.earliestExpiryNanos());
 		this.added.values().forEach((shard) -> {
 			if (shard.expire(expiry)) {
 				this.threads.execute(shard.drop);
@@ -197,7 +197,7 @@ final class AddedShards {
 	 */
 	private final class Expiry {
 
-		private final long earliestTakeover;
+		private final long earliestTakeoverNanos;
 
 		/**
 		 * The drops that have not begun. It starts at 1, so that it cannot reach 0 while
@@ -207,10 +207,10 @@ final class AddedShards {
 
 		private int lateDrops;
 
-		private long maxDelay;
+		private long maxDelayNanos;
 
-		private Expiry(long earliestTakeover) {
-			this.earliestTakeover = earliestTakeover;
+		private Expiry(long earliestTakeoverNanos) {
+			this.earliestTakeoverNanos = earliestTakeoverNanos;
 		}
 
 		private synchronized void expectDrop() {
@@ -218,11 +218,11 @@ final class AddedShards {
 		}
 
 		private synchronized void dropBegins() {
-			long after = AddedShards.this.clock.getAsLong() - this.earliestTakeover;
-			if (after >= 0) {
+			long delayNanos = AddedShards.this.clock.getAsLong() - this.earliestTakeoverNanos;
+			if (delayNanos >= 0) {
 				AddedShards.this.lateDrops.incrementAndGet();
 				this.lateDrops++;
-				this.maxDelay = Math.max(this.maxDelay, after);
+				this.maxDelayNanos = Math.max(this.maxDelayNanos, delayNanos);
 			}
 			countDown();
 		}
@@ -233,7 +233,7 @@ final class AddedShards {
 				logger.warn(
 						"The session ended, and {} shards were dropped up to {} ms after another instance may have "
 								+ "added them. Raise 'sm.coordination.session-ttl', or run more instances",
-						this.lateDrops, this.maxDelay / 1_000_000 + 1);
+						this.lateDrops, this.maxDelayNanos / 1_000_000 + 1);
 			}
 		}
 

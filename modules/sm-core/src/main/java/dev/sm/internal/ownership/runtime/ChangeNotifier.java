@@ -31,15 +31,15 @@ final class ChangeNotifier {
 
 	private final AtomicBoolean scheduled = new AtomicBoolean();
 
-	private long notBefore;
+	private long notBeforeNanos;
 
-	private volatile long changedAt;
+	private volatile long changedAtNanos;
 
 	ChangeNotifier(EventLoop loop, Runnable listener) {
 		this.loop = loop;
 		this.listener = listener;
 		this.next = loop.wakeUp(this::notifyIfDue);
-		this.notBefore = loop.now();
+		this.notBeforeNanos = loop.nowNanos();
 	}
 
 	ChangeNotifier copyFor(EventLoop other) {
@@ -47,17 +47,18 @@ final class ChangeNotifier {
 	}
 
 	void changed() {
-		this.changedAt = this.loop.now();
+		this.changedAtNanos = this.loop.nowNanos();
 		if (this.scheduled.compareAndSet(false, true)) {
 			this.loop.execute(this::notifyIfDue);
 		}
 	}
 
 	private void notifyIfDue() {
-		long now = this.loop.now();
-		long delay = Math.min(this.notBefore - now, this.changedAt + QUIET_PERIOD.toNanos() - now);
-		if (delay > 0) {
-			this.next.set(OptionalLong.of(now + delay), 0);
+		long nowNanos = this.loop.nowNanos();
+		long delayNanos = Math.min(this.notBeforeNanos - nowNanos,
+				this.changedAtNanos + QUIET_PERIOD.toNanos() - nowNanos);
+		if (delayNanos > 0) {
+			this.next.set(OptionalLong.of(nowNanos + delayNanos), 0);
 		}
 		else {
 			notifyListener();
@@ -66,14 +67,14 @@ final class ChangeNotifier {
 
 	private void notifyListener() {
 		this.scheduled.set(false);
-		long before = this.loop.now();
+		long beforeNanos = this.loop.nowNanos();
 		try {
 			this.listener.run();
 		}
 		finally {
-			long after = this.loop.now();
-			this.notBefore = after
-					+ PAUSE_FACTOR * (after - before + 2 * Math.max(0, after - before - SLOW_CALL.toNanos()));
+			long afterNanos = this.loop.nowNanos();
+			this.notBeforeNanos = afterNanos + PAUSE_FACTOR
+					* (afterNanos - beforeNanos + 2 * Math.max(0, afterNanos - beforeNanos - SLOW_CALL.toNanos()));
 		}
 	}
 

@@ -118,12 +118,12 @@ final class DefaultShardManager implements ShardManager {
 
 	@Override
 	public Assignment assignment() {
-		return fullSnapshot().assignment();
+		return awaitFullSnapshot().assignment();
 	}
 
 	@Override
 	public ServiceDescription describe() {
-		return fullSnapshot().description();
+		return awaitFullSnapshot().description();
 	}
 
 	@Override
@@ -228,12 +228,12 @@ final class DefaultShardManager implements ShardManager {
 		return this.needsFullSnapshot;
 	}
 
-	private ServiceSnapshot fullSnapshot() {
+	private ServiceSnapshot awaitFullSnapshot() {
 		ServiceDriver driver = this.driver.get();
 		if (!this.needsFullSnapshot) {
 			this.needsFullSnapshot = true;
 		}
-		return (driver != null) ? driver.fullSnapshot() : this.beforeStart;
+		return (driver != null) ? driver.awaitFullSnapshot() : this.beforeStart;
 	}
 
 	private ServiceSnapshot published() {

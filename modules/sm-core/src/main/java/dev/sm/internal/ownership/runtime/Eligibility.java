@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks whether a participant may own a shard. {@link UserRequestWriter} uses it to
- * refuse an impossible move at once, and to tell the operator why.
+ * reject an impossible move immediately, and to tell the operator why.
  */
 final class Eligibility {
 

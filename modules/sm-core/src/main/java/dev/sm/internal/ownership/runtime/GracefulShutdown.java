@@ -29,16 +29,16 @@ final class GracefulShutdown {
 
 	private final SuccessorSearch successors;
 
-	private long deadline;
+	private long deadlineNanos;
 
 	/** The time after which busy shards are dropped without waiting for their work. */
-	private long busyShardsDeadline;
+	private long busyShardsDeadlineNanos;
 
 	/**
 	 * The time after which busy shards start no more work; {@code null} once they were
 	 * told.
 	 */
-	private @Nullable Long newWorkDeadline;
+	private @Nullable Long newWorkDeadlineNanos;
 
 	private Stage stage = Stage.NOT_BEGUN;
 
@@ -54,12 +54,12 @@ final class GracefulShutdown {
 	 * is reserved for dropping the shards that are still busy then. They start no work in
 	 * the last third, because that drop would cut it off.
 	 */
-	void begin(long budget, long handlerTimeout, long now) {
+	void begin(long budgetNanos, long handlerTimeoutNanos, long nowNanos) {
 		if (!begun()) {
 			this.stage = Stage.HANDING_OFF;
-			this.deadline = now + budget;
-			this.newWorkDeadline = now + budget - budget / 3;
-			this.busyShardsDeadline = now + budget - Math.min(budget / 10, handlerTimeout);
+			this.deadlineNanos = nowNanos + budgetNanos;
+			this.newWorkDeadlineNanos = nowNanos + budgetNanos - budgetNanos / 3;
+			this.busyShardsDeadlineNanos = nowNanos + budgetNanos - Math.min(budgetNanos / 10, handlerTimeoutNanos);
 		}
 	}
 
@@ -72,22 +72,22 @@ final class GracefulShutdown {
 	}
 
 	void advance(@Nullable ParticipantStateMachine participant, @Nullable ControllerStateMachine controller,
-			@Nullable SessionValidity session, boolean fullySynced, long now) {
+			@Nullable SessionValidity session, boolean fullySynced, long nowNanos) {
 		if (!begun() || finished()) {
 			return;
 		}
-		if (participant != null && this.newWorkDeadline != null && now - this.newWorkDeadline >= 0) {
-			this.newWorkDeadline = null;
+		if (participant != null && this.newWorkDeadlineNanos != null && nowNanos - this.newWorkDeadlineNanos >= 0) {
+			this.newWorkDeadlineNanos = null;
 			participant.localShards().expectForcedDrops();
 		}
-		if (participant != null && now - this.busyShardsDeadline >= 0) {
+		if (participant != null && nowNanos - this.busyShardsDeadlineNanos >= 0) {
 			participant.localShards().stopDeferringDrops();
 		}
-		if (now - this.deadline >= 0 || participant == null || controller == null || session == null) {
+		if (nowNanos - this.deadlineNanos >= 0 || participant == null || controller == null || session == null) {
 			if (participant != null) {
 				participant.release();
 			}
-			if (now - this.deadline >= 0 || participant == null || participant.localShards().isEmpty()) {
+			if (nowNanos - this.deadlineNanos >= 0 || participant == null || participant.localShards().isEmpty()) {
 				finish();
 			}
 			return;
@@ -96,7 +96,7 @@ final class GracefulShutdown {
 			// Only the whole service shows whether another participant can take over.
 			return;
 		}
-		if (this.stage == Stage.HANDING_OFF && isHandoffOver(participant)) {
+		if (this.stage == Stage.HANDING_OFF && pollHandoffOver(participant)) {
 			this.stage = Stage.RELEASING;
 		}
 		if (this.stage == Stage.RELEASING) {
@@ -107,12 +107,12 @@ final class GracefulShutdown {
 		}
 	}
 
-	private boolean isHandoffOver(ParticipantStateMachine participant) {
+	private boolean pollHandoffOver(ParticipantStateMachine participant) {
 		if (!participant.registered()) {
 			return true;
 		}
 		boolean allHandedOff = !hasAssignedShards() && participant.localShards().isEmpty();
-		return allHandedOff || this.successors.foundNone();
+		return allHandedOff || this.successors.pollNoSuccessor();
 	}
 
 	/** Whether the assignment still makes this participant the owner of any shard. */
@@ -141,7 +141,7 @@ final class GracefulShutdown {
 			finish();
 			return;
 		}
-		this.out.commit(transaction.build(), (outcome, reason, now) -> finish());
+		this.out.commit(transaction.build(), (outcome, reason, nowNanos) -> finish());
 	}
 
 	private void finish() {
@@ -153,11 +153,11 @@ final class GracefulShutdown {
 
 	void wake(NextDeadline wakeUp) {
 		if (begun() && !finished()) {
-			if (this.newWorkDeadline != null) {
-				wakeUp.at(this.newWorkDeadline);
+			if (this.newWorkDeadlineNanos != null) {
+				wakeUp.at(this.newWorkDeadlineNanos);
 			}
-			wakeUp.at(this.busyShardsDeadline);
-			wakeUp.at(this.deadline);
+			wakeUp.at(this.busyShardsDeadlineNanos);
+			wakeUp.at(this.deadlineNanos);
 		}
 	}
 

@@ -122,7 +122,8 @@ final class HandlerActions {
 				(error) -> logFailure(action.call().name(), action.shard(), error), (result) -> done(action, result));
 		this.running.put(action.invocationId(), invocation);
 		try {
-			// A retry gets its own thread, so that no healthy shard queues behind it.
+			// Guarantee O7: a retry is likely to hang, so it gets its own thread.
+			// Otherwise healthy shards would queue behind it.
 			Executor chosen = action.retry() ? this.executor : this.threads;
 			chosen.execute(invocation);
 		}
@@ -133,8 +134,8 @@ final class HandlerActions {
 	}
 
 	/** Adds threads if needed, and returns whether calls are still queued. */
-	boolean grow(long now) {
-		return this.threads.grow(now);
+	boolean grow(long nowNanos) {
+		return this.threads.grow(nowNanos);
 	}
 
 	boolean hasQueuedCalls() {

@@ -24,7 +24,7 @@ final class HandlerThreads implements Executor {
 
 	/**
 	 * Threads need a limit of their own. The state machine limits its calls, but not the
-	 * drops after the end of a session, which come all at once.
+	 * drops after the end of a session, which are all submitted together.
 	 */
 	static final int MAX_THREADS = 1000;
 
@@ -68,11 +68,11 @@ final class HandlerThreads implements Executor {
 	/** The calls that have returned since the last measurement. */
 	private final AtomicInteger returned = new AtomicInteger();
 
-	private final long maxQueueTime;
+	private final long maxQueueTimeNanos;
 
 	private volatile boolean urgent;
 
-	private @Nullable Long measuredSince;
+	private @Nullable Long measuredSinceNanos;
 
 	private double throughputAtLastGrowth;
 
@@ -80,7 +80,7 @@ final class HandlerThreads implements Executor {
 	 * @param maxQueueTime how long a call may wait for a thread
 	 */
 	HandlerThreads(Executor executor, Duration maxQueueTime) {
-		this.maxQueueTime = maxQueueTime.toNanos();
+		this.maxQueueTimeNanos = maxQueueTime.toNanos();
 		this.executor = executor;
 	}
 
@@ -104,8 +104,9 @@ final class HandlerThreads implements Executor {
 	}
 
 	/**
-	 * Lets threads be added without measuring the throughput, until the queue is empty.
-	 * After the end of a session, drops cannot afford the usual queue time.
+	 * Lets the pool grow without first measuring the throughput, until the queue is
+	 * empty. This is used when the session has ended, because the drop callbacks must
+	 * then run promptly.
 	 */
 	void markUrgent() {
 		this.urgent = hasQueuedCalls();
@@ -114,12 +115,12 @@ final class HandlerThreads implements Executor {
 	/**
 	 * Doubles the number of threads if calls would wait too long at the present rate. To
 	 * be called by one thread, again and again while it returns {@code true}.
-	 * @param now the monotonic time in nanoseconds
+	 * @param nowNanos the monotonic time in nanoseconds
 	 * @return whether calls are waiting
 	 */
-	boolean grow(long now) {
+	boolean grow(long nowNanos) {
 		int threads = this.threads.get();
-		int more = (this.starting.get() == 0 && needsMoreThreads(threads, now))
+		int more = (this.starting.get() == 0 && measureAndCheckGrowth(threads, nowNanos))
 				? Math.min(threads, MAX_THREADS - threads) : 0;
 		try {
 			for (int i = 0; i < more && hasQueuedCalls(); i++) {
@@ -132,27 +133,27 @@ final class HandlerThreads implements Executor {
 		boolean waiting = hasQueuedCalls();
 		if (!waiting) {
 			this.urgent = false;
-			this.measuredSince = null;
+			this.measuredSinceNanos = null;
 			this.throughputAtLastGrowth = 0;
 		}
 		return waiting;
 	}
 
-	private boolean needsMoreThreads(int threads, long now) {
+	private boolean measureAndCheckGrowth(int threads, long nowNanos) {
 		if (this.urgent || threads < EAGER_THREADS) {
-			this.measuredSince = now;
+			this.measuredSinceNanos = nowNanos;
 			return this.returned.getAndSet(0) < Math.min(FAST_PROGRESS, threads);
 		}
-		if (this.measuredSince == null) {
-			this.measuredSince = now;
+		if (this.measuredSinceNanos == null) {
+			this.measuredSinceNanos = nowNanos;
 			this.returned.set(0);
 		}
-		long elapsed = now - this.measuredSince;
-		if (elapsed < this.maxQueueTime / MEASUREMENTS) {
+		long elapsedNanos = nowNanos - this.measuredSinceNanos;
+		if (elapsedNanos < this.maxQueueTimeNanos / MEASUREMENTS) {
 			return false;
 		}
-		this.measuredSince = now;
-		double throughput = (double) this.returned.getAndSet(0) * this.maxQueueTime / elapsed;
+		this.measuredSinceNanos = nowNanos;
+		double throughput = (double) this.returned.getAndSet(0) * this.maxQueueTimeNanos / elapsedNanos;
 		// Grow only if the last doubling has helped, or if all calls hang. More threads
 		// do nothing for calls that wait for the CPU or for a connection pool.
 		boolean slow = throughput < this.queue.size() && throughput < (double) threads * QUICK_THROUGHPUT_PER_THREAD

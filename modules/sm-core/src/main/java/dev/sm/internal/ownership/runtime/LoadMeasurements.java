@@ -32,7 +32,7 @@ final class LoadMeasurements {
 
 	private final LongSupplier clock;
 
-	private final long timeout;
+	private final long timeoutNanos;
 
 	private final BiConsumer<Shard, Throwable> failed;
 
@@ -46,12 +46,12 @@ final class LoadMeasurements {
 
 	private @Nullable Run run;
 
-	LoadMeasurements(ShardCallback callback, Executor executor, LongSupplier clock, long timeout,
+	LoadMeasurements(ShardCallback callback, Executor executor, LongSupplier clock, long timeoutNanos,
 			BiConsumer<Shard, Throwable> failed, Consumer<Map<String, Double>> measured) {
 		this.callback = callback;
 		this.executor = executor;
 		this.clock = clock;
-		this.timeout = timeout;
+		this.timeoutNanos = timeoutNanos;
 		this.failed = failed;
 		this.measured = measured;
 	}
@@ -83,7 +83,7 @@ final class LoadMeasurements {
 
 		private @Nullable Shard current;
 
-		private long since;
+		private long callStartedAtNanos;
 
 		private volatile boolean ended;
 
@@ -112,8 +112,8 @@ final class LoadMeasurements {
 		 */
 		private synchronized boolean endIfStuck() {
 			Shard shard = this.current;
-			if (this.ended || shard == null
-					|| LoadMeasurements.this.clock.getAsLong() - this.since < LoadMeasurements.this.timeout) {
+			if (this.ended || shard == null || LoadMeasurements.this.clock.getAsLong()
+					- this.callStartedAtNanos < LoadMeasurements.this.timeoutNanos) {
 				return this.ended;
 			}
 			this.ended = true;
@@ -128,7 +128,7 @@ final class LoadMeasurements {
 		private synchronized boolean begin(Shard shard) {
 			this.thread = Thread.currentThread();
 			this.current = shard;
-			this.since = LoadMeasurements.this.clock.getAsLong();
+			this.callStartedAtNanos = LoadMeasurements.this.clock.getAsLong();
 			return !this.ended;
 		}
 

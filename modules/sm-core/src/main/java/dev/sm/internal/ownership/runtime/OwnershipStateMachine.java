@@ -74,7 +74,7 @@ public final class OwnershipStateMachine {
 	/** Why the store rejected the last change, or {@code ""}. */
 	private String fault = "";
 
-	private OptionalLong wakeUpAt = OptionalLong.empty();
+	private OptionalLong wakeUpAtNanos = OptionalLong.empty();
 
 	/**
 	 * Creates a state machine that waits for {@link ServiceEvent.Start}.
@@ -107,13 +107,13 @@ public final class OwnershipStateMachine {
 	/**
 	 * Processes all events since the last call together, so that expensive checks run
 	 * once. An event that fails does not affect the others.
-	 * @param now the monotonic time in nanoseconds
+	 * @param nowNanos the monotonic time in nanoseconds
 	 */
-	public List<ServiceAction> on(List<ServiceEvent> events, long now) {
+	public List<ServiceAction> on(List<ServiceEvent> events, long nowNanos) {
 		RuntimeException failure = null;
 		for (ServiceEvent event : events) {
 			try {
-				receive(event, now);
+				receive(event, nowNanos);
 			}
 			catch (RuntimeException ex) {
 				failure = ex;
@@ -122,13 +122,13 @@ public final class OwnershipStateMachine {
 		settle();
 		if (this.started) {
 			if (!this.shutdown.finished()) {
-				advance(now);
+				advance(nowNanos);
 			}
 			// Keep watching after the shutdown: this instance may still call the owners
 			// of shards.
-			watchAndPublish(now);
+			watchAndPublish(nowNanos);
 		}
-		this.wakeUpAt = nextDeadline(now);
+		this.wakeUpAtNanos = nextDeadlineNanos(nowNanos);
 		if (failure != null) {
 			throw failure;
 		}
@@ -140,21 +140,21 @@ public final class OwnershipStateMachine {
 	 * pause, other events can arrive before the one that reports the end, and must not be
 	 * handled as if the session still existed.
 	 */
-	private void receive(ServiceEvent event, long now) {
+	private void receive(ServiceEvent event, long nowNanos) {
 		boolean endsSession = event instanceof ServiceEvent.SessionEnded;
-		if (this.session != null && !endsSession && !this.session.validAt(now)) {
-			boolean expired = now - this.session.validUntil() >= 0;
+		if (this.session != null && !endsSession && !this.session.checkValidAt(nowNanos)) {
+			boolean expired = nowNanos - this.session.validUntilNanos() >= 0;
 			sessionEnded(this.session.id(), expired ? "it was not renewed in time" : "it was ended");
 		}
-		dispatch(event, now);
+		dispatch(event, nowNanos);
 	}
 
-	private void dispatch(ServiceEvent event, long now) {
+	private void dispatch(ServiceEvent event, long nowNanos) {
 		if (event instanceof ServiceEvent.Start) {
 			this.started = true;
 		}
 		else if (event instanceof ServiceEvent.SessionBegan began) {
-			sessionBegan(began, now);
+			sessionBegan(began, nowNanos);
 		}
 		else if (event instanceof ServiceEvent.SessionEnded ended) {
 			sessionEnded(ended.sessionId(), ended.reason());
@@ -163,13 +163,13 @@ public final class OwnershipStateMachine {
 			this.cache.watched(watched.watchId(), watched.events(), watched.revision());
 		}
 		else if (event instanceof ServiceEvent.Gap gap) {
-			this.cache.gap(this.out, gap.watchId(), gap.reason(), now);
+			this.cache.gap(this.out, gap.watchId(), gap.reason(), nowNanos);
 		}
 		else if (event instanceof ServiceEvent.InvocationStarted call && this.participant != null) {
-			this.participant.localShards().started(call.invocationId(), now);
+			this.participant.localShards().started(call.invocationId(), nowNanos);
 		}
 		else if (event instanceof ServiceEvent.InvocationDone done && this.participant != null) {
-			this.participant.localShards().done(done, now);
+			this.participant.localShards().done(done, nowNanos);
 		}
 		else if (event instanceof ServiceEvent.DropDeferred deferred && this.participant != null) {
 			this.participant.localShards().deferred(deferred.invocationId());
@@ -178,19 +178,19 @@ public final class OwnershipStateMachine {
 			this.participant.localShards().quiesced(quiesced.shardId(), quiesced.epoch());
 		}
 		else if (event instanceof ServiceEvent.FencedOff fenced && this.participant != null) {
-			this.participant.localShards().fencedOff(fenced.shardId(), fenced.epoch(), now);
+			this.participant.localShards().fencedOff(fenced.shardId(), fenced.epoch(), nowNanos);
 		}
 		else if (event instanceof ServiceEvent.RestartRequested restart && this.participant != null) {
-			this.participant.localShards().restart(restart.shardId(), restart.epoch(), now);
+			this.participant.localShards().restart(restart.shardId(), restart.epoch(), nowNanos);
 		}
 		else if (event instanceof ServiceEvent.LoadsMeasured measured && this.participant != null) {
-			this.participant.localShards().recordLoads(measured.loads(), now);
+			this.participant.localShards().recordLoads(measured.loads(), nowNanos);
 		}
 		else if (event instanceof ServiceEvent.Offered offered && this.participant != null) {
 			this.participant.offer(offered.offer());
 		}
 		else if (event instanceof ServiceEvent.PeersUnreachable peers && this.participant != null) {
-			this.participant.cannotReach(peers.sessions());
+			this.participant.setUnreachableSessions(peers.sessions());
 		}
 		else if (event instanceof ServiceEvent.RefreshEnded) {
 			this.coldStart.refreshEnded();
@@ -199,42 +199,42 @@ public final class OwnershipStateMachine {
 			this.watchAll = true;
 		}
 		else if (event instanceof ServiceEvent.StopRequested stop) {
-			this.shutdown.begin(stop.budget().toNanos(), this.service.handlerTimeout().toNanos(), now);
+			this.shutdown.begin(stop.budget().toNanos(), this.service.handlerTimeout().toNanos(), nowNanos);
 			this.started = true;
 		}
 		else {
-			dispatchResponse(event, now);
+			dispatchResponse(event, nowNanos);
 		}
 	}
 
-	private void dispatchResponse(ServiceEvent event, long now) {
+	private void dispatchResponse(ServiceEvent event, long nowNanos) {
 		if (event instanceof ServiceEvent.Listed listed) {
-			this.out.listed(listed.requestId(), listed.snapshot(), "", now);
+			this.out.listed(listed.requestId(), listed.snapshot(), "", nowNanos);
 		}
 		else if (event instanceof ServiceEvent.ListFailed failed) {
-			this.out.listed(failed.requestId(), null, failed.reason(), now);
+			this.out.listed(failed.requestId(), null, failed.reason(), nowNanos);
 		}
 		else if (event instanceof ServiceEvent.Committed committed) {
 			this.fault = "";
 			ActionQueue.Pending pending = this.out.takeCommit(committed.requestId());
 			if (pending != null && committed.result().applied()) {
 				this.cache.applied(pending.transaction(), committed.result().revision());
-				pending.handler().done(ActionQueue.Outcome.APPLIED, "", now);
+				pending.handler().done(ActionQueue.Outcome.APPLIED, "", nowNanos);
 			}
 			else if (pending != null) {
-				pending.handler().done(ActionQueue.Outcome.REFUSED, "", now);
+				pending.handler().done(ActionQueue.Outcome.REFUSED, "", nowNanos);
 			}
 		}
 		else if (event instanceof ServiceEvent.CommitFailed failed) {
 			this.fault = failed.reason();
 			ActionQueue.Pending pending = this.out.takeCommit(failed.requestId());
 			if (pending != null) {
-				pending.handler().done(ActionQueue.Outcome.UNKNOWN, failed.reason(), now);
+				pending.handler().done(ActionQueue.Outcome.UNKNOWN, failed.reason(), nowNanos);
 			}
 		}
 	}
 
-	private void sessionBegan(ServiceEvent.SessionBegan began, long now) {
+	private void sessionBegan(ServiceEvent.SessionBegan began, long nowNanos) {
 		if (this.hadSession) {
 			// The last session may have ended because the store lost its data, so the
 			// cached keys cannot be trusted.
@@ -244,7 +244,7 @@ public final class OwnershipStateMachine {
 		this.session = began.session();
 		if (this.participant != null && this.controller != null) {
 			this.participant.begin(began.session());
-			this.controller.begin(began.session(), began.wallMillis(), now);
+			this.controller.begin(began.session(), began.wallClockEpochMillis(), nowNanos);
 		}
 	}
 
@@ -262,8 +262,8 @@ public final class OwnershipStateMachine {
 		}
 	}
 
-	private void advance(long now) {
-		updateWatches(now);
+	private void advance(long nowNanos) {
+		updateWatches(nowNanos);
 		if (this.participant != null && this.controller != null) {
 			if (this.session != null && this.coldStart.tryEndWait(this.session.id())) {
 				// The watch may not have delivered the new specs yet, so read them before
@@ -272,19 +272,19 @@ public final class OwnershipStateMachine {
 				this.participant.awaitSyncedCache();
 			}
 			boolean draining = this.shutdown.begun();
-			this.participant.advance(draining, now);
-			this.controller.advance(this.participant.registered() && !draining, now);
+			this.participant.advance(draining, nowNanos);
+			this.controller.advance(this.participant.registered() && !draining, nowNanos);
 		}
-		this.shutdown.advance(this.participant, this.controller, this.session, isFullySynced(), now);
+		this.shutdown.advance(this.participant, this.controller, this.session, isFullySynced(), nowNanos);
 		if (this.shutdown.begun() && this.participant != null) {
 			// The shutdown may just have released the shards, or changed their status.
 			// Act on that now, instead of waiting for another event.
-			this.participant.advance(true, now);
+			this.participant.advance(true, nowNanos);
 		}
 	}
 
-	private void watchAndPublish(long now) {
-		updateWatches(now);
+	private void watchAndPublish(long nowNanos) {
+		updateWatches(nowNanos);
 		reportReady();
 		Published current = new Published(this.state.version(), isFullySynced(), this.fault);
 		if (!current.equals(this.published)) {
@@ -298,14 +298,14 @@ public final class OwnershipStateMachine {
 	 * service is watched by an observer, by the controller, during a shutdown (to find a
 	 * successor), and once the application has asked for it.
 	 */
-	private void updateWatches(long now) {
+	private void updateWatches(long nowNanos) {
 		boolean isController = this.controller != null && this.controller.isController();
 		boolean all = this.watchAll || this.participant == null || this.shutdown.begun() || isController;
 		ServiceKeys keys = this.state.keys();
 		Set<String> nextOwners = (this.participant != null) ? this.participant.nextOwners() : Set.of();
 		this.cache.setPrefixes(all ? Set.of(keys.root()) : keys.of(this.participantId, nextOwners), this.out);
 		settle();
-		this.cache.advance(this.out, now);
+		this.cache.advance(this.out, nowNanos);
 	}
 
 	/**
@@ -354,31 +354,31 @@ public final class OwnershipStateMachine {
 		}
 	}
 
-	private OptionalLong nextDeadline(long now) {
-		NextDeadline wakeUp = new NextDeadline(now);
+	private OptionalLong nextDeadlineNanos(long nowNanos) {
+		NextDeadline wakeUp = new NextDeadline(nowNanos);
 		if (this.started) {
-			this.cache.wake(wakeUp, now);
+			this.cache.wake(wakeUp, nowNanos);
 		}
 		if (!this.started || this.shutdown.finished()) {
-			return wakeUp.get();
+			return wakeUp.earliestNanos();
 		}
 		this.shutdown.wake(wakeUp);
 		if (this.session != null) {
-			wakeUp.at(this.session.validUntil());
+			wakeUp.at(this.session.validUntilNanos());
 		}
 		if (this.participant != null && this.controller != null) {
-			this.participant.wake(wakeUp, now);
-			this.controller.wake(wakeUp, now);
+			this.participant.wake(wakeUp, nowNanos);
+			this.controller.wake(wakeUp, nowNanos);
 		}
-		return wakeUp.get();
+		return wakeUp.earliestNanos();
 	}
 
 	/**
 	 * Returns the time at which the state machine needs the next tick.
 	 * @return an instant of the monotonic clock, in nanoseconds
 	 */
-	public OptionalLong wakeUpAt() {
-		return this.wakeUpAt;
+	public OptionalLong wakeUpAtNanos() {
+		return this.wakeUpAtNanos;
 	}
 
 	/** Returns a snapshot of the current state, which any thread may read later. */

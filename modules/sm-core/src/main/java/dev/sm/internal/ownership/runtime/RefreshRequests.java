@@ -54,7 +54,7 @@ final class RefreshRequests {
 
 	/** Requests a refresh, and waits for it as long as this thread safely can. */
 	void request() {
-		Run run = nextRun();
+		Run run = scheduleRun();
 		if (TransactionSynchronizationManager.getResourceMap().isEmpty()) {
 			await(run);
 		}
@@ -79,7 +79,7 @@ final class RefreshRequests {
 		Futures.join(run.stored);
 	}
 
-	private synchronized Run nextRun() {
+	private synchronized Run scheduleRun() {
 		if (this.next == null) {
 			Run run = new Run();
 			CompletableFuture<?> previous = this.lastStored;
@@ -101,7 +101,7 @@ final class RefreshRequests {
 			run.listed.complete(true);
 			if (!store.getAsBoolean()) {
 				// Two refreshes disagree, and only a new query shows which is right.
-				nextRun();
+				scheduleRun();
 			}
 			run.stored.complete(true);
 		}

@@ -103,7 +103,7 @@ final class ServiceDriver implements MembershipListener {
 
 	private volatile boolean watchesAll;
 
-	private volatile long watchesAllSince;
+	private volatile long watchesAllSinceNanos;
 
 	private volatile boolean growthScheduled;
 
@@ -118,9 +118,9 @@ final class ServiceDriver implements MembershipListener {
 		this.changed = changed;
 		ShardCallback handler = (callback != null) ? callback : ShardCallback.NONE;
 		this.machine = new OwnershipStateMachine(settings, service, callback != null, handler.prepares(), offer,
-				loop::now);
+				loop::nowNanos);
 		this.storeActions = new StoreActions(store, this::post, this::refused);
-		this.handlerActions = new HandlerActions(settings.participantId(), service, handler, executor, loop::now,
+		this.handlerActions = new HandlerActions(settings.participantId(), service, handler, executor, loop::nowNanos,
 				this::post);
 		this.wakeUp = loop.wakeUp(() -> processNow(new ServiceEvent.Tick()));
 		this.growth = loop.wakeUp(this::grow);
@@ -179,14 +179,15 @@ final class ServiceDriver implements MembershipListener {
 	 * Returns a snapshot of the whole service. The first call waits for it for a moment;
 	 * from then on the instance follows the whole service.
 	 */
-	ServiceSnapshot fullSnapshot() {
+	ServiceSnapshot awaitFullSnapshot() {
 		ServiceSnapshot known = this.published;
 		if (known.isFull()) {
 			return known;
 		}
 		watchAll();
 		if (!this.loop.isCurrent()) {
-			Futures.await(this.fullySynced, FULL_SNAPSHOT_TIMEOUT.minusNanos(this.loop.now() - this.watchesAllSince));
+			Futures.await(this.fullySynced,
+					FULL_SNAPSHOT_TIMEOUT.minusNanos(this.loop.nowNanos() - this.watchesAllSinceNanos));
 		}
 		return this.published;
 	}
@@ -194,7 +195,7 @@ final class ServiceDriver implements MembershipListener {
 	/** Follows the whole service from now on. */
 	synchronized void watchAll() {
 		if (!this.watchesAll) {
-			this.watchesAllSince = this.loop.now();
+			this.watchesAllSinceNanos = this.loop.nowNanos();
 			this.watchesAll = true;
 			post(new ServiceEvent.WatchAll());
 		}
@@ -245,7 +246,7 @@ final class ServiceDriver implements MembershipListener {
 	private void step(List<ServiceEvent> events) {
 		Duration minDelay = MIN_TICK_DELAY;
 		try {
-			List<ServiceAction> actions = this.machine.on(events, this.loop.now());
+			List<ServiceAction> actions = this.machine.on(events, this.loop.nowNanos());
 			if (actions.stream().anyMatch(ServiceAction.Publish.class::isInstance)) {
 				publish();
 			}
@@ -256,7 +257,7 @@ final class ServiceDriver implements MembershipListener {
 			minDelay = TICK_DELAY_AFTER_FAILURE;
 		}
 		finally {
-			this.wakeUp.set(this.machine.wakeUpAt(), minDelay.toNanos());
+			this.wakeUp.set(this.machine.wakeUpAtNanos(), minDelay.toNanos());
 		}
 		if (!this.growthScheduled && this.handlerActions.hasQueuedCalls()) {
 			growLater();
@@ -265,12 +266,12 @@ final class ServiceDriver implements MembershipListener {
 
 	private void growLater() {
 		this.growthScheduled = true;
-		this.growth.set(OptionalLong.of(this.loop.now() + THREAD_GROWTH_INTERVAL.toNanos()), 0);
+		this.growth.set(OptionalLong.of(this.loop.nowNanos() + THREAD_GROWTH_INTERVAL.toNanos()), 0);
 	}
 
 	private void grow() {
 		this.growthScheduled = false;
-		boolean waiting = this.handlerActions.grow(this.loop.now());
+		boolean waiting = this.handlerActions.grow(this.loop.nowNanos());
 		drainInbox();
 		if (waiting && !this.growthScheduled) {
 			growLater();

@@ -18,15 +18,16 @@ import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers what a call needs to know about a shard: who owns it, and whether it is worth
- * waiting for an owner. It has no state of its own, and so stays valid when its runtime
- * restarts. Thread-safe.
+ * Provides the information that a keyed call needs about a shard: who owns the shard, and
+ * whether waiting for an owner is worthwhile. This class is stateless, so an instance
+ * remains usable after its runtime restarts. It is thread-safe.
  */
 public final class ShardLookup {
 
 	/**
-	 * For this long after the start, a service without specs may have any shard, because
-	 * its handler may not have listed them yet.
+	 * For this long after the instance has become ready, any shard of a service without
+	 * specs is assumed to exist, because the {@code @ShardIds} method may not have
+	 * returned yet.
 	 */
 	private static final Duration FIRST_LISTING_GRACE_PERIOD = Duration.ofSeconds(3);
 
@@ -37,8 +38,9 @@ public final class ShardLookup {
 	}
 
 	/**
-	 * Whether this instance owns a shard now. Unlike {@link ShardManager#held(String)},
-	 * this does not record that the calling job has seen the loss of its shard.
+	 * Whether this instance currently owns a shard. Unlike
+	 * {@link ShardManager#held(String)}, this does not record that the calling job has
+	 * seen the loss of its shard.
 	 */
 	public boolean owns(String service, String shardId) {
 		ServiceDriver driver = this.runtime.driver(service);
@@ -48,27 +50,33 @@ public final class ShardLookup {
 
 	/**
 	 * Returns a live view of the shards that this instance has added or is adding, in no
-	 * order. Some may no longer be valid.
+	 * particular order. Some of the shards may no longer be valid.
 	 */
 	public Collection<Shard> owned(String service) {
 		ServiceDriver driver = this.runtime.driver(service);
 		return (driver != null) ? Collections.unmodifiableCollection(driver.owned().values()) : List.of();
 	}
 
-	/** Returns why a shard is failing at its owner, as last known. */
+	/** Returns the last known reason why a shard is failing on its owner, if any. */
 	public Optional<String> failure(String service, String shardId) {
 		return Optional.ofNullable(this.runtime.driver(service))
 			.flatMap((driver) -> driver.published().failure(shardId));
 	}
 
-	/** Returns the session of a shard's owner as last known, or {@code null}. */
+	/**
+	 * Returns the session id of a shard's last known owner, or {@code null} if no owner
+	 * is known.
+	 */
 	public @Nullable String sessionOfOwner(String service, String shardId) {
 		ServiceDriver driver = this.runtime.driver(service);
 		Registration owner = (driver != null) ? driver.published().owner(shardId) : null;
 		return (owner != null) ? owner.sessionId() : null;
 	}
 
-	/** Whether this instance is stopping, and knows no other one that takes shards. */
+	/**
+	 * Whether this instance has stopped, or is shutting down and knows of no other
+	 * instance that can take over shards.
+	 */
 	public boolean hasNoSuccessor(String service) {
 		Stage stage = this.runtime.stage();
 		return stage == Stage.STOPPED || (stage == Stage.HANDED_OFF && this.runtime.manager(service)
@@ -79,9 +87,10 @@ public final class ShardLookup {
 	}
 
 	/**
-	 * Returns whether a service has a shard, or may turn out to have it. Asks the store
-	 * before it says no, because the shard may just have been added by another instance.
-	 * That blocks for up to the timeout of a request, so never call it on an event loop.
+	 * Returns whether a shard exists or may exist. Before returning {@code false}, this
+	 * method queries the store, because another instance may just have added the shard.
+	 * The query blocks for up to the request timeout, so never call this method on an
+	 * event loop.
 	 */
 	public boolean mayExistBlocking(String service, String shardId) {
 		return mayExistAsLastKnown(service, shardId) || mayExistInStore(service, shardId);
@@ -98,8 +107,8 @@ public final class ShardLookup {
 				|| ShardCount.isFixed(shardId, known.fixedShards().orElse(this.runtime.settings(service).count()))) {
 			return true;
 		}
-		// During a refresh, the request that has created the shard's row may have
-		// returned already.
+		// A pending refresh may still add the shard, even though the request that
+		// inserted the shard's database row has already returned.
 		return this.runtime.isRefreshing(service);
 	}
 
@@ -109,7 +118,7 @@ public final class ShardLookup {
 				.get(ServiceKeys.of(this.runtime.prefix(), service).spec(shardId)) != null;
 		}
 		catch (IllegalArgumentException ex) {
-			// The id is not valid in a key, so no shard can have it.
+			// The id cannot be used in a store key, so no shard can have this id.
 			return false;
 		}
 		catch (ShardManagerException ex) {

@@ -114,7 +114,7 @@ final class ShardRefresh {
 				if (first != null && !first.equals(spec)) {
 					reasons.add("a second, different spec of shard '" + spec.id() + "'");
 				}
-				else if (first == null && !UserRequests.spec(spec).equals(before.get(spec.id()))) {
+				else if (first == null && !UserRequests.encodeSpec(spec).equals(before.get(spec.id()))) {
 					this.writer.check(spec);
 					changed.add(spec);
 				}

@@ -102,7 +102,7 @@ public final class ShardingRuntime implements AutoCloseable {
 
 	private volatile Stage stage = Stage.NEW;
 
-	private volatile long readyAt;
+	private volatile long readyAtNanos;
 
 	private volatile Offer.Stage startup = Offer.Stage.READY;
 
@@ -113,7 +113,7 @@ public final class ShardingRuntime implements AutoCloseable {
 	 * @param store the coordination store; it is not closed by the runtime
 	 * @param services the services in which it participates, by distinct names
 	 * @param handlerExecutor runs handlers; should not reject work, and should have as
-	 * many threads as there may be slow handlers at once
+	 * many threads as there may be slow handlers running concurrently
 	 */
 	public ShardingRuntime(CoordinationStore store, OwnershipSettings settings, List<ServiceSettings> services,
 			Executor handlerExecutor) {
@@ -208,7 +208,7 @@ public final class ShardingRuntime implements AutoCloseable {
 	 * Tells the controllers how far the application has started. Until it is ready, this
 	 * instance gets shards only if no instance at a later stage can take them.
 	 */
-	public synchronized void startup(Offer.Stage stage) {
+	public synchronized void setStartupStage(Offer.Stage stage) {
 		this.startup = stage;
 		this.running.forEach((service, driver) -> driver.post(new ServiceEvent.Offered(offer(service))));
 	}
@@ -219,7 +219,7 @@ public final class ShardingRuntime implements AutoCloseable {
 	 * one: the application may have become ready meanwhile.
 	 */
 	public synchronized void markCalling() {
-		startup((this.startup == Offer.Stage.LOADING) ? Offer.Stage.CALLING : this.startup);
+		setStartupStage((this.startup == Offer.Stage.LOADING) ? Offer.Stage.CALLING : this.startup);
 	}
 
 	/** Returns how far the application has started. */
@@ -268,7 +268,7 @@ public final class ShardingRuntime implements AutoCloseable {
 	}
 
 	/**
-	 * Starts to register and to acquire shards. Returns at once.
+	 * Starts to register and to acquire shards. Returns immediately.
 	 * @param address the address for requests to this instance's shards, which is known
 	 * only once the web server has its port, or {@code null} if it serves none
 	 * @throws IllegalStateException if the runtime is running, or has ended for good
@@ -307,7 +307,7 @@ public final class ShardingRuntime implements AutoCloseable {
 		CompletableFuture<Void> ready = this.ready;
 		drivers.values().forEach((driver) -> driver.ready().exceptionally((error) -> fail(ready, error)));
 		CompletableFuture.allOf(session, Futures.each(drivers.values(), ServiceDriver::ready)).thenRun(() -> {
-			this.readyAt = this.loop.now();
+			this.readyAtNanos = this.loop.nowNanos();
 			ready.complete(null);
 		});
 	}
@@ -393,8 +393,8 @@ public final class ShardingRuntime implements AutoCloseable {
 	/**
 	 * Hands off all shards, and returns when that is done. The session stays, and this
 	 * instance goes on following the other owners, until it is {@linkplain #stop
-	 * stopped}. If the budget is used up first, the session ends at once, and so fences
-	 * the remaining shards.
+	 * stopped}. If the budget is used up first, the session ends immediately, and so
+	 * fences the remaining shards.
 	 */
 	public void handOff(Duration budget) {
 		if (!advanceTo(Stage.HANDED_OFF) || budget.isZero()) {
@@ -415,15 +415,16 @@ public final class ShardingRuntime implements AutoCloseable {
 	 * stopped. It may start again once this has returned.
 	 */
 	public void stop(Duration budget) {
-		long deadline = this.loop.now() + budget.toNanos();
+		long deadlineNanos = this.loop.nowNanos() + budget.toNanos();
 		handOff(budget);
 		if (!advanceTo(Stage.STOPPED)) {
 			return;
 		}
-		Futures.await(this.sessionDriver.stop().toCompletableFuture(), Duration.ofNanos(deadline - this.loop.now()));
+		Futures.await(this.sessionDriver.stop().toCompletableFuture(),
+				Duration.ofNanos(deadlineNanos - this.loop.nowNanos()));
 		this.running.values().forEach(ServiceDriver::close);
 		this.ready.completeExceptionally(new ShardManagerException(Kind.UNAVAILABLE, "stopped"));
-		this.loop.close(Math.max(deadline - this.loop.now(), 0));
+		this.loop.close(Math.max(deadlineNanos - this.loop.nowNanos(), 0));
 		this.changes.close();
 	}
 
@@ -529,7 +530,7 @@ public final class ShardingRuntime implements AutoCloseable {
 	}
 
 	boolean becameReadyWithin(Duration period) {
-		return this.loop.now() - this.readyAt < period.toNanos();
+		return this.loop.nowNanos() - this.readyAtNanos < period.toNanos();
 	}
 
 	boolean isRefreshing(String service) {

@@ -63,7 +63,7 @@ final class SpecBatchWriter {
 	 * @throws IllegalArgumentException if it cannot
 	 */
 	void check(ShardSpec spec) {
-		Transaction.builder().put(this.keys.spec(spec.id()), UserRequests.spec(spec));
+		Transaction.builder().put(this.keys.spec(spec.id()), UserRequests.encodeSpec(spec));
 	}
 
 	/**
@@ -119,7 +119,7 @@ final class SpecBatchWriter {
 		boolean complete = true;
 		for (ShardSpec spec : specs) {
 			String key = this.keys.spec(spec.id());
-			String value = UserRequests.spec(spec);
+			String value = UserRequests.encodeSpec(spec);
 			Entry entry = stored.get(key);
 			boolean unchanged = (entry != null) ? entry.value().equals(value)
 					: ShardCount.isFixed(spec.id(), this.fixedCount) && spec.equals(ShardSpec.of(spec.id()));
@@ -128,9 +128,10 @@ final class SpecBatchWriter {
 			}
 			else if (!unchanged) {
 				Transaction.Builder batch = batches.next(value.length());
-				// A new spec is compared only if it is the first of its batch. That stops
-				// a batch that is late, or that another instance has written. Comparing
-				// each one would double the number of transactions.
+				// A new spec gets a condition only if it is the first of its batch. That
+				// is enough to reject a delayed batch, or one that another instance has
+				// already written. A condition for each spec would double the number of
+				// transactions.
 				if (entry != null || batch.size() == 0) {
 					batch.ifUnchanged(key, revision(entry));
 				}

@@ -70,17 +70,17 @@ final class StoreActions {
 		Futures.send(() -> this.store.list(action.prefix()))
 			.whenComplete((snapshot, error) -> this.post
 				.accept((error == null) ? new ServiceEvent.Listed(action.requestId(), snapshot)
-						: new ServiceEvent.ListFailed(action.requestId(), reason(error))));
+						: new ServiceEvent.ListFailed(action.requestId(), reportAndDescribe(error))));
 	}
 
 	private void commit(ServiceAction.Commit action) {
 		Futures.send(() -> this.store.commit(action.transaction()))
 			.whenComplete((result, error) -> this.post
 				.accept((error == null) ? new ServiceEvent.Committed(action.requestId(), result)
-						: new ServiceEvent.CommitFailed(action.requestId(), reason(error))));
+						: new ServiceEvent.CommitFailed(action.requestId(), reportAndDescribe(error))));
 	}
 
-	private String reason(Throwable error) {
+	private String reportAndDescribe(Throwable error) {
 		if (Futures.unwrap(error) instanceof StoreAccessException refusal) {
 			this.refused.accept(refusal);
 		}

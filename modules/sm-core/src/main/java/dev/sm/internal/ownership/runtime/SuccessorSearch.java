@@ -37,7 +37,7 @@ final class SuccessorSearch {
 	 * Returns whether no participant can take over, and starts a read if that is unknown.
 	 * If the read fails, the watch decides.
 	 */
-	boolean foundNone() {
+	boolean pollNoSuccessor() {
 		if (this.state.registrations()
 			.entrySet()
 			.stream()
@@ -53,7 +53,7 @@ final class SuccessorSearch {
 	private void read() {
 		this.reading = true;
 		this.versionAtLastRead = this.state.version();
-		this.out.list(this.state.keys().participants(), (snapshot, reason, now) -> {
+		this.out.list(this.state.keys().participants(), (snapshot, reason, nowNanos) -> {
 			this.reading = false;
 			this.noneInStore = snapshot == null || snapshot.entries().stream().noneMatch(this::canTakeOver);
 		});

@@ -48,7 +48,7 @@ final class UserRequestWriter {
 		this.timeout = settings.requestTimeout();
 	}
 
-	/** Returns a writer for many specs at once. */
+	/** Returns a writer that writes many specs in batches. */
 	SpecBatchWriter batch() {
 		return new SpecBatchWriter(this.keys, this.fixedCount,
 				new StoreOperation(this.store, this.timeout, "write the shards of service '" + this.service + "'"));
@@ -61,7 +61,7 @@ final class UserRequestWriter {
 			}
 			return Transaction.builder()
 				.ifAbsent(this.keys.spec(spec.id()))
-				.put(this.keys.spec(spec.id()), UserRequests.spec(spec));
+				.put(this.keys.spec(spec.id()), UserRequests.encodeSpec(spec));
 		});
 	}
 
@@ -70,7 +70,7 @@ final class UserRequestWriter {
 			String key = this.keys.spec(spec.id());
 			return Transaction.builder()
 				.ifUnchanged(key, specRevision(store, spec.id()))
-				.put(key, UserRequests.spec(spec));
+				.put(key, UserRequests.encodeSpec(spec));
 		});
 	}
 
@@ -99,7 +99,7 @@ final class UserRequestWriter {
 				.ifUnchanged(specKey(shardId), SpecBatchWriter.revision(spec))
 				.ifUnchanged(participant.key(), participant.revision())
 				.ifAbsent(this.keys.drain(participantId))
-				.put(this.keys.move(shardId), UserRequests.move(participantId));
+				.put(this.keys.move(shardId), UserRequests.encodeMove(participantId));
 		});
 	}
 
@@ -108,7 +108,7 @@ final class UserRequestWriter {
 			Entry participant = requireParticipant(store, participantId);
 			return Transaction.builder()
 				.ifUnchanged(participant.key(), participant.revision())
-				.put(this.keys.drain(participantId), UserRequests.drain());
+				.put(this.keys.drain(participantId), UserRequests.encodeDrain());
 		});
 	}
 

@@ -68,10 +68,10 @@ public final class ActionQueue {
 	 * Passes the response to a list request on to its handler.
 	 * @param snapshot the keys, or {@code null} if the request failed for {@code reason}
 	 */
-	public void listed(long id, @Nullable Snapshot snapshot, String reason, long now) {
+	public void listed(long id, @Nullable Snapshot snapshot, String reason, long nowNanos) {
 		ListHandler handler = this.lists.remove(id);
 		if (handler != null) {
-			handler.done(snapshot, reason, now);
+			handler.done(snapshot, reason, nowNanos);
 		}
 	}
 
@@ -93,7 +93,7 @@ public final class ActionQueue {
 		 * Called when the store has responded, or the request has failed.
 		 * @param reason why the request has failed; {@code ""} if the store responded
 		 */
-		void done(Outcome outcome, String reason, long now);
+		void done(Outcome outcome, String reason, long nowNanos);
 
 	}
 
@@ -104,7 +104,7 @@ public final class ActionQueue {
 		 * Called with the result.
 		 * @param snapshot the keys, or {@code null} if the request failed
 		 */
-		void done(@Nullable Snapshot snapshot, String reason, long now);
+		void done(@Nullable Snapshot snapshot, String reason, long nowNanos);
 
 	}
 

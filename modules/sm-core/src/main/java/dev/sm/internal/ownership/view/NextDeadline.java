@@ -10,23 +10,23 @@ import java.util.OptionalLong;
  */
 public final class NextDeadline {
 
-	private final long now;
+	private final long nowNanos;
 
-	private OptionalLong earliest = OptionalLong.empty();
+	private OptionalLong earliestNanos = OptionalLong.empty();
 
-	public NextDeadline(long now) {
-		this.now = now;
+	public NextDeadline(long nowNanos) {
+		this.nowNanos = nowNanos;
 	}
 
-	public void at(long instant) {
-		boolean inFuture = instant - this.now > 0;
-		if (inFuture && (this.earliest.isEmpty() || instant - this.earliest.getAsLong() < 0)) {
-			this.earliest = OptionalLong.of(instant);
+	public void at(long deadlineNanos) {
+		boolean inFuture = deadlineNanos - this.nowNanos > 0;
+		if (inFuture && (this.earliestNanos.isEmpty() || deadlineNanos - this.earliestNanos.getAsLong() < 0)) {
+			this.earliestNanos = OptionalLong.of(deadlineNanos);
 		}
 	}
 
-	public OptionalLong get() {
-		return this.earliest;
+	public OptionalLong earliestNanos() {
+		return this.earliestNanos;
 	}
 
 }

@@ -101,8 +101,8 @@ final class PrefixCache {
 	}
 
 	/** Starts a list if one is needed, and no backoff delays it. */
-	void advance(ActionQueue out, long now) {
-		if (this.state == State.LISTING || synced() || this.backoff.waiting(now)) {
+	void advance(ActionQueue out, long nowNanos) {
+		if (this.state == State.LISTING || synced() || this.backoff.waiting(nowNanos)) {
 			return;
 		}
 		unwatch(out);
@@ -110,16 +110,16 @@ final class PrefixCache {
 		this.expectedRevision = knownRevision();
 		this.state = State.LISTING;
 		this.refreshRequested = false;
-		out.list(this.prefix, (snapshot, reason, at) -> listed(out, snapshot, reason, at));
+		out.list(this.prefix, (snapshot, reason, listedAtNanos) -> listed(out, snapshot, reason, listedAtNanos));
 	}
 
-	private void listed(ActionQueue out, @Nullable Snapshot snapshot, String reason, long now) {
+	private void listed(ActionQueue out, @Nullable Snapshot snapshot, String reason, long nowNanos) {
 		if (this.state == State.CLOSED) {
 			return;
 		}
 		if (snapshot == null) {
 			this.state = State.UNREAD;
-			this.backoff.failed(now);
+			this.backoff.failed(nowNanos);
 			out.detail("could not read keys. Retrying: " + reason);
 			return;
 		}
@@ -153,11 +153,11 @@ final class PrefixCache {
 		events.forEach((event) -> change(event.key(), event.revision(), event.entry()));
 	}
 
-	void gap(ActionQueue out, String reason, long now) {
+	void gap(ActionQueue out, String reason, long nowNanos) {
 		out.detail("changes may have been missed. Reading all keys again: " + reason);
 		this.watchId = 0;
 		this.state = State.UNREAD;
-		this.backoff.failed(now);
+		this.backoff.failed(nowNanos);
 	}
 
 	/** Reports the changes of a transaction that this instance has committed. */
@@ -212,8 +212,8 @@ final class PrefixCache {
 		}
 	}
 
-	void wake(NextDeadline wakeUp, long now) {
-		this.backoff.wake(wakeUp, now);
+	void wake(NextDeadline wakeUp, long nowNanos) {
+		this.backoff.wake(wakeUp, nowNanos);
 	}
 
 	private enum State {

@@ -17,10 +17,11 @@ public final class RetryTimer {
 
 	private int failures;
 
-	private long until;
+	private long retryAtNanos;
 
-	public void failed(long now) {
-		this.until = now + ExponentialBackoff.delay(INITIAL_DELAY.toNanos(), MAX_DELAY.toNanos(), this.failures);
+	public void failed(long nowNanos) {
+		this.retryAtNanos = nowNanos
+				+ ExponentialBackoff.delay(INITIAL_DELAY.toNanos(), MAX_DELAY.toNanos(), this.failures);
 		this.failures++;
 	}
 
@@ -28,13 +29,13 @@ public final class RetryTimer {
 		this.failures = 0;
 	}
 
-	public boolean waiting(long now) {
-		return this.failures > 0 && now - this.until < 0;
+	public boolean waiting(long nowNanos) {
+		return this.failures > 0 && nowNanos - this.retryAtNanos < 0;
 	}
 
-	public void wake(NextDeadline wakeUp, long now) {
-		if (waiting(now)) {
-			wakeUp.at(this.until);
+	public void wake(NextDeadline wakeUp, long nowNanos) {
+		if (waiting(nowNanos)) {
+			wakeUp.at(this.retryAtNanos);
 		}
 	}
 

@@ -131,8 +131,8 @@ public sealed interface ServiceAction {
 	}
 
 	/**
-	 * Request to end the session at once, because a drop has timed out and the settings
-	 * require it.
+	 * Request to end the session immediately, because a drop has timed out and the
+	 * settings require it.
 	 */
 	record Exit(String reason) implements ServiceAction {
 

@@ -87,16 +87,16 @@ public final class ServiceCache {
 		this.prefixes.values().forEach(PrefixCache::refresh);
 	}
 
-	public void advance(ActionQueue out, long now) {
-		this.prefixes.values().forEach((part) -> part.advance(out, now));
+	public void advance(ActionQueue out, long nowNanos) {
+		this.prefixes.values().forEach((part) -> part.advance(out, nowNanos));
 	}
 
 	public void watched(long watchId, List<WatchEvent> events, long revision) {
 		watchedBy(watchId).ifPresent((part) -> part.watched(events, revision));
 	}
 
-	public void gap(ActionQueue out, long watchId, String reason, long now) {
-		watchedBy(watchId).ifPresent((part) -> part.gap(out, reason, now));
+	public void gap(ActionQueue out, long watchId, String reason, long nowNanos) {
+		watchedBy(watchId).ifPresent((part) -> part.gap(out, reason, nowNanos));
 	}
 
 	private Optional<PrefixCache> watchedBy(long watchId) {
@@ -108,8 +108,8 @@ public final class ServiceCache {
 		this.prefixes.values().forEach((part) -> part.applied(transaction, revision));
 	}
 
-	public void wake(NextDeadline wakeUp, long now) {
-		this.prefixes.values().forEach((part) -> part.wake(wakeUp, now));
+	public void wake(NextDeadline wakeUp, long nowNanos) {
+		this.prefixes.values().forEach((part) -> part.wake(wakeUp, nowNanos));
 	}
 
 }

@@ -27,10 +27,10 @@ public sealed interface ServiceEvent {
 	/**
 	 * This instance has opened a new session.
 	 *
-	 * @param wallMillis the time of day, which keeps new epochs above old ones even if
-	 * the store has lost its counter
+	 * @param wallClockEpochMillis the time of day, which keeps new epochs above old ones
+	 * even if the store has lost its counter
 	 */
-	record SessionBegan(SessionValidity session, long wallMillis) implements ServiceEvent {
+	record SessionBegan(SessionValidity session, long wallClockEpochMillis) implements ServiceEvent {
 
 	}
 

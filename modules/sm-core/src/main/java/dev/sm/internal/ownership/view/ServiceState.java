@@ -139,7 +139,7 @@ public final class ServiceState implements ServiceDocuments {
 			applySpec(shard, entry);
 		}
 		else {
-			putPlanInput(this.moves, shard, versioned(entry, UserRequests::readMove, null));
+			putPlanInput(this.moves, shard, parseOrMarkCorrupt(entry, UserRequests::readMove, null));
 		}
 	}
 
@@ -177,7 +177,7 @@ public final class ServiceState implements ServiceDocuments {
 	}
 
 	private void applyRegistration(String id, @Nullable Entry entry) {
-		Versioned<Registration> after = versioned(entry, Registration::decode, (unreadable) -> Registration
+		Versioned<Registration> after = parseOrMarkCorrupt(entry, Registration::decode, (unreadable) -> Registration
 			.unreadable(Objects.toString(unreadable.sessionId(), Registration.UNKNOWN)));
 		putPlanInput(this.registrations, id, after);
 		if (after != null) {
@@ -187,7 +187,7 @@ public final class ServiceState implements ServiceDocuments {
 
 	private void applyStatus(String id, @Nullable Entry entry, @Nullable ChunkedDocument chunks) {
 		putOrRemove(this.statusKeys, id, entry);
-		Versioned<StatusDocument> after = versioned(entry, (text) -> ChunkedDocument.read(text, chunks,
+		Versioned<StatusDocument> after = parseOrMarkCorrupt(entry, (text) -> ChunkedDocument.read(text, chunks,
 				StatusDocument.class, StatusDocument::decode, StatusDocument::join), null);
 		Versioned<StatusDocument> before = putOrRemove(this.statuses, id, after);
 		if (after == null) {
@@ -209,7 +209,7 @@ public final class ServiceState implements ServiceDocuments {
 	}
 
 	private void applyAssignment(String id, @Nullable Entry entry, @Nullable ChunkedDocument chunks) {
-		Versioned<AssignmentDocument> after = versioned(
+		Versioned<AssignmentDocument> after = parseOrMarkCorrupt(
 				entry, (text) -> ChunkedDocument.read(text, chunks, AssignmentDocument.class,
 						AssignmentDocument::decode, AssignmentDocument::join),
 				(unreadable) -> AssignmentDocument.unreadable());
@@ -283,7 +283,7 @@ public final class ServiceState implements ServiceDocuments {
 
 	/** Returns the value of a key, or {@code null} if it is absent or unreadable. */
 	private <T> @Nullable T read(@Nullable Entry entry, Function<String, T> decode) {
-		Versioned<T> read = versioned(entry, decode, null);
+		Versioned<T> read = parseOrMarkCorrupt(entry, decode, null);
 		return (read != null) ? read.value() : null;
 	}
 
@@ -292,7 +292,7 @@ public final class ServiceState implements ServiceDocuments {
 	 * @param unreadable creates the placeholder for a corrupt entry. Without it, such an
 	 * entry counts as absent
 	 */
-	private <T> @Nullable Versioned<T> versioned(@Nullable Entry entry, Function<String, T> decode,
+	private <T> @Nullable Versioned<T> parseOrMarkCorrupt(@Nullable Entry entry, Function<String, T> decode,
 			@Nullable Function<Entry, T> unreadable) {
 		if (entry == null) {
 			return null;

@@ -75,7 +75,7 @@ public final class StatusText {
 		ShardChunks chunks = new ShardChunks(this.state.maxBytes() / 2, this.stored.hashes().keySet(),
 				this.status::extent);
 		if (known != null && known.revision() == this.stored.revision() && this.stored.isWhole()) {
-			this.status.differences(known.value(), chunks::differs);
+			this.status.differences(known.value(), chunks::markChangedOnce);
 		}
 		else {
 			chunks.changeAll();

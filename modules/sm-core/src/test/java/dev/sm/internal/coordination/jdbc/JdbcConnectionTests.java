@@ -129,7 +129,7 @@ class JdbcConnectionTests {
 			}
 
 			@Override
-			public boolean pause() {
+			public boolean backOff() {
 				return !busy.get();
 			}
 		};
@@ -192,7 +192,7 @@ class JdbcConnectionTests {
 			}
 
 			@Override
-			public boolean pause() {
+			public boolean backOff() {
 				return false;
 			}
 		};

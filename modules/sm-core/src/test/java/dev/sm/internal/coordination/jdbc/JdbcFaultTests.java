@@ -69,7 +69,7 @@ class JdbcFaultTests {
 		try (JdbcCoordinationStore store = new JdbcCoordinationStore(
 				new JdbcCoordinationStore.Settings(stranger, "app_", false, Duration.ofSeconds(15), null))) {
 			assertThatExceptionOfType(StoreAccessException.class).isThrownBy(() -> resultOf(store.get("/k")))
-				.satisfies((ex) -> assertThat(ex).hasMessageContaining(Failures.quote(ex.getCause())))
+				.satisfies((ex) -> assertThat(ex).hasMessageContaining(StoreExceptionTranslator.quote(ex.getCause())))
 				.havingCause()
 				.hasFieldOrPropertyWithValue("SQLState", "28000");
 		}

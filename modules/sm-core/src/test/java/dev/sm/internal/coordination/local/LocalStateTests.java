@@ -62,13 +62,13 @@ class LocalStateTests {
 
 	@Test
 	void wakesUpForTheSessionThatEndsFirst() {
-		assertThat(this.state.wakeUp()).isEmpty();
+		assertThat(this.state.nextExpiryAtNanos()).isEmpty();
 		this.state.openSession("late", 300, START);
 		this.state.openSession("early", 100, START);
 		this.state.openSession("later", 400, START);
-		assertThat(this.state.wakeUp()).hasValue(START + 100);
+		assertThat(this.state.nextExpiryAtNanos()).hasValue(START + 100);
 		this.state.expire(START + 100);
-		assertThat(this.state.wakeUp()).hasValue(START + 300);
+		assertThat(this.state.nextExpiryAtNanos()).hasValue(START + 300);
 	}
 
 	@Test
@@ -135,12 +135,12 @@ class LocalStateTests {
 	}
 
 	@Test
-	void changesOfTheFutureAreUnknown() {
+	void changesAfterReturnsNullForAFutureRevision() {
 		assertThat(this.state.changesAfter(43)).isNull();
 	}
 
 	@Test
-	void changeTooLargeToRememberIsForgottenAtOnce() {
+	void changeLargerThanTheHistoryIsDiscardedImmediately() {
 		long before = this.state.revision();
 		this.state.commit(Transaction.builder().put("/k", "x".repeat(2_000)).build(), START);
 		assertThat(this.state.changesAfter(before)).isNull();

@@ -63,7 +63,7 @@ class SessionExpiryTests {
 		assertThat(seen(session(1, "a"), 0)).isEmpty();
 		long last = TTL - Duration.ofMillis(1).toNanos();
 		assertThat(seen(session(1, "a"), last)).isEmpty();
-		assertThat(this.expiry.nextRead() - this.start).isEqualTo(TTL);
+		assertThat(this.expiry.nextReadAtNanos() - this.start).isEqualTo(TTL);
 	}
 
 	@Test
@@ -91,7 +91,7 @@ class SessionExpiryTests {
 								new SessionState("other", ttl, renewals.headSet(now, true).size(), "a")),
 						this.start + now);
 				before = now;
-				now = idle.nextIdleRead("own"::equals) - this.start + millis(random.nextInt(10));
+				now = idle.nextIdleReadAtNanos("own"::equals) - this.start + millis(random.nextInt(10));
 			}
 			assertThat(before - renewals.last() - ttl.toNanos()).as("seed %d", seed).isBetween(0L, millis(220));
 			// 250 s of renewals, and 15 s at full pace: the arrival and the expiry

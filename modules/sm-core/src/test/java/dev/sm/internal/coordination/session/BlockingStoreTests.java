@@ -58,7 +58,7 @@ class BlockingStoreTests {
 	}
 
 	@Test
-	void refusalEndsTheRetriesAtOnce() {
+	void storeAccessExceptionEndsTheRetriesImmediately() {
 		StoreAccessException refusal = new StoreAccessException("wrong password", null);
 		BlockingStore retrying = BlockingStore.retrying(this.store, LONG, IllegalStateException::new);
 		assertThatException().isThrownBy(() -> retrying.await(() -> CompletableFuture.failedFuture(refusal)))

@@ -107,8 +107,8 @@ class SessionDriverTests {
 
 	private void awaitRenewal() {
 		SessionValidity session = this.latest;
-		long until = session.validUntil();
-		eventually(() -> session.validUntil() - until > 0);
+		long until = session.validUntilNanos();
+		eventually(() -> session.validUntilNanos() - until > 0);
 	}
 
 	private static String lastError(SessionDriver driver) {
@@ -180,11 +180,11 @@ class SessionDriverTests {
 		this.driver.start();
 		long openedAt = answer(opened, renewed);
 		eventually(() -> this.latest != null);
-		long firstExpiry = this.latest.earliestExpiry();
+		long firstExpiry = this.latest.earliestExpiryNanos();
 		assertThat(firstExpiry - openedAt).isLessThanOrEqualTo(TTL.toNanos());
 		long renewedAt = answer(renewed, new CompletableFuture<>());
-		eventually(() -> this.latest.earliestExpiry() != firstExpiry);
-		assertThat(this.latest.earliestExpiry() - renewedAt).isLessThanOrEqualTo(TTL.toNanos());
+		eventually(() -> this.latest.earliestExpiryNanos() != firstExpiry);
+		assertThat(this.latest.earliestExpiryNanos() - renewedAt).isLessThanOrEqualTo(TTL.toNanos());
 		this.store.delayAnswers(renewed);
 	}
 
@@ -225,7 +225,7 @@ class SessionDriverTests {
 	private long answer(CompletableFuture<Void> answer, CompletableFuture<Void> nextAnswer) {
 		eventually(() -> answer.getNumberOfDependents() > 0);
 		this.store.delayAnswers(nextAnswer);
-		long now = this.loop.now();
+		long now = this.loop.nowNanos();
 		answer.complete(null);
 		return now;
 	}

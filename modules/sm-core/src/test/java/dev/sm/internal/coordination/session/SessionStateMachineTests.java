@@ -27,8 +27,8 @@ class SessionStateMachineTests {
 	void validityCountsFromWhenTheRequestWasSent() {
 		open();
 		assertThat(this.machine.session()).hasValueSatisfying((validity) -> {
-			assertThat(validity.validAt(START + 9 * SECOND - 1)).isTrue();
-			assertThat(validity.validAt(START + 9 * SECOND)).isFalse();
+			assertThat(validity.checkValidAt(START + 9 * SECOND - 1)).isTrue();
+			assertThat(validity.checkValidAt(START + 9 * SECOND)).isFalse();
 		});
 	}
 
@@ -36,17 +36,17 @@ class SessionStateMachineTests {
 	void renewsEveryQuarterOfTheTtlWhetherConfirmedOrNot() {
 		open();
 		for (long at = 5 * SECOND / 2; at < 9 * SECOND; at += 5 * SECOND / 2) {
-			assertThat(this.machine.wakeUpAt()).hasValue(START + at);
+			assertThat(this.machine.wakeUpAtNanos()).hasValue(START + at);
 			assertThat(tick(START + at)).containsExactly(new SessionAction.Renew("s1"));
 		}
 	}
 
 	@Test
-	void confirmedRenewalExtendsValidityFromItsSending() {
+	void confirmedRenewalExtendsValidityFromWhenItWasSent() {
 		open();
 		tick(START + 3 * SECOND);
 		this.machine.on(new SessionEvent.Renewed("s1", START + 3 * SECOND), START + 5 * SECOND);
-		assertThat(this.machine.session().orElseThrow().validUntil()).isEqualTo(START + 12 * SECOND);
+		assertThat(this.machine.session().orElseThrow().validUntilNanos()).isEqualTo(START + 12 * SECOND);
 	}
 
 	@Test
@@ -54,17 +54,17 @@ class SessionStateMachineTests {
 		open();
 		this.machine.on(new SessionEvent.Renewed("s1", START + 4 * SECOND), START + 5 * SECOND);
 		this.machine.on(new SessionEvent.Renewed("s1", START + 2 * SECOND), START + 6 * SECOND);
-		assertThat(this.machine.session().orElseThrow().validUntil()).isEqualTo(START + 13 * SECOND);
+		assertThat(this.machine.session().orElseThrow().validUntilNanos()).isEqualTo(START + 13 * SECOND);
 	}
 
 	@Test
-	void failedRenewalIsRepeatedSooner() {
+	void failedRenewalIsRetriedBeforeTheNextRegularRenewal() {
 		open();
 		tick(START + 3 * SECOND);
 		long now = START + 3 * SECOND + 1;
 		assertThat(this.machine.on(new SessionEvent.RenewFailed("s1", "away"), now)).isEmpty();
 		assertThat(this.machine.lastError()).isEqualTo("away");
-		assertThat(this.machine.wakeUpAt().getAsLong() - now).isBetween(1L, SECOND);
+		assertThat(this.machine.wakeUpAtNanos().getAsLong() - now).isBetween(1L, SECOND);
 	}
 
 	@Test
@@ -75,11 +75,11 @@ class SessionStateMachineTests {
 				START + 9 * SECOND);
 		assertThat(actions).contains(new SessionAction.Ended(validity, "it was not renewed in time"),
 				new SessionAction.Open(TTL));
-		assertThat(validity.validAt(START + SECOND)).isFalse();
+		assertThat(validity.checkValidAt(START + SECOND)).isFalse();
 	}
 
 	@Test
-	void endOfASessionQuotesTheLastFailure() {
+	void reasonForTheEndOfASessionIncludesTheLastError() {
 		open();
 		SessionValidity validity = this.machine.session().orElseThrow();
 		this.machine.on(new SessionEvent.RenewFailed("s1", "read-only"), START + 8 * SECOND);
@@ -94,8 +94,8 @@ class SessionStateMachineTests {
 		long now = START + 9 * SECOND;
 		for (int i = 0; i < 50; i++) {
 			this.machine.on(new SessionEvent.OpenFailed("away"), now);
-			assertThat(this.machine.wakeUpAt().getAsLong() - now).isBetween(1L, SECOND / 2);
-			now = this.machine.wakeUpAt().getAsLong();
+			assertThat(this.machine.wakeUpAtNanos().getAsLong() - now).isBetween(1L, SECOND / 2);
+			now = this.machine.wakeUpAtNanos().getAsLong();
 			assertThat(tick(now)).containsExactly(new SessionAction.Open(TTL));
 		}
 		assertThat(this.machine.on(new SessionEvent.Opened("s2", TTL, now), now))
@@ -112,7 +112,7 @@ class SessionStateMachineTests {
 	}
 
 	@Test
-	void sessionKnowsThatTheStoreHasJustLostTheOneBefore() {
+	void newSessionIsFlaggedIfTheStoreHasJustLostThePreviousSession() {
 		open();
 		assertThat(this.machine.session().orElseThrow().afterLoss()).isFalse();
 		this.machine.on(new SessionEvent.Lost("s1"), START + SECOND);
@@ -124,14 +124,14 @@ class SessionStateMachineTests {
 	}
 
 	@Test
-	void newsOfAnEarlierSessionIsIgnored() {
+	void lossOfAnEarlierSessionIsIgnored() {
 		open();
 		assertThat(this.machine.on(new SessionEvent.Lost("s0"), START + SECOND)).isEmpty();
 		assertThat(this.machine.session()).isPresent();
 	}
 
 	@Test
-	void sessionThatOpensAfterItsValidityIsClosedAgain() {
+	void sessionIsClosedIfItHasExpiredWhenTheOpenResponseArrives() {
 		this.machine.on(new SessionEvent.Start(), START);
 		assertThat(this.machine.on(new SessionEvent.Opened("s1", TTL, START), START + 9 * SECOND))
 			.containsExactly(new SessionAction.Close("s1"));
@@ -144,38 +144,38 @@ class SessionStateMachineTests {
 		assertThat(this.machine.on(new SessionEvent.Stop(), START + SECOND)).hasSize(2)
 			.last()
 			.isEqualTo(new SessionAction.Close("s1"));
-		assertThat(this.machine.wakeUpAt()).isEmpty();
+		assertThat(this.machine.wakeUpAtNanos()).isEmpty();
 	}
 
 	@Test
-	void sessionThatTheStoreHasLostIsInvalidAtOnce() {
+	void sessionThatTheStoreHasLostIsInvalidImmediately() {
 		open();
 		SessionValidity validity = this.machine.session().orElseThrow();
 		this.machine.on(new SessionEvent.Lost("s1"), START + SECOND);
-		assertThat(validity.validAt(START + SECOND)).isFalse();
+		assertThat(validity.checkValidAt(START + SECOND)).isFalse();
 	}
 
 	@Test
-	void renewalOfAnEarlierSessionExtendsNothing() {
+	void renewalOfAnEarlierSessionDoesNotExtendTheCurrentSession() {
 		open();
 		this.machine.on(new SessionEvent.Renewed("s0", START + SECOND), START + SECOND);
-		assertThat(this.machine.session().orElseThrow().validUntil()).isEqualTo(START + 9 * SECOND);
+		assertThat(this.machine.session().orElseThrow().validUntilNanos()).isEqualTo(START + 9 * SECOND);
 	}
 
 	@Test
-	void sessionThatWasSeenExpiredIsNotRevivedByARenewalInProgress() {
+	void pendingRenewalDoesNotReviveASessionThatWasFoundExpired() {
 		open();
 		SessionValidity validity = this.machine.session().orElseThrow();
-		assertThat(validity.validAt(START + 9 * SECOND)).isFalse();
+		assertThat(validity.checkValidAt(START + 9 * SECOND)).isFalse();
 		this.machine.on(new SessionEvent.Renewed("s1", START + 8 * SECOND), START + 8 * SECOND);
-		assertThat(validity.validAt(START + 9 * SECOND)).isFalse();
+		assertThat(validity.checkValidAt(START + 9 * SECOND)).isFalse();
 	}
 
 	@Test
 	void wakesUpAtTheEndOfTheSessionIfThatComesBeforeTheNextRenewal() {
 		open();
 		tick(START + 8 * SECOND);
-		assertThat(this.machine.wakeUpAt()).hasValue(START + 9 * SECOND);
+		assertThat(this.machine.wakeUpAtNanos()).hasValue(START + 9 * SECOND);
 	}
 
 	@Test
@@ -189,15 +189,15 @@ class SessionStateMachineTests {
 	}
 
 	@Test
-	void shorterTimeToLiveThatTheStoreGrantsLimitsTheValidity() {
+	void validityIsShorterIfTheStoreGrantsAShorterTtl() {
 		this.machine.on(new SessionEvent.Start(), START);
 		this.machine.on(new SessionEvent.Opened("s1", Duration.ofSeconds(2), START), START);
 		this.machine.on(new SessionEvent.Renewed("s1", START + SECOND), START + SECOND);
-		assertThat(this.machine.session().orElseThrow().validAt(START + 3 * SECOND)).isFalse();
+		assertThat(this.machine.session().orElseThrow().checkValidAt(START + 3 * SECOND)).isFalse();
 	}
 
 	@Test
-	void sessionThatOpensAfterTheStopIsClosedAgain() {
+	void sessionThatOpensAfterShutdownIsClosed() {
 		this.machine.on(new SessionEvent.Start(), START);
 		this.machine.on(new SessionEvent.Stop(), START);
 		assertThat(this.machine.on(new SessionEvent.Opened("s1", TTL, START), START))

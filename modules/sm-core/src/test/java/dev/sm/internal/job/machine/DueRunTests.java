@@ -27,7 +27,7 @@ class DueRunTests extends ScriptedJobs {
 		complete(expectRunAt(MIDNIGHT.plus(ofMinutes(1))));
 		shard.reschedule(new Cron("0 5 * * * *", ZoneOffset.UTC));
 		expectNoRunFor(ofMinutes(2));
-		Command request = command(Command.Kind.RUN, KEY);
+		JobCommand request = command(JobCommand.Kind.RUN, KEY);
 		Run requested = expectRun();
 		assertThat(requested.due()).isEqualTo(request.issued());
 		complete(requested);
@@ -35,7 +35,7 @@ class DueRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void fixedRateKeepsItsRhythmAndCatchesUpOnceAfterASlowRun() {
+	void fixedRateJobCatchesUpOnceAfterASlowRunAndKeepsItsSchedule() {
 		this.schedule = fixedRate(PERIOD);
 		this.concurrency = 2;
 		newOwner();
@@ -48,7 +48,7 @@ class DueRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void jobWithOnlyAnInitialDelayRunsOnceAmongAllItsOwners() {
+	void jobWithOnlyAnInitialDelayDoesNotRunAgainAfterAHandoff() {
 		this.schedule = new Periodic(Periodic.Kind.ONCE, Duration.ZERO, ofMinutes(1));
 		Ownership shard = newOwner();
 		complete(expectRunAfter(ofMinutes(1)));
@@ -67,7 +67,7 @@ class DueRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void newScheduleDiscardsTheRetriesOfTheFormerOne() {
+	void scheduleChangeDiscardsPendingRetries() {
 		this.retries = 1;
 		Ownership shard = newOwner();
 		throwFrom(expectRun());
@@ -76,7 +76,7 @@ class DueRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void overdueRunIsDiscardedIfTheNewScheduleLacksItsTime() {
+	void overdueRunIsDiscardedIfItsDueTimeDoesNotMatchTheNewSchedule() {
 		missTheFirstMinute();
 		this.schedule = new Cron("0 5 * * * *", ZoneOffset.UTC);
 		newOwner();
@@ -84,7 +84,7 @@ class DueRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void overdueRunStaysDueIfTheNewScheduleHasItsTimeToo() {
+	void overdueRunStaysDueIfItsDueTimeMatchesTheNewSchedule() {
 		missTheFirstMinute();
 		this.schedule = new Cron("0 1 * * * *", ZoneOffset.UTC);
 		newOwner();
@@ -116,36 +116,36 @@ class DueRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void applicationThatIsStartingRunsOnlyWhatIsRequestedDuringItsStart() {
-		command(Command.Kind.RUN, KEY);
+	void onlyRunsRequestedDuringStartupStartBeforeTheApplicationIsReady() {
+		command(JobCommand.Kind.RUN, KEY);
 		pass(MOMENT);
 		Instance owner = newOwner().instance;
-		owner.tell((machine) -> machine.starting(true));
+		owner.tell((machine) -> machine.setStarting(true));
 		expectNoRunFor(PERIOD);
-		command(Command.Kind.RUN, KEY);
+		command(JobCommand.Kind.RUN, KEY);
 		complete(expectRun());
 		expectNoRunFor(PERIOD.multipliedBy(2));
-		owner.tell((machine) -> machine.starting(false));
+		owner.tell((machine) -> machine.setStarting(false));
 		expectRun();
 	}
 
 	@Test
-	void requestDuringARunWaitsForItsEnd() {
+	void requestedRunWaitsForTheRunInProgress() {
 		this.concurrency = 2;
 		newOwner();
 		Run run = expectRun();
-		command(Command.Kind.RUN, KEY);
+		command(JobCommand.Kind.RUN, KEY);
 		expectNoRunFor(PERIOD);
 		complete(run);
 		expectRun();
 	}
 
 	@Test
-	void requestStaysInTheStoreUntilEachShardHasCarriedItOut() {
+	void runRequestStaysInTheStoreUntilTheJobHasRunForEveryShard() {
 		this.schedule = Off.DISABLED;
 		this.shards.put("b", 0L);
 		newOwner();
-		command(Command.Kind.RUN, ALL_SHARDS);
+		command(JobCommand.Kind.RUN, ALL_SHARDS);
 		complete(expectRun());
 		expectNoRunFor(PERIOD);
 		new Instance().own("b");
@@ -160,42 +160,42 @@ class DueRunTests extends ScriptedJobs {
 		Instance owner = newOwner().instance;
 		pass(MOMENT);
 		owner.seesChanges = false;
-		Command request = command(Command.Kind.RUN, KEY);
+		JobCommand request = command(JobCommand.Kind.RUN, KEY);
 		owner.tell((machine) -> machine.onCommandStored(request));
 		expectRun();
 	}
 
 	@Test
-	void pausedJobDoesNotMakeUpForTheTimesInItsPause() {
+	void resumedJobSkipsTheRunsThatWereDueWhileItWasPaused() {
 		this.schedule = EVERY_MINUTE;
 		Instance owner = newOwner().instance;
-		command(Command.Kind.PAUSE, KEY);
+		command(JobCommand.Kind.PAUSE, KEY);
 		expectNoRunFor(ofSeconds(150));
 		assertThat(owner.machine.isPaused(KEY)).isTrue();
-		command(Command.Kind.RESUME, ALL_SHARDS);
+		command(JobCommand.Kind.RESUME, ALL_SHARDS);
 		expectRunAt(MIDNIGHT.plus(ofMinutes(3)));
 		assertThat(owner.machine.isPaused(KEY)).isFalse();
 	}
 
 	@Test
-	void pauseWithinARequestedRunSkipsItsTimes() {
+	void pauseDuringARequestedRunSkipsTheRunsThatWereDueWhilePaused() {
 		this.schedule = EVERY_MINUTE;
 		newOwner();
-		command(Command.Kind.RUN, KEY);
+		command(JobCommand.Kind.RUN, KEY);
 		Run run = expectRun();
-		command(Command.Kind.PAUSE, KEY);
+		command(JobCommand.Kind.PAUSE, KEY);
 		pass(ofSeconds(90));
-		command(Command.Kind.RESUME, KEY);
+		command(JobCommand.Kind.RESUME, KEY);
 		complete(run);
 		expectRunAt(MIDNIGHT.plus(ofMinutes(2)));
 	}
 
 	@Test
-	void pauseOutlastsACrashEvenWithoutItsCommand() {
+	void jobStaysPausedAfterACrashEvenIfThePauseCommandIsLost() {
 		Ownership shard = newOwner();
 		complete(expectRun());
 		pass(MOMENT);
-		command(Command.Kind.PAUSE, KEY);
+		command(JobCommand.Kind.PAUSE, KEY);
 		pass(ofSeconds(1));
 		shard.instance.crash();
 		deleteStored("commands");
@@ -218,7 +218,7 @@ class DueRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void clockThatIsSetBackDuringARunDoesNotFireItsTimeAgain() {
+	void runIsNotRepeatedIfTheClockIsSetBackWhileItExecutes() {
 		this.schedule = EVERY_MINUTE;
 		newOwner();
 		Run run = expectRunAt(MIDNIGHT.plus(ofMinutes(1)));
@@ -228,29 +228,29 @@ class DueRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void resumeAfterTheClockWasSetBackFiresNoTimeAgain() {
+	void resumeDoesNotRepeatARunAfterTheClockWasSetBack() {
 		this.schedule = EVERY_MINUTE;
 		newOwner();
 		complete(expectRunAt(MIDNIGHT.plus(ofMinutes(1))));
-		command(Command.Kind.PAUSE, KEY);
+		command(JobCommand.Kind.PAUSE, KEY);
 		pass(MOMENT);
 		this.wallClockError = ofSeconds(-10);
-		command(Command.Kind.RESUME, KEY);
+		command(JobCommand.Kind.RESUME, KEY);
 		expectRunAt(MIDNIGHT.plus(ofMinutes(2)));
 	}
 
 	@Test
-	void runThatWasDueBeforeAPauseHappensAfterIt() {
+	void runThatWasDueBeforeAPauseStartsAfterTheResume() {
 		missTheFirstMinute();
-		command(Command.Kind.PAUSE, KEY);
+		command(JobCommand.Kind.PAUSE, KEY);
 		newOwner();
 		expectNoRunFor(PERIOD);
-		command(Command.Kind.RESUME, KEY);
+		command(JobCommand.Kind.RESUME, KEY);
 		assertThat(expectRun().due()).isEqualTo(MIDNIGHT.plus(ofMinutes(1)));
 	}
 
 	@Test
-	void nextOwnerWhoseClockIsBehindRepeatsAnAbortedRunAtOnce() {
+	void nextOwnerRetriesAnAbortedRunImmediatelyEvenIfItsClockIsBehind() {
 		this.schedule = EVERY_MINUTE;
 		Ownership shard = newOwner();
 		Run aborted = expectRunAt(MIDNIGHT.plus(ofMinutes(1)));
@@ -261,7 +261,7 @@ class DueRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void newScheduleDiscardsAnAbortedRunOfTheFormerOne() {
+	void scheduleChangeDiscardsAnAbortedRun() {
 		Ownership shard = newOwner();
 		abort(expectRun(), shard);
 		this.schedule = EVERY_MINUTE;
@@ -300,7 +300,7 @@ class DueRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void ownerReportsARunBeforeTheStoreHasIt() {
+	void ownerReportsARunInProgressBeforeItIsStored() {
 		Instance owner = newOwner().instance;
 		assertThat(owner.machine.hasRuns()).isFalse();
 		Run run = expectRun();
@@ -314,18 +314,18 @@ class DueRunTests extends ScriptedJobs {
 		complete(expectRun());
 		pass(MOMENT);
 		assertThat(storedProgress().lastResult().failing()).isFalse();
-		command(Command.Kind.RUN, ALL_SHARDS);
+		command(JobCommand.Kind.RUN, ALL_SHARDS);
 		expectRun();
 	}
 
 	@Test
-	void resumeOutlastsACrashEvenWithoutItsCommand() {
+	void jobStaysResumedAfterACrashEvenIfTheResumeCommandIsLost() {
 		Ownership shard = newOwner();
 		complete(expectRun());
 		Instant due = now().plus(PERIOD);
-		command(Command.Kind.PAUSE, KEY);
+		command(JobCommand.Kind.PAUSE, KEY);
 		pass(ofSeconds(2));
-		command(Command.Kind.RESUME, KEY);
+		command(JobCommand.Kind.RESUME, KEY);
 		pass(ofSeconds(2));
 		shard.instance.crash();
 		deleteStored("commands");
@@ -334,7 +334,7 @@ class DueRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void singleJobRunsOnlyForTheShardOfItsName() {
+	void singleJobRunsOnlyForTheShardThatIsNamedAfterIt() {
 		this.single = true;
 		Instance owner = newOwner().instance;
 		expectNoRunFor(PERIOD);

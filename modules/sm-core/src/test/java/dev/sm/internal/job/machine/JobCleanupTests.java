@@ -37,7 +37,7 @@ class JobCleanupTests extends ScriptedJobs {
 	void singleJobStaysPausedWhileNoInstanceHasIt() {
 		this.single = true;
 		startInstanceWithoutTheJob();
-		command(Command.Kind.PAUSE, SINGLE);
+		command(JobCommand.Kind.PAUSE, SINGLE);
 		pass(PERIOD);
 		new Instance().own(SINGLE.shard());
 		expectNoRunFor(PERIOD);
@@ -47,7 +47,7 @@ class JobCleanupTests extends ScriptedJobs {
 	void requestForASingleJobIsDeletedWithoutWaitingForOtherShards() {
 		this.single = true;
 		this.shards.put("other", 0L);
-		command(Command.Kind.RUN, JobKey.allShards(SINGLE.job()));
+		command(JobCommand.Kind.RUN, JobKey.allShards(SINGLE.job()));
 		new Instance().own(SINGLE.shard());
 		complete(expectRun());
 		pass(TWO_SCANS);
@@ -57,7 +57,7 @@ class JobCleanupTests extends ScriptedJobs {
 	@Test
 	void shardThatIsRemovedAndAddedAgainHasNeitherItsScheduleNorItsPause() {
 		runOnceAndLeave(KEY);
-		command(Command.Kind.PAUSE, KEY);
+		command(JobCommand.Kind.PAUSE, KEY);
 		this.shards.clear();
 		Instance next = new Instance();
 		pass(TWO_SCANS);
@@ -97,7 +97,7 @@ class JobCleanupTests extends ScriptedJobs {
 	@Test
 	void progressOfAnUnknownJobWithoutADueTimeIsKeptForAWeekAfterItsLastWrite() {
 		this.schedule = Off.DISABLED;
-		command(Command.Kind.RUN, KEY);
+		command(JobCommand.Kind.RUN, KEY);
 		runOnceAndLeave(KEY);
 		startInstanceWithoutTheJob();
 		scanOnDay(6);
@@ -109,7 +109,7 @@ class JobCleanupTests extends ScriptedJobs {
 	@Test
 	void requestForAnUnknownJobIsKeptForAWeek() {
 		startInstanceWithoutTheJob();
-		command(Command.Kind.RUN, JobKey.allShards(KEY.job()));
+		command(JobCommand.Kind.RUN, JobKey.allShards(KEY.job()));
 		scanOnDay(6);
 		assertThat(stored("commands")).hasSize(1);
 		scanOnDay(7);
@@ -119,8 +119,8 @@ class JobCleanupTests extends ScriptedJobs {
 	@Test
 	void requestsForShardsThatDoNotExistYetAreKeptForFiveMinutes() {
 		new Instance();
-		command(Command.Kind.RUN, KEY);
-		command(Command.Kind.RUN, JobKey.allShards(KEY.job()));
+		command(JobCommand.Kind.RUN, KEY);
+		command(JobCommand.Kind.RUN, JobKey.allShards(KEY.job()));
 		pass(ofMinutes(5));
 		assertThat(stored("commands")).hasSize(2);
 		pass(TWO_SCANS);
@@ -130,7 +130,7 @@ class JobCleanupTests extends ScriptedJobs {
 	@Test
 	void pauseOfAllShardsAppliesToAShardThatIsAddedMuchLater() {
 		Instance instance = new Instance();
-		command(Command.Kind.PAUSE, JobKey.allShards(KEY.job()));
+		command(JobCommand.Kind.PAUSE, JobKey.allShards(KEY.job()));
 		scanOnDay(365);
 		instance.own(KEY.shard());
 		expectNoRunFor(PERIOD);
@@ -140,7 +140,7 @@ class JobCleanupTests extends ScriptedJobs {
 	void requestOutlastsTheTimeInWhichItsShardHasNoOwner() {
 		runOnceAndLeave(KEY);
 		Instance next = new Instance();
-		command(Command.Kind.RUN, KEY);
+		command(JobCommand.Kind.RUN, KEY);
 		pass(TWO_SCANS);
 		next.own(KEY.shard());
 		expectRun();
@@ -151,7 +151,7 @@ class JobCleanupTests extends ScriptedJobs {
 		this.schedule = Off.DISABLED;
 		this.missed = Missed.SKIP;
 		newOwner().instance.own("b");
-		command(Command.Kind.RUN, JobKey.allShards(KEY.job()));
+		command(JobCommand.Kind.RUN, JobKey.allShards(KEY.job()));
 		Run first = expectRun();
 		pass(TWO_SCANS);
 		complete(first);
@@ -160,12 +160,12 @@ class JobCleanupTests extends ScriptedJobs {
 
 	@Test
 	void slowDeleteOfAFinishedRequestSparesTheNextRequest() {
-		command(Command.Kind.RUN, KEY);
+		command(JobCommand.Kind.RUN, KEY);
 		runOnceAndLeave(KEY);
 		assertThat(stored("commands")).hasSize(1);
 		new Instance().writeLatency = ofSeconds(2);
 		pass(ofSeconds(1));
-		command(Command.Kind.RUN, KEY);
+		command(JobCommand.Kind.RUN, KEY);
 		pass(TWO_SCANS);
 		newOwner();
 		expectRun();

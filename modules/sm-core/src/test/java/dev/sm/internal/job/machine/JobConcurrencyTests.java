@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** How many runs of a job execute at once, and whose turn comes next. */
+/** How many runs of a job execute concurrently, and whose turn comes next. */
 class JobConcurrencyTests extends ScriptedJobs {
 
 	@Test
@@ -26,7 +26,7 @@ class JobConcurrencyTests extends ScriptedJobs {
 	}
 
 	@Test
-	void stuckRunsMakeRoomForOthersUpToFourTimesTheConcurrency() {
+	void stuckRunsFreeTheirPermitsUntilRunsReachFourTimesTheConcurrency() {
 		this.concurrency = 2;
 		this.timeout = ofSeconds(10);
 		own("a", "b", "c", "d", "e", "f", "g", "h", "i");
@@ -37,7 +37,7 @@ class JobConcurrencyTests extends ScriptedJobs {
 	}
 
 	@Test
-	void shortRunsThatFollowEachOtherShareTheirWrites() {
+	void progressWritesOfConsecutiveShortRunsAreBatched() {
 		pass(PERIOD);
 		own("a", "b", "c", "d", "e");
 		complete(expectRun());
@@ -52,7 +52,7 @@ class JobConcurrencyTests extends ScriptedJobs {
 	}
 
 	@Test
-	void orphanedRunsMakeRoomForOthersUpToFourTimesTheConcurrency() {
+	void orphanedRunsFreeTheirPermitsUntilRunsReachFourTimesTheConcurrency() {
 		own("a", "b", "c", "d", "e");
 		for (int orphans = 0; orphans < 4; orphans++) {
 			((Ownership) expectRun().shard()).lose();
@@ -63,26 +63,26 @@ class JobConcurrencyTests extends ScriptedJobs {
 	}
 
 	@Test
-	void shardThatIsRequestedGoesFirst() {
+	void runRequestedForOneShardMovesToTheFrontOfTheQueue() {
 		own("a", "b", "c");
 		Run first = expectRun();
-		command(Command.Kind.RUN, new JobKey(KEY.job(), "c"));
+		command(JobCommand.Kind.RUN, new JobKey(KEY.job(), "c"));
 		complete(first);
 		assertThat(expectRun().shard().id()).isEqualTo("c");
 	}
 
 	// https://github.com/illinois-cs241/broadway/issues/21
 	@Test
-	void shardThatIsRequestedDuringItsRunLeavesTheNextTurnToAnother() {
+	void runRequestedWhileItsShardIsRunningGetsNoPriority() {
 		own("a", "b");
 		Run first = expectRun();
-		command(Command.Kind.RUN, KEY);
+		command(JobCommand.Kind.RUN, KEY);
 		complete(first);
 		assertThat(expectRun().shard().id()).isEqualTo("b");
 	}
 
 	@Test
-	void runThatWasAbortedGoesFirst() {
+	void abortedRunMovesToTheFrontOfTheQueue() {
 		Instance busy = own("b", "c");
 		Run ahead = expectRun();
 		Ownership lost = newOwner();
@@ -96,7 +96,7 @@ class JobConcurrencyTests extends ScriptedJobs {
 	}
 
 	@Test
-	void retryGoesLast() {
+	void retryOfAFailedRunMovesToTheEndOfTheQueue() {
 		this.retries = 1;
 		own("a", "b", "c");
 		throwFrom(expectRun());

@@ -27,19 +27,19 @@ class JobHandoffTests extends ScriptedJobs {
 	}
 
 	@Test
-	void otherJobsGoOnWhileAHandoffWaitsForALongRun() {
+	void otherJobsContinueWhileAHandoffWaitsForALongRun() {
 		beginHandoffBesideALongRunOfAnotherJob();
 		expectRunAfter(PERIOD);
 	}
 
 	@Test
 	void otherJobsStartNoRunWhileAShutdownWaitsForALongRun() {
-		beginHandoffBesideALongRunOfAnotherJob().instance.tell((machine) -> machine.stopping(true));
+		beginHandoffBesideALongRunOfAnotherJob().instance.tell((machine) -> machine.setStopping(true));
 		expectNoRunFor(PERIOD.multipliedBy(2));
 	}
 
 	@Test
-	void queuedRunIsAdmittedOnlyOnceTheWorkThatDelaysTheHandoffIsLong() {
+	void queuedRunStartsDuringAHandoffOnlyIfLongRunningWorkDelaysTheHandoff() {
 		Instance owner = newOwner().instance;
 		Run ahead = expectRun();
 		Ownership queued = owner.own("b");
@@ -51,7 +51,7 @@ class JobHandoffTests extends ScriptedJobs {
 	}
 
 	@Test
-	void runThatWasOnlyQueuedIsLeftToTheNextOwnerEvenIfItMayBeSkipped() {
+	void queuedAtMostOnceRunIsExecutedByTheNextOwnerAfterAHandoff() {
 		this.missed = Missed.SKIP;
 		Instance owner = new Instance().own("b").instance;
 		expectRun();
@@ -78,7 +78,7 @@ class JobHandoffTests extends ScriptedJobs {
 	}
 
 	@Test
-	void handoffDoesNotTakeAnEarlierWriteForItsLastOne() {
+	void handoffWaitsForItsFinalWriteEvenIfAnEarlierWriteIsConfirmed() {
 		Ownership shard = newOwner();
 		Run run = expectRun();
 		pass(LONG_RUN);
@@ -88,7 +88,7 @@ class JobHandoffTests extends ScriptedJobs {
 	}
 
 	@Test
-	void shardWhoseProgressIsNotReadYetIsReleasedAtOnce() {
+	void shardIsReleasedImmediatelyIfItsProgressIsNotLoadedYet() {
 		Ownership shard = newOwner();
 		shard.instance.canWrite = false;
 		shard.beginHandoff();
@@ -96,7 +96,7 @@ class JobHandoffTests extends ScriptedJobs {
 	}
 
 	@Test
-	void onlyAShutdownEndsTheWaitOfAHandoffForARunOfTheFormerOwner() {
+	void handoffWaitsForThePreviousOwnersRunExceptDuringShutdown() {
 		Ownership lost = newOwner();
 		expectRun();
 		pass(LONG_RUN);
@@ -106,13 +106,13 @@ class JobHandoffTests extends ScriptedJobs {
 		shard.beginHandoff();
 		pass(ofSeconds(2));
 		assertThat(shard.backgroundWork().oldest().source()).isEqualTo("an earlier run of job 'report'");
-		shard.instance.tell((machine) -> machine.stopping(true));
+		shard.instance.tell((machine) -> machine.setStopping(true));
 		shard.expectRelease();
 		assertThat(storedProgress().version().epoch()).isEqualTo(lost.epoch());
 	}
 
 	@Test
-	void runThatAShutdownInterruptsIsRepeatedAndCountsAsNoCrash() {
+	void runInterruptedByShutdownIsRetriedAndDoesNotCountAsACrash() {
 		Ownership shard = newOwner();
 		Run run = expectRun();
 		runOutOfTimeToStop(shard);
@@ -172,7 +172,7 @@ class JobHandoffTests extends ScriptedJobs {
 	}
 
 	@Test
-	void timesThatPassedWithoutAnOwnerCauseOneRun() {
+	void runsMissedWhileTheShardHadNoOwnerAreCoalescedIntoOne() {
 		this.schedule = EVERY_MINUTE;
 		Ownership shard = newOwner();
 		pass(MOMENT);
@@ -198,7 +198,7 @@ class JobHandoffTests extends ScriptedJobs {
 	}
 
 	@Test
-	void lateWriteOfAFormerOwnerDoesNotReplaceTheProgressOfTheNext() {
+	void lateWriteOfAPreviousOwnerDoesNotOverwriteTheNextOwnersProgress() {
 		Ownership lost = newOwner();
 		Run interrupted = expectRun();
 		lost.lose();
@@ -211,7 +211,7 @@ class JobHandoffTests extends ScriptedJobs {
 	}
 
 	@Test
-	void ownerWritesProgressAgainThatHasVanishedFromTheStore() {
+	void ownerRewritesProgressThatIsMissingFromTheStore() {
 		newOwner();
 		complete(expectRun());
 		Instant end = now();
@@ -222,7 +222,7 @@ class JobHandoffTests extends ScriptedJobs {
 	}
 
 	@Test
-	void dropEndsTheWaitOfADrainForARunOfTheFormerOwner() {
+	void drainStopsWaitingForThePreviousOwnersRunOnceTheShardIsDropped() {
 		Ownership lost = newOwner();
 		expectRun();
 		pass(LONG_RUN);
@@ -238,7 +238,7 @@ class JobHandoffTests extends ScriptedJobs {
 	void runStillDelaysADrainAfterACommandHasArrived() {
 		Ownership shard = newOwner();
 		expectRun();
-		command(Command.Kind.PAUSE, KEY);
+		command(JobCommand.Kind.PAUSE, KEY);
 		pass(MOMENT);
 		assertThat(shard.backgroundWork().drain()).isNotDone();
 	}

@@ -98,7 +98,7 @@ final class JobHistory {
 	private boolean succeeded;
 
 	/** The last time at which a long run was in progress. */
-	private long longRunAt = Time.NONE;
+	private long longRunAt = Time.NONE_NANOS;
 
 	/** Whether the store may show a long run of a former owner. */
 	private boolean leftBehind;
@@ -158,13 +158,13 @@ final class JobHistory {
 		this.schedule = schedule;
 	}
 
-	void commanded(Command.Kind kind, long revision, boolean all) {
+	void commanded(JobCommand.Kind kind, long revision, boolean all) {
 		this.changedAt = now();
-		if (kind == Command.Kind.RUN) {
+		if (kind == JobCommand.Kind.RUN) {
 			this.wanted = revision;
 			return;
 		}
-		this.paused = kind == Command.Kind.PAUSE;
+		this.paused = kind == JobCommand.Kind.PAUSE;
 		this.allPaused = all ? this.paused : this.allPaused;
 		this.pauseUnknown = false;
 		unsettle();
@@ -238,9 +238,9 @@ final class JobHistory {
 
 	void started(Run run, Lease lease) {
 		check(lease.held(), "J1", "starts without its shard");
-		check(this.run == null || !this.run.shard().held(), "J1", "runs twice at once");
+		check(this.run == null || !this.run.shard().held(), "J1", "runs twice concurrently");
 		check(this.run == null || !owner(this.run).goesOn(this.run), "J1", "overlaps a former owner's run");
-		this.failuresAtStart = run.shardJob.progressToReport(new Time(run.startedAt, run.started))
+		this.failuresAtStart = run.shardJob.progressToReport(new Time(run.startedAtNanos, run.started))
 			.attempts()
 			.failures();
 		check(this.failuresAtStart <= this.job.retries(), "J2", "is retried too often");
@@ -356,7 +356,7 @@ final class JobHistory {
 			return ((periodic.kind() == Periodic.Kind.FIXED_RATE) ? startedAt : now()) + periodic.period().toNanos();
 		}
 		if (!(this.schedule instanceof Cron cron)) {
-			return Time.NEVER;
+			return Time.NEVER_NANOS;
 		}
 		long wall = this.lease.owner().wall();
 		// after a step back a job waits for three intervals, 2 minutes to 3 hours
@@ -400,7 +400,7 @@ final class JobHistory {
 	/** While the owner waits for a former owner's long run, it stores nothing. */
 	private boolean mayAwaitFormerOwner() {
 		long timeout = Objects.requireNonNullElse(this.job.timeout(), Run.LEASE_DURATION).toNanos();
-		long takeover = Math.min(timeout, Run.LEASE_DURATION.toNanos()) + Run.LEASE_MARGIN + TTL;
+		long takeover = Math.min(timeout, Run.LEASE_DURATION.toNanos()) + Run.LEASE_MARGIN_NANOS + TTL;
 		return this.leftBehind
 				&& (this.run != null || now() - this.changedAt < takeover || !this.lease.owner().isWellFor(takeover));
 	}
@@ -408,7 +408,7 @@ final class JobHistory {
 	/** The wait after two crashes begins when that for a former owner's run has ended. */
 	private boolean mayAwaitBackOff() {
 		long wait = CRASH_BACKOFF + WINDOW
-				+ (this.leftBehind ? Run.LEASE_DURATION.toNanos() + Run.LEASE_MARGIN + TTL : 0);
+				+ (this.leftBehind ? Run.LEASE_DURATION.toNanos() + Run.LEASE_MARGIN_NANOS + TTL : 0);
 		return this.backsOff && (now() - this.changedAt < wait || !this.lease.owner().isWellFor(wait));
 	}
 
@@ -422,7 +422,7 @@ final class JobHistory {
 	}
 
 	private long now() {
-		return this.world.time.now();
+		return this.world.time.nowNanos();
 	}
 
 	private void check(boolean holds, String guarantee, String otherwise) {

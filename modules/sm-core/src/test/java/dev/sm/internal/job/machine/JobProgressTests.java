@@ -46,7 +46,7 @@ class JobProgressTests {
 		log.update(IntStream.rangeClosed(1, 16)
 			.mapToObj((n) -> new Entry("/jobs/log/p1-" + n, segment, n, null))
 			.toList());
-		assertThat(log.compact().operations()).filteredOn("key", "/jobs/log/me-1")
+		assertThat(log.buildCompaction().operations()).filteredOn("key", "/jobs/log/me-1")
 			.extracting("value")
 			.containsExactly(segment);
 	}
@@ -67,7 +67,7 @@ class JobProgressTests {
 			.toList();
 		ProgressLog log = new ProgressLog("/jobs", "me");
 		log.update(segments);
-		assertThat(log.compact().compares()).containsExactlyInAnyOrderElementsOf(
+		assertThat(log.buildCompaction().compares()).containsExactlyInAnyOrderElementsOf(
 				segments.stream().map((segment) -> new Compare(segment.key(), segment.revision())).toList());
 	}
 
@@ -77,7 +77,7 @@ class JobProgressTests {
 		log.update(IntStream.rangeClosed(1, 16)
 			.mapToObj((n) -> new Entry("/jobs/log/p1-" + n, "progress 2", n, null))
 			.toList());
-		assertThat(log.compact()).isNull();
+		assertThat(log.buildCompaction()).isNull();
 	}
 
 	private static Instant at(long epochMilli) {

@@ -18,7 +18,7 @@ import dev.sm.internal.job.machine.Schedule.Periodic;
 import dev.sm.internal.job.machine.Schedule.Periodic.Kind;
 import dev.sm.internal.job.machine.SimulatedInstance.Lease;
 import dev.sm.internal.simulation.SimulatedStore;
-import dev.sm.internal.simulation.Timeline;
+import dev.sm.internal.simulation.SimulationTimeline;
 import dev.sm.job.ShardScheduled.Missed;
 
 /**
@@ -42,7 +42,7 @@ final class JobSimulation {
 
 	private static final List<String> SHARDS = List.of("a", "b c", "ü/%\n");
 
-	final Timeline time;
+	final SimulationTimeline time;
 
 	final SimulatedStore store;
 
@@ -80,7 +80,7 @@ final class JobSimulation {
 
 	private JobSimulation(long seed, Fault fault, boolean traced) {
 		// Random gives similar first numbers for similar seeds
-		this.time = new Timeline(seed * 0x9E3779B97F4A7C15L >>> 7, traced);
+		this.time = new SimulationTimeline(seed * 0x9E3779B97F4A7C15L >>> 7, traced);
 		this.store = new SimulatedStore(this.time, 1);
 		this.fault = fault;
 		this.clocks = this.time.oneOf(List.of(Clocks.RIGHT, Clocks.RIGHT, Clocks.RIGHT, Clocks.SKEWED, Clocks.WRONG));
@@ -132,8 +132,8 @@ final class JobSimulation {
 		advance(end + SECOND);
 		this.calm = true;
 		this.instances.forEach(SimulatedInstance::calmDown);
-		if (this.troubleUntil > this.time.now()) {
-			advance(this.troubleUntil - this.time.now() + SECOND);
+		if (this.troubleUntil > this.time.nowNanos()) {
+			advance(this.troubleUntil - this.time.nowNanos() + SECOND);
 		}
 		if (this.instances.stream().allMatch((instance) -> instance.stopping)) {
 			start();
@@ -143,10 +143,10 @@ final class JobSimulation {
 			advance(JobHistory.CRASH_BACKOFF);
 		}
 		if (histories().stream().anyMatch(JobHistory::isLeftBehind)) {
-			advance(Run.LEASE_DURATION.toNanos() + Run.LEASE_MARGIN + 3 * TTL);
+			advance(Run.LEASE_DURATION.toNanos() + Run.LEASE_MARGIN_NANOS + 3 * TTL);
 		}
 		if (this.shards.size() < SHARDS.size()) {
-			// what nobody has cleaned up at once takes two rounds
+			// what nobody has cleaned up immediately takes two rounds
 			advance(60 * SECOND);
 		}
 		checkEnd();
@@ -155,7 +155,7 @@ final class JobSimulation {
 
 	private void advance(long duration) {
 		for (int i = 0; i < 30; i++) {
-			long until = this.time.now() + duration / 30;
+			long until = this.time.nowNanos() + duration / 30;
 			for (int steps = 0; this.time.step(until); steps++) {
 				check(steps < 100_000, "J6", "a machine spins");
 			}
@@ -208,7 +208,7 @@ final class JobSimulation {
 				this.time.chance(0.5) ? SECOND : this.time.chance(0.8) ? 2 * TTL : 9 * TTL);
 		int kind = this.time.below(18);
 		if ((kind >= 4 && kind <= 7) || kind == 13) {
-			this.troubleUntil = Math.max(this.troubleUntil, this.time.now() + duration);
+			this.troubleUntil = Math.max(this.troubleUntil, this.time.nowNanos() + duration);
 		}
 		switch (kind) {
 			case 0, 1 -> start();
@@ -224,10 +224,10 @@ final class JobSimulation {
 					lease.reschedule(Map.copyOf(this.deployed));
 				}
 			}
-			case 9 -> command(Command.Kind.RUN, shard);
+			case 9 -> command(JobCommand.Kind.RUN, shard);
 			case 10 -> {
-				command(Command.Kind.PAUSE, shard);
-				this.time.after(this.time.between(0, 5 * this.unit), () -> command(Command.Kind.RESUME, shard));
+				command(JobCommand.Kind.PAUSE, shard);
+				this.time.after(this.time.between(0, 5 * this.unit), () -> command(JobCommand.Kind.RESUME, shard));
 			}
 			case 11 -> removeOrReturn(shard);
 			case 12 -> instance.setClock();
@@ -262,11 +262,11 @@ final class JobSimulation {
 		this.instances.forEach((each) -> each.crashed(Set.copyOf(this.crashed)));
 	}
 
-	private void command(Command.Kind kind, String shard) {
+	private void command(JobCommand.Kind kind, String shard) {
 		String job = this.time.oneOf(this.jobs).id();
 		JobKey target = (this.time.chance(0.5) && this.shards.containsKey(shard)) ? new JobKey(job, shard)
 				: JobKey.allShards(job);
-		Command command = new Command(kind, target, Instant.ofEpochMilli(wall()), 0);
+		JobCommand command = new JobCommand(kind, target, Instant.ofEpochMilli(wall()), 0);
 		long revision = this.store.commit(Transaction.builder().put(command.key(ROOT), command.encode()).build())
 			.revision();
 		this.time.note("user", command);
@@ -334,7 +334,7 @@ final class JobSimulation {
 
 	/** The right time of day. */
 	long wall() {
-		return wall(this.time.now());
+		return wall(this.time.nowNanos());
 	}
 
 	long wall(long now) {

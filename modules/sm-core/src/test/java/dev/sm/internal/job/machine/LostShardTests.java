@@ -25,7 +25,7 @@ class LostShardTests extends ScriptedJobs {
 	private final Run run = expectRun();
 
 	@Test
-	void shortRunIsInterruptedAtTheLossAndRepeatedByTheNextOwner() {
+	void shortRunIsInterruptedOnShardLossAndRetriedByTheNextOwner() {
 		this.shard.lose();
 		assertThat(interruptionOf(this.run)).isEqualTo(Interruption.NOT_HELD);
 		complete(this.run);
@@ -35,7 +35,7 @@ class LostShardTests extends ScriptedJobs {
 	}
 
 	@Test
-	void shortRunThatReturnsAfterAnUnnoticedLossIsRepeated() {
+	void shortRunThatReturnsAfterAnUndetectedShardLossIsRetried() {
 		this.shard.expireUnnoticed();
 		complete(this.run);
 		pass(MOMENT);
@@ -44,14 +44,14 @@ class LostShardTests extends ScriptedJobs {
 	}
 
 	@Test
-	void noRunStartsAfterAnUnnoticedLoss() {
+	void noRunStartsAfterAnUndetectedShardLoss() {
 		complete(this.run);
 		this.shard.expireUnnoticed();
 		expectNoRunFor(PERIOD.multipliedBy(2));
 	}
 
 	@Test
-	void queuedRunDoesNotStartAfterAnUnnoticedLoss() {
+	void queuedRunDoesNotStartAfterAnUndetectedShardLoss() {
 		Ownership queued = this.owner.own("b");
 		pass(MOMENT);
 		queued.expireUnnoticed();
@@ -71,7 +71,7 @@ class LostShardTests extends ScriptedJobs {
 	}
 
 	@Test
-	void ownerThatIsCutOffInterruptsItsRunBeforeTheNextOwnerRepeatsIt() {
+	void disconnectedOwnerInterruptsItsRunBeforeTheNextOwnerRetriesIt() {
 		loseShardInALongRun();
 		this.owner.canWrite = false;
 		newOwner();
@@ -83,7 +83,7 @@ class LostShardTests extends ScriptedJobs {
 	}
 
 	@Test
-	void leaseCountsFromTheRequestOfItsLastRenewalAndNotFromTheAnswer() {
+	void leaseIsMeasuredFromTheRenewalRequestAndNotFromTheResponse() {
 		pass(LEASE);
 		Duration latency = ofSeconds(3);
 		this.owner.writeLatency = latency;
@@ -125,7 +125,7 @@ class LostShardTests extends ScriptedJobs {
 	}
 
 	@Test
-	void onlyTheCrashOfTheRunsOwnProcessEndsTheWaitForItsLease() {
+	void nextOwnerStopsWaitingForALeaseOnlyIfTheLeaseHolderHasCrashed() {
 		pass(LONG_RUN);
 		this.owner.crash();
 		Instance next = newOwner().instance;
@@ -148,7 +148,7 @@ class LostShardTests extends ScriptedJobs {
 	}
 
 	@Test
-	void longRunThatThrowsAfterTheLossIsRepeatedEvenWithoutRetries() {
+	void longRunThatThrowsAfterShardLossIsRetriedEvenIfRetriesIsZero() {
 		loseShardInALongRun();
 		newOwner();
 		throwFrom(this.run);
@@ -156,7 +156,7 @@ class LostShardTests extends ScriptedJobs {
 	}
 
 	@Test
-	void shardThatReturnsWaitsForItsInterruptedRun() {
+	void reacquiredShardStartsNoRunUntilItsInterruptedRunHasEnded() {
 		this.shard.lose();
 		this.owner.own(KEY.shard());
 		expectNoRunFor(INTERRUPT_GRACE.dividedBy(2));
@@ -165,7 +165,7 @@ class LostShardTests extends ScriptedJobs {
 	}
 
 	@Test
-	void runThatIgnoresItsInterruptIsReportedAndNoLongerBlocksAShardThatReturns() {
+	void runThatIgnoresItsInterruptIsReportedAndStopsBlockingAReacquiredShard() {
 		this.shard.lose();
 		this.owner.own(KEY.shard());
 		expectRunAfter(INTERRUPT_GRACE);
@@ -173,7 +173,7 @@ class LostShardTests extends ScriptedJobs {
 	}
 
 	@Test
-	void newOwnershipInterruptsTheRunOfOneWhoseLossWentUnnoticed() {
+	void reacquiringAShardAfterAnUndetectedLossInterruptsTheEarlierRun() {
 		this.shard.expireUnnoticed();
 		this.owner.own(KEY.shard());
 		pass(Duration.ZERO);
@@ -181,7 +181,7 @@ class LostShardTests extends ScriptedJobs {
 	}
 
 	@Test
-	void lateDropOfAnEarlierOwnershipLeavesTheNewOneAlone() {
+	void lateReleaseOfAnEarlierOwnershipDoesNotAffectTheCurrentOwnership() {
 		complete(this.run);
 		this.shard.lose();
 		this.owner.own(KEY.shard());
@@ -194,7 +194,7 @@ class LostShardTests extends ScriptedJobs {
 	}
 
 	@Test
-	void shardIsKeptInTheLogAfterItsRemovalUntilTheLeaseOfItsRunHasExpired() {
+	void progressOfARemovedShardIsKeptUntilTheLeaseOfItsRunExpires() {
 		pass(LONG_RUN);
 		this.owner.crash();
 		this.shards.clear();
@@ -216,7 +216,7 @@ class LostShardTests extends ScriptedJobs {
 	}
 
 	@Test
-	void shutdownInterruptsAnOrphanedRunAndLeavesItBehindIfItIsStuck() {
+	void shutdownInterruptsAnOrphanedRunAndStopsWaitingIfItIsStuck() {
 		loseShardInALongRun();
 		CompletableFuture<Progress> storedAtExit = awaitOrphans();
 		this.owner.tell(JobStateMachine::interruptOrphans);
@@ -236,7 +236,7 @@ class LostShardTests extends ScriptedJobs {
 	}
 
 	@Test
-	void shutdownAwaitsNoRunAsAnOrphanWhileItsShardIsHeld() {
+	void waitForOrphanedRunsIgnoresARunWhoseShardIsStillHeld() {
 		pass(LONG_RUN);
 		CompletableFuture<Progress> storedAtExit = awaitOrphans();
 		pass(Duration.ZERO);
@@ -244,7 +244,7 @@ class LostShardTests extends ScriptedJobs {
 	}
 
 	@Test
-	void confirmedRenewalCarriesARunPastTheEndOfItsFirstLease() {
+	void confirmedRenewalLetsARunContinueBeyondItsInitialLease() {
 		loseShardInALongRun();
 		pass(LEASE.dividedBy(2));
 		this.owner.canWrite = false;
@@ -259,7 +259,7 @@ class LostShardTests extends ScriptedJobs {
 
 	private CompletableFuture<Progress> awaitOrphans() {
 		CompletableFuture<Progress> storedAtExit = new CompletableFuture<>();
-		this.owner.tell((machine) -> machine.awaitOrphans(() -> storedAtExit.complete(storedProgress())));
+		this.owner.tell((machine) -> machine.whenOrphansEnded(() -> storedAtExit.complete(storedProgress())));
 		return storedAtExit;
 	}
 

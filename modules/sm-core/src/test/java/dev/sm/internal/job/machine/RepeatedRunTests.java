@@ -20,7 +20,7 @@ class RepeatedRunTests extends ScriptedJobs {
 	private static final Duration CRASH_BACKOFF = ofMinutes(1);
 
 	@Test
-	void runIsRepeatedAfterACrashAndGivenUpAfterThreeInARow() {
+	void runIsRetriedAfterACrashAndGivenUpAfterThreeConsecutiveCrashes() {
 		newOwner();
 		crashDuring(expectRun());
 		crashDuring(expectRun());
@@ -33,13 +33,13 @@ class RepeatedRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void frequentJobPausesAfterARunWasGivenUp() {
+	void frequentJobBacksOffAfterARunWasGivenUp() {
 		giveUpARunOfAFrequentJob();
 		expectRunAfter(CRASH_BACKOFF);
 	}
 
 	@Test
-	void handoffNeitherEndsNorRestartsThePauseAfterARunWasGivenUp() {
+	void handoffPreservesTheBackoffAfterARunWasGivenUp() {
 		Ownership shard = giveUpARunOfAFrequentJob();
 		Instant end = now().plus(CRASH_BACKOFF);
 		pass(CRASH_BACKOFF.dividedBy(2));
@@ -50,7 +50,7 @@ class RepeatedRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void handoffNeitherEndsNorRestartsThePauseAfterTwoCrashes() {
+	void handoffPreservesTheBackoffAfterTwoCrashes() {
 		newOwner();
 		crashDuring(expectRun());
 		Ownership shard = crashDuring(expectRun());
@@ -63,12 +63,12 @@ class RepeatedRunTests extends ScriptedJobs {
 
 	/** In a burst of short runs, a run starts before the store knows of it. */
 	@Test
-	void crashThatTheStoreHasMissedCountsTooEvenAcrossAHandoff() {
+	void crashDuringAnUnrecordedRunCountsTowardTheBackoffEvenAfterAHandoff() {
 		this.schedule = fixedDelay(ofSeconds(2));
 		newOwner();
 		complete(expectRun());
 		Ownership starting = crashDuring(expectRunAfter(ofSeconds(2)));
-		starting.instance.tell((machine) -> machine.starting(true));
+		starting.instance.tell((machine) -> machine.setStarting(true));
 		pass(MOMENT);
 		starting.handOff();
 		newOwner();
@@ -101,7 +101,7 @@ class RepeatedRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void runThatAFenceRejectsIsRepeatedAfterASecond() {
+	void runThatAFenceRejectsIsRetriedAfterOneSecond() {
 		Instance owner = newOwner().instance;
 		Run run = expectRun();
 		owner.tell((machine) -> machine.finished(run, "ShardNotHeldException", false));
@@ -110,14 +110,14 @@ class RepeatedRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void runThatMayBeSkippedIsNotRepeatedAfterACrash() {
+	void atMostOnceRunIsNotRetriedAfterACrash() {
 		runAtMostOnceEveryMinute();
 		crashDuring(expectRunAt(MIDNIGHT.plusSeconds(60)));
 		expectRunAt(MIDNIGHT.plusSeconds(120));
 	}
 
 	@Test
-	void runThatMayBeSkippedIsNotRepeatedAfterAFenceHasRejectedIt() {
+	void atMostOnceRunIsNotRetriedAfterAFenceHasRejectedIt() {
 		Instance owner = runAtMostOnceEveryMinute().instance;
 		Run run = expectRunAt(MIDNIGHT.plusSeconds(60));
 		owner.tell((machine) -> machine.finished(run, "ShardNotHeldException", false));
@@ -125,15 +125,15 @@ class RepeatedRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void requestedRunThatMayBeSkippedIsNotRepeatedAfterACrash() {
+	void requestedAtMostOnceRunIsNotRetriedAfterACrash() {
 		runAtMostOnceEveryMinute();
-		command(Command.Kind.RUN, KEY);
+		command(JobCommand.Kind.RUN, KEY);
 		crashDuring(expectRun());
 		expectRunAt(MIDNIGHT.plusSeconds(60));
 	}
 
 	@Test
-	void runThatMayBeSkippedStartsOnlyWhenTheStoreShowsItAsDone() {
+	void atMostOnceRunStartsOnlyAfterItIsStoredAsCompleted() {
 		Instance owner = runAtMostOnceEveryMinute().instance;
 		owner.canWrite = false;
 		expectNoRunFor(ofSeconds(70));
@@ -145,7 +145,7 @@ class RepeatedRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void runThatMayBeSkippedIsSkippedIfItWasDueAfterACrash() {
+	void atMostOnceRunIsSkippedIfItBecameDueBetweenACrashAndTheTakeover() {
 		Ownership shard = runAtMostOnceEveryMinute();
 		shard.instance.crash();
 		pass(ofSeconds(70));
@@ -154,7 +154,7 @@ class RepeatedRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void runThatMayBeSkippedHappensIfItWasDueDuringAHandoff() {
+	void atMostOnceRunIsExecutedIfItBecameDueDuringAHandoff() {
 		handOffJustBeforeTheFirstMinute(runAtMostOnceEveryMinute());
 		pass(MAX_HANDOFF_TIME.minus(MOMENT));
 		newOwner();
@@ -162,7 +162,7 @@ class RepeatedRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void runThatMayBeSkippedIsSkippedIfTheHandoffTookTooLong() {
+	void atMostOnceRunIsSkippedIfTheHandoffTookTooLong() {
 		handOffJustBeforeTheFirstMinute(runAtMostOnceEveryMinute());
 		pass(MAX_HANDOFF_TIME.plus(MOMENT));
 		newOwner();
@@ -170,7 +170,7 @@ class RepeatedRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void runThatMayBeSkippedIsSkippedIfItsScheduleWasInvalidAtItsTime() {
+	void atMostOnceRunIsSkippedIfItBecameDueWhileTheScheduleWasInvalid() {
 		Ownership shard = runAtMostOnceEveryMinute();
 		shard.reschedule(Off.INVALID);
 		expectNoRunFor(ofSeconds(70));
@@ -179,7 +179,7 @@ class RepeatedRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void runThatThrowsIsRetriedAsOftenAsItsJobSaysWithGrowingDelays() {
+	void runThatThrowsIsRetriedWithExponentialBackoffUpToTheRetryLimit() {
 		this.retries = 2;
 		newOwner();
 		throwFrom(expectRun());
@@ -191,7 +191,7 @@ class RepeatedRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void retryKeepsItsTimeThroughAHandoffToAnInstanceWithAnotherInitialDelay() {
+	void retryTimeSurvivesAHandoffToAnInstanceWithADifferentInitialDelay() {
 		this.retries = 1;
 		Ownership shard = newOwner();
 		Run failed = expectRun();
@@ -213,14 +213,14 @@ class RepeatedRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void laterRequestSkipsTheDelayAndHasRetriesOfItsOwn() {
+	void newRunRequestSkipsTheBackoffAndResetsTheRetryCount() {
 		this.retries = 1;
 		this.schedule = Off.DISABLED;
 		newOwner();
-		command(Command.Kind.RUN, KEY);
+		command(JobCommand.Kind.RUN, KEY);
 		throwFrom(expectRun());
 		expectNoRunFor(MOMENT);
-		command(Command.Kind.RUN, KEY);
+		command(JobCommand.Kind.RUN, KEY);
 		throwFrom(expectRun());
 		throwFrom(expectRunAfter(ofSeconds(1)));
 		expectNoRunFor(PERIOD);
@@ -228,11 +228,11 @@ class RepeatedRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void requestedRunKeepsItsDelayAndItsCountOfRetriesThroughAHandoff() {
+	void requestedRunKeepsItsBackoffAndRetryCountAfterAHandoff() {
 		this.retries = 1;
 		this.schedule = Off.DISABLED;
 		Ownership shard = newOwner();
-		command(Command.Kind.RUN, KEY);
+		command(JobCommand.Kind.RUN, KEY);
 		Run failed = expectRun();
 		throwFrom(failed);
 		shard.handOff();
@@ -248,14 +248,14 @@ class RepeatedRunTests extends ScriptedJobs {
 		newOwner();
 		Run failed = expectRun();
 		throwFrom(failed);
-		command(Command.Kind.PAUSE, KEY);
+		command(JobCommand.Kind.PAUSE, KEY);
 		expectNoRunFor(PERIOD);
-		command(Command.Kind.RUN, KEY);
+		command(JobCommand.Kind.RUN, KEY);
 		assertThat(expectRun()).returns(failed.due(), Run::due).returns(2, Run::attempt);
 	}
 
 	@Test
-	void crashCountsAfterTheStoreHasSeenTheRunInProgress() {
+	void crashDuringALongRunCountsAsAnAttempt() {
 		newOwner();
 		Run run = expectRun();
 		pass(LONG_RUN);
@@ -279,13 +279,13 @@ class RepeatedRunTests extends ScriptedJobs {
 		this.schedule = EVERY_MINUTE;
 		newOwner();
 		expectNoRunFor(ofMinutes(1));
-		command(Command.Kind.PAUSE, KEY);
+		command(JobCommand.Kind.PAUSE, KEY);
 		expectNoRunFor(ofSeconds(2));
 		assertThat(storedProgress().attempts()).isEqualTo(Progress.Attempts.NONE);
 	}
 
 	@Test
-	void repeatWaitsUntilItsStartIsStoredEvenInABurstOfShortRuns() {
+	void retryOfAnAbortedRunWaitsUntilItsStartIsStoredEvenInABurstOfShortRuns() {
 		Instance owner = newOwner().instance;
 		Run run = expectRun();
 		owner.canWrite = false;
@@ -300,7 +300,7 @@ class RepeatedRunTests extends ScriptedJobs {
 		complete(expectRun());
 		Instant due = now().plus(PERIOD);
 		pass(PERIOD.minus(MOMENT));
-		command(Command.Kind.RUN, KEY);
+		command(JobCommand.Kind.RUN, KEY);
 		throwFrom(expectRun());
 		expectRunAt(due);
 	}

@@ -19,7 +19,7 @@ import dev.sm.internal.job.machine.Schedule.Cron;
 import dev.sm.internal.job.machine.Schedule.Periodic;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.simulation.SimulatedStore;
-import dev.sm.internal.simulation.Timeline;
+import dev.sm.internal.simulation.SimulationTimeline;
 import dev.sm.job.ShardScheduled.Missed;
 import dev.sm.shard.Shard;
 
@@ -85,7 +85,7 @@ abstract class ScriptedJobs {
 
 	Duration wallClockError = Duration.ZERO;
 
-	private final Timeline time = new Timeline(0, false);
+	private final SimulationTimeline time = new SimulationTimeline(0, false);
 
 	private final SimulatedStore store = new SimulatedStore(this.time, 1);
 
@@ -113,7 +113,7 @@ abstract class ScriptedJobs {
 	}
 
 	Instant now() {
-		return MIDNIGHT.plusNanos(this.time.now()).plus(this.wallClockError);
+		return MIDNIGHT.plusNanos(this.time.nowNanos()).plus(this.wallClockError);
 	}
 
 	void pass(Duration duration) {
@@ -121,7 +121,7 @@ abstract class ScriptedJobs {
 	}
 
 	private void passUntil(BooleanSupplier done, Duration limit) {
-		long end = this.time.now() + limit.toNanos();
+		long end = this.time.nowNanos() + limit.toNanos();
 		for (int steps = 0; !done.getAsBoolean() && this.time.step(end); steps++) {
 			if (steps > MAX_STEPS) {
 				throw new AssertionError("a machine keeps waking up");
@@ -170,10 +170,10 @@ abstract class ScriptedJobs {
 		return this.interruptions.get(run);
 	}
 
-	Command command(Command.Kind kind, JobKey target) {
-		Command command = new Command(kind, target, now(), 0);
+	JobCommand command(JobCommand.Kind kind, JobKey target) {
+		JobCommand command = new JobCommand(kind, target, now(), 0);
 		this.store.commit(Transaction.builder().put(command.key(ROOT), command.encode()).build());
-		return new Command(kind, target, now(), this.store.revision());
+		return new JobCommand(kind, target, now(), this.store.revision());
 	}
 
 	Progress storedProgress() {
@@ -208,7 +208,7 @@ abstract class ScriptedJobs {
 
 		private boolean crashed;
 
-		private long wakeUpAt = Time.NEVER;
+		private long wakeUpAt = Time.NEVER_NANOS;
 
 		Instance() {
 			ScriptedJobs.this.store.listen((events, revision) -> readStore());
@@ -225,7 +225,8 @@ abstract class ScriptedJobs {
 		Ownership own(String shardId) {
 			Ownership shard = new Ownership(this, shardId, ++ScriptedJobs.this.lastEpoch);
 			ScriptedJobs.this.shards.put(shardId, shard.epoch());
-			tell((machine) -> machine.add(shard, ScriptedJobs.this.time.now(), (job) -> ScriptedJobs.this.schedule));
+			tell((machine) -> machine.add(shard, ScriptedJobs.this.time.nowNanos(),
+					(job) -> ScriptedJobs.this.schedule));
 			return shard;
 		}
 
@@ -242,7 +243,7 @@ abstract class ScriptedJobs {
 			if (this.crashed) {
 				return;
 			}
-			long at = this.machine.on(new Time(ScriptedJobs.this.time.now(), now()), event);
+			long at = this.machine.on(new Time(ScriptedJobs.this.time.nowNanos(), now()), event);
 			if (at != this.wakeUpAt) {
 				this.wakeUpAt = at;
 				ScriptedJobs.this.time.at(at, () -> wakeUp(at));
@@ -251,7 +252,7 @@ abstract class ScriptedJobs {
 
 		private void wakeUp(long at) {
 			if (at == this.wakeUpAt) {
-				step(() -> this.wakeUpAt = Time.NEVER);
+				step(() -> this.wakeUpAt = Time.NEVER_NANOS);
 			}
 		}
 
@@ -300,7 +301,7 @@ abstract class ScriptedJobs {
 		private int checks;
 
 		private Ownership(Instance instance, String id, long epoch) {
-			super("shop", id, epoch, ScriptedJobs.this.time::now);
+			super("shop", id, epoch, ScriptedJobs.this.time::nowNanos);
 			this.instance = instance;
 		}
 

@@ -20,7 +20,7 @@ import dev.sm.coordination.Transaction;
 import dev.sm.internal.job.machine.JobSimulation.Clocks;
 import dev.sm.internal.job.machine.JobSimulation.Fault;
 import dev.sm.internal.ownership.ManagedShard;
-import dev.sm.internal.simulation.Timeline;
+import dev.sm.internal.simulation.SimulationTimeline;
 import dev.sm.shard.Shard;
 
 import static dev.sm.internal.job.machine.JobSimulation.MILLI;
@@ -42,7 +42,7 @@ final class SimulatedInstance implements JobActions {
 
 	private final JobSimulation world;
 
-	private final Timeline time;
+	private final SimulationTimeline time;
 
 	private final Map<Job, Schedule> schedules;
 
@@ -79,7 +79,7 @@ final class SimulatedInstance implements JobActions {
 
 	private long clockError;
 
-	private long tickAt = Time.NEVER;
+	private long tickAt = Time.NEVER_NANOS;
 
 	private boolean reading;
 
@@ -88,17 +88,17 @@ final class SimulatedInstance implements JobActions {
 		this.time = world.time;
 		this.name = name;
 		this.schedules = schedules;
-		this.born = this.time.now();
+		this.born = this.time.nowNanos();
 		this.wellSince = this.born;
 		this.machine = new JobStateMachine(JobSimulation.ROOT, name, name, world.jobs, Duration.ofNanos(TTL), this);
 		setClock();
 		storeChanged();
 		if (this.time.chance(0.3)) {
-			this.readySince = Time.NEVER;
-			step(() -> this.machine.starting(true));
+			this.readySince = Time.NEVER_NANOS;
+			step(() -> this.machine.setStarting(true));
 			later(this.time.between(0, TTL), () -> {
-				this.readySince = this.time.now();
-				this.machine.starting(false);
+				this.readySince = this.time.nowNanos();
+				this.machine.setStarting(false);
 			});
 		}
 	}
@@ -126,8 +126,9 @@ final class SimulatedInstance implements JobActions {
 			this.inbox.add(event);
 		}
 		else if (this.trouble != Trouble.GONE) {
-			long wakeUp = this.machine.on(new Time(this.time.now() - this.born, Instant.ofEpochMilli(wall())), event);
-			long at = (wakeUp == Time.NEVER) ? wakeUp : wakeUp + this.born;
+			long wakeUp = this.machine.on(new Time(this.time.nowNanos() - this.born, Instant.ofEpochMilli(wall())),
+					event);
+			long at = (wakeUp == Time.NEVER_NANOS) ? wakeUp : wakeUp + this.born;
 			if (at < this.tickAt) {
 				this.tickAt = at;
 				this.time.at(at, () -> tick(at));
@@ -137,7 +138,7 @@ final class SimulatedInstance implements JobActions {
 
 	private void tick(long at) {
 		if (this.tickAt == at) {
-			this.tickAt = Time.NEVER;
+			this.tickAt = Time.NEVER_NANOS;
 			step(() -> {
 			});
 		}
@@ -152,11 +153,11 @@ final class SimulatedInstance implements JobActions {
 	}
 
 	boolean isWellFor(long duration) {
-		return this.trouble == Trouble.NONE && this.time.now() - this.wellSince >= duration;
+		return this.trouble == Trouble.NONE && this.time.nowNanos() - this.wellSince >= duration;
 	}
 
 	boolean isReadyFor(long duration) {
-		return this.readySince <= this.time.now() - duration;
+		return this.readySince <= this.time.nowNanos() - duration;
 	}
 
 	/** Whether a run executes, and nothing has told it to end. */
@@ -166,7 +167,7 @@ final class SimulatedInstance implements JobActions {
 
 	/** Whether a further run of a job could have started throughout a duration. */
 	boolean hasRoomFor(Job job, long duration) {
-		return room(job) > 0 && this.time.now() - this.fullUntil.getOrDefault(job, this.born) >= duration;
+		return room(job) > 0 && this.time.nowNanos() - this.fullUntil.getOrDefault(job, this.born) >= duration;
 	}
 
 	private long room(Job job) {
@@ -196,7 +197,7 @@ final class SimulatedInstance implements JobActions {
 	private void suffer(Trouble trouble) {
 		this.time.note(this.name, trouble);
 		if (isWellFor(WINDOW)) {
-			this.savedUntil = this.time.now() - WINDOW;
+			this.savedUntil = this.time.nowNanos() - WINDOW;
 		}
 		if (isWellFor(WINDOW)) {
 			this.runs.keySet()
@@ -204,7 +205,7 @@ final class SimulatedInstance implements JobActions {
 				.filter((run) -> run.shard().held() && age(run) > SECOND + WINDOW)
 				.forEach(this.recorded::add);
 		}
-		this.renewedAt = isWellFor(TTL) ? this.time.now() : this.renewedAt;
+		this.renewedAt = isWellFor(TTL) ? this.time.nowNanos() : this.renewedAt;
 		this.world.histories().forEach((history) -> history.troubled(this));
 		lookAtRuns();
 		this.trouble = trouble;
@@ -218,7 +219,7 @@ final class SimulatedInstance implements JobActions {
 	}
 
 	private long age(Run run) {
-		return this.time.now() - this.born - run.startedAt;
+		return this.time.nowNanos() - this.born - run.startedAtNanos;
 	}
 
 	/** The connections of its runs go silent, as at a failover. */
@@ -247,7 +248,7 @@ final class SimulatedInstance implements JobActions {
 			if (this.trouble != Trouble.GONE) {
 				this.time.note(this.name, "is well");
 				this.trouble = Trouble.NONE;
-				this.wellSince = this.time.now();
+				this.wellSince = this.time.nowNanos();
 				List<Runnable> waiting = List.copyOf(this.inbox);
 				this.inbox.clear();
 				waiting.forEach(this::step);
@@ -294,7 +295,7 @@ final class SimulatedInstance implements JobActions {
 		if (!this.stopping) {
 			this.time.note(this.name, "stops");
 			this.stopping = true;
-			step(() -> this.machine.stopping(true));
+			step(() -> this.machine.setStopping(true));
 			List.copyOf(this.leases).forEach(Lease::handOver);
 			later(2 * TTL, () -> {
 				this.leases.forEach(this.machine::interruptRuns);
@@ -307,7 +308,7 @@ final class SimulatedInstance implements JobActions {
 
 	private void exitIfDone() {
 		if (this.stopping && this.leases.isEmpty()) {
-			later(0, () -> this.machine.awaitOrphans(() -> this.time.after(0, this::crash)));
+			later(0, () -> this.machine.whenOrphansEnded(() -> this.time.after(0, this::crash)));
 		}
 	}
 
@@ -317,7 +318,7 @@ final class SimulatedInstance implements JobActions {
 		this.time.note(this.name,
 				"owns " + lease + " " + this.world.jobs.stream().map(this.schedules::get).map(Schedule::text).toList());
 		lease.histories().forEach((history) -> history.owned(lease));
-		step(() -> this.machine.add(lease, this.time.now() - this.born, lease.schedules::get));
+		step(() -> this.machine.add(lease, this.time.nowNanos() - this.born, lease.schedules::get));
 		return lease;
 	}
 
@@ -381,9 +382,9 @@ final class SimulatedInstance implements JobActions {
 	public void start(Run run) {
 		this.time.note(this.name, describe(run));
 		this.world.counted();
-		this.world.check(!runs(run.shardJob.key), "J1", "two runs at once on one instance");
+		this.world.check(!runs(run.shardJob.key), "J1", "two concurrent runs on one instance");
 		this.runs.put(run, false);
-		this.world.check(room(run.job()) >= 0, "J6", "too many runs at once");
+		this.world.check(room(run.job()) >= 0, "J6", "too many concurrent runs");
 		this.world.check(isReadyFor(0) || run.trigger.request() != null, "J5", "runs before the application is ready");
 		this.world.check(!this.stopping || !((Lease) run.shard()).backgroundWork().isDraining(), "J3",
 				"starts a run that its shutdown may cut off");
@@ -406,10 +407,10 @@ final class SimulatedInstance implements JobActions {
 			return;
 		}
 		if (room(run.job()) == 0) {
-			this.fullUntil.put(run.job(), this.time.now());
+			this.fullUntil.put(run.job(), this.time.nowNanos());
 		}
 		boolean interrupted = this.runs.remove(run);
-		long ignoredFor = this.time.now() - this.unblamed.getOrDefault(run, this.time.now());
+		long ignoredFor = this.time.nowNanos() - this.unblamed.getOrDefault(run, this.time.nowNanos());
 		this.world.check(ignoredFor <= 5 * SECOND || !isWellFor(ignoredFor), "J1", "an ignored interrupt is not told");
 		boolean held = run.shard().held();
 		Run.Outcome outcome = (run.interruption() == Run.Interruption.TIMEOUT) ? Run.Outcome.FAILURE
@@ -424,11 +425,11 @@ final class SimulatedInstance implements JobActions {
 	public void interrupt(Run run) {
 		this.time.note(this.name, "interrupts " + describe(run));
 		this.runs.put(run, true);
-		this.unblamed.put(run, this.time.now());
+		this.unblamed.put(run, this.time.nowNanos());
 		Duration timeout = run.job().timeout();
-		boolean late = timeout != null && this.time.now() - this.born - run.startedAt >= timeout.toNanos();
+		boolean late = timeout != null && this.time.nowNanos() - this.born - run.startedAtNanos >= timeout.toNanos();
 		this.world.check(late || this.stopping || !run.shard().held(), "J3", "a run is interrupted");
-		boolean longOutage = !isWellFor(TTL) && this.time.now() - this.renewedAt > 55 * SECOND;
+		boolean longOutage = !isWellFor(TTL) && this.time.nowNanos() - this.renewedAt > 55 * SECOND;
 		this.world.check(late || this.stopping || longOutage || !this.recorded.contains(run), "J3",
 				"a short outage interrupts a long run");
 		if (run.interruption() == Run.Interruption.TIMEOUT) {
@@ -442,7 +443,7 @@ final class SimulatedInstance implements JobActions {
 	@Override
 	public void ignoredInterrupt(Run run) {
 		if (room(run.job()) == 0) {
-			this.fullUntil.put(run.job(), this.time.now());
+			this.fullUntil.put(run.job(), this.time.nowNanos());
 		}
 		this.world.check(this.unblamed.remove(run) != null, "J1", "a run is blamed twice, or without an interrupt");
 	}
@@ -479,7 +480,7 @@ final class SimulatedInstance implements JobActions {
 		private boolean held = true;
 
 		private Lease(String id, long epoch) {
-			super("test", id, epoch, SimulatedInstance.this.time::now);
+			super("test", id, epoch, SimulatedInstance.this.time::nowNanos);
 		}
 
 		SimulatedInstance owner() {

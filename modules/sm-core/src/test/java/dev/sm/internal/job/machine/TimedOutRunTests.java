@@ -27,7 +27,7 @@ class TimedOutRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void runIsInterruptedAtItsTimeoutAndFailsAtOnce() {
+	void runIsInterruptedAtItsTimeoutAndFailsImmediately() {
 		pass(TIMEOUT.minusMillis(1));
 		assertThat(interruptionOf(this.run)).isNull();
 		pass(MOMENT);
@@ -36,7 +36,7 @@ class TimedOutRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void lateReturnEndsTheRunButLeavesItFailed() {
+	void runThatReturnsAfterItsTimeoutStillCountsAsFailed() {
 		pass(TIMEOUT.plus(MOMENT));
 		complete(this.run);
 		pass(MOMENT);
@@ -45,14 +45,14 @@ class TimedOutRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void nextRunWaitsForTheReturn() {
+	void nextRunWaitsUntilTheTimedOutRunReturns() {
 		expectNoRunFor(PERIOD.multipliedBy(2));
 		complete(this.run);
 		expectRun();
 	}
 
 	@Test
-	void leaseDoesNotReachPastTheTimeout() {
+	void leaseDoesNotExtendBeyondTheTimeout() {
 		pass(LONG_RUN);
 		Progress stored = storedProgress();
 		assertThat(stored.version().written().plusMillis(stored.run().leaseMillis()))
@@ -60,14 +60,14 @@ class TimedOutRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void moveWaitsForTheRun() {
+	void handoffWaitsForATimedOutRun() {
 		this.shard.beginHandoff();
 		pass(PERIOD);
 		assertThat(this.shard.isValid()).isTrue();
 	}
 
 	@Test
-	void deletionWaitsOnlyUntilTheTimeout() {
+	void shardDeletionWaitsForARunOnlyUntilItsTimeout() {
 		this.shard.markObsolete();
 		this.shard.beginHandoff();
 		pass(TIMEOUT.minusMillis(1));
@@ -75,7 +75,7 @@ class TimedOutRunTests extends ScriptedJobs {
 	}
 
 	@Test
-	void restartsDoNotWaitButStartNoSecondRunBesideIt() {
+	void shardRestartNeitherWaitsForATimedOutRunNorStartsAConcurrentRun() {
 		for (int restarts = 0; restarts < 2; restarts++) {
 			expectNoRunFor(PERIOD);
 			this.shard.markObsolete();

@@ -37,7 +37,8 @@ class WallClockTests {
 			@hourly         | Europe/Berlin    | 2026-10-24T23:30:00Z | 10-25T00:00 10-25T01:00 10-25T02:00
 			0 */30 1-4 * * *| Europe/Berlin    | 2026-10-25T00:10:00Z | 10-25T00:30 10-25T01:00 10-25T01:30
 			""")
-	void fixedTimesRunOnceAndFrequentJobsKeepTheirRhythm(String expression, ZoneId zone, Instant from, String times) {
+	void daylightSavingChangeRunsFixedTimesOnceAndKeepsFrequentIntervals(String expression, ZoneId zone, Instant from,
+			String times) {
 		Cron cron = new Cron(expression, zone);
 		List<String> expected = List.of(times.split(" "));
 		assertThat(Stream.iterate(cron.next(from), cron::next)
@@ -54,7 +55,7 @@ class WallClockTests {
 	}
 
 	@Test
-	void clockThatIsSetBackRepeatsNoRun() {
+	void runIsNotRepeatedIfTheClockIsSetBack() {
 		own(DAILY, "2026-01-10T02:00:00Z");
 		assertThat(runs("2026-01-10T03:00:00Z")).isTrue();
 		assertThat(runs("2026-01-10T01:00:00Z")).isFalse();
@@ -63,7 +64,7 @@ class WallClockTests {
 	}
 
 	@Test
-	void clockThatWasFarBehindForAWhileCausesNoRun() {
+	void clockThatWasTemporarilyFarBehindCausesNoExtraRun() {
 		own(DAILY, "2026-01-10T02:00:00Z");
 		assertThat(runs("2026-01-10T03:00:00Z")).isTrue();
 		assertThat(runs("1970-01-01T00:00:10Z")).isFalse();
@@ -72,7 +73,7 @@ class WallClockTests {
 	}
 
 	@Test
-	void formerOwnerWhoseClockWasFarBehindCausesNoRun() {
+	void previousOwnerWhoseClockWasFarBehindCausesNoExtraRun() {
 		own(DAILY, "2026-01-10T02:00:00Z");
 		assertThat(runs("2026-01-10T03:00:00Z")).isTrue();
 		own(DAILY, "1970-01-01T00:00:10Z");
@@ -82,7 +83,7 @@ class WallClockTests {
 	}
 
 	@Test
-	void overdueRunIsNotPutOffToATimeFromAClockThatWasFarAhead() {
+	void overdueRunIsNotPostponedBecauseAPreviousOwnersClockWasFarAhead() {
 		own(DAILY, "2027-01-10T02:00:00Z");
 		own(DAILY, "2026-01-10T02:00:00Z");
 		own(DAILY, "2026-01-10T04:00:00Z");
@@ -100,7 +101,7 @@ class WallClockTests {
 	}
 
 	@Test
-	void timesFromAClockThatWasFarAheadSilenceNoJob() {
+	void jobStillRunsIfAPreviousOwnersClockWasFarAhead() {
 		own(DAILY, "2027-01-10T02:00:00Z");
 		own(DAILY, "2026-01-10T02:00:00Z");
 		assertThat(runs("2026-01-10T03:00:00Z")).isTrue();
@@ -114,22 +115,22 @@ class WallClockTests {
 	}
 
 	@Test
-	void dueRunHasAllItsRetriesAfterARequestedRunHasFailed() {
+	void failedRequestedRunDoesNotUseUpTheRetriesOfAScheduledRun() {
 		ShardJob job = new ShardJob(new Job("job", false, Missed.RUN_ONCE, 1, null, 1, true),
-				new OwnedShard(TestShard.held("7"), "p1", this.now), DAILY);
+				new ScheduledShard(TestShard.held("7"), "p1", this.now), DAILY);
 		Time before = time("2026-01-10T02:59:59Z");
 		job.takeOver(Progress.none(job.key), null, Duration.ZERO, before);
 		job.reconcile(null, before);
-		Command request = new Command(Command.Kind.RUN, job.key, before.wall(), 1);
+		JobCommand request = new JobCommand(JobCommand.Kind.RUN, job.key, before.wall(), 1);
 		assertThat(failedAttempt(job, request, "2026-01-10T02:59:59Z")).isEqualTo(1);
 		assertThat(failedAttempt(job, request, "2026-01-10T03:00:00Z")).isEqualTo(1);
 		assertThat(failedAttempt(job, request, "2026-01-10T03:00:01Z")).isEqualTo(2);
-		assertThat(job.dueTrigger(request, time("2026-01-10T03:00:02Z"))).isNull();
+		assertThat(job.evaluateTrigger(request, time("2026-01-10T03:00:02Z"))).isNull();
 	}
 
-	private int failedAttempt(ShardJob job, Command request, String wall) {
+	private int failedAttempt(ShardJob job, JobCommand request, String wall) {
 		Time time = time(wall);
-		job.setTrigger(job.dueTrigger(request, time));
+		job.setTrigger(job.evaluateTrigger(request, time));
 		Run run = job.start(time);
 		job.finished(run, "error", true, time);
 		this.now += Duration.ofSeconds(1).toNanos();
@@ -138,7 +139,7 @@ class WallClockTests {
 
 	private void own(Schedule schedule, String wall) {
 		ShardJob next = new ShardJob(new Job("job", false, Missed.RUN_ONCE, 1, null, 0, true),
-				new OwnedShard(TestShard.held("7"), "p1", this.now), schedule);
+				new ScheduledShard(TestShard.held("7"), "p1", this.now), schedule);
 		next.takeOver((this.job != null) ? this.job.progressToStore(time(wall)) : Progress.none(next.key), null,
 				Duration.ZERO, time(wall));
 		next.reconcile(null, time(wall));
@@ -148,7 +149,7 @@ class WallClockTests {
 	private boolean runs(String wall) {
 		Time time = time(wall);
 		this.job.reconcile(null, time);
-		ShardJob.Trigger trigger = this.job.dueTrigger(null, time);
+		ShardJob.Trigger trigger = this.job.evaluateTrigger(null, time);
 		if (trigger != null) {
 			this.job.setTrigger(trigger);
 			this.job.finished(this.job.start(time), null, true, time);

@@ -39,7 +39,7 @@ class AssignmentTransactionTests {
 
 	@BeforeEach
 	void assignShards() {
-		put("epoch", DocumentCodec.epoch(LAST_EPOCH));
+		put("epoch", DocumentCodec.encodeEpoch(LAST_EPOCH));
 		assign("p1", Map.of("a", OWN, "b", OWN));
 	}
 
@@ -57,7 +57,7 @@ class AssignmentTransactionTests {
 	}
 
 	@Test
-	void assignedShardLeavesAllOtherDocuments() {
+	void assigningAShardRemovesItFromAllOtherDocuments() {
 		assign("p3", Map.of("a", PREPARE));
 		AssignmentTransaction change = begin();
 		change.assign("a", "p2", "session");
@@ -66,7 +66,7 @@ class AssignmentTransactionTests {
 	}
 
 	@Test
-	void laterSessionInheritsNoShard() {
+	void newSessionDoesNotInheritTheShardsOfThePreviousSession() {
 		AssignmentTransaction change = begin();
 		change.prepare("c", "p1", "later-session");
 		assertThat(commit(change).assignments().get("p1").value().entries()).containsOnlyKeys("c");
@@ -82,8 +82,8 @@ class AssignmentTransactionTests {
 
 	@Test
 	void assignmentDeletesOnlyTheMoveRequestsThatItOverrules() {
-		put("moves/a", UserRequests.move("p2"));
-		put("moves/b", UserRequests.move("p3"));
+		put("moves/a", UserRequests.encodeMove("p2"));
+		put("moves/b", UserRequests.encodeMove("p3"));
 		AssignmentTransaction change = begin();
 		change.assign("a", "p2", "session");
 		change.assign("b", "p2", "session");
@@ -93,22 +93,22 @@ class AssignmentTransactionTests {
 	@ParameterizedTest
 	@ValueSource(
 			strings = { "epoch", "assignments/p1", "assignments/p2", "participants/p1", "participants/p2", "moves/a" })
-	void assignmentIsRefusedIfAKeyThatItIsBasedOnHasChanged(String key) {
-		put("moves/a", UserRequests.move("p3"));
+	void assignmentIsRejectedIfAKeyThatItIsBasedOnHasChanged(String key) {
+		put("moves/a", UserRequests.encodeMove("p3"));
 		AssignmentTransaction change = begin();
 		change.assign("a", "p2", "session");
 		assertRefusedAfterChangeOf(key, change);
 	}
 
 	@Test
-	void handoffIsRefusedIfTheNextOwnerMayNoLongerBePreparing() {
+	void handoffIsRejectedIfTheNextOwnersAssignmentHasChanged() {
 		AssignmentTransaction change = begin();
 		change.orderHandoff("a", "p1", "p2", "session");
 		assertRefusedAfterChangeOf("assignments/p2", change);
 	}
 
 	@Test
-	void preparationIsNotCancelledIfTheOwnerMayHaveBeenOrderedToHandOver() {
+	void cancellingAPreparationIsRejectedIfTheOwnersAssignmentHasChanged() {
 		assign("p2", Map.of("a", PREPARE));
 		AssignmentTransaction change = begin();
 		change.removeEntries("a", Set.of("p2"), "p1");
@@ -116,27 +116,27 @@ class AssignmentTransactionTests {
 	}
 
 	@Test
-	void takesAsManyAssignmentsAsTheStoreAccepts() {
+	void assignmentsAreBatchedUpToTheTransactionLimit() {
 		assertFillsTransaction((change, id) -> change.assign(id, id, "session"));
 	}
 
 	@Test
-	void takesAsManyPreparationsAsTheStoreAccepts() {
+	void preparationsAreBatchedUpToTheTransactionLimit() {
 		assertFillsTransaction((change, id) -> change.prepare("new-" + id, id, "session"));
 	}
 
 	@Test
-	void takesAsManyHandoffsAsTheStoreAccepts() {
+	void handoffsAreBatchedUpToTheTransactionLimit() {
 		assertFillsTransaction((change, id) -> change.orderHandoff(id, id, "next-" + id, "session"));
 	}
 
 	@Test
-	void takesAsManyRemovalsAsTheStoreAccepts() {
+	void removalsAreBatchedUpToTheTransactionLimit() {
 		assertFillsTransaction((change, id) -> change.removeEntries(id, Set.of(id), "owner-" + id));
 	}
 
 	@Test
-	void takesNoMoreDocumentsThanTheirBytesAllow() {
+	void largeDocumentsAreBatchedOnlyUpToTheByteLimit() {
 		Map<String, Item> large = Map.of("a", OWN, "x".repeat(Transaction.MAX_BYTES / 5), OWN);
 		List<String> participants = ids(5);
 		participants.forEach((id) -> assign(id, large));
@@ -147,7 +147,7 @@ class AssignmentTransactionTests {
 
 	/** A shard in a document that is written anyway may still fit after a refusal. */
 	@Test
-	void isFullOnlyAfterManyRefusalsInARow() {
+	void transactionIsFullOnlyAfterManyConsecutiveChangesDoNotFit() {
 		AssignmentTransaction change = begin();
 		ids(Transaction.MAX_SIZE).forEach((id) -> change.assign(id, id, "session"));
 		assertThat(change.isFull()).isFalse();
@@ -164,7 +164,7 @@ class AssignmentTransactionTests {
 		List<String> ids = ids(Transaction.MAX_SIZE / 2);
 		for (String id : ids) {
 			assign(id, Map.of(id, OWN));
-			put("moves/" + id, UserRequests.move("elsewhere"));
+			put("moves/" + id, UserRequests.encodeMove("elsewhere"));
 		}
 		AssignmentTransaction change = begin();
 		List<String> accepted = ids.stream().filter((id) -> step.test(change, id)).map(KEYS::assignment).toList();

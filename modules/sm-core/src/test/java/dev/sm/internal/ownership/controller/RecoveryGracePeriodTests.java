@@ -102,23 +102,23 @@ class RecoveryGracePeriodTests {
 
 	@Test
 	void oneThatWasDrainedIsNotWaitedFor() {
-		this.cluster.write("drains/p2", UserRequests.drain());
+		this.cluster.write("drains/p2", UserRequests.encodeDrain());
 		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(this.p1.heldShards()).hasSize(3);
 	}
 
 	@Test
-	void oneThatNeverReturnsIsForgottenWithItsAssignment() {
+	void absentParticipantIsNoLongerAwaitedOnceItsAssignmentIsDeleted() {
 		ServiceState state = new ServiceState(new ServiceKeys("/sm/orders"), 100);
 		RecoveryGracePeriod grace = new RecoveryGracePeriod(state, GRACE.toNanos());
 		state.assignments()
 			.put("p2", new Versioned<>(AssignmentDocument.decode(this.cluster.read("assignments/p2")), 1));
-		assertThat(grace.awaited(0)).containsExactly("p2");
+		assertThat(grace.updateAwaited(0)).containsExactly("p2");
 		state.assignments().clear();
-		assertThat(grace.awaited(1)).isEmpty();
+		assertThat(grace.updateAwaited(1)).isEmpty();
 		NextDeadline wakeUp = new NextDeadline(1);
 		grace.wake(wakeUp);
-		assertThat(wakeUp.get()).isEmpty();
+		assertThat(wakeUp.earliestNanos()).isEmpty();
 	}
 
 	private long epoch() {

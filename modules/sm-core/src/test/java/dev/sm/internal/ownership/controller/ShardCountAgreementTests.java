@@ -60,7 +60,7 @@ class ShardCountAgreementTests {
 
 	@Test
 	void shardThatWasAddedIsNotTouched() {
-		this.cluster.write("specs/s9", UserRequests.spec(ShardSpec.builder("s9").pin("new").build()));
+		this.cluster.write("specs/s9", UserRequests.encodeSpec(ShardSpec.builder("s9").pin("new").build()));
 		this.cluster.pass(Duration.ofSeconds(5));
 		assertThat(this.fresh.heldShards()).contains("s9");
 		this.cluster.trace();

@@ -25,53 +25,53 @@ class ShardLoadTrackerTests {
 	@Test
 	void loadsThatOwnersTellAreKnown() {
 		report("p1", 5, 3);
-		assertThat(this.loads.at(0)).isEqualTo(Map.of("7", 3.0));
-		assertThat(this.loads.at(1)).isSameAs(this.loads.at(2));
+		assertThat(this.loads.updateLoads(0)).isEqualTo(Map.of("7", 3.0));
+		assertThat(this.loads.updateLoads(1)).isSameAs(this.loads.updateLoads(2));
 	}
 
 	@Test
 	void loadOutlivesTheMoveOfItsShardAndFades() {
 		report("p1", 5, 100);
-		this.loads.at(0);
+		this.loads.updateLoads(0);
 		this.state.apply(this.state.keys().status("p1"), null);
-		assertThat(this.loads.at(minutes(1))).isEqualTo(Map.of("7", 100.0));
+		assertThat(this.loads.updateLoads(minutes(1))).isEqualTo(Map.of("7", 100.0));
 		report("p2", 6, 200);
-		assertThat(this.loads.at(minutes(1))).isEqualTo(Map.of("7", 100.0));
-		assertThat(this.loads.at(minutes(3))).isEqualTo(Map.of("7", 150.0));
+		assertThat(this.loads.updateLoads(minutes(1))).isEqualTo(Map.of("7", 100.0));
+		assertThat(this.loads.updateLoads(minutes(3))).isEqualTo(Map.of("7", 150.0));
 	}
 
 	@Test
 	void loadThatIsNoLongerReportedIsForgotten() {
 		report("p1", 5, 100);
-		this.loads.at(0);
+		this.loads.updateLoads(0);
 		report("p1", 5, Double.NaN);
-		this.loads.at(0);
-		assertThat(this.loads.at(minutes(5) - 1)).hasSize(1);
-		assertThat(this.loads.at(minutes(5))).isEmpty();
+		this.loads.updateLoads(0);
+		assertThat(this.loads.updateLoads(minutes(5) - 1)).hasSize(1);
+		assertThat(this.loads.updateLoads(minutes(5))).isEmpty();
 	}
 
 	@Test
 	void loadThatStaysTheSameIsNotForgotten() {
 		report("p1", 5, 100);
-		this.loads.at(0);
-		assertThat(this.loads.at(minutes(50))).isEqualTo(Map.of("7", 100.0));
+		this.loads.updateLoads(0);
+		assertThat(this.loads.updateLoads(minutes(50))).isEqualTo(Map.of("7", 100.0));
 		this.state.apply(this.state.keys().status("p1"), null);
-		assertThat(this.loads.at(minutes(51))).hasSize(1);
-		assertThat(this.loads.at(minutes(56) - 1)).hasSize(1);
-		assertThat(this.loads.at(minutes(56))).isEmpty();
+		assertThat(this.loads.updateLoads(minutes(51))).hasSize(1);
+		assertThat(this.loads.updateLoads(minutes(56) - 1)).hasSize(1);
+		assertThat(this.loads.updateLoads(minutes(56))).isEmpty();
 	}
 
 	@Test
 	void loadsArePartialWhereSomeAreNotReported() {
 		assertThat(this.loads.arePartial()).isFalse();
 		report("p1", 5, Double.NaN);
-		this.loads.at(0);
+		this.loads.updateLoads(0);
 		assertThat(this.loads.arePartial()).as("no load is reported").isFalse();
 		report("p2", "8", 6, 1);
-		this.loads.at(0);
+		this.loads.updateLoads(0);
 		assertThat(this.loads.arePartial()).isTrue();
 		report("p1", 5, 1);
-		this.loads.at(0);
+		this.loads.updateLoads(0);
 		assertThat(this.loads.arePartial()).isFalse();
 	}
 

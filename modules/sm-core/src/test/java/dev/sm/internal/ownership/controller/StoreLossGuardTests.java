@@ -18,17 +18,17 @@ class StoreLossGuardTests {
 			new ServiceState(new ServiceKeys("/sm/orders"), Keys.MAX_VALUE_BYTES));
 
 	@Test
-	void shardsAreAssignedAtOnceInANewStore() {
+	void shardsAreAssignedImmediatelyInANewStore() {
 		this.guard.begin(TTL, false);
-		assertThat(this.guard.mustWait(0)).isFalse();
+		assertThat(this.guard.updateAndCheckWait(0)).isFalse();
 	}
 
 	@Test
 	void nothingIsAssignedForOneSessionTimeoutIfTheStoreHasLostTheControllersSession() {
 		this.guard.begin(TTL, true);
-		assertThat(this.guard.mustWait(0)).isTrue();
-		assertThat(this.guard.mustWait(TTL - 1)).isTrue();
-		assertThat(this.guard.mustWait(TTL)).isFalse();
+		assertThat(this.guard.updateAndCheckWait(0)).isTrue();
+		assertThat(this.guard.updateAndCheckWait(TTL - 1)).isTrue();
+		assertThat(this.guard.updateAndCheckWait(TTL)).isFalse();
 	}
 
 }

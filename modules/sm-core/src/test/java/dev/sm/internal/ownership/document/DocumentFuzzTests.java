@@ -38,7 +38,7 @@ public class DocumentFuzzTests {
 						"v1\ts7\t=http://h:1\tz\\t1\t1.5\t=3\ttrue\ta\tb\nseen-epoch\t5\ncount\t8",
 						"v1\ts7\t\t\t1.0\t\tfalse"),
 				document("report", ReportDocument::decode, ReportDocument::encode, "v1", "v1\na\tno room\nb\tpinned"),
-				document("spec", (text) -> UserRequests.readSpec("s1", text), UserRequests::spec,
+				document("spec", (text) -> UserRequests.readSpec("s1", text), UserRequests::encodeSpec,
 						"v1\t=task\t2.5\t=p1\tg\ta\tb", "v1\t\t1.0\t\t"),
 				FuzzTarget.text("head", REFUSED, (text) -> ChunkHead.read(text).document(List.of()),
 						"v2\ts7\t12\nb\t0123456789abcdef01234567", "v2\ts7\nb0\tx\nb10\t\nb11\ty"),

@@ -25,14 +25,15 @@ class DocumentTests {
 			.group("g")
 			.tags("x", "y")
 			.build();
-		assertThat(UserRequests.readSpec("s1", UserRequests.spec(spec))).isEqualTo(spec);
-		assertThat(UserRequests.readSpec("s1", UserRequests.spec(ShardSpec.of("s1")))).isEqualTo(ShardSpec.of("s1"));
+		assertThat(UserRequests.readSpec("s1", UserRequests.encodeSpec(spec))).isEqualTo(spec);
+		assertThat(UserRequests.readSpec("s1", UserRequests.encodeSpec(ShardSpec.of("s1"))))
+			.isEqualTo(ShardSpec.of("s1"));
 	}
 
 	@Test
 	void emptyTaskIsNotAMissingOne() {
 		ShardSpec spec = ShardSpec.builder("s1").task("").build();
-		assertThat(UserRequests.readSpec("s1", UserRequests.spec(spec)).task()).isEmpty();
+		assertThat(UserRequests.readSpec("s1", UserRequests.encodeSpec(spec)).task()).isEmpty();
 	}
 
 	@Test
@@ -82,7 +83,7 @@ class DocumentTests {
 			.isEqualTo("v1\ts7\t1\nH\ta\t5\t1.0");
 		assertThat(ShardCount.decode("v1\t8\nlater\tx")).isEqualTo(new ShardCount(8, null));
 		ShardSpec spec = ShardSpec.of("a");
-		assertThat(UserRequests.readSpec("a", UserRequests.spec(spec) + "\nlater\tx")).isEqualTo(spec);
+		assertThat(UserRequests.readSpec("a", UserRequests.encodeSpec(spec) + "\nlater\tx")).isEqualTo(spec);
 	}
 
 	@ParameterizedTest

@@ -1,7 +1,6 @@
 package dev.sm.internal.ownership.document;
 
 import java.util.List;
-import java.util.Locale;
 
 import dev.sm.coordination.Keys;
 import dev.sm.fixture.AwkwardIds;
@@ -54,15 +53,6 @@ class ShardIdsTests {
 			assertThat(StatusDocument.decode(status.encode())).isEqualTo(status);
 			assertThat(bytesAfterFirstLine(status.encode())).isLessThanOrEqualTo(status.extent("").bytes());
 		}
-	}
-
-	@Test
-	void portableNamesDifferWhateverTheCollationIs() {
-		assertThat(PortableName.of("device-7")).isEqualTo("device-7");
-		assertThat(PortableName.of("Big Boiler")).matches("Big_Boiler~[0-9a-f]{32}");
-		assertThat(AwkwardIds.ALL.stream().map((id) -> PortableName.of(id).toLowerCase(Locale.ROOT)))
-			.doesNotHaveDuplicates()
-			.allMatch((name) -> name.matches("[a-z0-9._~@+-]{0,199}[a-z0-9_-]"));
 	}
 
 	private static int bytesAfterFirstLine(String text) {

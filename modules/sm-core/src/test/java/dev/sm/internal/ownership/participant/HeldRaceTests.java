@@ -50,7 +50,7 @@ class HeldRaceTests {
 				boolean before = lost.get();
 				Races.require(!(shard.held() && before), "not held after the loss");
 			};
-			Races.atOnce(reader, () -> {
+			Races.runConcurrently(reader, () -> {
 				machine.on(new SessionEvent.Renewed("s", 0), 0);
 				machine.on(new SessionEvent.Lost("s"), 0);
 				lost.set(true);
@@ -87,7 +87,7 @@ class HeldRaceTests {
 		Runnable[] all = new Runnable[others.length + 1];
 		System.arraycopy(others, 0, all, 1, others.length);
 		all[0] = reader;
-		Races.atOnce(all);
+		Races.runConcurrently(all);
 	}
 
 }

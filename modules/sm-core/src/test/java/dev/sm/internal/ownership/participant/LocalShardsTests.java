@@ -70,7 +70,7 @@ class LocalShardsTests {
 	@ParameterizedTest
 	@NullSource
 	@MethodSource("entriesWithoutTheEpoch")
-	void shardIsLostAtOnceWhenItsEntryNoLongerGrantsItsEpoch(Item entry) {
+	void shardIsLostImmediatelyWhenItsEntryNoLongerGrantsItsEpoch(Item entry) {
 		ManagedShard shard = own();
 		assign(entry);
 		assertThat(shard.held()).isFalse();
@@ -117,7 +117,7 @@ class LocalShardsTests {
 	}
 
 	@Test
-	void epochThatHasEndedIsNotAddedAgain() {
+	void shardIsNotAddedAgainAtAnEpochThatHasEnded() {
 		own();
 		assign(null);
 		succeed();
@@ -186,7 +186,7 @@ class LocalShardsTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "WAIT", "EXIT" })
-	void shardThatStaysHeldAfterItsDropTimeoutIsStillReported(DropTimeoutPolicy policy) {
+	void shardStaysHeldAndReportedAfterADropTimeoutUnderWaitOrExitPolicy(DropTimeoutPolicy policy) {
 		this.shards = create(policy);
 		ManagedShard shard = own();
 		assign(DROP);
@@ -196,7 +196,7 @@ class LocalShardsTests {
 	}
 
 	@Test
-	void addThatHangsKeepsItsShardUntilThatHasToMove() {
+	void hangingAddCallbackKeepsTheShardUntilTheShardHasToMove() {
 		assign(OWN);
 		pass(TIMEOUT.multipliedBy(3));
 		assertThat(lastCall().shard().held()).isTrue();
@@ -211,7 +211,7 @@ class LocalShardsTests {
 	}
 
 	@Test
-	void moveWaitsForARunningAdd() {
+	void moveWaitsForARunningAddCallback() {
 		assign(OWN);
 		assign(DROP);
 		assertThat(this.interrupts).isZero();
@@ -242,7 +242,7 @@ class LocalShardsTests {
 	}
 
 	@Test
-	void secondRestartInARowPausesBeforeTheAdd() {
+	void secondConsecutiveRestartBacksOffBeforeAddingTheShard() {
 		own();
 		restart(EPOCH);
 		succeed();
@@ -266,7 +266,7 @@ class LocalShardsTests {
 	}
 
 	@Test
-	void shardThatIsFencedOffIsLostAtOnceAndAddedAgainAfterASecond() {
+	void fencedOffShardIsLostImmediatelyAndAddedAgainAfterOneSecond() {
 		ManagedShard shard = own();
 		this.shards.fencedOff(ID, EPOCH, this.now);
 		assertThat(shard.held()).isFalse();
@@ -282,7 +282,7 @@ class LocalShardsTests {
 	}
 
 	@Test
-	void failedAddIsReportedAndRepeatedAfterAPause() {
+	void failedAddCallbackIsReportedAndRetriedAfterABackoff() {
 		assign(OWN);
 		assertThat(lastCall().retry()).isFalse();
 		pass(Duration.ofSeconds(1));
@@ -317,7 +317,7 @@ class LocalShardsTests {
 	 * Each retry may hang, so an outage of many devices could otherwise block all calls.
 	 */
 	@Test
-	void atMostAThousandRetriesRunAtOnce() {
+	void atMostAThousandRetriesRunConcurrently() {
 		ShardMap<Item> devices = AssignmentDocument.NOTHING;
 		for (int device = 0; device < 1001; device++) {
 			devices = devices.with("device-" + device, OWN);
@@ -347,7 +347,7 @@ class LocalShardsTests {
 	}
 
 	@Test
-	void deferredDropGoesOnOnlyWhenTheWorkOfItsOwnEpochHasEnded() {
+	void deferredDropProceedsOnlyWhenTheWorkOfTheCurrentEpochHasFinished() {
 		deferDropForAnExport(own());
 		this.shards.quiesced(ID, EPOCH - 1);
 		step();
@@ -434,7 +434,7 @@ class LocalShardsTests {
 	private long nextDeadline() {
 		NextDeadline deadline = new NextDeadline(this.now);
 		this.shards.wake(deadline);
-		return deadline.get().orElse(Long.MAX_VALUE);
+		return deadline.earliestNanos().orElse(Long.MAX_VALUE);
 	}
 
 	private void step() {
@@ -464,7 +464,7 @@ class LocalShardsTests {
 	private void assertReportedUrgently(Runnable change) {
 		long written = this.shards.urgentChanges();
 		change.run();
-		assertThat(Duration.ofNanos(this.shards.statusDelay(written))).isLessThan(Duration.ofMillis(1));
+		assertThat(Duration.ofNanos(this.shards.statusDelayNanos(written))).isLessThan(Duration.ofMillis(1));
 	}
 
 	private List<Call> calls() {

@@ -18,40 +18,40 @@ class SmoothedLoadTests {
 
 	@Test
 	void firstMeasurementCountsInFull() {
-		this.load.measured(12.3456, 0);
+		this.load.addMeasurement(12.3456, 0);
 		assertThat(this.load.load()).isEqualTo(12.35);
 	}
 
 	@Test
 	void afterAHalfLifeTheOldCountsHalf() {
-		this.load.measured(100, 0);
-		this.load.measured(200, minutes(2));
+		this.load.addMeasurement(100, 0);
+		this.load.addMeasurement(200, minutes(2));
 		assertThat(this.load.load()).isEqualTo(150);
 	}
 
 	@Test
 	void howOftenItIsMeasuredMeansNothing() {
-		this.load.measured(100, 0);
+		this.load.addMeasurement(100, 0);
 		for (int i = 1; i <= 120; i++) {
-			this.load.measured(200, Duration.ofSeconds(i).toNanos());
+			this.load.addMeasurement(200, Duration.ofSeconds(i).toNanos());
 		}
 		assertThat(this.load.load()).isCloseTo(150, within(0.1));
 	}
 
 	@Test
 	void loadThatIsNotMeasuredIsForgotten() {
-		this.load.measured(10, 0);
-		this.load.measured(Double.NaN, minutes(4));
+		this.load.addMeasurement(10, 0);
+		this.load.addMeasurement(Double.NaN, minutes(4));
 		assertThat(this.load.load()).isEqualTo(10);
-		this.load.measured(Double.NaN, minutes(5));
+		this.load.addMeasurement(Double.NaN, minutes(5));
 		assertThat(this.load.load()).isNaN();
 	}
 
 	@Test
 	void oddLoadsCountAsNotMeasured() {
-		this.load.measured(10, 0);
-		this.load.measured(-1, minutes(1));
-		this.load.measured(Double.POSITIVE_INFINITY, minutes(2));
+		this.load.addMeasurement(10, 0);
+		this.load.addMeasurement(-1, minutes(1));
+		this.load.addMeasurement(Double.POSITIVE_INFINITY, minutes(2));
 		assertThat(this.load.load()).isEqualTo(10);
 	}
 
@@ -59,8 +59,8 @@ class SmoothedLoadTests {
 	void withoutAHalfLifeTheLastMeasurementCounts() {
 		SmoothedLoad raw = new SmoothedLoad(
 				new LoadTrackingSettings(Duration.ZERO, Duration.ofMinutes(5), Duration.ZERO, false));
-		raw.measured(1, 0);
-		raw.measured(9, 1);
+		raw.addMeasurement(1, 0);
+		raw.addMeasurement(9, 1);
 		assertThat(raw.load()).isEqualTo(9);
 	}
 
@@ -69,7 +69,7 @@ class SmoothedLoadTests {
 		Random random = new Random(7);
 		double worst = 0;
 		for (int i = 0; i < 1000; i++) {
-			this.load.measured(100 * (0.8 + 0.4 * random.nextDouble()), i * Duration.ofSeconds(30).toNanos());
+			this.load.addMeasurement(100 * (0.8 + 0.4 * random.nextDouble()), i * Duration.ofSeconds(30).toNanos());
 			worst = (i > 20) ? Math.max(worst, Math.abs(this.load.load() - 100)) : 0;
 		}
 		assertThat(worst).as("seed 7").isLessThan(13);
@@ -77,9 +77,9 @@ class SmoothedLoadTests {
 
 	@Test
 	void nothingIsTooLargeOrTooSmall() {
-		this.load.measured(Float.MAX_VALUE, 0);
+		this.load.addMeasurement(Float.MAX_VALUE, 0);
 		assertThat(this.load.load()).isPositive().isFinite();
-		this.load.measured(Double.MIN_VALUE, minutes(5));
+		this.load.addMeasurement(Double.MIN_VALUE, minutes(5));
 		assertThat(this.load.load()).isZero();
 	}
 

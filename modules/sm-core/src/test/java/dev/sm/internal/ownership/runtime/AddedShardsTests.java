@@ -27,7 +27,7 @@ class AddedShardsTests {
 	private Runnable whileAdding = () -> {
 	};
 
-	private long now = this.session.validUntil();
+	private long now = this.session.validUntilNanos();
 
 	private final AddedShards shards = new AddedShards(new Handler(), this.drops::add, () -> this.now);
 
@@ -48,7 +48,7 @@ class AddedShardsTests {
 		this.shards.add(this.seven);
 		this.seven.expireUnnoticed();
 		this.shards.expire(this.session);
-		this.now = this.session.earliestExpiry();
+		this.now = this.session.earliestExpiryNanos();
 		this.drops.forEach(Runnable::run);
 		assertThat(this.shards.lateDrops()).isOne();
 	}

@@ -47,7 +47,7 @@ class HandlerActionsTests {
 	}
 
 	@Test
-	void rejectedInvocationHasAResult() {
+	void invocationRejectedByTheExecutorIsReportedAsFailed() {
 		handler((task) -> {
 			throw new RejectedExecutionException("full");
 		}).perform(new ServiceAction.Invoke(42, ServiceAction.Call.ADD, TestShard.held("7"), false, false));
@@ -66,7 +66,7 @@ class HandlerActionsTests {
 	}
 
 	@Test
-	void retriesOfFailingShardsDoNotQueueBeforeOtherCalls() {
+	void eachRetryGetsItsOwnThreadInsteadOfBeingQueued() {
 		List<Runnable> threads = new ArrayList<>();
 		HandlerActions handler = handler(threads::add);
 		for (int id = 0; id < 100; id++) {
@@ -90,7 +90,7 @@ class HandlerActionsTests {
 	}
 
 	@Test
-	void otherActionsAreLeftToOthers() {
+	void performReturnsFalseForAnActionThatDoesNotInvolveTheHandler() {
 		assertThat(handler(Runnable::run).perform(new ServiceAction.Ready())).isFalse();
 	}
 
@@ -102,10 +102,10 @@ class HandlerActionsTests {
 	}
 
 	@Test
-	void stateMachineLearnsWhenAnAddedShardIsFencedOffOrRestarted() {
+	void eventIsPostedWhenAnAddedShardIsFencedOffOrRestarted() {
 		ManagedShard shard = ManagedShard.of(TestShard.held("7"));
 		handler(Runnable::run).perform(new ServiceAction.Invoke(42, ServiceAction.Call.ADD, shard, false, false));
-		shard.fencedOff();
+		shard.markFencedOff();
 		shard.restart();
 		assertThat(this.posted).endsWith(new ServiceEvent.FencedOff("7", shard.epoch()),
 				new ServiceEvent.RestartRequested("7", shard.epoch()));

@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
- * Shards that are named all at once: by a handler, or by {@link ShardManager#ensure}.
+ * Shards that are named all together: by a handler, or by {@link ShardManager#ensure}.
  */
 @Timeout(60)
 class NamedShardsTests {

@@ -38,7 +38,7 @@ class ShardLookupTests {
 	}
 
 	@Test
-	void ownerKnowsThatTheShardIsItsOwn() {
+	void lookupOnTheOwnerReportsTheShardAsOwned() {
 		assertThat(this.lookup.owns(SERVICE, "door")).isTrue();
 		assertThat(this.lookup.owned(SERVICE)).extracting(Shard::id).containsExactly("door");
 		assertThat(this.lookup.sessionOfOwner(SERVICE, "door")).isIn(this.owner.store.openSessions());
@@ -46,14 +46,14 @@ class ShardLookupTests {
 	}
 
 	@Test
-	void shardThatTheStoreLacksIsUnknown() {
+	void shardThatIsMissingFromTheStoreDoesNotExist() {
 		assertThat(this.lookup.owns(SERVICE, "attic")).isFalse();
 		assertThat(this.lookup.sessionOfOwner(SERVICE, "attic")).isNull();
 		assertThat(this.lookup.mayExistBlocking(SERVICE, "attic")).isFalse();
 	}
 
 	@Test
-	void noShardIsCalledUnknownBeforeTheStart() {
+	void anyShardMayExistBeforeStartup() {
 		Instance starting = this.instances.create(this.instances.settings("starting"), ShardCallback.NONE);
 		assertThat(new ShardLookup(starting.runtime).mayExistBlocking(SERVICE, "attic")).isTrue();
 	}

@@ -385,13 +385,13 @@ class ShardingRuntimeTests {
 	@Test
 	void registrationTellsHowFarTheApplicationHasStarted() {
 		Instance one = this.instances.create(this.instances.settings("p1"), ShardCallback.NONE);
-		one.runtime.startup(Offer.Stage.LOADING);
+		one.runtime.setStartupStage(Offer.Stage.LOADING);
 		one.runtime.start(null);
 		eventually(() -> this.instances.settled(8));
 		assertThat(registeredStage(one)).isEqualTo(Offer.Stage.LOADING);
 		one.runtime.markCalling();
 		eventually(() -> registeredStage(one) == Offer.Stage.CALLING);
-		one.runtime.startup(Offer.Stage.READY);
+		one.runtime.setStartupStage(Offer.Stage.READY);
 		one.runtime.markCalling();
 		assertThat(one.runtime.startupStage()).isEqualTo(Offer.Stage.READY);
 	}

@@ -77,7 +77,7 @@ class TwoServicesTests {
 	}
 
 	@Test
-	void serviceIsNamedOnce() {
+	void duplicateServiceNameIsRejected() {
 		List<ServiceSettings> twice = List.of(SERVICES.get(0), SERVICES.get(0));
 		assertThatIllegalArgumentException()
 			.isThrownBy(

@@ -13,7 +13,8 @@ import dev.sm.coordination.WatchEvent;
 /**
  * What planned changes look like in the store, checked with every transaction that is
  * applied: a shard is taken from its owner only when the next one has prepared it, or has
- * had the time for it (O5), and as many as the budget says at once (O6).
+ * had the time for it (O5), and no more shards move concurrently than the budget allows
+ * (O6).
  */
 final class DocumentChecks {
 
@@ -71,7 +72,7 @@ final class DocumentChecks {
 		int budget = 2 * this.world.budget();
 		this.world.checks()
 			.that(this.begun.isEmpty() || moving().size() <= Math.max(budget, before), "O6",
-					() -> "shards " + moving() + " move at once, " + budget + " may: " + this.documents);
+					() -> "shards " + moving() + " move concurrently, " + budget + " may: " + this.documents);
 	}
 
 	private void take(String kind, String id, String value, Map<String, Document> old) {
@@ -110,7 +111,7 @@ final class DocumentChecks {
 			String[] was = before.entries.get(shard);
 			boolean prepares = entry[0].equals("P") && entry.length == 3;
 			if (entry[0].equals("P") && (was == null || !was[0].equals("P"))) {
-				this.preparingSince.put(id + " " + shard, this.world.time().now());
+				this.preparingSince.put(id + " " + shard, this.world.time().nowNanos());
 			}
 			if (entry[0].equals("O") && (was == null || !was[0].equals("O"))) {
 				this.busy.remove(shard);
@@ -139,7 +140,7 @@ final class DocumentChecks {
 		boolean told = this.told.contains(nextOwner + " " + incarnation + " P\t" + shard);
 		long since = this.preparingSince.getOrDefault(nextOwner + " " + shard, Long.MAX_VALUE);
 		long timeout = this.world.settings().handlerTimeout().toNanos();
-		boolean waited = this.world.time().now() - since >= timeout * 98 / 100;
+		boolean waited = this.world.time().nowNanos() - since >= timeout * 98 / 100;
 		this.world.checks()
 			.that(entry != null && entry[0].equals("P") && (told || waited), "O5", () -> "shard " + shard
 					+ " is taken for " + nextOwner + ", which has not prepared it: " + this.documents);

@@ -3,7 +3,7 @@ package dev.sm.internal.ownership.simulation;
 import java.time.Duration;
 import java.util.List;
 
-import dev.sm.internal.simulation.Timeline;
+import dev.sm.internal.simulation.SimulationTimeline;
 import dev.sm.manager.DropTimeoutPolicy;
 
 /**
@@ -17,7 +17,7 @@ final class Mayhem {
 
 	private final SimulatedWorld world;
 
-	private final Timeline time;
+	private final SimulationTimeline time;
 
 	private boolean over;
 
@@ -63,7 +63,7 @@ final class Mayhem {
 			case 2, 3 -> pause();
 			case 4 -> cutOff();
 			case 5 -> {
-				if (this.world.lossy() && this.time.now() > this.world.lostUntil() + 8_000_000_000L) {
+				if (this.world.lossy() && this.time.nowNanos() > this.world.lostUntil() + 8_000_000_000L) {
 					loss();
 				}
 				else {
@@ -108,7 +108,7 @@ final class Mayhem {
 		}
 	}
 
-	/** Each other instance may end the session of a victim, at once or much later. */
+	/** Each other instance may end the session of a victim, immediately or much later. */
 	private void notice(SimulatedInstance victim) {
 		for (SimulatedInstance watcher : this.world.instances()) {
 			long delay = this.time.between(0, this.time.chance(0.8) ? 300_000_000L : 5_000_000_000L);
@@ -143,10 +143,10 @@ final class Mayhem {
 		this.time.note("fate", "cuts off " + victim.name());
 		boolean oneWay = this.time.chance(0.4);
 		victim.cutOff(!oneWay);
-		victim.deaf(oneWay);
+		victim.setDeaf(oneWay);
 		this.time.after(this.time.between(10_000_000L, 5_000_000_000L), () -> {
 			victim.cutOff(false);
-			victim.deaf(false);
+			victim.setDeaf(false);
 		});
 	}
 
@@ -155,11 +155,11 @@ final class Mayhem {
 			return;
 		}
 		this.time.note("fate", "store away");
-		this.world.network().down(true);
+		this.world.network().setDown(true);
 		boolean restarts = this.time.chance(0.5);
 		this.time.after(this.time.between(10_000_000L, 4_000_000_000L), () -> {
 			this.time.note("fate", "store back");
-			this.world.network().down(false);
+			this.world.network().setDown(false);
 			if (restarts) {
 				this.world.store().renewAll();
 			}
@@ -179,11 +179,11 @@ final class Mayhem {
 			cutOff();
 		}
 		this.time.note("fate", "store away");
-		this.world.network().down(true);
+		this.world.network().setDown(true);
 		this.time.after(this.time.between(10_000_000L, 900_000_000L), this.world::wipe);
 		this.time.after(this.time.between(900_000_000L, soon ? 1_200_000_000L : 4_000_000_000L), () -> {
 			this.time.note("fate", "store back");
-			this.world.network().down(false);
+			this.world.network().setDown(false);
 		});
 	}
 
@@ -211,14 +211,14 @@ final class Mayhem {
 	void end() {
 		this.over = true;
 		this.time.note("fate", "is at rest");
-		this.world.network().down(false);
-		this.world.network().faulty(false);
+		this.world.network().setDown(false);
+		this.world.network().setFaulty(false);
 		this.world.handlersFaulty(false);
 		this.world.deleteOverwrittenRegistrations();
 		List<SimulatedInstance> kept = new java.util.ArrayList<>();
 		for (SimulatedInstance instance : List.copyOf(this.world.instances())) {
 			instance.cutOff(false);
-			instance.deaf(false);
+			instance.setDeaf(false);
 			instance.resume();
 			if (kept.stream().anyMatch((other) -> other.id().equals(instance.id()))) {
 				instance.crash();

@@ -54,7 +54,7 @@ public enum Mutation {
 			"status != null && !status.held().containsKey(shard)", "ordered")),
 
 	TAKEN_BEFORE_PREPARED(replace("ownership.controller.RebalanceExecutor",
-			"this.preparations.mayProceed(shard, target, now)", "true")),
+			"this.preparations.tryProceed(shard, target, nowNanos)", "true")),
 
 	/** No fault: the few shards of a simulation move as thousands do. */
 	ANY_NUMBER_IS_MANY(replace("ownership.controller.RebalanceExecutor",
@@ -98,12 +98,12 @@ public enum Mutation {
 			"this.state.assignments().values().stream().flatMap((each) -> each.value().entries().values().stream())"
 					+ ".mapToLong((item) -> item.epoch()).max().orElse(0)")),
 
-	/** A store that has lost its data is used at once. */
+	/** A store that has lost its data is used immediately. */
 	LOSS_NOT_NOTICED(replace("ownership.controller.StoreLossGuard", "!isLost()", "true")),
 
 	/** What a watch has missed is not read. */
 	GAP_IGNORED(skip("ownership.runtime.OwnershipStateMachine",
-			"this.cache.gap(this.out, gap.watchId(), gap.reason(), now);")),
+			"this.cache.gap(this.out, gap.watchId(), gap.reason(), nowNanos);")),
 
 	ANY_CHUNK_BELIEVED(replace("ownership.view.ChunkedDocument", "chunk.hash().equals(hash)", "true")),
 

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 import dev.sm.internal.ownership.view.ServiceEvent;
-import dev.sm.internal.simulation.Timeline;
+import dev.sm.internal.simulation.SimulationTimeline;
 import dev.sm.shard.Ownership;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ public final class OwnershipSimulation {
 
 	private final SimulatedWorld world;
 
-	private final Timeline time;
+	private final SimulationTimeline time;
 
 	private long steps;
 
@@ -46,7 +46,7 @@ public final class OwnershipSimulation {
 
 	private OwnershipSimulation(long seed, SimulatedMachines machines, boolean traced) {
 		this.seed = seed;
-		this.time = new Timeline(seed, traced);
+		this.time = new SimulationTimeline(seed, traced);
 		this.world = new SimulatedWorld(machines, this.time, machines.smallDocuments(seed), machines.slowWork(seed));
 	}
 
@@ -77,11 +77,11 @@ public final class OwnershipSimulation {
 		boolean going = runUntil((10 + this.time.below(15)) * SECOND);
 		if (going) {
 			mayhem.end();
-			going = runUntil(this.time.now() + 6 * SECOND);
+			going = runUntil(this.time.nowNanos() + 6 * SECOND);
 		}
 		if (going && this.world.takesCalls()) {
 			this.world.ports().settle(this::runUntil);
-			going = runUntil(this.time.now() + 6 * SECOND);
+			going = runUntil(this.time.nowNanos() + 6 * SECOND);
 		}
 		if (going) {
 			settle();
@@ -99,7 +99,7 @@ public final class OwnershipSimulation {
 	}
 
 	private void settle() {
-		this.healedAt = this.time.now() - 6 * SECOND;
+		this.healedAt = this.time.nowNanos() - 6 * SECOND;
 		if (this.time.chance(0.7)) {
 			this.world.withdrawWishes();
 		}
@@ -109,13 +109,13 @@ public final class OwnershipSimulation {
 		runUntil(this.healedAt + PROMPT + (this.world.stranger() ? OVERWRITTEN : 0));
 		if (!checks.unheld().isEmpty()) {
 			// a shard that is balanced at this instant has no owner for a moment
-			runUntil(this.time.now() + SECOND / 10);
+			runUntil(this.time.nowNanos() + SECOND / 10);
 		}
 		checks.that(checks.unheld().isEmpty(), "O3", () -> "not held in time " + checks.unheld());
-		while (this.time.now() < this.healedAt + SETTLE && checks.violation() == null) {
-			runUntil(this.time.now() + SECOND);
+		while (this.time.nowNanos() < this.healedAt + SETTLE && checks.violation() == null) {
+			runUntil(this.time.nowNanos() + SECOND);
 			if (checks.unheld().isEmpty() && checks.surplus().isEmpty() && (!free || moving() || checks.even())) {
-				this.heldAt = this.time.now();
+				this.heldAt = this.time.nowNanos();
 				break;
 			}
 		}
@@ -140,13 +140,13 @@ public final class OwnershipSimulation {
 			this.world.offline().add(device);
 			this.world.addSpec(device, Wanted.NOTHING);
 		}
-		runUntil(this.time.now() + 3 * SECOND / 2);
+		runUntil(this.time.nowNanos() + 3 * SECOND / 2);
 		List<Shard> healthy = checks.held();
-		runUntil(this.time.now() + (this.time.chance(0.1) ? 70 : 6) * SECOND);
+		runUntil(this.time.nowNanos() + (this.time.chance(0.1) ? 70 : 6) * SECOND);
 		this.world.offline().clear();
-		long deadline = this.time.now() + 11 * SECOND;
-		while (!checks.unheld().isEmpty() && this.time.now() < deadline && checks.violation() == null) {
-			runUntil(this.time.now() + SECOND);
+		long deadline = this.time.nowNanos() + 11 * SECOND;
+		while (!checks.unheld().isEmpty() && this.time.nowNanos() < deadline && checks.violation() == null) {
+			runUntil(this.time.nowNanos() + SECOND);
 		}
 		checks.that(healthy.stream().allMatch(Shard::held), "O7",
 				() -> "failing shards have moved healthy ones: " + healthy + " became " + checks.held());
@@ -160,13 +160,13 @@ public final class OwnershipSimulation {
 
 	private void changeController() {
 		witness().deliver(new ServiceEvent.WatchAll());
-		if (!runUntil(this.time.now() + SECOND)) {
+		if (!runUntil(this.time.nowNanos() + SECOND)) {
 			return;
 		}
 		Map<String, Ownership> before = owners();
 		String controller = controller();
 		this.world.deposeController();
-		if (runUntil(this.time.now() + 5 * SECOND)) {
+		if (runUntil(this.time.nowNanos() + 5 * SECOND)) {
 			this.world.checks()
 				// the old one would have moved what loads ask for, only later
 				.that(owners().equals(before) || this.world.varied(), "O4",

@@ -35,7 +35,7 @@ final class ScaleInstance {
 	ScaleInstance(ScaleSimulation world, String id, ServiceSettings settings) {
 		this.world = world;
 		this.service = new OwnershipStateMachine(TestSettings.participant("/sm", id), settings, true, true, Offer.NONE,
-				world.time::now);
+				world.time::nowNanos);
 	}
 
 	void start() {
@@ -44,17 +44,17 @@ final class ScaleInstance {
 	}
 
 	private void tell(ServiceEvent event) {
-		this.service.on(List.of(event), this.world.time.now()).forEach(this::act);
+		this.service.on(List.of(event), this.world.time.nowNanos()).forEach(this::act);
 		schedule();
 	}
 
 	private void tell(SessionEvent event) {
-		this.session.on(event, this.world.time.now()).forEach(this::act);
+		this.session.on(event, this.world.time.nowNanos()).forEach(this::act);
 		schedule();
 	}
 
 	private void schedule() {
-		long at = Math.min(next(this.session.wakeUpAt()), next(this.service.wakeUpAt()));
+		long at = Math.min(next(this.session.wakeUpAtNanos()), next(this.service.wakeUpAtNanos()));
 		if (at == Long.MAX_VALUE || at == this.tickAt) {
 			return;
 		}
@@ -69,11 +69,11 @@ final class ScaleInstance {
 	}
 
 	private long next(OptionalLong at) {
-		return at.isPresent() ? Math.max(this.world.time.now() + 1, at.getAsLong()) : Long.MAX_VALUE;
+		return at.isPresent() ? Math.max(this.world.time.nowNanos() + 1, at.getAsLong()) : Long.MAX_VALUE;
 	}
 
 	private void act(SessionAction action) {
-		long sent = this.world.time.now();
+		long sent = this.world.time.nowNanos();
 		if (action instanceof SessionAction.Open open) {
 			this.world.request(() -> this.world.store.open(open.ttl().toNanos()),
 					(opened) -> tell(new SessionEvent.Opened(opened, open.ttl(), sent)));

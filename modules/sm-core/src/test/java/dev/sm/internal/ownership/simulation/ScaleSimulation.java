@@ -14,8 +14,8 @@ import dev.sm.coordination.Transaction;
 import dev.sm.coordination.WatchEvent;
 import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.simulation.SimulatedStore;
+import dev.sm.internal.simulation.SimulationTimeline;
 import dev.sm.internal.simulation.TestSettings;
-import dev.sm.internal.simulation.Timeline;
 
 /**
  * A large cluster without faults, in virtual time: how long it takes until every shard is
@@ -33,7 +33,7 @@ public final class ScaleSimulation {
 	/** Longer than plans for load are apart. */
 	private static final long CALM = 60 * SECOND;
 
-	final Timeline time = new Timeline(1, false);
+	final SimulationTimeline time = new SimulationTimeline(1, false);
 
 	final SimulatedStore store = new SimulatedStore(this.time, 1);
 
@@ -73,7 +73,7 @@ public final class ScaleSimulation {
 		runUntil(CALM);
 		long converged = this.changedAt;
 		Traffic before = traffic();
-		runUntil(this.time.now() + CALM);
+		runUntil(this.time.nowNanos() + CALM);
 		Traffic after = traffic();
 		boolean moved = this.changedAt != converged;
 		return new Result(moved ? -1 : this.held, Duration.ofNanos(converged), before,
@@ -92,7 +92,7 @@ public final class ScaleSimulation {
 
 	void held(int more) {
 		this.held += more;
-		this.changedAt = this.time.now();
+		this.changedAt = this.time.nowNanos();
 	}
 
 	<T> void request(Supplier<T> request, Consumer<T> answer) {

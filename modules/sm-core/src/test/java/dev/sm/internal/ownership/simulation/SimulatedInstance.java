@@ -42,7 +42,7 @@ final class SimulatedInstance extends SimulatedProcess {
 		this.skewMillis = world.time().between(-1500, 1500);
 		SessionStateMachine session = new SessionStateMachine(settings.sessionTtl());
 		this.handlers = new SimulatedHandlers(this, world);
-		this.service = add(world.machines().service(settings, world.settings(), this::clock), new Calls());
+		this.service = add(world.machines().service(settings, world.settings(), this::clockNanos), new Calls());
 		this.observer = !settings.participates();
 		this.tags = settings.tags();
 		if (world.time().chance(0.3)) {
@@ -81,19 +81,19 @@ final class SimulatedInstance extends SimulatedProcess {
 	}
 
 	@Override
-	public long work() {
+	public long workNanos() {
 		return this.world.work();
 	}
 
 	@Override
-	public long lag() {
+	public long lagNanos() {
 		long most = this.world.machines().registrationsLag();
 		return (most > 0 && this.world.network().isFaulty()) ? this.world.time().between(0, most) : 0;
 	}
 
 	@Override
-	public long countedFrom(long sent) {
-		return this.world.machines().countedFrom(sent, clock());
+	public long countedFromNanos(long sent) {
+		return this.world.machines().countedFrom(sent, clockNanos());
 	}
 
 	@Override

@@ -16,7 +16,7 @@ import dev.sm.coordination.Entry;
 import dev.sm.internal.ownership.document.Registration;
 import dev.sm.internal.ownership.view.ServiceEvent;
 import dev.sm.internal.peer.ReachabilityStateMachine;
-import dev.sm.internal.simulation.Timeline;
+import dev.sm.internal.simulation.SimulationTimeline;
 
 /**
  * The ports for calls, the firewalls between them, and the checks of R5: an owner that
@@ -30,7 +30,7 @@ final class SimulatedPorts {
 
 	private final SimulatedWorld world;
 
-	private final Timeline time;
+	private final SimulationTimeline time;
 
 	private final List<Firewall> firewalls = new ArrayList<>();
 
@@ -81,12 +81,12 @@ final class SimulatedPorts {
 		}
 		this.lasting = true;
 		await(run, 45, this::reportsAreTrue, "the reports are not true");
-		run.test(this.time.now() + 5 * SECOND);
+		run.test(this.time.nowNanos() + 5 * SECOND);
 		await(run, 45, this::reportsAreTrue, "the reports are not true");
 		await(run, 5, this::theRightOnesAreEvacuated, "the wrong ones are evacuated");
 		await(run, 80, this::evacuatedHoldNothing, "an evacuated participant keeps its shards");
 		List<Entry> before = entries();
-		run.test(this.time.now() + 10 * SECOND);
+		run.test(this.time.nowNanos() + 10 * SECOND);
 		this.world.checks().that(entries().equals(before), "R5", () -> "flaps from " + before + " to " + entries());
 		this.time.note("fate", "lets all calls pass");
 		this.firewalls.clear();
@@ -94,10 +94,10 @@ final class SimulatedPorts {
 	}
 
 	private void await(LongPredicate run, int seconds, BooleanSupplier condition, String otherwise) {
-		long limit = this.time.now() + seconds * SECOND;
+		long limit = this.time.nowNanos() + seconds * SECOND;
 		boolean going = true;
-		while (going && !condition.getAsBoolean() && this.time.now() < limit) {
-			going = run.test(this.time.now() + SECOND);
+		while (going && !condition.getAsBoolean() && this.time.nowNanos() < limit) {
+			going = run.test(this.time.nowNanos() + SECOND);
 		}
 		this.world.checks().that(condition.getAsBoolean(), "R5", () -> otherwise + ": " + registrations());
 	}
@@ -172,7 +172,7 @@ final class SimulatedPorts {
 	}
 
 	/**
-	 * @param drops whether a probe waits for its timeout, and is not rejected at once
+	 * @param drops whether a probe waits for its timeout, and is not rejected immediately
 	 */
 	private record Firewall(BiPredicate<String, String> between, boolean drops) {
 	}
@@ -198,7 +198,7 @@ final class SimulatedPorts {
 			this.evacuated = own != null && own.unreachable();
 			Map<String, String> ids = new TreeMap<>();
 			others.forEach((id, registration) -> ids.put(registration.sessionId(), id));
-			this.machine.tick((own != null) ? own.sessionId() : null, ids.keySet(), this.instance.clock())
+			this.machine.tick((own != null) ? own.sessionId() : null, ids.keySet(), this.instance.clockNanos())
 				.forEach((session) -> probe(session, ids.get(session)));
 			report();
 		}
@@ -209,7 +209,7 @@ final class SimulatedPorts {
 				.stream()
 				.anyMatch((each) -> each.id().equals(id) && !each.paused());
 			later((answered || !firewall.map(Firewall::drops).orElse(true)) ? SECOND / 1000 : 5 * SECOND, () -> {
-				this.machine.probed(session, answered, this.evacuated, this.instance.clock());
+				this.machine.probed(session, answered, this.evacuated, this.instance.clockNanos());
 				report();
 			});
 		}

@@ -18,8 +18,8 @@ import dev.sm.internal.ownership.ServiceSettings;
 import dev.sm.internal.simulation.SimulatedNetwork;
 import dev.sm.internal.simulation.SimulatedSite;
 import dev.sm.internal.simulation.SimulatedStore;
+import dev.sm.internal.simulation.SimulationTimeline;
 import dev.sm.internal.simulation.TestSettings;
-import dev.sm.internal.simulation.Timeline;
 import dev.sm.manager.DropTimeoutPolicy;
 import dev.sm.manager.OwnershipMode;
 import dev.sm.shard.Shard;
@@ -42,7 +42,7 @@ final class SimulatedWorld {
 
 	private final SimulatedMachines machines;
 
-	private final Timeline time;
+	private final SimulationTimeline time;
 
 	private final SimulatedStore store;
 
@@ -85,7 +85,7 @@ final class SimulatedWorld {
 
 	private boolean handlersFaulty = true;
 
-	SimulatedWorld(SimulatedMachines machines, Timeline time, boolean chunked, boolean slowWork) {
+	SimulatedWorld(SimulatedMachines machines, SimulationTimeline time, boolean chunked, boolean slowWork) {
 		this.machines = machines;
 		this.time = time;
 		this.store = new SimulatedStore(time, 0.99 + 0.0001 * time.below(201));
@@ -152,7 +152,7 @@ final class SimulatedWorld {
 	 * controller of a store that has lost them all.
 	 */
 	boolean forgetful() {
-		return this.time.now() <= this.lostUntil && this.lastStart > this.lostUntil - 2 * TTL.toNanos();
+		return this.time.nowNanos() <= this.lostUntil && this.lastStart > this.lostUntil - 2 * TTL.toNanos();
 	}
 
 	/**
@@ -160,14 +160,14 @@ final class SimulatedWorld {
 	 * until its clock has caught up, and clocks differ by up to three seconds.
 	 */
 	boolean mayLowerEpochs() {
-		return this.lostUntil > 0 && this.time.now() <= this.lostUntil + TTL.toNanos()
+		return this.lostUntil > 0 && this.time.nowNanos() <= this.lostUntil + TTL.toNanos()
 				&& this.lastStart > this.lostUntil - 2 * TTL.toNanos();
 	}
 
 	/** The store loses everything while nobody reaches it; revisions start again. */
 	void wipe() {
 		this.time.note("fate", "wipes the store");
-		this.lostUntil = this.time.now() + TTL.toNanos() * 102 / 100;
+		this.lostUntil = this.time.nowNanos() + TTL.toNanos() * 102 / 100;
 		this.store.wipe(this.time.chance(0.5) ? 1 : this.store.revision() / 2 + 1);
 		this.drained.clear();
 		fixedShardsOnly();
@@ -221,7 +221,7 @@ final class SimulatedWorld {
 		return this.machines;
 	}
 
-	Timeline time() {
+	SimulationTimeline time() {
 		return this.time;
 	}
 
@@ -295,7 +295,7 @@ final class SimulatedWorld {
 		if (takesCalls()) {
 			this.ports.join(instance);
 		}
-		this.lastStart = this.time.now();
+		this.lastStart = this.time.nowNanos();
 		return instance;
 	}
 
@@ -326,7 +326,7 @@ final class SimulatedWorld {
 			.forEach((instance) -> List.copyOf(instance.handlers().seen(shard)).forEach(Shard::restart));
 	}
 
-	/** The most planned moves at once. */
+	/** The maximum number of concurrent planned moves. */
 	int budget() {
 		Integer budget = this.settings.maxMovesInFlight();
 		int count = this.settings.count();

@@ -26,7 +26,7 @@ class BusyShardTests {
 	}
 
 	@Test
-	void drainWaitsWithoutATimeoutAndMovesTheOthers() {
+	void drainWaitsIndefinitelyForABusyShardAndMovesTheIdleShards() {
 		ScriptedCluster.Member next = drain();
 		this.cluster.delete("controller");
 		this.cluster.pass(Duration.ofSeconds(40));
@@ -53,11 +53,11 @@ class BusyShardTests {
 
 	@Test
 	void shardThatIsRemovedAndAddedAgainGetsNoSecondOwner() {
-		this.cluster.write("specs/x", UserRequests.spec(ShardSpec.of("x")));
+		this.cluster.write("specs/x", UserRequests.encodeSpec(ShardSpec.of("x")));
 		this.owner.beginWork("x");
 		this.cluster.delete("specs/x");
 		ScriptedCluster.Member next = drain();
-		this.cluster.write("specs/x", UserRequests.spec(ShardSpec.of("x")));
+		this.cluster.write("specs/x", UserRequests.encodeSpec(ShardSpec.of("x")));
 		this.cluster.pass(Duration.ofSeconds(5));
 		assertThat(this.owner.heldShards()).containsExactly("0", "x");
 		assertThat(next.heldShards()).containsExactly("1", "2");
@@ -67,7 +67,7 @@ class BusyShardTests {
 	}
 
 	@Test
-	void lostSessionEndsTheWait() {
+	void busyShardIsDroppedWithoutWaitingWhenTheSessionIsLost() {
 		drain();
 		this.cluster.trace();
 		this.owner.cutOff(true);
@@ -76,7 +76,7 @@ class BusyShardTests {
 	}
 
 	@Test
-	void shutdownHandsOverBeforeItsTimeIsUsedUp() {
+	void shutdownHandsOffABusyShardJustBeforeTheTimeout() {
 		ScriptedCluster.Member next = drain();
 		this.owner.stop(Duration.ofSeconds(10));
 		this.cluster.pass(Duration.ofMillis(8900));
@@ -87,7 +87,7 @@ class BusyShardTests {
 	}
 
 	@Test
-	void lastInstanceWaitsTooAndALaterOneGetsTheIdleShards() {
+	void lastInstanceWaitsForItsBusyShardAtShutdownWhileANewInstanceGetsTheIdleShards() {
 		this.owner.stop(Duration.ofSeconds(60));
 		this.cluster.pass(Duration.ofSeconds(5));
 		assertThat(this.owner.heldShards()).containsExactly("0");

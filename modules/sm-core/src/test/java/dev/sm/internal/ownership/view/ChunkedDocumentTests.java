@@ -32,7 +32,7 @@ class ChunkedDocumentTests {
 	}
 
 	@Test
-	void whatDoesNotFitIntoOneKeyHasChunks() {
+	void documentThatDoesNotFitIntoOneKeyIsSplitIntoChunks() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		assertThat(p1.heldShards()).hasSize(SHARDS);
 		assertThat(this.cluster.read("assignments/p1")).startsWith("v2\t");
@@ -62,7 +62,7 @@ class ChunkedDocumentTests {
 	void oneChangeWritesOneChunk() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		p1.actions().clear();
-		this.cluster.write("specs/s9", UserRequests.spec(ShardSpec.of("s9")));
+		this.cluster.write("specs/s9", UserRequests.encodeSpec(ShardSpec.of("s9")));
 		assertThat(p1.heldShards()).contains("s9");
 		assertThat(writes(p1, "/sm/orders/assignments/p1/")).hasSizeBetween(1, 2);
 		assertThat(this.cluster.keys("assignments/p1").size()).isGreaterThan(5);
@@ -71,7 +71,7 @@ class ChunkedDocumentTests {
 	@Test
 	void oneChangeOfAStatusWritesOneChunk() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
-		this.cluster.write("specs/s9", UserRequests.spec(ShardSpec.of("s9")));
+		this.cluster.write("specs/s9", UserRequests.encodeSpec(ShardSpec.of("s9")));
 		this.cluster.pass(Duration.ofSeconds(1));
 		p1.actions().clear();
 		this.cluster.delete("specs/s9");
@@ -96,7 +96,7 @@ class ChunkedDocumentTests {
 	}
 
 	@Test
-	void whatFitsAgainIsInOneKeyAndItsChunksAreRemoved() {
+	void documentThatShrinksIsStoredInOneKeyAgainAndItsChunksAreRemoved() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		for (String other : List.of("p2", "p3", "p4", "p5", "p6", "p7", "p8")) {
 			this.cluster.start(other);
@@ -122,7 +122,7 @@ class ChunkedDocumentTests {
 	}
 
 	@Test
-	void chunkOfEarlierIsNotBelieved() {
+	void staleChunkIsDetectedAndTheDocumentIsRewritten() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		String chunk = this.cluster.keys("assignments/p1")
 			.stream()
@@ -131,7 +131,7 @@ class ChunkedDocumentTests {
 			.orElseThrow();
 		String before = this.cluster.read(chunk);
 		for (int i = 100; this.cluster.read(chunk).equals(before); i++) {
-			this.cluster.write("specs/s" + i, UserRequests.spec(ShardSpec.of("s" + i)));
+			this.cluster.write("specs/s" + i, UserRequests.encodeSpec(ShardSpec.of("s" + i)));
 		}
 		int held = p1.heldShards().size();
 		this.cluster.write(chunk, before);
@@ -142,7 +142,7 @@ class ChunkedDocumentTests {
 	}
 
 	@Test
-	void keysAreReadAgainOnceAndNotForEver() {
+	void corruptChunkCausesTheKeysToBeListedOnlyOnce() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		p1.holdBack("DROP 7");
 		p1.actions().clear();
@@ -152,11 +152,11 @@ class ChunkedDocumentTests {
 	}
 
 	@Test
-	void chunksThatNobodyListsAreRemoved() {
+	void orphanedChunksAreRemoved() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		this.cluster.write("assignments/p1/b000000000001", "rubbish");
 		this.cluster.write("status/gone/b0", "v2\tchunk\nH\t0\t5\tNaN");
-		this.cluster.write("specs/s9", UserRequests.spec(ShardSpec.of("s9")));
+		this.cluster.write("specs/s9", UserRequests.encodeSpec(ShardSpec.of("s9")));
 		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(this.cluster.keys("assignments/p1")).noneMatch((key) -> key.endsWith("b000000000001"));
 		assertThat(this.cluster.keys("status/gone")).isEmpty();
@@ -164,7 +164,7 @@ class ChunkedDocumentTests {
 	}
 
 	@Test
-	void statusThatIsTooLargeForOneTransactionReflectsNothingUntilItIsComplete() {
+	void statusWrittenInSeveralTransactionsReportsRevisionZeroUntilItIsComplete() {
 		ScriptedCluster.Member p1 = cluster(60).start("p1");
 		List<Long> reflected = new ArrayList<>();
 		writes(p1, "/sm/orders/status/p1").stream()
@@ -180,7 +180,7 @@ class ChunkedDocumentTests {
 				TestSettings.withDocumentBytes(TestSettings.service("orders", 0), 60));
 		ScriptedCluster.Member p1 = small.start("p1");
 		List<String> sameHash = List.of("s87705", "s239349", "s339762", "s574668");
-		sameHash.forEach((id) -> small.write("specs/" + id, UserRequests.spec(ShardSpec.of(id))));
+		sameHash.forEach((id) -> small.write("specs/" + id, UserRequests.encodeSpec(ShardSpec.of(id))));
 		small.pass(Duration.ofSeconds(3));
 		assertThat(p1.heldShards()).isNotEmpty();
 		assertThat(p1.machine().snapshot().description().shards())

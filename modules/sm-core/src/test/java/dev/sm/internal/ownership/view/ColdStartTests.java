@@ -21,7 +21,7 @@ class ColdStartTests {
 
 	@ParameterizedTest(name = "staging has the id {0}")
 	@ValueSource(strings = { "p1", "staging" })
-	void copyOfAStoreRunsNoShardBeforeItsFirstRefresh(String id) {
+	void instanceOnACopiedStoreAddsNoShardBeforeItsFirstRefresh(String id) {
 		Member one = this.cluster.start("p1");
 		Member two = this.cluster.start("p2");
 		store("production", "a", "b");
@@ -40,7 +40,7 @@ class ColdStartTests {
 	}
 
 	@Test
-	void controllerWhoseWatchIsLateAssignsNoOldSpec() {
+	void controllerWithALaggingWatchDoesNotAssignAStaleSpec() {
 		store("production", "a");
 		Member one = this.cluster.start("p1");
 		one.watchLate();
@@ -50,7 +50,7 @@ class ColdStartTests {
 	}
 
 	@Test
-	void participantWhoseAssignmentOvertakesTheSpecsAddsNoOldOne() {
+	void participantDoesNotUseAStaleSpecIfTheAssignmentArrivesFirst() {
 		store("production", "a", "b");
 		Member one = this.cluster.start("p1");
 		Member two = this.cluster.start("p2");
@@ -61,7 +61,7 @@ class ColdStartTests {
 	}
 
 	@Test
-	void successorOfAControllerThatNeverRefreshedWaitsToo() {
+	void newControllerAssignsNothingIfThePreviousControllerNeverRefreshed() {
 		store("production", "a");
 		Member one = this.cluster.start("p1");
 		Member two = this.cluster.start("p2");
@@ -83,7 +83,7 @@ class ColdStartTests {
 
 	private void store(String task, String... ids) {
 		for (String id : ids) {
-			this.cluster.write("specs/" + id, UserRequests.spec(ShardSpec.builder(id).task(task).build()));
+			this.cluster.write("specs/" + id, UserRequests.encodeSpec(ShardSpec.builder(id).task(task).build()));
 		}
 	}
 

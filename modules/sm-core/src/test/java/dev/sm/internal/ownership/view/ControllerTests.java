@@ -37,13 +37,13 @@ class ControllerTests {
 	@BeforeEach
 	void start() {
 		this.cluster.register("p2", SESSION);
-		this.cluster.write("epoch", DocumentCodec.epoch(OWN.epoch()));
+		this.cluster.write("epoch", DocumentCodec.encodeEpoch(OWN.epoch()));
 		this.cluster.assign("p2", SESSION, Map.of("0", OWN));
 		this.controller = this.cluster.start("p1", true);
 	}
 
 	@Test
-	void shardGetsItsNextOwnerOnlyWhenTheLastHasConfirmedTheDrop() {
+	void shardIsReassignedOnlyAfterThePreviousOwnerConfirmsDroppingIt() {
 		moveTo("p1");
 		Held dropping = new Held(Stage.DROPPING, OWN.epoch(), Double.NaN, Sample.IDLE, "");
 		report(SESSION, orderRevision(), Map.of("0", dropping));
@@ -54,21 +54,21 @@ class ControllerTests {
 
 	/** Such a status may lack the shard only because its add had not begun. */
 	@Test
-	void statusFromBeforeTheOrderConfirmsNoDrop() {
+	void statusOlderThanTheDropOrderDoesNotReleaseTheShard() {
 		moveTo("p1");
 		report(SESSION, orderRevision() - 1, Map.of());
 		assertThat(this.controller.heldShards()).isEmpty();
 	}
 
 	@Test
-	void statusOfAnotherSessionConfirmsNoDrop() {
+	void statusOfAnotherSessionDoesNotReleaseTheShard() {
 		moveTo("p1");
 		report("another-session", orderRevision(), Map.of());
 		assertThat(this.controller.heldShards()).isEmpty();
 	}
 
 	@Test
-	void statusConfirmsNoDropThatWasNotOrdered() {
+	void statusWithoutTheShardDoesNotReleaseItUnlessADropWasOrdered() {
 		report(SESSION, orderRevision(), Map.of());
 		moveTo("p1");
 		assertThat(this.controller.heldShards()).isEmpty();
@@ -106,7 +106,7 @@ class ControllerTests {
 	}
 
 	@Test
-	void cancelledMoveDiscardsWhatWasPrepared() {
+	void cancelledMoveDiscardsThePreparedShard() {
 		this.controller.holdBack("PREPARE 0");
 		moveTo("p1");
 		moveTo("p2");
@@ -116,14 +116,14 @@ class ControllerTests {
 	}
 
 	@Test
-	void handoffToAnInstanceThatIsNoLongerTheTargetBecomesAPlainDrop() {
+	void nextOwnerIsRemovedFromTheDropOrderWhenTheTargetChanges() {
 		moveTo("p1");
 		moveTo("p2");
 		assertThat(order()).isEqualTo(new Item(Mark.DROP, OWN.epoch()));
 	}
 
 	@Test
-	void unreadableAssignmentBlocksFreeShardsUntilItsParticipantHasDroppedThem() {
+	void unreadableAssignmentBlocksReassignmentUntilItsParticipantHasDroppedTheShard() {
 		this.cluster.write("assignments/p2", "garbage");
 		moveTo("p1");
 		assertThat(this.controller.heldShards()).isEmpty();
@@ -141,7 +141,7 @@ class ControllerTests {
 	}
 
 	@Test
-	void lateWriteOfAFormerControllerIsRefused() {
+	void lateWriteOfAFormerControllerIsRejected() {
 		this.controller.writeLate();
 		this.cluster.endSession(SESSION);
 		this.cluster.electAnotherController();
@@ -160,7 +160,7 @@ class ControllerTests {
 	}
 
 	@Test
-	void assignmentThatFailedInAnOutageIsRepeated() {
+	void assignmentThatFailedInAnOutageIsRetried() {
 		this.controller.cutOff(true);
 		this.cluster.endSession(SESSION);
 		assertThat(this.controller.heldShards()).isEmpty();
@@ -171,7 +171,7 @@ class ControllerTests {
 
 	@Test
 	void nothingIsAssignedForOneSessionTimeoutAfterTheEpochCounterWentBack() {
-		this.cluster.write("epoch", DocumentCodec.epoch(OWN.epoch() - 1));
+		this.cluster.write("epoch", DocumentCodec.encodeEpoch(OWN.epoch() - 1));
 		assertTakeoverWaitsForOneSessionTimeout();
 	}
 
@@ -200,7 +200,7 @@ class ControllerTests {
 	}
 
 	private void moveTo(String participant) {
-		this.cluster.write("moves/0", UserRequests.move(participant));
+		this.cluster.write("moves/0", UserRequests.encodeMove(participant));
 	}
 
 	private void report(String session, long revision, Map<String, Held> held) {

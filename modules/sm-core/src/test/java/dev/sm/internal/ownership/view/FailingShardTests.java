@@ -23,7 +23,7 @@ class FailingShardTests {
 	private final Member one = this.cluster.start("p1", true);
 
 	@Test
-	void eachFailedAddIsDroppedBeforeTheNext() {
+	void shardIsDroppedAfterEachFailedAttemptToAddIt() {
 		this.one.fail("ADD a");
 		create(List.of("a"));
 		assertThat(this.cluster.trace()).startsWith("p1 ADD a held", "p1 DROP a held", "p1 ADD a held",
@@ -34,7 +34,7 @@ class FailingShardTests {
 	}
 
 	@Test
-	void addThatReturnsAfterItsTimeoutHasSucceeded() {
+	void addCallbackThatReturnsAfterItsTimeoutCountsAsSuccessful() {
 		this.one.holdBack("ADD a");
 		create(List.of("a"));
 		pass(50);
@@ -46,7 +46,7 @@ class FailingShardTests {
 	}
 
 	@Test
-	void hungAddIsInterruptedAndRepeatedEvenIfItThenReturnsNormally() {
+	void hungAddCallbackIsInterruptedAndRetriedEvenIfItThenReturnsNormally() {
 		this.one.holdBack("ADD a");
 		create(List.of("a"));
 		pass(130);
@@ -77,7 +77,7 @@ class FailingShardTests {
 	}
 
 	@Test
-	void failingShardsMoveNoHealthyOneAndWriteNothing() {
+	void failingShardsCauseNoMovesOfHealthyShardsAndNoStoreWrites() {
 		Member two = this.cluster.start("p2");
 		ids(12).forEach((id) -> this.one.fail("ADD " + id));
 		create(ids(12));
@@ -89,7 +89,7 @@ class FailingShardTests {
 	}
 
 	@Test
-	void shardsReturnWithinTenSecondsOfAnOutageButNotAllAtOnce() {
+	void shardsRecoverWithJitterWithinTenSecondsAfterAnOutage() {
 		ids(30).forEach((id) -> this.one.fail("ADD " + id));
 		create(ids(30));
 		pass(120);
@@ -101,7 +101,7 @@ class FailingShardTests {
 	}
 
 	@Test
-	void logSumsFailuresUpAndOnlyTheLogHasTheirMessages() {
+	void failuresAreSummarizedInTheLogAndTheirMessagesAreNotPublished() {
 		ids(30).forEach((id) -> this.one.fail("ADD " + id));
 		create(ids(30));
 		pass(70);
@@ -117,14 +117,14 @@ class FailingShardTests {
 	void briefFailureIsNotReported() {
 		create(List.of("other"));
 		this.one.fail("ADD a");
-		this.cluster.write("specs/a", UserRequests.spec(ShardSpec.of("a")));
+		this.cluster.write("specs/a", UserRequests.encodeSpec(ShardSpec.of("a")));
 		this.cluster.pass(Duration.ofMillis(500));
 		assertThat(this.cluster.trace()).contains("p1 DROP a held");
 		assertThat(describe("a").state()).isEqualTo(ShardState.ADDING);
 	}
 
 	@Test
-	void leaderLeavesEachBrokenHostAfterAMinute() {
+	void singleShardMovesToAnotherHostAfterFailingForAMinute() {
 		this.one.fail("ADD leader");
 		create(List.of("leader"));
 		this.cluster.start("p2").fail("ADD leader");
@@ -138,7 +138,7 @@ class FailingShardTests {
 	}
 
 	@Test
-	void shardThatLeavesABrokenHostDisplacesNoOther() {
+	void movingAFailingShardDoesNotDisplaceAHealthyShard() {
 		this.one.fail("ADD a");
 		create(List.of("a"));
 		Member two = this.cluster.start("p2");
@@ -150,7 +150,7 @@ class FailingShardTests {
 	}
 
 	@Test
-	void hangingAddsDoNotHoldUpTheMovesOfHealthyShards() {
+	void hangingAddCallbacksDoNotDelayTheMovesOfHealthyShards() {
 		ids(20).forEach((id) -> this.one.holdBack("ADD " + id));
 		create(ids(40));
 		Member two = this.cluster.start("p2");
@@ -160,7 +160,7 @@ class FailingShardTests {
 	}
 
 	@Test
-	void shutdownWaitsForTheAddOfAFailingShard() {
+	void shutdownWaitsForTheAddCallbackOfAFailingShard() {
 		this.one.fail("ADD a");
 		create(List.of("a"));
 		this.one.holdBack("ADD a");
@@ -172,11 +172,11 @@ class FailingShardTests {
 	}
 
 	@Test
-	void hungAddStaysFailingAfterAnEdit() {
+	void shardWithAHungAddCallbackIsStillReportedAsFailingAfterItsTaskChanges() {
 		this.one.holdBack("ADD a");
 		create(List.of("a"));
 		pass(25);
-		this.cluster.write("specs/a", UserRequests.spec(ShardSpec.builder("a").task("corrected").build()));
+		this.cluster.write("specs/a", UserRequests.encodeSpec(ShardSpec.builder("a").task("corrected").build()));
 		pass(50);
 		assertThat(describe("a").state()).isEqualTo(ShardState.FAILING);
 		this.one.letReturn("ADD a");
@@ -201,7 +201,7 @@ class FailingShardTests {
 	}
 
 	private void create(List<String> ids) {
-		ids.forEach((id) -> this.cluster.write("specs/" + id, UserRequests.spec(ShardSpec.of(id))));
+		ids.forEach((id) -> this.cluster.write("specs/" + id, UserRequests.encodeSpec(ShardSpec.of(id))));
 		pass(5);
 	}
 

@@ -33,21 +33,21 @@ class ForeignWriteTests {
 
 	@Test
 	void lostCounterGoesOnAboveAllThatWasSeen() {
-		this.cluster.write("epoch", DocumentCodec.epoch(HIGH));
+		this.cluster.write("epoch", DocumentCodec.encodeEpoch(HIGH));
 		this.cluster.delete("epoch");
 		assertThat(add("s9")).isGreaterThan(HIGH);
 	}
 
 	@Test
 	void olderCounterGoesOnAboveAllThatWasSeen() {
-		this.cluster.write("epoch", DocumentCodec.epoch(HIGH));
-		this.cluster.write("epoch", DocumentCodec.epoch(7));
+		this.cluster.write("epoch", DocumentCodec.encodeEpoch(HIGH));
+		this.cluster.write("epoch", DocumentCodec.encodeEpoch(7));
 		assertThat(add("s9")).isGreaterThan(HIGH);
 	}
 
 	@Test
 	void counterThatCannotBeCountedOnIsNotRead() {
-		this.cluster.write("epoch", DocumentCodec.epoch(Long.MAX_VALUE));
+		this.cluster.write("epoch", DocumentCodec.encodeEpoch(Long.MAX_VALUE));
 		assertThat(add("s9")).isBetween(1L, HIGH);
 	}
 
@@ -130,7 +130,7 @@ class ForeignWriteTests {
 	}
 
 	private long add(String shard) {
-		this.cluster.write("specs/" + shard, UserRequests.spec(ShardSpec.of(shard)));
+		this.cluster.write("specs/" + shard, UserRequests.encodeSpec(ShardSpec.of(shard)));
 		this.cluster.pass(Duration.ofSeconds(3));
 		return this.p1.machine().snapshot().assignment().owners().get(shard).epoch();
 	}

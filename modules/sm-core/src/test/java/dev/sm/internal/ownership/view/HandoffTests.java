@@ -30,7 +30,7 @@ class HandoffTests {
 	private final ScriptedCluster.Member p1 = this.cluster.start("p1");
 
 	@Test
-	void nextOwnerIsNamedWhenTheShardIsTaken() {
+	void dropOrderNamesTheNextOwnerAndItsEpoch() {
 		List.of("0", "1").forEach((shard) -> this.p1.holdBack("DROP " + shard));
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
 		Item order = AssignmentDocument.decode(this.cluster.read("assignments/p1"))
@@ -44,7 +44,7 @@ class HandoffTests {
 	}
 
 	@Test
-	void ownerPassesOnWithTheTransactionThatSaysItHasDropped() {
+	void ownerHandsOffTheShardInTheTransactionThatReportsItAsDropped() {
 		List.of("0", "1").forEach((shard) -> this.p1.holdBack("DROP " + shard));
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
 		String shard = dropping();
@@ -60,7 +60,7 @@ class HandoffTests {
 	}
 
 	@Test
-	void nextOwnerThatDiedMeanwhileGetsNothing() {
+	void shardReturnsToItsOwnerIfTheNextOwnerDiesDuringTheHandoff() {
 		List.of("0", "1").forEach((shard) -> this.p1.holdBack("DROP " + shard));
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
 		String shard = dropping();
@@ -70,7 +70,7 @@ class HandoffTests {
 	}
 
 	@Test
-	void documentNamesTheNextOwner() {
+	void nextOwnerIsEncodedInTheAssignmentDocument() {
 		AssignmentDocument document = new AssignmentDocument("s1",
 				Map.of("a", new Item(Mark.DROP, 7, new NextOwner("p2", "s2", 9)), "b", new Item(Mark.OWN, 8)));
 		assertThat(document.encode()).isEqualTo("v1\ts1\nD\ta\t7\tp2\ts2\t9\nO\tb\t8");
@@ -79,7 +79,7 @@ class HandoffTests {
 
 	@ParameterizedTest
 	@CsvSource(nullValues = "default", value = { "3, 3", "default, 8" })
-	void onlyTheSurplusMovesAndOnlyALimitedNumberAtATime(Integer configured, int limit) {
+	void onlySurplusShardsMoveAndConcurrentMovesAreLimited(Integer configured, int limit) {
 		ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 20, OwnershipMode.EXCLUSIVE,
 				TIMEOUT, DropTimeoutPolicy.FENCE, configured, 0.1, Duration.ZERO, true));
 		ScriptedCluster.Member owner = cluster.start("p1");

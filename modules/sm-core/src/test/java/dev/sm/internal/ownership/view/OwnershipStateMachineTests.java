@@ -30,7 +30,7 @@ class OwnershipStateMachineTests {
 	}
 
 	@Test
-	void firstParticipantIsControllerAndHoldsAll() {
+	void firstParticipantBecomesControllerAndHoldsAllShards() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		assertThat(this.cluster.trace()).containsExactly("p1 ADD 0 held", "p1 ADD 1 held");
 		assertThat(p1.machine().snapshot().description().controller()).isEqualTo("p1");
@@ -51,7 +51,7 @@ class OwnershipStateMachineTests {
 	}
 
 	@Test
-	void dropIsWaitedForBeforeTheShardIsGiven() {
+	void shardIsReassignedOnlyAfterTheDropCallbackHasReturned() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		List.of("0", "1").forEach((shard) -> p1.holdBack("DROP " + shard));
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
@@ -73,7 +73,7 @@ class OwnershipStateMachineTests {
 	@Test
 	void removedAndAddedShardGetsAHigherEpoch() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
-		String spec = UserRequests.spec(dev.sm.shard.ShardSpec.of("s9"));
+		String spec = UserRequests.encodeSpec(dev.sm.shard.ShardSpec.of("s9"));
 		this.cluster.write("specs/s9", spec);
 		long first = p1.machine().snapshot().assignment().owners().get("s9").epoch();
 		this.cluster.delete("specs/s9");
@@ -105,7 +105,7 @@ class OwnershipStateMachineTests {
 	}
 
 	@Test
-	void liveDuplicateIsReported() {
+	void duplicateParticipantIdIsReportedIfTheOtherSessionDoesNotExpire() {
 		this.cluster.start("p1").crash();
 		ScriptedCluster.Member twin = this.cluster.start("p1");
 		this.cluster.pass(Duration.ofSeconds(20));
@@ -126,7 +126,7 @@ class OwnershipStateMachineTests {
 
 	@Test
 	@Tag("full")
-	void callsThatHangAreInterruptedHoweverManyTheyAre() {
+	void allHangingCallbacksAreInterruptedEvenIfThereAreOverAThousand() {
 		this.cluster = new ScriptedCluster(settings(1100, OwnershipMode.EXCLUSIVE, DropTimeoutPolicy.FENCE));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		p1.heldShards().forEach((shard) -> p1.holdBack("DROP " + shard));
@@ -145,7 +145,7 @@ class OwnershipStateMachineTests {
 	}
 
 	@Test
-	void affinityGivesUpWhatWasGivenElsewhereMeanwhile() {
+	void withAffinityShardsReassignedDuringAnOutageAreDroppedAfterReconnecting() {
 		this.cluster = new ScriptedCluster(settings(2, OwnershipMode.AFFINITY, DropTimeoutPolicy.FENCE));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
@@ -161,7 +161,7 @@ class OwnershipStateMachineTests {
 	}
 
 	@Test
-	void affinityGivesUpAllWhenItIsGivenNothingAgain() {
+	void withAffinityAllShardsAreDroppedIfTheNewSessionIsAssignedNone() {
 		this.cluster = new ScriptedCluster(settings(2, OwnershipMode.AFFINITY, DropTimeoutPolicy.FENCE));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
@@ -169,7 +169,7 @@ class OwnershipStateMachineTests {
 		p1.cutOff(true);
 		this.cluster.pass(Duration.ofSeconds(3));
 		this.cluster.endSession(session);
-		this.cluster.write("drains/p1", UserRequests.drain());
+		this.cluster.write("drains/p1", UserRequests.encodeDrain());
 		p1.cutOff(false);
 		p1.openSession();
 		this.cluster.run();
@@ -184,8 +184,8 @@ class OwnershipStateMachineTests {
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
 		p2.fail("ADD 7");
 		p1.fail("ADD 8");
-		this.cluster.write("specs/7", UserRequests.spec(dev.sm.shard.ShardSpec.of("7")));
-		this.cluster.write("specs/8", UserRequests.spec(dev.sm.shard.ShardSpec.of("8")));
+		this.cluster.write("specs/7", UserRequests.encodeSpec(dev.sm.shard.ShardSpec.of("7")));
+		this.cluster.write("specs/8", UserRequests.encodeSpec(dev.sm.shard.ShardSpec.of("8")));
 		this.cluster.pass(Duration.ofSeconds(10));
 		assertThat(p1.heldShards()).contains("7").doesNotContain("8");
 		assertThat(p2.heldShards()).contains("8").doesNotContain("7");
@@ -206,7 +206,7 @@ class OwnershipStateMachineTests {
 	}
 
 	@Test
-	void hungDropIsFencedAndHandedOver() {
+	void shardIsFencedAndHandedOffIfItsDropCallbackHangs() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		List.of("0", "1").forEach((shard) -> p1.holdBack("DROP " + shard));
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
@@ -250,7 +250,7 @@ class OwnershipStateMachineTests {
 	}
 
 	@Test
-	void stoppingParticipantDoesNotWarnOfItsSessionsEnd() {
+	void endOfTheSessionDuringShutdownLogsNoWarning() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		SessionValidity session = p1.session();
 		p1.stop(Duration.ofSeconds(10));
@@ -260,7 +260,7 @@ class OwnershipStateMachineTests {
 	}
 
 	@Test
-	void lastParticipantDropsWhatNobodyTakes() {
+	void lastParticipantDropsItsShardsAndDeregistersAtShutdown() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		this.cluster.trace();
 		p1.stop(Duration.ofSeconds(10));
@@ -270,7 +270,7 @@ class OwnershipStateMachineTests {
 	}
 
 	@Test
-	void stopEndsWithItsBudgetEvenIfAHandlerHangs() {
+	void shutdownEndsAtItsTimeoutEvenIfAHandlerHangs() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		p1.holdBack("DROP 0");
 		p1.stop(Duration.ofMillis(300));
@@ -295,18 +295,18 @@ class OwnershipStateMachineTests {
 	void drainedParticipantKeepsNothing() {
 		this.cluster.start("p1");
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
-		this.cluster.write("drains/p2", UserRequests.drain());
+		this.cluster.write("drains/p2", UserRequests.encodeDrain());
 		assertThat(p2.heldShards()).isEmpty();
 		this.cluster.delete("drains/p2");
 		assertThat(p2.heldShards()).hasSize(1);
 	}
 
 	@Test
-	void movedShardGoesWhereItWasRequested() {
+	void moveRequestIsFollowedAndIsDeletedWhenItsTargetDies() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		ScriptedCluster.Member p2 = this.cluster.start("p2");
-		this.cluster.write("moves/0", UserRequests.move("p2"));
-		this.cluster.write("moves/1", UserRequests.move("p2"));
+		this.cluster.write("moves/0", UserRequests.encodeMove("p2"));
+		this.cluster.write("moves/1", UserRequests.encodeMove("p2"));
 		assertThat(p2.heldShards()).containsExactly("0", "1");
 		this.cluster.endSession(p2.crash());
 		assertThat(p1.heldShards()).containsExactly("0", "1");
@@ -322,14 +322,14 @@ class OwnershipStateMachineTests {
 	@Test
 	void unreadableSpecLeavesItsShardWhereItIs() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
-		this.cluster.write("specs/s9", UserRequests.spec(dev.sm.shard.ShardSpec.of("s9")));
+		this.cluster.write("specs/s9", UserRequests.encodeSpec(dev.sm.shard.ShardSpec.of("s9")));
 		this.cluster.write("specs/s9", "v2\twhat");
 		assertThat(p1.heldShards()).contains("s9");
 		assertThat(p1.warnings()).anyMatch((warning) -> warning.contains("key '/sm/orders/specs/s9' is ignored"));
 	}
 
 	@Test
-	void unreadableAssignmentIsDroppedAndGivenAnew() {
+	void shardsOfAnUnreadableAssignmentAreDroppedAndReassignedWithAHigherEpoch() {
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		long before = p1.machine().snapshot().assignment().owners().get("0").epoch();
 		this.cluster.trace();
@@ -358,7 +358,7 @@ class OwnershipStateMachineTests {
 		this.cluster = new ScriptedCluster(TestSettings.service("orders", 0));
 		ScriptedCluster.Member p1 = this.cluster.start("p1");
 		for (int i = 0; i < 160; i++) {
-			this.cluster.write("specs/s" + i, UserRequests.spec(ShardSpec.of("s" + i)));
+			this.cluster.write("specs/s" + i, UserRequests.encodeSpec(ShardSpec.of("s" + i)));
 			p1.holdBack("DROP s" + i);
 		}
 		this.cluster.start("p2");

@@ -59,7 +59,7 @@ class ParticipantTests {
 	}
 
 	@Test
-	void frozenInstanceHoldsNothingByTheTimeTheStoreMayExpireItsSession() {
+	void frozenInstanceHoldsNoShardOnceItsSessionTtlHasPassed() {
 		assertThat(this.shard.held()).isTrue();
 		this.cluster.freeze(this.owner.session().ttl());
 		assertThat(this.shard.held()).isFalse();
@@ -101,7 +101,7 @@ class ParticipantTests {
 	void shardWaitsForItsSpec() {
 		assign(Map.of("0", OWN, "a", OWN));
 		assertThat(this.cluster.trace()).isEmpty();
-		this.cluster.write("specs/a", UserRequests.spec(ShardSpec.of("a")));
+		this.cluster.write("specs/a", UserRequests.encodeSpec(ShardSpec.of("a")));
 		assertThat(this.cluster.trace()).containsExactly("p1 ADD a held");
 	}
 
@@ -114,7 +114,7 @@ class ParticipantTests {
 	}
 
 	@Test
-	void changeThatTheWatchHasMissedIsRead() {
+	void changeMissedByTheWatchIsAppliedAfterTheWatchIsLost() {
 		this.owner.watchLate();
 		assign(Map.of("0", DROP));
 		this.owner.loseWatches();
@@ -126,7 +126,7 @@ class ParticipantTests {
 	 * The controller would take the other session for ended, and give its shards away.
 	 */
 	@Test
-	void lateRegistrationDoesNotReplaceThatOfAnotherSession() {
+	void lateRegistrationDoesNotOverwriteAnotherSessionsRegistration() {
 		this.owner.writeLate();
 		this.cluster.delete("participants/p1");
 		this.cluster.register("p1", "twin");
@@ -136,7 +136,7 @@ class ParticipantTests {
 	}
 
 	@Test
-	void registrationAfterALossOfTheStoreNamesTheHighestEpochSeen() {
+	void registrationAfterTheStoreLosesItsDataContainsTheHighestEpochSeen() {
 		this.cluster.wipe();
 		this.owner.openSession();
 		this.cluster.pass(SECOND);
@@ -145,14 +145,15 @@ class ParticipantTests {
 
 	@Test
 	void instanceDoesNotRegisterInTheServiceOfAnotherApplication() {
-		this.cluster.write("application", DocumentCodec.application(new Application("billing", "com.acme.Billing")));
+		this.cluster.write("application",
+				DocumentCodec.encodeApplication(new Application("billing", "com.acme.Billing")));
 		assertThat(this.cluster.start("p3").actions()).hasAtLeastOneElementOfType(ServiceAction.Foreign.class)
 			.doesNotContain(new ServiceAction.Ready());
 		assertThat(this.cluster.read("participants/p3")).isEmpty();
 	}
 
 	@Test
-	void failedRegistrationIsRepeated() {
+	void failedRegistrationIsRetried() {
 		this.owner.cutOff(true);
 		this.owner.deliver(new ServiceEvent.PeersUnreachable(Set.of(NEXT_SESSION)));
 		this.cluster.run();
@@ -162,7 +163,7 @@ class ParticipantTests {
 	}
 
 	@Test
-	void failedStatusIsRepeatedAsSoonInEachOutage() {
+	void failedStatusWriteIsRetriedWithTheInitialBackoffInEachOutage() {
 		for (Item order : List.of(DROP, HANDED_OVER)) {
 			this.owner.cutOff(true);
 			assign(Map.of("0", order));
@@ -183,7 +184,7 @@ class ParticipantTests {
 	}
 
 	@Test
-	void addIsReportedLaterWhileOtherCallsAreRunning() {
+	void addedShardIsReportedWithADelayWhileOtherCallbacksAreRunning() {
 		this.owner.holdBack("DROP 0");
 		this.owner.holdBack("ADD 1");
 		assign(Map.of("0", DROP, "1", OWN));
@@ -203,20 +204,20 @@ class ParticipantTests {
 	}
 
 	@Test
-	void handoffThatArrivesAfterItsOrderWasWithdrawnIsRefused() {
+	void handoffThatArrivesAfterItsOrderWasWithdrawnIsRejected() {
 		overtakeHandoff(() -> assign(Map.of("0", DROP)));
 		assertThat(this.cluster.assignment("p2")).isEmpty();
 		assertThat(status().held()).isEmpty();
 	}
 
 	@Test
-	void handoffThatArrivesAfterTheNextOwnerHasRestartedIsRefused() {
+	void handoffThatArrivesAfterTheNextOwnerHasRestartedIsRejected() {
 		overtakeHandoff(() -> this.cluster.register("p2", "later-session"));
 		assertThat(this.cluster.assignment("p2")).isEmpty();
 	}
 
 	@Test
-	void handoffKeepsWhatWasAssignedToTheNextOwnerMeanwhile() {
+	void handoffPreservesShardsAssignedConcurrentlyToTheNextOwner() {
 		overtakeHandoff(() -> this.cluster.assign("p2", NEXT_SESSION, Map.of("1", OWN)));
 		assertThat(this.cluster.assignment("p2")).isEqualTo(Map.of("0", HANDED_OVER, "1", OWN));
 	}
@@ -229,7 +230,7 @@ class ParticipantTests {
 	}
 
 	@Test
-	void handoffThatIsRefusedAgainAndAgainIsLeftToTheController() {
+	void repeatedlyRejectedHandoffIsLeftToTheController() {
 		beginHandoff();
 		this.owner.watchLate();
 		this.cluster.assign("p2", NEXT_SESSION, Map.of());
@@ -259,7 +260,7 @@ class ParticipantTests {
 	}
 
 	@Test
-	void lateDeregistrationLeavesThatOfALaterSessionAlone() {
+	void lateDeregistrationDoesNotDeleteALaterSessionsRegistration() {
 		this.cluster.endSession(NEXT_SESSION);
 		this.owner.holdBack("DROP 0");
 		this.owner.stop(Duration.ofMinutes(1));
@@ -281,7 +282,7 @@ class ParticipantTests {
 	}
 
 	@Test
-	void statusAndLogFollowTheLongWorkThatDelaysAMove() {
+	void statusAndLogNameTheJobThatCurrentlyDelaysAMove() {
 		BackgroundWork.Permit export = deferDropForAnExport();
 		this.shard.backgroundWork().acquire("job 'billing'");
 		export.close();

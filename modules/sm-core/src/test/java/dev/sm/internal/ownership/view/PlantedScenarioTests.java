@@ -70,10 +70,10 @@ class PlantedScenarioTests {
 		ScriptedCluster.Member p1 = cluster.start("p1");
 		ScriptedCluster.Member p2 = cluster.start("p2");
 		ScriptedCluster.Member p3 = cluster.start("p3");
-		cluster.write("moves/s9", UserRequests.move("p2"));
+		cluster.write("moves/s9", UserRequests.encodeMove("p2"));
 		p1.writeLate();
-		cluster.write("specs/s9", UserRequests.spec(ShardSpec.of("s9")));
-		cluster.write("moves/s9", UserRequests.move("p3"));
+		cluster.write("specs/s9", UserRequests.encodeSpec(ShardSpec.of("s9")));
+		cluster.write("moves/s9", UserRequests.encodeMove("p3"));
 		cluster.delete("controller");
 		assertThat(p3.heldShards()).contains("s9");
 		p1.arrive();
@@ -86,7 +86,7 @@ class PlantedScenarioTests {
 		return holders;
 	}
 
-	/** A new controller gives at once. */
+	/** A new controller assigns shards immediately. */
 	private static TreeSet<String> heldTwice(Mutation... faults) {
 		Mutation.activate(faults);
 		ScriptedCluster cluster = new ScriptedCluster(TestSettings.service("orders", 6));

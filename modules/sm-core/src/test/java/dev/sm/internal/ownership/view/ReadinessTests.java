@@ -41,13 +41,13 @@ class ReadinessTests {
 
 	/** Its startup may be waiting for a keyed call, which needs an owner. */
 	@Test
-	void instanceThatHasComeFurthestGetsAllShardsIfNoneIsReady() {
+	void instanceAtTheLatestStartupStageGetsAllShardsIfNoneIsReady() {
 		this.cluster.start("p1", offer(Stage.LOADING));
 		assertThat(this.cluster.start("p2", offer(Stage.CALLING)).heldShards()).hasSize(6);
 	}
 
 	@Test
-	void startingInstanceTakesOverFromTheLastReadyOneWhenThatStops() {
+	void startingInstanceTakesOverWhenTheLastReadyInstanceStops() {
 		Member ready = this.cluster.start("p1");
 		Member starting = this.cluster.start("p2", offer(Stage.LOADING));
 		ready.stop(Duration.ofMinutes(1));

@@ -41,13 +41,13 @@ class RestartTests {
 
 	@Test
 	void changedWeightRestartsNothing() {
-		this.cluster.write("specs/a", UserRequests.spec(ShardSpec.builder("a").task("old").weight(2).build()));
+		this.cluster.write("specs/a", UserRequests.encodeSpec(ShardSpec.builder("a").task("old").weight(2).build()));
 		this.cluster.pass(Duration.ofSeconds(1));
 		assertThat(this.cluster.trace()).isEmpty();
 	}
 
 	@Test
-	void changedTaskEndsThePauseOfAFailingShard() {
+	void changedTaskCancelsTheBackoffOfAFailingShard() {
 		this.owner.fail("ADD a");
 		edit("typo");
 		this.cluster.pass(Duration.ofSeconds(30));
@@ -59,7 +59,7 @@ class RestartTests {
 	}
 
 	@Test
-	void restartBeginsOneOwnershipHoweverOftenItIsCalled() {
+	void callingRestartTwiceRestartsTheShardOnlyOnce() {
 		this.first.restart();
 		this.cluster.run();
 		this.first.restart();
@@ -67,7 +67,7 @@ class RestartTests {
 	}
 
 	@Test
-	void restartDuringTheAddFollowsIt() {
+	void restartDuringTheAddCallbackTakesEffectAfterTheCallbackReturns() {
 		this.owner.holdBack("ADD a");
 		edit("new");
 		this.cluster.trace();
@@ -78,7 +78,7 @@ class RestartTests {
 	}
 
 	@Test
-	void restartDuringTheDropDoesNothing() {
+	void restartDuringTheDropCallbackIsIgnored() {
 		this.owner.holdBack("DROP a");
 		edit("new");
 		this.first.restart();
@@ -87,10 +87,10 @@ class RestartTests {
 	}
 
 	@Test
-	void restartOfAShardThatIsMovingDoesNotCutItsWaitShort() {
+	void restartDoesNotMarkAMovingShardAsObsolete() {
 		this.owner.beginWork("a");
 		this.cluster.start("p2");
-		this.cluster.write("moves/a", UserRequests.move("p2"));
+		this.cluster.write("moves/a", UserRequests.encodeMove("p2"));
 		this.cluster.pass(Duration.ofSeconds(1));
 		this.first.restart();
 		this.cluster.run();
@@ -122,7 +122,7 @@ class RestartTests {
 	}
 
 	@Test
-	void editedShardTakesNoCallForItsOldTaskWhileItWaits() {
+	void busyShardRejectsNewCallsAfterItsTaskChanges() {
 		this.owner.beginWork("a");
 		edit("new");
 		assertThat(this.first.held()).isTrue();
@@ -130,7 +130,7 @@ class RestartTests {
 	}
 
 	@Test
-	void deletedShardKeepsItsTaskAndStartsNoWorkWhileItWaits() {
+	void deletedShardKeepsItsTaskAndRejectsNewWorkWhileItIsBusy() {
 		ManagedShard shard = ManagedShard.of(this.first);
 		shard.backgroundWork().acquire("job 'export'");
 		this.owner.beginWork("a");
@@ -144,7 +144,7 @@ class RestartTests {
 	}
 
 	@Test
-	void shardThatComesBackBeforeTheControllerHasActedBeginsAnew() {
+	void shardThatIsDeletedAndRecreatedBeforeTheControllerActsIsRestarted() {
 		this.owner.watchLate();
 		this.cluster.delete("specs/a");
 		edit("old");
@@ -153,7 +153,7 @@ class RestartTests {
 	}
 
 	@Test
-	void stoppedInstanceLeavesNothingInTheStore() {
+	void assignmentOfAStoppedInstanceIsRemovedFromTheStore() {
 		this.cluster.start("p2");
 		this.owner.stop(Duration.ofSeconds(30));
 		this.cluster.pass(Duration.ofSeconds(5));
@@ -168,7 +168,7 @@ class RestartTests {
 	}
 
 	private void edit(String task) {
-		this.cluster.write("specs/a", UserRequests.spec(ShardSpec.builder("a").task(task).build()));
+		this.cluster.write("specs/a", UserRequests.encodeSpec(ShardSpec.builder("a").task(task).build()));
 	}
 
 	private Shard latest() {

@@ -36,8 +36,8 @@ import dev.sm.shard.Shard;
 import org.slf4j.event.Level;
 
 /**
- * A few instances over a store that responds at once, and a trace of the calls of their
- * handlers. Time stands still unless a test lets it pass.
+ * A few instances over a store that responds immediately, and a trace of the calls of
+ * their handlers. Time stands still unless a test lets it pass.
  */
 public final class ScriptedCluster {
 
@@ -172,7 +172,7 @@ public final class ScriptedCluster {
 
 	/** Elects a controller that does not run, so that a test can play its part. */
 	void electAnotherController() {
-		write("controller", DocumentCodec.controller("controller-session", "another"), "controller-session");
+		write("controller", DocumentCodec.encodeController("controller-session", "another"), "controller-session");
 	}
 
 	void assign(String participant, String session, Map<String, Item> entries) {
@@ -359,7 +359,7 @@ public final class ScriptedCluster {
 			return ScriptedCluster.this.now;
 		}
 
-		/** Stands for a renewal that succeeds at once. */
+		/** Stands for a renewal that succeeds immediately. */
 		private void keepAlive() {
 			if (this.alive && !this.cutOff) {
 				this.session.on(new SessionEvent.Renewed(session().id(), now()), now());
@@ -376,7 +376,7 @@ public final class ScriptedCluster {
 
 		/** Like the real driver, sends only the ticks that the machine has asked for. */
 		private void tickIfDue() {
-			if (this.machine.wakeUpAt().orElse(Long.MAX_VALUE) <= now()) {
+			if (this.machine.wakeUpAtNanos().orElse(Long.MAX_VALUE) <= now()) {
 				deliver(new ServiceEvent.Tick());
 			}
 		}

@@ -68,8 +68,8 @@ final class EtcdConnection {
 		// the client needs about a second to load, which overlaps with the application's
 		// start
 		this.timer.execute(this::warmUp);
-		long tick = settings.requestTimeout().toMillis();
-		this.timer.scheduleWithFixedDelay(this::probe, tick, tick, TimeUnit.MILLISECONDS);
+		long probeIntervalMillis = settings.requestTimeout().toMillis();
+		this.timer.scheduleWithFixedDelay(this::probe, probeIntervalMillis, probeIntervalMillis, TimeUnit.MILLISECONDS);
 	}
 
 	/** Never throws, because the timer would not run it again. */
@@ -140,7 +140,7 @@ final class EtcdConnection {
 
 	private <T> void failed(EtcdRequest<T> request, Deadline deadline, CompletableFuture<T> result, Client used,
 			EtcdFailure failure) {
-		boolean otherLogin = needsOtherLogin(failure);
+		boolean otherLogin = switchLoginIfNeeded(failure);
 		if (otherLogin) {
 			replace(used);
 		}
@@ -154,7 +154,7 @@ final class EtcdConnection {
 		}
 	}
 
-	private boolean needsOtherLogin(EtcdFailure failure) {
+	private boolean switchLoginIfNeeded(EtcdFailure failure) {
 		if (this.settings.username() == null) {
 			return false;
 		}
@@ -268,7 +268,8 @@ final class EtcdConnection {
 		}
 		this.watches.forEach(EtcdWatch::close);
 		this.client.close();
-		// not at once: a replaced client must still be closed
+		// Not shutdownNow(), because a scheduled task may still have to close a replaced
+		// client.
 		this.timer.shutdown();
 		this.pending.forEach((result) -> result.completeExceptionally(closedException()));
 	}

@@ -87,12 +87,12 @@ public final class EtcdCoordinationStore implements CoordinationStore {
 	 * Creates the session of a lease. etcd extends a short TTL because of its election
 	 * timeout, which is a minute at most.
 	 */
-	private Session session(long id, long granted, long asked) {
-		if (id == 0 || granted < 1 || granted > asked + MAX_ELECTION_SECONDS * 3) {
-			throw new CoordinationException("etcd granted a lease that cannot be used: id " + id + " for " + granted
-					+ " s (asked for " + asked + " s)");
+	private Session session(long id, long grantedTtlSeconds, long requestedTtlSeconds) {
+		if (id == 0 || grantedTtlSeconds < 1 || grantedTtlSeconds > requestedTtlSeconds + MAX_ELECTION_SECONDS * 3) {
+			throw new CoordinationException("etcd granted a lease that cannot be used: id " + id + " for "
+					+ grantedTtlSeconds + " s (asked for " + requestedTtlSeconds + " s)");
 		}
-		return new StoreSession(EtcdMessages.sessionId(id), Duration.ofSeconds(granted), () -> renew(id));
+		return new StoreSession(EtcdMessages.sessionId(id), Duration.ofSeconds(grantedTtlSeconds), () -> renew(id));
 	}
 
 	/**
@@ -129,18 +129,18 @@ public final class EtcdCoordinationStore implements CoordinationStore {
 		return this.connection
 			.send(new EtcdRequest<>("list", true, null, (client) -> client.getKVClient().get(from, option)))
 			.thenCompose((page) -> {
-				long at = (revision != 0) ? revision : page.getHeader().getRevision();
+				long readRevision = (revision != 0) ? revision : page.getHeader().getRevision();
 				page.getKvs()
 					.stream()
 					.map(EtcdMessages::entry)
 					.filter((entry) -> Keys.covers(prefix, entry.key()))
 					.forEach(entries::add);
 				if (page.isMore()) {
-					return page(prefix, next(page.getKvs(), from), at, entries);
+					return page(prefix, next(page.getKvs(), from), readRevision, entries);
 				}
 				// etcd orders by bytes, the SPI by characters: not the same above U+FFFF
 				entries.sort(Comparator.comparing(Entry::key));
-				return CompletableFuture.completedFuture(new Snapshot(at, entries));
+				return CompletableFuture.completedFuture(new Snapshot(readRevision, entries));
 			});
 	}
 

@@ -183,7 +183,7 @@ class EtcdFaultTests {
 	}
 
 	@Test
-	void closeReturnsAtOnceAndFailsWhatIsUnderWayWhileTheServerIsPaused() {
+	void closeReturnsImmediatelyAndFailsPendingRequestsWhileTheServerIsPaused() {
 		restart();
 		put("/k", "v");
 		this.server.pause();

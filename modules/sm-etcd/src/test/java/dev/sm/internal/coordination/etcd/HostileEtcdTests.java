@@ -49,9 +49,7 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/**
- * A server that speaks etcd's protocol and means nothing by it.
- */
+/** Tests the store against a fake etcd server that sends invalid or random responses. */
 @Timeout(60)
 class HostileEtcdTests {
 
@@ -88,7 +86,7 @@ class HostileEtcdTests {
 	}
 
 	@Test
-	void listThatDoesNotGoOnEnds() {
+	void listFailsIfPaginationMakesNoProgress() {
 		this.page = RangeResponse.newBuilder().setMore(true).build();
 		assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> resultOf(this.store.list("/k")))
 			.withCauseInstanceOf(CoordinationException.class)
@@ -99,7 +97,7 @@ class HostileEtcdTests {
 	}
 
 	@Test
-	void leaseThatCannotBeUsedIsRefused() {
+	void openSessionFailsIfTheGrantedLeaseIsInvalid() {
 		for (long[] granted : new long[][] { { 7, 0 }, { 7, -1 }, { 7, Long.MAX_VALUE }, { 0, 10 } }) {
 			this.lease = LeaseGrantResponse.newBuilder().setID(granted[0]).setTTL(granted[1]).build();
 			assertThatExceptionOfType(ExecutionException.class)
@@ -111,7 +109,7 @@ class HostileEtcdTests {
 
 	@Test
 	@Tag("full")
-	void everyCallEndsWithAnAnswerOrAnExceptionOfStores() throws Exception {
+	void everyCallSucceedsOrFailsWithACoordinationException() throws Exception {
 		for (int i = 0; i < 300; i++) {
 			ends(this.store.get("/k"));
 			ends(this.store.list("/k"));
@@ -121,7 +119,7 @@ class HostileEtcdTests {
 	}
 
 	@Test
-	void watchSurvivesGarbage() {
+	void watchDeliversAValidEventAfterInvalidResponses() {
 		this.sane = true;
 		Set<String> seen = ConcurrentHashMap.newKeySet();
 		try (Watch watch = this.store.watch("/k", 5, new WatchListener() {
@@ -245,7 +243,7 @@ class HostileEtcdTests {
 
 	}
 
-	/** Tells garbage first, and then one change that makes sense. */
+	/** Sends random watch responses first, and then one valid event or an error. */
 	private final class Watches extends WatchGrpc.WatchImplBase {
 
 		@Override

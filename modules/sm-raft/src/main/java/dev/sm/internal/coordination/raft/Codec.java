@@ -39,21 +39,21 @@ final class Codec {
 	private Codec() {
 	}
 
-	static byte[] encode(Command command) {
+	static byte[] encode(RaftCommand command) {
 		return bytes((out) -> write(out.number(VERSION), command));
 	}
 
-	private static void write(Encoder out, Command command) throws IOException {
-		if (command instanceof Command.Open open) {
+	private static void write(Encoder out, RaftCommand command) throws IOException {
+		if (command instanceof RaftCommand.Open open) {
 			out.number(OPEN).text(open.id()).number(open.ttlNanos());
 		}
-		else if (command instanceof Command.Renew renew) {
+		else if (command instanceof RaftCommand.Renew renew) {
 			out.number(RENEW).text(renew.id());
 		}
-		else if (command instanceof Command.Close close) {
+		else if (command instanceof RaftCommand.Close close) {
 			out.number(CLOSE).text(close.id());
 		}
-		else if (command instanceof Command.Commit commit) {
+		else if (command instanceof RaftCommand.Commit commit) {
 			out.number(COMMIT).number(commit.client()).number(commit.number()).number(commit.floor());
 			write(out, commit.transaction());
 		}
@@ -94,11 +94,11 @@ final class Codec {
 	 * Decodes a command.
 	 * @throws IOException if this version does not know it
 	 */
-	static Command command(byte[] bytes) throws IOException {
+	static RaftCommand command(byte[] bytes) throws IOException {
 		Decoder in = new Decoder(new ByteArrayInputStream(bytes));
 		checkVersion(in.number());
 		try {
-			Command command = read(in);
+			RaftCommand command = read(in);
 			in.end();
 			return command;
 		}
@@ -107,14 +107,14 @@ final class Codec {
 		}
 	}
 
-	private static Command read(Decoder in) throws IOException {
+	private static RaftCommand read(Decoder in) throws IOException {
 		int type = in.count(TICK);
 		return switch (type) {
-			case OPEN -> new Command.Open(in.text(), in.number());
-			case RENEW -> new Command.Renew(in.text());
-			case CLOSE -> new Command.Close(in.text());
-			case COMMIT -> new Command.Commit(in.number(), in.number(), in.number(), readTransaction(in));
-			case TICK -> new Command.Tick();
+			case OPEN -> new RaftCommand.Open(in.text(), in.number());
+			case RENEW -> new RaftCommand.Renew(in.text());
+			case CLOSE -> new RaftCommand.Close(in.text());
+			case COMMIT -> new RaftCommand.Commit(in.number(), in.number(), in.number(), readTransaction(in));
+			case TICK -> new RaftCommand.Tick();
 			default -> throw new IOException("there is no command of type " + type);
 		};
 	}

@@ -33,16 +33,16 @@ final class LocalReplica implements HistoryWatch.Source {
 	/** The size of all commands since the last snapshot, in bytes. */
 	private long bytesSinceSnapshot;
 
-	CommandResult apply(long term, long index, @Nullable Long stamp, Command command, int bytes) {
+	CommandResult apply(long term, long index, @Nullable Long stampNanos, RaftCommand command, int bytes) {
 		List<CompletableFuture<Void>> reached;
 		CommandResult outcome;
 		boolean changed;
 		synchronized (this) {
 			long before = this.state.revision();
-			outcome = this.state.apply(term, stamp, command);
+			outcome = this.state.apply(term, stampNanos, command);
 			changed = this.state.revision() != before;
 			this.bytesSinceSnapshot += bytes;
-			reached = applied(index);
+			reached = markApplied(index);
 		}
 		notifyWaiters(reached, changed);
 		return outcome;
@@ -57,12 +57,12 @@ final class LocalReplica implements HistoryWatch.Source {
 		synchronized (this) {
 			this.state = restored;
 			this.bytesSinceSnapshot = 0;
-			reached = applied(index);
+			reached = markApplied(index);
 		}
 		notifyWaiters(reached, true);
 	}
 
-	private List<CompletableFuture<Void>> applied(long index) {
+	private List<CompletableFuture<Void>> markApplied(long index) {
 		this.applied = index;
 		NavigableMap<Long, List<CompletableFuture<Void>>> done = this.waiting.headMap(index, true);
 		List<CompletableFuture<Void>> reached = new ArrayList<>();
@@ -81,7 +81,7 @@ final class LocalReplica implements HistoryWatch.Source {
 
 	/** Returns a stage that completes once a log entry has been applied here. */
 	@SuppressWarnings("NullAway") // the only value of Void
-	synchronized CompletableFuture<Void> reached(long index) {
+	synchronized CompletableFuture<Void> whenApplied(long index) {
 		if (index <= this.applied) {
 			return CompletableFuture.completedFuture(null);
 		}
@@ -123,7 +123,7 @@ final class LocalReplica implements HistoryWatch.Source {
 	 * @param bytes the size of the commands after which one is due
 	 * @return whether it is due; {@code true} once only
 	 */
-	synchronized boolean isDueForSnapshot(long bytes) {
+	synchronized boolean claimSnapshotIfDue(long bytes) {
 		boolean due = this.bytesSinceSnapshot >= bytes;
 		if (due) {
 			this.bytesSinceSnapshot = 0;

@@ -69,7 +69,7 @@ final class MemberServer {
 		return RaftGroup.valueOf(RaftGroupId.valueOf(membership.group()), peers);
 	}
 
-	void belongsTo(RaftGroupId id) {
+	void setGroup(RaftGroupId id) {
 		this.groupId = id;
 	}
 
@@ -80,12 +80,12 @@ final class MemberServer {
 		}
 	}
 
-	void cannotBeOpened(Throwable cause) {
+	void recordOpenFailure(Throwable cause) {
 		this.failure = "it cannot be opened: " + RaftCall.explain(cause);
 	}
 
 	/** Whether it has failed; checks the server first. */
-	boolean hasFailed() {
+	boolean detectFailure() {
 		RaftServer.Division division = division();
 		if (this.failure == null && division != null) {
 			LifeCycle.State state = division.getInfo().getLifeCycleState();

@@ -29,7 +29,7 @@ final class RaftCall {
 
 	private final byte[] message;
 
-	private final long deadline;
+	private final long deadlineNanos;
 
 	private final CompletableFuture<CommandResult> result = new CompletableFuture<>();
 
@@ -41,7 +41,7 @@ final class RaftCall {
 		this.executor = executor;
 		this.name = name;
 		this.message = message;
-		this.deadline = System.nanoTime() + executor.requestTimeout().toNanos();
+		this.deadlineNanos = System.nanoTime() + executor.requestTimeout().toNanos();
 	}
 
 	CompletableFuture<CommandResult> start() {
@@ -64,7 +64,7 @@ final class RaftCall {
 	}
 
 	private synchronized void attempt() {
-		if (this.result.isDone() || System.nanoTime() - this.deadline >= 0) {
+		if (this.result.isDone() || System.nanoTime() - this.deadlineNanos >= 0) {
 			return;
 		}
 		String unavailableReason = this.executor.group().unavailableReason();
@@ -75,7 +75,7 @@ final class RaftCall {
 		}
 		this.attempts++;
 		int attempt = this.attempts;
-		this.executor.submit(leader, this.message, this.deadline)
+		this.executor.submit(leader, this.message, this.deadlineNanos)
 			.whenComplete((reply, failure) -> onReply(attempt, leader, reply, failure));
 		this.executor.later(LEADER_CHECK_INTERVAL, () -> watchLeader(attempt, leader));
 	}

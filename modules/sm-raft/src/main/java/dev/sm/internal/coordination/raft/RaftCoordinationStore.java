@@ -57,14 +57,15 @@ public final class RaftCoordinationStore implements CoordinationStore, GroupAcce
 	@Override
 	@SuppressWarnings("NullAway") // the only value of Void
 	public CompletionStage<Void> endSession(String id) {
-		return Futures.map(write("close", new Command.Close(id)), (outcome) -> null);
+		return Futures.map(write("close", new RaftCommand.Close(id)), (outcome) -> null);
 	}
 
 	@Override
 	public CompletionStage<Session> openSession(Duration ttl) {
 		Session.checkTtl(ttl);
 		String id = UUID.randomUUID().toString();
-		return Futures.map(write("open session", new Command.Open(id, ttl.toNanos())), (outcome) -> session(id, ttl));
+		return Futures.map(write("open session", new RaftCommand.Open(id, ttl.toNanos())),
+				(outcome) -> session(id, ttl));
 	}
 
 	/**
@@ -78,7 +79,7 @@ public final class RaftCoordinationStore implements CoordinationStore, GroupAcce
 
 	@SuppressWarnings("NullAway") // the only value of Void
 	private CompletionStage<Void> renew(String id) {
-		return Futures.map(write("renew", new Command.Renew(id)), (outcome) -> null);
+		return Futures.map(write("renew", new RaftCommand.Renew(id)), (outcome) -> null);
 	}
 
 	/**
@@ -89,7 +90,7 @@ public final class RaftCoordinationStore implements CoordinationStore, GroupAcce
 	public CompletionStage<@Nullable Duration> timeToLive(String id) {
 		// a read lets time pass first
 		return this.executor.read((state) -> {
-			Long nanos = state.remaining(id);
+			Long nanos = state.remainingNanos(id);
 			return (nanos != null) ? Duration.ofNanos(nanos) : null;
 		});
 	}
@@ -120,7 +121,7 @@ public final class RaftCoordinationStore implements CoordinationStore, GroupAcce
 	@Override
 	public CompletionStage<CommitResult> commit(Transaction transaction) {
 		return Futures.map(this.executor.commit(transaction),
-				(outcome) -> new CommitResult(accepted(outcome).kind() == CommandResult.Kind.APPLIED,
+				(outcome) -> new CommitResult(requireAccepted(outcome).kind() == CommandResult.Kind.APPLIED,
 						outcome.revision()));
 	}
 
@@ -178,11 +179,11 @@ public final class RaftCoordinationStore implements CoordinationStore, GroupAcce
 		this.executor.group().snapshot();
 	}
 
-	CompletionStage<CommandResult> write(String name, Command command) {
-		return Futures.map(this.executor.write(name, command), this::accepted);
+	CompletionStage<CommandResult> write(String name, RaftCommand command) {
+		return Futures.map(this.executor.write(name, command), this::requireAccepted);
 	}
 
-	private CommandResult accepted(CommandResult outcome) {
+	private CommandResult requireAccepted(CommandResult outcome) {
 		if (outcome.kind() == CommandResult.Kind.SESSION_LOST) {
 			throw new SessionLostException(outcome.text());
 		}

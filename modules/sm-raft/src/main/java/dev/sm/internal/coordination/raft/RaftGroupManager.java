@@ -79,9 +79,9 @@ final class RaftGroupManager {
 
 	private volatile boolean member;
 
-	private long reopenAt;
+	private long reopenAtNanos;
 
-	private long askAt;
+	private long askAtNanos;
 
 	private volatile boolean closed;
 
@@ -144,7 +144,7 @@ final class RaftGroupManager {
 
 	private void maintain() {
 		try {
-			if (this.server.hasFailed()) {
+			if (this.server.detectFailure()) {
 				reopen();
 			}
 			else if (this.server.group() == null) {
@@ -153,7 +153,7 @@ final class RaftGroupManager {
 			else if (!this.member) {
 				join();
 			}
-			else if (this.replica.isDueForSnapshot(BYTES_PER_SNAPSHOT)) {
+			else if (this.replica.claimSnapshotIfDue(BYTES_PER_SNAPSHOT)) {
 				snapshot();
 			}
 			this.replica.forgetDone();
@@ -165,11 +165,11 @@ final class RaftGroupManager {
 	}
 
 	private void reopen() {
-		long now = System.nanoTime();
-		if (now - this.reopenAt < 0) {
+		long nowNanos = System.nanoTime();
+		if (nowNanos - this.reopenAtNanos < 0) {
 			return;
 		}
-		this.reopenAt = now + RETRY_DELAY.toNanos();
+		this.reopenAtNanos = nowNanos + RETRY_DELAY.toNanos();
 		this.server.close();
 		if (this.closed) {
 			return;
@@ -179,7 +179,7 @@ final class RaftGroupManager {
 			logger.info("Raft member {} has recovered", this.self);
 		}
 		catch (IOException | RuntimeException ex) {
-			this.server.cannotBeOpened(ex);
+			this.server.recordOpenFailure(ex);
 			logger.debug("Could not start Raft member {}", this.self, ex);
 		}
 	}
@@ -193,7 +193,7 @@ final class RaftGroupManager {
 			logger.warn("Raft member {} lost its vote record. It is rejoining the group", this.self);
 			this.directory.forget();
 			this.member = false;
-			this.askAt = 0;
+			this.askAtNanos = 0;
 		}
 		this.server.open(this.directory);
 	}
@@ -232,7 +232,7 @@ final class RaftGroupManager {
 			this.server.failed(problem);
 			throw problem;
 		}
-		this.server.belongsTo(group.getGroupId());
+		this.server.setGroup(group.getGroupId());
 		logger.info("Raft member {} {} group {}", this.self, membership.founder() ? "is creating" : "is joining",
 				membership.group());
 	}
@@ -254,13 +254,13 @@ final class RaftGroupManager {
 			return;
 		}
 		this.formation = "no leader of its group has responded yet";
-		long now = System.nanoTime();
-		if (this.askAt == 0) {
+		long nowNanos = System.nanoTime();
+		if (this.askAtNanos == 0) {
 			// a founder need not ask, and no member may ask during an election
-			this.askAt = now + (listed ? ELECTION_GRACE.toNanos() : 0);
+			this.askAtNanos = nowNanos + (listed ? ELECTION_GRACE.toNanos() : 0);
 		}
-		if (now - this.askAt >= 0) {
-			this.askAt = now + RETRY_DELAY.toNanos();
+		if (nowNanos - this.askAtNanos >= 0) {
+			this.askAtNanos = nowNanos + RETRY_DELAY.toNanos();
 			this.groupCalls.add(id, known(), this.self);
 		}
 	}

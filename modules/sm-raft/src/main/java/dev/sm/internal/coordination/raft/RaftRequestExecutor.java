@@ -66,7 +66,7 @@ final class RaftRequestExecutor {
 
 	private final ConcurrentSkipListSet<Long> outstanding = new ConcurrentSkipListSet<>();
 
-	private final ReadBarrier barrier = new ReadBarrier(() -> write("read", new Command.Tick()));
+	private final ReadBarrier barrier = new ReadBarrier(() -> write("read", new RaftCommand.Tick()));
 
 	private volatile boolean ticking;
 
@@ -111,10 +111,11 @@ final class RaftRequestExecutor {
 				return;
 			}
 			long term = info.getCurrentTerm();
-			long now = System.nanoTime();
-			if (this.replica.read((state) -> state.isDue(term, now))) {
+			long nowNanos = System.nanoTime();
+			if (this.replica.read((state) -> state.isDue(term, nowNanos))) {
 				this.ticking = true;
-				submit(this.self.peer().getId(), Codec.encode(new Command.Tick()), now + requestTimeout().toNanos())
+				submit(this.self.peer().getId(), Codec.encode(new RaftCommand.Tick()),
+						nowNanos + requestTimeout().toNanos())
 					.whenComplete((reply, failure) -> this.ticking = false);
 			}
 		}
@@ -126,18 +127,18 @@ final class RaftRequestExecutor {
 
 	CompletableFuture<CommandResult> commit(Transaction transaction) {
 		long number;
-		Command command;
+		RaftCommand command;
 		synchronized (this.outstanding) {
 			number = this.numbers.incrementAndGet();
 			this.outstanding.add(number);
-			command = new Command.Commit(this.client, number, this.outstanding.first(), transaction);
+			command = new RaftCommand.Commit(this.client, number, this.outstanding.first(), transaction);
 		}
 		CompletableFuture<CommandResult> outcome = write("commit", command);
 		outcome.whenComplete((result, failure) -> this.outstanding.remove(number));
 		return outcome;
 	}
 
-	CompletableFuture<CommandResult> write(String name, Command command) {
+	CompletableFuture<CommandResult> write(String name, RaftCommand command) {
 		if (this.closed.get()) {
 			return CompletableFuture.failedFuture(closedException());
 		}
@@ -177,7 +178,7 @@ final class RaftRequestExecutor {
 
 	private <T extends @Nullable Object> void readAt(long index, Function<RaftState, T> reader,
 			CompletableFuture<T> result) {
-		CompletableFuture<Void> reached = this.replica.reached(index);
+		CompletableFuture<Void> reached = this.replica.whenApplied(index);
 		reached.thenRun(() -> {
 			Supplier<T> value = this.replica.readAt(index, reader);
 			if (value != null) {
@@ -192,9 +193,9 @@ final class RaftRequestExecutor {
 
 	/**
 	 * Sends a request once.
-	 * @param deadline the time after which it is no longer sent
+	 * @param deadlineNanos the time after which it is no longer sent
 	 */
-	CompletableFuture<RaftClientReply> submit(RaftPeerId target, byte[] message, long deadline) {
+	CompletableFuture<RaftClientReply> submit(RaftPeerId target, byte[] message, long deadlineNanos) {
 		Message content = Message.valueOf(ByteString.copyFrom(message));
 		try {
 			if (target.toString().equals(this.self.id())) {
@@ -203,7 +204,7 @@ final class RaftRequestExecutor {
 			CompletableFuture<RaftClientReply> reply = new CompletableFuture<>();
 			this.senders.execute(() -> {
 				try {
-					if (deadline - System.nanoTime() > 0) {
+					if (deadlineNanos - System.nanoTime() > 0) {
 						reply.complete(this.group.send(target, content));
 					}
 				}

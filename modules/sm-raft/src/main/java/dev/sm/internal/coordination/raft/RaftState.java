@@ -42,7 +42,7 @@ final class RaftState {
 	private LogClock clock = new LogClock();
 
 	/** The time before which no session expires. */
-	private long quietUntil = Long.MAX_VALUE;
+	private long quietUntilNanos = Long.MAX_VALUE;
 
 	RaftState() {
 		this(1);
@@ -54,46 +54,46 @@ final class RaftState {
 
 	/**
 	 * Applies one entry of the log.
-	 * @param stamp the leader's clock, in nanoseconds, read in this term after the leader
-	 * received the command; {@code null} if there is none
+	 * @param stampNanos the leader's clock, in nanoseconds, read in this term after the
+	 * leader received the command; {@code null} if there is none
 	 */
-	CommandResult apply(long term, @Nullable Long stamp, Command command) {
-		pass(term, stamp);
-		if (command instanceof Command.Open open) {
+	CommandResult apply(long term, @Nullable Long stampNanos, RaftCommand command) {
+		pass(term, stampNanos);
+		if (command instanceof RaftCommand.Open open) {
 			return open(open);
 		}
-		if (command instanceof Command.Renew renew) {
+		if (command instanceof RaftCommand.Renew renew) {
 			SessionLease lease = this.sessions.get(renew.id());
 			return (lease != null) ? renew(renew.id(), lease) : CommandResult.sessionLost(renew.id(), revision());
 		}
-		if (command instanceof Command.Close close) {
+		if (command instanceof RaftCommand.Close close) {
 			end(close.id());
 		}
-		else if (command instanceof Command.Commit commit) {
+		else if (command instanceof RaftCommand.Commit commit) {
 			return commit(commit);
 		}
 		return CommandResult.of(true, revision());
 	}
 
-	private void pass(long term, @Nullable Long stamp) {
-		if (this.clock.pass(term, stamp)) {
-			this.sessions.replaceAll((id, lease) -> lease.renewed(this.clock.now()));
+	private void pass(long term, @Nullable Long stampNanos) {
+		if (this.clock.pass(term, stampNanos)) {
+			this.sessions.replaceAll((id, lease) -> lease.renewed(this.clock.nowNanos()));
 		}
-		if (this.clock.now() >= this.quietUntil) {
+		if (this.clock.nowNanos() >= this.quietUntilNanos) {
 			due().forEach(this::end);
-			this.quietUntil = nextDeadline();
+			this.quietUntilNanos = nextDeadlineNanos();
 		}
 	}
 
 	private List<String> due() {
 		return this.sessions.entrySet()
 			.stream()
-			.filter((entry) -> entry.getValue().deadline() <= this.clock.now())
+			.filter((entry) -> entry.getValue().deadlineNanos() <= this.clock.nowNanos())
 			.map(Map.Entry::getKey)
 			.toList();
 	}
 
-	private CommandResult open(Command.Open open) {
+	private CommandResult open(RaftCommand.Open open) {
 		if (this.sessions.size() >= MAX_SESSIONS && !this.sessions.containsKey(open.id())) {
 			return CommandResult.refused("there are " + MAX_SESSIONS + " sessions already", revision());
 		}
@@ -101,9 +101,9 @@ final class RaftState {
 	}
 
 	private CommandResult renew(String id, SessionLease lease) {
-		SessionLease renewed = lease.renewed(this.clock.now());
+		SessionLease renewed = lease.renewed(this.clock.nowNanos());
 		this.sessions.put(id, renewed);
-		this.quietUntil = Math.min(this.quietUntil, renewed.deadline());
+		this.quietUntilNanos = Math.min(this.quietUntilNanos, renewed.deadlineNanos());
 		return CommandResult.of(true, revision());
 	}
 
@@ -112,11 +112,11 @@ final class RaftState {
 		this.entries.removeKeysOf(id);
 	}
 
-	private CommandResult commit(Command.Commit commit) {
+	private CommandResult commit(RaftCommand.Commit commit) {
 		CommandResult outcome = this.recent.known(commit, revision());
 		if (outcome == null) {
 			outcome = commit(commit.transaction());
-			this.recent.remember(commit, outcome, this.clock.now());
+			this.recent.remember(commit, outcome, this.clock.nowNanos());
 		}
 		return outcome;
 	}
@@ -162,26 +162,26 @@ final class RaftState {
 	 * Returns the remaining time of a session after the last entry, unless it is renewed.
 	 * @return the time in nanoseconds; {@code null} if it has ended
 	 */
-	@Nullable Long remaining(String id) {
+	@Nullable Long remainingNanos(String id) {
 		SessionLease session = this.sessions.get(id);
-		return (session != null) ? session.deadline() - this.clock.now() : null;
+		return (session != null) ? session.deadlineNanos() - this.clock.nowNanos() : null;
 	}
 
-	private long nextDeadline() {
-		long earliest = Long.MAX_VALUE;
+	private long nextDeadlineNanos() {
+		long earliestNanos = Long.MAX_VALUE;
 		for (SessionLease session : this.sessions.values()) {
-			earliest = Math.min(earliest, session.deadline());
+			earliestNanos = Math.min(earliestNanos, session.deadlineNanos());
 		}
-		return earliest;
+		return earliestNanos;
 	}
 
 	/**
 	 * Whether a leader must write an entry to advance the time, because a session is due,
 	 * or there was no entry in this leader's term or for long.
-	 * 
+	 *
 	 */
-	boolean isDue(long term, long stamp) {
-		return !this.sessions.isEmpty() && this.clock.isDue(term, stamp, nextDeadline());
+	boolean isDue(long term, long stampNanos) {
+		return !this.sessions.isEmpty() && this.clock.isDue(term, stampNanos, nextDeadlineNanos());
 	}
 
 	void write(Encoder out) throws IOException {
@@ -189,7 +189,7 @@ final class RaftState {
 		this.clock.write(out);
 		out.number(this.sessions.size());
 		for (Map.Entry<String, SessionLease> session : this.sessions.entrySet()) {
-			out.text(session.getKey()).number(session.getValue().ttlNanos()).number(session.getValue().deadline());
+			out.text(session.getKey()).number(session.getValue().ttlNanos()).number(session.getValue().deadlineNanos());
 		}
 		out.number(this.entries.all().size());
 		for (Entry entry : this.entries.all()) {
@@ -209,7 +209,7 @@ final class RaftState {
 			state.entries.add(new Entry(in.text(), in.text(), in.number(), Codec.readOptional(in)));
 		}
 		state.recent = RecentCommits.read(in);
-		state.quietUntil = state.nextDeadline();
+		state.quietUntilNanos = state.nextDeadlineNanos();
 		return state;
 	}
 

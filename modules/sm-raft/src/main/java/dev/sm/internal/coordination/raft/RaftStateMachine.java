@@ -161,11 +161,11 @@ final class RaftStateMachine extends BaseStateMachine {
 		LogEntryProto entry = transaction.getLogEntry();
 		ByteBuffer data = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
 		boolean ofThisTerm = data.getLong() == entry.getTerm();
-		long reading = data.getLong();
-		Long stamp = ofThisTerm ? reading : null;
+		long readingNanos = data.getLong();
+		Long stampNanos = ofThisTerm ? readingNanos : null;
 		byte[] bytes = new byte[data.remaining()];
 		data.get(bytes);
-		Command command;
+		RaftCommand command;
 		try {
 			command = Codec.command(bytes);
 		}
@@ -173,8 +173,9 @@ final class RaftStateMachine extends BaseStateMachine {
 			// without it, this replica would differ from the others
 			throw new IllegalStateException("entry " + entry.getIndex() + " of the log cannot be read", ex);
 		}
-		CommandResult outcome = this.replica.apply(entry.getTerm(), entry.getIndex(), stamp, command, bytes.length);
-		if (command instanceof Command.Tick) {
+		CommandResult outcome = this.replica.apply(entry.getTerm(), entry.getIndex(), stampNanos, command,
+				bytes.length);
+		if (command instanceof RaftCommand.Tick) {
 			outcome = CommandResult.of(true, entry.getIndex());
 		}
 		updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());

@@ -74,9 +74,9 @@ final class RatisSettings {
 		// lets the others go first. With a full disk, it would win and fail again and
 		// again, and no session would expire, because each election renews them.
 		boolean alone = settings.members().size() == 1;
-		long delay = afterFailure ? 3 * millis : 0;
-		RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(alone ? 10 : delay + millis / 4));
-		RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(alone ? 20 : delay + millis));
+		long delayMillis = afterFailure ? 3 * millis : 0;
+		RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(alone ? 10 : delayMillis + millis / 4));
+		RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(alone ? 20 : delayMillis + millis));
 		RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(Math.max(1000, millis)));
 		RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(2 * millis));
 	}

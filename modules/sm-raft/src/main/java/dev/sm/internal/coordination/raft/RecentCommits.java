@@ -27,7 +27,7 @@ final class RecentCommits {
 	 * Returns the known result of a repeated commit.
 	 * @return the result, or {@code null} if the commit is new and must take effect
 	 */
-	@Nullable CommandResult known(Command.Commit commit, long revision) {
+	@Nullable CommandResult known(RaftCommand.Commit commit, long revision) {
 		Client client = this.clients.get(commit.client());
 		if (client == null) {
 			return null;
@@ -38,14 +38,14 @@ final class RecentCommits {
 		return client.outcomes.get(commit.number());
 	}
 
-	void remember(Command.Commit commit, CommandResult outcome, long now) {
+	void remember(RaftCommand.Commit commit, CommandResult outcome, long nowNanos) {
 		Client client = this.clients.get(commit.client());
 		if (client == null) {
-			this.clients.values().removeIf((other) -> now - other.lastSeen > CLIENT_EXPIRY.toNanos());
+			this.clients.values().removeIf((other) -> nowNanos - other.lastSeenAtNanos > CLIENT_EXPIRY.toNanos());
 			client = new Client();
 			this.clients.put(commit.client(), client);
 		}
-		client.lastSeen = now;
+		client.lastSeenAtNanos = nowNanos;
 		client.outcomes.put(commit.number(), outcome);
 		client.floor = Math.max(client.floor, commit.floor());
 		client.outcomes.headMap(client.floor).clear();
@@ -55,7 +55,10 @@ final class RecentCommits {
 		out.number(this.clients.size());
 		for (Map.Entry<Long, Client> entry : this.clients.entrySet()) {
 			Client client = entry.getValue();
-			out.number(entry.getKey()).number(client.floor).number(client.lastSeen).number(client.outcomes.size());
+			out.number(entry.getKey())
+				.number(client.floor)
+				.number(client.lastSeenAtNanos)
+				.number(client.outcomes.size());
 			for (Map.Entry<Long, CommandResult> outcome : client.outcomes.entrySet()) {
 				Codec.write(out.number(outcome.getKey()), outcome.getValue());
 			}
@@ -68,7 +71,7 @@ final class RecentCommits {
 			Client client = new Client();
 			recent.clients.put(in.number(), client);
 			client.floor = in.number();
-			client.lastSeen = in.number();
+			client.lastSeenAtNanos = in.number();
 			for (int j = in.count(Integer.MAX_VALUE); j > 0; j--) {
 				client.outcomes.put(in.number(), Codec.readOutcome(in));
 			}
@@ -83,7 +86,7 @@ final class RecentCommits {
 
 		private long floor;
 
-		private long lastSeen;
+		private long lastSeenAtNanos;
 
 	}
 

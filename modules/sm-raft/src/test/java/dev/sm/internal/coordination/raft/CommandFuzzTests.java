@@ -34,20 +34,20 @@ public class CommandFuzzTests {
 	 * @return the targets
 	 */
 	public static List<FuzzTarget> targets() {
-		Command commit = new Command.Commit(5, 7, 6,
+		RaftCommand commit = new RaftCommand.Commit(5, 7, 6,
 				Transaction.builder().ifAbsent("/a").ifUnchanged("/b", 9).put("/a", "v", "s1").delete("/b").build());
 		return List.of(FuzzTarget.bytes("command", REFUSED, (bytes) -> {
-			Command command = Codec.command(bytes);
+			RaftCommand command = Codec.command(bytes);
 			assertThat(Codec.command(Codec.encode(command))).isEqualTo(command);
 			applied(command);
-		}, Codec.encode(commit), Codec.encode(new Command.Open("s1", 1_000_000_000L)),
-				Codec.encode(new Command.Renew("s1")), Codec.encode(new Command.Close("s1")),
-				Codec.encode(new Command.Tick())),
+		}, Codec.encode(commit), Codec.encode(new RaftCommand.Open("s1", 1_000_000_000L)),
+				Codec.encode(new RaftCommand.Renew("s1")), Codec.encode(new RaftCommand.Close("s1")),
+				Codec.encode(new RaftCommand.Tick())),
 				FuzzTarget.bytes("outcome", REFUSED, (bytes) -> Codec.outcome(bytes),
 						Codec.encode(CommandResult.of(true, 8)), Codec.encode(CommandResult.sessionLost("s1", 9))),
 				FuzzTarget.bytes("snapshot", REFUSED, (bytes) -> {
 					RaftState state = RaftState.read(new Decoder(new ByteArrayInputStream(bytes)));
-					state.apply(9, 5_000_000_000L, new Command.Tick());
+					state.apply(9, 5_000_000_000L, new RaftCommand.Tick());
 				}, snapshot(new RaftState()), snapshot(applied(commit))),
 				FuzzTarget.text("address of a member", Set.of(IllegalArgumentException.class), (text) -> {
 					MemberAddress address = MemberAddress.of("peers", text);
@@ -56,11 +56,11 @@ public class CommandFuzzTests {
 	}
 
 	/** Whatever can be read can be applied, and the state goes on. */
-	private static RaftState applied(Command command) {
+	private static RaftState applied(RaftCommand command) {
 		RaftState state = new RaftState();
-		state.apply(1, 1L, new Command.Open("s1", 1_000_000_000L));
+		state.apply(1, 1L, new RaftCommand.Open("s1", 1_000_000_000L));
 		state.apply(1, 2L, command);
-		state.apply(1, 3_000_000_000L, new Command.Tick());
+		state.apply(1, 3_000_000_000L, new RaftCommand.Tick());
 		state.apply(2, null, command);
 		return state;
 	}

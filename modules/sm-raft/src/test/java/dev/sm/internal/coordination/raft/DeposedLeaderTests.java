@@ -45,8 +45,8 @@ class DeposedLeaderTests {
 	}
 
 	/**
-	 * As after a pause of many seconds: what the next leader sent meanwhile arrives at
-	 * once, entries and then a heartbeat that says they are decided.
+	 * As after a pause of many seconds: what the next leader sent meanwhile arrives
+	 * together, entries and then a heartbeat that says they are decided.
 	 */
 	@Test
 	void appliesOnlyWhatWasDecided() throws IOException {
@@ -109,7 +109,7 @@ class DeposedLeaderTests {
 	}
 
 	private void awaitApplied(long index) {
-		assertThat(this.leaders.replica().reached(index)).succeedsWithin(Duration.ofSeconds(10));
+		assertThat(this.leaders.replica().whenApplied(index)).succeedsWithin(Duration.ofSeconds(10));
 	}
 
 	private List<String> keys() {
@@ -130,7 +130,7 @@ class DeposedLeaderTests {
 
 	private LogEntryProto put(long term, long index, String key) {
 		return this.leaders.entry(term, index, term, index,
-				new Command.Commit(1, index, index, Transaction.builder().put(key, "v").build()));
+				new RaftCommand.Commit(1, index, index, Transaction.builder().put(key, "v").build()));
 	}
 
 	/** What random leaders do. */
@@ -201,15 +201,15 @@ class DeposedLeaderTests {
 			return DeposedLeaderTests.this.leaders.entry(this.term, this.log.size(), stampTerm, stamp, command());
 		}
 
-		private Command command() {
+		private RaftCommand command() {
 			this.numbers++;
 			String session = "s" + this.random.nextInt(3);
 			String key = "/k/" + this.random.nextInt(6);
 			return switch (this.random.nextInt(6)) {
-				case 0 -> new Command.Open(session, 100 + this.random.nextInt(500));
-				case 1 -> new Command.Renew(session);
-				case 2 -> new Command.Tick();
-				default -> new Command.Commit(this.random.nextInt(2), this.numbers, Math.max(1, this.numbers - 5),
+				case 0 -> new RaftCommand.Open(session, 100 + this.random.nextInt(500));
+				case 1 -> new RaftCommand.Renew(session);
+				case 2 -> new RaftCommand.Tick();
+				default -> new RaftCommand.Commit(this.random.nextInt(2), this.numbers, Math.max(1, this.numbers - 5),
 						Transaction.builder()
 							.put(key, "v" + this.numbers, this.random.nextBoolean() ? session : null)
 							.build());

@@ -21,13 +21,13 @@ class FormatTests {
 
 	private static final String SNAPSHOT = "0402020204020473318090dfc04a8090dfc04a04042f61027604047331042f6202770400020a0c02020e000400";
 
-	private static final Map<Command, String> COMMANDS = new LinkedHashMap<>();
+	private static final Map<RaftCommand, String> COMMANDS = new LinkedHashMap<>();
 
 	static {
-		COMMANDS.put(new Command.Open("s1", 10_000_000_000L), "02020473318090dfc04a");
-		COMMANDS.put(new Command.Renew("s1"), "0204047331");
-		COMMANDS.put(new Command.Close("s1"), "0206047331");
-		COMMANDS.put(new Command.Commit(5, 7, 6,
+		COMMANDS.put(new RaftCommand.Open("s1", 10_000_000_000L), "02020473318090dfc04a");
+		COMMANDS.put(new RaftCommand.Renew("s1"), "0204047331");
+		COMMANDS.put(new RaftCommand.Close("s1"), "0206047331");
+		COMMANDS.put(new RaftCommand.Commit(5, 7, 6,
 				Transaction.builder()
 					.ifAbsent("/a")
 					.ifUnchanged("/b", 900)
@@ -35,12 +35,12 @@ class FormatTests {
 					.delete("/b")
 					.build()),
 				"02080a0e0c04042f6100042f62880e04042f61020676c3a9047331042f6200");
-		COMMANDS.put(new Command.Tick(), "020a");
+		COMMANDS.put(new RaftCommand.Tick(), "020a");
 	}
 
 	@Test
 	void entriesOfTheLogAreWhatTheyWere() throws IOException {
-		for (Map.Entry<Command, String> command : COMMANDS.entrySet()) {
+		for (Map.Entry<RaftCommand, String> command : COMMANDS.entrySet()) {
 			assertThat(hex(Codec.encode(command.getKey()))).as(command.getKey().toString())
 				.isEqualTo(command.getValue());
 			assertThat(Codec.command(HexFormat.of().parseHex(command.getValue()))).isEqualTo(command.getKey());
@@ -57,9 +57,9 @@ class FormatTests {
 	@Test
 	void snapshotsAreWhatTheyWere() throws IOException {
 		RaftState state = new RaftState();
-		state.apply(1, 1L, new Command.Open("s1", 10_000_000_000L));
+		state.apply(1, 1L, new RaftCommand.Open("s1", 10_000_000_000L));
 		state.apply(1, 2L,
-				new Command.Commit(5, 7, 6, Transaction.builder().put("/a", "v", "s1").put("/b", "w").build()));
+				new RaftCommand.Commit(5, 7, 6, Transaction.builder().put("/a", "v", "s1").put("/b", "w").build()));
 		assertThat(hex(written(state))).isEqualTo(SNAPSHOT);
 		RaftState read = RaftState.read(new Decoder(new ByteArrayInputStream(HexFormat.of().parseHex(SNAPSHOT))));
 		assertThat(hex(written(read))).isEqualTo(SNAPSHOT);

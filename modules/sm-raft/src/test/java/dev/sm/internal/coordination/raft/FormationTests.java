@@ -25,7 +25,7 @@ class FormationTests {
 	private static final Formation.MemberStatus RUNNING = new Formation.MemberStatus(FOUNDED, true);
 
 	@Test
-	void whoIsAloneFoundsAtOnce() {
+	void singleMemberFoundsTheGroupImmediately() {
 		MemberAddress self = MemberAddress.of("address", "a:1");
 		assertThat(Formation.decide(self, List.of(self), Map.of()).action()).isEqualTo(Formation.Action.FOUND);
 	}

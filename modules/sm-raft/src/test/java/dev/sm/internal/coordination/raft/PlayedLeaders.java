@@ -95,7 +95,7 @@ final class PlayedLeaders implements AutoCloseable {
 		return this.server.required().appendEntriesAsync(request.build());
 	}
 
-	LogEntryProto entry(long term, long index, long stampTerm, long stamp, Command command) {
+	LogEntryProto entry(long term, long index, long stampTerm, long stamp, RaftCommand command) {
 		byte[] encoded = Codec.encode(command);
 		ByteBuffer data = ByteBuffer.allocate(2 * Long.BYTES + encoded.length)
 			.putLong(stampTerm)

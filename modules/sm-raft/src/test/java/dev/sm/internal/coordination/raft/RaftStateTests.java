@@ -29,84 +29,85 @@ class RaftStateTests {
 
 	@Test
 	void sessionEndsByTheTimeOfTheLog() {
-		apply(1, CLOCK, new Command.Open("s", 1000));
+		apply(1, CLOCK, new RaftCommand.Open("s", 1000));
 		put(1, CLOCK, "/k", "s");
-		apply(1, CLOCK + 999, new Command.Tick());
+		apply(1, CLOCK + 999, new RaftCommand.Tick());
 		assertThat(this.state.get("/k")).isNotNull();
 		assertThat(this.state.isDue(1, CLOCK + 1000)).isTrue();
-		apply(1, CLOCK + 1000, new Command.Tick());
+		apply(1, CLOCK + 1000, new RaftCommand.Tick());
 		assertThat(this.state.get("/k")).isNull();
-		assertThat(apply(1, CLOCK + 1000, new Command.Renew("s")).kind()).isEqualTo(CommandResult.Kind.SESSION_LOST);
+		assertThat(apply(1, CLOCK + 1000, new RaftCommand.Renew("s")).kind())
+			.isEqualTo(CommandResult.Kind.SESSION_LOST);
 	}
 
 	@Test
 	void timeNeverRunsBackwardsWithinATerm() {
-		apply(1, CLOCK, new Command.Open("s", 1000));
-		apply(1, CLOCK + 900, new Command.Tick());
-		apply(1, CLOCK + 100, new Command.Renew("s"));
-		assertThat(this.state.remaining("s")).isEqualTo(1000);
-		apply(1, CLOCK + 1899, new Command.Tick());
-		assertThat(this.state.remaining("s")).isEqualTo(1);
+		apply(1, CLOCK, new RaftCommand.Open("s", 1000));
+		apply(1, CLOCK + 900, new RaftCommand.Tick());
+		apply(1, CLOCK + 100, new RaftCommand.Renew("s"));
+		assertThat(this.state.remainingNanos("s")).isEqualTo(1000);
+		apply(1, CLOCK + 1899, new RaftCommand.Tick());
+		assertThat(this.state.remainingNanos("s")).isEqualTo(1);
 	}
 
 	@Test
 	void newLeaderGivesSessionsTheirFullTimeWhateverItsClockShows() {
-		apply(1, CLOCK, new Command.Open("s", 1000));
-		apply(1, CLOCK + 999, new Command.Tick());
+		apply(1, CLOCK, new RaftCommand.Open("s", 1000));
+		apply(1, CLOCK + 999, new RaftCommand.Tick());
 		assertThat(this.state.isDue(2, -7)).as("the new leader must say that it is there").isTrue();
-		apply(2, -7, new Command.Tick());
-		assertThat(this.state.remaining("s")).isEqualTo(1000);
-		apply(2, 992, new Command.Tick());
-		assertThat(this.state.remaining("s")).isEqualTo(1);
-		apply(2, 993, new Command.Tick());
-		assertThat(this.state.remaining("s")).isNull();
+		apply(2, -7, new RaftCommand.Tick());
+		assertThat(this.state.remainingNanos("s")).isEqualTo(1000);
+		apply(2, 992, new RaftCommand.Tick());
+		assertThat(this.state.remainingNanos("s")).isEqualTo(1);
+		apply(2, 993, new RaftCommand.Tick());
+		assertThat(this.state.remainingNanos("s")).isNull();
 		assertThat(this.state.isDue(3, 0)).as("without sessions time need not pass").isFalse();
 	}
 
 	@Test
 	void leaderThatWasStoppedEndsNoSession() {
-		long ttl = 2 * LogClock.MAX_STEP;
-		apply(1, CLOCK, new Command.Open("s", ttl));
-		apply(1, CLOCK + 22 * LogClock.MAX_STEP, new Command.Tick());
-		assertThat(this.state.remaining("s")).isEqualTo(ttl - LogClock.MAX_STEP);
-		apply(1, CLOCK + 22 * LogClock.MAX_STEP + 1, new Command.Tick());
-		assertThat(this.state.remaining("s")).isEqualTo(ttl - LogClock.MAX_STEP - 1);
+		long ttl = 2 * LogClock.MAX_STEP_NANOS;
+		apply(1, CLOCK, new RaftCommand.Open("s", ttl));
+		apply(1, CLOCK + 22 * LogClock.MAX_STEP_NANOS, new RaftCommand.Tick());
+		assertThat(this.state.remainingNanos("s")).isEqualTo(ttl - LogClock.MAX_STEP_NANOS);
+		apply(1, CLOCK + 22 * LogClock.MAX_STEP_NANOS + 1, new RaftCommand.Tick());
+		assertThat(this.state.remainingNanos("s")).isEqualTo(ttl - LogClock.MAX_STEP_NANOS - 1);
 	}
 
 	@Test
 	void leaderSpeaksOftenEnoughForTimeToPass() {
-		apply(1, CLOCK, new Command.Open("s", 60 * LogClock.MAX_STEP));
-		assertThat(this.state.isDue(1, CLOCK + LogClock.MAX_STEP / 2 - 1)).isFalse();
-		assertThat(this.state.isDue(1, CLOCK + LogClock.MAX_STEP / 2)).isTrue();
+		apply(1, CLOCK, new RaftCommand.Open("s", 60 * LogClock.MAX_STEP_NANOS));
+		assertThat(this.state.isDue(1, CLOCK + LogClock.MAX_STEP_NANOS / 2 - 1)).isFalse();
+		assertThat(this.state.isDue(1, CLOCK + LogClock.MAX_STEP_NANOS / 2)).isTrue();
 	}
 
 	@Test
 	void clockThatWasReadInAnEarlierTermCountsForNothing() {
-		apply(1, 0, new Command.Open("s", 1000));
-		this.state.apply(3, null, new Command.Tick());
+		apply(1, 0, new RaftCommand.Open("s", 1000));
+		this.state.apply(3, null, new RaftCommand.Tick());
 		assertThat(this.state.isDue(3, 7)).as("nobody knows this leader's clock yet").isTrue();
-		apply(3, 5000, new Command.Tick());
-		assertThat(this.state.remaining("s")).isEqualTo(1000);
-		apply(3, 5999, new Command.Tick());
-		this.state.apply(3, null, new Command.Tick());
-		assertThat(this.state.remaining("s")).isEqualTo(1);
+		apply(3, 5000, new RaftCommand.Tick());
+		assertThat(this.state.remainingNanos("s")).isEqualTo(1000);
+		apply(3, 5999, new RaftCommand.Tick());
+		this.state.apply(3, null, new RaftCommand.Tick());
+		assertThat(this.state.remainingNanos("s")).isEqualTo(1);
 	}
 
 	@Test
 	void commitThatIsSentTwiceTakesEffectOnce() {
 		Transaction transaction = Transaction.builder().ifAbsent("/k").put("/k", "v").build();
-		Command.Commit commit = new Command.Commit(7, 1, 1, transaction);
+		RaftCommand.Commit commit = new RaftCommand.Commit(7, 1, 1, transaction);
 		CommandResult first = apply(1, 0, commit);
 		assertThat(first.kind()).isEqualTo(CommandResult.Kind.APPLIED);
 		assertThat(apply(2, 0, commit)).isEqualTo(first);
-		assertThat(apply(2, 0, new Command.Commit(8, 1, 1, transaction)).kind())
+		assertThat(apply(2, 0, new RaftCommand.Commit(8, 1, 1, transaction)).kind())
 			.isEqualTo(CommandResult.Kind.NOT_APPLIED);
 	}
 
 	@Test
 	void commitThatWasGivenUpNeverTakesEffect() {
-		apply(1, 0, new Command.Commit(7, 5, 5, Transaction.builder().put("/a", "v").build()));
-		CommandResult late = apply(1, 0, new Command.Commit(7, 4, 4, Transaction.builder().put("/b", "v").build()));
+		apply(1, 0, new RaftCommand.Commit(7, 5, 5, Transaction.builder().put("/a", "v").build()));
+		CommandResult late = apply(1, 0, new RaftCommand.Commit(7, 4, 4, Transaction.builder().put("/b", "v").build()));
 		assertThat(late.kind()).isEqualTo(CommandResult.Kind.REFUSED);
 		assertThat(this.state.get("/b")).isNull();
 	}
@@ -114,12 +115,13 @@ class RaftStateTests {
 	@Test
 	void soManySessionsAndNoMore() {
 		for (int i = 0; i < RaftState.MAX_SESSIONS; i++) {
-			assertThat(apply(1, 0, new Command.Open("s" + i, 1000)).kind()).isNotEqualTo(CommandResult.Kind.REFUSED);
+			assertThat(apply(1, 0, new RaftCommand.Open("s" + i, 1000)).kind())
+				.isNotEqualTo(CommandResult.Kind.REFUSED);
 		}
-		CommandResult refused = apply(1, 0, new Command.Open("one-too-many", 1000));
+		CommandResult refused = apply(1, 0, new RaftCommand.Open("one-too-many", 1000));
 		assertThat(refused.kind()).isEqualTo(CommandResult.Kind.REFUSED);
 		assertThat(refused.text()).isEqualTo("there are 100000 sessions already");
-		assertThat(apply(1, 0, new Command.Open("s7", 1000)).kind()).isNotEqualTo(CommandResult.Kind.REFUSED);
+		assertThat(apply(1, 0, new RaftCommand.Open("s7", 1000)).kind()).isNotEqualTo(CommandResult.Kind.REFUSED);
 	}
 
 	@Test
@@ -153,13 +155,13 @@ class RaftStateTests {
 		}
 	}
 
-	private CommandResult apply(long term, long stamp, Command command) {
+	private CommandResult apply(long term, long stamp, RaftCommand command) {
 		return this.state.apply(term, stamp, command);
 	}
 
-	private Command.Commit commit(Transaction transaction) {
+	private RaftCommand.Commit commit(Transaction transaction) {
 		this.numbers++;
-		return new Command.Commit(1, this.numbers, this.numbers, transaction);
+		return new RaftCommand.Commit(1, this.numbers, this.numbers, transaction);
 	}
 
 	private void put(long term, long stamp, String key, String session) {
@@ -202,7 +204,7 @@ class RaftStateTests {
 
 		private final TreeMap<String, String> owners = new TreeMap<>();
 
-		private final List<Command.Commit> sent = new ArrayList<>();
+		private final List<RaftCommand.Commit> sent = new ArrayList<>();
 
 		private long term;
 
@@ -238,7 +240,7 @@ class RaftStateTests {
 			new TreeSet<>(this.deadlines.keySet()).stream()
 				.filter((id) -> this.deadlines.get(id) <= this.time)
 				.forEach(this::end);
-			Command command = Codec.command(Codec.encode(command()));
+			RaftCommand command = Codec.command(Codec.encode(command()));
 			CommandResult outcome = this.steady.apply(this.term, reading, command);
 			assertThat(this.restarting.apply(this.term, reading, command)).as("seed %d", this.seed).isEqualTo(outcome);
 			expect(command, outcome);
@@ -256,27 +258,27 @@ class RaftStateTests {
 				this.stamp = this.random.nextLong();
 				return this.stamp;
 			}
-			long passed = (this.random.nextInt(60) != 0) ? this.random.nextInt(120) - 20 : 9 * LogClock.MAX_STEP;
+			long passed = (this.random.nextInt(60) != 0) ? this.random.nextInt(120) - 20 : 9 * LogClock.MAX_STEP_NANOS;
 			long reading = this.stamp + passed;
-			this.time += Math.min(Math.max(0, passed), LogClock.MAX_STEP);
+			this.time += Math.min(Math.max(0, passed), LogClock.MAX_STEP_NANOS);
 			// a stamp that came late does not turn the clock of the log back
 			this.stamp += Math.max(0, passed);
 			return reading;
 		}
 
-		private Command command() {
+		private RaftCommand command() {
 			String session = "s" + this.random.nextInt(4);
 			return switch (this.random.nextInt(8)) {
-				case 0 -> new Command.Open(session, 50 + this.random.nextInt(200));
-				case 1 -> new Command.Renew(session);
-				case 2 -> (this.random.nextInt(4) == 0) ? new Command.Close(session) : new Command.Tick();
+				case 0 -> new RaftCommand.Open(session, 50 + this.random.nextInt(200));
+				case 1 -> new RaftCommand.Renew(session);
+				case 2 -> (this.random.nextInt(4) == 0) ? new RaftCommand.Close(session) : new RaftCommand.Tick();
 				case 3 ->
-					this.sent.isEmpty() ? new Command.Tick() : this.sent.get(this.random.nextInt(this.sent.size()));
+					this.sent.isEmpty() ? new RaftCommand.Tick() : this.sent.get(this.random.nextInt(this.sent.size()));
 				default -> commit(session);
 			};
 		}
 
-		private Command commit(String session) {
+		private RaftCommand commit(String session) {
 			String key = "/k/" + this.random.nextInt(5);
 			Transaction.Builder transaction = Transaction.builder();
 			if (this.random.nextInt(3) == 0) {
@@ -288,34 +290,34 @@ class RaftStateTests {
 			else {
 				transaction.put(key, "v" + this.sent.size(), this.random.nextBoolean() ? session : null);
 			}
-			Command.Commit commit = new Command.Commit(this.random.nextInt(2), this.sent.size(),
+			RaftCommand.Commit commit = new RaftCommand.Commit(this.random.nextInt(2), this.sent.size(),
 					Math.max(0, this.sent.size() - 3), transaction.build());
 			this.sent.add(commit);
 			return commit;
 		}
 
-		private void expect(Command command, CommandResult outcome) {
-			if (command instanceof Command.Open open) {
+		private void expect(RaftCommand command, CommandResult outcome) {
+			if (command instanceof RaftCommand.Open open) {
 				this.ttls.putIfAbsent(open.id(), open.ttlNanos());
 				this.deadlines.put(open.id(), this.time + this.ttls.get(open.id()));
 			}
-			else if (command instanceof Command.Renew renew) {
+			else if (command instanceof RaftCommand.Renew renew) {
 				boolean alive = this.deadlines.containsKey(renew.id());
 				assertThat(outcome.kind())
 					.isEqualTo(alive ? CommandResult.Kind.APPLIED : CommandResult.Kind.SESSION_LOST);
 				this.deadlines.replace(renew.id(), this.time + this.ttls.getOrDefault(renew.id(), 0L));
 			}
-			else if (command instanceof Command.Close close) {
+			else if (command instanceof RaftCommand.Close close) {
 				end(close.id());
 			}
-			else if (command instanceof Command.Commit commit && this.applied.add(commit.number())) {
+			else if (command instanceof RaftCommand.Commit commit && this.applied.add(commit.number())) {
 				apply(commit, outcome);
 			}
 		}
 
 		private final TreeSet<Long> applied = new TreeSet<>();
 
-		private void apply(Command.Commit commit, CommandResult outcome) {
+		private void apply(RaftCommand.Commit commit, CommandResult outcome) {
 			var operation = commit.transaction().operations().get(0);
 			String key = operation.key();
 			boolean holds = commit.transaction().compares().isEmpty() || !this.values.containsKey(key);

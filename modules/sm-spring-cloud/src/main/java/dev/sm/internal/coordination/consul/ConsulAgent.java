@@ -97,7 +97,7 @@ final class ConsulAgent {
 				}
 				notApplied = status == 429 || quote(response).endsWith("No cluster leader");
 				for (int i = 0; status == 429 && kind != Kind.RENEWAL && i < PAUSES_FOR_RENEWALS; i++) {
-					deadline.pause();
+					deadline.backOff();
 				}
 			}
 			catch (ExecutionException ex) {
@@ -110,7 +110,7 @@ final class ConsulAgent {
 				failure = new CoordinationException(this + " failed: " + (notApplied ? "cannot connect" : cause),
 						cause);
 			}
-			if ((kind == Kind.ONCE && !notApplied) || !deadline.pause()) {
+			if ((kind == Kind.ONCE && !notApplied) || !deadline.backOff()) {
 				throw failure;
 			}
 		}

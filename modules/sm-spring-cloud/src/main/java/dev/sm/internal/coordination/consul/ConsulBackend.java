@@ -125,7 +125,7 @@ final class ConsulBackend implements PollingBackend {
 			String id = item.key().substring(this.sessions.length());
 			Duration ttl = ttl(item);
 			// a session that was renewed, in a key that was written once
-			boolean imported = item.index() == item.created() && item.entry().value().endsWith(RENEWED);
+			boolean imported = item.index() == item.createIndex() && item.entry().value().endsWith(RENEWED);
 			// the index stands for the count of renewals: each one raises it
 			states.put(id, new SessionState(id, ttl, item.index(), "", imported));
 			if (ttl.compareTo(this.longestTtl) > 0) {

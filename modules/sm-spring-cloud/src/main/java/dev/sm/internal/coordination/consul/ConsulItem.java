@@ -22,9 +22,9 @@ import tools.jackson.databind.JsonNode;
  * @param key the key, with the leading slash that Consul does not have
  * @param value the value in Base64
  * @param index the index of its last change
- * @param created the index of its first write
+ * @param createIndex the index of its first write
  */
-record ConsulItem(String key, String value, long flags, long index, long created) {
+record ConsulItem(String key, String value, long flags, long index, long createIndex) {
 
 	/** The first line of the value is the id of a session. */
 	private static final long BOUND = 1;

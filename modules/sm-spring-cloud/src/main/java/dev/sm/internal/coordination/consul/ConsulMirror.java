@@ -63,9 +63,9 @@ final class ConsulMirror {
 
 	private long revision;
 
-	private long oldest;
+	private long oldestRevision;
 
-	private long readAt;
+	private long readAtNanos;
 
 	ConsulMirror(ConsulAgent agent, String root, String headKey) {
 		this.agent = agent;
@@ -115,20 +115,20 @@ final class ConsulMirror {
 		});
 	}
 
-	Changes changesAfter(long after, Deadline deadline) {
+	Changes changesAfter(long afterRevision, Deadline deadline) {
 		return locked(deadline, () -> {
 			refresh(this.folders, deadline);
 			List<WatchEvent> events = new ArrayList<>();
 			this.items.values()
 				.stream()
-				.filter((item) -> item.index() > after)
+				.filter((item) -> item.index() > afterRevision)
 				.forEach((item) -> events.add(new WatchEvent(item.key(), item.index(), item.entry())));
-			this.deletions.forEach((key, at) -> {
-				if (at > after) {
-					events.add(new WatchEvent(key, at, null));
+			this.deletions.forEach((key, deletedAtRevision) -> {
+				if (deletedAtRevision > afterRevision) {
+					events.add(new WatchEvent(key, deletedAtRevision, null));
 				}
 			});
-			return Changes.of(this.revision, this.oldest, events);
+			return Changes.of(this.revision, this.oldestRevision, events);
 		});
 	}
 
@@ -151,11 +151,11 @@ final class ConsulMirror {
 	}
 
 	private void refresh(Set<String> wanted, Deadline deadline) {
-		boolean recentlyRead = wanted.equals(this.folders) && System.nanoTime() - this.readAt < MAX_AGE.toNanos();
+		boolean recentlyRead = wanted.equals(this.folders) && System.nanoTime() - this.readAtNanos < MAX_AGE.toNanos();
 		if (recentlyRead && this.head != null && this.head.equals(read(Set.of(), deadline).items().get(this.headKey))) {
 			return;
 		}
-		while (!take(wanted, read(wanted, deadline))) {
+		while (!tryReplaceCopy(wanted, read(wanted, deadline))) {
 			this.agent.send(Kind.REPEATABLE, List.of(ConsulOperation.set(this.headKey, "")), deadline);
 		}
 	}
@@ -174,7 +174,7 @@ final class ConsulMirror {
 	 * @return {@code false} if the head must be written first, because it is missing or
 	 * somebody else than sm has made a change, which needs a revision
 	 */
-	private boolean take(Set<String> wanted, Result read) {
+	private boolean tryReplaceCopy(Set<String> wanted, Result read) {
 		if (!read.applied()) {
 			return false;
 		}
@@ -197,14 +197,14 @@ final class ConsulMirror {
 			this.restores.incrementAndGet();
 		}
 		if (this.head == null || restored || this.deletions.size() > MAX_DELETIONS) {
-			this.oldest = head.index();
+			this.oldestRevision = head.index();
 			this.deletions.clear();
 		}
 		this.head = head;
 		this.revision = head.index();
 		this.items = next;
 		this.folders = wanted;
-		this.readAt = System.nanoTime();
+		this.readAtNanos = System.nanoTime();
 		return true;
 	}
 

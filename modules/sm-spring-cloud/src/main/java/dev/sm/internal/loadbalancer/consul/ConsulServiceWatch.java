@@ -97,10 +97,10 @@ public final class ConsulServiceWatch extends UnpausedLifecycle {
 		boolean warned = false;
 		while (isRunning()) {
 			try {
-				long now = await(service, index, wait);
-				wait = (now != index) ? WAIT_AFTER_CHANGE : WAIT;
+				long currentIndex = await(service, index, wait);
+				wait = (currentIndex != index) ? WAIT_AFTER_CHANGE : WAIT;
 				// also if it goes back: later changes were not read yet
-				index = now;
+				index = currentIndex;
 				warned = false;
 			}
 			catch (RuntimeException ex) {
@@ -120,24 +120,25 @@ public final class ConsulServiceWatch extends UnpausedLifecycle {
 				? refusal.getStatusCode().value() + " " + refusal.getResponseBodyAsString() : ex.getMessage();
 	}
 
-	private long await(String service, long before, Duration wait) {
-		QueryParams query = (before > 0) ? new QueryParams(wait.toSeconds(), before) : QueryParams.DEFAULT;
+	private long await(String service, long previousIndex, Duration wait) {
+		QueryParams query = (previousIndex > 0) ? new QueryParams(wait.toSeconds(), previousIndex)
+				: QueryParams.DEFAULT;
 		ResponseEntity<List<HealthService>> response = this.consul.getHealthServices(service, false, this.token.get(),
 				List.of(), query);
 		String header = response.getHeaders().getFirst("X-Consul-Index");
 		if (!response.getStatusCode().is2xxSuccessful() || header == null) {
 			throw new IllegalStateException("Consul returned status " + response.getStatusCode());
 		}
-		long now = Math.max(1, Long.parseLong(header));
+		long currentIndex = Math.max(1, Long.parseLong(header));
 		if (isRunning()) {
 			this.maintenance.put(service,
 					inMaintenance(service, Objects.requireNonNullElse(response.getBody(), List.of())));
 			forget(service);
-			if (now != before) {
-				changed(service, now);
+			if (currentIndex != previousIndex) {
+				changed(service, currentIndex);
 			}
 		}
-		return now;
+		return currentIndex;
 	}
 
 	/**

@@ -22,8 +22,8 @@ final class CleanUp {
 	private static final Duration SETTLED_PAUSE = Duration.ofSeconds(30);
 
 	/**
-	 * A pause is at least so many times as long as the cleanup was, or a large gateway
-	 * would list its groups all the time.
+	 * The minimum delay between cleanups, as a multiple of the duration of the last one.
+	 * Otherwise a large gateway would list its groups continuously.
 	 */
 	private static final int MIN_PAUSE_FACTOR = 4;
 
@@ -39,11 +39,11 @@ final class CleanUp {
 
 	private volatile Inventory last = Inventory.NONE;
 
-	private volatile @Nullable Topology cleaned;
+	private volatile @Nullable GatewayTopology cleaned;
 
-	private @Nullable Topology attempted;
+	private @Nullable GatewayTopology attempted;
 
-	private long dueAt;
+	private long dueAtNanos;
 
 	/**
 	 * Creates a cleanup that does nothing yet.
@@ -64,16 +64,16 @@ final class CleanUp {
 	 * @return whether one has finished
 	 */
 	boolean runIfDue() throws InterruptedException, ExecutionException {
-		Topology topology = this.router.topology();
-		long start = System.nanoTime();
+		GatewayTopology topology = this.router.topology();
+		long startNanos = System.nanoTime();
 		boolean settled = topology.continuum() == null
-				|| start - this.router.membersSince() >= this.settleTime.toNanos();
-		if (!settled || (topology.equals(this.attempted) && start - this.dueAt < 0)) {
+				|| startNanos - this.router.membersSinceNanos() >= this.settleTime.toNanos();
+		if (!settled || (topology.equals(this.attempted) && startNanos - this.dueAtNanos < 0)) {
 			return false;
 		}
 		this.attempted = topology;
 		// If this attempt fails, the next one follows after that time.
-		this.dueAt = start + this.settleTime.toNanos();
+		this.dueAtNanos = startNanos + this.settleTime.toNanos();
 		Inventory inventory = this.gateways.inventory(topology, false).get();
 		for (GroupCopy copy : inventory.outdated()) {
 			if (topology.replaced().isDone() || !this.leader.getAsBoolean()) {
@@ -87,9 +87,9 @@ final class CleanUp {
 			return false;
 		}
 		boolean done = inventory.misplaced().isEmpty() && inventory.duplicates() == 0;
-		long end = System.nanoTime();
-		this.dueAt = end
-				+ Math.max((done ? SETTLED_PAUSE : this.settleTime).toNanos(), MIN_PAUSE_FACTOR * (end - start));
+		long endNanos = System.nanoTime();
+		this.dueAtNanos = endNanos + Math.max((done ? SETTLED_PAUSE : this.settleTime).toNanos(),
+				MIN_PAUSE_FACTOR * (endNanos - startNanos));
 		this.last = inventory;
 		this.cleaned = topology;
 		return true;
@@ -104,7 +104,7 @@ final class CleanUp {
 	 * Returns what the last cleanup has found if it ran on this topology, and otherwise
 	 * {@link Inventory#NONE}.
 	 */
-	Inventory lastOn(Topology topology) {
+	Inventory lastOn(GatewayTopology topology) {
 		return topology.equals(this.cleaned) ? this.last : Inventory.NONE;
 	}
 

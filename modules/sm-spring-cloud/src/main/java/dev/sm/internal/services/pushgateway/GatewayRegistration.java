@@ -57,7 +57,7 @@ public final class GatewayRegistration implements InitializingBean, DisposableBe
 
 	private String lastFailure = "";
 
-	private long nextRemovalAt = System.nanoTime();
+	private long nextRemovalAtNanos = System.nanoTime();
 
 	public GatewayRegistration(AgentServices agent, String serviceName, List<String> gateways, Duration checkInterval) {
 		this.agent = agent;
@@ -101,9 +101,9 @@ public final class GatewayRegistration implements InitializingBean, DisposableBe
 				this.registered.add(service.getId());
 			}
 		}
-		if (System.nanoTime() - this.nextRemovalAt >= 0) {
+		if (System.nanoTime() - this.nextRemovalAtNanos >= 0) {
 			removeOthers(present, wanted);
-			this.nextRemovalAt = System.nanoTime() + REMOVAL_INTERVAL.toNanos();
+			this.nextRemovalAtNanos = System.nanoTime() + REMOVAL_INTERVAL.toNanos();
 		}
 	}
 

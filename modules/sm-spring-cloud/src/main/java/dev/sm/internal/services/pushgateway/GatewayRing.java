@@ -48,7 +48,10 @@ public record GatewayRing(SortedMap<String, Integer> members, SortedSet<String> 
 		return nodes;
 	}
 
-	/** Returns the ring in which a member is away, unless it is the last one. */
+	/**
+	 * Returns a copy in which the given member is marked as away, or this ring if it is
+	 * the only active member.
+	 */
 	GatewayRing without(String member) {
 		Map<String, Integer> others = new TreeMap<>(this.members);
 		Set<String> nowAway = new TreeSet<>(this.away);

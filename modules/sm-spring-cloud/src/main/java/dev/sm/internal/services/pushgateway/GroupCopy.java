@@ -1,13 +1,13 @@
 package dev.sm.internal.services.pushgateway;
 
 /**
- * What one gateway has of a group.
+ * One Pushgateway's copy of a group of metrics.
  *
  * @param node the gateway, as host and port
- * @param pushedAt the time of the last push, in seconds since 1970
+ * @param pushedAtEpochSeconds the time of the last push, in seconds since 1970
  * @param metrics the metrics in Prometheus's text format, or {@code ""} if the caller did
  * not ask for them
  */
-record GroupCopy(String node, GroupKey key, double pushedAt, String metrics) {
+record GroupCopy(String node, GroupKey key, double pushedAtEpochSeconds, String metrics) {
 
 }

@@ -38,7 +38,7 @@ public final class GroupMover {
 	 * Concurrent POSTs to a group share one move. A second move would write the old copy
 	 * again, over the metrics of the first POST.
 	 */
-	private final Map<GroupKey, CompletableFuture<Topology>> moves = new ConcurrentHashMap<>();
+	private final Map<GroupKey, CompletableFuture<GatewayTopology>> moves = new ConcurrentHashMap<>();
 
 	private volatile @Nullable Survey last;
 
@@ -64,14 +64,14 @@ public final class GroupMover {
 	 * move has failed
 	 * @throws TimeoutException if the lists have not arrived in time
 	 */
-	Topology moveIfMisplaced(GroupKey key) throws InterruptedException, ExecutionException, TimeoutException {
-		CompletableFuture<Topology> move = new CompletableFuture<>();
-		CompletableFuture<Topology> earlier = this.moves.putIfAbsent(key, move);
+	GatewayTopology moveIfMisplaced(GroupKey key) throws InterruptedException, ExecutionException, TimeoutException {
+		CompletableFuture<GatewayTopology> move = new CompletableFuture<>();
+		CompletableFuture<GatewayTopology> earlier = this.moves.putIfAbsent(key, move);
 		if (earlier != null) {
 			return earlier.get();
 		}
 		try {
-			Topology topology = findAndMove(key);
+			GatewayTopology topology = findAndMove(key);
 			move.complete(topology);
 			return topology;
 		}
@@ -84,39 +84,40 @@ public final class GroupMover {
 		}
 	}
 
-	private Topology findAndMove(GroupKey key) throws InterruptedException, ExecutionException, TimeoutException {
-		long arrivedAt = System.nanoTime();
+	private GatewayTopology findAndMove(GroupKey key)
+			throws InterruptedException, ExecutionException, TimeoutException {
+		long arrivedAtNanos = System.nanoTime();
 		while (true) {
-			Topology topology = this.router.topology();
+			GatewayTopology topology = this.router.topology();
 			Survey survey = this.last;
 			if (survey != null && !mayBeMisplaced(key, topology, survey)) {
 				return topology;
 			}
 			// An earlier survey may have a copy that a PUT or DELETE has outdated since.
-			if (survey != null && survey.startedAt - arrivedAt >= 0 && survey.topology.equals(topology)) {
+			if (survey != null && survey.startedAtNanos - arrivedAtNanos >= 0 && survey.topology.equals(topology)) {
 				move(key, survey);
 				return topology;
 			}
-			startOrJoinSurvey().get(arrivedAt + this.timeout.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+			startOrJoinSurvey().get(arrivedAtNanos + this.timeout.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
 		}
 	}
 
-	private boolean mayBeMisplaced(GroupKey key, Topology topology, Survey survey) {
+	private boolean mayBeMisplaced(GroupKey key, GatewayTopology topology, Survey survey) {
 		return survey.misplaced.containsKey(key) || !Collections.disjoint(survey.unlisted, topology.ring().reachable())
-				|| this.router.hasMovedSince(key, topology, survey.startedAt - this.settleTime.toNanos());
+				|| this.router.hasMovedSince(key, topology, survey.startedAtNanos - this.settleTime.toNanos());
 	}
 
 	private synchronized CompletableFuture<?> startOrJoinSurvey() {
 		if (this.running.isDone()) {
-			long startedAt = System.nanoTime();
-			Topology topology = this.router.topology();
+			long startedAtNanos = System.nanoTime();
+			GatewayTopology topology = this.router.topology();
 			this.running = this.gateways.inventory(topology, true).thenAccept((inventory) -> {
 				if (!topology.replaced().isDone()) {
 					Map<GroupKey, GroupCopy> misplaced = new ConcurrentHashMap<>();
 					inventory.misplaced().forEach((copy) -> misplaced.put(copy.key(), copy));
 					Set<String> unlisted = topology.ring().all();
 					unlisted.removeAll(inventory.listed());
-					this.last = new Survey(topology, startedAt, misplaced, unlisted);
+					this.last = new Survey(topology, startedAtNanos, misplaced, unlisted);
 				}
 			});
 		}
@@ -137,7 +138,8 @@ public final class GroupMover {
 	 *
 	 * @param unlisted the gateways that were away or accepted no connection
 	 */
-	private record Survey(Topology topology, long startedAt, Map<GroupKey, GroupCopy> misplaced, Set<String> unlisted) {
+	private record Survey(GatewayTopology topology, long startedAtNanos, Map<GroupKey, GroupCopy> misplaced,
+			Set<String> unlisted) {
 
 	}
 

@@ -47,7 +47,7 @@ public final class HttpGateways {
 
 	/**
 	 * Creates a client from one for each kind of request, because their timeouts differ.
-	 * @param quick for probes and deletes, which a gateway answers at once
+	 * @param quick for probes and deletes, to which a gateway responds immediately
 	 */
 	public HttpGateways(RestClient quick, RestClient pushes, RestClient lists) {
 		this.quick = quick;
@@ -59,7 +59,9 @@ public final class HttpGateways {
 		return URI.create("http://" + node + path);
 	}
 
-	/** Asks several gateways at once, and leaves out the results that are null. */
+	/**
+	 * Queries several gateways concurrently, and leaves out the results that are null.
+	 */
 	private static <T> CompletableFuture<Map<String, T>> askAll(Set<String> nodes,
 			Function<String, @Nullable T> request) {
 		Map<String, T> results = new ConcurrentSkipListMap<>();
@@ -97,7 +99,7 @@ public final class HttpGateways {
 	 * @return the inventory, or {@link Inventory#NONE} as soon as the topology is
 	 * replaced, so that nobody waits for a gateway that has failed meanwhile
 	 */
-	CompletableFuture<Inventory> inventory(Topology topology, boolean withMetrics) {
+	CompletableFuture<Inventory> inventory(GatewayTopology topology, boolean withMetrics) {
 		CompletableFuture<Inventory> listed = askAll(topology.ring().reachable(),
 				(node) -> list(node, topology, (key) -> withMetrics && !topology.places(key, node)))
 			.thenApply((copies) -> Inventory.of(copies, (copy) -> topology.places(copy.key(), copy.node())));
@@ -107,7 +109,7 @@ public final class HttpGateways {
 	/**
 	 * Reads one group at a time, because the list of a large gateway would fill the heap.
 	 */
-	private @Nullable List<GroupCopy> list(String node, Topology topology, Predicate<GroupKey> withMetrics) {
+	private @Nullable List<GroupCopy> list(String node, GatewayTopology topology, Predicate<GroupKey> withMetrics) {
 		try {
 			return this.lists.get().uri(uri(node, "/api/v1/metrics")).exchange((request, response) -> {
 				if (!response.getStatusCode().is2xxSuccessful()) {
@@ -133,7 +135,8 @@ public final class HttpGateways {
 		}
 	}
 
-	private static GroupCopy copy(String node, Topology topology, JsonNode group, Predicate<GroupKey> withMetrics) {
+	private static GroupCopy copy(String node, GatewayTopology topology, JsonNode group,
+			Predicate<GroupKey> withMetrics) {
 		Map<String, String> labels = new LinkedHashMap<>();
 		group.path("labels").properties().forEach((label) -> labels.put(label.getKey(), label.getValue().asString("")));
 		GroupKey key = GroupKey.of(labels);
@@ -144,8 +147,8 @@ public final class HttpGateways {
 				.forEach(
 						(family) -> metrics.append(FamilyText.of(family.getKey(), family.getValue(), labels.keySet())));
 		}
-		double pushedAt = group.path("push_time_seconds").path("metrics").path(0).path("value").asDouble(0);
-		return new GroupCopy(node, key, topology.sentAt(node, pushedAt), metrics.toString());
+		double pushedAtEpochSeconds = group.path("push_time_seconds").path("metrics").path(0).path("value").asDouble(0);
+		return new GroupCopy(node, key, topology.sentAtEpochSeconds(node, pushedAtEpochSeconds), metrics.toString());
 	}
 
 	/** Replaces a group on a gateway with a copy from another one. */

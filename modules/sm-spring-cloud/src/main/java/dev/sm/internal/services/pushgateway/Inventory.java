@@ -36,7 +36,7 @@ record Inventory(Set<String> listed, Set<String> empty, List<GroupCopy> misplace
 		lists.values().stream().flatMap(List::stream).forEach((copy) -> {
 			empty.remove(copy.node());
 			latest.merge(copy.key(), copy, (one, other) -> {
-				boolean later = other.pushedAt() > one.pushedAt();
+				boolean later = other.pushedAtEpochSeconds() > one.pushedAtEpochSeconds();
 				older.add(later ? one : other);
 				return later ? other : one;
 			});

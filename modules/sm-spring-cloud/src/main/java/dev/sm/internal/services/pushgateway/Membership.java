@@ -29,7 +29,7 @@ final class Membership {
 	 * Processes the results of one round of probes.
 	 * @param results whether each gateway has responded successfully
 	 */
-	void probed(Map<String, Boolean> results) {
+	void recordProbes(Map<String, Boolean> results) {
 		this.failures.keySet().retainAll(results.keySet());
 		results.forEach((node, healthy) -> {
 			if (healthy) {

@@ -112,7 +112,7 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 
 	private ServerResponse push(ServerRequest request, GroupKey key, String target)
 			throws InterruptedException, ExecutionException, TimeoutException {
-		Topology topology = HttpMethod.POST.equals(request.method()) ? this.mover.moveIfMisplaced(key)
+		GatewayTopology topology = HttpMethod.POST.equals(request.method()) ? this.mover.moveIfMisplaced(key)
 				: this.router.topology();
 		List<String> nodes = topology.nodesFor(key, this.triesNext ? 2 : 1);
 		ServerResponse response = send(request, nodes, target);
@@ -145,7 +145,7 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 	 * kept an older copy, metrics that were removed long ago would be back.
 	 */
 	private ServerResponse delete(ServerRequest request, GroupKey key, String target) {
-		Topology topology = this.router.topology();
+		GatewayTopology topology = this.router.topology();
 		if (!topology.ring().away().isEmpty()) {
 			return unavailable(
 					"the Pushgateways " + topology.ring().away() + " may have the group, and cannot be reached. "

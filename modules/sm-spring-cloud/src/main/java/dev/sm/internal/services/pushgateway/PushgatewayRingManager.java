@@ -118,7 +118,7 @@ public final class PushgatewayRingManager implements AutoCloseable {
 	private void tick() {
 		try {
 			for (String node : List.copyOf(this.bypassed)) {
-				Topology topology = this.router.topology();
+				GatewayTopology topology = this.router.topology();
 				store(topology, topology.ring().without(node));
 				this.bypassed.remove(node);
 			}
@@ -134,17 +134,17 @@ public final class PushgatewayRingManager implements AutoCloseable {
 
 	private void updateRing() {
 		Map<String, Integer> candidates = this.discovery.get();
-		Topology topology = this.router.topology();
+		GatewayTopology topology = this.router.topology();
 		Set<String> all = topology.ring().all();
 		all.addAll(candidates.keySet());
-		this.membership.probed(this.gateways.probe(all));
+		this.membership.recordProbes(this.gateways.probe(all));
 		boolean overdue = !topology.ring().inactive().isEmpty()
-				&& System.nanoTime() - topology.since() > this.settleTime.toNanos();
+				&& System.nanoTime() - topology.sinceNanos() > this.settleTime.toNanos();
 		store(topology, this.membership.next(topology.ring(), candidates, this.discovery::isExpected,
 				this.cleanUp.lastOn(topology), overdue));
 	}
 
-	private void store(Topology current, GatewayRing next) {
+	private void store(GatewayTopology current, GatewayRing next) {
 		if (!next.equals(current.ring()) || this.ringStore.isLost()) {
 			this.ringStore.replace(current, next);
 		}

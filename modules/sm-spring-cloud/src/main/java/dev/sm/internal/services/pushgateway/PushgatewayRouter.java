@@ -20,11 +20,11 @@ public final class PushgatewayRouter {
 
 	private final Function<Map<String, Integer>, Continuum> algorithm;
 
-	private volatile Topology topology = new Topology(GatewayRing.EMPTY, null, 0, System.nanoTime(), Map.of(),
-			new CompletableFuture<>());
+	private volatile GatewayTopology topology = new GatewayTopology(GatewayRing.EMPTY, null, 0, System.nanoTime(),
+			Map.of(), new CompletableFuture<>());
 
 	/** The first topology of each recent set of members, the latest first. */
-	private volatile List<Topology> history = List.of(this.topology);
+	private volatile List<GatewayTopology> history = List.of(this.topology);
 
 	/**
 	 * Creates a router without gateways.
@@ -36,13 +36,16 @@ public final class PushgatewayRouter {
 	}
 
 	void use(GatewayRing ring, long revision) {
-		Topology before = this.topology;
+		GatewayTopology before = this.topology;
 		boolean sameMembers = ring.members().equals(before.ring().members());
-		Map<String, Double> leftAt = new TreeMap<>(before.leftAt());
-		before.ring().members().keySet().forEach((node) -> leftAt.put(node, System.currentTimeMillis() / 1000.0));
-		leftAt.keySet().removeIf((node) -> !ring.inactive().contains(node) && !ring.away().contains(node));
-		Topology next = new Topology(ring, sameMembers ? before.continuum() : continuum(ring), revision,
-				System.nanoTime(), leftAt, new CompletableFuture<>());
+		Map<String, Double> leftAtEpochSeconds = new TreeMap<>(before.leftAtEpochSeconds());
+		before.ring()
+			.members()
+			.keySet()
+			.forEach((node) -> leftAtEpochSeconds.put(node, System.currentTimeMillis() / 1000.0));
+		leftAtEpochSeconds.keySet().removeIf((node) -> !ring.inactive().contains(node) && !ring.away().contains(node));
+		GatewayTopology next = new GatewayTopology(ring, sameMembers ? before.continuum() : continuum(ring), revision,
+				System.nanoTime(), leftAtEpochSeconds, new CompletableFuture<>());
 		if (!sameMembers) {
 			this.history = Stream.concat(Stream.of(next), this.history.stream()).limit(MAX_HISTORY).toList();
 		}
@@ -68,16 +71,16 @@ public final class PushgatewayRouter {
 
 	/**
 	 * Whether this proxy may have sent a group to another gateway than its present one.
-	 * @param time the beginning of the period, by {@link System#nanoTime()}
+	 * @param sinceNanos the beginning of the period, by {@link System#nanoTime()}
 	 */
-	boolean hasMovedSince(GroupKey key, Topology present, long time) {
+	boolean hasMovedSince(GroupKey key, GatewayTopology present, long sinceNanos) {
 		String node = present.nodeFor(key);
-		for (Topology former : this.history) {
+		for (GatewayTopology former : this.history) {
 			String formerNode = former.nodeFor(key);
 			if (formerNode != null && !formerNode.equals(node)) {
 				return true;
 			}
-			if (formerNode == null || former.since() - time <= 0) {
+			if (formerNode == null || former.sinceNanos() - sinceNanos <= 0) {
 				return false;
 			}
 		}
@@ -85,15 +88,15 @@ public final class PushgatewayRouter {
 	}
 
 	/** Returns since when the members are unchanged, by {@link System#nanoTime()}. */
-	long membersSince() {
-		return this.history.get(0).since();
+	long membersSinceNanos() {
+		return this.history.get(0).sinceNanos();
 	}
 
 	public GatewayRing ring() {
 		return this.topology.ring();
 	}
 
-	Topology topology() {
+	GatewayTopology topology() {
 		return this.topology;
 	}
 

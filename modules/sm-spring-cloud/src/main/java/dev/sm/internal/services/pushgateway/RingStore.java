@@ -52,7 +52,7 @@ final class RingStore {
 				this::changed);
 	}
 
-	/** Starts to read and watch the set. Returns at once. */
+	/** Starts to read and watch the set. Returns immediately. */
 	void start() {
 		this.loop.execute(this.cache::read);
 	}
@@ -68,7 +68,7 @@ final class RingStore {
 	}
 
 	/**
-	 * Reads the key again, and returns at once. The watch can miss that the store has
+	 * Reads the key again, and returns immediately. The watch can miss that the store has
 	 * lost its data, if the store has reached its former revision before the watch
 	 * reconnects.
 	 */
@@ -90,7 +90,7 @@ final class RingStore {
 	}
 
 	/** Replaces a ring, unless the store has another one by now. */
-	void replace(Topology current, GatewayRing ring) {
+	void replace(GatewayTopology current, GatewayRing ring) {
 		BlockingStore store = BlockingStore.of(this.store, TIMEOUT, (reason,
 				cause) -> new CoordinationException("could not write the list of Pushgateways: " + reason, cause));
 		store.commit(

@@ -78,7 +78,7 @@ class MembershipTests {
 		Map<String, Boolean> results = new HashMap<>();
 		nodes(healthy + failing).forEach((node) -> results.put(node, healthy.contains(node)));
 		for (int i = 0; i < times; i++) {
-			this.membership.probed(results);
+			this.membership.recordProbes(results);
 		}
 	}
 

@@ -40,7 +40,7 @@ class RingStoreTests {
 	private final PushgatewayRouter router = new PushgatewayRouter(
 			(weights) -> Continuum.of(new ContinuumSpec("weighted", weights, null, null)));
 
-	private final RingStore rings = new RingStore(storeThatAnswersAtOnce(), "/sm", "g", this.router);
+	private final RingStore rings = new RingStore(storeThatRespondsImmediately(), "/sm", "g", this.router);
 
 	@BeforeEach
 	void storeARing() {
@@ -76,7 +76,7 @@ class RingStoreTests {
 
 	@Test
 	void aRingThatWasDerivedFromAReplacedOneIsNotStored() {
-		Topology first = this.router.topology();
+		GatewayTopology first = this.router.topology();
 		this.rings.replace(first, ring("next"));
 		this.rings.replace(first, ring("late"));
 		assertThat(this.router.ring()).isEqualTo(ring("next"));
@@ -86,7 +86,7 @@ class RingStoreTests {
 		return GatewayRing.of(Map.of(member, 100), Set.of(), Set.of());
 	}
 
-	private CoordinationStore storeThatAnswersAtOnce() {
+	private CoordinationStore storeThatRespondsImmediately() {
 		return ProxyFactory.getProxy(CoordinationStore.class, (MethodInterceptor) (call) -> {
 			if (call.getArguments()[0] instanceof Transaction transaction) {
 				return CompletableFuture.completedFuture(commit(transaction));
