@@ -26,7 +26,7 @@ public interface Inbox<M> {
 	 * Adds a message. The messages of one key are handled in the order in which they were
 	 * sent, within a transaction and among transactions that do not overlap.
 	 * @param key decides which instance handles the message, as with {@code @ShardKey}
-	 * @param message the listener gets what Jackson reads back from its JSON
+	 * @param message the listener gets a copy from JSON, which must equal it
 	 * @throws IllegalArgumentException if the message cannot be written and read back
 	 */
 	void send(String key, M message);
@@ -35,7 +35,7 @@ public interface Inbox<M> {
 	 * Sets the timer of a key that has the empty name, as
 	 * {@link #schedule(String, String, Object, Instant)} does.
 	 * @param key decides which instance handles the timer
-	 * @param message the listener gets what Jackson reads back from its JSON
+	 * @param message the listener gets a copy from JSON, which must equal it
 	 * @param due the timer fires then or later, by the clock of the key's owner;
 	 * immediately if that time has passed
 	 * @throws IllegalArgumentException if the message cannot be written and read back
@@ -57,7 +57,7 @@ public interface Inbox<M> {
 	 * @param key decides which instance handles the timer
 	 * @param timer any text that tells it from the key's other timers. The listener gets
 	 * it as {@link Delivery#timer()}
-	 * @param message the listener gets what Jackson reads back from its JSON
+	 * @param message the listener gets a copy from JSON, which must equal it
 	 * @param due the timer fires then or later, by the clock of the key's owner;
 	 * immediately if that time has passed
 	 * @throws IllegalArgumentException if the message cannot be written and read back

@@ -118,10 +118,13 @@ class CallContractTests {
 	}
 
 	@Test
-	void aValueIsWhatJacksonReadsBack() {
-		Map<String, Object> extras = Map.of("price", new BigDecimal("19.90"));
-		assertThat(this.shop.echo(this.key, new Signup("secret", LocalDateTime.parse("2026-03-01T10:00:59"), extras)))
-			.isEqualTo(new Signup(null, LocalDateTime.parse("2026-03-01T10:00"), extras));
+	void aValueArrivesEqualOrIsRefused() {
+		Signup signup = new Signup(null, LocalDateTime.parse("2026-03-01T10:00:59"),
+				Map.of("price", new BigDecimal("19.90")));
+		assertThat(this.shop.echo(this.key, signup)).isEqualTo(signup);
+		assertThatExceptionOfType(IllegalArgumentException.class)
+			.isThrownBy(() -> this.shop.echo(this.key, new Signup("secret", null, null)))
+			.withMessageContaining("value.password");
 		assertThat(this.shop.echo(this.key, null)).isNull();
 	}
 

@@ -113,20 +113,20 @@ class KeyedMethodStartTests {
 
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
-	void whatDoesNotArriveIsReportedHoweverLateItComes(CapturedOutput output) {
+	void aPrincipalThatDoesNotArriveIsReportedHoweverLateItComes(CapturedOutput output) {
 		this.runner.withBean(Lossy.class).run((context) -> {
 			Lossy lossy = context.getBean(Lossy.class);
 			IntStream.range(0, 200).forEach((i) -> lossy.take("key", new Secret(null)));
-			assertThat(output).doesNotContain("value.text", "principal");
+			assertThat(output).doesNotContain("principal");
 			SecurityContextHolder.getContext()
 				.setAuthentication(new TestingAuthenticationToken(new Secret(""), "", "USER"));
 			try {
-				lossy.take("key", new Secret("lost"));
+				lossy.take("key", new Secret(null));
 			}
 			finally {
 				SecurityContextHolder.clearContext();
 			}
-			assertThat(output).contains("value.text", "only the name of the principal");
+			assertThat(output).contains("only the name of the principal");
 		});
 	}
 

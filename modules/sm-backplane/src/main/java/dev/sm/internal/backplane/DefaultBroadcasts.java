@@ -14,6 +14,7 @@ import dev.sm.backplane.Broadcasts;
 import dev.sm.backplane.Topic;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.json.ValueCodec;
+import dev.sm.internal.json.ValueCodec.Usage;
 import dev.sm.json.ValueMapper;
 
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -57,7 +58,7 @@ public final class DefaultBroadcasts implements Broadcasts {
 			// A constructor subscribes long before this instance joins the others.
 			Futures.await(this.senders.get().thenAccept(this.backplane::expect).toCompletableFuture(), LIST_TIMEOUT);
 		}
-		ValueCodec codec = new ValueCodec(this.mapper, type, "The topic '" + name + "'");
+		ValueCodec codec = new ValueCodec(this.mapper, type, Usage.REQUEST, "The topic '" + name + "'");
 		this.backplane.subscribe(name, (json) -> listener.accept((M) codec.read(json)), onGap);
 		return (message) -> publish(name,
 				codec.copy(Objects.requireNonNull(message, "'message' must not be null")).json());

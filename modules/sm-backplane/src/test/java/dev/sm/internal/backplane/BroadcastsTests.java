@@ -116,6 +116,25 @@ class BroadcastsTests {
 	}
 
 	@Test
+	void contentThatAnInstanceLacksIsAGap() {
+		record First(long price) {
+		}
+		record Added(long price, long discount) {
+		}
+		List<String> got = new CopyOnWriteArrayList<>();
+		TestInstances.Node former = this.instances.add("c");
+		TestInstances.Node next = this.instances.add("d");
+		broadcasts(former).topic("prices", First.class, (price) -> got.add("" + price.price()), () -> got.add("gap"));
+		Topic<Added> prices = broadcasts(next).topic("prices", Added.class, (price) -> {
+		}, () -> {
+		});
+		this.instances.start();
+		prices.publish(new Added(100, 0));
+		prices.publish(new Added(200, 30));
+		awaitExactly(got, "100", "gap");
+	}
+
+	@Test
 	void aPausedInstanceIsToldOfAGapAndGetsNoMessageTwice() {
 		this.news.publish("before");
 		awaitExactly(this.atB, "before");

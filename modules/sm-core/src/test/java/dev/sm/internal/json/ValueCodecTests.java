@@ -9,7 +9,6 @@ import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,38 +16,28 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.sm.internal.json.ValueCodec.Usage;
 import dev.sm.json.ValueMapper;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.annotation.JsonPOJOBuilder;
-import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.ResolvableType;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-@ExtendWith(OutputCaptureExtension.class)
 class ValueCodecTests {
 
 	private static final ValueMapper MAPPER = new ValueMapper(ValueMapper.builder().build());
 
 	@Test
-	void everydayValuesComeBackEqual(CapturedOutput output) {
+	void everydayValuesComeBackEqual() {
 		record Order(UUID id, BigDecimal price, Instant placed, OffsetDateTime paid, ZonedDateTime due, Date seen,
 				Duration took, Optional<Size> size, Set<String> tags, Map<LocalDate, Double> rates,
 				Map<Size, Long> counts, Map<String, Object> extras, String note) {
@@ -61,26 +50,7 @@ class ValueCodecTests {
 		Order copy = copy(order);
 		assertThat(copy).isEqualTo(order).isNotSameAs(order);
 		assertThat(copy.tags()).containsExactly("z", "a", "m");
-		assertThat(output).doesNotContain("The state 'test'");
 		assertThat(json(order)).contains("\"size\":\"LARGE\"");
-	}
-
-	@Test
-	void eachStoredFieldThatItsClassLacksWarnsOnce(CapturedOutput output) {
-		record Line(long cents) {
-		}
-		@JsonIgnoreProperties("retired")
-		record Invoice(List<Line> lines, Account account) {
-		}
-		byte[] json = """
-				{"first":1, "retired":1, "lines":[{"amount":"secret"}], "account":{"owner":{}}, "last":[1]}
-				""".getBytes(StandardCharsets.UTF_8);
-		ValueCodec codec = ValueCodec.forStoredValues(MAPPER, Invoice.class, "State 'invoices'");
-		codec.read(json);
-		assertThat(((Invoice) codec.read(json)).lines()).containsExactly(new Line(0));
-		List.of("first", "amount", "owner", "last")
-			.forEach((field) -> assertThat(output).containsOnlyOnce("the field '" + field + "'"));
-		assertThat(output).doesNotContain("retired", "secret");
 	}
 
 	@Test
@@ -109,69 +79,13 @@ class ValueCodecTests {
 	}
 
 	@Test
-	void fieldsMayComeAndGo() {
+	void anAbsentFieldHasItsDefaultAndANumberIsNotRounded() {
 		record Next(@JsonAlias("former") String renamed, long count, Optional<String> note) {
 		}
-		assertThat(read("{\"former\":\"a\",\"gone\":1}", Next.class)).isEqualTo(new Next("a", 0, Optional.empty()));
+		assertThat(read("{\"former\":\"a\"}", Next.class)).isEqualTo(new Next("a", 0, Optional.empty()));
 		assertThat(read("{}", Account.class).limit).isEqualTo(100);
 		assertThatIllegalArgumentException().isThrownBy(() -> read("{\"count\":1.5}", Next.class))
 			.withMessageContaining("value.count");
-	}
-
-	@Test
-	void aCopyThatDiffersIsReportedOnce(CapturedOutput output) {
-		record Card(@JsonProperty("name") String holder, @JsonIgnore String number) {
-		}
-		ValueCodec codec = codec(Card.class);
-		assertThat(codec.copy(new Card("Ada", null)).json()).asString().isEqualTo("{\"name\":\"Ada\"}");
-		copy(new Account());
-		copy(new byte[] { 1 });
-		assertThat(output).doesNotContain("The state 'test'");
-		assertThat(codec.copy(new Card("Ada", "secret")).value()).isEqualTo(new Card("Ada", null));
-		codec.copy(new Card("Ada", "secret"));
-		assertThat(output).containsOnlyOnce("The state 'test'").doesNotContain("secret");
-	}
-
-	@Test
-	void equalityByIdDoesNotHideALostField(CapturedOutput output) {
-		record User(int id, @JsonIgnore String password) {
-
-			@Override
-			public boolean equals(Object other) {
-				return other instanceof User user && user.id == this.id;
-			}
-
-			@Override
-			public int hashCode() {
-				return this.id;
-			}
-
-		}
-		record Team(List<User> users, JsonNode settings) {
-		}
-		JsonNode settings = JsonMapper.shared().readTree("{\"a\":[1,true,null,\"b\"]}");
-		copy(new Team(List.of(new User(1, null)), settings));
-		assertThat(output).doesNotContain("The state 'test'");
-		copy(new Team(List.of(new User(1, "secret")), settings));
-		assertThat(output).containsOnlyOnce("at value.users[].password,");
-	}
-
-	@Test
-	void arraysAreComparedByContentAndEachFieldThatIsLostIsNamed(CapturedOutput output) {
-		record Row(byte[] taken, int[][] prices, AtomicLong sold, BitSet blocked) {
-		}
-		record Hall(Map<String, List<Row>> rows, Optional<String[]> names, BitSet open) {
-		}
-		BitSet bits = BitSet.valueOf(new long[] { 128 });
-		Function<BitSet, Hall> hall = (set) -> new Hall(
-				Map.of("secret", List.of(new Row(new byte[] { 1 }, new int[][] { { 2 } }, new AtomicLong(3), set))),
-				Optional.of(new String[] { "a" }), set);
-		copy(hall.apply(new BitSet()));
-		assertThat(output).doesNotContain("The state 'test'");
-		copy(hall.apply(bits));
-		assertThat(output.getAll().lines().filter((line) -> line.contains("The state 'test'"))).satisfiesExactly(
-				(line) -> assertThat(line).contains("at value.open,"),
-				(line) -> assertThat(line).contains("at value.rows[][].blocked,"));
 	}
 
 	@Test
@@ -223,7 +137,7 @@ class ValueCodecTests {
 	}
 
 	private static ValueCodec codec(Type type) {
-		return new ValueCodec(MAPPER, type, "The state 'test'");
+		return new ValueCodec(MAPPER, type, Usage.STATE, "The state 'test'");
 	}
 
 	private static Type listOf(Class<?> element) {
@@ -306,7 +220,7 @@ class ValueCodecTests {
 
 		private final long amount;
 
-		Cents(long amount) {
+		private Cents(long amount) {
 			this.amount = amount;
 		}
 

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import dev.sm.internal.concurrent.PooledThreads;
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.json.ValueCodec;
+import dev.sm.internal.json.ValueCodec.Usage;
 import dev.sm.internal.keyed.ThreadValue;
 import dev.sm.json.ValueMapper;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,9 @@ final class CallContext {
 
 	private static final ThrottledLogger logger = new ThrottledLogger(LoggerFactory.getLogger(Calls.class));
 
+	/** Writes the user and the locale, whatever mapper the application has. */
+	private static final ValueMapper PLAIN = new ValueMapper(JsonMapper.shared());
+
 	/** Reads and sets the current user; {@code null} without Spring Security. */
 	final @Nullable Users users;
 
@@ -52,17 +56,16 @@ final class CallContext {
 	CallContext(ListableBeanFactory beans, ValueMapper mapper) {
 		Users users = PooledThreads.SECURITY ? new Users(beans) : null;
 		this.users = users;
-		ValueMapper plain = new ValueMapper(JsonMapper.shared());
 		if (users != null) {
 			this.byName.put(USER,
 					new ThreadValue(() -> Users.of(users.context()), (user) -> users.set((Users.User) user),
-							new ValueCodec(plain, Users.User.class, "The user of a call")));
+							new ValueCodec(PLAIN, Users.User.class, Usage.REQUEST, "The user of a call")));
 		}
 		Supplier<@Nullable Object> locale = () -> (LocaleContextHolder.getLocaleContext() != null)
 				? LocaleContextHolder.getLocale().toLanguageTag() : null;
 		this.byName.put("locale", new ThreadValue(locale,
 				(tag) -> LocaleContextHolder.setLocale((tag != null) ? Locale.forLanguageTag((String) tag) : null),
-				new ValueCodec(plain, String.class, "The locale of a call")));
+				new ValueCodec(PLAIN, String.class, Usage.REQUEST, "The locale of a call")));
 		ThreadValue.ofAccessors(beans, mapper)
 			.forEach((key, value) -> this.byName.put(BEAN_PREFIX + URLEncoder.encode(key, StandardCharsets.UTF_8),
 					value));

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import dev.sm.internal.json.ValueCodec;
+import dev.sm.internal.json.ValueCodec.Usage;
 import dev.sm.json.ValueMapper;
 import io.micrometer.context.ThreadLocalAccessor;
 import org.jspecify.annotations.Nullable;
@@ -46,10 +47,6 @@ public final class ThreadValue {
 		return this.setter;
 	}
 
-	public ValueCodec codec() {
-		return this.codec;
-	}
-
 	/**
 	 * Returns the values of the application's {@code ThreadLocalAccessor} beans, by their
 	 * keys, in the order of the beans.
@@ -82,13 +79,13 @@ public final class ThreadValue {
 					accessor.setValue();
 				}
 			};
-			values.put(key, new ThreadValue(accessor::getValue, setter,
-					new ValueCodec(mapper, type.getType(), "The value of the ThreadLocalAccessor '" + name + "'")));
+			values.put(key, new ThreadValue(accessor::getValue, setter, new ValueCodec(mapper, type.getType(),
+					Usage.REQUEST, "The value of the ThreadLocalAccessor '" + name + "'")));
 		}
 	}
 
 	public String write(Object value) {
-		return new String(this.codec.write(value), StandardCharsets.UTF_8);
+		return new String(this.codec.copy(value).json(), StandardCharsets.UTF_8);
 	}
 
 	public Object read(String json) {

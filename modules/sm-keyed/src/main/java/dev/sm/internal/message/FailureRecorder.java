@@ -103,6 +103,10 @@ final class FailureRecorder {
 	}
 
 	void recordFailure(StoredMessage message, Throwable failure) {
+		if (failure instanceof UnreadableMessageException) {
+			recordUnreadable(message, Causes.root(failure));
+			return;
+		}
 		// Guarantee M6: the row is kept however often it fails, so that no message is
 		// lost. The backoff keeps a failing listener from running in a busy loop.
 		long backoffMillis = ExponentialBackoff.delay(FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS, message.attempts());
@@ -125,6 +129,20 @@ final class FailureRecorder {
 						gone.get() ? "does not get it again: it was handled, replaced, cancelled or discarded meanwhile"
 								: "gets it again in " + backoffMillis / 1000 + " s");
 		}
+	}
+
+	/**
+	 * Guarantee S10: a message that waits for another release counts as one failed
+	 * attempt at most. A listener that gives up after several would otherwise drop it
+	 * untried. Its backoff grows with its age instead.
+	 */
+	private void recordUnreadable(StoredMessage message, Throwable cause) {
+		long ageMillis = this.clock.millis() - message.dueAtEpochMillis();
+		long backoffMillis = Math.max(FIRST_BACKOFF_MILLIS, Math.min(MAX_BACKOFF_MILLIS, ageMillis / 4));
+		store(() -> this.retries.recordUnreadable(message, cause.toString(), this.clock.millis() + backoffMillis));
+		logger.atLevel(Level.WARN, this.name + UnreadableMessageException.class)
+			.log("Message {} of inbox '{}' waits for a release that can read it, and is retried in {} s. {}",
+					message.id(), this.name, backoffMillis / 1000, cause.getMessage());
 	}
 
 	void logBatchFailure(List<StoredMessage> batch, Throwable failure) {

@@ -43,7 +43,7 @@ final class MessageContext {
 		this.accessors.obtain().forEach((key, accessor) -> {
 			Object value = accessor.getter().get();
 			if (value != null) {
-				values.put(key, JSON.readTree(accessor.codec().copy(value).json()));
+				values.put(key, JSON.readTree(accessor.write(value)));
 			}
 		});
 		return values.isEmpty() ? "" : JSON.writeValueAsString(values);

@@ -166,8 +166,8 @@ abstract class StateSql {
 		return "shard";
 	}
 
-	String pageOfRows() {
-		return PAGE_OF_ROWS.formatted(this.table, PAGE_ROWS);
+	String pageOfRows(int rows) {
+		return PAGE_OF_ROWS.formatted(this.table, rows);
 	}
 
 	String pageOfExpiredKeys() {

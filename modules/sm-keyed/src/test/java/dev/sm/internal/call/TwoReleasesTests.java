@@ -63,6 +63,26 @@ class TwoReleasesTests {
 		assertThatIllegalStateException().isThrownBy(() -> this.caller.balance(KEY)).withMessageContaining("has run");
 	}
 
+	@Test
+	void anArgumentWithContentThatTheOwnerLacksIsNotExecuted() {
+		assertThat(this.caller.charge(KEY, new Discounted(100, 0))).isEqualTo(new Price(100));
+		assertThatExceptionOfType(OwnerUnavailableException.class)
+			.isThrownBy(() -> this.caller.charge(KEY, new Discounted(100, 30)))
+			.withMessageContaining("'discount'");
+	}
+
+	@Test
+	void aResultWithARenamedFieldIsAFinalError() {
+		assertThatIllegalStateException().isThrownBy(() -> this.caller.favorite(KEY))
+			.withMessageContainingAll("has run", "'price'", "'item'");
+	}
+
+	record Price(long price) {
+	}
+
+	record Discounted(long price, long discount) {
+	}
+
 	record Line(String item) {
 	}
 
@@ -88,6 +108,14 @@ class TwoReleasesTests {
 
 		String show(@ShardKey String key, String value) {
 			return "";
+		}
+
+		Price charge(@ShardKey String key, Discounted order) {
+			return null;
+		}
+
+		Line favorite(@ShardKey String key) {
+			return null;
 		}
 
 		long balance(@ShardKey(idempotent = true) String key) {
@@ -126,6 +154,14 @@ class TwoReleasesTests {
 
 		String show(@ShardKey String key, String value) {
 			return "text";
+		}
+
+		Discounted charge(@ShardKey String key, Price order) {
+			return new Discounted(order.price(), 5);
+		}
+
+		Price favorite(@ShardKey String key) {
+			return new Price(5);
 		}
 
 		OrderLine balance(@ShardKey String key) {

@@ -1,44 +1,52 @@
 package dev.sm.internal.json;
 
 import java.util.Collection;
+import java.util.HashSet;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.sm.internal.json.ValueCodec.Usage;
 import dev.sm.json.ValueMapper;
 import org.hibernate.collection.spi.PersistentBag;
 import org.hibernate.collection.spi.PersistentSet;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
-
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** Values with a collection that Hibernate has not loaded, and Jackson ignores. */
-@ExtendWith(OutputCaptureExtension.class)
 class LazyValueTests {
 
 	private final ValueCodec codec = new ValueCodec(new ValueMapper(ValueMapper.builder().build()), Order.class,
-			"An order");
+			Usage.RESULT, "An order");
 
 	@Test
-	void theCollectionIsNamedAndNotLoaded(CapturedOutput output) {
+	void theValueIsRefusedWithoutLoadingTheCollection() {
 		Collection<String> lines = new PersistentBag<>() {
 
 			@Override
-			public Object[] toArray() {
+			public int size() {
 				throw new AssertionError("the lines were loaded");
 			}
 
 		};
-		assertThat(this.codec.copy(new Order(1, lines)).value()).isEqualTo(new Order(1, null));
-		assertThat(output).containsOnlyOnce("at value.lines,");
+		assertThatIllegalArgumentException().isThrownBy(() -> this.codec.copy(new Order(1, lines)))
+			.withMessageContaining("at value.lines:");
 	}
 
 	@Test
-	void anEqualsThatReadsTheCollectionDoesNotFailTheCopy(CapturedOutput output) {
-		assertThat(this.codec.copy(new Order(1, new PersistentSet<>())).value()).isEqualTo(new Order(1, null));
-		assertThat(output).containsOnlyOnce("is not equal to its copy");
+	void aCollectionThatCannotBeLoadedIsNamed() {
+		Invoice invoice = new Invoice();
+		invoice.lines = new PersistentSet<>();
+		ValueCodec invoices = new ValueCodec(new ValueMapper(ValueMapper.builder().build()), Invoice.class,
+				Usage.RESULT, "An invoice");
+		assertThatIllegalArgumentException().isThrownBy(() -> invoices.copy(invoice))
+			.withMessageContaining("at value.lines:");
+	}
+
+	static class Invoice {
+
+		@JsonIgnore
+		Collection<String> lines = new HashSet<>();
+
 	}
 
 	record Order(int id, @JsonIgnore Collection<String> lines) {

@@ -18,6 +18,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.sm.internal.json.ValueCodec;
+import dev.sm.internal.json.ValueCodec.Usage;
 import dev.sm.json.ValueMapper;
 import jakarta.persistence.Entity;
 import org.junit.jupiter.api.Test;
@@ -71,8 +72,8 @@ class ReadabilityCheckTests {
 		return Stream.of("text", new OwnSource(flat), new FormerEvent(flat, 7), new Tree(List.of(new Tree(List.of()))),
 				new Usual(1, "a", "b", "c", Instant.EPOCH, ZoneId.of("UTC"), Set.of(UUID.randomUUID()), Locale.ROOT,
 						MAPPER.mapper().createObjectNode(), new Price(BigDecimal.ONE)),
-				new Annotated(flat, flat, List.of(flat), flat, List.of(flat), Optional.of(new Parcel(1))),
-				new IgnoredByName(1, flat), new IgnoredByOwner(new Sold(flat)), new Marker());
+				new Annotated(null, flat, List.of(flat), flat, List.of(flat), Optional.of(new Parcel(1))),
+				new IgnoredByName(1, null), new IgnoredByOwner(new Sold(null)), new Marker());
 	}
 
 	@ParameterizedTest
@@ -104,7 +105,7 @@ class ReadabilityCheckTests {
 	}
 
 	private static Object copy(Object event) {
-		return new ValueCodec(MAPPER, event.getClass(), "It").copy(event).value();
+		return new ValueCodec(MAPPER, event.getClass(), Usage.REQUEST, "It").copy(event).value();
 	}
 
 	interface Tariff {

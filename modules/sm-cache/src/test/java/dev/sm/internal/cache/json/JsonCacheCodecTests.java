@@ -3,10 +3,14 @@ package dev.sm.internal.cache.json;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.sm.cache.CacheCodec;
 import dev.sm.cache.CacheCodecException;
@@ -48,6 +52,25 @@ class JsonCacheCodecTests {
 			assertThatExceptionOfType(CacheCodecException.class).isThrownBy(() -> this.codec.encode(value))
 				.withMessageContainingAll("cannot be read", ".work");
 		}
+	}
+
+	@Test
+	void whatWouldComeBackChangedIsRefusedWithoutADeclaredType() {
+		record Hidden<T>(T content, @JsonIgnore String note) {
+		}
+		@SuppressWarnings("serial")
+		class Page<T> extends ArrayList<T> {
+
+			long total = 57;
+
+		}
+		Map.<Object, String>of(new Hidden<>(1, "a"), "value.note", new Page<String>(), "'total'",
+				new TreeMap<String, Long>(Comparator.reverseOrder()), "order", Map.of(new Cat("a"), 1), "key")
+			.forEach((value, word) -> assertThatExceptionOfType(CacheCodecException.class)
+				.isThrownBy(() -> this.codec.encode(value))
+				.withMessageContaining(word));
+		assertThat(this.codec.encode(new Hidden<>(new TreeMap<>(Map.of(1, 2)), null))).asString()
+			.isEqualTo("{\"content\":{\"1\":2}}");
 	}
 
 	@JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)

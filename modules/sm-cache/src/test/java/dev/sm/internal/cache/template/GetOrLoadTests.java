@@ -364,13 +364,23 @@ class GetOrLoadTests {
 	}
 
 	@Test
-	void aMissReturnsTheCopyThatAHitWould() {
+	void aValueThatWouldLoseAFieldIsNotCached() {
 		record Login(String name, @JsonIgnore String password) {
 		}
-		assertThat(this.template.getOrLoad("k", Login.class, TTL, () -> new Login("Ada", "secret")))
-			.isEqualTo(new Login("Ada", null));
-		assertThat(this.template.async().getOrLoad("l", Login.class, TTL, () -> new Login("Ada", "secret")).join())
-			.isEqualTo(new Login("Ada", null));
+		assertThatExceptionOfType(CacheCodecException.class)
+			.isThrownBy(() -> this.template.getOrLoad("k", Login.class, TTL, () -> new Login("Ada", "secret")))
+			.withMessageContaining("value.password");
+		assertThat(this.template.get("k", Login.class)).isNull();
+	}
+
+	@Test
+	void aValueWithARenamedFieldIsLoadedAgain() {
+		record Renamed(String login) {
+		}
+		this.template.set("k", new User1("Ada"));
+		assertThatExceptionOfType(CacheCodecException.class).isThrownBy(() -> this.template.get("k", Renamed.class));
+		assertThat(this.template.getOrLoad("k", Renamed.class, TTL, () -> new Renamed("Bob")))
+			.isEqualTo(new Renamed("Bob"));
 	}
 
 	private User2 user() {

@@ -55,9 +55,17 @@ public final class MessageRetries {
 	 * false if the row was handled, replaced or cancelled meanwhile.
 	 */
 	public boolean recordFailure(StoredMessage message, String error, long retryAtEpochMillis) {
+		return recordRetry(message, message.attempts() + 1, false, storable(error), retryAtEpochMillis);
+	}
+
+	/** Marks a row as failing, and counts an attempt only if it has none yet. */
+	public void recordUnreadable(StoredMessage message, String error, long retryAtEpochMillis) {
+		recordRetry(message, Math.max(1, message.attempts()), false, storable(error), retryAtEpochMillis);
+	}
+
+	private static String storable(String error) {
 		// PostgreSQL rejects the NUL character in text
-		String text = cut(error, MAX_ERROR_LENGTH).replace('\0', ' ');
-		return recordRetry(message, message.attempts() + 1, false, text, retryAtEpochMillis);
+		return cut(error, MAX_ERROR_LENGTH).replace('\0', ' ');
 	}
 
 	/**
