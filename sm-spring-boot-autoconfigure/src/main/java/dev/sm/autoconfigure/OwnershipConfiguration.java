@@ -18,7 +18,6 @@ import dev.sm.internal.ownership.OwnershipSettings;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.internal.routing.DefaultShardRouter;
-import dev.sm.internal.state.StateRuntime;
 import dev.sm.job.Jobs;
 import dev.sm.manager.ShardManager;
 import dev.sm.routing.ShardRouter;
@@ -122,9 +121,9 @@ class OwnershipConfiguration {
 
 	@Bean
 	OwnershipLifecycle smOwnershipLifecycle(ShardingRuntime runtime, OwnedServices services, JobRuntime jobs,
-			StateRuntime states, ObjectProvider<ShardLifecycleInterceptor> interceptors) {
+			ObjectProvider<ShardLifecycleInterceptor> interceptors) {
 		ShardCallbacks callbacks = new ShardCallbacks(this.context, this.service, services, jobs, interceptors);
-		return new OwnershipLifecycle(this.properties, this.context, runtime, callbacks, jobs, states,
+		return new OwnershipLifecycle(this.properties, this.context, runtime, callbacks, jobs,
 				services.refreshTimers(runtime));
 	}
 

@@ -1,16 +1,20 @@
 package dev.sm.testkit;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.internal.state.StateRuntime;
 import dev.sm.message.Inbox;
 import dev.sm.message.InboxListener;
 import dev.sm.message.Inboxes;
+import dev.sm.state.KeyedObjects;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 import dev.sm.testkit.AutoConfigureInboxes;
@@ -35,6 +39,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.doThrow;
 import static org.mockito.Mockito.only;
 import static org.mockito.Mockito.timeout;
@@ -82,6 +87,20 @@ class AutoConfigureInboxesTests {
 			else {
 				assertThat(jdbc.update("delete from sm_message")).isOne();
 			}
+		}
+
+		/** The listener might need the key's next object, which waits for this close. */
+		@Test
+		void closeOfAStaleLiveObjectDoesNotWaitForItsListener(@Autowired StateRuntime states) {
+			CompletableFuture<Boolean> closed = new CompletableFuture<>();
+			doAnswer((call) -> closed.join()).when(mailer).accept("closed");
+			shop.openCart(this.order, () -> {
+				shop.reminders().send(this.order, "closed");
+				closed.complete(true);
+			});
+			states.reload("shop", "visits");
+			assertThat(closed).succeedsWithin(Duration.ofSeconds(9));
+			verify(mailer, timeout(30_000)).accept("closed");
 		}
 
 		@Test
@@ -176,6 +195,10 @@ class AutoConfigureInboxesTests {
 
 		private final Inbox<String> reminders;
 
+		private final Inbox<String> openings;
+
+		private volatile AutoCloseable cart;
+
 		Shop(JdbcTemplate jdbc, ApplicationEventPublisher events, Consumer<String> mailer, KeyedStates states,
 				Inboxes inboxes) {
 			this.jdbc = jdbc;
@@ -183,11 +206,19 @@ class AutoConfigureInboxesTests {
 			this.mailer = mailer;
 			this.visits = states.durable("visits", Integer.class);
 			this.reminders = inboxes.atLeastOnce("reminders", String.class, (due) -> mailer.accept(due.message()));
+			KeyedObjects<AutoCloseable> carts = states.live("carts", (key) -> this.cart, Duration.ofHours(1));
+			this.openings = inboxes.atLeastOnce("openings", String.class,
+					(open) -> carts.invoke(open.key(), (cart) -> true));
 			jdbc.execute("create table orders (id varchar(40))");
 		}
 
 		Inbox<String> reminders() {
 			return this.reminders;
+		}
+
+		void openCart(String key, AutoCloseable onClose) {
+			this.cart = onClose;
+			this.openings.send(key, "open");
 		}
 
 		@Transactional

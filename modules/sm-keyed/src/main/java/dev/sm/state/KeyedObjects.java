@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
  * all objects of the key.
  * </ul>
  * The streams of its key then end as in a handoff, and the next use makes a new object. A
- * crash closes nothing, so keep what must last in a {@link KeyedState}. Thread-safe.
+ * crash closes nothing, so keep what must last in a {@link KeyedState}.
+ * <p>
+ * An object's {@code close()} may send messages, and may update its key's state unless
+ * the object is out of date or its shard was lost. If it calls a keyed method, that call
+ * throws an {@link IllegalStateException}. Thread-safe.
  *
  * @param <T> the type of the objects
  */

@@ -9,6 +9,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 import dev.sm.internal.call.KeyedMethodAdvisor;
+import dev.sm.internal.keyed.RunningClose;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
@@ -172,10 +173,10 @@ final class TestSenders implements BeanPostProcessor, TransactionExecutionListen
 
 		/**
 		 * Listeners might need the locks of an open transaction, or of a thread that runs
-		 * for a shard.
+		 * for a shard or closes a live object.
 		 */
 		boolean mayWait() {
-			return TestSenders.this.used && CurrentShard.get() == null
+			return TestSenders.this.used && CurrentShard.get() == null && !RunningClose.isActive()
 					&& transactions().size() <= (TestTransaction.isActive() ? 1 : 0);
 		}
 

@@ -46,8 +46,6 @@ public abstract class ManagedShard implements Shard {
 
 	private final OpenResults openResults = new OpenResults();
 
-	private final BlockedCallers blockedCallers = new BlockedCallers();
-
 	private final CompletableFuture<Boolean> lost = new CompletableFuture<>();
 
 	private final BusyTime busyTime;
@@ -202,10 +200,6 @@ public abstract class ManagedShard implements Shard {
 
 	public final BusyTime busyTime() {
 		return this.busyTime;
-	}
-
-	public final BlockedCallers blockedCallers() {
-		return this.blockedCallers;
 	}
 
 	public final OpenResults openResults() {

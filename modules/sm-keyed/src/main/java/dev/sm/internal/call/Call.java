@@ -11,11 +11,9 @@ import dev.sm.call.OwnerUnavailableException;
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.keyed.KeyTraffic;
 import dev.sm.internal.ownership.CurrentShard;
-import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.peer.Peer;
 import dev.sm.internal.peer.Reply;
 import dev.sm.internal.peer.Request;
-import dev.sm.shard.Shard;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -50,11 +48,6 @@ final class Call {
 
 	private final long startedAtNanos = System.nanoTime();
 
-	/** The shard that the calling thread was running for, if any. */
-	private final @Nullable Shard callerShard = CurrentShard.get();
-
-	private final Thread callerThread = Thread.currentThread();
-
 	/**
 	 * When the method is assumed to have started: the time at which the last attempt was
 	 * sent, plus the time that it waited for locks at the owner.
@@ -65,8 +58,6 @@ final class Call {
 	private @Nullable Long returnedAtNanos;
 
 	private Stage stage = Stage.WAITING;
-
-	private boolean blocksCaller;
 
 	/** Whether any attempt had an unknown outcome, so that the method may have run. */
 	private boolean mayHaveRun;
@@ -191,22 +182,6 @@ final class Call {
 		this.noAnswerReason = reply.reason();
 		if (this.stage == Stage.SENT) {
 			this.stage = Stage.WAITING;
-		}
-	}
-
-	/**
-	 * Records that no owner currently accepts the call. The calling thread is reported as
-	 * blocked, so that the drop of the caller's shard can detect a deadlock with the drop
-	 * of the called shard.
-	 */
-	synchronized void recordNoOwner() {
-		// A future or a stream does not count, because its caller need not wait for it.
-		boolean synchronous = this.method.kind() == KeyedMethod.Kind.VALUE;
-		if (synchronous && !this.blocksCaller && this.callerShard != null) {
-			this.blocksCaller = true;
-			ManagedShard.of(this.callerShard)
-				.blockedCallers()
-				.add(this.callerThread, this.method.service(), shardId(), this.result);
 		}
 	}
 

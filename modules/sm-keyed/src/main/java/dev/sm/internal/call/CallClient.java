@@ -229,9 +229,6 @@ final class CallClient {
 			if (end != null) {
 				return end;
 			}
-			if (reply.outcome() == Outcome.NOT_HERE) {
-				call.recordNoOwner();
-			}
 			if (owner != null && reply.outcome() == Outcome.NOT_HERE) {
 				this.owners.checkWorthRetrying(call.method().service(), call.shardId());
 			}

@@ -23,6 +23,7 @@ import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.fence.DatabaseLease;
 import dev.sm.internal.keyed.RunningChange;
+import dev.sm.internal.keyed.RunningClose;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.OpenResults;
@@ -131,12 +132,8 @@ final class LiveObjects {
 			ownership.dropped = true;
 			List<Slot> slots = List.copyOf(ownership.slots.values());
 			slots.forEach(Slot::retire);
-			this.closes.runForDrop(shard, slots.stream().map((slot) -> slot.closeTask).toList(), timeout);
+			this.closes.runForDrop(slots.stream().map((slot) -> slot.closeTask).toList(), timeout);
 		}
-	}
-
-	void awaitLateCloses(Duration timeout) {
-		this.closes.awaitLateDrops(timeout);
 	}
 
 	void reportUnclosed() {
@@ -504,18 +501,8 @@ final class LiveObjects {
 		Slot(Ownership ownership, StateKey id, Duration idleTimeout) {
 			this.ownership = ownership;
 			this.id = id;
-			this.closeTask = new CloseTasks.Task(id.state(), this::lockAndClose, this::waitsForAny);
+			this.closeTask = new CloseTasks.Task(id.state(), this::lockAndClose);
 			this.idleTimeout = idleTimeout;
-		}
-
-		/**
-		 * Whether the thread that uses this object has a blocked call to one of the
-		 * shards. Calls from other objects of the same key must not count, or a close
-		 * that is only slow would be left behind and lose its save.
-		 */
-		private boolean waitsForAny(Set<Shard> shards) {
-			Thread thread = this.user;
-			return thread != null && this.ownership.shard.blockedCallers().waitsForAny(thread, shards);
 		}
 
 		synchronized boolean tryEnter() {
@@ -589,11 +576,11 @@ final class LiveObjects {
 			try {
 				if (this.outOfDate) {
 					// Without a shard, it cannot write its stale copy over the state.
-					closeable.close();
+					RunningClose.run(this.id.state(), closeable);
 					return;
 				}
 				CurrentShard.runCall(this.ownership.shard, this.id.key(), () -> {
-					closeable.close();
+					RunningClose.run(this.id.state(), closeable);
 					return null;
 				});
 			}

@@ -19,8 +19,6 @@ import dev.sm.call.ShardKey;
 import dev.sm.call.UnknownShardException;
 import dev.sm.internal.call.FutureServer.Completion;
 import dev.sm.internal.keyed.KeyTraffic;
-import dev.sm.internal.ownership.CurrentShard;
-import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.Offer.Stage;
 import dev.sm.internal.peer.Peer;
 import dev.sm.internal.peer.Reply;
@@ -140,32 +138,6 @@ class CallClientTests {
 		this.owner.answers(Outcome.NOT_HERE).answersAfter(() -> moveShardTo(null), Outcome.NOT_HERE);
 		this.directory.whenWithoutOwner = () -> moveShardTo(this.nextOwner.pays());
 		assertPaid(call("charge"));
-	}
-
-	@Test
-	void callerIsReportedAsBlockedWhileItsCallWaitsForAnOwner() {
-		assertThat(callerIsBlockedBeforeAndAfterARejection("charge")).containsExactly(false, true);
-	}
-
-	/** Otherwise a drop would abandon a close that is not waiting, and lose its save. */
-	@Test
-	void callerOfAMethodThatReturnsAFutureIsNotReportedAsBlocked() {
-		assertThat(callerIsBlockedBeforeAndAfterARejection("chargeLater")).containsExactly(false, false);
-	}
-
-	private List<Boolean> callerIsBlockedBeforeAndAfterARejection(String method) {
-		LosableShard caller = new LosableShard("0", 1);
-		List<Boolean> blocked = new ArrayList<>();
-		Thread thread = Thread.currentThread();
-		this.owner.answersAfter(() -> blocked.add(waitsForCalledShard(caller, thread)), Outcome.NOT_HERE)
-			.answersAfter(() -> blocked.add(waitsForCalledShard(caller, thread)), Outcome.REFUSED);
-		CurrentShard.runCall(caller, "room", () -> call(method));
-		assertThat(waitsForCalledShard(caller, thread)).isFalse();
-		return blocked;
-	}
-
-	private static boolean waitsForCalledShard(LosableShard caller, Thread thread) {
-		return caller.blockedCallers().waitsForAny(thread, List.of(new LosableShard(KeyedBean.SERVICE, "a", 1)));
 	}
 
 	@Test

@@ -19,6 +19,7 @@ import dev.sm.call.OwnerUnavailableException;
 import dev.sm.call.ShardKey;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.keyed.RunningChange;
+import dev.sm.internal.keyed.RunningClose;
 import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.Offer.Stage;
@@ -161,6 +162,22 @@ class CallsTests {
 		assertThatIllegalStateException()
 			.isThrownBy(() -> RunningChange.run("carts", () -> this.shop.where(LOCAL_KEY, null)))
 			.withMessageContaining("inside a change of state");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { LOCAL_KEY, REMOTE_KEY })
+	void callOfAnyKindInsideTheCloseOfALiveObjectIsRejected(String key) {
+		Mono<Integer> obtainedEarlier = this.shop.count(key);
+		List<AutoCloseable> objects = List.of(() -> this.shop.where(key, null), () -> this.shop.ask(key),
+				() -> this.shop.count(key), () -> this.shop.watch(key), obtainedEarlier::block);
+		Shard own = new LosableShard(KeyedBean.SERVICE, "a", 1);
+		assertThat(objects).allSatisfy((object) -> assertThatIllegalStateException()
+			.isThrownBy(() -> CurrentShard.runCall(own, LOCAL_KEY, () -> {
+				RunningClose.run("rooms", object);
+				return null;
+			}))
+			.withMessageContaining("inside close() of a live object of 'rooms'. Send a message instead"));
+		assertThat(obtainedEarlier.block()).isOne();
 	}
 
 	@Test
