@@ -110,7 +110,7 @@ tests:
           - exp_labels: { severity: warning, job: orders, inbox: mails }
             exp_annotations:
               summary: "A message in inbox mails of orders has been due for over five minutes"
-              description: "Its listener fails or is too slow, or its shard has no owner. GET /actuator/inboxes shows the keys that fail."
+              description: "Its listener fails or is too slow, or its shard has no owner. GET /actuator/inboxes shows the messages that fail."
   - interval: 1m
     input_series:
       - { series: 'sm_call_seconds_count{job="shop", method="carts.add", outcome="success"}', values: '0+480x10' }

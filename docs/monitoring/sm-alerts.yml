@@ -91,7 +91,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A message in inbox {{ $labels.inbox }} of {{ $labels.job }} has been due for over five minutes"
-          description: "Its listener fails or is too slow, or its shard has no owner. GET /actuator/inboxes shows the keys that fail."
+          description: "Its listener fails or is too slow, or its shard has no owner. GET /actuator/inboxes shows the messages that fail."
       - alert: SmNodeDown
         expr: min by (pool, node) (sm_cache_node_up) == 0
         for: 1m

@@ -17,7 +17,12 @@ import dev.sm.internal.operations.operator.OperatorService;
 import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
 import dev.sm.internal.services.pushgateway.PushgatewayRouter;
 
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.autoconfigure.endpoint.PropertiesEndpointAccessResolver;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
+import org.springframework.boot.actuate.endpoint.EndpointId;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
@@ -30,6 +35,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
 
 /**
  * Auto-configuration of the actuator endpoints for pools, shards, jobs, keys, inboxes and
@@ -83,8 +89,11 @@ public final class SmEndpointAutoConfiguration {
 	@Bean
 	@ConditionalOnAvailableEndpoint
 	@Conditional(OnFreeEndpointCondition.class)
-	InboxesEndpoint smInboxesEndpoint(OperatorService operator) {
-		return new InboxesEndpoint(operator);
+	InboxesEndpoint smInboxesEndpoint(OperatorService operator, Environment environment,
+			ObjectProvider<EndpointAccessResolver> resolver) {
+		Access access = resolver.getIfAvailable(() -> new PropertiesEndpointAccessResolver(environment))
+			.accessFor(EndpointId.of("inboxes"), Access.READ_ONLY);
+		return new InboxesEndpoint(operator, access == Access.UNRESTRICTED);
 	}
 
 	@Bean

@@ -138,12 +138,8 @@ public final class ConsoleController {
 				this.keys.describe(query.get("service"), key, query.get("offset"), query.get("limit")));
 	}
 
-	/**
-	 * Whether a user may see keys, values and payloads. Without Spring Security,
-	 * everybody is an operator if the console allows changes, and otherwise nobody is.
-	 */
 	private boolean seesData(HttpServletRequest request) {
-		return this.operator.checksRoles() ? this.operator.mayOperate(request::isUserInRole) : !this.readOnly;
+		return this.operator.seesData(request::isUserInRole, !this.readOnly);
 	}
 
 	@GetMapping("/api/shard")

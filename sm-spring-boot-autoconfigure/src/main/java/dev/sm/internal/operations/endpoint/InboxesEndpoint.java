@@ -1,6 +1,7 @@
 package dev.sm.internal.operations.endpoint;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 import dev.sm.event.OperatorAction.Source;
 import dev.sm.internal.operations.operator.OperatorRequest;
@@ -26,13 +27,21 @@ public class InboxesEndpoint {
 
 	private final OperatorService operator;
 
-	public InboxesEndpoint(OperatorService operator) {
+	private final boolean allowsChanges;
+
+	/**
+	 * @param allowsChanges whether the access to this endpoint is unrestricted
+	 */
+	public InboxesEndpoint(OperatorService operator, boolean allowsChanges) {
 		this.operator = operator;
+		this.allowsChanges = allowsChanges;
 	}
 
 	@ReadOperation
 	public WebEndpointResponse<OperationResponseBody> inboxes(SecurityContext security) {
-		boolean seesData = this.operator.mayOperate(EndpointResponses.roles(security));
+		// A request over JMX has no user, and so no roles.
+		Predicate<String> hasRole = SecurityContext.NONE.equals(security) ? null : security::isUserInRole;
+		boolean seesData = this.operator.seesData(hasRole, this.allowsChanges);
 		return EndpointResponses.of(() -> this.operator.inboxes(this.operator.readInboxes(), seesData));
 	}
 

@@ -279,9 +279,18 @@ public final class OperatorService {
 		}
 	}
 
-	/** Whether operators can be told from other users, which needs Spring Security. */
-	public boolean checksRoles() {
-		return this.role != null;
+	/**
+	 * Whether a user of the console or of the endpoint for inboxes may see keys, values,
+	 * payloads and the texts of errors. Only operators may. Without Spring Security, or
+	 * without roles, everybody is an operator if changes are allowed, and otherwise
+	 * nobody is.
+	 * @param hasRole whether the user has a role, or {@code null} if the request has come
+	 * in a way that knows no roles
+	 * @param allowsChanges whether the console or the endpoint that was asked allows
+	 * changes
+	 */
+	public boolean seesData(@Nullable Predicate<String> hasRole, boolean allowsChanges) {
+		return (this.role != null && hasRole != null) ? hasRole.test(this.role) : allowsChanges;
 	}
 
 	/** Logs a request that its sender may not make, and returns the exception for it. */

@@ -28,7 +28,7 @@ class EndpointAccessTests {
 				EndpointServer server = new EndpointServer(
 						List.of(new ShardsEndpoint(OperatorServices.ofShards(Map.of("orders", orders))),
 								new JobsEndpoint(OperatorServices.ofShards(Map.of())),
-								new InboxesEndpoint(OperatorServices.ofShards(Map.of())),
+								new InboxesEndpoint(OperatorServices.ofShards(Map.of()), false),
 								new MigrationEndpoint(OperatorServices.ofPools(pools, pools.migrations()))))) {
 			assertThat(server.post("shards/orders", "{\"action\":\"remove\",\"shard\":\"1\"}").status()).isEqualTo(405);
 			assertThat(server.post("migration/default", "{\"action\":\"end\"}").status()).isIn(404, 405);

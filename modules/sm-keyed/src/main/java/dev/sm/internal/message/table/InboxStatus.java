@@ -82,9 +82,15 @@ public record InboxStatus(String name, boolean transactional, Backlog backlog, l
 
 	}
 
-	/** Drops an error's message, which may quote a key, a payload or a row. */
+	/**
+	 * Drops an error's message, which may quote a key, a payload or a row. An exception
+	 * with a {@code toString()} of its own, such as a data class, may begin with its
+	 * fields instead, so the rest is kept only if it is the name of a class.
+	 */
 	private static String classOf(String error) {
-		return error.split("[:\n]", 2)[0];
+		String start = error.split("[:\n]", 2)[0];
+		boolean harmless = start.matches("[a-z][\\w.]*\\.[A-Z][\\w$]*") || start.equals(StoredMessage.CRASH_MARKER);
+		return harmless ? start : "an exception";
 	}
 
 }
