@@ -69,9 +69,9 @@ public final class Fleet implements AutoCloseable {
 	}
 
 	/** Changes to another program in a rolling restart. */
-	public void deploy(Jvm next) {
+	public void deploy(Jvm next, List<String> arguments) {
 		this.jvm = next;
-		rollingRestart(this.arguments);
+		rollingRestart(arguments);
 	}
 
 	public void killAndRestart(int number) {

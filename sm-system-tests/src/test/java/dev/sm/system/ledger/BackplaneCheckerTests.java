@@ -115,7 +115,7 @@ class BackplaneCheckerTests {
 		subscribe(0, LATE + 1);
 		assertThat(brokenBy(outage(Fault.KILL), new Gap(5000, READER))).isEmpty();
 		assertThat(brokenBy(outage(Fault.KILL), new Gap(LATE, READER))).containsExactly(Guarantee.B2);
-		assertThat(brokenBy(outage(Fault.ROLLING_RESTART), new Gap(100, READER))).containsExactly(Guarantee.B2);
+		assertThat(brokenBy(outage(Fault.RELEASE_CHANGE), new Gap(100, READER))).containsExactly(Guarantee.B2);
 	}
 
 	@Test

@@ -76,7 +76,7 @@ class CheckerTests {
 
 	@Test
 	void aCallThatARollingRestartBreaks() {
-		outage(Fault.ROLLING_RESTART);
+		outage(Fault.RELEASE_CHANGE);
 		call(Action.PAY, Outcome.OUTCOME_UNKNOWN, null);
 		assertBroken(Guarantee.O5);
 	}
@@ -160,7 +160,7 @@ class CheckerTests {
 
 	@Test
 	void aVisitThatARollingRestartLoses() {
-		outage(Fault.ROLLING_RESTART);
+		outage(Fault.RELEASE_CHANGE);
 		call(Action.VISIT, Outcome.CONFIRMED, NOT_STORED);
 		assertBroken(Guarantee.S2);
 	}

@@ -157,7 +157,11 @@ final class Cluster implements AutoCloseable {
 	}
 
 	private List<String> arguments() {
-		return Stream.concat(this.settings.stream(), Stream.of("--sm.shards.count=" + this.shards)).toList();
+		// An earlier sm may drop the fields that a class lacks. So it runs with all
+		// fields, and the upgrade removes some instead.
+		boolean withPoints = this.upgraded == this.firstSm.equals(PRESENT_SM);
+		Stream<String> ofRelease = Stream.of("--sm.shards.count=" + this.shards, "--ledger.points=" + withPoints);
+		return Stream.concat(this.settings.stream(), ofRelease).toList();
 	}
 
 	Set<Fault> possibleFaults() {
@@ -165,10 +169,7 @@ final class Cluster implements AutoCloseable {
 		if (this.primary == null) {
 			faults.removeAll(Fault.OF_SERVER);
 		}
-		if (this.firstSm.equals(PRESENT_SM)) {
-			faults.remove(Fault.RELEASE_CHANGE);
-		}
-		else {
+		if (!this.firstSm.equals(PRESENT_SM)) {
 			// the profile "upgrade" lacks their beans
 			faults.removeAll(Fault.SLOWDOWNS);
 			faults.remove(Fault.PAUSE_WITH_FULL_POOL);
@@ -197,12 +198,11 @@ final class Cluster implements AutoCloseable {
 			// some pauses end before the session of ten seconds does, and some after it
 			case PAUSE -> this.fleet.pause(random.nextInt(Fleet.SIZE), Duration.ofSeconds(random.nextInt(5, 17)));
 			case PAUSE_WITH_FULL_POOL -> this.slowdowns.pauseWithFullPool(random.nextInt(Fleet.SIZE));
-			case ROLLING_RESTART -> this.fleet.rollingRestart(arguments());
+			case RELEASE_CHANGE -> changeRelease();
 			case RESHARDING -> {
 				this.shards = (this.shards == 8) ? 11 : 8;
-				this.fleet.rollingRestart(arguments());
+				changeRelease();
 			}
-			case RELEASE_CHANGE -> changeRelease();
 			case BROKEN_CONNECTIONS -> this.proxy.breakConnections(Duration.ofSeconds(5), 0.01);
 			case EXHAUSTED_POOL -> this.slowdowns.exhaustPools();
 			case SLOW_DATABASE -> this.slowdowns.useSessionsDuring(() -> {
@@ -247,9 +247,10 @@ final class Cluster implements AutoCloseable {
 	private void changeRelease() {
 		Tables.writeMigrations(this.url, PRESENT_SM, migrations());
 		this.upgraded = !this.upgraded;
-		List<Path> next = this.upgraded ? PRESENT_SM : this.firstSm;
-		System.out.println("The instances change to " + next);
-		this.fleet.deploy(this.jvm.replacing(PRESENT_SM, next));
+		System.out.println(this.upgraded ? "The next release is rolled out" : "The release is rolled back");
+		// the archive fits only the jars with which the instances have begun
+		boolean otherJars = this.upgraded && !this.firstSm.equals(PRESENT_SM);
+		this.fleet.deploy(otherJars ? this.jvm : this.archive.jvm(), arguments());
 	}
 
 	private void failOver() {

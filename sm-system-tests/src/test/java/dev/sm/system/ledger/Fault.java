@@ -6,7 +6,14 @@ import java.util.Set;
 /** What can happen to a {@link Cluster}. */
 enum Fault {
 
-	KILL, PAUSE, ROLLING_RESTART,
+	KILL, PAUSE,
+
+	/**
+	 * A rolling restart to the next release of the application, or back. The releases
+	 * differ in the classes of {@link Cards}. If they also differ in their sm, the tables
+	 * are upgraded first, and stay so.
+	 */
+	RELEASE_CHANGE,
 
 	/**
 	 * An instance is paused until its session has ended, while its writes wait for a
@@ -15,7 +22,7 @@ enum Fault {
 	 */
 	PAUSE_WITH_FULL_POOL,
 
-	/** A rolling restart that changes the number of shards. */
+	/** A {@link #RELEASE_CHANGE} that also changes the number of shards. */
 	RESHARDING,
 
 	/** Connections to the database break at random points, also in commits. */
@@ -56,13 +63,7 @@ enum Fault {
 	JAVA_LOCK,
 
 	/** Two inboxes get a burst whose listeners each need a second connection. */
-	NESTED_QUERIES,
-
-	/**
-	 * A rolling restart from an earlier sm to the present one, or back. The tables are
-	 * upgraded first, and stay so.
-	 */
-	RELEASE_CHANGE;
+	NESTED_QUERIES;
 
 	/** The faults that need control of the database server. */
 	static final Set<Fault> OF_SERVER = EnumSet.of(DATABASE_RESTART, READ_ONLY, SWITCHOVER, FAILOVER, LOSSY_FAILOVER);
@@ -75,7 +76,7 @@ enum Fault {
 	 * Whether instances stop in order, so that no call may fail and no update be lost.
 	 */
 	boolean isPlanned() {
-		return this == ROLLING_RESTART || this == RESHARDING || this == RELEASE_CHANGE;
+		return this == RESHARDING || this == RELEASE_CHANGE;
 	}
 
 	boolean isPause() {

@@ -36,7 +36,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @EnableAutoConfiguration
 @Import({ Accounts.class, Sessions.class, Invoices.class, Workshop.class, SlowWork.class, Bursts.class, Probes.class,
-		Prices.class, Terminals.class, Wallets.class, Counters.class, LedgerApplication.Relay.class,
+		Prices.class, Terminals.class, Wallets.class, Counters.class, Cards.class, LedgerApplication.Relay.class,
 		LedgerApplication.Audits.class })
 class LedgerApplication {
 
@@ -44,11 +44,14 @@ class LedgerApplication {
 
 	private final Relay relay;
 
+	private final Cards cards;
+
 	private final @Nullable Sessions sessions;
 
-	LedgerApplication(Accounts accounts, Relay relay, ObjectProvider<Sessions> sessions) {
+	LedgerApplication(Accounts accounts, Relay relay, Cards cards, ObjectProvider<Sessions> sessions) {
 		this.accounts = accounts;
 		this.relay = relay;
+		this.cards = cards;
 		this.sessions = sessions.getIfAvailable();
 	}
 
@@ -67,6 +70,10 @@ class LedgerApplication {
 	Answer serve(@PathVariable long seed, @PathVariable int request) {
 		Operation operation = Operation.of(seed, request);
 		useSession(request / 4 % Sessions.KEYS);
+		if (request % 8 == 0) {
+			// Nobody waits for this call, so that it cannot change the request's outcome.
+			this.cards.stamp("card" + request / 8 % Cards.KEYS, "card" + request / 8 / Cards.KEYS % Cards.KEYS);
+		}
 		try {
 			Version seen = switch (operation.route()) {
 				case DIRECT -> this.accounts.apply(operation.account(), request, operation);

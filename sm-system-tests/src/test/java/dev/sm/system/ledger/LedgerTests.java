@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -73,13 +72,19 @@ class LedgerTests {
 			printCounts(history, tables);
 			RepairChecker repairs = RepairChecker.of(history, cluster.jdbc());
 			printCounts("Repairs", repairs.repairs().stream().map((repair) -> repair.step() + " " + repair.outcome()));
+			CardChecker cards = CardChecker.of(cluster.jdbc());
+			System.out.println("Vouchers that wait for the other release: " + cards.waitingVouchers());
 			verify(new Checker(history, tables, cluster.fleet().hasLogged("may have lost their last updates")),
 					List.of(checkInvoices(cluster, tables), repairs.check(), new HarmChecker(history).check(),
 							BackplaneChecker.of(history, cluster.jdbc()).check(),
 							PaymentChecker.of(history, cluster.jdbc()).check(),
-							CounterChecker.of(history, cluster).check()));
+							CounterChecker.of(history, cluster).check(), cards.check()));
 			assertThat(finished).as("M6 and J2: after the faults, no message waits, and the job runs for each shard")
 				.isTrue();
+			if (all(history, Outage.class).anyMatch((outage) -> outage.fault().isPlanned())) {
+				assertThat(cards.releasesHaveMet()).as("a release has updated values with a field that it lacks")
+					.isTrue();
+			}
 			if (this.earlierSm == null) {
 				assertThat(history.stream().anyMatch(Use.class::isInstance)).as("live objects were used").isTrue();
 				assertThat(repairs.repairs()).filteredOn("outcome", Event.Outcome.CONFIRMED)
@@ -119,7 +124,7 @@ class LedgerTests {
 		}
 	}
 
-	/** Each round has each fault once. An upgrade is always rolled back. */
+	/** Each round has each fault once. A new release is always rolled back. */
 	private List<Fault> chooseFaults(Cluster cluster, SplittableRandom random) {
 		List<Fault> chosen = new ArrayList<>();
 		for (int round = 0; round < this.rounds; round++) {
@@ -129,7 +134,7 @@ class LedgerTests {
 				chosen.add(remaining.remove(random.nextInt(remaining.size())));
 			}
 		}
-		if (Collections.frequency(chosen, Fault.RELEASE_CHANGE) % 2 == 1) {
+		if (chosen.stream().filter(Fault::isPlanned).count() % 2 == 1) {
 			chosen.add(Fault.RELEASE_CHANGE);
 		}
 		assertThat(chosen).as("the possible faults that match %s", this.faults).isNotEmpty();

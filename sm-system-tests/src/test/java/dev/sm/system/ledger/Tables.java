@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
@@ -55,7 +56,8 @@ record Tables(Map<String, Account> accounts, Map<String, Account> visits, Map<St
 
 	private static final String AUDITS = "select shard, run, epoch from audit order by shard, run";
 
-	private static final String MESSAGES = "select count(*) from sm_message where due_at <= ?";
+	/** Vouchers wait for as long as a release runs that cannot read them. */
+	private static final String MESSAGES = "select count(*) from sm_message where due_at <= ? and inbox <> ?";
 
 	private static final String SHARDS_AUDITED_SINCE = "select distinct shard from audit where written > ?";
 
@@ -91,7 +93,7 @@ record Tables(Map<String, Account> accounts, Map<String, Account> visits, Map<St
 	}
 
 	static int waitingMessages(JdbcTemplate jdbc, long dueBy) {
-		return jdbc.queryForObject(MESSAGES, Integer.class, dueBy);
+		return jdbc.queryForObject(MESSAGES, Integer.class, dueBy, Cards.INBOX);
 	}
 
 	static List<String> shardsAuditedSince(JdbcTemplate jdbc, long time) {
@@ -101,14 +103,15 @@ record Tables(Map<String, Account> accounts, Map<String, Account> visits, Map<St
 	static Tables read(JdbcTemplate jdbc) {
 		MultiValueMap<String, String> postings = new LinkedMultiValueMap<>();
 		jdbc.query(POSTINGS, (RowCallbackHandler) (row) -> postings.add(row.getString(1), row.getString(2)));
-		return new Tables(state(jdbc, "accounts"), state(jdbc, "visits"), postings,
+		Function<byte[], Account> account = (json) -> Journal.JSON.readValue(json, Account.class);
+		return new Tables(state(jdbc, "accounts", account), state(jdbc, "visits", account), postings,
 				jdbc.query(AUDITS, (row, index) -> new Audit(row.getString(1), row.getInt(2), row.getLong(3))));
 	}
 
-	private static Map<String, Account> state(JdbcTemplate jdbc, String name) {
-		Map<String, Account> values = new TreeMap<>();
+	static <V> Map<String, V> state(JdbcTemplate jdbc, String name, Function<byte[], V> parser) {
+		Map<String, V> values = new TreeMap<>();
 		RowCallbackHandler reader = (row) -> values.put(new String(row.getBytes(1), StandardCharsets.UTF_8),
-				Journal.JSON.readValue(row.getBytes(2), Account.class));
+				parser.apply(row.getBytes(2)));
 		jdbc.query(STATE, reader, name);
 		return values;
 	}
