@@ -22,7 +22,7 @@ def demo(run, build_and_start):
 @example(App("setup README", "Outbox", "<xml>"), App("setup README", "Likes", "<xml> webmvc"), App("setup README", "Products", "<xml>", idle=True))
 def readme_alone(run, job, request, cache):
     sender(run.start(job))
-    a = run.start(request)
+    a = run.start(request, "--sm.coordination.type=local")
     equal([a.http("/likes/42", ""), a.http("/likes/42", "")], ["1", "2"])
     # this application has no Reactor, which only some keyed methods need
     assert "NoClassDefFoundError" not in a.log()

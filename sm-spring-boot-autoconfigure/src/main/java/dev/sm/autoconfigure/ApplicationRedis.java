@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import dev.sm.cache.ShardedRedisConnectionFactory;
+
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -29,23 +31,34 @@ final class ApplicationRedis {
 
 	/** Looks at properties and bean definitions, and creates no bean. */
 	static boolean isConfigured(ConfigurableListableBeanFactory beans, Environment environment) {
+		return hasProperties(environment) || isConfiguredInCode(beans);
+	}
+
+	/** Leaves out a connection factory on a cache pool, which is no server of its own. */
+	static boolean hasServer(ConfigurableListableBeanFactory beans, Environment environment) {
+		return hasProperties(environment) || defined(beans, DataRedisConnectionDetails.class).findAny().isPresent()
+				|| defined(beans, RedisConnectionFactory.class)
+					.anyMatch((name) -> !beans.isTypeMatch(name, ShardedRedisConnectionFactory.class));
+	}
+
+	private static boolean hasProperties(Environment environment) {
 		Map<String, String> properties = Binder.get(environment)
 			.bind("spring.data.redis", Bindable.mapOf(String.class, String.class))
 			.orElse(Map.of());
-		return properties.keySet().stream().anyMatch((key) -> CONNECTION_PROPERTIES.contains(key.split("\\.", 2)[0]))
-				|| isConfiguredInCode(beans);
+		return properties.keySet().stream().anyMatch((key) -> CONNECTION_PROPERTIES.contains(key.split("\\.", 2)[0]));
 	}
 
 	/**
 	 * Whether the application has connection details or a connection factory of its own.
 	 */
 	static boolean isConfiguredInCode(ConfigurableListableBeanFactory beans) {
-		return defines(beans, DataRedisConnectionDetails.class) || defines(beans, RedisConnectionFactory.class);
+		return Stream.of(DataRedisConnectionDetails.class, RedisConnectionFactory.class)
+			.anyMatch((type) -> defined(beans, type).findAny().isPresent());
 	}
 
-	private static boolean defines(ConfigurableListableBeanFactory beans, Class<?> type) {
+	private static Stream<String> defined(ConfigurableListableBeanFactory beans, Class<?> type) {
 		return Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type, true, false))
-			.anyMatch((name) -> !isDefinedByBoot(beans, name));
+			.filter((name) -> !isDefinedByBoot(beans, name));
 	}
 
 	private static boolean isDefinedByBoot(ConfigurableListableBeanFactory beans, String name) {

@@ -43,6 +43,7 @@ import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Lazy;
@@ -136,13 +137,20 @@ public final class SmTransactionAutoConfiguration {
 		return orphans;
 	}
 
+	@Bean
+	TenantCheck smTenantCheck(ApplicationContext context, SmProperties properties) {
+		return new TenantCheck(context, properties.keysIncludeTenant());
+	}
+
 	/** Lazy, so that its table is created only if a state is declared. */
 	@Bean
 	@Lazy
 	@ConditionalOnBean(Fence.class)
 	@DependsOn("smOrphans")
 	StateTable smStateTable(Fence fence, DatabaseMonitor monitor, Schema schema, OwnedServices services,
-			BackgroundScheduler scheduler, SmProperties properties, ConfigurableEnvironment environment) {
+			BackgroundScheduler scheduler, SmProperties properties, ConfigurableEnvironment environment,
+			TenantCheck tenants) {
+		tenants.storesKeys();
 		refuseFenceSuffix("Keyed states", properties, environment);
 		// States are read from memory, without a fence. Without this check, they would
 		// stay stale if a misconfigured instance with another coordination store wrote to
@@ -160,7 +168,8 @@ public final class SmTransactionAutoConfiguration {
 	@ConditionalOnBean(Fence.class)
 	@DependsOn("smOrphans")
 	MessageTable smMessageTable(Fence fence, DatabaseMonitor monitor, Schema schema, SmProperties properties,
-			ConfigurableEnvironment environment) {
+			ConfigurableEnvironment environment, TenantCheck tenants) {
+		tenants.storesKeys();
 		refuseFenceSuffix("Inboxes", properties, environment);
 		Identity.warnIfUnnamed("each inbox", properties, environment);
 		return requireTable("Inboxes", () -> new MessageTable(fence.transactions(), monitor, schema,

@@ -1,7 +1,11 @@
 package dev.sm.autoconfigure;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.operations.diagnostics.ClientLibrary;
@@ -15,11 +19,15 @@ import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
-import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
@@ -38,7 +46,7 @@ final class StartChecks {
 
 	StartChecks(SmProperties properties, ApplicationContext context) {
 		Environment environment = context.getEnvironment();
-		warnOfUnknownProperties(environment);
+		checkPropertyNames(environment);
 		if (!properties.enabled()) {
 			// the binder reads 'off' and 'no' as false, but Spring's conditions do not
 			throw PropertyChecks.invalid("sm.enabled", environment.getProperty("sm.enabled"), "true or false");
@@ -52,12 +60,13 @@ final class StartChecks {
 		requireSecurityForRole(environment, context.getClassLoader());
 	}
 
-	/** Only a warning, because the next release may share this configuration. */
-	private static void warnOfUnknownProperties(Environment environment) {
+	/** Leaves out environment variables, because platforms set their own with SM_. */
+	private static void checkPropertyNames(Environment environment) {
 		try {
 			Binder.get(environment)
-				.bind("sm", Bindable.of(SmProperties.class), new MapKeyBindHandler(
-						new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter())));
+				.bind("sm", Bindable.of(SmProperties.class), new MapKeyBindHandler(new NoUnboundElementsBindHandler(
+						BindHandler.DEFAULT,
+						(source) -> !(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource))));
 		}
 		catch (BindException ex) {
 			// any other failure is for the binding of the bean to report
@@ -66,10 +75,58 @@ final class StartChecks {
 					.stream()
 					// Boot also counts a known property as unbound if its value is empty
 					.filter((each) -> StringUtils.hasText(environment.resolvePlaceholders(each.getValue().toString())))
-					.forEach((each) -> logger.warn("Unknown property '{}' (from {}). Correct its name, or remove it.",
-							each.getName(), each.getOrigin()));
+					.forEach(StartChecks::reportUnknown);
 			}
 		}
+	}
+
+	/**
+	 * Fails the start for a misspelt name. Any other name gets only a warning, because it
+	 * may belong to the application, or to the next release of sm.
+	 */
+	private static void reportUnknown(ConfigurationProperty property) {
+		ConfigurationPropertyName full = property.getName();
+		ConfigurationPropertyName name = full.isNumericIndex(full.getNumberOfElements() - 1) ? full.getParent() : full;
+		String nearest = names("sm", ResolvableType.forClass(SmProperties.class), name, 1)
+			.min(Comparator.comparingInt((real) -> distance(name.toString(), real)))
+			.orElseThrow();
+		int distance = distance(name.toString(), nearest);
+		String unknown = "Unknown property '" + full + "' (from " + property.getOrigin() + ").";
+		if (distance == 1 || distance == 2) {
+			throw new StartFailureException(unknown, "Correct its name to '" + nearest + "', or remove it.");
+		}
+		logger.warn("{} Correct its name, or remove it.", unknown);
+	}
+
+	/** Returns the real names below a prefix, with the map keys of the unknown name. */
+	private static Stream<String> names(String prefix, ResolvableType type, ConfigurationPropertyName unknown,
+			int depth) {
+		if (type.toClass() == Map.class && depth < unknown.getNumberOfElements()) {
+			String key = unknown.chop(depth + 1).toString().substring(unknown.chop(depth).toString().length());
+			return names(prefix + key, type.getGeneric(1), unknown, depth + 1);
+		}
+		if (!type.toClass().isRecord()) {
+			return Stream.of(prefix);
+		}
+		return Stream.of(type.toClass().getRecordComponents())
+			.flatMap((each) -> names(prefix + "." + DataObjectPropertyName.toDashedForm(each.getName()),
+					ResolvableType.forType(each.getGenericType()), unknown, depth + 1));
+	}
+
+	/** Counts the letters to add, remove or replace. Dashes do not count, as in Boot. */
+	private static int distance(String one, String other) {
+		String from = one.replace("-", "");
+		String to = other.replace("-", "");
+		int[] row = IntStream.rangeClosed(0, to.length()).toArray();
+		for (int i = 0; i < from.length(); i++) {
+			int[] above = row.clone();
+			row[0] = i + 1;
+			for (int j = 0; j < to.length(); j++) {
+				int replaced = above[j] + ((from.charAt(i) == to.charAt(j)) ? 0 : 1);
+				row[j + 1] = Math.min(replaced, Math.min(row[j], above[j + 1]) + 1);
+			}
+		}
+		return row[to.length()];
 	}
 
 	private static void requireLibraries(SmProperties properties, @Nullable ClassLoader classLoader) {

@@ -156,14 +156,15 @@ class JdbcCoordinationTests {
 		ApplicationContextRunner unused = this.plain.withBean(DataSource.class,
 				() -> new LazyConnectionDataSourceProxy(database));
 		ApplicationContextRunner handler = unused.withUserConfiguration(OwnershipTests.Handlers.class);
-		handler.run((context) -> assertThat(context).hasNotFailed());
+		ApplicationContextRunner caller = handler.withPropertyValues("sm.participant.enabled=false");
+		handler.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("a database server"));
+		caller.run((context) -> assertThat(context).hasNotFailed());
 
 		new ResourceDatabasePopulator(new ClassPathResource("dev/sm/jdbc/postgresql/V1__sm.sql"),
 				new ClassPathResource("dev/sm/jdbc/postgresql/V2__sm.sql"))
 			.execute(database);
 
-		handler.run((context) -> assertThat(context).getFailure()
-			.hasStackTraceContaining("no coordination store is configured"));
+		caller.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("has sm's tables"));
 		handler.withPropertyValues("sm.coordination.type=jdbc").run((context) -> assertThat(context).hasNotFailed());
 		handler.withPropertyValues("sm.coordination.type=local").run((context) -> assertThat(context).hasNotFailed());
 		unused.run((context) -> assertThat(context).hasNotFailed());
@@ -241,18 +242,6 @@ class JdbcCoordinationTests {
 			.isInstanceOf(StartFailureException.class)
 			.message()
 			.contains(texts);
-	}
-
-	@Test
-	void localCoordinationNamesTheDatabaseThatOthersCouldShare(CapturedOutput output) {
-		this.plain.withBean(DataSource.class, () -> dataSource("jdbc:postgresql://db/orders"))
-			.run((context) -> assertThat(output).contains("'sm.coordination.type=jdbc'"));
-	}
-
-	@Test
-	void localCoordinationDoesNotNameADatabaseInMemory(CapturedOutput output) {
-		this.plain.withBean(DataSource.class, this::dataSource)
-			.run((context) -> assertThat(output).doesNotContain("sm.coordination.type=jdbc"));
 	}
 
 	@Configuration(proxyBeanMethods = false)

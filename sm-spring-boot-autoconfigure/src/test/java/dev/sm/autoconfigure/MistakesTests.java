@@ -72,9 +72,9 @@ class MistakesTests {
 		for (String mistake : List.of("sm.shards.count=-5", "sm.coordination.session-ttl=300ms",
 				"sm.coordination.prefix=sm", "sm.coordination.etcd.endpoints=nowhere", "sm.participant.id=a/b",
 				"sm.participant.weight=-1", "sm.participant.address=10.0.0.1:99999", "sm.balance.tolerance=5",
-				"sm.service=a/b", "spring.main.cloud-platform=kubernetes", POOL + "nodes.n1.url=localhost:6379",
-				POOL + "nodes.n1.url=memcached://localhost", POOL + "nodes.n1.url=redis://localhost:port",
-				POOL + "timeout=0s")) {
+				"sm.service=a/b", "sm.coordination.sesion-ttl=5s", "spring.main.cloud-platform=kubernetes",
+				POOL + "nodes.n1.url=localhost:6379", POOL + "nodes.n1.url=memcached://localhost",
+				POOL + "nodes.n1.url=redis://localhost:port", POOL + "timeout=0s")) {
 			add(rows, "`" + mistake + "`", () -> FailedStart.of(output, "--" + mistake));
 		}
 		rows.add(row("`" + POOL + "nodes.n1.weight=100`, and no `url`",
@@ -100,6 +100,8 @@ class MistakesTests {
 							"--sm.coordination.raft.data-dir=" + directory, "--sm.coordination.start-timeout=2s"),
 					port, "7400", directory.toString(), "/var/lib/orders/raft"));
 		}
+		rows.add(row("a handler and `spring.data.redis.host`, and no `type`",
+				FailedStart.of(output, Handler.class, "--spring.data.redis.host=127.0.0.1")));
 		rows.add(row("two methods with `@OnShardAdd`", FailedStart.of(output, TwoMethods.class)));
 		rows.add(row("a method of a handler takes an `int`", FailedStart.of(output, WrongSignature.class)));
 		rows.add(row("two handlers for one service", FailedStart.of(output, TwoHandlers.class)));
@@ -127,9 +129,6 @@ class MistakesTests {
 		}
 		rows.add(section("`@ShardHandler` outside the scanned packages",
 				line(output.getAll().substring(before), "@ShardHandler")));
-		before = output.getAll().length();
-		start("--sm.coordination.prefix=/unknown-key", "--sm.coordination.sesion-ttl=5s").close();
-		rows.add(section("`sm.coordination.sesion-ttl=5s`", line(output.getAll().substring(before), "sesion-ttl")));
 		before = output.getAll().length();
 		start("--sm.coordination.prefix=/no-port", "--sm.participant.address=somewhere").close();
 		rows.add(section("`sm.participant.address=somewhere` without a web server",
@@ -179,7 +178,7 @@ class MistakesTests {
 			}
 			try (ConfigurableApplicationContext context = start(List.of(BootRedis.class),
 					"--spring.data.redis.host=127.0.0.1", "--spring.data.redis.port=" + redis.port(),
-					"--sm.coordination.prefix=/later")) {
+					"--sm.coordination.prefix=/later", "--sm.coordination.type=local")) {
 				rows.add(use("the Redis of `spring.data.redis` requires a password",
 						context.getBean(ShardedTemplate.class)));
 			}

@@ -161,11 +161,11 @@ class StartChecksTests {
 
 	@Test
 	void eachUnknownPropertyIsAWarningWithoutItsValue(CapturedOutput output) {
-		with("sm.coordination.sesion-ttl=5s ~nodes.n.pasword=s3cret ~keyPrefix=a sm.participant.tags[0]=a")
+		with("sm.coordination.lifetime=5s ~nodes.n.credential=s3cret ~keyPrefix=a sm.participant.tags[0]=a")
 			.run((context) -> assertThat(context).hasNotFailed());
 		assertThat(output.getAll().lines().filter((line) -> line.contains("Unknown property"))).satisfiesExactly(
-				(line) -> assertThat(line).contains("nodes.n.pasword'").doesNotContain("s3cret"),
-				(line) -> assertThat(line).contains("'sm.coordination.sesion-ttl'"));
+				(line) -> assertThat(line).contains("nodes.n.credential'").doesNotContain("s3cret"),
+				(line) -> assertThat(line).contains("'sm.coordination.lifetime'"));
 	}
 
 	@Test

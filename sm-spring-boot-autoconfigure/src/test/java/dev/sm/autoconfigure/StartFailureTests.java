@@ -48,8 +48,8 @@ class StartFailureTests {
 
 	@Test
 	void unknownKeyIsAWarning(CapturedOutput output) {
-		start("--sm.coordination.sesion-ttl=5s", "--sm.coordination.prefix=/unknown-key").close();
-		assertThat(output).contains("WARN", "'sm.coordination.sesion-ttl' (from", "commandLineArgs");
+		start("--sm.coordination.lifetime=5s", "--sm.coordination.prefix=/unknown-key").close();
+		assertThat(output).contains("WARN", "'sm.coordination.lifetime' (from", "commandLineArgs");
 	}
 
 	@Test

@@ -16,6 +16,8 @@ import org.springframework.util.StringUtils;
  * @param enabled Whether sm is active. If not, it registers no beans.
  * @param service Name of the service whose shards this application owns. The
  * application's name by default.
+ * @param keysIncludeTenant Whether each key of a state or an inbox belongs to only one
+ * tenant. Must be true if the application uses Hibernate's multi-tenancy.
  * @param jdbc Tables of sm in the application's database.
  * @param coordination Coordination store that all instances share.
  * @param participant This instance as a participant that can own shards.
@@ -34,6 +36,7 @@ import org.springframework.util.StringUtils;
  */
 @ConfigurationProperties("sm")
 public record SmProperties(@DefaultValue("true") boolean enabled, @Nullable String service,
+		@DefaultValue("false") boolean keysIncludeTenant,
 		@NestedConfigurationProperty @DefaultValue JdbcProperties jdbc,
 		@NestedConfigurationProperty @DefaultValue CoordinationProperties coordination,
 		@NestedConfigurationProperty @DefaultValue ParticipantProperties participant,

@@ -64,7 +64,7 @@ final class SmContextCustomizerFactory implements ContextCustomizerFactory {
 		String prefix = Binder.get(environment).bind(PREFIX, String.class).orElseGet(() -> "/sm") + suffix;
 		// no cache, because other contexts and scripts change the table of keyed states
 		Map<String, Object> properties = new HashMap<>(Map.of("sm.coordination.type", "local", PREFIX, prefix,
-				"sm.peers.port", "0", "sm.state.cache-size", "0"));
+				"sm.peers.port", "0", "sm.state.cache-size", "0", "sm.keys-include-tenant", "true"));
 		MapPropertySource source = new MapPropertySource("smTestDefaults", properties);
 		MutablePropertySources sources = environment.getPropertySources();
 		sources.stream()

@@ -31,7 +31,7 @@ final class PropertiesPage {
 
 			- Durations look like `500ms`, `10s`, `5m` or `1h`. Sizes look like `4KB` or `1MB`.
 			- An environment variable can set any property: `SM_COORDINATION_SESSIONTTL` is `sm.coordination.session-ttl`.
-			- If a property below `sm` does not exist, sm logs a warning. It does not notice a misspelt environment variable.
+			- If an unknown name below `sm` is one or two letters from a real one, the application fails to start. For other unknown names, sm logs a warning. It does not check environment variables.
 			""";
 
 	private final StringBuilder text = new StringBuilder(INTRODUCTION);

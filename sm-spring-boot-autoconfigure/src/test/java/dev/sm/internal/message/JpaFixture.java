@@ -58,7 +58,7 @@ final class JpaFixture implements AutoCloseable {
 		this.context = this.instances.start("only",
 				Stream.concat(Stream.of(Beans.class, Notes.class), Stream.of(beans)).toList(), "url=" + server.url(),
 				"user=" + server.username(), "password=" + server.password(), "sm.jdbc.initialize-schema=always",
-				"sm.jdbc.table-prefix=JPA_", "sm.coordination.type=local");
+				"sm.jdbc.table-prefix=JPA_", "sm.coordination.type=local", "sm.keys-include-tenant=true");
 		this.jdbc = new JdbcTemplate(this.context.getBean(DataSource.class));
 		Instances.awaitEven(this.context);
 	}

@@ -12,8 +12,6 @@ import dev.sm.json.ValueMapper;
 import dev.sm.routing.ShardRouter;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.support.AopUtils;
@@ -23,7 +21,8 @@ import org.springframework.util.ClassUtils;
 /** All keyed methods of an application. Immutable. */
 public final class KeyedMethods {
 
-	private static final Logger logger = LoggerFactory.getLogger(KeyedMethods.class);
+	/** The bean that a test's context has if the test replaces beans. */
+	private static final String TEST_OVERRIDES = "org.springframework.test.context.bean.override.internalBeanOverrideRegistry";
 
 	final CallContext context;
 
@@ -39,7 +38,8 @@ public final class KeyedMethods {
 	 * otherwise a key is the id of its shard
 	 * @param beans is searched for the {@code ThreadLocalAccessor}s whose values are sent
 	 * with each call
-	 * @throws InvalidKeyedMethodException if the values of a method are not serializable
+	 * @throws InvalidKeyedMethodException if the values of a method are not serializable,
+	 * or its bean is not behind the proxy
 	 */
 	public KeyedMethods(List<KeyedDeclaration> declarations, ShardRouter router, Predicate<String> hasFixedShards,
 			ValueMapper mapper, ListableBeanFactory beans) {
@@ -52,11 +52,13 @@ public final class KeyedMethods {
 			Object target = targets.computeIfAbsent(declaration.beanName(),
 					(name) -> KeyedMethodAdvisor.splitAdvice(declaration.bean()));
 			if (target == null) {
-				logger.warn(
-						"The bean '{}' is not behind sm's proxy, so its keyed method '{}' runs where it is called. "
-								+ "Let Spring create the bean, and let no BeanPostProcessor depend on it",
-						declaration.beanName(), declaration.method().getName());
-				continue;
+				if (isMock(declaration.bean(), beans)) {
+					continue;
+				}
+				throw new InvalidKeyedMethodException(declaration.method(),
+						"would run where it is called, because the bean '" + declaration.beanName()
+								+ "' is not behind sm's proxy",
+						"Let Spring create the bean. If a BeanPostProcessor depends on it, inject it there with @Lazy.");
 			}
 			boolean mapped = !declaration.annotation().shardId() && hasFixedShards.test(declaration.service());
 			KeyedMethod method = new KeyedMethod(declaration, target,
@@ -68,6 +70,20 @@ public final class KeyedMethods {
 			}
 			this.byProxy.computeIfAbsent(declaration.bean(), (bean) -> new HashMap<>())
 				.put(declaration.method(), method);
+		}
+	}
+
+	/** Spring puts no proxy around a {@code @MockitoBean} or a {@code @TestBean}. */
+	private static boolean isMock(Object bean, ListableBeanFactory beans) {
+		try {
+			return beans.containsBean(TEST_OVERRIDES)
+					|| (Boolean) ClassUtils.forName("org.mockito.internal.util.MockUtil", null)
+						.getMethod("isMock", Object.class)
+						.invoke(null, bean);
+		}
+		catch (ReflectiveOperationException ex) {
+			// the application has no Mockito
+			return false;
 		}
 	}
 

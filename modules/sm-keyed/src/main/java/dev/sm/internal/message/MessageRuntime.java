@@ -27,6 +27,7 @@ import dev.sm.internal.message.table.PendingMessages;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor;
 import dev.sm.internal.start.RelaxedNames;
+import dev.sm.internal.start.StartFailureException;
 import dev.sm.json.ValueMapper;
 import dev.sm.message.Delivery;
 import dev.sm.message.Inbox;
@@ -141,9 +142,11 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 						+ "@ShardHandler(\"devices\"), and let 'sm.shards.count' be above 0");
 		if (this.dispatcher == null
 				&& resources.beans().getBeanNamesForType(ReactiveTransactionManager.class, false, false).length > 0) {
-			logger.warn(
-					"The application has reactive transactions, and their rollback does not undo a message to an inbox. "
-							+ "Send and publish only in transactions of JDBC or JPA");
+			throw new StartFailureException(
+					"The application has the inbox '" + name + "' and a ReactiveTransactionManager, as for R2DBC. "
+							+ "A message would be sent even if its reactive transaction rolled back.",
+					"Use JDBC or JPA for transactions, and remove that bean. If Spring Boot creates it, exclude "
+							+ "R2dbcTransactionManagerAutoConfiguration.");
 		}
 		Dispatcher dispatcher = Objects.requireNonNullElseGet(this.dispatcher,
 				() -> new Dispatcher(this.settings, resources, this.shards, this.scheduler));

@@ -15,12 +15,9 @@ import dev.sm.message.InboxListener;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationListener;
@@ -91,12 +88,11 @@ class ListenerTransactionTests {
 	}
 
 	@Test
-	@ExtendWith(OutputCaptureExtension.class)
-	void applicationWithReactiveTransactionsIsWarned(CapturedOutput log) {
+	void applicationWithReactiveTransactionsCannotHaveAnInbox() {
 		this.instance.beans.registerBeanDefinition("reactive",
 				new RootBeanDefinition(ReactiveTransactionManager.class));
-		declareMethodWithFallback();
-		assertThat(log).contains("The application has reactive transactions");
+		assertThatIllegalStateException().isThrownBy(this::declareMethodWithFallback)
+			.withMessageContaining("ReactiveTransactionManager");
 	}
 
 	@Test
