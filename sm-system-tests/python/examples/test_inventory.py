@@ -14,6 +14,7 @@ BLOCKS_RUN_ELSEWHERE = {
     block("choosing", "class Stock {"): "StockTests#anOrderTakesFromStock",
     block("messages", "class Stock {"): "StockTests#anOrderTakesFromStock",
     block("testing", "class StockTests"): "StockTests#anOrderTakesFromStock",
+    block("values", "new StoredJson()"): "StoredJsonTests#accountsOfTheFirstReleaseAreStillRead",
     block("from-async", "-@ApplicationModuleListener"): "StockTests#anOrderTakesFromStock",
     block("from-async", "+@Transactional(timeout"): "SwitchedListenerTests#leavesTheSameRows",
     block("from-async", '"confirmations"'): "SwitchedListenerTests#leavesTheSameRows",
