@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.properties.CoordinationType;
 import dev.sm.coordination.CoordinationStore;
+import dev.sm.coordination.StoreAccessException;
 import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.operations.diagnostics.ClientLibrary;
@@ -141,6 +142,12 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 				"Check that the store is running and that the properties below 'sm.coordination' are correct, or set "
 						+ "'sm.coordination.start-timeout' to a longer time.",
 				cause);
+	}
+
+	StartFailureException rejected(StoreAccessException cause) {
+		return new StartFailureException(
+				"The coordination store (" + reason() + ") rejected this application: " + cause.getMessage(),
+				"Correct the cause. Waiting does not help.", cause);
 	}
 
 	static String text(CoordinationType type) {

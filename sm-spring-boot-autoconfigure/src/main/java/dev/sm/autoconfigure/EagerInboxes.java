@@ -5,9 +5,11 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
+import dev.sm.state.KeyedStates;
 
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -16,9 +18,10 @@ import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Excludes the beans that get {@link Inboxes} from lazy initialization. Otherwise only an
- * instance that sends would declare their inboxes, and the owner of the key would deliver
- * nothing.
+ * Excludes the beans that get {@link Inboxes} or {@link KeyedStates} from lazy
+ * initialization. Otherwise only an instance that sends would declare their inboxes, and
+ * the owner of the key would deliver nothing. The checks at startup would also miss their
+ * states.
  */
 final class EagerInboxes implements LazyInitializationExcludeFilter {
 
@@ -32,7 +35,7 @@ final class EagerInboxes implements LazyInitializationExcludeFilter {
 	public boolean isExcluded(String name, BeanDefinition definition, Class<?> type) {
 		try {
 			return Inbox.class.isAssignableFrom(type)
-					|| injectableTypes(name, type).stream().anyMatch(EagerInboxes::isInboxes);
+					|| injectableTypes(name, type).stream().anyMatch(EagerInboxes::declares);
 		}
 		catch (IllegalStateException | TypeNotPresentException | LinkageError ex) {
 			// a library's class may name optional classes that are missing
@@ -55,9 +58,9 @@ final class EagerInboxes implements LazyInitializationExcludeFilter {
 	}
 
 	/** Also accepts a wrapper, such as {@code ObjectProvider<Inboxes>}. */
-	private static boolean isInboxes(Type type) {
-		return type == Inboxes.class || (type instanceof ParameterizedType wrapper
-				&& List.of(wrapper.getActualTypeArguments()).contains(Inboxes.class));
+	private static boolean declares(Type type) {
+		return type == Inboxes.class || type == KeyedStates.class || (type instanceof ParameterizedType wrapper
+				&& Stream.of(wrapper.getActualTypeArguments()).anyMatch(EagerInboxes::declares));
 	}
 
 }

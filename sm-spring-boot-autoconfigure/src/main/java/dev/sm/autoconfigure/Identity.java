@@ -54,7 +54,7 @@ final class Identity {
 			String service = properties.determineService(environment);
 			LoggerFactory.getLogger(Identity.class)
 				.warn("This application has no name, so {} belongs to the service '{}'. "
-						+ "Under another name, it starts empty. Set 'spring.application.name' now. "
+						+ "Set 'spring.application.name' now. "
 						+ "To keep what is already stored, also set 'sm.service={}'", state, service, service);
 		}
 	}

@@ -133,6 +133,11 @@ class OwnershipConfiguration {
 	}
 
 	@Bean
+	RenameCheck smRenameCheck(ShardingRuntime runtime, JobRuntime jobs) {
+		return new RenameCheck(this.properties, this.context, runtime, jobs);
+	}
+
+	@Bean
 	PreStopDelay smPreStopDelay(ObjectProvider<ApplicationAvailability> availability) {
 		// Boot's record of the readiness must exist first, so that it receives each event
 		// before this bean

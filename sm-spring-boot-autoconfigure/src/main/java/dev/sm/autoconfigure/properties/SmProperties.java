@@ -1,5 +1,7 @@
 package dev.sm.autoconfigure.properties;
 
+import java.util.List;
+
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,8 @@ import org.springframework.util.StringUtils;
  * application's name by default.
  * @param keysIncludeTenant Whether each key of a state or an inbox belongs to only one
  * tenant. Must be true if the application uses Hibernate's multi-tenancy.
+ * @param removedNames Names of the states, inboxes and jobs that this release removes on
+ * purpose, so that sm does not take them for renamed. Their data is not deleted.
  * @param jdbc Tables of sm in the application's database.
  * @param coordination Coordination store that all instances share.
  * @param participant This instance as a participant that can own shards.
@@ -37,7 +41,7 @@ import org.springframework.util.StringUtils;
 @ConfigurationProperties("sm")
 public record SmProperties(@DefaultValue("true") boolean enabled, @Nullable String service,
 		@DefaultValue("false") boolean keysIncludeTenant,
-		@NestedConfigurationProperty @DefaultValue JdbcProperties jdbc,
+		@DefaultValue List<String> removedNames, @NestedConfigurationProperty @DefaultValue JdbcProperties jdbc,
 		@NestedConfigurationProperty @DefaultValue CoordinationProperties coordination,
 		@NestedConfigurationProperty @DefaultValue ParticipantProperties participant,
 		@NestedConfigurationProperty @DefaultValue ShardsProperties shards,

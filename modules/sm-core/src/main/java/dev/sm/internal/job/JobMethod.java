@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
@@ -135,6 +136,16 @@ public final class JobMethod {
 
 	public String name() {
 		return this.name;
+	}
+
+	/** Returns the job's name in the store. */
+	public String id() {
+		return this.job.id();
+	}
+
+	/** Whether the job may have one of the schedules with these fingerprints. */
+	public boolean mayFollow(Set<Long> fingerprints) {
+		return this.schedules.mayBeAmong(fingerprints);
 	}
 
 	/** Returns the name of the service for whose shards the job runs. */

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -110,6 +111,10 @@ final class Schedules {
 	/** Whether the {@code shardSchedule} expression mentions the shard's task. */
 	boolean readsTask() {
 		return this.perShard != null && this.perShard.getExpressionString().matches("(?s).*\\btask\\b.*");
+	}
+
+	boolean mayBeAmong(Set<Long> fingerprints) {
+		return this.perShard != null || fingerprints.contains(this.defaultSchedule.fingerprint());
 	}
 
 	/** Whether the job is switched off for all shards. */

@@ -30,7 +30,7 @@ import org.springframework.util.Assert;
 
 /**
  * Finds the <em>orphans</em>: states and inboxes that have rows, and that no running
- * instance declares, as after a rename. Each instance publishes its names in the
+ * instance declares, as after a rollback. Each instance publishes its names in the
  * coordination store for as long as its session lasts. So in a rolling update, the names
  * of the other release are no orphans. Starts no thread; any thread may call
  * {@link #list()} and {@link #discardInbox}.
@@ -114,7 +114,15 @@ public final class Orphans {
 		}
 	}
 
-	private Set<String> ownNames() {
+	StoredNames stored() {
+		return this.stored;
+	}
+
+	String prefix() {
+		return this.prefix;
+	}
+
+	Set<String> ownNames() {
 		Set<String> lines = new TreeSet<>();
 		this.messages.names().forEach((inbox) -> lines.add(line(new Name(Kind.INBOX, this.service, inbox))));
 		for (String service : this.runtime.services()) {
@@ -124,7 +132,7 @@ public final class Orphans {
 	}
 
 	/** Returns a name as it is published. Other releases compare this text. */
-	private static String line(Name name) {
+	static String line(Name name) {
 		return name.kind() + " " + name.name() + " " + PortableName.of(name.service());
 	}
 
@@ -165,7 +173,10 @@ public final class Orphans {
 	}
 
 	private Set<String> readPublishedNames() {
-		Snapshot instances = this.runtime.store().list(this.prefix).toCompletableFuture().join();
+		return names(this.runtime.store().list(this.prefix).toCompletableFuture().join());
+	}
+
+	static Set<String> names(Snapshot instances) {
 		return instances.entries().stream().flatMap((entry) -> entry.value().lines()).collect(Collectors.toSet());
 	}
 

@@ -102,7 +102,7 @@ class OrphansTests {
 
 	private ConfigurableApplicationContext start(String release) {
 		return this.instances.start(release, List.of(DatabaseBeans.class, Release.class), "database=" + this.database,
-				"sm.coordination.type=local");
+				"sm.coordination.type=local", "sm.removed-names=old-carts,old-reminders");
 	}
 
 	/** Returns a finder that ticks only when the test says so. */

@@ -98,6 +98,13 @@ final class Commands {
 		return latest(this.pausesAndResumes, key);
 	}
 
+	/** Whether a job is paused for a shard. Without a command, its progress decides. */
+	boolean isPaused(JobKey key, @Nullable Progress progress) {
+		JobCommand last = lastPauseOrResume(key);
+		return (last != null) ? last.kind() == Kind.PAUSE
+				: progress != null && !progress.schedule().pausedSince().equals(Time.WALL_NONE);
+	}
+
 	private static @Nullable JobCommand latest(Map<JobKey, JobCommand> commands, JobKey key) {
 		JobCommand forShard = commands.get(key);
 		JobCommand forAllShards = commands.get(JobKey.allShards(key.job()));

@@ -774,10 +774,7 @@ public final class JobStateMachine {
 	}
 
 	public boolean isPaused(JobKey key) {
-		JobCommand last = this.commands.lastPauseOrResume(key);
-		Progress progress = (last == null) ? progress(key) : null;
-		return (last != null) ? last.kind() == JobCommand.Kind.PAUSE
-				: progress != null && !progress.schedule().pausedSince().equals(Time.WALL_NONE);
+		return this.commands.isPaused(key, progress(key));
 	}
 
 }

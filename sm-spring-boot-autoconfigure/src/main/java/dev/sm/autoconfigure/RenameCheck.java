@@ -1,0 +1,90 @@
+package dev.sm.autoconfigure;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+import dev.sm.autoconfigure.properties.SmProperties;
+import dev.sm.coordination.StoreAccessException;
+import dev.sm.internal.coordination.session.BlockingStore;
+import dev.sm.internal.job.JobRuntime;
+import dev.sm.internal.operations.diagnostics.Orphans;
+import dev.sm.internal.operations.diagnostics.Renames;
+import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
+
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/**
+ * Checks for {@link Renames} once the beans have declared their names, and before the web
+ * server opens or a shard is acquired.
+ */
+final class RenameCheck implements SmartLifecycle {
+
+	private final SmProperties properties;
+
+	private final ConfigurableApplicationContext context;
+
+	private final ShardingRuntime runtime;
+
+	private final JobRuntime jobs;
+
+	private volatile boolean checked;
+
+	RenameCheck(SmProperties properties, ConfigurableApplicationContext context, ShardingRuntime runtime,
+			JobRuntime jobs) {
+		this.properties = properties;
+		this.context = context;
+		this.runtime = runtime;
+		this.jobs = jobs;
+	}
+
+	@Override
+	public void start() {
+		ConfigurableEnvironment environment = this.context.getEnvironment();
+		// The contexts of an application's tests share a database, and are no releases.
+		if (!environment.getPropertySources().contains("smTestDefaults")) {
+			check(environment);
+		}
+		this.checked = true;
+	}
+
+	private void check(ConfigurableEnvironment environment) {
+		Duration timeout = this.properties.coordination().startTimeout();
+		BlockingStore store = BlockingStore.retrying(this.runtime.store(), timeout,
+				(reason, cause) -> CoordinationChoice.of(this.context)
+					.notReached(timeout, new IllegalStateException(reason, cause)));
+		String service = this.properties.determineService(environment);
+		boolean distinct = service.equals(this.properties.service())
+				&& service.equals(environment.getProperty("spring.application.name"));
+		Renames renames = new Renames(this.runtime, store, service, this.properties.participant().enabled(),
+				Set.copyOf(List.of(environment.getActiveProfiles())), distinct,
+				Set.copyOf(this.properties.removedNames()));
+		try {
+			// only a state or an inbox creates that lazy bean
+			renames.check(this.context.getBeanFactory().containsSingleton("smOrphans")
+					? this.context.getBean(Orphans.class) : null, this.jobs.methods());
+		}
+		catch (StoreAccessException ex) {
+			throw CoordinationChoice.of(this.context).rejected(ex);
+		}
+	}
+
+	/** Stays running, so that a paused context is not checked again when it restarts. */
+	@Override
+	public void stop() {
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.checked;
+	}
+
+	@Override
+	public int getPhase() {
+		return ShutdownPhases.CALLS - 1;
+	}
+
+}
