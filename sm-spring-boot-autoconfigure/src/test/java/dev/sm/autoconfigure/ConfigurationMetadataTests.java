@@ -40,7 +40,7 @@ class ConfigurationMetadataTests {
 			"sm.coordination.type", "sm.participant.address", "sm.participant.id", "sm.participant.max-shards",
 			"sm.participant.tags", "sm.pushgateway.gateways", "sm.peers.port", "sm.peers.address",
 			"sm.load-balancer.services", "sm.shards.services", "sm.shards.program.url", "sm.state.cache-size",
-			"sm.messages.concurrency", "sm.messages.inboxes", "sm.backplane.caches.names");
+			"sm.messages.concurrency", "sm.messages.inboxes", "sm.backplane.caches.names", "sm.removed-names");
 
 	static List<JsonNode> properties() throws IOException {
 		try (InputStream in = ConfigurationMetadataTests.class

@@ -38,6 +38,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -154,8 +155,8 @@ class StateApplicationTests {
 	@Test
 	@Tag("full")
 	void oneOfTwoDatabasesMustBeChosen() {
-		DataSource first = new Database().dataSource();
-		DataSource second = new Database().dataSource();
+		DataSource first = new DriverManagerDataSource("jdbc:h2:mem:durable-visits;DB_CLOSE_DELAY=-1");
+		DataSource second = new DriverManagerDataSource("jdbc:h2:mem:durable-visits;DB_CLOSE_DELAY=-1");
 		ApplicationContextRunner two = this.runner.withBean("first", DataSource.class, () -> first)
 			.withBean("second", DataSource.class, () -> second);
 		two.run((context) -> assertThat(context).getFailure()
@@ -231,8 +232,9 @@ class StateApplicationTests {
 	static class Database {
 
 		@Bean
-		DataSource dataSource() {
-			return new DriverManagerDataSource("jdbc:h2:mem:durable-visits;DB_CLOSE_DELAY=-1");
+		DataSource dataSource(Environment environment) {
+			String name = environment.getProperty("sm.service", environment.getProperty("spring.application.name", ""));
+			return new DriverManagerDataSource("jdbc:h2:mem:durable-" + name + ";DB_CLOSE_DELAY=-1");
 		}
 
 		@Bean
