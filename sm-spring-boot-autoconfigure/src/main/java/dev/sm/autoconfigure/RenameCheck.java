@@ -6,7 +6,9 @@ import java.util.Set;
 
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.StoreAccessException;
+import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.coordination.session.BlockingStore;
+import dev.sm.internal.job.JobMethod;
 import dev.sm.internal.job.JobRuntime;
 import dev.sm.internal.operations.diagnostics.Orphans;
 import dev.sm.internal.operations.diagnostics.Renames;
@@ -62,10 +64,12 @@ final class RenameCheck implements SmartLifecycle {
 		Renames renames = new Renames(this.runtime, store, service, this.properties.participant().enabled(),
 				Set.copyOf(List.of(environment.getActiveProfiles())), distinct,
 				Set.copyOf(this.properties.removedNames()));
+		// A local store keeps no progress of jobs from one release to the next.
+		List<JobMethod> jobs = this.context.getBean(StoreDescription.class).local() ? List.of() : this.jobs.methods();
 		try {
 			// only a state or an inbox creates that lazy bean
 			renames.check(this.context.getBeanFactory().containsSingleton("smOrphans")
-					? this.context.getBean(Orphans.class) : null, this.jobs.methods());
+					? this.context.getBean(Orphans.class) : null, jobs);
 		}
 		catch (StoreAccessException ex) {
 			throw CoordinationChoice.of(this.context).rejected(ex);

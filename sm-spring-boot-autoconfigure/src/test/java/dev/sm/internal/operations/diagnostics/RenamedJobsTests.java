@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
+import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Transaction;
+import dev.sm.fixture.DatabaseBeans;
 import dev.sm.internal.call.Instances;
-import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.job.Jobs;
 import dev.sm.job.ShardScheduled;
 import dev.sm.shard.Shard;
@@ -23,18 +24,16 @@ import static dev.sm.internal.operations.diagnostics.RenamesTests.assertRejected
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Releases of an application that has only jobs, and no database. */
+/** Releases of an application that has only jobs. */
 class RenamedJobsTests {
 
 	private final Instances instances = new Instances();
 
-	/** Keeps the store's keys while no instance runs. */
-	private final LocalCoordinationStore store = LocalCoordinationStore.shared("sm");
+	private final String database = "database=jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
 
 	@AfterEach
 	void close() {
 		this.instances.close();
-		this.store.close();
 	}
 
 	@Test
@@ -47,8 +46,8 @@ class RenamedJobsTests {
 
 	@Test
 	void renamedJobForEachShardIsRejectedIfTheFormerReleaseHasRecordedNoNames() {
-		run(Polls.class, "job=poll").close();
-		this.store.commit(Transaction.builder().delete(this.instances.prefix + "/shop/job-names").build())
+		run(Polls.class, "job=poll").getBean(CoordinationStore.class)
+			.commit(Transaction.builder().delete(this.instances.prefix + "/shop/job-names").build())
 			.toCompletableFuture()
 			.join();
 		assertRejected(() -> run(Polls.class, "job=fetch")).contains("'poll'");
@@ -95,11 +94,13 @@ class RenamedJobsTests {
 	/** Starts an instance, and waits until the store has the progress of its job. */
 	private ConfigurableApplicationContext run(Class<?> bean, String... properties) {
 		ConfigurableApplicationContext context = this.instances.start(UUID.randomUUID().toString(),
-				List.of(bean, Time.class),
-				Stream.concat(Stream.of("sm.coordination.type=local"), Stream.of(properties)).toArray(String[]::new));
+				List.of(bean, Time.class, DatabaseBeans.class),
+				Stream.concat(Stream.of("sm.coordination.type=jdbc", this.database), Stream.of(properties))
+					.toArray(String[]::new));
 		String job = context.getBean(Jobs.class).status().get(0).job();
 		await().atMost(Duration.ofSeconds(30))
-			.until(() -> this.store.list(this.instances.prefix)
+			.until(() -> context.getBean(CoordinationStore.class)
+				.list(this.instances.prefix)
 				.toCompletableFuture()
 				.join()
 				.entries()
