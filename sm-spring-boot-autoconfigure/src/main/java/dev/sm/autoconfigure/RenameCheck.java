@@ -14,14 +14,15 @@ import dev.sm.internal.operations.diagnostics.Orphans;
 import dev.sm.internal.operations.diagnostics.Renames;
 import dev.sm.internal.ownership.lifecycle.ShutdownPhases;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.state.StateRuntime;
 
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Checks for {@link Renames} once the beans have declared their names, and before the web
- * server opens or a shard is acquired.
+ * Checks for renamed fields and other {@link Renames} once the beans have declared their
+ * names, and before the web server opens or a shard is acquired.
  */
 final class RenameCheck implements SmartLifecycle {
 
@@ -54,6 +55,7 @@ final class RenameCheck implements SmartLifecycle {
 	}
 
 	private void check(ConfigurableEnvironment environment) {
+		this.context.getBean(StateRuntime.class).requireNoRenamedField();
 		Duration timeout = this.properties.coordination().startTimeout();
 		BlockingStore store = BlockingStore.retrying(this.runtime.store(), timeout,
 				(reason, cause) -> CoordinationChoice.of(this.context)

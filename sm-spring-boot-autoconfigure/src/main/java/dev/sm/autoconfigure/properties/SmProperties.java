@@ -40,8 +40,8 @@ import org.springframework.util.StringUtils;
  */
 @ConfigurationProperties("sm")
 public record SmProperties(@DefaultValue("true") boolean enabled, @Nullable String service,
-		@DefaultValue("false") boolean keysIncludeTenant,
-		@DefaultValue List<String> removedNames, @NestedConfigurationProperty @DefaultValue JdbcProperties jdbc,
+		@DefaultValue("false") boolean keysIncludeTenant, @DefaultValue List<String> removedNames,
+		@NestedConfigurationProperty @DefaultValue JdbcProperties jdbc,
 		@NestedConfigurationProperty @DefaultValue CoordinationProperties coordination,
 		@NestedConfigurationProperty @DefaultValue ParticipantProperties participant,
 		@NestedConfigurationProperty @DefaultValue ShardsProperties shards,

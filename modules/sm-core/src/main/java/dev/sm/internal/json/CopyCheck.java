@@ -30,9 +30,9 @@ import tools.jackson.databind.type.TypeFactory;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Compares the values of one declared type with their copies from JSON (guarantee S10).
- * It compares field by field, because many classes have no {@code equals}, or one that
- * looks only at an id. Thread-safe.
+ * Guarantee S10: compares the values of one declared type with their copies from JSON. It
+ * compares field by field, because many classes have no {@code equals}, or one that looks
+ * only at an id. Thread-safe.
  */
 final class CopyCheck {
 

@@ -15,8 +15,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Copies the unknown fields of a stored value into the JSON that replaces it, as an SQL
- * update keeps the columns that it does not name (guarantee S10). An object is recognized
+ * Guarantee S10: copies the unknown fields of a stored value into the JSON that replaces
+ * it, as an SQL update keeps the columns that it does not name. An object is recognized
  * by its field or its key in a map. An element of a list has no such identity, so it is
  * recognized only if it is unchanged. Not thread-safe.
  */

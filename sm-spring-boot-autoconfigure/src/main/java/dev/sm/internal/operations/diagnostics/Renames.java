@@ -26,8 +26,8 @@ import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects the first startup of a release that would leave data behind under a former name
- * of the application, a state, an inbox or a job (guarantee S10). The names of each
+ * Guarantee S10: rejects the first startup of a release that would leave data behind
+ * under a former name of the application, a state, an inbox or a job. The names of each
  * release are recorded beside that data: those of states and inboxes in the database, and
  * those of jobs in the coordination store. Recorded names always start again, so a
  * rollback is not rejected.

@@ -292,6 +292,16 @@ class RenamesTests {
 			}
 		}
 
+		@Test
+		void aRenamedFieldStopsTheStartup() {
+			try (ConfigurableApplicationContext first = this.instances.start("first",
+					List.of(Database.class, Wallets.class), with())) {
+				first.getBean(Wallets.class).open("ada");
+			}
+			assertRejected(() -> this.instances.start("next", List.of(Database.class, RenamedWallets.class), with()))
+				.contains("@JsonProperty(\"balance\")");
+		}
+
 		private ConfigurableApplicationContext start(String... properties) {
 			return this.instances.start(UUID.randomUUID().toString(), List.of(Database.class, Shop.class),
 					with(properties));
@@ -366,6 +376,34 @@ class RenamesTests {
 
 		List<String> read(@ShardKey String user) {
 			return this.states.stream().map((state) -> String.valueOf(state.get(user))).toList();
+		}
+
+	}
+
+	static class Wallets {
+
+		private final KeyedState<Wallet> wallets;
+
+		Wallets(KeyedStates states) {
+			this.wallets = states.durable("wallets", Wallet.class);
+		}
+
+		void open(@ShardKey String user) {
+			this.wallets.update(user, (none) -> new Wallet(100));
+		}
+
+		record Wallet(long balance) {
+		}
+
+	}
+
+	static class RenamedWallets {
+
+		RenamedWallets(KeyedStates states) {
+			states.durable("wallets", Wallet.class);
+		}
+
+		record Wallet(long cents) {
 		}
 
 	}

@@ -93,7 +93,8 @@ public final class JsonCacheCodec implements CacheCodec {
 	}
 
 	private ValueCodec codec(Type type) {
-		return this.codecs.computeIfAbsent(type, (key) -> new ValueCodec(this.mapper, type, Usage.RESULT, "ShardedTemplate"));
+		return this.codecs.computeIfAbsent(type,
+				(key) -> new ValueCodec(this.mapper, type, Usage.RESULT, "ShardedTemplate"));
 	}
 
 	private static <T> T translating(Supplier<T> step) {
