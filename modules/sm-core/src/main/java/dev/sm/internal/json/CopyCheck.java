@@ -171,7 +171,7 @@ final class CopyCheck {
 	private final class Comparison {
 
 		/** The copy of each object so far, which also ends a cycle. */
-		private @Nullable Map<Object, Object> copies;
+		private @Nullable IdentityHashMap<Object, Object> copies;
 
 		private final @Nullable Object previous;
 
@@ -378,7 +378,7 @@ final class CopyCheck {
 		 * Gives the elements of a hash set a sequence, if they have no {@code equals}.
 		 */
 		private List<?> sortedByJson(Collection<?> elements) {
-			Map<@Nullable Object, String> json = new IdentityHashMap<>();
+			IdentityHashMap<@Nullable Object, String> json = new IdentityHashMap<>();
 			elements.forEach((element) -> json.put(element, CopyCheck.this.mapper.writeValueAsString(element)));
 			return json.entrySet().stream().sorted(Map.Entry.comparingByValue()).map(Map.Entry::getKey).toList();
 		}

@@ -1,7 +1,8 @@
 package dev.sm.internal.json;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedList;
+import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -43,7 +44,7 @@ record JsonPair(JsonNode stored, JsonNode known) {
 		if (!this.known.isArray()) {
 			return List.of();
 		}
-		List<JsonNode> unpaired = new LinkedList<>(this.known.values());
+		Deque<JsonNode> unpaired = new ArrayDeque<>(this.known.values());
 		List<JsonPair> pairs = new ArrayList<>();
 		for (JsonNode element : this.stored) {
 			JsonNode match = unpaired.stream()
@@ -54,7 +55,7 @@ record JsonPair(JsonNode stored, JsonNode known) {
 			pairs.add(new JsonPair(element, match));
 		}
 		pairs.replaceAll((pair) -> (pair.known.isMissingNode() && !unpaired.isEmpty())
-				? new JsonPair(pair.stored, unpaired.remove(0)) : pair);
+				? new JsonPair(pair.stored, unpaired.remove()) : pair);
 		return pairs;
 	}
 

@@ -26,7 +26,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.LinkedList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,6 +36,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -106,7 +106,7 @@ final class RandomValues {
 		}
 		if (raw == List.class) {
 			List<Object> all = elements(type.getGeneric(0));
-			return pick(all, new LinkedList<>(all), List.copyOf(all), Collections.unmodifiableList(all));
+			return pick(all, new CopyOnWriteArrayList<>(all), List.copyOf(all), Collections.unmodifiableList(all));
 		}
 		if (raw == Set.class) {
 			List<Object> all = elements(type.getGeneric(0));
