@@ -36,8 +36,8 @@ import org.springframework.util.ReflectionUtils;
  */
 final class CopyCheck {
 
-	private static final String CHANGED = "Jackson ignores that field, or changes it. Give it a plain type, remove "
-			+ "its @JsonIgnore, or make it transient";
+	private static final String CHANGED = "Jackson changes that field, or ignores it, as with @JsonIgnore or the "
+			+ "access of @JsonProperty. Give it a plain type without such an annotation, or make it transient";
 
 	private static final String UNSORTED = "JSON cannot hold the order of that collection. Use a list, or a "
 			+ "SortedMap or SortedSet in natural order, or create it in the initializer of a class's field";

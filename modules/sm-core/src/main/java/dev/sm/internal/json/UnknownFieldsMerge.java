@@ -24,14 +24,19 @@ final class UnknownFieldsMerge {
 
 	private final UnknownFields unknown;
 
-	/** The parts that the update has removed from fields and maps. */
+	/**
+	 * The objects in fields and maps that the update has removed, replaced or changed.
+	 */
 	private final List<JsonPair> removed = new ArrayList<>();
 
 	/** The elements that the update has removed from lists, or changed. */
 	private final List<JsonPair> removedElements = new ArrayList<>();
 
-	/** The objects that the update has added or changed. */
+	/** The objects that have no counterpart in the stored value. */
 	private final Set<JsonNode> added = new HashSet<>();
+
+	/** The objects that are in the place of an unequal one. */
+	private final Set<JsonNode> replacements = new HashSet<>();
 
 	/** The elements that cannot be told from an equal one, of which only one remains. */
 	private final List<JsonPair> ambiguous = new ArrayList<>();
@@ -59,12 +64,16 @@ final class UnknownFieldsMerge {
 			copyFields(value, object);
 		}
 		else {
-			this.removed.add(value);
+			value.objects().forEach(this.removed::add);
 			recordAdded(next);
 		}
 	}
 
 	private void copyFields(JsonPair value, ObjectNode next) {
+		if (!value.known().equals(next)) {
+			this.removed.add(value);
+			this.replacements.add(next.deepCopy());
+		}
 		Set<String> names = new HashSet<>(next.propertyNames());
 		names.addAll(value.known().propertyNames());
 		names.forEach((name) -> copy(value.field(name), next.path(name)));
@@ -111,15 +120,16 @@ final class UnknownFieldsMerge {
 
 	/**
 	 * An object that has vanished takes its unknown fields with it, like a deleted row.
-	 * But it may have moved if an equal one has appeared, and an element of a list may
-	 * have changed into any new object with the same fields.
+	 * But it may have moved if an equal one has appeared elsewhere, and an element of a
+	 * list may have changed into any new object with the same fields.
 	 */
 	private Optional<String> unclearField() {
 		Set<Set<String>> shapes = this.added.stream().map(UnknownFieldsMerge::shapeOf).collect(Collectors.toSet());
 		List<JsonPair> unclear = new ArrayList<>();
 		this.ambiguous.forEach((part) -> part.objects().forEach(unclear::add));
-		this.removed.forEach(
-				(part) -> part.objects().filter((object) -> this.added.contains(object.known())).forEach(unclear::add));
+		this.removed.stream()
+			.filter((object) -> this.added.contains(object.known()) || this.replacements.contains(object.known()))
+			.forEach(unclear::add);
 		this.removedElements.forEach((part) -> part.objects()
 			.filter((object) -> shapes.contains(shapeOf(object.known())))
 			.forEach(unclear::add));

@@ -153,6 +153,27 @@ class ChangedClassTests {
 	}
 
 	@Test
+	void anObjectThatMovesWhileAnotherTakesItsPlaceIsRefused() {
+		record Order(Line current, Line previous, List<Line> history) {
+		}
+		String json = """
+				{'current':{'item':'tea','count':1,'note':'gift'},'previous':{'item':'milk','count':1},'history':[]}""";
+		assertUnclear(json, Order.class, (old) -> new Order(old.previous(), old.current(), List.of()));
+		assertUnclear(json, Order.class,
+				(old) -> new Order(new Line("jam", 1), old.previous(), List.of(old.current())));
+	}
+
+	@Test
+	void theRemedyForARenameReadsBothNames() {
+		record Repaired(@JsonProperty("price") @JsonAlias("cents") long cents) {
+		}
+		assertThatIllegalArgumentException().isThrownBy(() -> Codecs.read("{'price':5}", Lenient.class, Usage.STATE))
+			.withMessageContaining("@JsonAlias");
+		assertThat(List.of("{'price':5}", "{'cents':5}"))
+			.allMatch((json) -> update(json, Repaired.class, (old) -> old).equals("{'price':5}"));
+	}
+
+	@Test
 	void contentBelowAnAliasIsRefusedInsteadOfDropped() {
 		record Order(@JsonAlias("first") Line line) {
 		}
@@ -241,13 +262,15 @@ class ChangedClassTests {
 	}
 
 	@Test
-	void anEditKeepsTheUnknownFieldsThatItStillHas() {
+	void anEditKeepsOrChangesUnknownFields() {
 		ValueCodec codec = Codecs.of(Line.class, Usage.STATE);
-		byte[] stored = Codecs.bytes("{'item':'tea','count':1,'note':'a','gone':1}");
+		byte[] stored = Codecs.bytes("{'item':'tea','count':1,'note':'a','omitted':1}");
 		assertThat(Codecs.text(codec.edit("{\"item\":null, \"count\":2, \"note\":\"b\"}", stored)))
-			.isEqualTo("{'item':null,'count':2,'note':'b'}");
-		assertThat(Codecs.text(codec.edit("{\"item\":\"tea\", \"count\":2}", Codecs.bytes("broken"))))
-			.isEqualTo("{'item':'tea','count':2}");
+			.isEqualTo("{'item':null,'count':2,'note':'b','omitted':1}");
+		for (String unreadable : List.of("broken", "{'item':'tea','renamed':1}")) {
+			assertThat(Codecs.text(codec.edit("{\"item\":\"tea\", \"count\":2}", Codecs.bytes(unreadable))))
+				.isEqualTo("{'item':'tea','count':2}");
+		}
 	}
 
 	private static <T> String update(String stored, Class<T> type, UnaryOperator<T> change) {
