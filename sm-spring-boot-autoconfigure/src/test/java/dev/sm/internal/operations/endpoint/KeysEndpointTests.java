@@ -113,11 +113,11 @@ class KeysEndpointTests {
 		bank.deposit(this.key, state);
 		assertThat(page().get("owner").asString()).isEqualTo("b");
 		assertThat(value(state).get("value").asString()).isEqualTo("{\"balance\":1,\"note\":null}");
-		assertThat(set(state, "{\"balance\":9007199254740993}", version(state)).status()).isEqualTo(200);
+		assertThat(set(state, account(9007199254740993L), version(state)).status()).isEqualTo(200);
 		assertThat(bank.balance(this.key, state)).isEqualTo(9007199254740993L);
 		assertThat(post("remove", Map.of("state", state, "version", version(state))).status()).isEqualTo(200);
 		assertThat(value(state).get("value").isNull()).isTrue();
-		assertThat(set(state, "{\"balance\":3}", 0).status()).isEqualTo(200);
+		assertThat(set(state, account(3), 0).status()).isEqualTo(200);
 	}
 
 	@ParameterizedTest
@@ -126,15 +126,15 @@ class KeysEndpointTests {
 		bank.deposit(this.key, state);
 		long shown = version(state);
 		bank.deposit(this.key, state);
-		assertThat(set(state, "{\"balance\":7}", shown).status()).isEqualTo(409);
+		assertThat(set(state, account(7), shown).status()).isEqualTo(409);
 		assertThat(post("remove", Map.of("state", state, "version", shown)).status()).isEqualTo(409);
 		assertThat(post("remove", Map.of("state", state)).status()).isEqualTo(400);
 		assertThat(bank.balance(this.key, state)).isEqualTo(2);
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "{\"balance\":\"secret\"}", "{\"secret\":7}", "{\"balance\":1.5}",
-			"{\"balance\":7} secret", "{", "null", "[]", "" })
+	@ValueSource(strings = { "{\"balance\":\"secret\"}", "{\"secret\":7}", "{\"balance\":1.5}", "{\"balance\":7}",
+			"{\"balance\":\"7\",\"note\":null}", "{\"balance\":7} secret", "{", "null", "[]", "" })
 	void aValueThatItsClassCannotReadIsRefused(String json, CapturedOutput log) {
 		bank.deposit(this.key, "durable");
 		assertThat(set("durable", json, version("durable")).status()).isEqualTo(400);
@@ -153,7 +153,7 @@ class KeysEndpointTests {
 		});
 		try {
 			for (int balance = 1; balance <= 30; balance++) {
-				assertThat(set(state, "{\"balance\":" + balance + "}", version(state)).status()).isEqualTo(200);
+				assertThat(set(state, account(balance), version(state)).status()).isEqualTo(200);
 				bank.saveCopy(this.key, state);
 				assertThat(bank.balance(this.key, state)).isEqualTo(balance);
 			}
@@ -198,15 +198,16 @@ class KeysEndpointTests {
 		bank.deposit(this.key, "durable");
 		long shown = version("durable");
 		correctBySql("broken");
-		assertThat(set("durable", "{\"balance\":7}", shown).status()).isEqualTo(409);
+		assertThat(set("durable", account(7), shown).status()).isEqualTo(409);
 		assertThat(value("durable").get("value").asString()).isEqualTo("broken");
-		assertThat(set("durable", "{\"balance\":7}", shown).status()).isEqualTo(409);
-		assertThat(set("durable", "{\"balance\":7}", version("durable")).status()).isEqualTo(200);
+		assertThat(set("durable", account(7), shown).status()).isEqualTo(409);
+		assertThat(set("durable", account(7), version("durable")).status()).isEqualTo(200);
 	}
 
 	@Test
 	void aLargeValueIsCut() {
-		assertThat(set("durable", "{\"note\":\"" + "x".repeat(1_000_000) + "\"}", 0).status()).isEqualTo(200);
+		assertThat(set("durable", "{\"balance\":0,\"note\":\"" + "x".repeat(1_000_000) + "\"}", 0).status())
+			.isEqualTo(200);
 		assertThat(value("durable").get("truncated").asBoolean()).isTrue();
 		assertThat(page().toString()).hasSizeLessThan(70_000);
 	}
@@ -231,7 +232,7 @@ class KeysEndpointTests {
 
 	@Test
 	void theLogNamesARepairWithoutItsData(CapturedOutput log) {
-		set("durable", "{\"note\":\"secret value\"}", 0);
+		set("durable", "{\"balance\":0,\"note\":\"secret value\"}", 0);
 		assertThat(log)
 			.contains("Request of operator 'anonymous' through 'keys': set {keyHash=" + RowHash.of(this.key)
 					+ ", state=durable}: DONE")
@@ -315,6 +316,10 @@ class KeysEndpointTests {
 	@ImportAutoConfiguration({ SmEventAutoConfiguration.class, SmEndpointAutoConfiguration.class })
 	static class Operations {
 
+	}
+
+	private static String account(long balance) {
+		return "{\"balance\":" + balance + ",\"note\":null}";
 	}
 
 	record Account(long balance, String note) {
