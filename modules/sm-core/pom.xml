@@ -208,7 +208,6 @@
                 <class>dev.sm.internal.job.machine.Run</class>
                 <class>dev.sm.internal.job.machine.ShardJob</class>
                 <class>dev.sm.internal.job.machine.ShardJob$*</class>
-                <class>dev.sm.internal.json.*</class>
                 <class>dev.sm.internal.ownership.ManagedShard</class>
                 <class>dev.sm.internal.ownership.ManagedShard$*</class>
                 <class>dev.sm.internal.ownership.Permits</class>
@@ -234,7 +233,6 @@
                 <test>dev.sm.internal.job.machine.RepeatedRunTests</test>
                 <test>dev.sm.internal.job.machine.TimedOutRunTests</test>
                 <test>dev.sm.internal.job.machine.WallClockTests</test>
-                <test>dev.sm.internal.json.*Tests</test>
                 <test>dev.sm.internal.ownership.ManagedShardTests</test>
                 <test>dev.sm.internal.ownership.PermitsTests</test>
                 <test>dev.sm.internal.ownership.controller.AssignmentTransactionTests</test>

@@ -331,7 +331,7 @@ class Incident:
         self.page.press(f"{CONCERTS} [data-action=set]")
         equal(self.editor(), "")
         self.page.fits("hostile-editor")
-        self.save(json.dumps({"id": 1, "title": MARKUP, "seats": 2}))
+        self.save(json.dumps({"id": 1, "title": MARKUP, "price": 10, "seats": 2}))
         self.page.shows(CONCERTS, '"seats": 2')
         for name in f"seat-concert-{MARKUP}", "unnamed":
             self.page.shows("#key .timers tbody tr:first-child", name)

@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -259,6 +260,30 @@ class CopyCheckTests {
 		assertThat(copy(new Unordered(lines, users, byId)).lines()).hasSize(100);
 		users.add(new User(1, "secret"));
 		assertRefused(new Unordered(lines, users, byId), "value.users[].password");
+	}
+
+	@Test
+	void aDifferenceIsFoundInArraysAndInHashSetsWithoutEquals() {
+		record Shelf(HashSet<Line> set, Line[] array) {
+		}
+		assertRefused(new Shelf(new HashSet<>(Set.of(new GiftLine())), null), "value.set[]");
+		assertRefused(new Shelf(null, new Line[] { new GiftLine() }), "value.array[]");
+	}
+
+	@Test
+	void aConstructorThatChangesAValueIsRefused() {
+		record Growing(List<String> log, Date seen, double rate) {
+
+			Growing {
+				log = (log != null) ? Stream.concat(log.stream(), Stream.of("created")).toList() : null;
+				seen = (seen != null) ? new Date(seen.getTime() + 1) : null;
+				rate *= 2;
+			}
+
+		}
+		assertRefused(new Growing(List.of(), null, 0), "value.log");
+		assertRefused(new Growing(null, new Date(0), 0), "value.seen");
+		assertRefused(new Growing(null, null, 1), "value.rate");
 	}
 
 	@Test

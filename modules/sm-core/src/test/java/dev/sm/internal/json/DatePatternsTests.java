@@ -73,6 +73,14 @@ class DatePatternsTests {
 	}
 
 	@Test
+	void anOperatorMayTypeADateInItsPattern() {
+		record Day(@JsonFormat(pattern = "dd.MM.yyyy") LocalDate day) {
+		}
+		assertThat(Codecs.text(Codecs.of(Day.class, Usage.STATE).edit("{\"day\":\"01.05.2027\"}", null)))
+			.isEqualTo("{'day':[2027,5,1]}");
+	}
+
+	@Test
 	void theFormatOfOtherTypesApplies() {
 		record Id(@JsonFormat(shape = JsonFormat.Shape.STRING) long value) {
 		}

@@ -6,9 +6,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import dev.sm.coordination.Entry;
@@ -119,7 +116,7 @@ public record Renames(ShardingRuntime runtime, BlockingStore store, String servi
 
 	private Runnable checkJobs(List<JobMethod> jobs) {
 		ServiceKeys keys = ServiceKeys.of(this.runtime.prefix(), this.service);
-		String key = Keys.child(keys.root(), "job-names");
+		String key = Keys.child(jobNames(), this.service);
 		Entry entry = this.store.get(key);
 		Set<String> own = jobs.stream().map(JobMethod::id).collect(Collectors.toSet());
 		Releases releases = Releases.parse((entry != null) ? entry.value() : "", role(), own);
@@ -157,25 +154,23 @@ public record Renames(ShardingRuntime runtime, BlockingStore store, String servi
 		};
 	}
 
-	/**
-	 * Reads all keys, which an application does only when it starts for the first time.
-	 */
+	/** The documents of all applications share a prefix, so that one list finds them. */
+	private String jobNames() {
+		return Keys.child(this.runtime.prefix(), "job-names");
+	}
+
 	private void requireNoFormerApplication(Set<String> ownJobs) {
-		Pattern progress = Pattern.compile(Pattern.quote(this.runtime.prefix()) + "/([^/]+?)(\\.jobs)?\\.progress/");
-		Map<String, List<Entry>> byService = new TreeMap<>();
-		for (Entry entry : this.store.list(this.runtime.prefix()).entries()) {
-			Matcher matcher = progress.matcher(entry.key());
-			if (matcher.lookingAt()) {
-				byService.computeIfAbsent(matcher.group(1), (other) -> new ArrayList<>()).add(entry);
+		for (Entry other : this.store.list(jobNames()).entries()) {
+			for (Releases.Release release : Releases.parse(other.value(), role(), ownJobs).recorded()) {
+				// Both ways, because a shared module can give two applications the same
+				// job.
+				if (hasMostOf(ownJobs, List.copyOf(release.names()))
+						&& hasMostOf(release.names(), List.copyOf(ownJobs))) {
+					throw renamedApplication(other.key().substring(jobNames().length() + 1),
+							"the coordination store has its jobs");
+				}
 			}
 		}
-		byService.forEach((other, entries) -> {
-			Set<String> jobs = StoredJob.read(entries, Instant.now()).keySet();
-			// Both ways, because a shared module can give two applications the same job.
-			if (hasMostOf(ownJobs, List.copyOf(jobs)) && hasMostOf(jobs, List.copyOf(ownJobs))) {
-				throw renamedApplication(other, "the coordination store has its jobs");
-			}
-		});
 	}
 
 	private static boolean hasMostOf(Set<String> names, List<String> others) {

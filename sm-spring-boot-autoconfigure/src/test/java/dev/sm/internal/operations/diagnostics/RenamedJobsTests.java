@@ -47,7 +47,7 @@ class RenamedJobsTests {
 	@Test
 	void renamedJobForEachShardIsRejectedIfTheFormerReleaseHasRecordedNoNames() {
 		run(Polls.class, "job=poll").getBean(CoordinationStore.class)
-			.commit(Transaction.builder().delete(this.instances.prefix + "/shop/job-names").build())
+			.commit(Transaction.builder().delete(this.instances.prefix + "/job-names/shop").build())
 			.toCompletableFuture()
 			.join();
 		assertRejected(() -> run(Polls.class, "job=fetch")).contains("'poll'");
