@@ -78,8 +78,7 @@ final class UnknownFieldsMerge {
 		names.addAll(value.known().propertyNames());
 		names.forEach((name) -> copy(value.field(name), next.path(name)));
 		// An empty field beside an absent one may be its former name. If both were
-		// stored,
-		// the former release would not notice that rename after a rollback.
+		// stored, the former release would not notice that rename after a rollback.
 		if (this.unknown.absentFrom(value) == null) {
 			this.unknown.in(value).forEach((name) -> next.putIfAbsent(name, value.stored().get(name)));
 		}

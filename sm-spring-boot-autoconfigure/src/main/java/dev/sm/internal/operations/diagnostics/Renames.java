@@ -117,7 +117,10 @@ public record Renames(ShardingRuntime runtime, BlockingStore store, String servi
 	private Runnable checkJobs(List<JobMethod> jobs) {
 		ServiceKeys keys = ServiceKeys.of(this.runtime.prefix(), this.service);
 		String key = Keys.child(jobNames(), this.service);
-		Entry entry = this.store.get(key);
+		// One read, or a document that another instance of this application has just
+		// written would be taken for that of a former application.
+		List<Entry> documents = this.store.list(jobNames()).entries();
+		Entry entry = documents.stream().filter((each) -> each.key().equals(key)).findFirst().orElse(null);
 		Set<String> own = jobs.stream().map(JobMethod::id).collect(Collectors.toSet());
 		Releases releases = Releases.parse((entry != null) ? entry.value() : "", role(), own);
 		if (!releases.isKnown()) {
@@ -129,7 +132,7 @@ public record Renames(ShardingRuntime runtime, BlockingStore store, String servi
 					.stream())
 				.toList(), Instant.now());
 			if (entry == null && stored.isEmpty() && !this.distinct && this.store.get(keys.application()) == null) {
-				requireNoFormerApplication(own);
+				requireNoFormerApplication(own, documents);
 			}
 			Set<String> added = releases.added(stored.keySet());
 			for (String id : releases.removed(stored.keySet())) {
@@ -159,8 +162,8 @@ public record Renames(ShardingRuntime runtime, BlockingStore store, String servi
 		return Keys.child(this.runtime.prefix(), "job-names");
 	}
 
-	private void requireNoFormerApplication(Set<String> ownJobs) {
-		for (Entry other : this.store.list(jobNames()).entries()) {
+	private void requireNoFormerApplication(Set<String> ownJobs, List<Entry> documents) {
+		for (Entry other : documents) {
 			for (Releases.Release release : Releases.parse(other.value(), role(), ownJobs).recorded()) {
 				// Both ways, because a shared module can give two applications the same
 				// job.
