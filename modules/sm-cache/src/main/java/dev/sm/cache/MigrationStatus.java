@@ -21,26 +21,12 @@ import org.jspecify.annotations.Nullable;
  * @param problem why the migration does not advance, as a text for operators, or
  * {@code null} if no reason is known. It also names an instance that cannot follow a
  * migration which has already ended
+ * @param aborting whether the migration has been aborted, and the keys are on their way
+ * back. In that case, {@code to} holds the weights that the pool had before it began
  */
 public record MigrationStatus(MigrationPhase step, @Nullable MigrationMode mode, Map<String, Integer> from,
 		Map<String, Integer> to, long moved, @Nullable Long remaining, double share, @Nullable Instant startedAt,
-		@Nullable String problem) {
-
-	/**
-	 * Creates a status without a problem.
-	 * @param step the phase
-	 * @param mode the mode, or {@code null} if no migration is running
-	 * @param from the weights before the migration
-	 * @param to the weights after the migration
-	 * @param moved the number of keys that have moved
-	 * @param remaining the number of keys that have yet to move, or {@code null}
-	 * @param share the share of all possible keys that moves: 0 to 1
-	 * @param startedAt when the migration started, or {@code null} if none is running
-	 */
-	public MigrationStatus(MigrationPhase step, @Nullable MigrationMode mode, Map<String, Integer> from,
-			Map<String, Integer> to, long moved, @Nullable Long remaining, double share, @Nullable Instant startedAt) {
-		this(step, mode, from, to, moved, remaining, share, startedAt, null);
-	}
+		@Nullable String problem, boolean aborting) {
 
 	/**
 	 * Returns the name of the {@link #step() step}, as the endpoint shows it.

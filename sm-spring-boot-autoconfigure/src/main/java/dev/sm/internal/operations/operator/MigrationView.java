@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 @JsonInclude(JsonInclude.Include.ALWAYS)
 public record MigrationView(MigrationPhase phase, @Nullable String mode, Map<String, Integer> from,
 		Map<String, Integer> to, long moved, @Nullable Long remaining, double share, @Nullable String startedAt,
-		@Nullable String problem) {
+		@Nullable String problem, boolean aborting) {
 
 	public static MigrationView of(MigrationStatus status) {
 		String mode = (status.mode() != null) ? status.mode().name().toLowerCase(Locale.ROOT) : null;
 		String startedAt = (status.startedAt() != null) ? status.startedAt().toString() : null;
 		return new MigrationView(status.step(), mode, status.from(), status.to(), status.moved(), status.remaining(),
-				status.share(), startedAt, status.problem());
+				status.share(), startedAt, status.problem(), status.aborting());
 	}
 
 	/** A {@link MigrationPlan} whose unknown figures show as {@code null}. */

@@ -80,7 +80,7 @@ class ChangesTests {
 	@Test
 	void migrationFlowsBetweenPairsOfNodes() {
 		MigrationStatus status = new MigrationStatus(MigrationPhase.RUN, MigrationMode.ACTIVE,
-				Map.of("n1", 100, "n2", 100), Map.of("n1", 100, "n2", 100, "n3", 100), 5, 10L, 0.33, null);
+				Map.of("n1", 100, "n2", 100), Map.of("n1", 100, "n2", 100, "n3", 100), 5, 10L, 0.33, null, null, false);
 		ConsoleView view = Views.view(Map.of(), Map.of("p", new PoolDescription("p", "weighted", List.of(), 0)),
 				Map.of("p", status), List.of());
 		MigrationFlows flows = new MigrationFlows();

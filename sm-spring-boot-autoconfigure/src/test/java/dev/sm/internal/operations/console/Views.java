@@ -66,7 +66,7 @@ final class Views {
 				0.5);
 		MigrationStatus migration = new MigrationStatus(MigrationPhase.RUN, MigrationMode.ACTIVE, Map.of(text, 100),
 				Map.of(text, 100, text + "2", 100), 1L, 2L, 0.5, java.time.Instant.ofEpochMilli(1_700_000_000_000L),
-				text);
+				text, false);
 		return view(Map.of(text, new ServiceDescription(text, turn, text, participants, shards)), Map.of(text, pool),
 				Map.of(text, migration), List.of(new TimelineEntry(1, TimelineEntry.Kind.NOT_SERVED, 1, 0,
 						TimelineEntry.Level.WARN, text, text, text, text, text, 1, 2, 0)));
@@ -98,7 +98,7 @@ final class Views {
 		MigrationStatus migration = new MigrationStatus(MigrationPhase.RUN, MigrationMode.ACTIVE,
 				Map.of("n1", 100, "n2", 100, "n3", 100), Map.of("n1", 100, "n2", 100, "n3", 100, "n4", 100),
 				1000L * (turn + 1), 100_000L - 1000L * (turn + 1), 0.25,
-				java.time.Instant.ofEpochMilli(1_700_000_000_000L));
+				java.time.Instant.ofEpochMilli(1_700_000_000_000L), null, false);
 		return view(Map.of("devices", new ServiceDescription("devices", turn, "worker-0", infos, all)),
 				Map.of("default", pool), Map.of("default", migration), List.of());
 	}

@@ -267,13 +267,13 @@ final class LivePoolMigrations implements PoolMigrations {
 		if (participant == null) {
 			// Only a replicated pool has no participant, and it never migrates.
 			Map<String, Integer> weights = this.planner.pool(pool).topology().weights();
-			return new MigrationStatus(MigrationPhase.STABLE, null, weights, weights, 0, 0L, 0, null);
+			return new MigrationStatus(MigrationPhase.STABLE, null, weights, weights, 0, 0L, 0, null, null, false);
 		}
 		MigrationParticipant.Known known = participant.known();
 		Phase phase = known.phase();
 		Map<String, Integer> to = this.planner.forAllNodes(pool, phase.to().weights());
 		if (phase.step() == MigrationPhase.STABLE) {
-			return new MigrationStatus(MigrationPhase.STABLE, null, to, to, 0, 0L, 0, null, participant.problem());
+			return new MigrationStatus(MigrationPhase.STABLE, null, to, to, 0, 0L, 0, null, participant.problem(), false);
 		}
 		CopyProgress progress = (known.progress().migrationId() == phase.migrationId()) ? known.progress()
 				: CopyProgress.none(phase.migrationId());
@@ -283,7 +283,8 @@ final class LivePoolMigrations implements PoolMigrations {
 		return new MigrationStatus(phase.step(), phase.mode(), from, to, progress.moved(), remaining,
 				this.planner.share(pool, phase.from(), phase.to()),
 				(phase.startedAtEpochMillis() > 0) ? Instant.ofEpochMilli(phase.startedAtEpochMillis()) : null,
-				(problem != null) ? problem : progress.problem());
+				(problem != null) ? problem : progress.problem(),
+				phase.step() == MigrationPhase.CANCEL || phase.step() == MigrationPhase.SETTLE);
 	}
 
 	private CopyProgress progress(String pool) {

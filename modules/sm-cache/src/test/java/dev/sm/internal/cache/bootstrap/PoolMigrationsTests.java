@@ -40,7 +40,7 @@ class PoolMigrationsTests {
 	void poolIsStable() {
 		Map<String, Integer> weights = Map.of("n1", 100, "n2", 100, "n3", 100, "n4", 0);
 		assertThat(this.migrations.status("p"))
-			.isEqualTo(new MigrationStatus(MigrationPhase.STABLE, null, weights, weights, 0, 0L, 0, null));
+			.isEqualTo(new MigrationStatus(MigrationPhase.STABLE, null, weights, weights, 0, 0L, 0, null, null, false));
 	}
 
 	@Test
