@@ -92,8 +92,9 @@ public interface PoolMigrations {
 	MigrationStatus end(String pool);
 
 	/**
-	 * Aborts a migration and moves the keys back. A second abort on their way back turns
-	 * them around again.
+	 * Aborts a migration and moves the keys back. The status then says that it is
+	 * {@linkplain MigrationStatus#aborting() aborting}, until it ends by itself. Another
+	 * abort meanwhile changes nothing.
 	 * @param pool the pool
 	 * @return the status
 	 * @throws MigrationRefusedException if it cannot be aborted now

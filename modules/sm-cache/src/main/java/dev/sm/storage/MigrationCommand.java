@@ -83,22 +83,38 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 	 *
 	 * @param pool the pool
 	 * @param migrationId the id of the migration
+	 * @param settled whether the sender has made sure that the keys of the command have
+	 * no unfinished move from before an abort. For such a command, the stage
+	 * {@link NodeRecord.Stage#SETTLE} counts as {@link NodeRecord.Stage#RUN}
 	 */
-	record Guard(String pool, long migrationId) {
+	record Guard(String pool, long migrationId, boolean settled) {
+
+		/**
+		 * Creates a guard for keys that may have an unfinished move.
+		 * @param pool the pool
+		 * @param migrationId the id of the migration
+		 */
+		public Guard(String pool, long migrationId) {
+			this(pool, migrationId, false);
+		}
 
 		/**
 		 * Checks the record of a node.
 		 * @param node the node's id
 		 * @param record the record, or {@code null} if there is none
 		 * @param allowed the stages in which the command is executed
-		 * @return the stage of the node
+		 * @return the stage that applies to the command
 		 * @throws PhaseMismatchException if the record does not match
 		 */
 		public NodeRecord.Stage check(String node, @Nullable NodeRecord record, Predicate<NodeRecord.Stage> allowed) {
-			if (record == null || record.migrationId() != this.migrationId || !allowed.test(record.stage())) {
-				throw new PhaseMismatchException(node, this, (record != null) ? record.format() : "none");
+			if (record != null && record.migrationId() == this.migrationId) {
+				NodeRecord.Stage stage = (this.settled && record.stage() == NodeRecord.Stage.SETTLE)
+						? NodeRecord.Stage.RUN : record.stage();
+				if (allowed.test(stage)) {
+					return stage;
+				}
 			}
-			return record.stage();
+			throw new PhaseMismatchException(node, this, (record != null) ? record.format() : "none");
 		}
 
 	}
@@ -205,12 +221,16 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 
 	/**
 	 * Command that returns the state of keys on their old node; requires stage
-	 * {@link NodeRecord.Stage#RUN}.
+	 * {@link NodeRecord.Stage#RUN}. The response ends before the first key whose value
+	 * would exceed {@code maxBytes}, so it can even be empty. The node must not read or
+	 * serialize that value, which may take long.
 	 *
 	 * @param guard the expected record
 	 * @param keys the keys
+	 * @param maxBytes the maximum size of all values together
 	 */
-	record Peek(Guard guard, List<byte[]> keys) implements MigrationCommand<List<SourceKeyState>>, Query {
+	record Peek(Guard guard, List<byte[]> keys,
+			long maxBytes) implements MigrationCommand<List<SourceKeyState>>, Query {
 
 		@Override
 		public <T, X extends Exception> T accept(MigrationVisitor<T, X> visitor) throws X {
@@ -344,8 +364,9 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 	}
 
 	/**
-	 * Command that removes misplaced keys and copies; returns {@code true}. It requires
-	 * stage {@link NodeRecord.Stage#PREP}.
+	 * Command that removes misplaced keys and unused copies; returns {@code true}. If it
+	 * names keys, it requires stage {@link NodeRecord.Stage#PREP}. Copies can be removed
+	 * in every stage.
 	 *
 	 * @param guard the expected record
 	 * @param keys the keys to remove, with their marks

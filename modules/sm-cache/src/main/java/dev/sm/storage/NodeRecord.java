@@ -62,7 +62,8 @@ public record NodeRecord(long migrationId, Stage stage, String placement) implem
 		PREP,
 
 		/**
-		 * The migration was reversed: no command is executed until all marks are gone.
+		 * The migration was reversed, and marks from before may be left. Only commands
+		 * for {@linkplain MigrationCommand.Guard#settled() settled} keys are executed.
 		 */
 		SETTLE,
 

@@ -122,7 +122,7 @@ public abstract class NodeMigrationContractTests {
 		record(8, Stage.RUN);
 		put("k", "v");
 		assertRefused(new MigrationCommand.Step(GUARD, place, List.of(increment("k"))));
-		assertRefused(new MigrationCommand.Peek(GUARD, keys("k")));
+		assertRefused(new MigrationCommand.Peek(GUARD, keys("k"), 100));
 		assertRefused(new MigrationCommand.Stage(GUARD, List.of(staging("p:1", "v"))));
 		assertRefused(new MigrationCommand.Mark(GUARD, List.of()));
 		assertRefused(new MigrationCommand.Promote(GUARD, false, List.of(move("k", "p:1"))));
@@ -137,13 +137,45 @@ public abstract class NodeMigrationContractTests {
 		record(7, Stage.SETTLE);
 		put("k", "v");
 		assertRefused(new MigrationCommand.Step(GUARD, place, List.of(get("k", null))));
-		assertRefused(new MigrationCommand.Peek(GUARD, keys("k")));
+		assertRefused(new MigrationCommand.Peek(GUARD, keys("k"), 100));
 		assertRefused(new MigrationCommand.Stage(GUARD, List.of(staging("p:1", "v"))));
 		assertRefused(new MigrationCommand.Promote(GUARD, false, List.of(move("k", "p:1"))));
 		assertRefused(new MigrationCommand.Unmark(GUARD, false, List.of(move("k", "p:1"))));
 		assertThat(run(new MigrationCommand.Promote(GUARD, true, List.of(move("k", "p:1"))))).isTrue();
 		record(7, Stage.RUN);
 		assertRefused(new MigrationCommand.Promote(GUARD, true, List.of(move("k", "p:1"))));
+	}
+
+	@Test
+	void settlingNodeTreatsSettledKeysAsIfKeysWereMoving() {
+		Guard settled = new Guard("p", 7, true);
+		record(7, Stage.SETTLE);
+		put("k", "v");
+		assertThat(run(new MigrationCommand.Step(settled, Place.SOURCE, List.of(get("k", null), increment("n")))))
+			.extracting(StepResult::kind)
+			.containsExactly(StepResult.Kind.DONE, StepResult.Kind.REDIRECT);
+		KeyCopy copy = run(new MigrationCommand.Peek(settled, keys("k"), 100)).get(0).copy();
+		run(new MigrationCommand.Stage(settled, List.of(new MigrationCommand.Staging("p:7:1", copy))));
+		assertThat(run(new MigrationCommand.Mark(settled, List.of(marking("k", copy, "p:7:1"))))).containsExactly(true);
+		run(new MigrationCommand.Promote(settled, false, List.of(move("k", "p:7:1"))));
+		run(new MigrationCommand.Unmark(settled, false, List.of(move("k", "p:7:1"))));
+		assertThat(value("k")).isEqualTo("v");
+		record(8, Stage.SETTLE);
+		assertRefused(new MigrationCommand.Step(settled, Place.TARGET, List.of(get("k", null))));
+	}
+
+	@Test
+	void peekEndsBeforeTheValueThatDoesNotFit() {
+		record(7, Stage.RUN);
+		List<byte[]> keys = new ArrayList<>(keys("absent"));
+		for (int i = 0; i < 40; i++) {
+			put("k" + i, "x".repeat(1000));
+			keys.add(bytes("k" + i));
+		}
+		assertThat(run(new MigrationCommand.Peek(GUARD, keys, 40_000))).hasSize(41);
+		assertThat(run(new MigrationCommand.Peek(GUARD, keys, 39_999))).hasSize(40);
+		assertThat(run(new MigrationCommand.Peek(GUARD, keys, 999))).containsExactly(SourceKeyState.ABSENT);
+		assertThat(run(new MigrationCommand.Peek(GUARD, keys("k0", "absent"), 999))).isEmpty();
 	}
 
 	@Test
@@ -185,7 +217,7 @@ public abstract class NodeMigrationContractTests {
 		assertThat(source(get("k", null))).isEqualTo(StepResult.redirect(null));
 		assertThat(source(delete("k"))).isEqualTo(StepResult.redirect(null));
 		assertThat(value("k")).isEqualTo("v");
-		assertRefused(new MigrationCommand.Peek(GUARD, keys("k")));
+		assertRefused(new MigrationCommand.Peek(GUARD, keys("k"), 100));
 		assertRefused(new MigrationCommand.Mark(GUARD, List.of(marking("k", copy("v"), "p:1"))));
 	}
 
@@ -401,7 +433,15 @@ public abstract class NodeMigrationContractTests {
 	}
 
 	@Test
-	void discardingNeedsThatNothingMoves() {
+	void unusedCopyIsDiscardedWhileKeysMove() {
+		record(7, Stage.RUN);
+		run(new MigrationCommand.Stage(GUARD, List.of(staging("p:7:1", "v"), staging("p:7:2", "v"))));
+		run(new MigrationCommand.Discard(GUARD, List.of(), List.of("p:7:1")));
+		assertThat(scanKeys().staged()).containsExactly("p:7:2");
+	}
+
+	@Test
+	void discardingKeysNeedsThatNothingMoves() {
 		record(7, Stage.RUN);
 		put("k", "v");
 		put("moved", "v");
@@ -458,7 +498,7 @@ public abstract class NodeMigrationContractTests {
 	}
 
 	public final SourceKeyState peek(String key) {
-		return run(new MigrationCommand.Peek(GUARD, keys(key))).get(0);
+		return run(new MigrationCommand.Peek(GUARD, keys(key), Long.MAX_VALUE)).get(0);
 	}
 
 	public final boolean mark(String key, KeyCopy seen, String token) {

@@ -26,7 +26,9 @@ import dev.sm.internal.cache.topology.MigrationHooks;
 import dev.sm.internal.cache.topology.NestedPools;
 import dev.sm.internal.cache.topology.Topology;
 import dev.sm.internal.cache.topology.TopologyHistory;
+import dev.sm.internal.cache.topology.Transfer;
 import dev.sm.internal.storage.Utf8;
+import dev.sm.storage.MigrationCommand.Guard;
 import dev.sm.storage.MigrationCommand.Promote;
 import dev.sm.storage.NodeRecord.Stage;
 
@@ -109,15 +111,25 @@ public final class ManualPool implements AutoCloseable {
 		this.second.enter(migrationId, stage);
 	}
 
+	/** Returns the mover of one more instance. */
+	public KeyMover mover(String name) {
+		return new KeyMover(name, this.settings.timeout(), this.time::after);
+	}
+
+	/** Returns the way from the first node to the second. */
+	public Transfer transfer(long migrationId) {
+		return new Transfer(new Guard(NAME, migrationId), this.nodes.get(0), this.nodes.get(1));
+	}
+
 	/** Moves keys from the first node to the second. */
 	public CompletableFuture<KeyMover.Result> move(KeyMover mover, long migrationId, String... keys) {
-		return mover.move(migrationId, this.nodes.get(0), this.nodes.get(1), Stream.of(keys).map(Utf8::bytes).toList());
+		return mover.move(transfer(migrationId), Stream.of(keys).map(Utf8::bytes).toList());
 	}
 
 	/** Leaves a key marked on the first node, with an invisible copy on the second. */
 	public void moveHalfway(long migrationId, String key) {
 		this.second.loseNext(Promote.class);
-		assertThat(move(new KeyMover(NAME, "crashed"), migrationId, key)).isCompletedExceptionally();
+		assertThat(move(mover("crashed"), migrationId, key)).isCompletedExceptionally();
 	}
 
 	/** Returns a key that {@link #ON_BOTH} places on a node. */

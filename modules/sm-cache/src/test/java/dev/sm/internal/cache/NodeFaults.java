@@ -76,6 +76,8 @@ public final class NodeFaults {
 			case TOKEN_USED_TWICE -> plain(node, sameToken(command));
 			case NO_CLOSED -> (command instanceof MigrationCommand.RaiseRecord raise
 					&& raise.record().stage() == NodeRecord.Stage.CLOSED) ? cast(raise.record()) : plain(node, command);
+			case KEY_NOT_SETTLED -> (command instanceof MigrationCommand.Promote promote && promote.guard().settled())
+					? cast(true) : plain(node, command);
 			case NO_SETTLE -> (command instanceof MigrationCommand.Promote promote && promote.settling()) ? cast(true)
 					: plain(node, command);
 			case MOVER_DOES_NOT_COMPARE, CLIENTS_DO_NOT_COMPARE -> unguarded(node, command);
@@ -97,7 +99,9 @@ public final class NodeFaults {
 	private List<Boolean> mark(NodeStorage node, MigrationCommand.Mark mark) {
 		List<Boolean> answers = new ArrayList<>();
 		for (MigrationCommand.Marking marking : mark.markings()) {
-			SourceKeyState now = plain(node, new MigrationCommand.Peek(mark.guard(), List.of(marking.key()))).get(0);
+			SourceKeyState now = plain(node,
+					new MigrationCommand.Peek(mark.guard(), List.of(marking.key()), Long.MAX_VALUE))
+				.get(0);
 			KeyCopy copy = now.copy();
 			boolean sameValue = copy != null && Arrays.equals(copy.bytes(), marking.seen().bytes());
 			boolean anyway = copy != null && (is(Fault.MARK_WITHOUT_COMPARE) || sameValue);
@@ -245,7 +249,8 @@ public final class NodeFaults {
 
 		NONE, NO_BARRIER, CONFIRM_IN_FLIGHT, NO_FENCE, MARK_WITHOUT_COMPARE, MARK_COMPARES_VALUE_ONLY, LATE_RESTORE,
 		TOKEN_IGNORED_BY_CLIENTS, PROMOTE_AFTER_UNMARK, PROMOTE_ANY_TOKEN, NO_PURGE, TOKEN_USED_TWICE, NO_CLOSED,
-		NO_SETTLE, MOVER_DOES_NOT_COMPARE, CLIENTS_DO_NOT_COMPARE, CREATE_AT_OLD_PLACE, ABORT_AFTER_CLOSED
+		NO_SETTLE, KEY_NOT_SETTLED, MOVER_DOES_NOT_COMPARE, CLIENTS_DO_NOT_COMPARE, CREATE_AT_OLD_PLACE,
+		ABORT_AFTER_CLOSED
 
 	}
 

@@ -103,8 +103,10 @@ final class LivePoolMigrations implements PoolMigrations {
 		PoolSettings settings = this.planner.pool(pool).settings();
 		changePhase(pool, (phase) -> {
 			if (phase.step() != MigrationPhase.STABLE) {
-				throw refused("a migration of pool '" + pool + "' is already running (" + phase.step()
-						+ "); end or abort it first");
+				throw refused(phase.aborting()
+						? "the migration of pool '" + pool + "' is aborting; begin anew when its phase is STABLE"
+						: "a migration of pool '" + pool + "' is already running (" + phase.step()
+								+ "); end or abort it first");
 			}
 			Layout source = (continuum != null) ? Layout.of(phase.to().apply(settings), phase.to().weights())
 					: phase.to();
@@ -211,6 +213,9 @@ final class LivePoolMigrations implements PoolMigrations {
 			if (phase.step() == MigrationPhase.CLOSED || phase.step() == MigrationPhase.NEW) {
 				return null;
 			}
+			if (phase.aborting()) {
+				throw refused("the migration of pool '" + pool + "' is aborting, and ends when its keys are back");
+			}
 			if (phase.step() != MigrationPhase.RUN) {
 				throw refused("the migration of pool '" + pool + "' has only started (" + phase.step()
 						+ "); end it when its phase is RUN");
@@ -234,31 +239,9 @@ final class LivePoolMigrations implements PoolMigrations {
 
 	@Override
 	public MigrationStatus abort(String pool) {
-		changePhase(pool, (phase) -> aborted(pool, phase));
+		changePhase(pool, (phase) -> phase.abort(pool));
 		awaitPhase(pool, (phase) -> phase.step() == MigrationPhase.STABLE || phase.step() == MigrationPhase.RUN);
 		return status(pool);
-	}
-
-	/**
-	 * Returns the phase that an abort leads to, or {@code null} if it changes nothing.
-	 */
-	static @Nullable Phase aborted(String pool, Phase phase) {
-		return switch (phase.step()) {
-			case STABLE -> throw refused("there is no migration of pool '" + pool + "' to abort");
-			case CANCEL -> null;
-			case PURGE, AWARE -> phase.cancel();
-			case RUN, SETTLE -> phase.reverse();
-			case CLOSED -> {
-				// Guarantee C3: keys that are left on their old nodes may already have
-				// been reported as absent. An abort would restore their stale values.
-				if (!phase.copying()) {
-					throw refused("the migration of pool '" + pool
-							+ "' is ending and can no longer be aborted. Migrate back instead");
-				}
-				yield phase.reverse();
-			}
-			case NEW -> throw refused("the migration of pool '" + pool + "' has ended; migrate back instead");
-		};
 	}
 
 	@Override
@@ -273,7 +256,8 @@ final class LivePoolMigrations implements PoolMigrations {
 		Phase phase = known.phase();
 		Map<String, Integer> to = this.planner.forAllNodes(pool, phase.to().weights());
 		if (phase.step() == MigrationPhase.STABLE) {
-			return new MigrationStatus(MigrationPhase.STABLE, null, to, to, 0, 0L, 0, null, participant.problem(), false);
+			return new MigrationStatus(MigrationPhase.STABLE, null, to, to, 0, 0L, 0, null, participant.problem(),
+					false);
 		}
 		CopyProgress progress = (known.progress().migrationId() == phase.migrationId()) ? known.progress()
 				: CopyProgress.none(phase.migrationId());
@@ -283,8 +267,7 @@ final class LivePoolMigrations implements PoolMigrations {
 		return new MigrationStatus(phase.step(), phase.mode(), from, to, progress.moved(), remaining,
 				this.planner.share(pool, phase.from(), phase.to()),
 				(phase.startedAtEpochMillis() > 0) ? Instant.ofEpochMilli(phase.startedAtEpochMillis()) : null,
-				(problem != null) ? problem : progress.problem(),
-				phase.step() == MigrationPhase.CANCEL || phase.step() == MigrationPhase.SETTLE);
+				(problem != null) ? problem : progress.problem(), phase.aborting());
 	}
 
 	private CopyProgress progress(String pool) {

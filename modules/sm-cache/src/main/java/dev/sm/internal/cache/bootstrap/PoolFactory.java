@@ -158,7 +158,7 @@ final class PoolFactory {
 				memory ? Long.MAX_VALUE / 4 : settings.timeout().toNanos() + CONFIRMATION_GRACE.toNanos(),
 				this.coordination.sessionTtl().toNanos() / 2, instances(settings.name())::checkAddressesAsync);
 		MigrationSupport support = this.runtime.support(names, settings.keyPrefix().getBytes(StandardCharsets.UTF_8),
-				settings.migrationRate());
+				settings.migrationRate(), settings.timeout());
 		MigrationParticipant participant = new MigrationParticipant(context, support, start.phase(), start.revision(),
 				this.components.listener());
 		this.runtime.add(settings.name(), participant, guard);

@@ -15,9 +15,11 @@ import java.util.stream.Stream;
 import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.topology.KeyMover;
 import dev.sm.internal.cache.topology.Topology;
+import dev.sm.internal.cache.topology.Transfer;
 import dev.sm.internal.concurrent.ExponentialBackoff;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.KeyMove;
+import dev.sm.storage.MigrationCommand.Guard;
 import dev.sm.storage.ReservedKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +39,7 @@ final class CopyJob {
 
 	/**
 	 * The amount by which the delay grows with each retry of a key that was written
-	 * during its move. Every attempt leaves an unused copy on the new node until the
-	 * migration ends, so the retries must slow down.
+	 * during its move. Every attempt copies the value, so the retries must slow down.
 	 */
 	private static final long RETRY_DELAY_INCREMENT_NANOS = 10_000;
 
@@ -190,8 +191,9 @@ final class CopyJob {
 			.add(key));
 		List<CompletableFuture<?>> all = new ArrayList<>();
 		byTarget.forEach((target, itsKeys) -> {
+			Transfer transfer = new Transfer(new Guard(this.support.pool(), this.migrationId), source, target);
 			for (int i = 0; i < PARALLEL_BATCHES; i++) {
-				all.add(moveInBatches(source, target, itsKeys, changed));
+				all.add(moveInBatches(transfer, itsKeys, changed));
 			}
 		});
 		return Futures.all(all);
@@ -215,8 +217,7 @@ final class CopyJob {
 	 * Moves one batch at a time until the queue is empty. Several concurrent calls of
 	 * this method take keys from the same queue.
 	 */
-	private CompletableFuture<?> moveInBatches(PoolNode source, PoolNode target, Queue<byte[]> keys,
-			List<byte[]> changed) {
+	private CompletableFuture<?> moveInBatches(Transfer transfer, Queue<byte[]> keys, List<byte[]> changed) {
 		if (keys.isEmpty() || this.stopped) {
 			return CompletableFuture.completedFuture(null);
 		}
@@ -227,17 +228,15 @@ final class CopyJob {
 		long delayNanos = this.rateLimiter.reserveAndGetDelayNanos(batch.size(), this.support.clock().getAsLong());
 		return this.support.later().pauseIfPositive(delayNanos).thenCompose((paused) -> {
 			long startedAtNanos = this.support.clock().getAsLong();
-			return this.support.mover()
-				.move(this.migrationId, source, target, batch)
-				.thenCompose((result) -> this.support.onLoop(() -> {
-					onBatchDone(source, target, result, startedAtNanos);
-					changed.addAll(result.changed());
-					return moveInBatches(source, target, keys, changed);
-				}));
+			return this.support.mover().move(transfer, batch).thenCompose((result) -> this.support.onLoop(() -> {
+				onBatchDone(transfer, result, startedAtNanos);
+				changed.addAll(result.remaining());
+				return moveInBatches(transfer, keys, changed);
+			}));
 		});
 	}
 
-	private void onBatchDone(PoolNode source, PoolNode target, KeyMover.Result result, long startedAtNanos) {
+	private void onBatchDone(Transfer transfer, KeyMover.Result result, long startedAtNanos) {
 		long nowNanos = this.support.clock().getAsLong();
 		this.rateLimiter.onBatchDone(nowNanos - startedAtNanos, nowNanos);
 		this.moved += result.moved();
@@ -245,8 +244,7 @@ final class CopyJob {
 			// Every change of the problem text is logged. To avoid flooding the log,
 			// change the text at most once per pass, and only if the reason differs.
 			if (this.problem == null || (!this.rejectedInPass && !this.problem.endsWith(result.reason()))) {
-				this.problem = "keys cannot move from node '" + source.id() + "' to node '" + target.id() + "': "
-						+ result.reason();
+				this.problem = transfer.problem(result.reason());
 			}
 			this.rejectedInPass = true;
 		}

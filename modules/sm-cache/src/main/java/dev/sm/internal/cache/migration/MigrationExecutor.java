@@ -244,11 +244,14 @@ final class MigrationExecutor {
 				yield this.records.raise(nodes, phase);
 			}
 			case COPY -> copy(topology, phase);
-			case CLOSE -> this.records.raise(topology.owners(), phase);
+			// A copy job ends only when no move is left unfinished.
+			case CLOSE -> this.records.raise(topology.owners(), phase)
+				.thenCompose((raised) -> phase.copying() ? CompletableFuture.completedFuture(null)
+						: this.jobs.completeMoves(topology, false));
 			case FINISH -> this.records.raise(nodes, phase.finished());
 			case CANCEL -> this.records.raise(nodes, phase.cancelled());
 			case SETTLE -> this.records.raise(nodes, phase)
-				.thenCompose((raised) -> this.jobs.settle(topology))
+				.thenCompose((raised) -> this.jobs.completeMoves(topology, true))
 				.thenCompose((settled) -> this.jobs.copyFences(topology));
 		};
 	}

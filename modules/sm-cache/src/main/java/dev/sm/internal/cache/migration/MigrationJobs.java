@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 
 import dev.sm.internal.cache.node.PoolNode;
-import dev.sm.internal.cache.topology.KeyMover;
 import dev.sm.internal.cache.topology.Topology;
+import dev.sm.internal.cache.topology.Transfer;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.Fence;
 import dev.sm.storage.KeyMove;
@@ -99,13 +99,16 @@ final class MigrationJobs {
 	}
 
 	/**
-	 * Completes the moves that were in progress when the migration was reversed. The
-	 * nodes reject all other commands for moving keys in the meantime.
+	 * Completes the moves that were in progress when the migration was reversed or ended.
 	 * <p>
 	 * Guarantee C3: the value of a partly moved key may exist only as an invisible copy,
 	 * which would not move back and would be lost.
+	 * <p>
+	 * Guarantee C2: after the end, instances no longer look for marks. A late promotion
+	 * would then overwrite a newer value, or restore a deleted one.
+	 * @param settling whether the migration was reversed
 	 */
-	CompletableFuture<Void> settle(Topology topology) {
+	CompletableFuture<Void> completeMoves(Topology topology, boolean settling) {
 		Guard guard = new Guard(this.support.pool(), topology.migrationId());
 		return Futures.each(topology.nodesWithKeys(), (node) -> this.support.scan().forEachPage(node, (page) -> {
 			Map<PoolNode, List<KeyMove>> byPlace = new LinkedHashMap<>();
@@ -113,7 +116,7 @@ final class MigrationJobs {
 				byPlace.computeIfAbsent(otherNode(topology, node, mark.key()), (place) -> new ArrayList<>()).add(mark);
 			}
 			return Futures.each(byPlace.entrySet(),
-					(marks) -> KeyMover.completeMoves(guard, true, node, marks.getKey(), marks.getValue()));
+					(marks) -> new Transfer(guard, node, marks.getKey()).complete(marks.getValue(), settling));
 		}));
 	}
 

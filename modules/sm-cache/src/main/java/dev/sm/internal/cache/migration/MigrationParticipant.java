@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import dev.sm.cache.MigrationMode;
 import dev.sm.coordination.Entry;
@@ -23,6 +25,7 @@ import dev.sm.internal.cache.topology.KeyMover;
 import dev.sm.internal.cache.topology.MigrationHooks;
 import dev.sm.internal.cache.topology.PoolNames;
 import dev.sm.internal.cache.topology.TopologyHistory;
+import dev.sm.internal.cache.topology.Transfer;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.coordination.session.StoreCache;
 import dev.sm.storage.MigrationCommand;
@@ -84,13 +87,16 @@ public final class MigrationParticipant implements MigrationHooks {
 	/**
 	 * The latest phase that the store has had. It is written back if the store loses it.
 	 */
-	private Phase latest;
+	private volatile Phase latest;
 
 	/** When the next tick is due, or {@code Long.MAX_VALUE} if none is scheduled. */
 	private long wakeUpAtNanos = Long.MAX_VALUE;
 
 	/** Why this instance cannot follow the stored phase, or {@code null} if it can. */
 	private @Nullable String obstacle;
+
+	/** Why a key that was used could not move in the current passive migration. */
+	private @Nullable String rejection;
 
 	private boolean refreshing;
 
@@ -115,7 +121,7 @@ public final class MigrationParticipant implements MigrationHooks {
 				(recorded) -> support.loop().execute(() -> syncPhase(recorded)));
 		this.latest = first;
 		this.controller = new MigrationExecutor(context, support, this.records, this::reportProblem);
-		this.moves = new MoveQueue(support);
+		this.moves = new MoveQueue(support.loop(), this);
 		String name = PoolNames.encode(context.connections().substring(context.names().connections().length()));
 		this.confirmationKey = context.names().participants() + "/" + name;
 		this.problems = new ProblemReports(context, support, this.storeCache, context.names().problems() + "/" + name);
@@ -162,15 +168,18 @@ public final class MigrationParticipant implements MigrationHooks {
 	}
 
 	/**
-	 * Returns why an instance cannot follow the migration, or why the controller's job
-	 * fails. It is {@code null} if no instance reports a problem.
+	 * Returns why an instance cannot follow the migration or move a key, or why the
+	 * controller's job fails. It is {@code null} if no instance reports a problem.
 	 */
 	public @Nullable String problem() {
 		return this.problems.first();
 	}
 
 	private void reportProblem() {
-		this.problems.update((this.obstacle != null) ? this.obstacle : this.controller.failure());
+		this.problems.update(Stream.of(this.obstacle, this.controller.failure(), this.rejection)
+			.filter(Objects::nonNull)
+			.findFirst()
+			.orElse(null));
 	}
 
 	/** Returns the last known state of the migration. */
@@ -215,6 +224,7 @@ public final class MigrationParticipant implements MigrationHooks {
 					(progress != null) ? CopyProgress.parse(progress.value()) : CopyProgress.none(phase.migrationId()));
 			follow(phase, entry);
 			if (phase.migrationId() != before.migrationId() || phase.step() != before.step()) {
+				this.rejection = null;
 				this.listener.onStep(this.context.pool(), phase.migrationId(), phase.step(), phase.to().weights());
 			}
 			this.waiters.removeIf((waiter) -> waiter.condition().test(phase) && waiter.seen().complete(true));
@@ -336,7 +346,7 @@ public final class MigrationParticipant implements MigrationHooks {
 	 */
 	private void raiseRecords(Phase phase) {
 		if (phase.step() == MigrationPhase.STABLE || phase.step() == MigrationPhase.AWARE
-				|| phase.step() == MigrationPhase.RUN) {
+				|| phase.step() == MigrationPhase.SETTLE || phase.step() == MigrationPhase.RUN) {
 			this.records.raise(nodesWithKeys(phase), phase);
 		}
 	}
@@ -450,12 +460,42 @@ public final class MigrationParticipant implements MigrationHooks {
 	}
 
 	@Override
-	public void onUsedOnOldNode(byte[] key, PoolNode source, PoolNode target, long migrationId) {
-		Phase phase = this.known.phase();
-		if (phase.migrationId() == migrationId && phase.mode() == MigrationMode.PASSIVE && !phase.copying()
-				&& phase.step() == MigrationPhase.RUN) {
-			this.moves.add(key, source, target, migrationId);
+	public boolean isSettling(long migrationId) {
+		Phase phase = this.latest;
+		return phase.migrationId() == migrationId && phase.step() == MigrationPhase.SETTLE;
+	}
+
+	@Override
+	public void onUsedOnOldNode(Transfer transfer, byte[] key) {
+		if (isPassive(transfer)) {
+			this.moves.add(transfer, key);
 		}
+	}
+
+	@Override
+	public CompletableFuture<KeyMover.Result> move(Transfer transfer, List<byte[]> keys) {
+		return this.support.mover().move(transfer, keys).whenComplete((result, failure) -> {
+			if (result != null && result.reason() != null) {
+				String problem = transfer.problem(result.reason());
+				this.support.loop().execute(() -> onRejected(transfer, problem));
+			}
+		});
+	}
+
+	/** Reports a key that cannot move, unless there is a copy job, which reports it. */
+	private void onRejected(Transfer transfer, String problem) {
+		if (this.rejection == null && isPassive(transfer)) {
+			logger.warn("The migration of pool '{}' has a problem: {}", this.context.pool(), problem);
+			this.rejection = problem;
+			reportProblem();
+		}
+	}
+
+	/** Whether a transfer belongs to a running migration in which only used keys move. */
+	private boolean isPassive(Transfer transfer) {
+		Phase phase = this.known.phase();
+		return phase.migrationId() == transfer.guard().migrationId() && phase.mode() == MigrationMode.PASSIVE
+				&& !phase.copying() && phase.step() == MigrationPhase.RUN;
 	}
 
 	/**
@@ -557,12 +597,6 @@ public final class MigrationParticipant implements MigrationHooks {
 						+ this.context.pool() + "', so it is unknown whether the pool is migrating", failure));
 			}
 		});
-	}
-
-	@Override
-	public CompletableFuture<KeyMover.Result> move(List<byte[]> keys, PoolNode source, PoolNode target,
-			long migrationId) {
-		return this.support.mover().move(migrationId, source, target, keys);
 	}
 
 	/**

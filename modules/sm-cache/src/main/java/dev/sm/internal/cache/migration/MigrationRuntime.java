@@ -64,8 +64,8 @@ public final class MigrationRuntime implements AutoCloseable {
 		return new Guard(names.encoded(), connections(names));
 	}
 
-	public MigrationSupport support(PoolNames names, byte[] prefix, @Nullable Integer rate) {
-		KeyMover mover = new KeyMover(names.encoded(), this.instanceId);
+	public MigrationSupport support(PoolNames names, byte[] prefix, @Nullable Integer rate, Duration timeout) {
+		KeyMover mover = new KeyMover(this.instanceId, timeout, this.loop::later);
 		KeyspaceScan scan = KeyspaceScan.of(names.encoded(), prefix, rate, this.loop::later);
 		return new MigrationSupport(names.encoded(), mover, scan, rate, this.loop, this.loop::later,
 				this.loop::nowNanos);

@@ -1,10 +1,15 @@
 package dev.sm.internal.cache.migration;
 
-import java.util.ArrayDeque;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
 
-import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.topology.MigrationHooks;
+import dev.sm.internal.cache.topology.Transfer;
 
 /**
  * Moves the keys that the application uses during a passive migration, in which no job
@@ -17,21 +22,25 @@ final class MoveQueue {
 
 	private static final int MAX_WAITING = 10_000;
 
-	private final MigrationSupport support;
+	private final Executor loop;
 
-	private final ArrayDeque<QueuedKey> waiting = new ArrayDeque<>();
+	private final MigrationHooks migration;
+
+	/** Has each key once, so that a busy key cannot crowd out the others. */
+	private final Map<ByteBuffer, Transfer> waiting = new LinkedHashMap<>();
 
 	private boolean moving;
 
-	MoveQueue(MigrationSupport support) {
-		this.support = support;
+	MoveQueue(Executor loop, MigrationHooks migration) {
+		this.loop = loop;
+		this.migration = migration;
 	}
 
 	/** Adds a key to move; callable from any thread. */
-	void add(byte[] key, PoolNode source, PoolNode target, long migrationId) {
-		this.support.loop().execute(() -> {
+	void add(Transfer transfer, byte[] key) {
+		this.loop.execute(() -> {
 			if (this.waiting.size() < MAX_WAITING) {
-				this.waiting.add(new QueuedKey(key, source, target, migrationId));
+				this.waiting.put(ByteBuffer.wrap(key), transfer);
 				moveNextBatch();
 			}
 		});
@@ -41,28 +50,22 @@ final class MoveQueue {
 		if (this.moving || this.waiting.isEmpty()) {
 			return;
 		}
-		QueuedKey first = this.waiting.remove();
 		this.moving = true;
+		Transfer transfer = this.waiting.values().iterator().next();
 		List<byte[]> keys = new ArrayList<>();
-		keys.add(first.key());
-		while (keys.size() < CopyRateLimiter.MAX_BATCH && !this.waiting.isEmpty()
-				&& this.waiting.peek().canMoveWith(first)) {
-			keys.add(this.waiting.remove().key());
+		Iterator<Map.Entry<ByteBuffer, Transfer>> queued = this.waiting.entrySet().iterator();
+		while (keys.size() < CopyRateLimiter.MAX_BATCH && queued.hasNext()) {
+			Map.Entry<ByteBuffer, Transfer> next = queued.next();
+			if (!next.getValue().equals(transfer)) {
+				break;
+			}
+			keys.add(next.getKey().array());
+			queued.remove();
 		}
-		this.support.mover()
-			.move(first.migrationId(), first.source(), first.target(), keys)
-			.whenComplete((result, failure) -> this.support.loop().execute(() -> {
-				this.moving = false;
-				moveNextBatch();
-			}));
-	}
-
-	private record QueuedKey(byte[] key, PoolNode source, PoolNode target, long migrationId) {
-
-		boolean canMoveWith(QueuedKey other) {
-			return this.source == other.source && this.target == other.target && this.migrationId == other.migrationId;
-		}
-
+		this.migration.move(transfer, keys).whenComplete((result, failure) -> this.loop.execute(() -> {
+			this.moving = false;
+			moveNextBatch();
+		}));
 	}
 
 }

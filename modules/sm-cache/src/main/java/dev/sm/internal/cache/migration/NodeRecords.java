@@ -58,11 +58,10 @@ public final class NodeRecords {
 			// Nodes do not record the step NEW. After a restore from this record,
 			// instances may already use the new nodes, so an abort must be refused.
 			// Setting 'copying' to false has that effect.
-			case CLOSED ->
-				of(settings, node,
-						new Phase(id, MigrationPhase.CLOSED, phase.mode(), phase.from(), phase.to(), false,
-								phase.automatic(), phase.sweep(), phase.startedAtEpochMillis()),
-						Stage.CLOSED, phase.to());
+			case CLOSED -> of(settings, node,
+					new Phase(id, MigrationPhase.CLOSED, phase.mode(), phase.from(), phase.to(), false,
+							phase.automatic(), phase.aborting(), phase.sweep(), phase.startedAtEpochMillis()),
+					Stage.CLOSED, phase.to());
 			case PURGE, NEW, CANCEL -> throw new IllegalArgumentException(phase.step() + " has no record");
 		};
 	}

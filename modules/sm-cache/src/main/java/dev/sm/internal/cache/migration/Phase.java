@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationRefusedException;
 import dev.sm.event.MigrationPhase;
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +27,14 @@ import org.jspecify.annotations.Nullable;
  * @param copying whether the controller moves all keys. If not, only keys that are used
  * move, and the migration cannot be aborted once it is CLOSED
  * @param automatic whether the migration ends by itself once all keys have moved
+ * @param aborting whether the migration is on its way back to the layout that it began
+ * with
  * @param sweep whether the leftovers of the last migration must still be removed
  * @param startedAtEpochMillis when the migration started, in milliseconds since 1970, or
  * 0
  */
 public record Phase(long migrationId, MigrationPhase step, @Nullable MigrationMode mode, Layout from, Layout to,
-		boolean copying, boolean automatic, boolean sweep, long startedAtEpochMillis) {
+		boolean copying, boolean automatic, boolean aborting, boolean sweep, long startedAtEpochMillis) {
 
 	/** The id that a pool starts with, so that 0 precedes every migration. */
 	static final long FIRST_ID = 1;
@@ -40,7 +43,7 @@ public record Phase(long migrationId, MigrationPhase step, @Nullable MigrationMo
 		.thenComparingInt(Phase::rank);
 
 	static Phase stable(long migrationId, Layout layout) {
-		return new Phase(migrationId, MigrationPhase.STABLE, null, layout, layout, false, false, false, 0);
+		return new Phase(migrationId, MigrationPhase.STABLE, null, layout, layout, false, false, false, false, 0);
 	}
 
 	/**
@@ -50,38 +53,69 @@ public record Phase(long migrationId, MigrationPhase step, @Nullable MigrationMo
 	 */
 	public Phase begin(Layout source, Layout target, MigrationMode how, boolean auto, long nowEpochMillis) {
 		return new Phase(this.migrationId + 1, MigrationPhase.PURGE, how, source, target, how == MigrationMode.ACTIVE,
-				auto, this.sweep, nowEpochMillis);
+				auto, false, this.sweep, nowEpochMillis);
 	}
 
 	public Phase at(MigrationPhase next) {
 		return new Phase(this.migrationId, next, this.mode, this.from, this.to, this.copying, this.automatic,
-				this.sweep, this.startedAtEpochMillis);
+				this.aborting, this.sweep, this.startedAtEpochMillis);
 	}
 
 	/** Ends a migration whose keys are all on their new nodes. */
 	Phase finished() {
-		return new Phase(this.migrationId + 1, MigrationPhase.STABLE, null, this.from, this.to, false, false, true, 0);
+		return new Phase(this.migrationId + 1, MigrationPhase.STABLE, null, this.from, this.to, false, false, false,
+				true, 0);
 	}
 
 	Phase swept() {
 		return stable(this.migrationId, this.to);
 	}
 
+	/**
+	 * Returns the phase that an abort leads to, or {@code null} if it changes nothing.
+	 * @throws MigrationRefusedException if there is nothing that can be aborted
+	 */
+	public @Nullable Phase abort(String pool) {
+		// Guarantee C3: reversing an aborted migration again would complete it.
+		if (this.aborting) {
+			return null;
+		}
+		return switch (this.step) {
+			case STABLE, CANCEL -> throw refused("there is no migration of pool '" + pool + "' to abort");
+			case PURGE, AWARE -> cancel();
+			case RUN, SETTLE -> reverse();
+			case CLOSED -> {
+				// Guarantee C3: keys that are left on their old nodes may already have
+				// been reported as absent. An abort would restore their stale values.
+				if (!this.copying) {
+					throw refused("the migration of pool '" + pool
+							+ "' is ending and can no longer be aborted. Migrate back instead");
+				}
+				yield reverse();
+			}
+			case NEW -> throw refused("the migration of pool '" + pool + "' has ended; migrate back instead");
+		};
+	}
+
+	private static MigrationRefusedException refused(String reason) {
+		return new MigrationRefusedException(reason, false);
+	}
+
 	/** Aborts a migration that has not moved any keys yet. */
 	public Phase cancel() {
 		return new Phase(this.migrationId + 1, MigrationPhase.CANCEL, this.mode, this.from, this.from, false, true,
-				this.sweep, this.startedAtEpochMillis);
+				true, this.sweep, this.startedAtEpochMillis);
 	}
 
 	Phase cancelled() {
-		return new Phase(this.migrationId, MigrationPhase.STABLE, null, this.from, this.from, false, false, this.sweep,
-				0);
+		return new Phase(this.migrationId, MigrationPhase.STABLE, null, this.from, this.from, false, false, false,
+				this.sweep, 0);
 	}
 
 	/** Reverses a migration: keys that have moved go back, and it ends automatically. */
 	public Phase reverse() {
-		return new Phase(this.migrationId + 1, MigrationPhase.SETTLE, this.mode, this.to, this.from, true, true, false,
-				this.startedAtEpochMillis);
+		return new Phase(this.migrationId + 1, MigrationPhase.SETTLE, this.mode, this.to, this.from, true, true,
+				!this.aborting, false, this.startedAtEpochMillis);
 	}
 
 	/**

@@ -20,8 +20,8 @@ public final class PhaseDocument {
 
 	private static final String HEADER = "sm-phase 1";
 
-	private static final Pattern KNOWN_LINE = Pattern.compile(
-			HEADER + "|(m|step|mode|copying|automatic|sweep|startedAt)=.*|(from|to|continuum|hash|hash-tag)\\..*",
+	private static final Pattern KNOWN_LINE = Pattern.compile(HEADER
+			+ "|(m|step|mode|copying|automatic|aborted|sweep|startedAt)=.*|(from|to|continuum|hash|hash-tag)\\..*",
 			Pattern.DOTALL);
 
 	private PhaseDocument() {
@@ -34,6 +34,9 @@ public final class PhaseDocument {
 		appendLine(text, "mode", (phase.mode() != null) ? phase.mode() : "");
 		appendLine(text, "copying", phase.copying());
 		appendLine(text, "automatic", phase.automatic());
+		if (phase.aborting() && phase.step() != MigrationPhase.CANCEL) {
+			appendLine(text, "aborted", phase.migrationId());
+		}
 		appendLine(text, "sweep", phase.sweep());
 		appendLine(text, "startedAt", phase.startedAtEpochMillis());
 		appendLayout(text, "from", phase.from());
@@ -86,9 +89,24 @@ public final class PhaseDocument {
 			values.put(lines[i].substring(0, equals), lines[i].substring(equals + 1));
 		}
 		String mode = values.getOrDefault("mode", "");
-		return new Phase(number(values, "m"), MigrationPhase.valueOf(values.getOrDefault("step", "")),
-				mode.isEmpty() ? null : MigrationMode.valueOf(mode), layout(values, "from"), layout(values, "to"),
-				flag(values, "copying"), flag(values, "automatic"), flag(values, "sweep"), number(values, "startedAt"));
+		long migrationId = number(values, "m");
+		MigrationPhase step = MigrationPhase.valueOf(values.getOrDefault("step", ""));
+		return new Phase(migrationId, step, mode.isEmpty() ? null : MigrationMode.valueOf(mode), layout(values, "from"),
+				layout(values, "to"), flag(values, "copying"), flag(values, "automatic"),
+				isAborting(values, migrationId, step), flag(values, "sweep"), number(values, "startedAt"));
+	}
+
+	/**
+	 * The line {@code aborted} has the id of the reversed migration instead of a flag,
+	 * because an instance that does not know the line copies it into all later phases.
+	 */
+	private static boolean isAborting(Map<String, String> values, long migrationId, MigrationPhase step) {
+		long aborted = values.containsKey("aborted") ? number(values, "aborted") : 0;
+		return switch (step) {
+			case CANCEL -> true;
+			case SETTLE -> aborted != migrationId - 1;
+			default -> aborted == migrationId;
+		};
 	}
 
 	private static Layout layout(Map<String, String> values, String side) {

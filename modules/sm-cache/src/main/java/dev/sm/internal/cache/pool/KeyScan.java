@@ -93,7 +93,7 @@ public final class KeyScan {
 	private void restart() {
 		this.legs.clear();
 		for (Pass pass : this.topology.isMigrating() ? List.of(Pass.values()) : List.of(Pass.OLD_PLACES)) {
-			List<PoolNode> nodes = (pass == Pass.NEW_PLACES) ? this.topology.nodesWithKeys() : this.topology.owners();
+			List<PoolNode> nodes = pass.onNewNodes() ? this.topology.nodesWithKeys() : this.topology.owners();
 			nodes.stream()
 				.sorted(Comparator.comparing(PoolNode::id))
 				.forEach((node) -> this.legs.add(new Leg(node, pass)));
@@ -137,8 +137,7 @@ public final class KeyScan {
 
 	/** Returns the position from which another scan can resume this one. */
 	public Position position() {
-		return new Position(
-				Objects.hash(this.topology.migrationId(), this.topology.isMigrating(), this.topology.weights()),
+		return new Position(Objects.hash(this.topology.migrationId(), this.legs.size(), this.topology.weights()),
 				this.leg, this.cursor);
 	}
 
@@ -210,7 +209,7 @@ public final class KeyScan {
 
 	private ScanPage readPage(Leg current, int count) {
 		byte[] prefix = this.selection.prefix();
-		if (current.pass() != Pass.MARKS) {
+		if (!current.pass().findsMarks()) {
 			byte[] start = this.selection.leases() ? ByteArrays.concat(Utf8.bytes(ReservedKeys.LEASE), prefix) : prefix;
 			return send(current.node(), new NodeCommand.Scan(this.cursor, start, count));
 		}
@@ -243,7 +242,7 @@ public final class KeyScan {
 		byte[] routingKey = ReservedKeys.subject(found);
 		boolean lease = routingKey.length != found.length;
 		PoolNode owner = this.topology.owner(routingKey);
-		PoolNode place = (current.pass() == Pass.NEW_PLACES) ? this.topology.destination(routingKey, owner) : owner;
+		PoolNode place = current.pass().onNewNodes() ? this.topology.destination(routingKey, owner) : owner;
 		boolean belongs = place == current.node() || this.pool.dispatcher().replicas() != null;
 		return (belongs && lease == this.selection.leases()) ? this.pool.keys().decode(routingKey) : null;
 	}
@@ -269,11 +268,21 @@ public final class KeyScan {
 	 * One pass over all nodes. A moving key is first a value on its old node, then a mark
 	 * there, and the mark is removed only after the value is visible on the new node. The
 	 * passes have the same order, so at least one of them finds the key. Marks need a
-	 * pass of their own, because Redis returns keys and marks in any order.
+	 * pass of their own, because Redis returns keys and marks in any order. Right after
+	 * an abort, the key can begin as a mark of its unfinished move in the opposite
+	 * direction.
 	 */
 	private enum Pass {
 
-		OLD_PLACES, MARKS, NEW_PLACES
+		OPPOSITE_MARKS, OLD_PLACES, MARKS, NEW_PLACES;
+
+		boolean findsMarks() {
+			return this == OPPOSITE_MARKS || this == MARKS;
+		}
+
+		boolean onNewNodes() {
+			return this == OPPOSITE_MARKS || this == NEW_PLACES;
+		}
 
 	}
 

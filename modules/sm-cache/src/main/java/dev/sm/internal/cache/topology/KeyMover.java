@@ -1,55 +1,73 @@
 package dev.sm.internal.cache.topology;
 
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import dev.sm.internal.cache.node.PoolNode;
+import dev.sm.internal.cache.node.Scheduler;
+import dev.sm.internal.cache.topology.Transfer.Batch;
 import dev.sm.internal.concurrent.Futures;
-import dev.sm.storage.KeyCopy;
-import dev.sm.storage.KeyMove;
 import dev.sm.storage.MigrationCommand.Guard;
-import dev.sm.storage.MigrationCommand.Mark;
-import dev.sm.storage.MigrationCommand.Marking;
-import dev.sm.storage.MigrationCommand.Peek;
-import dev.sm.storage.MigrationCommand.Promote;
-import dev.sm.storage.MigrationCommand.Stage;
-import dev.sm.storage.MigrationCommand.Staging;
-import dev.sm.storage.MigrationCommand.Unmark;
 import dev.sm.storage.NodeCommandException;
-import dev.sm.storage.SourceKeyState;
+import dev.sm.storage.NodeUnavailableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves keys from one node to another without blocking readers or writers. Thread-safe.
- * Several movers may even move the same key concurrently.
- * <p>
- * A move has five steps. <em>Peek</em> reads the value on the old node. <em>Stage</em>
- * stores an invisible copy on the new node, under a unique token. <em>Mark</em> replaces
- * the value on the old node with a mark that contains the token, unless the value has
- * changed. <em>Promote</em> makes the copy visible, and <em>unmark</em> removes the mark.
- * <p>
- * Guarantee C2: writing the mark is the commit point of a move. Until then, the copy is
- * invisible, so a copy that arrives late cannot restore a deleted key. Afterwards, any
- * request or mover that finds the mark promotes the copy, so a crash loses no data.
+ * Runs all {@linkplain Transfer moves} of one pool on this instance, and limits what they
+ * cost. Callers that need the same key share one move. Small values move in batches that
+ * are bounded by bytes, and large values one at a time. A value that is too large for the
+ * pool's timeout is rejected unread, because reading it would block its node for all
+ * other keys. Thread-safe.
  */
 public final class KeyMover {
 
-	private final String pool;
+	/** The maximum size of the values that move together. */
+	static final int BATCH_BYTES = 1 << 20;
+
+	/**
+	 * The size up to which a single key moves without waiting for its turn. Any number of
+	 * requests can start such a move at the same time.
+	 */
+	static final int SMALL_BYTES = 32 << 10;
+
+	/** About the speed at which Redis dumps a hash twice, and restores it. */
+	private static final long BYTES_PER_MILLISECOND = 25_000;
+
+	/** How long a key is rejected after its move has taken too long. */
+	static final Duration PAUSE_AFTER_TIMEOUT = Duration.ofSeconds(30);
 
 	private final String name;
 
+	private final Duration timeout;
+
+	private final Scheduler later;
+
 	private final AtomicLong counter = new AtomicLong();
 
+	private final Map<MovingKey, CompletableFuture<Batch>> running = new ConcurrentHashMap<>();
+
+	/** The keys whose move has recently taken too long, with the reason to report. */
+	private final Map<MovingKey, String> paused = new ConcurrentHashMap<>();
+
+	/** Completes when all large values so far have had their turn. */
+	private CompletableFuture<?> lastTurn = CompletableFuture.completedFuture(true);
+
 	/**
-	 * @param pool the encoded name of the pool
 	 * @param name the unique name of this mover
+	 * @param timeout the timeout of the pool's operations
 	 */
-	public KeyMover(String pool, String name) {
-		this.pool = pool;
+	public KeyMover(String name, Duration timeout, Scheduler later) {
 		this.name = name;
+		this.timeout = timeout;
+		this.later = later;
 	}
 
 	/**
@@ -57,116 +75,150 @@ public final class KeyMover {
 	 * @return a future for the result, which fails if a node is in another phase of the
 	 * migration or does not respond
 	 */
-	public CompletableFuture<Result> move(long migrationId, PoolNode source, PoolNode target, List<byte[]> keys) {
-		Guard guard = new Guard(this.pool, migrationId);
-		return source.send(new Peek(guard, keys), null).thenCompose((peeked) -> {
-			source.bulkhead().onResponseAsOldNode();
-			return move(guard, source, target, keys, peeked);
-		}).exceptionallyCompose((failure) -> {
-			Throwable cause = Futures.unwrap(failure);
-			if (!(cause instanceof NodeCommandException)) {
-				return CompletableFuture.failedFuture(cause);
+	public CompletableFuture<Result> move(Transfer transfer, List<byte[]> keys) {
+		CompletableFuture<Batch> own = new CompletableFuture<>();
+		List<byte[]> claimed = new ArrayList<>();
+		CompletableFuture<Result> shared = CompletableFuture.completedFuture(Result.NOTHING);
+		for (byte[] key : keys) {
+			CompletableFuture<Batch> other = this.running.putIfAbsent(new MovingKey(transfer, key), own);
+			if (other == null) {
+				claimed.add(key);
 			}
-			return (keys.size() > 1) ? moveOneByOne(migrationId, source, target, keys, 0, Result.NOTHING)
-					: CompletableFuture.completedFuture(Result.rejected(cause));
-		});
-	}
-
-	/**
-	 * Moves the keys of a rejected batch one at a time, so that a single value that
-	 * cannot be moved does not block the other keys.
-	 */
-	private CompletableFuture<Result> moveOneByOne(long migrationId, PoolNode source, PoolNode target,
-			List<byte[]> keys, int index, Result before) {
-		if (index == keys.size()) {
-			return CompletableFuture.completedFuture(before);
-		}
-		return move(migrationId, source, target, List.of(keys.get(index)))
-			.thenCompose((result) -> moveOneByOne(migrationId, source, target, keys, index + 1, before.plus(result)));
-	}
-
-	private CompletableFuture<Result> move(Guard guard, PoolNode source, PoolNode target, List<byte[]> keys,
-			List<SourceKeyState> peeked) {
-		List<KeyMove> marked = new ArrayList<>();
-		List<Marking> markings = new ArrayList<>();
-		List<Staging> copies = new ArrayList<>();
-		for (int i = 0; i < keys.size(); i++) {
-			KeyCopy copy = peeked.get(i).copy();
-			String token = peeked.get(i).token();
-			if (copy != null) {
-				String newToken = this.pool + ":" + guard.migrationId() + ":" + this.name + ":"
-						+ this.counter.incrementAndGet();
-				copies.add(new Staging(newToken, copy));
-				markings.add(new Marking(keys.get(i), copy, newToken));
-			}
-			else if (token != null) {
-				// The key is already marked, so only the steps "promote" and "unmark"
-				// remain.
-				marked.add(new KeyMove(keys.get(i), token));
+			else {
+				shared = shared.thenCombine(orRejected(other.thenApply((batch) -> Result.shared(batch, key))),
+						Result::plus);
 			}
 		}
-		return stageAndMark(guard, source, target, copies, markings).thenCompose((responses) -> {
-			List<byte[]> changed = new ArrayList<>();
-			for (int i = 0; i < responses.size(); i++) {
-				Marking marking = markings.get(i);
-				if (responses.get(i)) {
-					marked.add(new KeyMove(marking.key(), marking.token()));
+		return claimed.isEmpty() ? shared : moveClaimed(transfer, claimed, own).thenCombine(shared, Result::plus);
+	}
+
+	private CompletableFuture<Result> moveClaimed(Transfer transfer, List<byte[]> keys, CompletableFuture<Batch> own) {
+		Futures.send(() -> (keys.size() == 1) ? moveAlone(transfer, keys) : moveTogether(transfer, keys))
+			.whenComplete((batch, failure) -> {
+				keys.forEach((key) -> this.running.remove(new MovingKey(transfer, key)));
+				if (failure != null) {
+					own.completeExceptionally(Futures.unwrap(failure));
 				}
 				else {
-					changed.add(marking.key());
+					own.complete(batch);
 				}
-			}
-			return completeMoves(guard, false, source, target, marked)
-				.thenApply((done) -> new Result(marked.size(), changed, null));
-		});
+			});
+		return orRejected(own.thenCompose((batch) -> {
+			// If not even the first key has moved, halving the batch finds the value that
+			// is too large or that a node rejects, so that it does not block the others.
+			List<byte[]> rest = batch.skipped();
+			int half = (rest.size() == keys.size()) ? rest.size() / 2 : 0;
+			Result first = new Result(batch.moved(), batch.changed(), null);
+			return move(transfer, rest.subList(0, half)).thenApply(first::plus)
+				.thenCompose((second) -> move(transfer, rest.subList(half, rest.size())).thenApply(second::plus));
+		}));
+	}
+
+	private static CompletableFuture<Result> orRejected(CompletableFuture<Result> move) {
+		return move
+			.exceptionallyCompose((failure) -> (Futures.unwrap(failure) instanceof NodeCommandException rejection)
+					? CompletableFuture.completedFuture(new Result(0, List.of(), rejection.getMessage()))
+					: CompletableFuture.failedFuture(failure));
+	}
+
+	/** Moves one batch. If a node rejects it, all keys count as skipped. */
+	private CompletableFuture<Batch> moveTogether(Transfer transfer, List<byte[]> keys) {
+		return moveUpTo(BATCH_BYTES, transfer, keys)
+			.exceptionallyCompose((failure) -> (Futures.unwrap(failure) instanceof NodeCommandException)
+					? CompletableFuture.completedFuture(new Batch(0, List.of(), keys))
+					: CompletableFuture.failedFuture(failure));
+	}
+
+	/** Moves one key of any size, or fails. */
+	private CompletableFuture<Batch> moveAlone(Transfer transfer, List<byte[]> key) {
+		String reason = this.paused.get(new MovingKey(transfer, key.get(0)));
+		if (reason != null) {
+			return rejected(reason);
+		}
+		return ifSkipped(moveUpTo(SMALL_BYTES, transfer, key),
+				() -> inTurn(() -> ifSkipped(moveUpTo(BATCH_BYTES, transfer, key), () -> moveHuge(transfer, key))));
 	}
 
 	/**
-	 * Stages the copies on the new node, and then marks their keys on the old node.
-	 * Returns, for each key, whether it was marked.
+	 * Moves a value that is larger than a batch. If a node fails after the move has taken
+	 * long, that is blamed on the value, so that the migration goes on with the other
+	 * keys.
 	 */
-	private static CompletableFuture<List<Boolean>> stageAndMark(Guard guard, PoolNode source, PoolNode target,
-			List<Staging> copies, List<Marking> markings) {
-		if (markings.isEmpty()) {
-			return CompletableFuture.completedFuture(List.of());
-		}
-		return target.send(new Stage(guard, copies), null)
-			.thenCompose((staged) -> source.send(new Mark(guard, markings), null));
+	private CompletableFuture<Batch> moveHuge(Transfer transfer, List<byte[]> key) {
+		long maxBytes = Math.max(BATCH_BYTES, this.timeout.toMillis() * BYTES_PER_MILLISECOND);
+		CompletableFuture<Boolean> slow = this.later.pause(this.timeout.toNanos() / 2);
+		return ifSkipped(moveUpTo(maxBytes, transfer, key),
+				() -> rejected(tooLarge("has more than " + maxBytes / 1_000_000 + " MB")))
+			.exceptionallyCompose((failure) -> {
+				Throwable cause = Futures.unwrap(failure);
+				if (!(cause instanceof NodeUnavailableException) || !slow.isDone()) {
+					return CompletableFuture.failedFuture(cause);
+				}
+				String reason = tooLarge("has more than 1 MB, and " + cause.getMessage());
+				MovingKey moving = new MovingKey(transfer, key.get(0));
+				this.paused.put(moving, reason);
+				this.later.run(PAUSE_AFTER_TIMEOUT.toNanos(), () -> this.paused.remove(moving));
+				return rejected(reason);
+			});
 	}
 
-	/**
-	 * Promotes the copies of marked keys and then removes the marks.
-	 * @param settling whether the migration is being reversed after an abort
-	 */
-	public static CompletableFuture<Boolean> completeMoves(Guard guard, boolean settling, PoolNode source,
-			PoolNode target, List<KeyMove> marked) {
-		if (marked.isEmpty()) {
-			return CompletableFuture.completedFuture(true);
+	private String tooLarge(String evidence) {
+		return "a value is too large to move within the pool's timeout of " + this.timeout.toMillis() + "ms (it "
+				+ evidence + "). Delete or split it, or raise the pool's 'timeout'";
+	}
+
+	private CompletableFuture<Batch> moveUpTo(long maxBytes, Transfer transfer, List<byte[]> keys) {
+		Guard guard = transfer.guard();
+		return transfer.move(keys, maxBytes, () -> guard.pool() + ":" + guard.migrationId() + ":" + this.name + ":"
+				+ this.counter.incrementAndGet());
+	}
+
+	/** Starts a move when the moves of all earlier large values have ended. */
+	private synchronized CompletableFuture<Batch> inTurn(Supplier<CompletableFuture<Batch>> move) {
+		CompletableFuture<Batch> moved = this.lastTurn.thenCompose((ended) -> move.get());
+		this.lastTurn = moved.handle((batch, failure) -> true);
+		return moved;
+	}
+
+	private static CompletableFuture<Batch> ifSkipped(CompletableFuture<Batch> move,
+			Supplier<CompletableFuture<Batch>> otherwise) {
+		return move.thenCompose((batch) -> batch.skipped().isEmpty() ? move : otherwise.get());
+	}
+
+	private static CompletableFuture<Batch> rejected(String reason) {
+		return CompletableFuture.failedFuture(new NodeCommandException(reason, null));
+	}
+
+	private record MovingKey(Guard guard, ByteBuffer key) {
+
+		MovingKey(Transfer transfer, byte[] key) {
+			this(transfer.guard(), ByteBuffer.wrap(key));
 		}
-		return target.send(new Promote(guard, settling, marked), null)
-			.thenCompose((promoted) -> source.send(new Unmark(guard, settling, marked), null));
+
 	}
 
 	/**
 	 * Result of moving keys.
 	 *
-	 * @param moved the number of keys that have moved
-	 * @param changed the keys that were written during the move and are still on the old
-	 * node
-	 * @param reason the error with which a node has rejected a key, or {@code null} if no
-	 * key was rejected
+	 * @param moved the number of keys that this call has moved
+	 * @param remaining the keys that are still on the old node and can be tried again at
+	 * once, for example because they were written during the move
+	 * @param reason why a key was rejected, or {@code null} if none was
 	 */
-	public record Result(int moved, List<byte[]> changed, @Nullable String reason) {
+	public record Result(int moved, List<byte[]> remaining, @Nullable String reason) {
 
 		static final Result NOTHING = new Result(0, List.of(), null);
 
-		static Result rejected(Throwable failure) {
-			return new Result(0, List.of(), failure.getMessage());
+		/** Returns the result for a key that was in another caller's batch. */
+		static Result shared(Batch batch, byte[] key) {
+			boolean remains = Stream.concat(batch.changed().stream(), batch.skipped().stream())
+				.anyMatch((other) -> Arrays.equals(other, key));
+			return remains ? new Result(0, List.of(key), null) : NOTHING;
 		}
 
 		Result plus(Result other) {
 			return new Result(this.moved + other.moved,
-					Stream.concat(this.changed.stream(), other.changed.stream()).toList(),
+					Stream.concat(this.remaining.stream(), other.remaining.stream()).toList(),
 					(this.reason != null) ? this.reason : other.reason);
 		}
 

@@ -96,25 +96,47 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 
 	private CompletableFuture<R> attempt(Topology topology) {
 		try {
+			Guard guard = new Guard(this.context.pool(), topology.migrationId());
 			PoolNode source = topology.owner(this.routingKey);
 			PoolNode target = topology.destination(this.routingKey, source);
 			if (target == null) {
 				return this.context.topologies().scripted()
-						? announceEpoch(source).thenCompose((announced) -> executeOn(topology, source, null))
+						? announceEpoch(source).thenCompose((announced) -> executeInPlace(guard, source))
 						: source.send(this.command, this.fence);
 			}
-			if (this.command instanceof NodeCommand.Resp) {
-				return moveThenExecute(topology, source, target);
+			Transfer transfer = new Transfer(guard, source, target);
+			if (!this.context.hooks().isSettling(guard.migrationId())) {
+				return execute(transfer);
 			}
-			// Guarantee C2: only the old node decides where the command runs. If each
-			// instance decided, two instances could create the key on different nodes.
-			return announceEpoch(source).thenCompose((announced) -> announceEpoch(target))
-				.thenCompose((announced) -> sendStep(topology, source, Place.SOURCE, null))
-				.thenCompose((response) -> onSourceResponse(topology, source, target, response));
+			return transfer.settle(distinctKeys())
+				.thenCompose(
+						(settled) -> isOverdue() ? CompletableFuture.failedFuture(timedOut(null)) : execute(settled));
 		}
 		catch (RuntimeException ex) {
 			return CompletableFuture.failedFuture(ex);
 		}
+	}
+
+	/** Executes a command for keys that do not move, and so have nothing to settle. */
+	private CompletableFuture<R> executeInPlace(Guard guard, PoolNode node) {
+		return executeOn(new Guard(guard.pool(), guard.migrationId(), true), node, null);
+	}
+
+	private CompletableFuture<R> execute(Transfer transfer) {
+		if (this.command instanceof NodeCommand.Resp) {
+			return moveThenExecute(transfer);
+		}
+		// Guarantee C2: only the old node decides where the command runs. If each
+		// instance decided, two instances could create the key on different nodes.
+		return announceEpoch(transfer.source()).thenCompose((announced) -> announceEpoch(transfer.target()))
+			.thenCompose((announced) -> sendStep(transfer.guard(), transfer.source(), Place.SOURCE, null))
+			.thenCompose((response) -> onSourceResponse(transfer, response));
+	}
+
+	private List<byte[]> distinctKeys() {
+		Set<byte[]> keys = new TreeSet<>(Arrays::compare);
+		keys.addAll(this.command.keys());
+		return List.copyOf(keys);
 	}
 
 	/**
@@ -123,52 +145,43 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 	 * first moves the keys of the command, and then sends the command to the new node. If
 	 * the migration does not allow keys to move yet, the old node executes the command.
 	 */
-	private CompletableFuture<R> moveThenExecute(Topology topology, PoolNode source, PoolNode target) {
-		Set<byte[]> keys = new TreeSet<>(Arrays::compare);
-		keys.addAll(this.command.keys());
-		return this.context.hooks()
-			.move(List.copyOf(keys), source, target, topology.migrationId())
-			.handle((moved, failure) -> {
-				if (isOverdue()) {
-					return CompletableFuture.<R>failedFuture(timedOut(failure));
-				}
-				if (failure != null) {
-					return (Futures.unwrap(failure) instanceof PhaseMismatchException)
-							? sendStep(topology, source, Place.SOURCE, null).thenCompose(this::result)
-							: CompletableFuture.<R>failedFuture(failure);
-				}
-				if (moved.reason() != null) {
-					return CompletableFuture.<R>failedFuture(new NodeCommandException(moved.reason(), null));
-				}
-				return moved.changed().isEmpty() ? executeOn(topology, target, null)
-						: moveThenExecute(topology, source, target);
-			})
-			.thenCompose(Function.identity());
+	private CompletableFuture<R> moveThenExecute(Transfer transfer) {
+		return this.context.hooks().move(transfer, distinctKeys()).handle((moved, failure) -> {
+			if (isOverdue()) {
+				return CompletableFuture.<R>failedFuture(timedOut(failure));
+			}
+			if (failure != null) {
+				return (Futures.unwrap(failure) instanceof PhaseMismatchException)
+						? sendStep(transfer.guard(), transfer.source(), Place.SOURCE, null).thenCompose(this::result)
+						: CompletableFuture.<R>failedFuture(failure);
+			}
+			if (moved.reason() != null) {
+				return CompletableFuture.<R>failedFuture(new NodeCommandException(moved.reason(), null));
+			}
+			return moved.remaining().isEmpty() ? executeOn(transfer.guard(), transfer.target(), null)
+					: moveThenExecute(transfer);
+		}).thenCompose(Function.identity());
 	}
 
-	private CompletableFuture<R> onSourceResponse(Topology topology, PoolNode source, PoolNode target,
-			StepResult response) {
+	private CompletableFuture<R> onSourceResponse(Transfer transfer, StepResult response) {
 		if (response.kind() == StepResult.Kind.REDIRECT) {
-			source.bulkhead().onResponseAsOldNode();
+			transfer.source().bulkhead().onResponseAsOldNode();
 			return isOverdue() ? CompletableFuture.failedFuture(timedOut(null))
-					: executeOn(topology, target, response.token());
+					: executeOn(transfer.guard(), transfer.target(), response.token());
 		}
 		if (response.kind() == StepResult.Kind.DONE) {
-			this.context.hooks()
-				.onUsedOnOldNode(new Operation(this.command, null).key(), source, target, topology.migrationId());
+			this.context.hooks().onUsedOnOldNode(transfer, new Operation(this.command, null).key());
 		}
 		return result(response);
 	}
 
 	/** Sends the command to a node that must execute it and may not redirect it. */
-	private CompletableFuture<R> executeOn(Topology topology, PoolNode node, @Nullable String token) {
-		return sendStep(topology, node, Place.TARGET, token).thenCompose(this::result);
+	private CompletableFuture<R> executeOn(Guard guard, PoolNode node, @Nullable String token) {
+		return sendStep(guard, node, Place.TARGET, token).thenCompose(this::result);
 	}
 
-	private CompletableFuture<StepResult> sendStep(Topology topology, PoolNode node, Place place,
-			@Nullable String token) {
-		Step step = new Step(new Guard(this.context.pool(), topology.migrationId()), place,
-				List.of(new Operation(this.command, token)));
+	private CompletableFuture<StepResult> sendStep(Guard guard, PoolNode node, Place place, @Nullable String token) {
+		Step step = new Step(guard, place, List.of(new Operation(this.command, token)));
 		return node.send(step, null).thenApply((responses) -> responses.get(0));
 	}
 

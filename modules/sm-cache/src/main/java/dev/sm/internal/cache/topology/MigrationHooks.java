@@ -3,8 +3,6 @@ package dev.sm.internal.cache.topology;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import dev.sm.internal.cache.node.PoolNode;
-
 /**
  * What a {@link MigratingRequest} tells or asks of the pool's migration. Implementations
  * are thread-safe, and must not block.
@@ -19,12 +17,16 @@ public interface MigrationHooks {
 		}
 
 		@Override
-		public void onUsedOnOldNode(byte[] key, PoolNode source, PoolNode target, long migrationId) {
+		public boolean isSettling(long migrationId) {
+			return false;
 		}
 
 		@Override
-		public CompletableFuture<KeyMover.Result> move(List<byte[]> keys, PoolNode source, PoolNode target,
-				long migrationId) {
+		public void onUsedOnOldNode(Transfer transfer, byte[] key) {
+		}
+
+		@Override
+		public CompletableFuture<KeyMover.Result> move(Transfer transfer, List<byte[]> keys) {
 			return CompletableFuture.failedFuture(new IllegalStateException("nothing moves"));
 		}
 
@@ -36,10 +38,16 @@ public interface MigrationHooks {
 	 */
 	void onPhaseMismatch();
 
+	/**
+	 * Whether a migration is the reversal of an aborted one, whose last moves may still
+	 * be unfinished.
+	 */
+	boolean isSettling(long migrationId);
+
 	/** Called when a key was used on its old node. A passive migration then moves it. */
-	void onUsedOnOldNode(byte[] key, PoolNode source, PoolNode target, long migrationId);
+	void onUsedOnOldNode(Transfer transfer, byte[] key);
 
 	/** Moves keys immediately, for a command that only their new node may execute. */
-	CompletableFuture<KeyMover.Result> move(List<byte[]> keys, PoolNode source, PoolNode target, long migrationId);
+	CompletableFuture<KeyMover.Result> move(Transfer transfer, List<byte[]> keys);
 
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,14 @@ final class Entries {
 
 	/** The number of entries whose size is sampled for an estimate. */
 	private static final int SAMPLE_SIZE = 1000;
+
+	/**
+	 * The number of values that one statement measures. MySQL reads a value to measure
+	 * it, so a statement for all keys of a batch could take long.
+	 */
+	private static final int MEASURED_AT_ONCE = 32;
+
+	private static final String MEASURE = "select entry_key, octet_length(entry_value) from sm_entry where entry_key in (%s)";
 
 	private static final String READ = """
 			select entry_key, entry_value, expires_at, {now} from sm_entry where entry_key in (%s) order by entry_key %s""";
@@ -97,6 +106,29 @@ final class Entries {
 
 	@Nullable Row find(byte[] key, boolean lock) throws SQLException {
 		return find(List.of(key), lock).get(ByteBuffer.wrap(key));
+	}
+
+	/** Returns the leading keys whose values have at most the given size together. */
+	List<byte[]> keysThatFit(List<byte[]> keys, long maxBytes) throws SQLException {
+		Map<ByteBuffer, Long> sizes = new HashMap<>();
+		long bytes = 0;
+		for (int i = 0; i < keys.size(); i++) {
+			if (i % MEASURED_AT_ONCE == 0) {
+				measure(keys.subList(i, Math.min(keys.size(), i + MEASURED_AT_ONCE)), sizes);
+			}
+			bytes += sizes.getOrDefault(ByteBuffer.wrap(keys.get(i)), 0L);
+			if (bytes > maxBytes) {
+				return keys.subList(0, i);
+			}
+		}
+		return keys;
+	}
+
+	private void measure(List<byte[]> keys, Map<ByteBuffer, Long> sizes) throws SQLException {
+		for (List<byte[]> chunk : ParameterBatches.padded(keys)) {
+			this.session.forEachRow(MEASURE.formatted(placeholders(chunk.size())), chunk,
+					(row) -> sizes.put(ByteBuffer.wrap(row.getBytes(1)), row.getLong(2)));
+		}
 	}
 
 	/**

@@ -136,7 +136,7 @@ final class MigrationSteps implements MigrationCommand.MigrationVisitor<Object, 
 
 	@Override
 	public Boolean discard(MigrationCommand.Discard discard) throws SQLException {
-		requireStage(discard.guard(), (stage) -> stage == Stage.PREP);
+		requireStage(discard.guard(), (stage) -> stage == Stage.PREP || discard.keys().isEmpty());
 		this.entries.delete(discard.keys());
 		this.moved.discard(discard.keys());
 		this.copies.discard(discard.tokens());
@@ -221,7 +221,7 @@ final class MigrationSteps implements MigrationCommand.MigrationVisitor<Object, 
 	@Override
 	public List<SourceKeyState> peek(MigrationCommand.Peek peek) throws SQLException {
 		requireStage(peek.guard(), (stage) -> stage == Stage.RUN);
-		List<byte[]> keys = peek.keys();
+		List<byte[]> keys = this.entries.keysThatFit(peek.keys(), peek.maxBytes());
 		Map<ByteBuffer, Entries.Row> rows = this.entries.find(keys, false);
 		Map<ByteBuffer, String> tokens = this.moved.find(keys);
 		List<SourceKeyState> peeked = new ArrayList<>(keys.size());

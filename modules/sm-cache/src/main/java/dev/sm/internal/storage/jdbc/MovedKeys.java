@@ -26,7 +26,7 @@ final class MovedKeys {
 
 	private static final String INSERT = "insert into sm_moved (entry_key, token) values %s";
 
-	private static final String DELETE_WITH_TOKEN = "delete from sm_moved where entry_key = ? and token = ?";
+	private static final String DELETE_WITH_TOKEN = "delete from sm_moved where entry_key in (%1$s) and token in (%1$s)";
 
 	private static final String DELETE = "delete from sm_moved where entry_key in (%s)";
 
@@ -58,10 +58,13 @@ final class MovedKeys {
 		}
 	}
 
-	/** Removes marks that have these tokens. */
+	/** Removes marks that have these tokens. A token is never used for two keys. */
 	void unmark(List<KeyMove> moves) throws SQLException {
-		for (KeyMove move : moves) {
-			this.session.update(DELETE_WITH_TOKEN, move.key(), move.token());
+		for (List<KeyMove> chunk : ParameterBatches.padded(moves)) {
+			List<Object> parameters = new ArrayList<>();
+			chunk.forEach((move) -> parameters.add(move.key()));
+			chunk.forEach((move) -> parameters.add(move.token()));
+			this.session.update(DELETE_WITH_TOKEN.formatted(placeholders(chunk.size())), parameters);
 		}
 	}
 

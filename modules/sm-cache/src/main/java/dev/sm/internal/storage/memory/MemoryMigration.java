@@ -106,7 +106,17 @@ final class MemoryMigration implements MigrationCommand.MigrationVisitor<Object,
 	@Override
 	public Object peek(MigrationCommand.Peek peek) {
 		check(peek.guard(), (stage) -> stage == Stage.RUN);
-		return peek.keys().stream().map(this::stateOf).toList();
+		List<SourceKeyState> peeked = new ArrayList<>();
+		long bytes = 0;
+		for (byte[] key : peek.keys()) {
+			SourceKeyState state = stateOf(key);
+			bytes += (state.copy() != null) ? state.copy().bytes().length : 0;
+			if (bytes > peek.maxBytes()) {
+				break;
+			}
+			peeked.add(state);
+		}
+		return peeked;
 	}
 
 	@Override
@@ -222,7 +232,7 @@ final class MemoryMigration implements MigrationCommand.MigrationVisitor<Object,
 
 	@Override
 	public Object discard(MigrationCommand.Discard discard) {
-		check(discard.guard(), (stage) -> stage == Stage.PREP);
+		check(discard.guard(), (stage) -> stage == Stage.PREP || discard.keys().isEmpty());
 		for (byte[] key : discard.keys()) {
 			this.store.update(key, (stored) -> new Change<>(null, true));
 			this.state.moved.remove(key);

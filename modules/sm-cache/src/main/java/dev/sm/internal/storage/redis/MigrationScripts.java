@@ -1,6 +1,7 @@
 package dev.sm.internal.storage.redis;
 
 import dev.sm.internal.storage.Utf8;
+import dev.sm.storage.MigrationCommand.Guard;
 import io.lettuce.core.ScriptOutputType;
 
 /**
@@ -12,7 +13,7 @@ import io.lettuce.core.ScriptOutputType;
  * A script that touches a pool's keys first checks the pool's record, and so refuses an
  * instance that is in another phase. The records of all pools are the fields of one hash,
  * {@code sm:node}. Except in {@link #FENCES}, {@code KEYS[1]} is that hash, {@code
- * ARGV[1]} the pool and {@code ARGV[2]} the id of the migration.
+ * ARGV[1]} the pool and {@code ARGV[2]} the {@linkplain #id(Guard) id} of the migration.
  */
 final class MigrationScripts {
 
@@ -35,6 +36,10 @@ final class MigrationScripts {
 			local record = redis.call('HGET', KEYS[1], ARGV[1])
 			local id, stage
 			if record then id, stage = string.match(record, '^(%d+) (%u+) ') end
+			if id and ARGV[2] == id .. '+' then
+			  id = ARGV[2]
+			  if stage == 'SETTLE' then stage = 'RUN' end
+			end
 			""";
 
 	private static final String REFUSE = """
@@ -150,16 +155,23 @@ final class MigrationScripts {
 
 	/**
 	 * Returns type, value, expiry and remaining TTL of keys, or the token of their mark.
+	 * It stops before the value that would exceed {@code ARGV[3]} bytes. A collection
+	 * counts with the memory that it takes, which the server estimates without reading
+	 * all of it. Where a user may not ask for that estimate, the dump counts afterwards.
 	 */
 	static final Script PEEK = new Script(ScriptOutputType.MULTI, REQUIRE_RUNNING + EXPIRY + """
-			local results = {}
+			local results, left = {}, tonumber(ARGV[3])
 			for i = 1, (#KEYS - 1) / 2 do
 			  local key = KEYS[2 * i]
 			  local kind = redis.call('TYPE', key).ok
 			  if kind == 'none' then results[i] = {redis.call('GET', KEYS[2 * i + 1])}
 			  else
-			    local value = redis.call(kind == 'string' and 'GET' or 'DUMP', key)
-			    results[i] = {kind, value, expiry(key), redis.call('PTTL', key)}
+			    local size = kind == 'string' and redis.call('STRLEN', key)
+			        or tonumber(redis.pcall('MEMORY', 'USAGE', key)) or 0
+			    if size > left then break end
+			    local value, at = redis.call(kind == 'string' and 'GET' or 'DUMP', key), expiry(key)
+			    left = left - math.max(size, #value)
+			    results[i] = {kind, value, at, at < 0 and -1 or redis.call('PTTL', key)}
 			  end
 			end
 			return results""");
@@ -205,7 +217,7 @@ final class MigrationScripts {
 			    local expires, seen = expiry(key), tonumber(at)
 			    local apart = math.abs(expires - seen)
 			    if apart == 0 or (not exact and expires >= 0 and seen >= 0 and apart <= 2) then
-			      redis.call('DEL', key)
+			      redis.call('UNLINK', key)
 			      redis.call('SET', KEYS[2 * i + 1], token)
 			      results[i] = 1
 			    end
@@ -229,9 +241,12 @@ final class MigrationScripts {
 			end
 			return 1""");
 
-	/** Removes keys. It runs only in the stage PREP, in which no key is moving. */
+	/**
+	 * Removes keys and copies. Unless all are copies ({@code ARGV[3]} is 1), it runs only
+	 * in the stage PREP, in which no key is moving.
+	 */
 	static final Script DISCARD = new Script(ScriptOutputType.INTEGER,
-			RECORD + "if id ~= ARGV[2] or stage ~= 'PREP' " + REFUSE + """
+			RECORD + "if id ~= ARGV[2] or (stage ~= 'PREP' and ARGV[3] ~= '1') " + REFUSE + """
 					for i = 2, #KEYS do redis.call('UNLINK', KEYS[i]) end
 					return 1""");
 
@@ -244,6 +259,13 @@ final class MigrationScripts {
 			return 1""");
 
 	private MigrationScripts() {
+	}
+
+	/**
+	 * Returns the id of a guard's migration, with a plus sign if its keys are settled.
+	 */
+	static byte[] id(Guard guard) {
+		return Utf8.bytes(guard.migrationId() + (guard.settled() ? "+" : ""));
 	}
 
 }

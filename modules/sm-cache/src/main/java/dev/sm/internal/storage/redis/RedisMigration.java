@@ -120,7 +120,8 @@ final class RedisMigration implements MigrationCommand.MigrationVisitor<Completi
 
 	@Override
 	public CompletionStage<?> peek(MigrationCommand.Peek peek) {
-		return run(MigrationScripts.PEEK, peek.guard(), withMarks(peek.keys()), List.of(),
+		return run(MigrationScripts.PEEK, peek.guard(), withMarks(peek.keys()),
+				List.of(DecimalNumbers.encode(peek.maxBytes())),
 				(List<Object> responses) -> responses.stream().map((response) -> peeked((List<?>) response)).toList());
 	}
 
@@ -170,7 +171,8 @@ final class RedisMigration implements MigrationCommand.MigrationVisitor<Completi
 	public CompletionStage<?> discard(MigrationCommand.Discard discard) {
 		List<byte[]> keys = withMarks(discard.keys());
 		discard.tokens().forEach((token) -> keys.add(Utf8.bytes(ReservedKeys.STAGE + token)));
-		return run(MigrationScripts.DISCARD, discard.guard(), keys, List.of(), (done) -> true);
+		return run(MigrationScripts.DISCARD, discard.guard(), keys, List.of(flag(discard.keys().isEmpty())),
+				(done) -> true);
 	}
 
 	/** Returns each key followed by the key of its mark. */
@@ -184,8 +186,7 @@ final class RedisMigration implements MigrationCommand.MigrationVisitor<Completi
 			Function<T, R> mapper) {
 		List<byte[]> allKeys = new ArrayList<>(List.of(NODE));
 		allKeys.addAll(keys);
-		List<byte[]> all = new ArrayList<>(
-				List.of(Utf8.bytes(guard.pool()), DecimalNumbers.encode(guard.migrationId())));
+		List<byte[]> all = new ArrayList<>(List.of(Utf8.bytes(guard.pool()), MigrationScripts.id(guard)));
 		all.addAll(arguments);
 		return guarded(guard,
 				script.<T>run(this.connection, allKeys.toArray(byte[][]::new), all.toArray(byte[][]::new)), mapper);

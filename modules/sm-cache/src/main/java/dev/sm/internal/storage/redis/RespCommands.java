@@ -71,7 +71,7 @@ final class RespCommands {
 	 */
 	static CompletableFuture<Resp.Replies> send(String node, NodeConnection connection, Step step, Resp resp) {
 		List<byte[]> check = List.of(Utf8.bytes("EVAL"), MigrationScripts.ADMIT, DecimalNumbers.encode(1), RECORDS,
-				Utf8.bytes(step.guard().pool()), DecimalNumbers.encode(step.guard().migrationId()),
+				Utf8.bytes(step.guard().pool()), MigrationScripts.id(step.guard()),
 				Utf8.bytes((step.place() == Place.SOURCE) ? "S" : "T"));
 		return transaction(node, connection, List.of(List.of(Utf8.bytes("watch"), RECORDS), check), resp);
 	}

@@ -12,10 +12,12 @@ import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.migration.Layout;
 import dev.sm.internal.cache.migration.Phase;
+import dev.sm.internal.cache.migration.PhaseDocument;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -103,29 +105,32 @@ class PoolMigrationsTests {
 			"CLOSED, ACTIVE, SETTLE" })
 	void abortLeadsBack(MigrationPhase step, MigrationMode mode, MigrationPhase next) {
 		Phase phase = phase(step, mode);
-		assertThat(LivePoolMigrations.aborted("p", phase)).extracting(Phase::step, Phase::to)
-			.containsExactly(next, phase.from());
+		assertThat(phase.abort("p")).extracting(Phase::step, Phase::to).containsExactly(next, phase.from());
 	}
 
 	@ParameterizedTest
 	@CsvSource({ "CLOSED, PASSIVE", "NEW, ACTIVE", "NEW, PASSIVE" })
 	void lateAbortIsRefused(MigrationPhase step, MigrationMode mode) {
-		assertThatExceptionOfType(MigrationRefusedException.class)
-			.isThrownBy(() -> LivePoolMigrations.aborted("p", phase(step, mode)))
+		assertThatExceptionOfType(MigrationRefusedException.class).isThrownBy(() -> phase(step, mode).abort("p"))
 			.withMessageContaining("back instead");
 	}
 
+	@ParameterizedTest
+	@EnumSource(names = { "SETTLE", "RUN", "CLOSED", "NEW" })
+	void secondAbortChangesNothing(MigrationPhase step) {
+		Phase reversed = phase(MigrationPhase.RUN, MigrationMode.ACTIVE).reverse().at(step);
+		assertThat(PhaseDocument.parse(PhaseDocument.format(reversed)).abort("p")).isNull();
+	}
+
 	@Test
-	void secondAbortTurnsAgainOnceKeysHaveMoved() {
-		Phase running = phase(MigrationPhase.RUN, MigrationMode.ACTIVE);
-		assertThat(LivePoolMigrations.aborted("p", running.reverse()).to()).isEqualTo(running.to());
-		assertThat(LivePoolMigrations.aborted("p", phase(MigrationPhase.AWARE, MigrationMode.ACTIVE).cancel()))
-			.isNull();
+	void secondAbortBeforeKeysMoveChangesNothing() {
+		Phase cancelled = phase(MigrationPhase.AWARE, MigrationMode.ACTIVE).cancel();
+		assertThat(PhaseDocument.parse(PhaseDocument.format(cancelled)).abort("p")).isNull();
 	}
 
 	private static Phase phase(MigrationPhase step, MigrationMode mode) {
 		return new Phase(2, step, mode, new Layout(Map.of("n1", 1), null, null, null),
-				new Layout(Map.of("n2", 1), null, null, null), mode == MigrationMode.ACTIVE, false, false, 0);
+				new Layout(Map.of("n2", 1), null, null, null), mode == MigrationMode.ACTIVE, false, false, false, 0);
 	}
 
 	@Test

@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 import dev.sm.internal.cache.ManualNode;
 import dev.sm.internal.cache.ManualPool;
 import dev.sm.internal.cache.SimulatedTime;
-import dev.sm.internal.cache.topology.KeyMover;
 import dev.sm.internal.storage.Utf8;
 import dev.sm.storage.KeyspacePage;
 import dev.sm.storage.MigrationCommand;
@@ -221,8 +220,8 @@ class CopyJobTests {
 	private CopyJob job(Layout from, Layout to, Integer rate) {
 		SimulatedTime time = this.pool.time();
 		KeyspaceScan scan = new KeyspaceScan(ManualPool.NAME, new byte[0], PAGE_SIZE, 0, time::after);
-		MigrationSupport support = new MigrationSupport(ManualPool.NAME, new KeyMover(ManualPool.NAME, "controller"),
-				scan, rate, Runnable::run, time::after, time::now);
+		MigrationSupport support = new MigrationSupport(ManualPool.NAME, this.pool.mover("controller"), scan, rate,
+				Runnable::run, time::after, time::now);
 		return new CopyJob(this.pool.topology(new Phase.View(MIGRATION, true, from, to)), support, this.reports::add);
 	}
 

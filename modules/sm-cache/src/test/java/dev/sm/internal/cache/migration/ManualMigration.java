@@ -13,7 +13,6 @@ import dev.sm.internal.cache.SimulatedCoordination;
 import dev.sm.internal.cache.SimulatedTime;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.template.DefaultShardedTemplate;
-import dev.sm.internal.cache.topology.KeyMover;
 import dev.sm.internal.cache.topology.PoolNames;
 import dev.sm.internal.cache.topology.TopologyHistory;
 import dev.sm.storage.NodeRecord;
@@ -87,7 +86,7 @@ final class ManualMigration {
 		MigrationContext context = new MigrationContext(ManualPool.NAME, name, NAMES, NAMES.connections() + name,
 				client, topologies, this.pool::topology, this.pool.configured(), CONFIRMATION_TIMEOUT.toNanos(), 0,
 				() -> CompletableFuture.completedFuture(true));
-		MigrationSupport support = new MigrationSupport(ManualPool.NAME, new KeyMover(ManualPool.NAME, name),
+		MigrationSupport support = new MigrationSupport(ManualPool.NAME, this.pool.mover(name),
 				KeyspaceScan.of(ManualPool.NAME, new byte[0], null, this.time::after), null, loop, this.time::after,
 				this.time::now);
 		MigrationParticipant participant = new MigrationParticipant(context, support, phase(),

@@ -9,6 +9,7 @@ import java.util.function.UnaryOperator;
 
 import dev.sm.cache.MigrationMode;
 import dev.sm.cache.MigrationRefusedException;
+import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Session;
@@ -82,10 +83,23 @@ class MigrationRequestTests {
 	}
 
 	@Test
-	void abortedMigrationDoesNotEndOnTheProgressFromBeforeTheAbort() {
-		store(RUNNING.reverse().at(MigrationPhase.RUN));
-		put(NAMES.progress(), new CopyProgress(RUNNING.migrationId(), 5, 0L, true, null).format());
+	void migrationDoesNotEndOnTheProgressOfAnEarlierOne() {
+		store(RUNNING);
+		put(NAMES.progress(), new CopyProgress(RUNNING.migrationId() - 1, 5, 0L, true, null).format());
 		assertEndIsRefused("still has keys to move");
+	}
+
+	@Test
+	void abortedMigrationStaysOnItsWayBack() {
+		Phase back = RUNNING.reverse().at(MigrationPhase.RUN);
+		store(back);
+		Pools pools = open(settings());
+		MigrationStatus status = pools.migrations().abort("p");
+		assertThat(status.aborting()).isTrue();
+		assertThat(status.to()).containsEntry("n1", 1).containsEntry("n2", 0);
+		assertThat(Futures.join(this.store.get(NAMES.phase())).value()).isEqualTo(PhaseDocument.format(back));
+		assertBeginIsRefused(pools, "is aborting");
+		assertEndIsRefused("is aborting");
 	}
 
 	@Test

@@ -68,6 +68,18 @@ class MigrationSimulationTests {
 	}
 
 	@Test
+	void repeatedAndConcurrentAbortsLeadBackAndFailNoOperation() {
+		int aborts = 0;
+		for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+			MigrationWorld world = new MigrationWorld(seed, Fault.NONE, Sort.QUIET, false);
+			assertThat(world.run(2 * MILLIS)).as("seed %d", seed).isNull();
+			aborts += world.aborts();
+		}
+		System.out.println(SEEDS + " quiet worlds, " + aborts + " requests to abort: no violation");
+		assertThat(aborts).isGreaterThan(SEEDS * 20);
+	}
+
+	@Test
 	@Tag("full")
 	void everyHistoryIsLinearizableThoughTheStoreLosesItsData() {
 		for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {

@@ -17,6 +17,7 @@ import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.migration.ManualMigration.Instance;
 import dev.sm.internal.cache.template.DefaultShardedTemplate;
 import dev.sm.internal.cache.topology.PoolNames;
+import dev.sm.internal.cache.topology.Transfer;
 import dev.sm.internal.storage.Utf8;
 import dev.sm.storage.Fence;
 import dev.sm.storage.KeyspacePage;
@@ -28,6 +29,7 @@ import dev.sm.storage.MigrationCommand.Promote;
 import dev.sm.storage.MigrationCommand.RaiseRecord;
 import dev.sm.storage.MigrationCommand.Unmark;
 import dev.sm.storage.NodeCommand;
+import dev.sm.storage.NodeCommandException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,6 +105,32 @@ class MigrationTests {
 
 	@ParameterizedTest
 	@EnumSource
+	void keysAreUsableWhileTheControllerLooksForUnfinishedMovesAfterAnAbort(MoveStep step) {
+		DelayedCommand delayed = migrateUntil(step);
+		DelayedCommand scan = this.oldNode.delayNext(MigrationCommand.ScanKeys.class);
+		this.migration.enter(this.migration.phase().reverse());
+		assertThat(this.migration.phase().step()).isEqualTo(MigrationPhase.SETTLE);
+		assertThat(new DefaultShardedTemplate(this.follower.pool()).scan("")).containsAll(INITIAL.keySet());
+		assertReads(this.follower, INITIAL);
+		changeKeys();
+		delayed.deliver();
+		assertReads(this.controller, CHANGED);
+		deliver(scan);
+		assertEndedOn(ManualPool.ON_FIRST, CHANGED);
+	}
+
+	@Test
+	void keysAreUsableAfterAnAbortWhileTheControllerIsPaused() {
+		migrateUntil(MoveStep.PROMOTE);
+		this.controller.participant().stop();
+		this.migration.enter(this.migration.phase().reverse());
+		var read = this.follower.cache().multiGet(KEYS, String.class);
+		this.migration.proceed();
+		assertThat(read).isCompletedWithValue(INITIAL);
+	}
+
+	@ParameterizedTest
+	@EnumSource
 	void successorOfACrashedControllerCompletesTheMigration(MoveStep step) {
 		DelayedCommand delayed = migrateUntil(step);
 		this.migration.crash(this.controller);
@@ -158,11 +186,52 @@ class MigrationTests {
 	}
 
 	@Test
-	void halfMovedKeyOfAPassiveMigrationLeavesNothingBehind() {
+	void busyKeyDoesNotKeepOthersFromMovingInAPassiveMigration() {
+		this.migration.enter(passive(MigrationPhase.PURGE));
+		DelayedCommand slow = this.oldNode.delayNext(Peek.class);
+		this.follower.cache().get("kept", String.class);
+		Transfer transfer = this.pool.transfer(this.migration.phase().migrationId());
+		for (int i = 0; i < 10_000; i++) {
+			this.follower.participant().onUsedOnOldNode(transfer, Utf8.bytes("kept"));
+		}
+		this.follower.cache().get("written", String.class);
+		this.migration.proceed();
+		deliver(slow);
+		assertThat(this.newNode.get("written")).isEqualTo("old");
+	}
+
+	@Test
+	void usedKeyThatCannotMoveIsTheProblemOfAPassiveMigrationUntilItEnds() {
+		this.migration.enter(passive(MigrationPhase.PURGE));
+		this.newNode.failNext(MigrationCommand.Stage.class, new NodeCommandException("too large", null));
+		this.follower.cache().get("kept", String.class);
+		this.migration.proceed();
+		assertThat(this.controller.participant().problem())
+			.isEqualTo("keys cannot move from node 'n1' to node 'n2': too large");
+		this.migration.enter(passive(MigrationPhase.CLOSED));
+		assertThat(this.controller.participant().problem()).isNull();
+	}
+
+	@Test
+	void halfMovedKeyOfAPassiveMigrationIsKept() {
 		this.migration.enter(passive(MigrationPhase.PURGE));
 		this.pool.moveHalfway(this.migration.phase().migrationId(), "written");
 		this.migration.enter(passive(MigrationPhase.CLOSED));
-		assertEndedOn(ManualPool.ON_SECOND, Map.of());
+		assertEndedOn(ManualPool.ON_SECOND, Map.of("written", "old"));
+	}
+
+	@Test
+	void lateMoveOfAPassiveMigrationDoesNotOverwriteANewerValue() {
+		this.migration.enter(passive(MigrationPhase.PURGE));
+		DelayedCommand promotion = this.newNode.delayNext(Promote.class);
+		this.follower.cache().get("written", String.class);
+		this.migration.proceed();
+		this.newNode.delayNext(MigrationCommand.Drain.class);
+		this.migration.enter(passive(MigrationPhase.CLOSED));
+		assertThat(this.migration.phase().step()).isEqualTo(MigrationPhase.NEW);
+		this.controller.cache().set("written", "new");
+		promotion.deliver();
+		assertReads(this.controller, Map.of("written", "new"));
 	}
 
 	@Test

@@ -27,6 +27,7 @@ import dev.sm.internal.cache.History.Kind;
 import dev.sm.internal.cache.NodeFaults;
 import dev.sm.internal.cache.NodeFaults.Fault;
 import dev.sm.internal.cache.NodeSettingsBuilder;
+import dev.sm.internal.cache.PoolOperation;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.SimulatedCoordination;
@@ -104,6 +105,16 @@ final class MigrationWorld {
 
 	private final boolean forgetful;
 
+	private final boolean quiet;
+
+	/** Where the pool must end, after an abort. */
+	private Layout abortedTo;
+
+	/** What went wrong apart from the answers, such as an abort that has not led back. */
+	private final List<String> complaints = new ArrayList<>();
+
+	private int aborts;
+
 	private final List<List<Entry>> backups = new ArrayList<>(List.of(List.of()));
 
 	/** Whether migrations change the algorithm too. */
@@ -123,6 +134,7 @@ final class MigrationWorld {
 		this.hard = sort == Sort.SLEEPY;
 		this.scripted = sort == Sort.SCRIPTED;
 		this.forgetful = sort == Sort.FORGETFUL;
+		this.quiet = sort == Sort.QUIET;
 		this.changing = fault == Fault.NONE && seed % 5 == 3;
 		this.time = new SimulatedTime(seed, traced);
 		this.store = new SimulatedCoordination(this.time);
@@ -147,7 +159,9 @@ final class MigrationWorld {
 			startInstance();
 		}
 		fill();
-		this.time.after(20 * MS, this::act);
+		// in a quiet world, all instances have joined and connected before the first
+		// migration
+		this.time.after(this.quiet ? TTL : 20 * MS, this::act);
 	}
 
 	/** Puts values where they belong, and some where they do not. */
@@ -205,7 +219,7 @@ final class MigrationWorld {
 		this.store.away(false);
 		this.time.runUntil(this.instances.stream().mapToLong((instance) -> instance.pausedUntil).max().orElse(0));
 		this.time.runUntil(this.time.now() + (this.forgetful ? 3 * TTL : 0));
-		for (int i = 0; i < 100 && phase().step() != MigrationPhase.STABLE; i++) {
+		for (int i = 0; i < 100 && (phase().step() != MigrationPhase.STABLE || phase().sweep()); i++) {
 			finish();
 			this.time.runUntil(this.time.now() + 1_000 * MS);
 		}
@@ -219,7 +233,8 @@ final class MigrationWorld {
 			}
 		});
 		this.time.runUntil(this.time.now() + 3_000 * MS);
-		String violation = this.history.violation();
+		checkAbort(phase());
+		String violation = this.complaints.isEmpty() ? this.history.violation() : this.complaints.get(0);
 		// that leftovers must be removed is only in the store
 		return (violation != null || this.forgetful) ? violation : leftovers();
 	}
@@ -336,7 +351,9 @@ final class MigrationWorld {
 			return;
 		}
 		migrate();
-		disturb();
+		if (!this.quiet) {
+			disturb();
+		}
 		if (this.forgetful) {
 			forget();
 		}
@@ -344,15 +361,25 @@ final class MigrationWorld {
 			if (!instance.dead && this.time.chance(0.7)) {
 				instance.operate();
 			}
+			if (!instance.dead && !instance.paused() && this.time.chance(0.1)) {
+				instance.moveOnDemand();
+			}
 		}
 		this.time.after(this.time.between(2 * MS, 60 * MS), this::act);
 	}
 
 	private void migrate() {
 		Phase phase = phase();
+		checkAbort(phase);
+		if (this.quiet && phase.step() != MigrationPhase.STABLE) {
+			if (this.time.chance((phase.step() == MigrationPhase.RUN || phase.aborting()) ? 0.5 : 0.03)) {
+				abortLikeAnOperator();
+			}
+			return;
+		}
 		switch (phase.step()) {
 			case STABLE -> {
-				if (this.time.chance(0.2) && this.migrations < 4) {
+				if (this.time.chance(0.2) && this.migrations < (this.quiet ? 20 : 4)) {
 					Layout source = this.changing ? Layout.of(phase.to().apply(this.settings), phase.to().weights())
 							: phase.to();
 					Layout target = target(source);
@@ -395,6 +422,35 @@ final class MigrationWorld {
 		}
 	}
 
+	/** Reads the phase, and writes the result a little later, as a request does. */
+	private void abortLikeAnOperator() {
+		Entry entry = this.store.get(NAMES.phase());
+		Phase phase = PhaseDocument.parse(entry.value());
+		boolean tooLate = phase.step() == MigrationPhase.NEW || phase.step() == MigrationPhase.CLOSED;
+		if (tooLate && this.abortedTo == null) {
+			return;
+		}
+		this.aborts++;
+		Phase next = phase.abort("p");
+		if (next != null) {
+			this.time.after(this.time.between(MS, 80 * MS), () -> {
+				if (this.store.get(NAMES.phase()).revision() == entry.revision()) {
+					this.abortedTo = (this.abortedTo != null) ? this.abortedTo : phase.from();
+					change(next);
+				}
+			});
+		}
+	}
+
+	private void checkAbort(Phase phase) {
+		if (this.abortedTo != null && !this.abortedTo.equals(phase.to())) {
+			this.complaints.add("an aborted migration leads to " + phase.to() + " instead of " + this.abortedTo);
+		}
+		if (phase.step() == MigrationPhase.STABLE) {
+			this.abortedTo = null;
+		}
+	}
+
 	private void disturb() {
 		Instance instance = this.instances.get(this.time.below(this.instances.size()));
 		if (this.time.chance(0.015) && !instance.dead && !instance.paused()) {
@@ -419,6 +475,10 @@ final class MigrationWorld {
 
 	int answered() {
 		return this.history.answered();
+	}
+
+	int aborts() {
+		return this.aborts;
 	}
 
 	int undecided() {
@@ -453,7 +513,13 @@ final class MigrationWorld {
 		SCRIPTED,
 
 		/** The store comes back empty or from a backup, at times with a new instance. */
-		FORGETFUL
+		FORGETFUL,
+
+		/**
+		 * Nothing fails, so neither may an operation. Operators abort each migration
+		 * again and again, and a scan of a node takes longer than the timeout.
+		 */
+		QUIET
 
 	}
 
@@ -516,9 +582,10 @@ final class MigrationWorld {
 			MigrationContext parts = new MigrationContext("p", name(), NAMES, name(), client, topologies,
 					this::topology, new ConfiguredNodes(this.world.settings, this.poolNodes), timeout, TTL / 2,
 					() -> CompletableFuture.completedFuture(true));
-			MigrationSupport support = new MigrationSupport("p", new KeyMover("p", this.id),
-					new KeyspaceScan("p", new byte[0], 8, 0, this::later), null, (Executor) this::soon, this::later,
-					this.world.time::now);
+			MigrationSupport support = new MigrationSupport("p",
+					new KeyMover(this.id, this.world.settings.timeout(), this::later),
+					new KeyspaceScan("p", new byte[0], 8, this.world.quiet ? 2_500 * MS : 0, this::later), null,
+					(Executor) this::soon, this::later, this.world.time::now);
 			this.member = new MigrationParticipant(parts, support, phase, entry.revision(), CacheListener.NONE);
 			PoolTimer deadlines = new PoolTimer(this.world.time::now);
 			CommandDispatcher dispatcher = new CommandDispatcher(this.world.settings, deadlines, CacheListener.NONE,
@@ -666,6 +733,15 @@ final class MigrationWorld {
 			operate(key, kind, (kind == Kind.INCREMENT) ? 1 : (this.world.lastValue += 100), ttl);
 		}
 
+		/** A raw command first moves its key. Memory nodes then reject the command. */
+		private void moveOnDemand() {
+			byte[] key = key(this.world.time.below(KEYS)).getBytes(StandardCharsets.UTF_8);
+			var raw = new NodeCommand.Resp(List.of(List.of(key)), false, List.of(key), false);
+			InFlightRequest<?> sent = this.pool.dispatcher()
+				.send(this.pool.requests().request(PoolOperation.GET, key, (stored) -> raw));
+			sent.future().whenComplete((answer, failure) -> sent.end());
+		}
+
 		private void operate(String key, Kind kind, long argument, long ttl) {
 			History.Operation operation = this.world.history.begin(this.id, key, kind, argument, ttl,
 					this.world.time.now());
@@ -711,6 +787,9 @@ final class MigrationWorld {
 					if (failure == null) {
 						this.world.history.answer(operation, result.apply(request.converter().apply(answer)),
 								this.world.time.now());
+					}
+					else if (this.world.quiet) {
+						this.world.complaints.add(operation + " has failed: " + failure);
 					}
 					this.world.time.note(this.id,
 							(failure != null) ? "no answer: " + operation + " " + failure : operation);

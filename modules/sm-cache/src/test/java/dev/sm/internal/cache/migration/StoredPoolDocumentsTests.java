@@ -12,6 +12,8 @@ import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettingsBuilder;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,13 +30,26 @@ class StoredPoolDocumentsTests {
 		assertThat(phases).hasSize(5);
 		for (String phase : phases) {
 			String text = this.former.get(phase);
-			assertThat(PhaseDocument.format(PhaseDocument.parse(text))).as(phase).isEqualTo(text);
-			assertThat(PhaseDocument.format(PhaseDocument.parse(text), text)).as(phase).isEqualTo(text);
+			String written = phase.equals("phase turned") ? text.replace("sweep=", "aborted=6\nsweep=") : text;
+			assertThat(PhaseDocument.format(PhaseDocument.parse(text))).as(phase).isEqualTo(written);
+			assertThat(PhaseDocument.format(PhaseDocument.parse(text), text)).as(phase).isEqualTo(written);
 		}
 		Phase turned = PhaseDocument.parse(this.former.get("phase turned"));
 		assertThat(turned.view().isMigrating()).isTrue();
 		assertThat(turned.to()).isEqualTo(new Layout(Map.of("n1", 100, "n2", 150, "n3", 0)));
 		assertThat(PhaseDocument.parse(this.former.get("phase finished")).sweep()).isTrue();
+	}
+
+	/**
+	 * An instance that does not know the line copies it into each phase that it writes.
+	 */
+	@ParameterizedTest
+	@CsvSource({ "6, SETTLE, true", "6, RUN, true", "6, NEW, true", "7, STABLE, false", "8, RUN, false",
+			"9, SETTLE, true", "7, SETTLE, false", "7, RUN, false" })
+	void noteOfAnAbortAppliesToOneMigration(long migrationId, String step, boolean aborting) {
+		String text = this.former.get("phase turned")
+			.replace("m=6\nstep=SETTLE", "m=" + migrationId + "\nstep=" + step);
+		assertThat(PhaseDocument.parse(text + "aborted=6\n").aborting()).isEqualTo(aborting);
 	}
 
 	@Test

@@ -262,6 +262,49 @@ class MigratingRequestTests {
 		assertRawCommandFailsUnsent(TimeoutException.class);
 	}
 
+	@Test
+	void halfMovedKeyIsUsableRightAfterAnAbort() {
+		abortHalfway();
+		assertThat(send(INCREMENT)).isCompletedWithValue(11L);
+		assertThat(this.newNode.get(KEY)).isEqualTo("11");
+		assertThat(this.oldNode.content().moved()).isEmpty();
+	}
+
+	@Test
+	void rawCommandMovesItsKeyBackRightAfterAnAbort() {
+		abortHalfway();
+		this.oldNode.beforeNext(Step.class,
+				() -> this.oldNode.answerNext(Step.class, List.of(StepResult.done(RAW_REPLY))));
+		assertThat(send(RAW_COMMAND)).isCompletedWithValue(RAW_REPLY);
+		assertThat(this.oldNode.get(KEY)).isEqualTo("10");
+		assertThat(this.newNode.content().keys()).isEmpty();
+	}
+
+	@Test
+	void commandIsNotSentIfTheDeadlinePassesWhileItsKeySettles() {
+		abortHalfway();
+		this.newNode.beforeNext(Promote.class, () -> this.pool.pass(TIMEOUT));
+		assertFailed(send(INCREMENT), TimeoutException.class);
+		assertThat(this.newNode.get(KEY)).isEqualTo("10");
+	}
+
+	@Test
+	void keyThatDoesNotMoveIsUsableRightAfterAnAbortWithTheScriptFence() {
+		this.pool.enter(MIGRATION, Stage.SETTLE);
+		Phase.View view = new Phase.View(MIGRATION, true, ManualPool.ON_FIRST, ManualPool.ON_FIRST);
+		this.topologies = new TopologyHistory(this.pool.topology(view), true);
+		assertThat(send(INCREMENT)).isCompletedWithValue(11L);
+	}
+
+	private void abortHalfway() {
+		letKeysMove();
+		this.pool.moveHalfway(MIGRATION, KEY);
+		this.pool.enter(MIGRATION + 1, Stage.SETTLE);
+		this.topologies
+			.adopt(this.pool.topology(new Phase.View(MIGRATION + 1, true, ManualPool.ON_SECOND, ManualPool.ON_FIRST)));
+		this.hooks.settling = true;
+	}
+
 	private void letKeysMove() {
 		this.pool.enter(MIGRATION, Stage.RUN);
 	}
@@ -299,13 +342,15 @@ class MigratingRequestTests {
 				MOVING.from().weights(), MOVING.to().weights());
 	}
 
-	private static final class Hooks implements MigrationHooks {
+	private final class Hooks implements MigrationHooks {
 
-		private final KeyMover mover = new KeyMover(ManualPool.NAME, "mover");
+		private final KeyMover mover = MigratingRequestTests.this.pool.mover("mover");
 
 		private final List<String> usedOnOldNode = new ArrayList<>();
 
 		private int mismatches;
+
+		private boolean settling;
 
 		@Override
 		public void onPhaseMismatch() {
@@ -313,14 +358,18 @@ class MigratingRequestTests {
 		}
 
 		@Override
-		public void onUsedOnOldNode(byte[] key, PoolNode source, PoolNode target, long migrationId) {
+		public boolean isSettling(long migrationId) {
+			return this.settling;
+		}
+
+		@Override
+		public void onUsedOnOldNode(Transfer transfer, byte[] key) {
 			this.usedOnOldNode.add(Utf8.text(key));
 		}
 
 		@Override
-		public CompletableFuture<KeyMover.Result> move(List<byte[]> keys, PoolNode source, PoolNode target,
-				long migrationId) {
-			return this.mover.move(migrationId, source, target, keys);
+		public CompletableFuture<KeyMover.Result> move(Transfer transfer, List<byte[]> keys) {
+			return this.mover.move(transfer, keys);
 		}
 
 	}

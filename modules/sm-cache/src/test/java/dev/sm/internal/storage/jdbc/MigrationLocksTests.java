@@ -68,7 +68,7 @@ class MigrationLocksTests {
 		this.otherConnection.setAutoCommit(false);
 		run(new RaiseRecord("p", new NodeRecord(GUARD.migrationId(), Stage.RUN, "f")));
 		run(putOf(KEY, Utf8.bytes("old")));
-		this.copy = run(new Peek(GUARD, List.of(KEY))).get(0).copy();
+		this.copy = run(new Peek(GUARD, List.of(KEY), Long.MAX_VALUE)).get(0).copy();
 	}
 
 	@AfterEach

@@ -93,6 +93,25 @@ class RedisNodeMigrationTests extends NodeMigrationContractTests {
 		assertThat(server.execute("LLEN", "k")).isEqualTo(":2");
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "'RPUSH', 'k', 'item' .. i", "'HSET', 'k', i, i", "'ZADD', 'k', i, i" })
+	void collectionThatDoesNotFitIsNotDumped(String command) {
+		record(7, Stage.RUN);
+		server.execute("EVAL", "for i = 1, 10000 do redis.call(" + command + ") end return 1", "0");
+		server.execute("CONFIG", "RESETSTAT");
+		assertThat(run(new MigrationCommand.Peek(new Guard("p", 7), List.of(Utf8.bytes("k")), 50_000))).isEmpty();
+		assertThat(server.execute("INFO", "commandstats")).contains("cmdstat_type").doesNotContain("cmdstat_dump");
+	}
+
+	@Test
+	void rawCommandForASettledKeyRunsRightAfterAnAbort() {
+		record(7, Stage.SETTLE);
+		run(rawIncrement(new Guard("p", 7, true), Place.TARGET));
+		assertThatExceptionOfType(PhaseMismatchException.class)
+			.isThrownBy(() -> run(rawIncrement(new Guard("p", 7, true), Place.SOURCE)));
+		assertThat(server.execute("GET", "k")).isEqualTo("1");
+	}
+
 	@Test
 	void serverWithoutMemoryTakesTheRecordOfAMigration() {
 		server.execute("CONFIG", "SET", "maxmemory", "1");
@@ -108,9 +127,7 @@ class RedisNodeMigrationTests extends NodeMigrationContractTests {
 	@CsvSource({ "7, RUN, SOURCE", "7, SETTLE, TARGET", "8, PREP, SOURCE", "8, RUN, TARGET" })
 	void rawCommandHasNoEffectOnANodeInAnotherPhase(long migrationId, Stage stage, Place place) {
 		record(migrationId, stage);
-		byte[] key = Utf8.bytes("k");
-		var increment = new NodeCommand.Resp(List.of(List.of(Utf8.bytes("INCR"), key)), false, List.of(key), true);
-		Step step = new Step(new Guard("p", 7), place, List.of(new MigrationCommand.Operation(increment, null)));
+		Step step = rawIncrement(new Guard("p", 7), place);
 		assertThatExceptionOfType(PhaseMismatchException.class).isThrownBy(() -> run(step));
 		assertThat(server.execute("EXISTS", "k")).isEqualTo(":0");
 	}
@@ -127,6 +144,12 @@ class RedisNodeMigrationTests extends NodeMigrationContractTests {
 				.withMessageContaining("is behind"));
 			assertThat(server.execute("GET", "k")).isEqualTo("current");
 		}
+	}
+
+	private static Step rawIncrement(Guard guard, Place place) {
+		byte[] key = Utf8.bytes("k");
+		var increment = new NodeCommand.Resp(List.of(List.of(Utf8.bytes("INCR"), key)), false, List.of(key), true);
+		return new Step(guard, place, List.of(new MigrationCommand.Operation(increment, null)));
 	}
 
 	private static NodeStorage connectBeforeAnyMigration(String name) {
