@@ -56,7 +56,7 @@ final class ListenerRouter<M> {
 	 * only one, the type does not matter, so its class may have been renamed. Otherwise
 	 * the name must match. In a rolling update that adds a method, an older instance
 	 * would else pass the new events to its only method, as if they were of its type.
-	 * @throws IllegalStateException if there is none
+	 * @throws UnreadableMessageException if there is none
 	 */
 	Listener<M> forRow(StoredMessage row) {
 		EventType type = EventType.fromHeaders(row.headers());
@@ -65,12 +65,14 @@ final class ListenerRouter<M> {
 		if (!type.shared() && !isShared()) {
 			return this.listeners.get(0);
 		}
-		Assert.state(!type.name().isEmpty(), () -> "The message has no type, and inbox '" + this.inbox
-				+ "' has several methods. Keep only the first until such messages are handled");
+		if (type.name().isEmpty()) {
+			throw new UnreadableMessageException("The message has no type, and inbox '" + this.inbox
+					+ "' has several methods. Keep only the first until such messages are handled");
+		}
 		return this.listeners.stream()
 			.filter((each) -> each.typeName().equals(type.name()))
 			.findFirst()
-			.orElseThrow(() -> new IllegalStateException("No method of inbox '" + this.inbox + "' takes the event "
+			.orElseThrow(() -> new UnreadableMessageException("No method of inbox '" + this.inbox + "' takes the event "
 					+ type.name() + " on this instance. Deploy its method, or keep the name of a renamed class with "
 					+ "@JsonTypeName"));
 	}

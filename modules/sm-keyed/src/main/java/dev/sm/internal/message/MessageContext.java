@@ -12,7 +12,6 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.util.Assert;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -53,6 +52,8 @@ final class MessageContext {
 	 * Runs work with exactly the stored values, and then gives the thread its own back.
 	 * If a value cannot be restored, this throws without running the work, which would
 	 * otherwise write for the wrong tenant.
+	 * @throws UnreadableMessageException if this release lacks an accessor, or cannot
+	 * read its value
 	 */
 	void run(String stored, Runnable work) {
 		Map<String, ThreadValue> accessors = this.accessors.obtain();
@@ -60,20 +61,31 @@ final class MessageContext {
 		// Guarantee M10: if a stored value has no accessor, the listener would run
 		// without that value, for example without its tenant.
 		for (String key : values.propertyNames()) {
-			Assert.state(accessors.containsKey(key), () -> "The message was sent with a value for '" + key
-					+ "', and no ThreadLocalAccessor bean has that key. Keep the bean until such messages are handled");
+			if (!accessors.containsKey(key)) {
+				throw new UnreadableMessageException("The message was sent with a value for '" + key
+						+ "', and no ThreadLocalAccessor bean has that key. Keep the bean until such messages are handled");
+			}
 		}
 		Deque<Runnable> undo = new ArrayDeque<>();
 		try {
 			accessors.forEach((key, accessor) -> {
 				Object former = accessor.getter().get();
 				undo.push(() -> accessor.setter().accept(former));
-				accessor.setter().accept(values.has(key) ? accessor.read(values.get(key).toString()) : null);
+				accessor.setter().accept(values.has(key) ? read(accessor, values.get(key)) : null);
 			});
 			work.run();
 		}
 		finally {
 			undo.forEach(Runnable::run);
+		}
+	}
+
+	private static Object read(ThreadValue accessor, JsonNode value) {
+		try {
+			return accessor.read(value.toString());
+		}
+		catch (IllegalArgumentException ex) {
+			throw new UnreadableMessageException(ex);
 		}
 	}
 

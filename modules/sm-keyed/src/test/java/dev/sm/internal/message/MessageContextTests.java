@@ -1,5 +1,6 @@
 package dev.sm.internal.message;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -100,6 +101,24 @@ class MessageContextTests extends InboxTestSupport {
 		assertThat(this.seen).containsExactly("acme");
 	}
 
+	@ParameterizedTest
+	@EnumSource
+	void messageThatWaitsForAnAccessorOrAFieldOfItsValueUsesUpNoAttempts(Kind kind) {
+		this.instance.beans.registerSingleton("regions", new Regions());
+		List<Integer> attempts = new ArrayList<>();
+		duringEachDelivery((delivery) -> attempts.add(delivery.attempt()));
+		declare(kind);
+		send("a", "b");
+		for (String context : List.of("{\"locale\":\"de\"}", "{\"region\":{\"name\":\"eu\",\"zone\":1}}")) {
+			this.jdbc.update("update sm_message set context = ?", context);
+			this.instance.runFor(Duration.ofMinutes(2));
+		}
+		assertThat(this.inbox.status(KEY).lastError()).contains("'zone'");
+		this.jdbc.update("update sm_message set context = ''");
+		this.instance.runFor(Duration.ofMinutes(2));
+		assertThat(attempts).containsExactly(2, 1);
+	}
+
 	/** Without notices, one poll finds both keys, and gives them to the same worker. */
 	private void sendPairsOfTwoTenants() {
 		declare(Kind.BATCHED);
@@ -114,6 +133,35 @@ class MessageContextTests extends InboxTestSupport {
 		this.tenants.current = tenant;
 		send(messages);
 		this.tenants.current = null;
+	}
+
+	record Region(String name) {
+	}
+
+	static class Regions implements ThreadLocalAccessor<Region> {
+
+		private Region current;
+
+		@Override
+		public Object key() {
+			return "region";
+		}
+
+		@Override
+		public Region getValue() {
+			return this.current;
+		}
+
+		@Override
+		public void setValue(Region region) {
+			this.current = region;
+		}
+
+		@Override
+		public void setValue() {
+			this.current = null;
+		}
+
 	}
 
 	static class Tenants implements ThreadLocalAccessor<String> {

@@ -1,5 +1,6 @@
 package dev.sm.internal.message;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -45,6 +46,22 @@ class SharedInboxTests extends InboxTestSupport {
 		assertFails("takes the event Cancelled");
 		deploy("paid", "cancelled");
 		assertHandled(new Cancelled(7));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "true, cancelled", "false, paid cancelled" })
+	void eventThatWaitsForItsMethodUsesUpNoAttempts(boolean typed, String methods) {
+		if (typed) {
+			deploy("paid", "cancelled").publishEvent(new Paid(7));
+		}
+		else {
+			this.instance.inboxes.atLeastOnce(INBOX, Paid.class, Delivery::key).send("7", new Paid(7));
+		}
+		deploy(methods.split(" "));
+		this.instance.runFor(Duration.ofMinutes(2));
+		deploy("paidOrGivenUp");
+		this.instance.runFor(Duration.ofMinutes(1));
+		assertThat(this.handled).containsExactly(new Paid(7));
 	}
 
 	@Test
@@ -118,6 +135,13 @@ class SharedInboxTests extends InboxTestSupport {
 		void paidAtSecondAttempt(Paid event, Delivery<Paid> delivery) {
 			Assert.state(delivery.attempt() > 1, "busy");
 			paid(event);
+		}
+
+		@InboxListener(name = INBOX, key = "#event.order", transactional = false)
+		void paidOrGivenUp(Paid event, Delivery<Paid> delivery) {
+			if (delivery.attempt() <= 5) {
+				paid(event);
+			}
 		}
 
 		@InboxListener(name = INBOX, key = "#event.order", transactional = false)
