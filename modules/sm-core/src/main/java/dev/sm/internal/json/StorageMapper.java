@@ -35,6 +35,7 @@ final class StorageMapper {
 			return builder.annotationIntrospector(new WithoutWebAnnotations(builder.annotationIntrospector()))
 				.changeDefaultPropertyInclusion((configured) -> JsonInclude.Value.ALL_ALWAYS)
 				.addModule(new SimpleModule("sm-dates").setDeserializerModifier(new DatePatterns()))
+				.addModule(new SimpleModule("sm-defaults").setDeserializerModifier(new LombokDefaults()))
 				.addModule(new SimpleModule("sm-unwrapped").setDeserializerModifier(new UnwrappedFields()))
 				.addModule(new SimpleModule("sm-collections")
 					// Jackson would sort a map whose keys are enum constants.
