@@ -35,8 +35,11 @@ final class UnknownFieldsMerge {
 	/** The objects that have no counterpart in the stored value. */
 	private final Set<JsonNode> added = new HashSet<>();
 
-	/** The objects that are in the place of an unequal one. */
-	private final Set<JsonNode> replacements = new HashSet<>();
+	/**
+	 * The objects that are in the place of an unequal one, by their JSON without the
+	 * unknown fields that they get there.
+	 */
+	private final Map<JsonNode, List<JsonNode>> replacements = new HashMap<>();
 
 	/** The elements that cannot be told from an equal one, of which only one remains. */
 	private final List<JsonPair> ambiguous = new ArrayList<>();
@@ -72,7 +75,7 @@ final class UnknownFieldsMerge {
 	private void copyFields(JsonPair value, ObjectNode next) {
 		if (!value.known().equals(next)) {
 			this.removed.add(value);
-			this.replacements.add(next.deepCopy());
+			this.replacements.computeIfAbsent(next.deepCopy(), (key) -> new ArrayList<>()).add(next);
 		}
 		Set<String> names = new HashSet<>(next.propertyNames());
 		names.addAll(value.known().propertyNames());
@@ -126,9 +129,7 @@ final class UnknownFieldsMerge {
 		Set<Set<String>> shapes = this.added.stream().map(UnknownFieldsMerge::shapeOf).collect(Collectors.toSet());
 		List<JsonPair> unclear = new ArrayList<>();
 		this.ambiguous.forEach((part) -> part.objects().forEach(unclear::add));
-		this.removed.stream()
-			.filter((object) -> this.added.contains(object.known()) || this.replacements.contains(object.known()))
-			.forEach(unclear::add);
+		this.removed.stream().filter(this::mayLoseFieldsByMoving).flatMap(JsonPair::objects).forEach(unclear::add);
 		this.removedElements.forEach((part) -> part.objects()
 			.filter((object) -> shapes.contains(shapeOf(object.known())))
 			.forEach(unclear::add));
@@ -137,6 +138,13 @@ final class UnknownFieldsMerge {
 				.stream()
 				.filter((name) -> UnknownFields.hasContent(object.stored().get(name))))
 			.findFirst();
+	}
+
+	/** A move loses nothing if the new place has the same unknown fields. */
+	private boolean mayLoseFieldsByMoving(JsonPair object) {
+		return this.added.contains(object.known()) || !this.replacements.getOrDefault(object.known(), List.of())
+			.stream()
+			.allMatch(object.stored()::equals);
 	}
 
 	private static Set<String> shapeOf(JsonNode object) {

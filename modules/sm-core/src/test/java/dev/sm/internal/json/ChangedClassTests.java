@@ -164,6 +164,28 @@ class ChangedClassTests {
 	}
 
 	@Test
+	void anObjectMayTakeTheFormerValueOfOneWithTheSameUnknownFields() {
+		record Stock(Line shop, Line depot) {
+		}
+		String json = "{'shop':{'item':'tea','count':%d,'note':'gift'},'depot':{'item':'tea','count':%d,'note':'%s'}}";
+		UnaryOperator<Stock> addOne = (old) -> new Stock(new Line("tea", 3), new Line("tea", 2));
+		assertThat(update(json.formatted(2, 1, "gift"), Stock.class, addOne)).isEqualTo(json.formatted(3, 2, "gift"));
+		assertUnclear(json.formatted(2, 1, "sale"), Stock.class, addOne);
+	}
+
+	@Test
+	void anObjectThatMovesIsRefusedIfOnlyAPartOfItHasContent() {
+		record Parcel(int id, Line line) {
+		}
+		record Queue(Parcel first, Parcel second) {
+		}
+		assertUnclear("""
+				{'first':{'id':1,'line':{'item':'tea','count':1,'note':'gift'}},
+				 'second':{'id':2,'line':{'item':'tea','count':1,'note':null}}}""", Queue.class,
+				(old) -> new Queue(old.second(), old.first()));
+	}
+
+	@Test
 	void theRemedyForARenameReadsBothNames() {
 		record Repaired(@JsonProperty("price") @JsonAlias("cents") long cents) {
 		}
