@@ -4,12 +4,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.operations.diagnostics.ClientLibrary;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
+import dev.sm.internal.start.NearestName;
 import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,9 +88,9 @@ final class StartChecks {
 		ConfigurationPropertyName full = property.getName();
 		ConfigurationPropertyName name = full.isNumericIndex(full.getNumberOfElements() - 1) ? full.getParent() : full;
 		String nearest = names("sm", ResolvableType.forClass(SmProperties.class), name, 1)
-			.min(Comparator.comparingInt((real) -> distance(name.toString(), real)))
+			.min(Comparator.comparingInt((real) -> NearestName.distance(name.toString(), real)))
 			.orElseThrow();
-		int distance = distance(name.toString(), nearest);
+		int distance = NearestName.distance(name.toString(), nearest);
 		String unknown = "Unknown property '" + full + "' (from " + property.getOrigin() + ").";
 		if (distance == 1 || distance == 2) {
 			throw new StartFailureException(unknown, "Correct its name to '" + nearest + "', or remove it.");
@@ -111,22 +111,6 @@ final class StartChecks {
 		return Stream.of(type.toClass().getRecordComponents())
 			.flatMap((each) -> names(prefix + "." + DataObjectPropertyName.toDashedForm(each.getName()),
 					ResolvableType.forType(each.getGenericType()), unknown, depth + 1));
-	}
-
-	/** Counts the letters to add, remove or replace. Dashes do not count, as in Boot. */
-	private static int distance(String one, String other) {
-		String from = one.replace("-", "");
-		String to = other.replace("-", "");
-		int[] row = IntStream.rangeClosed(0, to.length()).toArray();
-		for (int i = 0; i < from.length(); i++) {
-			int[] above = row.clone();
-			row[0] = i + 1;
-			for (int j = 0; j < to.length(); j++) {
-				int replaced = above[j] + ((from.charAt(i) == to.charAt(j)) ? 0 : 1);
-				row[j + 1] = Math.min(replaced, Math.min(row[j], above[j + 1]) + 1);
-			}
-		}
-		return row[to.length()];
 	}
 
 	private static void requireLibraries(SmProperties properties, @Nullable ClassLoader classLoader) {

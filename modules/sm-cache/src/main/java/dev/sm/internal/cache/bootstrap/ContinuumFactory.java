@@ -13,6 +13,7 @@ import dev.sm.continuum.ContinuumSpec;
 import dev.sm.internal.cache.InvalidPoolException;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.start.NearestName;
 import dev.sm.internal.cache.migration.Layout;
 import dev.sm.internal.cache.topology.TaggedContinuum;
 

@@ -1,4 +1,4 @@
-package dev.sm.internal.cache.bootstrap;
+package dev.sm.internal.start;
 
 import java.util.Collection;
 import java.util.Collections;
@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 /**
  * Finds the name that a user probably meant, for the message about a misspelled one.
  */
-final class NearestName {
+public final class NearestName {
 
 	private NearestName() {
 	}
@@ -17,13 +17,15 @@ final class NearestName {
 	 * Returns the known name with the smallest edit distance. Ties go to the first in the
 	 * alphabet.
 	 */
-	static String of(String name, Collection<String> known) {
+	public static String of(String name, Collection<String> known) {
 		return Collections.min(known, Comparator.<String>comparingInt((candidate) -> distance(name, candidate))
 			.thenComparing(Comparator.naturalOrder()));
 	}
 
-	/** The Levenshtein distance, computed with two rows of the matrix. */
-	private static int distance(String left, String right) {
+	/** Counts the letters to add, remove or replace. Dashes do not count, as in Boot. */
+	public static int distance(String one, String other) {
+		String left = one.replace("-", "");
+		String right = other.replace("-", "");
 		int[] previous = IntStream.rangeClosed(0, right.length()).toArray();
 		for (int row = 1; row <= left.length(); row++) {
 			int[] current = new int[right.length() + 1];
