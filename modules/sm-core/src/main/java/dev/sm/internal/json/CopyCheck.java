@@ -1,13 +1,11 @@
 package dev.sm.internal.json;
 
 import java.lang.reflect.Field;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Date;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -214,7 +212,8 @@ final class CopyCheck {
 			List<?> parts = partsOf(original);
 			if (parts != null) {
 				List<?> copied = partsOf(copy);
-				return (copied != null) ? compareElements(parts, copied, place.content()) : Difference.of(CHANGED);
+				return (copied != null) ? compareElements(new ElementPairs(parts, copied), place.content())
+						: Difference.of(CHANGED);
 			}
 			if (original instanceof Enum) {
 				return Difference.of(CHANGED);
@@ -308,26 +307,15 @@ final class CopyCheck {
 			if (!keepsOrder(original, copy, place)) {
 				return Difference.of(UNSORTED);
 			}
-			Collection<?> elements = CollectionTraits.elementsOf(original);
-			Collection<?> copied = CollectionTraits.elementsOf(copy);
-			if (!CollectionTraits.hasSequence(original) && !CollectionTraits.isLinked(copy)
-					&& !(copy instanceof List)) {
-				boolean byEquals = copied.containsAll(elements);
-				copied = byEquals ? inSequenceOf(elements, copied) : sortedByJson(copied);
-				elements = byEquals ? elements : sortedByJson(elements);
-			}
+			ElementPairs elements = ElementPairs.of(original, copy, CopyCheck.this.mapper);
 			if (!(original instanceof Map<?, ?> map && copy instanceof Map<?, ?> other)) {
-				return compareElements(elements, copied, place.content());
+				return compareElements(elements, place.content());
 			}
-			if (compareElements(elements, copied, place.keys()) != null) {
-				return Difference.of(copied.containsAll(elements) ? UNSORTED
+			if (compareElements(elements, place.keys()) != null) {
+				return Difference.of(elements.copies().containsAll(elements.originals()) ? UNSORTED
 						: "the keys of that map would change. Use strings, or put @JsonValue on the text of a key");
 			}
-			// A lookup would change the sequence of an LRU map.
-			return CollectionTraits.isLinked(copy) || CollectionTraits.hasSequence(original)
-					? compareElements(map.values(), other.values(), place.content())
-					: compareElements(elements.stream().map(map::get).toList(),
-							copied.stream().map(other::get).toList(), place.content());
+			return compareElements(elements.valuesIn(map, other), place.content());
 		}
 
 		private boolean keepsOrder(Object original, Object copy, Place place) {
@@ -342,8 +330,7 @@ final class CopyCheck {
 			}
 			// A TreeMap in a field of the type Map comes back in its sequence, but no
 			// longer sorts. That is enough for an update that creates a new one. An
-			// update
-			// that adds to the copy is refused when it breaks the order.
+			// update that adds to the copy is refused when it breaks the order.
 			if (order != null) {
 				place.order = order;
 				return true;
@@ -367,28 +354,12 @@ final class CopyCheck {
 						.anyMatch((field) -> contains(ReflectionUtils.getField(field, value), part, visited));
 		}
 
-		private static List<?> inSequenceOf(Collection<?> elements, Collection<?> copied) {
-			Map<@Nullable Object, @Nullable Object> equal = new HashMap<>();
-			copied.forEach((element) -> equal.put(element, element));
-			return (elements.size() == copied.size()) ? elements.stream().map(equal::get).toList()
-					: new ArrayList<>(copied);
-		}
-
-		/**
-		 * Gives the elements of a hash set a sequence, if they have no {@code equals}.
-		 */
-		private List<?> sortedByJson(Collection<?> elements) {
-			IdentityHashMap<@Nullable Object, String> json = new IdentityHashMap<>();
-			elements.forEach((element) -> json.put(element, CopyCheck.this.mapper.writeValueAsString(element)));
-			return json.entrySet().stream().sorted(Map.Entry.comparingByValue()).map(Map.Entry::getKey).toList();
-		}
-
-		private @Nullable Difference compareElements(Collection<?> elements, Collection<?> copied, Place place) {
-			if (elements.size() != copied.size()) {
+		private @Nullable Difference compareElements(ElementPairs elements, Place place) {
+			if (elements.originals().size() != elements.copies().size()) {
 				return Difference.of(CHANGED);
 			}
-			Iterator<?> copies = copied.iterator();
-			for (Object element : elements) {
+			Iterator<?> copies = elements.copies().iterator();
+			for (Object element : elements.originals()) {
 				Difference difference = compare(element, copies.next(), place);
 				if (difference != null) {
 					return difference.below("[]");
