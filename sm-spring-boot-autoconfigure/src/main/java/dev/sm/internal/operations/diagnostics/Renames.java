@@ -166,11 +166,12 @@ public record Renames(ShardingRuntime runtime, BlockingStore store, String servi
 		for (Entry other : documents) {
 			for (Releases.Release release : Releases.parse(other.value(), role(), ownJobs).recorded()) {
 				// Both ways, because a shared module can give two applications the same
-				// job.
+				// job. If that is all they have, only the user can tell them apart.
 				if (hasMostOf(ownJobs, List.copyOf(release.names()))
 						&& hasMostOf(release.names(), List.copyOf(ownJobs))) {
 					throw renamedApplication(other.key().substring(jobNames().length() + 1),
-							"the coordination store has its jobs");
+							"the coordination store has its jobs "
+									+ ownJobs.stream().filter(release.names()::contains).sorted().toList());
 				}
 			}
 		}
@@ -185,7 +186,7 @@ public record Renames(ShardingRuntime runtime, BlockingStore store, String servi
 				"The application '" + this.service + "' would start empty, although " + evidence + " under the name '"
 						+ former + "'.",
 				"If it is the same application, set 'sm.service=" + former
-						+ "'. If it is another application, set both "
+						+ "'. If it is another application, such as one that gets these names from a shared module, set both "
 						+ "'spring.application.name' and 'sm.service' to '" + this.service + "'.");
 	}
 

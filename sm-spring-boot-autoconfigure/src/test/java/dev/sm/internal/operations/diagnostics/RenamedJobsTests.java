@@ -3,25 +3,36 @@ package dev.sm.internal.operations.diagnostics;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Transaction;
 import dev.sm.fixture.DatabaseBeans;
 import dev.sm.internal.call.Instances;
+import dev.sm.internal.coordination.local.LocalCoordinationStore;
+import dev.sm.internal.coordination.session.BlockingStore;
+import dev.sm.internal.job.JobRuntime;
+import dev.sm.internal.ownership.runtime.ShardingRuntime;
 import dev.sm.job.Jobs;
 import dev.sm.job.ShardScheduled;
 import dev.sm.shard.Shard;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
 import static dev.sm.internal.operations.diagnostics.RenamesTests.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 /** Releases of an application that has only jobs. */
@@ -89,6 +100,36 @@ class RenamedJobsTests {
 		run(Billing.class, "spring.application.name=webshop", "sm.service=shop");
 		run(Invoices.class, "spring.application.name=games");
 		run(Billing.class, "spring.application.name=outlet", "sm.service=outlet");
+	}
+
+	@Test
+	void secondApplicationWithOnlyASharedJobLearnsWhichJobItIsAndWhatToSet() {
+		run(Billing.class);
+		assertRejected(() -> run(Billing.class, "spring.application.name=outlet")).contains("[Billing.bill]",
+				"shared module", "set both 'spring.application.name' and 'sm.service' to 'outlet'");
+	}
+
+	@Test
+	void twoFirstStartsDoNotTakeEachOtherForARenamedApplication() {
+		ConfigurableApplicationContext context = run(Billing.class);
+		Consumer<CoordinationStore> start = (store) -> new Renames(context.getBean(ShardingRuntime.class),
+				BlockingStore.of(store, Duration.ofSeconds(30), IllegalStateException::new), "shop", true, Set.of(),
+				false, Set.of())
+			.check(null, context.getBean(JobRuntime.class).methods());
+		try (CoordinationStore empty = LocalCoordinationStore.shared(UUID.randomUUID().toString())) {
+			AtomicBoolean overtaken = new AtomicBoolean();
+			ProxyFactory slow = new ProxyFactory(CoordinationStore.class, (MethodInterceptor) (call) -> {
+				CompletionStage<?> response = (CompletionStage<?>) call.getMethod().invoke(empty, call.getArguments());
+				response.toCompletableFuture().join();
+				// The other instance starts right after this one's first read.
+				if (overtaken.compareAndSet(false, true)) {
+					start.accept(empty);
+				}
+				return response;
+			});
+			assertThatNoException().isThrownBy(() -> start.accept((CoordinationStore) slow.getProxy()));
+			assertThat(overtaken).isTrue();
+		}
 	}
 
 	/** Starts an instance, and waits until the store has the progress of its job. */
