@@ -2,6 +2,7 @@ package dev.sm.internal.json;
 
 import java.math.BigDecimal;
 import java.sql.Timestamp;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -214,6 +215,44 @@ class CopyCheckTests {
 	}
 
 	@Test
+	void aContainerWithoutADeclaredTypeMustHaveNothingButItsElements() {
+		@SuppressWarnings("serial")
+		class Chunk extends ArrayList<String> {
+
+			int total;
+
+		}
+		ValueCodec codec = Codecs.of(Object.class, Usage.RESULT);
+		List.of(List.of(1), Map.of(1, 2), new TreeSet<>(), new TreeMap<>()).forEach(codec::requirePlainContainer);
+		assertThatIllegalArgumentException().isThrownBy(() -> codec.requirePlainContainer(new Chunk()))
+			.withMessageContaining("its field 'total'");
+		for (Object ordered : List.of(new TreeSet<String>(Comparator.reverseOrder()), new PriorityQueue<>(),
+				new LinkedCaseInsensitiveMap<>())) {
+			assertThatIllegalArgumentException().isThrownBy(() -> codec.requirePlainContainer(ordered))
+				.withMessageContaining("order of that collection");
+		}
+	}
+
+	@Test
+	void anIgnoredCollectionThatCannotBeLoadedIsNamed() {
+		Invoice invoice = new Invoice();
+		invoice.lines = new AbstractList<>() {
+
+			@Override
+			public String get(int index) {
+				throw new IllegalStateException("secret");
+			}
+
+			@Override
+			public int size() {
+				throw new IllegalStateException("secret");
+			}
+
+		};
+		assertRefused(invoice, "at value.lines:", "@JsonIgnore");
+	}
+
+	@Test
 	void theKeysOfAMapMustComeBack() {
 		record Cart(Map<Sku, Integer> items) {
 		}
@@ -324,6 +363,13 @@ class CopyCheckTests {
 	private static void assertRefused(Object value, Class<?> declared, String word) {
 		assertThatIllegalArgumentException().isThrownBy(() -> Codecs.of(declared, Usage.STATE).copy(value))
 			.withMessageContaining(word);
+	}
+
+	static class Invoice {
+
+		@JsonIgnore
+		List<String> lines = new ArrayList<>();
+
 	}
 
 	/** Like an entity, it is equal to any other with its id. */
