@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Phaser;
 
 import dev.sm.cache.MigrationMode;
 import dev.sm.cache.MigrationRefusedException;
@@ -54,6 +55,8 @@ public final class Member {
 	private final PoolApplication pools;
 
 	private final ShardedTemplate pool;
+
+	private final Phaser workers = new Phaser(1);
 
 	private volatile boolean working;
 
@@ -164,6 +167,7 @@ public final class Member {
 				case "abort" -> told(this.pools.migrations().abort("p"));
 				case "status" -> told(this.pools.migrations().status("p"));
 				case "work" -> work();
+				case "rest" -> rest();
 				default -> answer("what is " + words[0] + "?");
 			}
 		}
@@ -183,11 +187,19 @@ public final class Member {
 		this.working = true;
 		for (int i = 0; i < THREADS; i++) {
 			String client = this.id + "-" + i;
+			this.workers.register();
 			Thread worker = new Thread(() -> work(client), client);
 			worker.setDaemon(true);
 			worker.start();
 		}
 		answer("works");
+	}
+
+	/** Stops working, and waits for the operations that have begun. */
+	private void rest() {
+		this.working = false;
+		this.workers.arriveAndAwaitAdvance();
+		answer("rests");
 	}
 
 	private void work(String client) {
@@ -204,6 +216,9 @@ public final class Member {
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
+		}
+		finally {
+			this.workers.arriveAndDeregister();
 		}
 	}
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 import dev.sm.system.launcher.Commands;
@@ -16,6 +17,7 @@ import dev.sm.system.launcher.Waits;
 import dev.sm.system.migration.Linearizability.Loss;
 import dev.sm.system.migration.Linearizability.Verdict;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Migrates a pool of real Redis servers from three to four and back, again and again,
  * under real processes that read and write hot keys, and that are paused for longer than
  * their sessions live and killed, whoever copies among them; migrations are also taken
- * back in the middle. What every client asked and was answered is checked for
+ * back in the middle, repeatedly and by all members at once. What every client asked and was answered is checked for
  * linearizability, key by key.
  */
 @Tag("nightly")
@@ -78,15 +80,46 @@ class HistoriesTests {
 		this.servers.close();
 	}
 
-	@Test
-	void eachKeyIsLinearizableThroughMigrationsAndFaults() {
-		System.out.println("seed " + this.seed);
+	@BeforeEach
+	void startWorking() {
 		for (int i = 0; i < MEMBERS; i++) {
 			this.members.add(startMember());
 		}
 		this.members.forEach(MemberProcess::awaitReady);
 		fill();
 		this.members.forEach((member) -> member.ask("work"));
+	}
+
+	@Test
+	void noOperationFailsInTwentyAborts() {
+		long beganAt = System.nanoTime();
+		for (this.migrations = 0; this.migrations < 20; this.migrations++) {
+			boolean active = this.migrations % 4 < 3;
+			assertThat(ask("begin " + (active ? "ACTIVE" : "PASSIVE") + " n1=100,n2=100,n3=100,n4=100"))
+				.contains("n4=100");
+			// an active migration is aborted once the first keys have moved
+			Waits.until("keys move", Duration.ofMinutes(1),
+					() -> ask("status").matches(active ? "RUN \\S+ [1-9].*" : "RUN .*"));
+			Waits.until("the pool is stable again", Duration.ofMinutes(1),
+					() -> !abortOnAllMembers() && ask("status").startsWith("STABLE"));
+			assertThat(ask("status")).contains("n4=0");
+		}
+		this.members.forEach((member) -> member.ask("rest"));
+		judge();
+		List<Operation> meanwhile = HistoryFiles.read(this.servers.directory())
+			.values()
+			.stream()
+			.flatMap(List::stream)
+			.filter((operation) -> operation.begin > beganAt)
+			.toList();
+		assertThat(meanwhile).isNotEmpty().allMatch(Operation::isAnswered);
+		System.out.printf("the slowest operation took %d ms%n",
+				meanwhile.stream().mapToLong((each) -> each.end - each.begin).max().orElseThrow() / 1_000_000);
+	}
+
+	@Test
+	void eachKeyIsLinearizableThroughMigrationsAndFaults() {
+		System.out.println("seed " + this.seed);
 		long end = System.nanoTime() + Duration.ofMinutes(Long.getLong("histories.minutes", 3)).toNanos();
 		while (System.nanoTime() < end) {
 			boolean active = this.random.nextInt(4) > 0;
@@ -131,12 +164,14 @@ class HistoriesTests {
 			assertThat(Duration.ofNanos(System.nanoTime() - began)).as("the time of the migration %s", status)
 				.isLessThan(Duration.ofMinutes(3));
 			if (status.startsWith("STABLE")) {
+				assertThat(status.contains("n4=0")).as("whether the pool ends without n4: %s", status)
+					.isEqualTo(weights.contains("n4=0") != aborted);
 				break;
 			}
-			if (abort && !aborted && status.startsWith("RUN")) {
-				aborted = !ask("abort").startsWith("refused");
+			if (aborted || (abort && status.startsWith("RUN"))) {
+				aborted |= abortOnAllMembers();
 			}
-			else if (!aborted && status.startsWith("RUN")
+			else if (status.startsWith("RUN")
 					&& (active ? status.startsWith("RUN 0 ") : System.nanoTime() - began > 4_000_000_000L)) {
 				ending = (ending == 0) ? System.nanoTime() : ending;
 				ask("end");
@@ -149,6 +184,19 @@ class HistoriesTests {
 		System.out.printf("%s to %s: %s after %.1f s, %s%n", active ? "active" : "passive", weights,
 				aborted ? "taken back" : "ended", (System.nanoTime() - began) / 1e9, fault);
 		heal();
+	}
+
+	/** Lets all members abort at the same time, and returns whether any has agreed. */
+	private boolean abortOnAllMembers() {
+		List<CompletableFuture<String>> answers = this.members.stream()
+			.filter(MemberProcess::answers)
+			.map((member) -> CompletableFuture.supplyAsync(() -> member.ask("abort"),
+					(task) -> new Thread(task).start()))
+			.toList();
+		return answers.stream()
+			.map(CompletableFuture::join)
+			.filter((answer) -> answer != null && !answer.startsWith("refused") && !answer.startsWith("failed"))
+			.count() > 0;
 	}
 
 	private String disturb() {

@@ -25,6 +25,8 @@ public final class SimulatedTime {
 
 	private long sequence;
 
+	private double shareOnTime = 0.97;
+
 	public SimulatedTime(long seed, boolean traced) {
 		this(new Random(seed), traced);
 	}
@@ -72,9 +74,14 @@ public final class SimulatedTime {
 		return from + (long) (this.random.nextDouble() * (to - from));
 	}
 
+	/** Makes all further delays short. */
+	public void calmDown() {
+		this.shareOnTime = 1;
+	}
+
 	/** Usually soon; sometimes so late that others have gone on. */
 	public long delay() {
-		return chance(0.97) ? between(50_000, 2_000_000) : between(2_000_000, 800_000_000);
+		return chance(this.shareOnTime) ? between(50_000, 2_000_000) : between(2_000_000, 800_000_000);
 	}
 
 	public void note(String who, Object what) {

@@ -129,13 +129,10 @@ class MigrationSimulationTests {
 	void plantedFaultIsCaught(Fault fault) {
 		// the first seeds that show these are late, and the earlier ones cost time
 		long first = switch (fault) {
-			case CONFIRM_IN_FLIGHT -> 209;
-			case NO_FENCE -> 118;
-			case MOVER_DOES_NOT_COMPARE -> 274;
-			case ABORT_AFTER_CLOSED -> 79;
-			case TOKEN_IGNORED_BY_CLIENTS, PROMOTE_AFTER_UNMARK -> 22;
-			case NO_SETTLE -> 147;
-			case CLIENTS_DO_NOT_COMPARE -> 18;
+			case CONFIRM_IN_FLIGHT -> 88;
+			case NO_FENCE -> 350;
+			case MOVER_DOES_NOT_COMPARE -> 320;
+			case TOKEN_IGNORED_BY_CLIENTS, NO_SETTLE -> 36;
 			default -> 1;
 		};
 		Sort sort = (fault == Fault.MOVER_DOES_NOT_COMPARE || fault == Fault.ABORT_AFTER_CLOSED) ? Sort.SLEEPY

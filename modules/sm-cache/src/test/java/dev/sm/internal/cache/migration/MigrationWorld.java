@@ -137,6 +137,9 @@ final class MigrationWorld {
 		this.quiet = sort == Sort.QUIET;
 		this.changing = fault == Fault.NONE && seed % 5 == 3;
 		this.time = new SimulatedTime(seed, traced);
+		if (this.quiet) {
+			this.time.calmDown();
+		}
 		this.store = new SimulatedCoordination(this.time);
 		this.faults = new NodeFaults(fault, this.time, this::raised);
 		PoolSettingsBuilder builder = PoolSettingsBuilder.named("p").timeout(Duration.ofSeconds(2));
@@ -159,9 +162,7 @@ final class MigrationWorld {
 			startInstance();
 		}
 		fill();
-		// in a quiet world, all instances have joined and connected before the first
-		// migration
-		this.time.after(this.quiet ? TTL : 20 * MS, this::act);
+		this.time.after(20 * MS, this::act);
 	}
 
 	/** Puts values where they belong, and some where they do not. */
