@@ -46,7 +46,7 @@ def edit_of_cached_data(run, app):
     a.ask("@userEdits.rename(1, 'Grace')")
     equal(a.ask(f"{CACHE}.get('user:1', T(String))"), "null")
     redis.stop()
-    fails(lambda: a.ask("@userEdits.rename(1, 'Linus')"), "delete of key 'user:1'")
+    fails(lambda: a.ask("@userEdits.rename(1, 'Linus')"), "delete of a key")
     equal(run.sql("select name from users"), "Grace")
 
 

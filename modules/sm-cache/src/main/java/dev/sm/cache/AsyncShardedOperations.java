@@ -47,7 +47,8 @@ public interface AsyncShardedOperations {
 	 * <b>the loader runs on another thread</b>. It does not see the caller's transaction,
 	 * security context, tenant or other thread-local state. Cancelling the future, or its
 	 * {@code orTimeout}, ends the wait. A loader that has started runs on, and its result
-	 * is stored.
+	 * is stored, unless the caller's transaction has {@linkplain ShardedOperations#evict
+	 * evicted} the key.
 	 * @param key the key
 	 * @param type the type of the value
 	 * @param ttl the TTL of a loaded value

@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.dao.DataAccessException;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * The operations of a {@link ShardedTemplate}. Each goes to the node, that is the server,
@@ -110,29 +108,21 @@ public interface ShardedOperations {
 
 	/**
 	 * Removes a key whose data the current transaction changes. It {@linkplain #delete
-	 * deletes} the key now, and again after the transaction has committed, because
-	 * another caller can load the old data until then. Without a transaction, it deletes
-	 * the key once.
+	 * deletes} the key now, and again when the transaction has ended, however it ends,
+	 * because another caller can load the old data until then. Without a transaction, it
+	 * deletes the key once.
+	 * <p>
+	 * Until the transaction ends, each {@code getOrLoad} of the key on this thread runs
+	 * its loader and stores nothing. So the transaction sees its own data, and no other
+	 * caller does.
 	 * <p>
 	 * If the first delete fails, this method throws, which usually rolls the transaction
-	 * back. If the second one fails, the transaction stays committed, and the caller of
-	 * the commit gets the exception. Spring then skips later {@code afterCommit}
-	 * callbacks, including the second deletes of other keys.
+	 * back. If the second one fails after a commit, the transaction stays committed, and
+	 * the caller of the commit gets the exception. Its other keys are still deleted, but
+	 * Spring skips later {@code afterCommit} callbacks.
 	 * @param key the key
 	 */
-	default void evict(String key) {
-		delete(key);
-		if (TransactionSynchronizationManager.isSynchronizationActive()) {
-			TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-
-				@Override
-				public void afterCommit() {
-					delete(key);
-				}
-
-			});
-		}
-	}
+	void evict(String key);
 
 	/**
 	 * Removes keys as {@link #delete} does, on all nodes in parallel.
@@ -174,7 +164,8 @@ public interface ShardedOperations {
 	 * A loaded value is not stored if its caller has given up waiting, if the key is
 	 * deleted during the load, or if it then has a value with more than a second left. In
 	 * the first two cases, a load of over two seconds is still kept for one second. A
-	 * loader may call this method itself.
+	 * loader may call this method itself. If the current transaction has
+	 * {@linkplain #evict evicted} the key, the loader always runs, and nothing is stored.
 	 * @param key the key
 	 * @param type the type of the value
 	 * @param ttl the TTL of a loaded value
@@ -201,7 +192,8 @@ public interface ShardedOperations {
 	 * A loaded value is not stored if its caller has given up waiting, if the key is
 	 * deleted during the load, or if it then has a value with more than a second left. In
 	 * the first two cases, a load of over two seconds is still kept for one second. A
-	 * loader may call this method itself.
+	 * loader may call this method itself. If the current transaction has
+	 * {@linkplain #evict evicted} the key, the loader always runs, and nothing is stored.
 	 * @param key the key
 	 * @param type the type of the value
 	 * @param ttl the TTL of a loaded value

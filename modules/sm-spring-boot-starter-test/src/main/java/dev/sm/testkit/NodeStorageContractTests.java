@@ -591,7 +591,7 @@ public abstract class NodeStorageContractTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "sm:node", "sm:fence:orders/1", "sm:moved:k", "sm:stage:t" })
 	void reservedKeyIsRefused(String key) {
-		assertThatIllegalArgumentException().isThrownBy(() -> put(key, "v")).withMessageContaining(key);
+		assertThatIllegalArgumentException().isThrownBy(() -> put(key, "v")).withMessageContaining("reserved");
 		assertThatIllegalArgumentException().isThrownBy(() -> get(key));
 		assertThatIllegalArgumentException().isThrownBy(() -> increment(key, 1));
 		assertThatIllegalArgumentException().isThrownBy(() -> putIfAbsent(key, "v"));

@@ -1,26 +1,22 @@
 package dev.sm.internal.cache;
 
-import java.util.regex.Pattern;
+import dev.sm.internal.schema.Sha256;
 
 /**
- * Makes keys safe to show in exceptions and logs.
+ * Names keys in exceptions and logs. A key may be personal data, so it is shown only as
+ * the hash that states and inboxes show too.
  */
 public final class KeyText {
-
-	private static final int MAX_LENGTH = 64;
-
-	private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
 	private KeyText() {
 	}
 
 	/**
-	 * Cuts a key after 64 characters, and replaces control characters such as line
-	 * breaks.
+	 * Returns the words that stand for a key in a sentence.
+	 * @param key the application's key, without the pool's prefix
 	 */
-	public static String abbreviate(String key) {
-		String shown = (key.length() > MAX_LENGTH) ? key.substring(0, MAX_LENGTH) + "..." : key;
-		return CONTROL.matcher(shown).replaceAll("?");
+	public static String of(String key) {
+		return "a key (key_hash " + Sha256.ofText(key) + ")";
 	}
 
 }

@@ -20,8 +20,8 @@ public record ValueSettings(@Nullable Integer maxBytes, @Nullable Integer compre
 	 */
 	public byte[] checkSize(String key, byte[] stored) {
 		if (this.maxBytes != null && stored.length > this.maxBytes) {
-			throw new InvalidDataAccessApiUsageException("the value of key '" + KeyText.abbreviate(key) + "' has "
-					+ stored.length + " bytes as it is stored; the pool's 'values.max-size' is " + this.maxBytes);
+			throw new InvalidDataAccessApiUsageException("the value of " + KeyText.of(key) + " has " + stored.length
+					+ " bytes as it is stored; the pool's 'values.max-size' is " + this.maxBytes);
 		}
 		return stored;
 	}

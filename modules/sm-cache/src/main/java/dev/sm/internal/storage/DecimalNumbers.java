@@ -37,14 +37,15 @@ public final class DecimalNumbers {
 					"node '" + node + "': the sum must fit into 64 bits, and adding " + delta + " would not", ex);
 		}
 		catch (NumberFormatException ex) {
-			throw notANumber(node, ex);
+			// Its message quotes the value.
+			throw notANumber(node);
 		}
-		throw notANumber(node, null);
+		throw notANumber(node);
 	}
 
-	private static NodeCommandException notANumber(String node, @Nullable Exception cause) {
+	private static NodeCommandException notANumber(String node) {
 		return new NodeCommandException(
-				"node '" + node + "': the value must be a whole number of 64 bits to be incremented", cause);
+				"node '" + node + "': the value must be a whole number of 64 bits to be incremented", null);
 	}
 
 }

@@ -78,7 +78,7 @@ class RedisConditionsTests {
 			for (int i = 0; i < 20; i++) {
 				assertThatExceptionOfType(DataAccessResourceFailureException.class)
 					.isThrownBy(() -> template.set("k", "w"))
-					.withMessageContaining("set of key 'k' on node 'n1' of pool 'p'")
+					.withMessageContaining("set of " + KeyText.of("k") + " on node 'n1' of pool 'p'")
 					.matches(condition::said);
 				read(template, condition);
 			}

@@ -128,7 +128,7 @@ public abstract class ShardedTemplateContractTests {
 		this.template.set("k", "x");
 		assertThatExceptionOfType(InvalidDataAccessApiUsageException.class)
 			.isThrownBy(() -> this.template.increment("k", 1))
-			.withMessageContainingAll("'k'", "'p'", this.template.nodeFor("k"));
+			.withMessageContainingAll(KeyText.of("k"), "'p'", this.template.nodeFor("k"));
 	}
 
 	@Test
@@ -230,7 +230,7 @@ public abstract class ShardedTemplateContractTests {
 	void valueOfAnotherTypeIsRefusedWithoutReportingIt() {
 		this.template.set("k", "secret-value");
 		assertThatExceptionOfType(CacheCodecException.class).isThrownBy(() -> this.template.get("k", Point.class))
-			.withMessageContainingAll("'k'", Point.class.getName())
+			.withMessageContainingAll(KeyText.of("k"), Point.class.getName())
 			.satisfies((ex) -> assertThat(ex).hasToString(ex.toString()).hasMessageNotContaining("secret"))
 			.withNoCause();
 	}

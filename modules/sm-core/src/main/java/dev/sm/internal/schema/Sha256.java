@@ -1,5 +1,6 @@
 package dev.sm.internal.schema;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -19,6 +20,22 @@ public final class Sha256 {
 		catch (NoSuchAlgorithmException ex) {
 			throw new IllegalStateException("every Java platform has SHA-256", ex);
 		}
+	}
+
+	/**
+	 * Returns the hash of a text's UTF-8 bytes. It finds the rows of a key, and stands
+	 * for the key in logs and exceptions.
+	 */
+	public static String ofText(String text) {
+		byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+		if (!text.equals(new String(bytes, StandardCharsets.UTF_8))) {
+			// UTF-8 turns each half of a surrogate pair into '?', which would mix up
+			// keys. Hash the characters instead, after a byte that UTF-8 never has.
+			ByteBuffer characters = ByteBuffer.allocate(1 + 2 * text.length()).put((byte) 0xff);
+			characters.asCharBuffer().put(text);
+			bytes = characters.array();
+		}
+		return of(bytes);
 	}
 
 	/** Returns the first bytes of the hash of a text, in hexadecimal. */

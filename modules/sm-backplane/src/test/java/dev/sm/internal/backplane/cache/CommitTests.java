@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.sm.internal.backplane.Backplane;
 import dev.sm.internal.backplane.TestInstances;
+import dev.sm.internal.schema.Sha256;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** What two instances answer while a transaction that has changed a key commits. */
@@ -62,6 +64,16 @@ class CommitTests {
 	@AfterEach
 	void stop() {
 		this.instances.close();
+	}
+
+	@Test
+	void aFailedLoadNamesOnlyTheHashOfItsKey() {
+		assertThatExceptionOfType(Cache.ValueRetrievalException.class).isThrownBy(() -> this.a.get("ada", () -> {
+			throw new IllegalStateException("no row");
+		}))
+			.withMessageContaining(Sha256.ofText("ada"))
+			.withMessageNotContaining("'ada'")
+			.satisfies((ex) -> assertThat(ex.getKey()).isEqualTo("ada"));
 	}
 
 	@Test

@@ -17,7 +17,6 @@ import dev.sm.cache.MigrationRefusedException;
 import dev.sm.continuum.ContinuumDiff;
 import dev.sm.continuum.ContinuumSpec;
 import dev.sm.internal.cache.InvalidPoolException;
-import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.migration.Layout;
@@ -35,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * changes nothing. Thread-safe.
  */
 final class MigrationPlanner {
+
+	private static final int MAX_SHOWN_LENGTH = 64;
 
 	private static final Duration MEASURE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -110,7 +111,7 @@ final class MigrationPlanner {
 	Pool pool(String pool) {
 		Pool known = this.pools.get(pool);
 		if (known == null) {
-			throw new MigrationRefusedException("there is no pool '" + KeyText.abbreviate(pool) + "'; there are "
+			throw new MigrationRefusedException("there is no pool '" + abbreviate(pool) + "'; there are "
 					+ String.join(", ", new TreeSet<>(this.pools.keySet())), true);
 		}
 		return known;
@@ -157,10 +158,18 @@ final class MigrationPlanner {
 		}
 	}
 
+	/**
+	 * Cuts a name from a request, and replaces control characters such as line breaks.
+	 */
+	private static String abbreviate(String name) {
+		String shown = (name.length() > MAX_SHOWN_LENGTH) ? name.substring(0, MAX_SHOWN_LENGTH) + "..." : name;
+		return shown.replaceAll("\\p{Cc}", "?");
+	}
+
 	private static void checkWeights(String pool, Set<String> nodes, Map<String, Integer> weights) {
 		weights.forEach((node, weight) -> {
 			if (!nodes.contains(node)) {
-				throw refused("node '" + KeyText.abbreviate(node) + "' is not configured in pool '" + pool
+				throw refused("node '" + abbreviate(node) + "' is not configured in pool '" + pool
 						+ "'; configured are " + String.join(", ", new TreeSet<>(nodes)));
 			}
 			if (weight < 0 || weight > NodeSettings.MAX_WEIGHT) {

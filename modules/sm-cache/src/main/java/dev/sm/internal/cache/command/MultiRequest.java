@@ -57,8 +57,13 @@ public record MultiRequest<R, T>(PoolOperation operation, List<String> keys, Lis
 	/** Describes a group for messages. */
 	public String describe(KeyGroup group) {
 		int size = group.keys().size();
-		String first = "key '" + KeyText.abbreviate(group.keys().get(0)) + "'";
-		return this.operation.label() + " of " + ((size == 1) ? first : size + " keys, the first being " + first + ",");
+		String first = KeyText.of(group.keys().get(0));
+		return this.operation.label() + " of " + ((size == 1) ? first : size + " keys, beginning with " + first + ",");
+	}
+
+	@Override
+	public String toString() {
+		return this.operation.label() + " of " + this.keys.size() + " keys";
 	}
 
 	/** Part of a request that is sent to one node. */

@@ -15,18 +15,19 @@ import org.jspecify.annotations.Nullable;
  * Request with one command for one key.
  *
  * @param <R> the type of the node's response
+ * @param key the application's key, for messages, or {@code null} to name none
  * @param routingKey the stored form of the key, or {@code null} if the node is fixed
  * @param fixed the node, or {@code null} if the key decides
  * @param fence the ownership whose epoch the node must know first, or {@code null}
  * @param converter converts the response to the result
  */
-public record SingleKeyRequest<R, T>(PoolOperation operation, String key, byte @Nullable [] routingKey,
+public record SingleKeyRequest<R, T>(PoolOperation operation, @Nullable String key, byte @Nullable [] routingKey,
 		@Nullable PoolNode fixed, NodeCommand<R> command, @Nullable Fence fence, Function<R, T> converter) {
 
-	/** Creates a request for a given node. The key only appears in messages. */
-	public static <R, T> SingleKeyRequest<R, T> to(PoolOperation operation, String key, PoolNode node,
-			NodeCommand<R> command, @Nullable Fence fence, Function<R, T> converter) {
-		return new SingleKeyRequest<>(operation, key, null, node, command, fence, converter);
+	/** Creates a request for a given node. */
+	public static <R, T> SingleKeyRequest<R, T> to(PoolOperation operation, PoolNode node, NodeCommand<R> command,
+			@Nullable Fence fence, Function<R, T> converter) {
+		return new SingleKeyRequest<>(operation, null, null, node, command, fence, converter);
 	}
 
 	/** Returns the node that receives the command, or receives it first. */
@@ -38,11 +39,16 @@ public record SingleKeyRequest<R, T>(PoolOperation operation, String key, byte @
 
 	/** Describes the request for messages. */
 	public String describe() {
-		return describe(this.operation, this.key);
+		return (this.key != null) ? describe(this.operation, this.key) : this.operation.label();
 	}
 
 	public static String describe(PoolOperation operation, String key) {
-		return operation.label() + " of key '" + KeyText.abbreviate(key) + "'";
+		return operation.label() + " of " + KeyText.of(key);
+	}
+
+	@Override
+	public String toString() {
+		return describe();
 	}
 
 }

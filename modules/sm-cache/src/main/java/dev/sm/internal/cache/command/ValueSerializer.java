@@ -134,7 +134,7 @@ public final class ValueSerializer {
 	}
 
 	private static String describe(String key) {
-		return "the value of key '" + KeyText.abbreviate(key) + "'";
+		return "the value of " + KeyText.of(key);
 	}
 
 	private static CacheCodecException failed(String message, RuntimeException cause) {

@@ -21,7 +21,6 @@ import dev.sm.internal.cache.command.SingleKeyRequest;
 import dev.sm.internal.cache.node.NodeExceptionTranslator;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.concurrent.Futures;
-import dev.sm.internal.storage.Utf8;
 import dev.sm.storage.Fence;
 import dev.sm.storage.NodeCommand;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +69,8 @@ public final class Evictions {
 	}
 
 	public <T> CompletableFuture<T> async(SingleKeyRequest<Long, T> delete) {
-		return evict(List.of(delete.key()), List.of(Objects.requireNonNull(delete.routingKey())), delete.fence(),
+		return evict(List.of(Objects.requireNonNull(delete.key())),
+				List.of(Objects.requireNonNull(delete.routingKey())), delete.fence(),
 				() -> this.pool.dispatcher().async(delete));
 	}
 
@@ -161,8 +161,8 @@ public final class Evictions {
 		}).mapToObj(keys::get);
 	}
 
-	private static List<String> texts(List<byte[]> stored) {
-		return stored.stream().map(Utf8::text).toList();
+	private List<String> texts(List<byte[]> stored) {
+		return stored.stream().map(this.pool.keys()::original).toList();
 	}
 
 }

@@ -329,8 +329,8 @@ final class Lease {
 
 	private <R> CompletableFuture<R> send(NodeCommand<R> command) {
 		return this.pool.dispatcher()
-			.async(new SingleKeyRequest<>(PoolOperation.GET_OR_LOAD, Utf8.text(this.key), this.key, null, command,
-					this.fence, Function.identity()));
+			.async(new SingleKeyRequest<>(PoolOperation.GET_OR_LOAD, this.pool.keys().original(this.key), this.key,
+					null, command, this.fence, Function.identity()));
 	}
 
 	private Duration leaseTtl() {

@@ -19,7 +19,6 @@ import dev.sm.internal.cache.node.NodeExceptionTranslator;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.jdbc.JpaSessions;
-import dev.sm.internal.storage.Utf8;
 import dev.sm.storage.Fence;
 import org.jspecify.annotations.Nullable;
 
@@ -60,8 +59,8 @@ public final class Loads {
 	 */
 	public byte @Nullable [] load(RequestFactory requests, byte[] stored, Expiry expiry,
 			Supplier<byte @Nullable []> loader) {
-		NodeExceptionTranslator
-			.checkMayWait(() -> SingleKeyRequest.describe(PoolOperation.GET_OR_LOAD, Utf8.text(stored)));
+		NodeExceptionTranslator.checkMayWait(
+				() -> SingleKeyRequest.describe(PoolOperation.GET_OR_LOAD, this.pool.keys().original(stored)));
 		Key key = new Key(ByteBuffer.wrap(stored), requests.fence());
 		List<Running> outer = running.get();
 		Turn turn = await(requestTurn(key, outer, maxWait()), key);
@@ -116,7 +115,8 @@ public final class Loads {
 			if (turn instanceof Turn.Loaded loaded) {
 				return CompletableFuture.<byte @Nullable []>completedFuture(loaded.value());
 			}
-			return runAsync(key, ((Turn.Load) turn).lease(), outer, expiry, loader);
+			Lease lease = ((Turn.Load) turn).lease();
+			return runAsync(key, lease, () -> run(key, lease, outer, expiry, loader));
 		}).whenComplete((value, failure) -> {
 			if (failure != null) {
 				result.completeExceptionally(Futures.unwrap(failure));
@@ -128,16 +128,16 @@ public final class Loads {
 		return result;
 	}
 
-	private CompletableFuture<byte @Nullable []> runAsync(Key key, @Nullable Lease lease, List<Running> outer,
-			Expiry expiry, Supplier<byte @Nullable []> loader) {
+	/** Runs a load on the pool's executor, and releases its lease if it cannot start. */
+	<T extends @Nullable Object> CompletableFuture<T> runAsync(Key key, @Nullable Lease lease, Supplier<T> load) {
 		try {
-			return CompletableFuture.supplyAsync(() -> run(key, lease, outer, expiry, loader),
-					this.pool.loadExecutor());
+			return CompletableFuture.supplyAsync(load, this.pool.loadExecutor());
 		}
 		// An OutOfMemoryError here means that no thread could be started.
 		catch (RejectedExecutionException | OutOfMemoryError ex) {
 			release(lease);
-			throw new DataAccessResourceFailureException("the executor rejected " + describe(key), ex);
+			return CompletableFuture
+				.failedFuture(new DataAccessResourceFailureException("the executor rejected " + describe(key), ex));
 		}
 	}
 
@@ -182,7 +182,16 @@ public final class Loads {
 		running.set(nested);
 		try {
 			long startedAtNanos = this.pool.dispatcher().nowNanos();
+			long privateLoads = TransactionEvictions.privateLoads();
 			byte[] value = loader.get();
+			// The value may have uncommitted data if the loader has evicted its own key,
+			// or
+			// has loaded another key that the transaction has evicted.
+			if (TransactionEvictions.claimPrivateLoad(this.pool, key.stored())
+					|| TransactionEvictions.privateLoads() > privateLoads) {
+				release(lease);
+				return value;
+			}
 			Futures.join(store(key, lease, value, expiry,
 					Duration.ofNanos(this.pool.dispatcher().nowNanos() - startedAtNanos)));
 			return value;
@@ -226,7 +235,7 @@ public final class Loads {
 	}
 
 	private String describe(Key key) {
-		return "the load of key '" + KeyText.abbreviate(Utf8.text(key.stored().array())) + "' in pool '"
+		return "the load of " + KeyText.of(this.pool.keys().original(key.stored().array())) + " in pool '"
 				+ this.pool.name() + "'";
 	}
 

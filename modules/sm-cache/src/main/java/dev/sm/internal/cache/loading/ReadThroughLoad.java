@@ -1,6 +1,7 @@
 package dev.sm.internal.cache.loading;
 
 import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +60,9 @@ public final class ReadThroughLoad<T> {
 
 	public @Nullable T await() {
 		NodeExceptionTranslator.checkMayWait(() -> SingleKeyRequest.describe(PoolOperation.GET_OR_LOAD, this.key));
+		if (isPrivate()) {
+			return loadPrivately();
+		}
 		for (int attempt = 1;; attempt++) {
 			byte[] value = this.pool.dispatcher().await(this.requests.getRaw(this.key, Function.identity()));
 			if (value == null) {
@@ -77,9 +81,28 @@ public final class ReadThroughLoad<T> {
 	}
 
 	public CompletableFuture<@Nullable T> async() {
+		if (isPrivate()) {
+			Loads.Key stored = new Loads.Key(ByteBuffer.wrap(this.requests.stored(this.key)), this.requests.fence());
+			return Futures.map(this.loads.<@Nullable T>runAsync(stored, null, this::loadPrivately),
+					Function.identity());
+		}
 		CompletableFuture<@Nullable T> result = new CompletableFuture<>();
 		attempt(1, this.loads.maxWait(), result);
 		return result;
+	}
+
+	/**
+	 * Whether the caller's transaction has evicted the key. Other callers must not see
+	 * its uncommitted value, and it must not see the committed one that they have cached.
+	 */
+	private boolean isPrivate() {
+		return TransactionEvictions.any()
+				&& TransactionEvictions.claimPrivateLoad(this.pool, ByteBuffer.wrap(this.requests.stored(this.key)));
+	}
+
+	private @Nullable T loadPrivately() {
+		byte[] value = load();
+		return (value != null) ? decode(value) : null;
 	}
 
 	private void attempt(int attempt, Duration maxWait, CompletableFuture<@Nullable T> result) {
@@ -123,8 +146,8 @@ public final class ReadThroughLoad<T> {
 			if (ex instanceof InterruptedException) {
 				Thread.currentThread().interrupt();
 			}
-			throw new CacheLoadException("the loader of key '" + KeyText.abbreviate(this.key) + "' in pool '"
-					+ this.pool.name() + "' failed: " + ex, ex);
+			throw new CacheLoadException(
+					"the loader of " + KeyText.of(this.key) + " in pool '" + this.pool.name() + "' failed: " + ex, ex);
 		}
 	}
 

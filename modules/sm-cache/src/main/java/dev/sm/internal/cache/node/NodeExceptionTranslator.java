@@ -38,7 +38,7 @@ public final class NodeExceptionTranslator {
 
 	/**
 	 * Translates a failure.
-	 * @param what the operation and its key, as in <code>get of key 'k'</code>
+	 * @param what the operation, with the hash of its key
 	 */
 	public DataAccessException translate(String what, String node, Throwable failure) {
 		Throwable cause = Futures.unwrap(failure);

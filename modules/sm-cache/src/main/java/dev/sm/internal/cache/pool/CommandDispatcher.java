@@ -284,7 +284,7 @@ public final class CommandDispatcher {
 	CompletableFuture<Boolean> probe(PoolNode node) {
 		long startedAtNanos = nowNanos();
 		return async(
-				SingleKeyRequest.to(PoolOperation.PING, "", node, new NodeCommand.Ping(), null, (response) -> response))
+				SingleKeyRequest.to(PoolOperation.PING, node, new NodeCommand.Ping(), null, (response) -> response))
 			.exceptionally((failure) -> isErrorResponse(Futures.unwrap(failure).getCause()))
 			.whenComplete((responded, failure) -> this.probes.recordProbe(node, responded, startedAtNanos));
 	}

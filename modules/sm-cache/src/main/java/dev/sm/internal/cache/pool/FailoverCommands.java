@@ -1,6 +1,5 @@
 package dev.sm.internal.cache.pool;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -71,8 +70,7 @@ final class FailoverCommands {
 	private <R> CompletableFuture<R> send(PoolOperation operation, NodeCommand<R> command) {
 		byte[] key = command.keys().get(0);
 		return this.target.dispatcher()
-			.async(new SingleKeyRequest<>(operation, new String(key, StandardCharsets.UTF_8), key, null, command, null,
-					Function.identity()));
+			.async(new SingleKeyRequest<>(operation, null, key, null, command, null, Function.identity()));
 	}
 
 	Duration capped(@Nullable Duration wanted) {

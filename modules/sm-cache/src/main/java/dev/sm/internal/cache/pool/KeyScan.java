@@ -76,7 +76,7 @@ public final class KeyScan {
 	/** Returns the keys that start with a prefix and are text. */
 	public static Stream<String> stream(Pool pool, RequestFactory requests, String prefix) {
 		Assert.notNull(prefix, "'prefix' must not be null");
-		Selection selection = new Selection(prefix, requests.stored(prefix), (key) -> true, false);
+		Selection selection = new Selection(requests.stored(prefix), (key) -> true, false);
 		return new KeyScan(pool, requests.fence(), selection).keys().map(KeyEncoder::text).filter(Objects::nonNull);
 	}
 
@@ -249,8 +249,7 @@ public final class KeyScan {
 
 	private <R> R send(PoolNode node, NodeCommand<R> command) {
 		return this.pool.dispatcher()
-			.await(SingleKeyRequest.to(PoolOperation.SCAN, this.selection.text(), node, command, this.fence,
-					(found) -> found));
+			.await(SingleKeyRequest.to(PoolOperation.SCAN, node, command, this.fence, (found) -> found));
 	}
 
 	/**
@@ -294,11 +293,10 @@ public final class KeyScan {
 	/**
 	 * The keys to find.
 	 *
-	 * @param text what the application asked for, for messages
 	 * @param prefix their start, as nodes store it
 	 * @param leases whether to find the keys with a lease, instead of those with a value
 	 */
-	private record Selection(String text, byte[] prefix, Predicate<byte[]> filter, boolean leases) {
+	private record Selection(byte[] prefix, Predicate<byte[]> filter, boolean leases) {
 
 		/**
 		 * Selects the keys that match a pattern. It bypasses {@link KeyEncoder}, so that
@@ -307,7 +305,7 @@ public final class KeyScan {
 		static Selection of(Pool pool, byte[] pattern, boolean leases) {
 			Glob glob = new Glob(pattern);
 			byte[] prefix = ByteArrays.concat(Utf8.bytes(pool.settings().keyPrefix()), glob.prefix());
-			return new Selection(Utf8.text(pattern), prefix, glob::matches, leases);
+			return new Selection(prefix, glob::matches, leases);
 		}
 
 	}

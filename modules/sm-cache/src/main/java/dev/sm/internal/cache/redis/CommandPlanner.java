@@ -104,15 +104,14 @@ final class CommandPlanner {
 
 	void requireColocated(String what, byte[] key, byte[] other) {
 		if (!this.sender.colocated(key, other)) {
-			throw CommandTable.refused(
-					what + " with the keys '" + displayKey(key) + "' and '" + displayKey(other) + "'",
+			throw CommandTable.refused(what + " with " + displayKey(key) + " and " + displayKey(other),
 					"they may be on different nodes. Give them the same hash tag, as in '{42}:a' and '{42}:b'"
 							+ " (see 'sm.cache.pools." + this.pool.name() + ".hash-tag')");
 		}
 	}
 
 	private String displayKey(byte[] stored) {
-		return KeyText.abbreviate(Utf8.text(withoutPrefix(stored)));
+		return KeyText.of(this.pool.keys().original(stored));
 	}
 
 	private byte[] withoutPrefix(byte[] stored) {

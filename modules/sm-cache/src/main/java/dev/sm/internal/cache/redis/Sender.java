@@ -21,7 +21,6 @@ import dev.sm.internal.cache.redis.CommandPlan.Part;
 import dev.sm.internal.cache.topology.TaggedContinuum;
 import dev.sm.internal.cache.topology.Topology;
 import dev.sm.internal.concurrent.Futures;
-import dev.sm.internal.storage.Utf8;
 import dev.sm.storage.NodeCommand.Resp;
 import dev.sm.storage.RespValue;
 import org.jspecify.annotations.Nullable;
@@ -72,10 +71,7 @@ final class Sender {
 	/** Sends a command without keys. */
 	RespValue send(PoolNode node, List<byte[]> words) {
 		Resp resp = new Resp(List.of(words), false, List.of(), CommandTable.writes(words));
-		return await(SingleKeyRequest.to(PoolOperation.EXECUTE, CommandArguments.keyword(words, 0), node, resp, null,
-				Function.identity()))
-			.values()
-			.get(0);
+		return await(SingleKeyRequest.to(PoolOperation.EXECUTE, node, resp, null, Function.identity())).values().get(0);
 	}
 
 	private Resp.Replies await(SingleKeyRequest<Resp.Replies, Resp.Replies> request) {
@@ -163,8 +159,8 @@ final class Sender {
 
 	private SingleKeyRequest<Resp.Replies, Resp.Replies> request(@Nullable PoolNode node, Resp resp) {
 		byte[] key = resp.keys().get(0);
-		return new SingleKeyRequest<>(PoolOperation.EXECUTE, Utf8.text(key), (node != null) ? null : key, node, resp,
-				null, Function.identity());
+		return new SingleKeyRequest<>(PoolOperation.EXECUTE, this.pool.keys().original(key),
+				(node != null) ? null : key, node, resp, null, Function.identity());
 	}
 
 	/**

@@ -188,8 +188,8 @@ final class PoolEntries {
 	 * that a migration has moved, and would not cancel a load.
 	 */
 	private CompletableFuture<Long> evictAgain(List<byte[]> stored) {
-		return this.evictions
-			.async(this.pool.requests().multiDelete(stored.stream().map(Utf8::text).toList(), stored, null));
+		return this.evictions.async(this.pool.requests()
+			.multiDelete(stored.stream().map(this.pool.keys()::original).toList(), stored, null));
 	}
 
 	/** Removes the entries that match a pattern, and returns their number. */
@@ -218,8 +218,7 @@ final class PoolEntries {
 	 */
 	private void clearAgain(PoolNode node, List<byte[]> patterns) {
 		this.pool.dispatcher()
-			.await(SingleKeyRequest.to(PoolOperation.PING, "", node, new NodeCommand.Ping(), null,
-					Function.identity()));
+			.await(SingleKeyRequest.to(PoolOperation.PING, node, new NodeCommand.Ping(), null, Function.identity()));
 		for (byte[] pattern : patterns) {
 			Clearing clearing = new Clearing(pattern);
 			clearing.run();

@@ -13,6 +13,7 @@ import dev.sm.internal.cache.command.RequestFactory;
 import dev.sm.internal.cache.loading.Evictions;
 import dev.sm.internal.cache.loading.Loads;
 import dev.sm.internal.cache.loading.ReadThroughLoad;
+import dev.sm.internal.cache.loading.TransactionEvictions;
 import dev.sm.internal.cache.pool.KeyScan;
 import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.ownership.ManagedShard;
@@ -96,6 +97,11 @@ public class BlockingOperations implements ShardedOperations {
 	@Override
 	public boolean delete(String key) {
 		return this.evictions.await(this.requests.delete(key));
+	}
+
+	@Override
+	public void evict(String key) {
+		TransactionEvictions.evict(this.pool, this.requests, key);
 	}
 
 	@Override

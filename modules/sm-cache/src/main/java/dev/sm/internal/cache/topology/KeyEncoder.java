@@ -53,14 +53,14 @@ public final class KeyEncoder {
 	public byte[] encode(byte[] key) {
 		byte[] stored = ByteArrays.concat(this.prefix, key);
 		if (stored.length > MAX_BYTES) {
-			throw new IllegalArgumentException("key '" + KeyText.abbreviate(Utf8.text(key)) + "' must have at most "
-					+ MAX_BYTES + " bytes with the pool's prefix (had " + stored.length + ")");
+			throw new IllegalArgumentException(KeyText.of(Utf8.text(key)) + " must have at most " + MAX_BYTES
+					+ " bytes with the pool's prefix (had " + stored.length + ")");
 		}
 		ReservedKeys.requireNotReserved(stored);
 		String other = this.nested.owner(stored);
 		if (other != null) {
-			throw new IllegalArgumentException("key '" + KeyText.abbreviate(Utf8.text(key))
-					+ "' begins with the 'key-prefix' of pool '" + other + "', which uses the same nodes. "
+			throw new IllegalArgumentException(KeyText.of(Utf8.text(key)) + " begins with the 'key-prefix' of pool '"
+					+ other + "', which uses the same nodes. "
 					+ "Use another key, or delete that pool's records from the hash 'sm:node' or the table 'sm_record'");
 		}
 		return stored;
@@ -73,6 +73,15 @@ public final class KeyEncoder {
 	public byte @Nullable [] decode(byte[] stored) {
 		return (ByteArrays.startsWith(stored, this.prefix) && !ReservedKeys.isReserved(stored))
 				? Arrays.copyOfRange(stored, this.prefix.length, stored.length) : null;
+	}
+
+	/**
+	 * Returns the application's key for {@link KeyText}, so that its hash does not depend
+	 * on the pool's prefix.
+	 * @param stored what {@link #encode} has returned
+	 */
+	public String original(byte[] stored) {
+		return Utf8.text(Arrays.copyOfRange(stored, this.prefix.length, stored.length));
 	}
 
 	/** Returns a key as text, or {@code null} if it is not UTF-8. */
@@ -90,8 +99,8 @@ public final class KeyEncoder {
 		for (int i = 0; i < key.length(); i++) {
 			if (Character.isSurrogate(key.charAt(i))) {
 				if (i + 1 == key.length() || !Character.isSurrogatePair(key.charAt(i), key.charAt(i + 1))) {
-					throw new IllegalArgumentException("key '" + KeyText.abbreviate(key)
-							+ "' must be well-formed (has half a surrogate pair at index " + i + ")");
+					throw new IllegalArgumentException(
+							KeyText.of(key) + " must be well-formed (has half a surrogate pair at index " + i + ")");
 				}
 				i++;
 			}

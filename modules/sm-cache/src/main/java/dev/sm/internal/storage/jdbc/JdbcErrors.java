@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.sql.SQLRecoverableException;
 import java.sql.SQLTransientConnectionException;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import dev.sm.internal.concurrent.Causes;
@@ -20,9 +21,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Translates database and driver errors into the exceptions of nodes. Messages have their
- * secrets masked, and an exception that contains one is not used as the cause.
+ * secrets masked, and an exception that contains one is not used as the cause. The same
+ * holds for an error that may quote a row, and so a key.
  */
 final class JdbcErrors {
+
+	private static final Pattern STATES_WITH_ROWS = Pattern.compile("2[23]...|40001|90131|HYT00");
 
 	private final String node;
 
@@ -114,13 +118,34 @@ final class JdbcErrors {
 		return Causes.of(error).stream();
 	}
 
+	/**
+	 * Whether an error may quote a row or a parameter. Databases do so for invalid data
+	 * (class 22 of SQL states) and violated constraints (class 23), and H2 also for
+	 * conflicts and lock timeouts.
+	 */
+	private static boolean mayQuoteRow(Throwable error) {
+		return error instanceof SQLException sql
+				&& STATES_WITH_ROWS.matcher(String.valueOf(sql.getSQLState())).matches();
+	}
+
 	private String message(Throwable error) {
+		if (error instanceof SQLException sql && mayQuoteRow(sql)) {
+			return "an error with SQL state " + sql.getSQLState() + " and code " + sql.getErrorCode()
+					+ ", whose text may quote a key";
+		}
 		String message = (error.getMessage() != null) ? error.getMessage() : error.getClass().getSimpleName();
 		return mask(message.lines().findFirst().orElse(""));
 	}
 
 	private @Nullable Throwable safeCause(Throwable error) {
-		return causes(error).map(String::valueOf).allMatch((text) -> mask(text).equals(text)) ? error : null;
+		return causes(error).allMatch(this::isSafe) ? error : null;
+	}
+
+	/** The further lines of a database's error have details, such as parameters. */
+	private boolean isSafe(Throwable error) {
+		String text = error.toString();
+		boolean hasDetails = error instanceof SQLException && !isConnectionFailure(error) && text.lines().count() > 1;
+		return !mayQuoteRow(error) && !hasDetails && mask(text).equals(text);
 	}
 
 	/**

@@ -10,6 +10,7 @@ import dev.sm.storage.NodeFullException;
 import dev.sm.storage.NodeUnavailableException;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisCommandTimeoutException;
+import io.lettuce.core.internal.ExceptionFactory;
 
 /**
  * Translator of errors from Redis and its client into the exceptions of nodes. Messages
@@ -38,6 +39,14 @@ final class RedisErrors {
 	/** Redirects that only a client of the whole cluster could follow. */
 	private static final Pattern CLUSTER_REDIRECT = Pattern.compile("^(MOVED|ASK) ");
 
+	/**
+	 * Matches what an error quotes of a command: the arguments of an unknown command, the
+	 * key of a stream, and a key that the user may not access.
+	 */
+	private static final Pattern QUOTED_KEY = Pattern
+		.compile(", with args beginning with:.*|(?<=No such key) '.*'(?= or consumer group)"
+				+ "|(?<= for key) name '.*'|(?<=to access the) '.*'(?= key)", Pattern.DOTALL);
+
 	private RedisErrors() {
 	}
 
@@ -47,12 +56,19 @@ final class RedisErrors {
 			return known;
 		}
 		if (cause instanceof RedisCommandExecutionException refused) {
-			return refused(node, refused);
+			String message = String.valueOf(refused.getMessage());
+			String shown = withoutKeys(message);
+			return refused(node, shown.equals(message) ? refused : ExceptionFactory.createExecutionException(shown));
 		}
 		if (timedOut(cause)) {
 			return new NodeUnavailableException("node '" + node + "' did not respond in time", cause);
 		}
 		return new NodeUnavailableException("node '" + node + "' did not respond: " + cause.getMessage(), cause);
+	}
+
+	/** Removes the keys from an error of the server. */
+	static String withoutKeys(String error) {
+		return QUOTED_KEY.matcher(error).replaceAll("");
 	}
 
 	static NodeException unexpected(String node, RuntimeException error) {

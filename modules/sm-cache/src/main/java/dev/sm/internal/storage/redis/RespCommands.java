@@ -206,7 +206,7 @@ final class RespCommands {
 
 		@Override
 		public void setError(ByteBuffer error) {
-			add(RespValue.Type.ERROR, StandardCharsets.UTF_8.decode(error).toString());
+			add(RespValue.Type.ERROR, RedisErrors.withoutKeys(StandardCharsets.UTF_8.decode(error).toString()));
 		}
 
 		@Override

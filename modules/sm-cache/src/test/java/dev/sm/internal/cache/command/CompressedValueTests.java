@@ -10,6 +10,7 @@ import java.util.Random;
 
 import dev.sm.cache.CacheCodecException;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.ValueSettings;
@@ -110,7 +111,7 @@ class CompressedValueTests {
 			ShardedTemplate template = pools.get("p");
 			assertThatExceptionOfType(InvalidDataAccessApiUsageException.class)
 				.isThrownBy(() -> template.set("k", LONG))
-				.withMessageContainingAll("'k'", "5000 bytes", "'values.max-size'", "1000");
+				.withMessageContainingAll(KeyText.of("k"), "5000 bytes", "'values.max-size'", "1000");
 			assertThatExceptionOfType(InvalidDataAccessApiUsageException.class)
 				.isThrownBy(() -> template.multiSet(Map.of("a", "small", "k", LONG), null));
 			assertThat(template.get("a", String.class)).isNull();

@@ -8,6 +8,7 @@ import java.util.List;
 
 import dev.sm.cache.CacheCodec;
 import dev.sm.cache.CacheCodecException;
+import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.json.JsonCacheCodec;
 import dev.sm.json.ValueMapper;
@@ -55,17 +56,17 @@ class ValueSerializerTests {
 	@Test
 	void plainCodecNamesTheLibraryThatIsMissing() {
 		assertThatExceptionOfType(CacheCodecException.class).isThrownBy(() -> this.plain.encode("k", Duration.ZERO))
-			.withMessageContainingAll("'k'", "java.time.Duration", "spring-boot-starter-jackson");
+			.withMessageContainingAll(KeyText.of("k"), "java.time.Duration", "spring-boot-starter-jackson");
 		assertThatExceptionOfType(CacheCodecException.class)
 			.isThrownBy(() -> this.plain.decode("k", bytes("x"), Duration.class))
-			.withMessageContainingAll("'k'", "java.time.Duration", "spring-boot-starter-jackson");
+			.withMessageContainingAll(KeyText.of("k"), "java.time.Duration", "spring-boot-starter-jackson");
 	}
 
 	@Test
 	void plainCodecDoesNotReportWhatItCannotRead() {
 		assertThatExceptionOfType(CacheCodecException.class)
 			.isThrownBy(() -> this.plain.decode("k", bytes("secret"), Boolean.class))
-			.withMessageContainingAll("'k'", "java.lang.Boolean")
+			.withMessageContainingAll(KeyText.of("k"), "java.lang.Boolean")
 			.satisfies((ex) -> assertThat(ex).hasMessageNotContaining("secret"));
 	}
 
@@ -99,7 +100,7 @@ class ValueSerializerTests {
 
 		}, PoolSettingsBuilder.VALUES);
 		assertThatExceptionOfType(CacheCodecException.class).isThrownBy(() -> broken.encode("k", true))
-			.withMessageContainingAll("'k'", "IllegalStateException")
+			.withMessageContainingAll(KeyText.of("k"), "IllegalStateException")
 			.satisfies((ex) -> assertThat(ex).hasMessageNotContaining("true"));
 		assertThatExceptionOfType(CacheCodecException.class)
 			.isThrownBy(() -> broken.decode("k", bytes("secret"), List.class))

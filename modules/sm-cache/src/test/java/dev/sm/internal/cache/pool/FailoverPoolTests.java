@@ -16,6 +16,7 @@ import dev.sm.cache.ShardedOperations;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.internal.cache.FailoverSettings;
 import dev.sm.internal.cache.HealthSettings;
+import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettingsBuilder;
@@ -216,7 +217,7 @@ class FailoverPoolTests {
 		ShardedOperations owner = template.fencedBy(TestShard.held("17", 7));
 		assertThatExceptionOfType(DataAccessResourceFailureException.class)
 			.isThrownBy(() -> template.increment(mine, 1))
-			.withMessageContainingAll("increment", mine, "'n1'", "'spare'");
+			.withMessageContainingAll("increment", KeyText.of(mine), "'n1'", "'spare'");
 		for (Runnable refused : List.<Runnable>of(() -> template.setIfAbsent(mine, "v", null),
 				() -> template.expire(mine, TTL), () -> owner.set(mine, "v"))) {
 			assertThatExceptionOfType(DataAccessResourceFailureException.class).isThrownBy(refused::run);

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import dev.sm.cache.PartialResultException;
 import dev.sm.cache.PoolDescription;
 import dev.sm.cache.ShardedTemplate;
+import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.ScriptedNodes;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
@@ -48,7 +49,7 @@ class PoolFailuresTests {
 		this.nodes.down("n2");
 		assertThatExceptionOfType(DataAccessResourceFailureException.class)
 			.isThrownBy(() -> this.template.get(key, String.class))
-			.withMessageContainingAll("'" + key + "'", "'n2'", "'p'");
+			.withMessageContainingAll(KeyText.of(key), "'n2'", "'p'");
 	}
 
 	@Test
@@ -103,7 +104,7 @@ class PoolFailuresTests {
 	void waitingEndsWithThePoolsTimeout() {
 		this.nodes.hang("n2");
 		assertThatExceptionOfType(QueryTimeoutException.class).isThrownBy(() -> this.template.set(keyOn("n2"), "v"))
-			.withMessageContainingAll("set of key", "'n2'", "'p'", "200ms");
+			.withMessageContainingAll("set of a key", "'n2'", "'p'", "200ms");
 	}
 
 	@Test
@@ -177,7 +178,7 @@ class PoolFailuresTests {
 		values.put(good, "v");
 		values.put("bad", null);
 		assertThatIllegalArgumentException().isThrownBy(() -> this.template.multiSet(values, null))
-			.withMessageContaining("'bad'");
+			.withMessageContaining(KeyText.of("bad"));
 		assertThat(this.nodes.sent()).isEmpty();
 	}
 

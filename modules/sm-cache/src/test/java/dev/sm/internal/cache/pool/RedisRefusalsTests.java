@@ -14,6 +14,7 @@ import dev.sm.cache.PoolDescription;
 import dev.sm.cache.ShardedOperations;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.fixture.RedisServerFixture;
+import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettingsBuilder;
 import dev.sm.internal.cache.RedisServers;
@@ -74,7 +75,7 @@ class RedisRefusalsTests {
 		for (int i = 0; i < 2 * PoolSettingsBuilder.HEALTH.failures(); i++) {
 			assertThatExceptionOfType(DataAccessResourceFailureException.class)
 				.isThrownBy(() -> this.template.set("k", "w"))
-				.withMessageContainingAll("set of key 'k' on node 'n1' of pool 'p'", why);
+				.withMessageContainingAll("set of " + KeyText.of("k") + " on node 'n1' of pool 'p'", why);
 		}
 	}
 

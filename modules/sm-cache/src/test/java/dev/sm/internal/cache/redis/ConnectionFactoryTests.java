@@ -20,6 +20,7 @@ import dev.sm.cache.ShardedRedisConnectionFactory;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.fixture.SourceTree;
+import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.NearSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.RedisServers;
@@ -90,7 +91,8 @@ class ConnectionFactoryTests {
 	void whatCannotBeShardedThrowsAndSaysWhy() {
 		// one node, so that it is not the place of the keys that decides
 		StringRedisTemplate redis = redis(servers.open(List.of(servers.get(0).url()), UnaryOperator.identity()));
-		Map<String, String> refusals = Map.ofEntries(Map.entry("SMOVE a b m", "'a' and 'b'"),
+		Map<String, String> refusals = Map.ofEntries(
+				Map.entry("SMOVE a b m", KeyText.of("a") + " and " + KeyText.of("b")),
 				Map.entry("EVAL return 2 a b", "same hash tag"), Map.entry("SORT a STORE b", "same hash tag"),
 				Map.entry("SORT a BY w*", "pattern"), Map.entry("BLPOP a 0", "block"),
 				Map.entry("XREAD BLOCK 0 STREAMS a 0", "block"), Map.entry("PUBLISH c m", "channels"),
@@ -105,7 +107,7 @@ class ConnectionFactoryTests {
 		}));
 		assertRefused(redis, "channels", (connection) -> connection.subscribe((message, pattern) -> {
 		}, CommandArguments.bytes("c")));
-		assertRefused(redis, "MULTI with the keys 'a' and 'b'", (connection) -> {
+		assertRefused(redis, "MULTI with " + KeyText.of("a") + " and " + KeyText.of("b"), (connection) -> {
 			connection.multi();
 			connection.stringCommands().incr(CommandArguments.bytes("a"));
 			assertThat(catchThrowable(() -> connection.stringCommands().incr(CommandArguments.bytes("b")))).isNotNull();

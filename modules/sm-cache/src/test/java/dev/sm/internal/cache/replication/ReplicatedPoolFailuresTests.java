@@ -11,6 +11,7 @@ import dev.sm.cache.PoolDescription.NodeState;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.StaleEpochException;
 import dev.sm.internal.cache.HealthSettings;
+import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.NodeSettingsBuilder;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.PoolSettingsBuilder;
@@ -52,7 +53,7 @@ class ReplicatedPoolFailuresTests {
 		template.set("k", "v");
 		this.nodes.down(first(template));
 		assertThatExceptionOfType(DataAccessResourceFailureException.class).isThrownBy(() -> template.set("k", "w"))
-			.withMessageContainingAll("'k'", "'p'");
+			.withMessageContainingAll(KeyText.of("k"), "'p'");
 		assertThat(template.get("k", String.class)).isIn("v", "w");
 	}
 

@@ -23,12 +23,19 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import org.springframework.cache.Cache;
 import org.springframework.dao.InvalidDataAccessApiUsageException;
 import org.springframework.data.redis.cache.CacheStatistics;
 import org.springframework.data.redis.cache.CacheStatisticsCollector;
+import org.springframework.data.redis.cache.RedisCacheManager;
 import org.springframework.data.redis.cache.RedisCacheWriter;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -183,6 +190,44 @@ class PoolCacheWriterTests {
 		servers.get(0).resume();
 		assertThat(blocking.join()).isEqualTo(bytes("v"));
 		await().until(() -> writer.get("c", bytes("cleared")) == null);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "false, false", "false, true", "true, false", "true, true" })
+	void transactionLeavesTheSameEntriesAsWithSpringsWriter(boolean transactionAware, boolean sync) {
+		RedisCacheWriter ofPool = writer(servers.open(servers.urls().subList(1, 3), UnaryOperator.identity()));
+		assertThat(seenInTransactions(ofPool, transactionAware, sync))
+			.isEqualTo(seenInTransactions(this.ofSpring, transactionAware, sync));
+	}
+
+	/** Evicts and reads a key, as the annotations do, and returns what the cache has. */
+	private static List<String> seenInTransactions(RedisCacheWriter writer, boolean transactionAware, boolean sync) {
+		RedisCacheManager manager = RedisCacheManager.builder(writer).build();
+		manager.setTransactionAware(transactionAware);
+		Cache cache = manager.getCache("prices");
+		TransactionTemplate transactions = new TransactionTemplate(
+				new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
+		List<String> seen = new ArrayList<>();
+		for (String key : List.of("cached, commit", "cached, rollback", "absent, commit", "absent, rollback")) {
+			if (key.startsWith("cached")) {
+				cache.put(key, "old");
+			}
+			transactions.executeWithoutResult((status) -> {
+				cache.evict(key);
+				if (sync) {
+					cache.get(key, () -> "new");
+				}
+				else if (cache.get(key) == null) {
+					cache.put(key, "new");
+				}
+				seen.add(key + ", before: " + cache.get(key, String.class));
+				if (key.endsWith("rollback")) {
+					status.setRollbackOnly();
+				}
+			});
+			seen.add(key + ", after: " + cache.get(key, String.class));
+		}
+		return seen;
 	}
 
 	private long ttl(byte[] key) {

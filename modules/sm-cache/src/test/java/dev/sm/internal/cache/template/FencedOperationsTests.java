@@ -11,6 +11,7 @@ import dev.sm.cache.PartialResultException;
 import dev.sm.cache.ShardedOperations;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.StaleEpochException;
+import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.ScriptedNodes;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
@@ -49,7 +50,7 @@ public class FencedOperationsTests {
 		old.set("k", "old");
 		this.template.fencedBy(TestShard.held("17", 8)).set("k", "new");
 		assertThatExceptionOfType(StaleEpochException.class).isThrownBy(() -> old.set("k", "late"))
-			.withMessageContainingAll("'k'", "'p'", "epoch 7", "orders/17");
+			.withMessageContainingAll(KeyText.of("k"), "'p'", "epoch 7", "orders/17");
 		assertThatExceptionOfType(StaleEpochException.class).isThrownBy(() -> old.increment("k", 1));
 		assertThatExceptionOfType(StaleEpochException.class).isThrownBy(() -> old.delete("k"));
 		assertThatExceptionOfType(StaleEpochException.class).isThrownBy(() -> old.setIfAbsent("k", "v", null));

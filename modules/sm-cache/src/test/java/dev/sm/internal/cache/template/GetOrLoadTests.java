@@ -25,6 +25,7 @@ import dev.sm.cache.CacheLoadException;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.fixture.OpenInView;
 import dev.sm.internal.cache.CacheListener;
+import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.ManualPool;
 import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.bootstrap.Pools;
@@ -208,7 +209,7 @@ class GetOrLoadTests {
 				waiter.add(asAnotherCaller(() -> this.template.async().getOrLoad("k", String.class, TTL, this::count)));
 				throw new IOException("source is away");
 			}))
-			.withMessageContainingAll("'k'", "'p'", "source is away")
+			.withMessageContainingAll(KeyText.of("k"), "'p'", "source is away")
 			.withCauseInstanceOf(IOException.class);
 		assertThat(waiter.get(0).get(10, TimeUnit.SECONDS)).isEqualTo("load 1");
 	}

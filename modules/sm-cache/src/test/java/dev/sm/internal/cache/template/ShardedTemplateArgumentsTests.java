@@ -72,7 +72,7 @@ class ShardedTemplateArgumentsTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "sm:node", "sm:fence:orders/1", "sm:lease:k" })
 	void keysOfNodesAreRefused(String key) {
-		assertThatIllegalArgumentException().isThrownBy(() -> template.set(key, "v")).withMessageContaining(key);
+		assertThatIllegalArgumentException().isThrownBy(() -> template.set(key, "v")).withMessageContaining("reserved");
 	}
 
 }

@@ -2,7 +2,6 @@ package dev.sm.internal.cache.topology;
 
 import java.nio.charset.StandardCharsets;
 
-import dev.sm.internal.cache.KeyText;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -62,12 +61,6 @@ class KeyEncoderTests {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.encode(longest + "x"))
 			.withMessageContaining("65536")
 			.satisfies((ex) -> assertThat(ex.getMessage()).hasSizeLessThan(200));
-	}
-
-	@Test
-	void messagesShowKeysOnOneShortLine() {
-		assertThat(KeyText.abbreviate("a\nb")).isEqualTo("a?b");
-		assertThat(KeyText.abbreviate("x".repeat(100))).isEqualTo("x".repeat(64) + "...");
 	}
 
 }

@@ -65,6 +65,17 @@ class NodeDriverTests {
 	}
 
 	@Test
+	void errorThatQuotesARowIsNotRepeated() {
+		SQLException denied = new SQLException("ERROR: permission denied\n  Where: parameter $1 = 'ada'", "42501");
+		JdbcErrors errors = new JdbcErrors(config("jdbc:postgresql://h/c"));
+		assertThat(errors.translate(new SQLException("Duplicate entry 'ada' for key 'PRIMARY'", "23000", 1062)))
+			.hasMessageContainingAll("23000", "1062")
+			.hasMessageNotContaining("ada")
+			.hasNoCause();
+		assertThat(errors.translate(denied)).hasMessageEndingWith("permission denied").hasNoCause();
+	}
+
+	@Test
 	void passwordThatIsAnOrdinaryWordHidesNoError() {
 		SQLException error = new SQLException("user \"postgres\" has no database \"misspelt\"", "3D000");
 		NodeConfig config = new NodeConfig("n", "jdbc:postgresql://h/misspelt", "postgres", "postgres", TIMEOUT, null);
