@@ -43,8 +43,6 @@ public final class ReservedKeys {
 
 	private static final int MAX_STORE_NAME = 8;
 
-	private static final int MAX_SHOWN_BYTES = 64;
-
 	private static final byte[] COMMON_PREFIX = bytes("sm:");
 
 	private static final byte[] LEASE_PREFIX = bytes(LEASE);
@@ -91,10 +89,8 @@ public final class ReservedKeys {
 	 */
 	public static void requireNotReserved(byte[] key) {
 		if (isReserved(key)) {
-			String shown = new String(key, 0, Math.min(key.length, MAX_SHOWN_BYTES), StandardCharsets.US_ASCII);
-			throw new IllegalArgumentException("key '" + shown.replaceAll("\\p{Cntrl}", "?") + "' must not start with "
-					+ NODE + ", " + FENCE + ", " + MOVED + ", " + STAGE + " or " + LEASE
-					+ ", or be a coordination store's key (PREFIX" + STORE
+			throw new IllegalArgumentException("a key must not start with " + NODE + ", " + FENCE + ", " + MOVED + ", "
+					+ STAGE + " or " + LEASE + ", or be a coordination store's key (PREFIX" + STORE
 					+ "NAME). These are reserved for internal use");
 		}
 	}
