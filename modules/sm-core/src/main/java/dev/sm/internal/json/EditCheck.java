@@ -33,6 +33,9 @@ record EditCheck(UnknownFields unknown, Collection<String> storedUnknown) {
 			return isDateAsText(part.stored(), part.known()) ? null
 					: "Enter a JSON " + part.known().getNodeType().name().toLowerCase(Locale.ROOT) + " at " + path;
 		}
+		if (isConverted(part.stored(), part.known())) {
+			return "The class would store " + part.known() + " at " + path + ". Enter exactly what it should store";
+		}
 		for (String name : this.unknown.in(part)) {
 			if (!this.storedUnknown.contains(name)) {
 				return "Correct the syntax, name or content at " + path + "." + name;
@@ -46,6 +49,15 @@ record EditCheck(UnknownFields unknown, Collection<String> storedUnknown) {
 				? part.children().stream().map((element) -> problemAt(element, path + "[]"))
 				: part.stored().propertyNames().stream().map((name) -> problemAt(part.field(name), path + "." + name));
 		return below.filter(Objects::nonNull).findFirst().orElse(null);
+	}
+
+	/**
+	 * Whether a number is rounded or overflows, or a text is taken for the index of an
+	 * enum constant. Other texts may differ, because a date has several spellings.
+	 */
+	private static boolean isConverted(JsonNode typed, JsonNode known) {
+		return typed.isNumber() ? typed.decimalValue().compareTo(known.decimalValue()) != 0
+				: typed.isString() && !typed.equals(known) && CONVERTED_TEXT.matcher(typed.stringValue()).matches();
 	}
 
 	/** A date with a pattern is stored as numbers, and may be typed as text. */
