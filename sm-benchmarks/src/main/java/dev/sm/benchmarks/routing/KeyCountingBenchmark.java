@@ -77,7 +77,7 @@ final class KeyCountingBenchmark {
 			long started = System.nanoTime();
 			long sent = System.nanoTime();
 			busy.end(busy.begin());
-			traffic.recordCall(new CurrentShard.Key("calls", key), "echo.echo", (sent - started) / 1e6,
+			traffic.recordCall(KeyTraffic.Id.of(new CurrentShard.Key("calls", key), false), "echo.echo", (sent - started) / 1e6,
 					(System.nanoTime() - sent) / 1e6, true, false);
 		};
 	}

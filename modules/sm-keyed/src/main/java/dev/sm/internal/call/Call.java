@@ -267,8 +267,9 @@ final class Call {
 		long endNanos = Objects.requireNonNullElseGet(this.returnedAtNanos, System::nanoTime);
 		long ranNanos = begun ? Math.max(0, endNanos - this.begunAtNanos) : 0;
 		boolean refused = failure instanceof OwnerUnavailableException || failure instanceof OutcomeUnknownException;
-		this.traffic.recordCall(key(), this.method.name(), (endNanos - this.startedAtNanos - ranNanos) / 1e6,
-				ranNanos / 1e6, begun, refused && !this.result.isCancelled());
+		this.traffic.recordCall(KeyTraffic.Id.of(key(), this.method.takesShardId()), this.method.name(),
+				(endNanos - this.startedAtNanos - ranNanos) / 1e6, ranNanos / 1e6, begun,
+				refused && !this.result.isCancelled());
 	}
 
 	private enum Stage {

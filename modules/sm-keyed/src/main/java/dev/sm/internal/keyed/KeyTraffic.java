@@ -8,7 +8,9 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.sm.internal.ownership.CurrentShard;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts this instance's keyed calls and deliveries of the last minute, to find the
@@ -47,21 +49,20 @@ public final class KeyTraffic {
 	 * @param begun whether its method has, or may have, begun
 	 * @param refused whether it was not executed, or got no answer
 	 */
-	public void recordCall(CurrentShard.Key key, String method, double waitMillis, double runMillis, boolean begun,
-			boolean refused) {
+	public void recordCall(Id key, String method, double waitMillis, double runMillis, boolean begun, boolean refused) {
 		double millis = waitMillis + runMillis;
 		int slowCalls = (millis >= SLOW_MILLIS) ? 1 : 0;
 		int refusedCalls = refused ? 1 : 0;
 		int begunCalls = begun ? 1 : 0;
 		double waitUntilBegunMillis = begun ? waitMillis : 0;
 		CallTotals call = new CallTotals(1, slowCalls, refusedCalls, (long) millis);
-		add(new Usage(Id.of(key), method, runMillis, 1, nowMonotonicMillis(), begunCalls, waitUntilBegunMillis,
-				runMillis, call));
+		add(new Usage(key, method, runMillis, 1, nowMonotonicMillis(), begunCalls, waitUntilBegunMillis, runMillis,
+				call));
 	}
 
 	/** Counts a message or timer whose listener has returned or thrown. */
 	public void recordDelivery(CurrentShard.Key key, String inbox, double waitMillis, double runMillis) {
-		add(new Usage(Id.of(key), inbox, runMillis, 1, nowMonotonicMillis(), 1, waitMillis, runMillis,
+		add(new Usage(Id.of(key, false), inbox, runMillis, 1, nowMonotonicMillis(), 1, waitMillis, runMillis,
 				CallTotals.NONE));
 	}
 
@@ -132,6 +133,7 @@ public final class KeyTraffic {
 	 * One of the busiest keys.
 	 *
 	 * @param truncated whether {@code key} is only the beginning of the key
+	 * @param isShardId whether {@code key} is the id of a shard
 	 * @param rate calls and deliveries per second
 	 * @param waitMillis the mean time until the method or listener began, plus its
 	 * {@link LockWait}
@@ -140,8 +142,8 @@ public final class KeyTraffic {
 	 * @param target the method or inbox that has had most of the key's running time. If
 	 * none has had more than half, it may be any of them
 	 */
-	public record BusyKey(String service, String key, boolean truncated, double rate, double waitMillis,
-			double runMillis, long slow, long refused, String target) {
+	public record BusyKey(String service, String key, boolean truncated, @JsonIgnore boolean isShardId, double rate,
+			double waitMillis, double runMillis, long slow, long refused, String target) {
 	}
 
 	/** Counts of calls. One that times out is both slow and refused. */
@@ -161,14 +163,20 @@ public final class KeyTraffic {
 	 *
 	 * @param hash the hash of the whole key, which keeps long keys with the same
 	 * beginning apart
+	 * @param shardId whether the key is the id of a shard; {@code null} from a release
+	 * that lacks this component
 	 */
-	public record Id(String service, String key, boolean truncated, int hash) {
+	public record Id(String service, String key, boolean truncated, int hash, @Nullable Boolean shardId) {
 
-		static Id of(CurrentShard.Key whole) {
+		public Id {
+			shardId = Boolean.TRUE.equals(shardId);
+		}
+
+		public static Id of(CurrentShard.Key whole, boolean shardId) {
 			String key = whole.text();
 			// Do not cut in the middle of a surrogate pair.
 			int end = (key.length() > MAX_KEY_LENGTH) ? key.offsetByCodePoints(MAX_KEY_LENGTH + 1, -1) : key.length();
-			return new Id(whole.service(), key.substring(0, end), end < key.length(), key.hashCode());
+			return new Id(whole.service(), key.substring(0, end), end < key.length(), key.hashCode(), shardId);
 		}
 
 	}
@@ -221,8 +229,9 @@ public final class KeyTraffic {
 
 		BusyKey toBusyKey() {
 			long runs = Math.max(1, this.begun);
-			return new BusyKey(this.id.service(), this.id.key(), this.id.truncated(), rate(), this.waitSum / runs,
-					this.runSum / runs, this.calls.slow(), this.calls.refused(), this.target);
+			return new BusyKey(this.id.service(), this.id.key(), this.id.truncated(),
+					Boolean.TRUE.equals(this.id.shardId()), rate(), this.waitSum / runs, this.runSum / runs,
+					this.calls.slow(), this.calls.refused(), this.target);
 		}
 
 	}

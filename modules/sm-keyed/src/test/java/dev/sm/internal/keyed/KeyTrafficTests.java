@@ -50,8 +50,8 @@ class KeyTrafficTests {
 	@Test
 	@Tag("full")
 	void findsHotSlowAndRefusedKeysAmongAMillion() {
-		this.traffic.recordCall(key("slow"), "m", 400, 600, true, false);
-		this.traffic.recordCall(key("refused"), "m", 0, 0, false, true);
+		this.traffic.recordCall(id("slow"), "m", 400, 600, true, false);
+		this.traffic.recordCall(id("refused"), "m", 0, 0, false, true);
 		for (int i = 0; i < 1_000_000; i++) {
 			this.millis += (i % 50 == 0) ? 1 : 0;
 			call((i % 100 == 0) ? "hot" : "key" + i);
@@ -69,7 +69,7 @@ class KeyTrafficTests {
 	void manySlowKeysDoNotHideTheBusiest() {
 		for (int i = 0; i < 1000; i++) {
 			call("hot");
-			this.traffic.recordCall(key("slow" + i), "m", 0, 2000, true, false);
+			this.traffic.recordCall(id("slow" + i), "m", 0, 2000, true, false);
 		}
 		assertThat(summary(this.traffic).busiest().get(0).key()).isEqualTo("hot");
 	}
@@ -86,12 +86,13 @@ class KeyTrafficTests {
 	@Test
 	void mergesInstancesWithDifferentClocks() {
 		KeyTraffic other = new KeyTraffic(() -> this.millis * 1_000_000 + Long.MAX_VALUE / 2);
-		this.traffic.recordCall(key("a"), "m", 10, 100, true, false);
-		this.traffic.recordCall(key("a"), "m", 1, 0, false, true);
+		this.traffic.recordCall(id("a"), "m", 10, 100, true, false);
+		this.traffic.recordCall(id("a"), "m", 1, 0, false, true);
 		other.recordDelivery(key("a"), "inbox", 30, 3000);
 		this.millis += 15_000;
-		assertThat(summary(this.traffic, other)).isEqualTo(new Summary(
-				List.of(new BusyKey("s", "a", false, 0.1, 20, 1550, 0, 1, "inbox")), new CallTotals(2, 0, 1, 110)));
+		assertThat(summary(this.traffic, other))
+			.isEqualTo(new Summary(List.of(new BusyKey("s", "a", false, false, 0.1, 20, 1550, 0, 1, "inbox")),
+					new CallTotals(2, 0, 1, 110)));
 	}
 
 	@Test
@@ -100,13 +101,36 @@ class KeyTrafficTests {
 			if (i % 100 == 0) {
 				this.traffic.recordDelivery(key("a"), "expiries", 0, 1500);
 			}
-			this.traffic.recordCall(key("a"), "hold", 1400, 2, true, false);
+			this.traffic.recordCall(id("a"), "hold", 1400, 2, true, false);
 		}
 		assertThat(summary(this.traffic).busiest()).extracting(BusyKey::target).containsExactly("expiries");
 	}
 
+	@Test
+	void aShardIsCountedApartFromAKeyWithTheSameText() {
+		call("28");
+		this.traffic.recordCall(KeyTraffic.Id.of(key("28"), true), "m", 1, 2, true, false);
+		assertThat(summary(this.traffic).busiest()).extracting(BusyKey::isShardId)
+			.containsExactlyInAnyOrder(true, false);
+	}
+
+	@Test
+	void mergesTheReportOfAReleaseThatMarksNoShardIds() {
+		call("a");
+		String older = JsonMapper.shared().writeValueAsString(this.traffic.report()).replace(",\"shardId\":false", "");
+		assertThat(older).doesNotContain("shardId");
+		assertThat(
+				KeyTraffic.summarize(List.of(this.traffic.report(), JsonMapper.shared().readValue(older, Report.class)))
+					.busiest())
+			.hasSize(1);
+	}
+
+	private static KeyTraffic.Id id(String key) {
+		return KeyTraffic.Id.of(key(key), false);
+	}
+
 	private void call(String key) {
-		this.traffic.recordCall(key(key), "m", 1, 2, true, false);
+		this.traffic.recordCall(id(key), "m", 1, 2, true, false);
 	}
 
 	private static CurrentShard.Key key(String key) {

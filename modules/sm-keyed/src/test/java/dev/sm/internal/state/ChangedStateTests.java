@@ -210,6 +210,17 @@ class ChangedStateTests {
 			assertThat(deploy(Added.class, true).get("ada")).isEqualTo(new Added(8, 50));
 		}
 
+		@Test
+		void anEditWithoutAVersionOverwritesAnyValue() throws Exception {
+			KeyedState<First> accounts = deploy(First.class, true);
+			accounts.update("ada", (old) -> new First(1));
+			CurrentShard.runFor(this.owner.shard, () -> {
+				this.owner.runtime.repair("orders", "accounts", "ada", "{\"balance\":7}", null);
+				return null;
+			});
+			assertThat(accounts.get("ada")).isEqualTo(new First(7));
+		}
+
 		private void edit(String json) {
 			StateRuntime runtime = this.owner.runtime;
 			CurrentShard.runFor(this.owner.shard, () -> {

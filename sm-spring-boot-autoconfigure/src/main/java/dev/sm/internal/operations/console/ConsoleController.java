@@ -52,8 +52,8 @@ public final class ConsoleController {
 
 	private static final String CONSOLE_HEADER = "X-Sm-Console";
 
-	private static final List<String> ACTIONS = List.of("drain", "resume", "move", "end", "abort", "run", "pause",
-			"retry", "discard");
+	private static final List<String> ACTIONS = List.of("drain", "resume", "move", "plan", "begin", "end", "abort",
+			"run", "pause", "retry", "discard");
 
 	private static final int MAX_KEY_LENGTH = 1024;
 

@@ -36,7 +36,8 @@ final class MigrationFlows {
 		// the page shows the total flow of each node
 		boolean pairsKnown = status.mode() != null && !status.from().equals(status.to()) && description != null
 				&& description.algorithm().equals("weighted");
-		return new MigrationFlow(pool, MigrationView.of(status), pairsKnown ? this.moves.get(change) : List.of());
+		return new MigrationFlow(pool, MigrationView.of(status), MigrationView.versionOf(status),
+				pairsKnown ? this.moves.get(change) : List.of());
 	}
 
 	private static Continuum continuum(Map<String, Integer> weights) {
@@ -44,9 +45,10 @@ final class MigrationFlows {
 	}
 
 	/**
+	 * @param version what a request passes back, so that it applies only to this state
 	 * @param flows the flow between each pair of nodes; empty if that is unknown
 	 */
-	record MigrationFlow(String pool, MigrationView status, List<Move> flows) {
+	record MigrationFlow(String pool, MigrationView status, String version, List<Move> flows) {
 
 	}
 

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.sm.job.JobStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,19 @@ public record JobView(String job, @JsonInclude(JsonInclude.Include.NON_NULL) @Nu
 		return new JobView(status.job(), status.shardId(), status.failing(), status.overdue(), status.running(),
 				status.paused(), status.lastSuccess(), status.lastFailure(), status.error(), status.nextRun(),
 				status.runningOn(), status.runningSince());
+	}
+
+	/**
+	 * A whole job. Its own {@code paused} does not tell about single shards that were
+	 * paused or resumed.
+	 */
+	@JsonInclude(JsonInclude.Include.ALWAYS)
+	record Whole(@JsonUnwrapped JobView status, int totalShards, long pausedShards) {
+
+		static Whole of(JobStatus job, List<JobStatus> shards) {
+			return new Whole(JobView.of(job), shards.size(), shards.stream().filter(JobStatus::paused).count());
+		}
+
 	}
 
 	/**

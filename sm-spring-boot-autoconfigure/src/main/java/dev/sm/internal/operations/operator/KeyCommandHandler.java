@@ -99,7 +99,8 @@ public final class KeyCommandHandler implements Peer {
 		if (!declared.contains(command.state())) {
 			throw RequestFailedException.unknown("state", command.state(), declared);
 		}
-		this.states.repair(command.service(), command.state(), command.key(), command.value(), command.version());
+		Long version = Boolean.TRUE.equals(command.overwrite()) ? null : command.version();
+		this.states.repair(command.service(), command.state(), command.key(), command.value(), version);
 		return true;
 	}
 

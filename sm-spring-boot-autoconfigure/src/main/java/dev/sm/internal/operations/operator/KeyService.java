@@ -68,7 +68,7 @@ public final class KeyService {
 				(inbox) -> OperatorService.askDatabase(() -> this.messages.pending(inbox, key, first, count)));
 		try {
 			OperatorKeyCommand read = new OperatorKeyCommand(OperatorKeyCommand.Type.READ, service, place.shard(), key,
-					"", null, 0);
+					"", null, 0, false);
 			Map<String, ValueView> states = askOwner(place, read, OperatorKeyCommand.Values.class).states();
 			return new KeyPage(key, service, place.shard(), place.owner(), states, null, inboxes);
 		}
@@ -99,10 +99,12 @@ public final class KeyService {
 	private OwnedKey withOwner(KeyTraffic.BusyKey key) {
 		// The beginning of a long key belongs to another shard than the whole.
 		if (key.truncated() || !this.operator.hasService(key.service())) {
-			return new OwnedKey(key, null, null);
+			return new OwnedKey(key, false, null, null);
 		}
-		KeyView place = this.operator.place(key.service(), key.key());
-		return new OwnedKey(key, place.shard(), place.owner());
+		boolean wholeShard = key.isShardId() && this.operator.fixedShards(key.service()) > 0;
+		KeyView place = wholeShard ? this.operator.place(key.service(), key.key(), key.key())
+				: this.operator.place(key.service(), key.key());
+		return new OwnedKey(key, wholeShard, place.shard(), place.owner());
 	}
 
 	/** Checks the user's role, executes a repair, and logs it whatever its outcome is. */
@@ -124,7 +126,8 @@ public final class KeyService {
 		Assert.isTrue(version.matches("-?\\d{1,18}"), "'version' must be the number that was shown with the value");
 		KeyView place = this.operator.place(service, request.present("key"));
 		askOwner(place, new OperatorKeyCommand(OperatorKeyCommand.Type.REPAIR, service, place.shard(), place.key(),
-				request.required("state"), value, Long.parseLong(version)), Boolean.class);
+				request.required("state"), value, Long.parseLong(version), Boolean.valueOf(request.get("overwrite"))),
+				Boolean.class);
 	}
 
 	private void cancel(String service, OperatorRequest request) {
@@ -168,7 +171,7 @@ public final class KeyService {
 	/** Asks the participants of a service, and the instances that only make calls. */
 	private <T> Map<String, CompletableFuture<T>> askAll(OperatorKeyCommand.Type type, String service, String state,
 			Class<T> answerType) {
-		OperatorKeyCommand command = new OperatorKeyCommand(type, service, "", "", state, null, 0);
+		OperatorKeyCommand command = new OperatorKeyCommand(type, service, "", "", state, null, 0, false);
 		Map<String, Peer> peers = this.peers.byParticipant();
 		Set<String> instances = new HashSet<>(peers.keySet());
 		this.operator.manager(service).describe().participants().forEach((one) -> instances.add(one.id()));
@@ -199,7 +202,14 @@ public final class KeyService {
 
 	}
 
-	public record OwnedKey(@JsonUnwrapped KeyTraffic.BusyKey counts, @Nullable String shard, @Nullable String owner) {
+	/**
+	 * One of the busiest keys with its place.
+	 *
+	 * @param wholeShard whether the calls were for a fixed shard, and for none of its
+	 * keys
+	 */
+	public record OwnedKey(@JsonUnwrapped KeyTraffic.BusyKey counts, boolean wholeShard, @Nullable String shard,
+			@Nullable String owner) {
 	}
 
 }

@@ -3,6 +3,7 @@ package dev.sm.internal.operations.operator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.sm.cache.MigrationPlan;
@@ -23,6 +24,17 @@ public record MigrationView(MigrationPhase phase, @Nullable String mode, Map<Str
 		String startedAt = (status.startedAt() != null) ? status.startedAt().toString() : null;
 		return new MigrationView(status.step(), mode, status.from(), status.to(), status.moved(), status.remaining(),
 				status.share(), startedAt, status.problem(), status.aborting());
+	}
+
+	/**
+	 * Returns a text that changes when a migration begins, is aborted or has ended, and
+	 * not while it advances. It leaves out the empty nodes, which an instance may not
+	 * know yet.
+	 */
+	public static String versionOf(MigrationStatus status) {
+		Map<String, Integer> weights = new TreeMap<>(status.to());
+		weights.values().removeIf((weight) -> weight == 0);
+		return status.startedAt() + " " + status.aborting() + " " + weights;
 	}
 
 	/** A {@link MigrationPlan} whose unknown figures show as {@code null}. */

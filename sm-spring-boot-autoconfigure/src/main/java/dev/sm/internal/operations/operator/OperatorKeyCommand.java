@@ -21,9 +21,11 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param value the JSON that a repair sets; {@code null} removes the value
  * @param version the version that a repair replaces
+ * @param overwrite whether a repair replaces any other version too; {@code null} from a
+ * release that lacks this component
  */
 record OperatorKeyCommand(Type type, String service, String shard, String key, String state, @Nullable String value,
-		long version) {
+		long version, @Nullable Boolean overwrite) {
 
 	/** The target of a request whose body is a command. */
 	static final String TARGET = "keys";

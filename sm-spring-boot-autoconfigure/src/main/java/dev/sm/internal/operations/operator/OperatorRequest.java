@@ -27,7 +27,7 @@ public record OperatorRequest(String who, Source source, @Nullable String action
 	 * key, a value or the name of a timer.
 	 */
 	private static final List<String> LOGGED = List.of("service", "job", "shard", "participant", "pool", "nodes",
-			"mode", "continuum", "hash", "ownsAllKeys", "state", "inbox", "id", "all", "group");
+			"mode", "continuum", "hash", "ownsAllKeys", "state", "inbox", "id", "all", "group", "overwrite");
 
 	public OperatorRequest {
 		parameters = Collections.unmodifiableMap(new HashMap<>(parameters));

@@ -21,12 +21,14 @@ import java.util.stream.Collectors;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.sm.cache.MigrationMode;
+import dev.sm.cache.MigrationStatus;
 import dev.sm.cache.Placement;
 import dev.sm.cache.PoolDescription;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
 import dev.sm.continuum.ContinuumSpec;
+import dev.sm.event.MigrationPhase;
 import dev.sm.event.OperatorAction.Outcome;
 import dev.sm.event.OperatorLog;
 import dev.sm.internal.coordination.session.MembershipStatus;
@@ -139,7 +141,7 @@ public final class OperatorService {
 				byName(services, (service) -> place(service, key)));
 	}
 
-	private int fixedShards(String service) {
+	int fixedShards(String service) {
 		return manager(service).fixedShards().orElse(this.configuredCounts.getOrDefault(service, 0));
 	}
 
@@ -148,7 +150,10 @@ public final class OperatorService {
 	 */
 	KeyView place(String service, String key) {
 		int count = fixedShards(service);
-		String id = (count > 0) ? ManagedShard.idFor(key, count) : key;
+		return place(service, key, (count > 0) ? ManagedShard.idFor(key, count) : key);
+	}
+
+	KeyView place(String service, String key, String id) {
 		ServiceDescription description = manager(service).describe();
 		ShardInfo info = description.shards()
 			.stream()
@@ -226,7 +231,8 @@ public final class OperatorService {
 		if (job == null) {
 			Assert.isTrue(shard == null && offset == null && limit == null,
 					"'shard', 'offset' and 'limit' need 'job', the job that they are for");
-			return Map.of("jobs", jobs.status().stream().map(JobView::of).toList());
+			return Map.of("jobs",
+					jobs.status().stream().map((one) -> JobView.Whole.of(one, jobs.shards(one.job()))).toList());
 		}
 		if (shard != null) {
 			return JobView.of(jobs.status(job, shard));
@@ -427,6 +433,7 @@ public final class OperatorService {
 		String pool = requirePool(request.required("pool"));
 		PoolMigrations migrations = requireMigrations();
 		ContinuumSpec continuum = continuum(request.get("continuum"), request.get("hash"));
+		requireAsShown(pool, migrations, request.get("version"));
 		return switch (action) {
 			case "plan" -> MigrationView.Plan.of(migrations.plan(pool, weights(request), continuum));
 			case "begin" -> MigrationView.of(migrations.begin(pool, weights(request), continuum, mode(request),
@@ -434,6 +441,19 @@ public final class OperatorService {
 			case "end" -> MigrationView.of(migrations.end(pool));
 			default -> MigrationView.of(migrations.abort(pool));
 		};
+	}
+
+	/** Rejects a request that was confirmed for another state of the pool. */
+	private static void requireAsShown(String pool, PoolMigrations migrations, @Nullable String version) {
+		if (version == null) {
+			return;
+		}
+		MigrationStatus now = migrations.status(pool);
+		if (!version.equals(MigrationView.versionOf(now))) {
+			String state = now.aborting() ? "Its migration is already aborting" : (now.step() == MigrationPhase.STABLE)
+					? "No migration is running, and its weights are " + now.to() : "It is migrating to " + now.to();
+			throw RequestFailedException.conflict("pool '" + pool + "' has changed since it was shown. " + state);
+		}
 	}
 
 	private static @Nullable ContinuumSpec continuum(@Nullable String algorithm, @Nullable String hash) {

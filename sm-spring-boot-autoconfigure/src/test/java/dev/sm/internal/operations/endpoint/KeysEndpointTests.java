@@ -134,7 +134,8 @@ class KeysEndpointTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "{\"balance\":\"secret\"}", "{\"secret\":7}", "{\"balance\":1.5}", "{\"balance\":7}",
-			"{\"balance\":\"7\",\"note\":null}", "{\"balance\":7} secret", "{", "null", "[]", "" })
+			"{\"balance\":\"7\",\"note\":null}", "{\"balance\":7,\"note\":\"secret\",\"balance\":1}",
+			"{\"balance\":\"\",\"note\":null}", "{\"balance\":7} secret", "{", "null", "[]", "" })
 	void aValueThatItsClassCannotReadIsRefused(String json, CapturedOutput log) {
 		bank.deposit(this.key, "durable");
 		assertThat(set("durable", json, version("durable")).status()).isEqualTo(400);

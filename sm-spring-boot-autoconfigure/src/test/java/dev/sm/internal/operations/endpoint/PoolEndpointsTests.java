@@ -97,10 +97,10 @@ class PoolEndpointsTests {
 
 	@Test
 	void migrationIsStable() {
-		assertThat(server.get("migration")).isEqualTo(new Response(200,
-				"{\"pools\":{\"default\":{\"phase\":\"STABLE\",\"mode\":null,"
-						+ "\"from\":{\"n1\":100,\"n2\":300},\"to\":{\"n1\":100,\"n2\":300},"
-						+ "\"moved\":0,\"remaining\":0,\"share\":0.0,\"startedAt\":null,\"problem\":null}}}"));
+		assertThat(server.get("migration"))
+			.isEqualTo(new Response(200, "{\"pools\":{\"default\":{\"phase\":\"STABLE\",\"mode\":null,"
+					+ "\"from\":{\"n1\":100,\"n2\":300},\"to\":{\"n1\":100,\"n2\":300},"
+					+ "\"moved\":0,\"remaining\":0,\"share\":0.0,\"startedAt\":null,\"problem\":null,\"aborting\":false}}}"));
 	}
 
 	@Test
