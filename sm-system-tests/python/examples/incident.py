@@ -304,7 +304,7 @@ class Incident:
         eventually(lambda: self.run.sql(f"update sm_message set next_at = next_at + 86400000 where inbox = 'refunds' and next_at < {later} returning 1"), "")
         for each in self.instances:
             each.ask("@tickets.repairProvider()")
-        self.confirm("#inbox-list [data-action=retry]", "failing messages in refunds", "messages are delivered again")
+        self.confirm("#inbox-list [data-action=retry]", "failing messages in refunds", "messages will be retried")
         eventually(lambda: self.rows("inbox = 'refunds'"), 0)
 
     def hostile_text_does_no_harm(self):

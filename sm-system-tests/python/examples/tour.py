@@ -108,7 +108,7 @@ class Tour:
         self.page.shows("#demo-cache", "4 nodes")
         self.control("Remove n4")
         self.page.shows("#cache", "of the keys off n4")
-        self.confirm("[data-abort]", "are moving back")
+        self.confirm("[data-abort]", "The migration of pool default is abort")
         self.press("#demo-cache a")
         self.page.shows("#demo-cache", "4 nodes")
 
@@ -137,7 +137,7 @@ class Tour:
         self.press("#demo-message a")
         self.control("Empty mailbox")
         self.page.shows("#demo-message", "Now press Retry.")
-        self.confirm("#key [data-action=retry]", "The message is delivered again")
+        self.confirm("#key [data-action=retry]", "The message will be retried")
         self.page.shows("#demo-message", "The mail has arrived.")
         self.page.shows("#key", "This key has no messages or timers in", "Messages and timers")
 

@@ -66,6 +66,8 @@ const row = (key, highest) => [
   key.refused > 0 ? h('span', { class: 'pill bad' }, count(key.refused)) : none(),
 ];
 
+const named = (key) => (key.wholeShard ? `Shard ${key.key}` : ['Key ', keyLink(key)]);
+
 const slowestKey = () => worst((key) => key.slow);
 
 // A slow key counts even if the calls of all other keys far outnumber its own.
@@ -82,12 +84,12 @@ export function callIssues() {
     refused > 0 && {
       level: 'bad', headline: `${plural(refused, 'call was', 'calls were')} refused.`, part: 'busiest',
       what: [h('b', {}, plural(refused, 'call')), ' did not run or timed out in the last minute.'],
-      soft: mostRefused && ['Key ', keyLink(mostRefused), ` had ${count(mostRefused.refused)} of them.`],
+      soft: mostRefused && [named(mostRefused), ` had ${count(mostRefused.refused)} of them.`],
     },
     callsAreSlow() && {
       level: '', headline: 'Calls are slow.', part: 'busiest',
       what: [h('b', {}, `${count(slow)} of ${plural(total, 'call')}`), ` in the last minute took 1 second or more, and the slowest took ${latency(maxMillis)}.`],
-      soft: slowest && ['Key ', keyLink(slowest), ` had ${count(slowest.slow)} of them. Its work waits ${latency(slowest.waitMillis)} and runs ${latency(slowest.runMillis)} on average.`],
+      soft: slowest && [named(slowest), ` had ${count(slowest.slow)} of them. Its work waits ${latency(slowest.waitMillis)} and runs ${latency(slowest.runMillis)} on average.`],
     },
   ].filter(Boolean);
 }

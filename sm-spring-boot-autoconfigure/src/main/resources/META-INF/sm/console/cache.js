@@ -2,7 +2,8 @@
 import { h, svg, byId, put, count, amount, percent, duration, list } from './dom.js';
 import { model, now } from './model.js';
 import { part } from './verdict.js';
-import { permissions, endMigration, abortMigration } from './operations.js';
+import { actions } from './operations.js';
+import { planMigration, endMigration, abortMigration } from './migrations.js';
 
 const MAX_NODES = 200;
 
@@ -11,8 +12,6 @@ const STABLE = 'STABLE';
 export function showCache() {
   byId('to-cache').hidden = model.pools.length === 0;
   put(byId('cache'), model.pools.map(pool));
-  byId('cache').querySelectorAll('[data-end]').forEach((button) => { button.onclick = () => endMigration(button.dataset.end); });
-  byId('cache').querySelectorAll('[data-abort]').forEach((button) => { button.onclick = () => abortMigration(button.dataset.abort); });
 }
 
 function pool(one) {
@@ -20,9 +19,13 @@ function pool(one) {
   const id = `pool-${one.name}`;
   return h('section', { class: `card pool${migration ? ' moves' : ''}`, 'data-pool': one.name, 'aria-label': `Cache pool ${one.name}` },
     h('div', {}, h('div', { class: 'head' }, h('h2', { id }, `Cache pool ${one.name}`), model.cutSince ? null : one.unserved > 0
-      ? h('em', { class: 'warn', css: { 'font-style': 'normal' } }, `${part(one.unserved)} of the keys cannot be read`) : h('span', { class: 'soft' }, 'every key can be read')), nodes(one, migration)),
-    migration ? moving(one, migration) : null);
+      ? h('em', { class: 'warn', css: { 'font-style': 'normal' } }, `${part(one.unserved)} of the keys cannot be read`) : h('span', { class: 'soft' }, 'every key can be read'),
+    !migration && canMigrate(one) && actions(h('button', { class: 'push', 'data-plan': one.name, onclick: () => planMigration(one.name) }, 'Plan a migration'))), nodes(one, migration)),
+    migration ? moving(migration) : null);
 }
+
+// In a replicated pool, each node has all keys, so there is nothing to move.
+const canMigrate = (one) => one.nodes.filter((node) => node.share === 1).length < 2 && model.migrations.some((each) => each.pool === one.name);
 
 const progress = ({ moved, remaining }) => (remaining === null ? 0 : moved / Math.max(1, moved + remaining));
 
@@ -79,23 +82,56 @@ function title(moves) {
   const into = [...new Set(moves.map((move) => move.to))];
   const from = [...new Set(moves.map((move) => move.from))];
   const what = `Moving ${part(share).replace(/^[A-Z]/, (letter) => letter.toLowerCase())} of the keys`;
-  return into.length <= 2 ? `${what} to ${list(into)}` : from.length <= 2 ? `${what} off ${list(from)}` : what;
+  return into.length === 0 ? 'Changing the placement of the keys' : into.length <= 2 ? `${what} to ${list(into)}` : from.length <= 2 ? `${what} off ${list(from)}` : what;
 }
 
-function moving(one, migration) {
-  const moves = pairs(migration);
-  const { moved, remaining, rate } = migration;
-  const done = remaining === 0;
+const isEnding = ({ phase }) => phase === 'CLOSED' || phase === 'NEW';
+
+// What has happened, and what follows.
+function report(migration) {
+  const { moved, remaining, rate, aborting, problem } = migration;
+  const counted = h('b', {}, `${count(moved)}${remaining === null ? '' : ` of ${count(moved + remaining)}`} keys moved${aborting ? ' back' : ''}.`);
+  const estimate = remaining > 0 && rate > 0 && ` ${amount(rate)} per second, ${duration(1000 * remaining / rate)} left.`;
+  if (problem) {
+    return [h('b', {}, 'The migration has a problem: '), problem];
+  }
+  if (aborting) {
+    return [counted, estimate, ' The pool returns to its former weights automatically.'];
+  }
+  if (isEnding(migration)) {
+    return [h('b', {}, 'The migration is ending.'), ' The instances are switching to the new shares.'];
+  }
+  if (migration.phase !== 'RUN') {
+    return [h('b', {}, 'The migration is starting.'), ' The nodes and the instances are being prepared.'];
+  }
+  if (remaining === 0) {
+    return [h('b', {}, 'All keys have moved.'), ' End the migration to make the new shares final.'];
+  }
+  if (migration.mode === 'passive') {
+    return [counted, ' Values move when they are read or written. End the migration when the old ones have expired.'];
+  }
+  return [counted, remaining === null ? ' The keys are being counted.' : estimate];
+}
+
+function controls(migration) {
   const passive = migration.mode === 'passive';
-  const next = migration.problem ? [h('b', {}, 'The migration has a problem: '), migration.problem]
-    : done ? [h('b', {}, 'All keys have moved.'), ' End the migration to make the new shares final.']
-    : remaining === null ? passive ? [h('b', {}, `${count(moved)} keys moved.`), ' Values move when they are read or written. End the migration when the old ones have expired.'] : [h('b', {}, `${count(moved)} keys moved.`), ' The keys are being counted.']
-      : [h('b', {}, `${count(moved)} of ${count(moved + remaining)} keys moved.`), rate > 0 ? ` ${amount(rate)} per second, ${duration(1000 * remaining / rate)} left.` : ''];
-  return h('div', { class: 'migration' }, h('div', { class: 'head' }, h('h2', {}, title(moves)), migration.startedAt ? h('span', { class: 'soft push' }, `began ${duration(now() - migration.startedAt)} ago`) : null),
-    flow(moves, !done && !migration.problem),
-    remaining === null ? null : h('div', { class: 'done', role: 'progressbar', 'aria-valuenow': Math.round(100 * progress(migration)), 'aria-label': 'Keys moved' }, h('i', { css: { width: `${100 * progress(migration)}%` } })),
-    h('div', { class: 'row' }, h('p', { class: 'soft' }, next),
-      permissions.operator ? [h('button', { 'data-abort': one.name }, 'Abort'), h('button', { class: 'main', 'data-end': one.name, disabled: !done && !passive, title: done || passive ? null : 'Available when all keys have moved' }, 'End')] : null));
+  const mayEnd = migration.phase === 'RUN' && (passive || migration.remaining === 0);
+  const mayAbort = !isEnding(migration) || (migration.phase === 'CLOSED' && !passive);
+  return !migration.aborting && actions([
+    mayAbort && h('button', { 'data-abort': migration.pool, onclick: () => abortMigration(migration) }, 'Abort'),
+    !isEnding(migration) && h('button', {
+      class: 'main', 'data-end': migration.pool, onclick: () => endMigration(migration),
+      disabled: !mayEnd, title: !mayEnd && `Available when ${passive ? 'the migration has started' : 'all keys have moved'}`,
+    }, 'End')]);
+}
+
+function moving(migration) {
+  const moves = pairs(migration);
+  return h('div', { class: 'migration' },
+    h('div', { class: 'head' }, h('h2', {}, migration.aborting ? 'The migration is aborting' : title(moves)), migration.startedAt ? h('span', { class: 'soft push' }, `began ${duration(now() - migration.startedAt)} ago`) : null),
+    flow(moves, migration.remaining !== 0 && !migration.problem),
+    migration.remaining === null ? null : h('div', { class: 'done', role: 'progressbar', 'aria-valuenow': Math.round(100 * progress(migration)), 'aria-label': 'Keys moved' }, h('i', { css: { width: `${100 * progress(migration)}%` } })),
+    h('div', { class: 'row' }, h('p', { class: 'soft' }, report(migration)), controls(migration)));
 }
 
 const WIDE = 620;

@@ -82,7 +82,19 @@ export const shards = (number) => plural(number, 'shard');
 
 export const amount = (number) => (number > 0 && number < 0.001 ? '< 0.001' : Number(number.toPrecision(3)).toLocaleString('en'));
 
-export const shortened = (text, most = 60) => (text.length > most ? `${text.slice(0, most)}\u2026` : text);
+const CHARACTERS = new Intl.Segmenter();
+
+// An emoji takes up to this many units of a string.
+const LONGEST_CHARACTER = 16;
+
+// Cuts between the characters that a reader sees.
+export function shortened(text, most = 60) {
+  if (text.length <= most) {
+    return text;
+  }
+  const kept = [...CHARACTERS.segment(text.slice(0, most + LONGEST_CHARACTER))].filter(({ index }) => index < most).map(({ segment }) => segment).join('');
+  return kept === text ? text : `${kept}\u2026`;
+}
 
 export const percent = (share) => `${(100 * share).toFixed(share > 0 && share < 0.1 ? 2 : 1)} %`.replace('.0 %', ' %').replace('.00 %', ' %');
 
@@ -140,7 +152,21 @@ export function dialog(title, ...body) {
   }
 }
 
-export const closeButton = (text = 'Close') => h('button', { onclick: () => byId('dialog').close() }, text);
+// The first click of a double click may open, change or close a dialog. The second would then hit what has taken its place.
+export function prepareDialog() {
+  let wasOpen = false;
+  addEventListener('click', (event) => {
+    if (event.detail <= 1) {
+      wasOpen = byId('dialog').open;
+    }
+    else if (wasOpen || byId('dialog').open) {
+      event.preventDefault();
+      event.stopPropagation();
+    }
+  }, true);
+}
+
+export const closeButton = (text = 'Close') => h('button', { type: 'button', onclick: () => byId('dialog').close() }, text);
 
 export const button = (action, label, onclick) => h('button', { 'data-action': action, onclick }, label);
 

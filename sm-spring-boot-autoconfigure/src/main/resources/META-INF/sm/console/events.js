@@ -67,7 +67,8 @@ function text(entry, moves) {
   const migration = entry.kind === 'MIGRATION' && !entry.until ? model.migrations.find((one) => one.pool === entry.subject) : null;
   const parts = [entry.text];
   if (migration) {
-    parts[0] = migration.remaining === null ? `${count(migration.moved)} moved` : `${count(migration.moved)} of ${count(migration.moved + migration.remaining)} moved`;
+    const moved = migration.remaining === null ? `${count(migration.moved)} moved` : `${count(migration.moved)} of ${count(migration.moved + migration.remaining)} moved`;
+    parts[0] = migration.aborting ? `Aborting, ${moved} back` : moved;
   }
   else if (moves) {
     const left = entry.done > 0 ? (now() - entry.at) / entry.done * (entry.total - entry.done) : 0;

@@ -73,11 +73,17 @@ const runs = (first, rows, name) => table([first, 'State', 'Last success', 'Last
   time(row.lastSuccess, 'never'),
   [time(row.lastFailure, 'never'), row.error && [' ', h('code', { title: row.error }, simple(row.error))]],
   nextRun(row),
-  [jobButton(row, 'run', 'Run now'), row.paused ? jobButton(row, 'resume', 'Resume') : jobButton(row, 'pause', 'Pause')],
+  [jobButton(row, 'run', 'Run now'), !allPaused(row) && jobButton(row, 'pause', 'Pause'), (allPaused(row) || somePaused(row)) && jobButton(row, 'resume', 'Resume')],
 ]));
 
+// Only the row of a whole job counts shards.
+const allPaused = (row) => (row.totalShards > 0 ? row.pausedShards === row.totalShards : row.paused);
+
+const somePaused = (row) => row.pausedShards > 0 && !allPaused(row);
+
 function states(row) {
-  const pills = [['failing', 'bad'], ['overdue', 'warn'], ['paused', 'idle'], ['running', '']].filter(([state]) => row[state]);
+  const paused = somePaused(row) ? `${count(row.pausedShards)} of ${count(row.totalShards)} paused` : allPaused(row) && 'paused';
+  const pills = [[row.failing && 'failing', 'bad'], [row.overdue && 'overdue', 'warn'], [paused, 'idle'], [row.running && 'running', '']].filter(([state]) => state);
   return (pills.length > 0 ? pills : [['idle', 'idle']]).map(([state, level]) => h('span', { class: `pill ${level}`, title: state === 'running' ? `on ${row.runningOn} since ${row.runningSince}` : state }, state));
 }
 

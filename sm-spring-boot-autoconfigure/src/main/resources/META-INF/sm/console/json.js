@@ -15,8 +15,12 @@ function isJson(text) {
   }
 }
 
-// Changes only the white space between tokens. Text that is cut or damaged stays as it is.
-export function indented(text) {
+// The store escapes each half of an emoji. The pattern also consumes all other escapes, so that it never begins inside one.
+export const withEmoji = (text) => text.replace(/\\u[dD][89abAB][\da-fA-F]{2}\\u[dD][c-fC-F][\da-fA-F]{2}|\\./g, (escape) => (escape.length > 2 ? JSON.parse(`"${escape}"`) : escape));
+
+// Changes only the white space between tokens, and the spelling of emoji. Text that is cut or damaged keeps its white space.
+export function indented(json) {
+  const text = withEmoji(json);
   let depth = 0;
   const newLine = (change) => {
     depth += change;

@@ -5,7 +5,7 @@ import { get, poll } from './api.js';
 import { model, now } from './model.js';
 import { SLOW } from './busiest.js';
 import { messageButtons } from './inboxes.js';
-import { indented } from './json.js';
+import { indented, withEmoji } from './json.js';
 import { keyInAddress, ownerLabel } from './links.js';
 import { permissions, actions, whoSeesData } from './operations.js';
 import { editValue, removeValue, reloadState, cancelTimer } from './repairs.js';
@@ -90,7 +90,7 @@ export function showKey() {
   if (!wanted) {
     return;
   }
-  const work = shown && model.work.busiest.find((one) => one.key === shown.key && one.service === shown.service && !one.truncated);
+  const work = shown && model.work.busiest.find((one) => one.key === shown.key && one.service === shown.service && !one.truncated && !one.wholeShard);
   put(byId('key-title'), wanted.key);
   put(byId('key-place'), shown && ['Its owner is ', ownerLabel(shown), '. ', work ? ['It is busy with ', h('code', {}, work.target), '.'] : 'It is not among the busiest keys.']);
   put(byId('key-figures'), work && figures(work));
@@ -168,7 +168,7 @@ function due(row) {
 
 function content({ payload, truncated, error, attempts, nextAttempt, due: dueAt }) {
   const postponed = Date.parse(nextAttempt) > Math.max(now(), Date.parse(dueAt));
-  return [excerpt(truncated ? 'Beginning of the payload' : 'Payload', payload, indented),
+  return [excerpt(truncated ? 'Beginning of the payload' : 'Payload', payload && withEmoji(payload), indented),
     error && h('div', { class: 'error' }, excerpt('Error', error)),
     h('p', { class: 'soft' }, attempts > 0 && `Attempt ${count(attempts)} has failed. `, postponed && `Next attempt at ${clock(nextAttempt, true)}.`)];
 }

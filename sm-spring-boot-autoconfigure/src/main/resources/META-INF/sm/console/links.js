@@ -13,10 +13,14 @@ export function keyInAddress() {
   return fragment.has('key') ? parameters(fragment.get('key'), fragment.get('service')) : null;
 }
 
-// A key that the server has cut gets no link, which would lead to another key.
-export const keyLink = ({ key, service, truncated }) => (truncated
-  ? h('span', { class: 'line', title: 'This key is too long for a link' }, shortened(`${key}\u2026`))
-  : h('a', { class: 'line', href: addressOf(key, service), title: key }, shortened(key)));
+// A key that the server has cut gets no link, which would lead to another key. So would the id of a fixed shard.
+export function keyLink({ key, service, truncated, wholeShard }) {
+  if (wholeShard) {
+    return h('span', { class: 'line', title: 'These calls are for a whole shard' }, `shard ${key}`);
+  }
+  return truncated ? h('span', { class: 'line', title: 'This key is too long for a link' }, shortened(`${key}\u2026`))
+    : h('a', { class: 'line', href: addressOf(key, service), title: key }, shortened(key));
+}
 
 export function ownerLabel({ service, shard, owner }) {
   const known = model.services.get(service);

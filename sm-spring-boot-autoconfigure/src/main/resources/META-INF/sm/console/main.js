@@ -1,5 +1,5 @@
 // Connects, and shows what has changed, at most once a frame.
-import { byId, clock } from './dom.js';
+import { byId, clock, prepareDialog } from './dom.js';
 import { model, handlers, forget, index } from './model.js';
 import { showVerdict } from './verdict.js';
 import { showOwners, prepareOwners } from './owners.js';
@@ -13,6 +13,8 @@ import { prepareFind, showFound } from './find.js';
 import { loadPermissions } from './operations.js';
 
 const SILENCE = 5000;
+
+const LOADING = 15000;
 
 const OWNERS = new Set(['service', 'shards', 'changes', 'session']);
 
@@ -170,6 +172,17 @@ function prepareParts() {
   mark();
 }
 
+// Parts appear and grow while their data arrives. So the page keeps the part in its address in sight until the user takes over.
+function followAddress() {
+  const observer = new ResizeObserver(() => location.hash && byId(location.hash.slice(1))?.scrollIntoView());
+  const stop = () => observer.disconnect();
+  observer.observe(byId('top'));
+  ['wheel', 'pointerdown', 'keydown', 'hashchange'].forEach((type) => addEventListener(type, stop, { once: true, passive: true }));
+  setTimeout(stop, LOADING);
+}
+
+prepareDialog();
+followAddress();
 prepareOwners();
 prepareEvents();
 prepareFind();

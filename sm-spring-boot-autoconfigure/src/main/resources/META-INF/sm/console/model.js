@@ -150,14 +150,14 @@ export const handlers = {
       model.timeline.delete(model.timeline.keys().next().value);
     }
   },
-  // The rate is that of the last ten seconds.
+  // The rate is that of the last ten seconds in which keys have moved. An abort changes the version, and counts from 0 again.
   migrations(data) {
     const before = new Map(model.migrations.map((migration) => [migration.pool, migration]));
     const at = performance.now();
-    model.migrations = data.map(({ pool, status, flows }) => {
-      const migration = { ...status, pool, flows, startedAt: status.startedAt && Date.parse(status.startedAt) };
+    model.migrations = data.map(({ pool, status, version, flows }) => {
+      const migration = { ...status, pool, version, flows, startedAt: status.startedAt && Date.parse(status.startedAt) };
       const known = before.get(migration.pool);
-      const seen = [...(known && known.startedAt === migration.startedAt ? known.seen : []), { at, moved: migration.moved }].filter((one, place, all) => at - one.at < 10000 || place === all.length - 2);
+      const seen = [...(known?.version === version && known.moved > 0 && known.moved <= migration.moved ? known.seen : []), { at, moved: migration.moved }].filter((one, place, all) => at - one.at < 10000 || place === all.length - 2);
       const seconds = (at - seen[0].at) / 1000;
       return { ...migration, seen, rate: seconds > 1 ? (migration.moved - seen[0].moved) / seconds : null };
     });

@@ -64,8 +64,7 @@ async function operate(request, done) {
   }
 }
 
-export function confirmFirst(title, text, label, request, done) {
-  const destructive = DESTRUCTIVE.has(request.action);
+export function confirmFirst(title, text, label, request, done, destructive = DESTRUCTIVE.has(request.action)) {
   dialog(title, h('p', {}, text), h('div', { class: 'acts end' }, closeButton(destructive ? 'Keep' : 'Cancel'),
     h('button', { class: destructive ? 'main danger' : 'main', onclick: () => operate(request, done) }, label)));
 }
@@ -85,12 +84,12 @@ export function drain(service, participant) {
 }
 
 export function resume(service, participant) {
-  confirmFirst(`Resume ${participant.id}?`, 'It gets its share of the shards again.', 'Resume', { action: 'resume', service: service.name, participant: participant.id }, `${participant.id} takes shards again`);
+  confirmFirst(`Resume ${participant.id}?`, 'It gets its share of the shards again.', 'Resume', { action: 'resume', service: service.name, participant: participant.id }, `${participant.id} can take shards again`);
 }
 
 export function move(service, shard, participant) {
   confirmFirst(`Move shard ${shard.id} to ${participant}?`, `${participant} prepares it first. ${shard.owner ? `Then ${shard.owner} drops it and` : 'Then'} ${participant} adds it. It stays there if possible.`, 'Move',
-    { action: 'move', service: service.name, shard: shard.id, participant }, `Shard ${shard.id} moves to ${participant}`);
+    { action: 'move', service: service.name, shard: shard.id, participant }, `The move of shard ${shard.id} to ${participant} is requested`);
 }
 
 export function changeJob(action, job, shard) {
@@ -105,7 +104,7 @@ export function changeJob(action, job, shard) {
 
 export function changeMessage(action, inbox, id, key) {
   const [label, text, done] = {
-    retry: ['Retry', 'Delivers the message now, instead of waiting for the next retry.', 'The message is delivered again'],
+    retry: ['Retry', 'Retries the message now, instead of waiting for its backoff.', 'The message will be retried'],
     discard: ['Discard', 'Deletes the message permanently. The later messages of its key are then delivered.', 'The message is discarded'],
   }[action];
   confirmFirst(`${label} the message for ${shortened(key)} in ${inbox}?`, text, label, { action, inbox, id }, done);
@@ -114,25 +113,17 @@ export function changeMessage(action, inbox, id, key) {
 // Changes the failures of one group, or without a group all of the inbox.
 export function changeFailures(action, inbox, number, version, group) {
   const [label, text, done] = {
-    retry: ['Retry', 'Delivers the messages now, instead of waiting for their next retry.', 'delivered again'],
-    discard: ['Discard', 'Deletes the messages permanently. The later messages of their keys are then delivered.', 'discarded'],
+    retry: ['Retry', 'Retries the messages now, instead of waiting for their backoff.', ['message will be retried', 'messages will be retried']],
+    discard: ['Discard', 'Deletes the messages permanently. The later messages of their keys are then delivered.', ['message is discarded', 'messages are discarded']],
   }[action];
   const which = group ? { group: group.group } : { all: true };
   // Without the version, a discard would also delete the messages that begin to fail while the question is open.
   const seen = action === 'discard' && { version };
   confirmFirst(`${label} ${plural(number, 'failing message')} in ${inbox}?`, [text, group && [' This is only for the error:', block('Error', group.error)]], `${label} ${count(number)}`,
-    { action, inbox, ...which, ...seen }, (answer) => `${plural(answer.count, 'message is', 'messages are')} ${done}`);
+    { action, inbox, ...which, ...seen }, (answer) => plural(answer.count, ...done));
 }
 
 export function discardOrphan(inbox, rows) {
   confirmFirst(`Discard ${plural(rows, 'row')} of ${inbox}?`, 'All its messages and timers are deleted permanently. If you keep them, a release that declares this inbox can still deliver them.',
     `Discard ${count(rows)}`, { action: 'discard', inbox, all: true, version: rows }, (answer) => `${plural(answer.count, 'row is', 'rows are')} discarded`);
-}
-
-export function endMigration(pool) {
-  confirmFirst(`End the migration of pool ${pool}?`, 'The new shares become final. Keys are no longer read from their old nodes.', 'End', { action: 'end', pool }, `Pool ${pool} has its new shares`);
-}
-
-export function abortMigration(pool) {
-  confirmFirst(`Abort the migration of pool ${pool}?`, 'The keys that have moved return to their old nodes. All keys stay readable meanwhile.', 'Abort', { action: 'abort', pool }, `The keys of pool ${pool} are moving back`);
 }

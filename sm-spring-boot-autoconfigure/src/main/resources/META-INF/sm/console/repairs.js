@@ -35,7 +35,7 @@ function changeValue({ service, state, key, version }, { title, body, label, sty
   const cancel = closeButton('Cancel');
   let sending = false;
 
-  async function submit(seenVersion) {
+  async function submit(seenVersion, overwrite) {
     if (sending) {
       return;
     }
@@ -43,7 +43,7 @@ function changeValue({ service, state, key, version }, { title, body, label, sty
     // A change can wait long behind the calls of a hot key, and nothing takes it back meanwhile.
     cancel.disabled = true;
     put(refusal, h('p', { class: 'soft' }, 'Waiting for the owner. The change has been sent, and cannot be cancelled.'));
-    const error = await send({ ...fields(), service, state, key, version: seenVersion }).then(() => null, (failure) => failure);
+    const error = await send({ ...fields(), service, state, key, version: seenVersion, overwrite }).then(() => null, (failure) => failure);
     const present = error?.status === CONFLICT && await presentValue();
     sending = cancel.disabled = false;
     // the operator may have closed this dialog meanwhile, and opened another
@@ -59,7 +59,7 @@ function changeValue({ service, state, key, version }, { title, body, label, sty
     say(error ? reason(error) : done, error !== null);
   }
 
-  // Only the button below the newer value sends the newer version.
+  // Only the button below the newer value overwrites. An owner with an older sm does so only if the version is still right.
   async function presentValue() {
     const { states, statesError } = await get('keys', { service, key, limit: 1 }).catch((error) => ({ states: {}, statesError: error.message }));
     const present = states[state];
@@ -68,7 +68,8 @@ function changeValue({ service, state, key, version }, { title, body, label, sty
     }
     return !present ? h('p', {}, `Could not load the current value: ${statesError}`) : [
       present.value ? [h('p', {}, present.truncated ? 'You would overwrite a newer value, which begins with:' : 'You would overwrite this newer value:'), block('Current value', indented(present.value))] : h('p', {}, 'The key has no value now.'),
-      button('overwrite', `${label} anyway`, () => submit(present.version))];
+      h('p', {}, `\u201c${label} anyway\u201d also replaces any change that the application makes until then.`),
+      h('p', {}, button('overwrite', `${label} anyway`, () => submit(present.version, true)))];
   }
 
   dialog(title, body, refusal, h('div', { class: 'acts end' }, cancel, h('button', { class: style, onclick: () => submit(version) }, label)));

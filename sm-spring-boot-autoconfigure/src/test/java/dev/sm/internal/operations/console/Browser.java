@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.logging.Level;
 
 import dev.sm.fixture.Programs;
@@ -68,6 +69,32 @@ final class Browser implements AutoCloseable {
 
 	Object run(String script) {
 		return this.driver.executeScript(script);
+	}
+
+	long count(String selector) {
+		return count(selector, "true");
+	}
+
+	/**
+	 * Counts the elements that meet a condition in JavaScript, which calls each
+	 * {@code one}.
+	 */
+	long count(String selector, String condition) {
+		return (Long) this.driver.executeScript(
+				"return [...document.querySelectorAll(arguments[0])].filter((one) => " + condition + ").length",
+				selector);
+	}
+
+	/** Emulates the screen, because a window cannot be that narrow. */
+	void onPhone(Runnable checks) {
+		this.driver.executeCdpCommand("Emulation.setDeviceMetricsOverride",
+				Map.of("width", 375, "height", 800, "deviceScaleFactor", 1, "mobile", false));
+		try {
+			checks.run();
+		}
+		finally {
+			this.driver.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
+		}
 	}
 
 	ChromeDriver driver() {

@@ -29,13 +29,7 @@ import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.Dimension;
@@ -49,30 +43,13 @@ import org.springframework.core.env.Environment;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /**
  * The page in a real browser.
  */
-@Tag("full")
-@Timeout(300)
-class ConsolePageTests {
+class ConsolePageTests extends PageTestSupport {
 
 	private static final String MARKUP = "'\"><img src=x onerror=window.owned=1></a>";
-
-	private static Browser browser;
-
-	@BeforeAll
-	static void startBrowser() {
-		browser = Browser.started();
-	}
-
-	@AfterAll
-	static void stopBrowser() {
-		if (browser != null) {
-			browser.close();
-		}
-	}
 
 	@Test
 	void showsTheRunningApplicationBehindAPrefix() {
@@ -411,18 +388,9 @@ class ConsolePageTests {
 		assertThat(response.body()).startsWith("{\"error\":");
 	}
 
-	private static void operate(String button) {
-		browser.find(button).sendKeys(Keys.ENTER);
-		browser.find("#dialog button.main").sendKeys(Keys.ENTER);
-	}
-
 	private static List<?> loadedFromElsewhere(String url) {
 		return (List<?>) browser.run("return performance.getEntriesByType('resource').map((one) => one.name)"
 				+ ".filter((name) => !name.startsWith('" + url + "'))");
-	}
-
-	private static ConditionFactory await() {
-		return Awaitility.await().atMost(Duration.ofSeconds(90)).ignoreExceptions();
 	}
 
 	/** An instance without a session; it knows how things were. */
