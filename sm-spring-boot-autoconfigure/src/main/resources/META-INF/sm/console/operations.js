@@ -65,7 +65,7 @@ async function operate(request, done) {
 }
 
 export function confirmFirst(title, text, label, request, done, destructive = DESTRUCTIVE.has(request.action)) {
-  dialog(title, h('p', {}, text), h('div', { class: 'acts end' }, closeButton(destructive ? 'Keep' : 'Cancel'),
+  dialog(title, h('p', {}, text), h('div', { class: 'acts end' }, closeButton(DESTRUCTIVE.has(request.action) ? 'Keep' : 'Cancel'),
     h('button', { class: destructive ? 'main danger' : 'main', onclick: () => operate(request, done) }, label)));
 }
 

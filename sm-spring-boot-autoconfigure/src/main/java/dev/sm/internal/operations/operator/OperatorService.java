@@ -450,8 +450,9 @@ public final class OperatorService {
 		}
 		MigrationStatus now = migrations.status(pool);
 		if (!version.equals(MigrationView.versionOf(now))) {
+			Map<String, Integer> weights = new TreeMap<>(now.to());
 			String state = now.aborting() ? "Its migration is already aborting" : (now.step() == MigrationPhase.STABLE)
-					? "No migration is running, and its weights are " + now.to() : "It is migrating to " + now.to();
+					? "No migration is running, and its weights are " + weights : "It is migrating to " + weights;
 			throw RequestFailedException.conflict("pool '" + pool + "' has changed since it was shown. " + state);
 		}
 	}

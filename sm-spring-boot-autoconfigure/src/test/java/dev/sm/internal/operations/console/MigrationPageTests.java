@@ -179,7 +179,7 @@ class MigrationPageTests extends PageTestSupport {
 			assertAborting("600 of 900 keys moved back.");
 			assertThat(browser.driver()
 				.executeAsyncScript(
-						"import('./model.js').then(({ model }) => arguments[0](model.migrations[0].seen[0].moved >= 300))"))
+						"import('./model.js').then(({ model }) => arguments[0](model.migrations[0].seen.every(({ moved }) => moved === 300 || moved === 600)))"))
 				.as("the rate ignores the way forward")
 				.isEqualTo(true);
 			browser.run("document.querySelector('#cache').scrollIntoView()");
