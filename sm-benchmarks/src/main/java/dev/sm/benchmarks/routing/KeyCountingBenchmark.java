@@ -77,8 +77,8 @@ final class KeyCountingBenchmark {
 			long started = System.nanoTime();
 			long sent = System.nanoTime();
 			busy.end(busy.begin());
-			traffic.recordCall(KeyTraffic.Id.of(new CurrentShard.Key("calls", key), false), "echo.echo", (sent - started) / 1e6,
-					(System.nanoTime() - sent) / 1e6, true, false);
+			traffic.recordCall(KeyTraffic.Id.of(new CurrentShard.Key("calls", key), false), "echo.echo",
+					(sent - started) / 1e6, (System.nanoTime() - sent) / 1e6, true, false);
 		};
 	}
 
