@@ -22,8 +22,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param onFailure What to do with a push whose Pushgateway is unreachable: fail, or use
  * the next one.
  * @param continuum Consistent hashing algorithm that assigns groups to Pushgateways.
- * @param timeout Maximum time of a push to a Pushgateway, and of a POST's wait for the
- * list of groups, from 100ms to 10m.
+ * @param timeout Maximum time of a push to a Pushgateway, of its wait for other requests
+ * for its group, and of a POST's wait for the list of groups, from 100ms to 10m.
  * @param probeInterval Interval between health probes of Pushgateways, from 100ms to 10m.
  * @param stabilizationWindow Time that the set of Pushgateways must be unchanged before
  * duplicate groups are removed, from 100ms to 10m.

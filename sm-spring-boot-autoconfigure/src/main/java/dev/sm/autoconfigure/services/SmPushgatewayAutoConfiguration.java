@@ -17,6 +17,7 @@ import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.loadbalancer.InstanceHealth;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import dev.sm.internal.services.http.RawBodyFilter;
+import dev.sm.internal.services.pushgateway.GroupLocks;
 import dev.sm.internal.services.pushgateway.GroupMover;
 import dev.sm.internal.services.pushgateway.HttpGateways;
 import dev.sm.internal.services.pushgateway.KnownGateways;
@@ -91,17 +92,24 @@ public final class SmPushgatewayAutoConfiguration {
 				client(Collections.max(List.of(timeout, MIN_LIST_TIMEOUT))));
 	}
 
+	@Bean
+	GroupLocks smPushgatewayLocks(CoordinationStore store, PushgatewayRouter router, SmProperties properties) {
+		PushgatewayProperties settings = properties.pushgateway();
+		return new GroupLocks(store, properties.coordination().prefix(), settings.service(), router,
+				settings.timeout());
+	}
+
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean
 	PushgatewayRingManager smPushgatewayRingManager(CoordinationStore store, PushgatewayRouter router,
-			HttpGateways client, SmProperties properties, ObjectProvider<DiscoveryClient> discovery,
+			HttpGateways client, GroupLocks locks, SmProperties properties, ObjectProvider<DiscoveryClient> discovery,
 			ObjectProvider<InstanceHealth> health) {
 		PushgatewayProperties settings = properties.pushgateway();
 		InstanceHealth maintenance = health.getIfAvailable(() -> (instance) -> true);
 		KnownGateways gateways = new KnownGateways(settings.service(), settings.gateways(),
 				discovery.orderedStream().toList(), () -> maintenance.inMaintenance(settings.service()));
 		return new PushgatewayRingManager(store, properties.coordination().prefix(), settings.service(), router,
-				gateways, client, settings.stabilizationWindow());
+				gateways, client, locks, settings.stabilizationWindow());
 	}
 
 	@Bean
@@ -123,13 +131,13 @@ public final class SmPushgatewayAutoConfiguration {
 	@Bean
 	@Order(Ordered.HIGHEST_PRECEDENCE)
 	RouterFunction<ServerResponse> smPushgatewayRoutes(PushgatewayRouter router, PushgatewayRingManager manager,
-			HttpGateways client, SmProperties properties, GatewayMvcProperties gateway) {
+			HttpGateways client, GroupLocks locks, SmProperties properties, GatewayMvcProperties gateway) {
 		PushgatewayProperties settings = properties.pushgateway();
-		PushgatewayHandler handler = new PushgatewayHandler(router, manager, client,
-				new GroupMover(router, client, settings.stabilizationWindow(), settings.timeout()),
+		boolean triesNext = settings.onFailure() == PushgatewayProperties.OnFailure.NEXT;
+		PushgatewayHandler handler = new PushgatewayHandler(router, manager, client, locks,
+				new GroupMover(router, client, locks, settings.stabilizationWindow(), settings.timeout(), triesNext),
 				new RestClientProxyExchange(client(settings.timeout()), gateway),
-				settings.mode() == PushgatewayProperties.Mode.REDIRECT,
-				settings.onFailure() == PushgatewayProperties.OnFailure.NEXT);
+				settings.mode() == PushgatewayProperties.Mode.REDIRECT, triesNext);
 		return RouterFunctions.route(RequestPredicates.path("/metrics/**")
 			.and((request) -> List.of("PUT", "POST", "DELETE").contains(request.method().name())), handler);
 	}

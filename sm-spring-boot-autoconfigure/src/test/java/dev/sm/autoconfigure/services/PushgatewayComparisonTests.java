@@ -48,13 +48,6 @@ class PushgatewayComparisonTests {
 	private static final List<String> METHODS = List.of("POST", "POST", "POST", "PUT", "PUT", "DELETE");
 
 	/**
-	 * The methods that are sent while a gateway is being retired. A PUT that still
-	 * reaches that gateway can leave an older copy on the group's next gateway until the
-	 * next push, which is a documented limit.
-	 */
-	private static final List<String> METHODS_DURING_RETIREMENT = List.of("POST", "POST", "DELETE");
-
-	/**
 	 * One family of each type. Each {@code @} is replaced by the number of the request.
 	 */
 	private static final List<String> FAMILIES = List.of("t_failed @\n",
@@ -94,22 +87,17 @@ class PushgatewayComparisonTests {
 		this.proxies.add(startProxy());
 		this.proxies.add(startProxy());
 		await().atMost(Duration.ofSeconds(60)).until(this::allProxiesUseTheDiscoveredGateways);
-		boolean retiring = false;
 		for (int round = 0; round < 8; round++) {
-			// Proxies may have different rings for a moment, so one of them gets the
-			// requests until both know the change.
-			int first = this.random.nextInt(2);
 			while (!allProxiesUseTheDiscoveredGateways()) {
-				sendRandomRequest(first, retiring ? METHODS_DURING_RETIREMENT : METHODS);
+				sendRandomRequest();
 			}
 			for (int i = 0; i < GROUPS; i++) {
-				sendRandomRequest(this.random.nextInt(2), METHODS);
+				sendRandomRequest();
 			}
 			await("round " + round + " of seed " + this.seed).atMost(Duration.ofSeconds(60))
 				.untilAsserted(
 						() -> assertThat(scrape(this.scraped)).isNotEmpty().isEqualTo(scrape(List.of(this.control))));
-			retiring = this.discovered.size() > 2 && this.random.nextInt(3) > 0;
-			if (retiring) {
+			if (this.discovered.size() > 2 && this.random.nextInt(3) > 0) {
 				this.discovered.remove(this.random.nextInt(this.discovered.size()));
 			}
 			else {
@@ -131,17 +119,17 @@ class PushgatewayComparisonTests {
 	}
 
 	/** The contents depend only on the seed and on the number of the request. */
-	private void sendRandomRequest(int proxy, List<String> methods) throws Exception {
+	private void sendRandomRequest() throws Exception {
 		Random choices = new Random(new Random(this.seed).nextLong() * ++this.requests);
 		String path = "/metrics/job/j" + choices.nextInt(GROUPS) + "/city/K%C3%B6ln";
-		String method = methods.get(choices.nextInt(methods.size()));
+		String method = METHODS.get(choices.nextInt(METHODS.size()));
 		String body = FAMILIES.stream()
 			.filter((family) -> !method.equals("DELETE") && choices.nextInt(3) == 0)
 			.map((family) -> family.replace("@", Integer.toString(this.requests)))
 			.collect(Collectors.joining());
 		int expected = send(this.control.node(), method, path, body).statusCode();
 		assertThat(expected).isIn(200, 202);
-		String port = this.proxies.get(proxy).getEnvironment().getProperty("local.server.port");
+		String port = this.proxies.get(choices.nextInt(2)).getEnvironment().getProperty("local.server.port");
 		HttpResponse<String> response = send("127.0.0.1:" + port, method, path, body);
 		assertThat(response.statusCode()).as(response.body()).isEqualTo(expected);
 	}
@@ -153,6 +141,7 @@ class PushgatewayComparisonTests {
 			send(gateway.node(), "GET", "/metrics", "").body()
 				.lines()
 				.filter((line) -> line.startsWith("t_") || line.startsWith("push_time_seconds"))
+				.filter((line) -> !line.contains("job=\"sm-pushgateway-ring\""))
 				.forEach((line) -> series.add(line.replaceAll("^(push_time_seconds.*) \\S+$", "$1")));
 		}
 		return series.stream().sorted().toList();

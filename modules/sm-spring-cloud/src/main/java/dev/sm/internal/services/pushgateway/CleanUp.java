@@ -1,7 +1,11 @@
 package dev.sm.internal.services.pushgateway;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
@@ -9,10 +13,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.web.client.RestClientException;
+
 /**
  * Deletes the outdated copies of groups, which Prometheus would scrape forever. It runs
- * after each change of the ring, and then from time to time. It never writes metrics, and
- * never deletes the only copy of a group. One thread runs it; any may read its results.
+ * after each change of the ring, and then from time to time. It never writes a client's
+ * metrics, and never deletes the only copy of a group. It also keeps the
+ * {@linkplain RingNote notes} up to date. One thread runs it; any may read its results.
  */
 final class CleanUp {
 
@@ -27,9 +34,16 @@ final class CleanUp {
 	 */
 	private static final int MIN_PAUSE_FACTOR = 4;
 
+	/** The number of groups that one cleanup may lock while it reads the lists. */
+	private static final int MAX_LOCKS = 100;
+
 	private final PushgatewayRouter router;
 
 	private final HttpGateways gateways;
+
+	private final GroupLocks locks;
+
+	private final boolean keepsNotes;
 
 	private final Duration settleTime;
 
@@ -47,13 +61,17 @@ final class CleanUp {
 
 	/**
 	 * Creates a cleanup that does nothing yet.
+	 * @param keepsNotes whether the store forgets the ring when the proxy restarts
 	 * @param settleTime how long the members must be unchanged before copies are deleted,
 	 * so that all proxies know them
 	 * @param leader whether this instance may still delete
 	 */
-	CleanUp(PushgatewayRouter router, HttpGateways gateways, Duration settleTime, BooleanSupplier leader) {
+	CleanUp(PushgatewayRouter router, HttpGateways gateways, GroupLocks locks, boolean keepsNotes, Duration settleTime,
+			BooleanSupplier leader) {
 		this.router = router;
 		this.gateways = gateways;
+		this.locks = locks;
+		this.keepsNotes = keepsNotes;
 		this.settleTime = settleTime;
 		this.leader = leader;
 	}
@@ -68,7 +86,8 @@ final class CleanUp {
 		long startNanos = System.nanoTime();
 		boolean settled = topology.continuum() == null
 				|| startNanos - this.router.membersSinceNanos() >= this.settleTime.toNanos();
-		if (!settled || (topology.equals(this.attempted) && startNanos - this.dueAtNanos < 0)) {
+		if (!settled || (topology.equals(this.attempted) && startNanos - this.dueAtNanos < 0)
+				|| this.locks.isHeldFromBefore(topology)) {
 			return false;
 		}
 		this.attempted = topology;
@@ -76,15 +95,18 @@ final class CleanUp {
 		this.dueAtNanos = startNanos + this.settleTime.toNanos();
 		Inventory inventory = this.gateways.inventory(topology, false).get();
 		for (GroupCopy copy : inventory.outdated()) {
-			if (topology.replaced().isDone() || !this.leader.getAsBoolean()) {
-				return false;
+			try (GroupLocks.Lock lock = this.locks.lock(copy.key())) {
+				if (!remove(copy, topology, lock)) {
+					return false;
+				}
 			}
-			this.gateways.delete(copy.node(), copy.key());
-			this.removed.incrementAndGet();
-			logger.debug("Removed an older copy of group {} from {}", copy.key().labels(), copy.node());
 		}
+		removeSuperseded(inventory, topology);
 		if (topology.replaced().isDone()) {
 			return false;
+		}
+		if (this.router.forgotten(inventory).isEmpty()) {
+			updateNotes(inventory, topology.ring());
 		}
 		boolean done = inventory.misplaced().isEmpty() && inventory.duplicates() == 0;
 		long endNanos = System.nanoTime();
@@ -93,6 +115,68 @@ final class CleanUp {
 		this.last = inventory;
 		this.cleaned = topology;
 		return true;
+	}
+
+	private boolean remove(GroupCopy copy, GatewayTopology topology, GroupLocks.Lock lock) {
+		if (!lock.topology().equals(topology) || !this.leader.getAsBoolean() || !lock.allowsWrite()) {
+			return false;
+		}
+		this.gateways.delete(copy.node(), copy.key());
+		this.removed.incrementAndGet();
+		logger.debug("Removed an older copy of group {} from {}", copy.key().labels(), copy.node());
+		return true;
+	}
+
+	/**
+	 * A push may have renewed such a copy since it was listed. So the lists are read
+	 * again while the groups are locked.
+	 */
+	private void removeSuperseded(Inventory inventory, GatewayTopology topology)
+			throws InterruptedException, ExecutionException {
+		if (inventory.superseded().isEmpty()) {
+			return;
+		}
+		Map<GroupKey, GroupLocks.Lock> held = new HashMap<>();
+		try {
+			for (GroupCopy copy : inventory.superseded().stream().limit(MAX_LOCKS).toList()) {
+				held.put(copy.key(), this.locks.lock(copy.key()));
+			}
+			for (GroupCopy copy : this.gateways.inventory(topology, false)
+				.get(this.locks.timeout().toNanos(), TimeUnit.NANOSECONDS)
+				.superseded()) {
+				GroupLocks.Lock lock = held.get(copy.key());
+				if (lock != null) {
+					remove(copy, topology, lock);
+				}
+			}
+		}
+		catch (TimeoutException ex) {
+			logger.warn(
+					"Some groups stay on two Pushgateways, because the lists of groups have not arrived in time. Raise 'sm.pushgateway.timeout'");
+		}
+		finally {
+			held.values().forEach(GroupLocks.Lock::close);
+		}
+	}
+
+	private void updateNotes(Inventory inventory, GatewayRing ring) {
+		Map<GroupKey, GroupCopy> wanted = new HashMap<>();
+		for (String node : inventory.listed()) {
+			if (this.keepsNotes && (ring.members().isEmpty() || ring.members().containsKey(node))) {
+				GroupCopy note = RingNote.of(node, ring.all());
+				wanted.put(note.key(), note);
+			}
+		}
+		try {
+			wanted.values().forEach((note) -> this.gateways.put(note.node(), note));
+			inventory.notes()
+				.stream()
+				.filter((note) -> !wanted.containsKey(note.key()))
+				.forEach((note) -> this.gateways.delete(note.node(), note.key()));
+		}
+		catch (RestClientException ex) {
+			logger.warn("Could not store the list of Pushgateways on them. Retrying: {}", ex.getMessage());
+		}
 	}
 
 	/** Returns what the last cleanup has found. */

@@ -2,10 +2,15 @@ package dev.sm.internal.services.pushgateway;
 
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import tools.jackson.databind.JsonNode;
 
@@ -14,6 +19,9 @@ import tools.jackson.databind.JsonNode;
  * to Prometheus's text format, so that it can be pushed to another gateway.
  */
 final class FamilyText {
+
+	/** Begins a comment that stands for the lines that start with the rest of it. */
+	private static final String PLACEHOLDER = "# BUCKETS ";
 
 	private FamilyText() {
 	}
@@ -34,9 +42,37 @@ final class FamilyText {
 					labels.put(label.getKey(), label.getValue().asString(""));
 				}
 			});
+			if (metric.path("buckets").isArray()) {
+				// Since version 1.8, a gateway lists only the native buckets, if there
+				// are any.
+				Map<String, String> all = new TreeMap<>();
+				metric.path("labels")
+					.properties()
+					.forEach((label) -> all.put(label.getKey(), label.getValue().asString("")));
+				text.append(PLACEHOLDER).append(name).append("_bucket{").append(pairs(all)).append(",le=\"\n");
+			}
 			samples(text, name, type, metric, labels);
 		}
 		return text.toString();
+	}
+
+	/**
+	 * Adds the classic buckets that the list has left out.
+	 * @param scrape returns the matching lines that the gateway shows to Prometheus
+	 */
+	static String withClassicBuckets(String text, Function<Predicate<String>, List<String>> scrape) {
+		Set<String> missing = text.lines().filter((line) -> line.startsWith(PLACEHOLDER)).collect(Collectors.toSet());
+		if (missing.isEmpty()) {
+			return text;
+		}
+		Function<String, String> placeholder = (line) -> PLACEHOLDER + line.substring(0, line.lastIndexOf("le=\"") + 4);
+		Map<String, String> buckets = scrape
+			.apply((line) -> line.contains(",le=\"") && missing.contains(placeholder.apply(line)))
+			.stream()
+			.collect(Collectors.groupingBy(placeholder, Collectors.joining("\n")));
+		return Stream.of(text.split("\n"))
+			.map((line) -> buckets.getOrDefault(line, line) + "\n")
+			.collect(Collectors.joining());
 	}
 
 	private static void samples(StringBuilder text, String name, String type, JsonNode metric,
@@ -63,12 +99,16 @@ final class FamilyText {
 	private static void sample(StringBuilder text, String name, Map<String, String> labels, String value) {
 		text.append(name);
 		if (!labels.isEmpty()) {
-			text.append(labels.entrySet()
-				.stream()
-				.map((label) -> label.getKey() + "=\"" + escape(label.getValue()) + "\"")
-				.collect(Collectors.joining(",", "{", "}")));
+			text.append('{').append(pairs(labels)).append('}');
 		}
 		text.append(' ').append(value).append('\n');
+	}
+
+	private static String pairs(Map<String, String> labels) {
+		return labels.entrySet()
+			.stream()
+			.map((label) -> label.getKey() + "=\"" + escape(label.getValue()) + "\"")
+			.collect(Collectors.joining(","));
 	}
 
 	private static String escape(String value) {

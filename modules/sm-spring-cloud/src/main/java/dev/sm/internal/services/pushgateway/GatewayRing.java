@@ -59,6 +59,12 @@ public record GatewayRing(SortedMap<String, Integer> members, SortedSet<String> 
 		return (others.remove(member) != null && !others.isEmpty()) ? of(others, this.inactive, nowAway) : this;
 	}
 
+	GatewayRing withAway(Set<String> nodes) {
+		Set<String> nowAway = new TreeSet<>(this.away);
+		nowAway.addAll(nodes);
+		return of(this.members, this.inactive, nowAway);
+	}
+
 	String encode() {
 		StringBuilder text = new StringBuilder(FORMAT);
 		this.members.forEach((node, weight) -> text.append("\nmember ").append(node).append(' ').append(weight));

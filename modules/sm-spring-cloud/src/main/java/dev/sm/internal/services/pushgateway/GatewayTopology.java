@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision the revision of the ring in the store
  * @param sinceNanos when this proxy began to use it, by {@link System#nanoTime()}
  * @param leftAtEpochSeconds when this proxy last had each former member in its ring, in
- * seconds since 1970
+ * seconds since 1970. For any other gateway that has been away, it is when that began
  * @param replaced completes when this proxy uses the next one
  */
 record GatewayTopology(GatewayRing ring, @Nullable Continuum continuum, long revision, long sinceNanos,

@@ -1,7 +1,9 @@
 package dev.sm.internal.services.pushgateway;
 
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -20,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * undo the client's next PUT or DELETE.
  * <p>
  * A gateway can only list all its groups. So the last inventory is kept, and only a group
- * that was misplaced then, or whose gateway has changed since, waits for a new one. All
- * groups wait if it lacks a gateway that may be back, which could have any of them.
+ * that was misplaced then, or whose gateway has just changed, waits for a new one. All
+ * groups wait after a change of the ring, or if it lacks a gateway that may be back.
  * Thread-safe.
  */
 public final class GroupMover {
@@ -34,11 +36,11 @@ public final class GroupMover {
 
 	private final Duration timeout;
 
-	/**
-	 * Concurrent POSTs to a group share one move. A second move would write the old copy
-	 * again, over the metrics of the first POST.
-	 */
-	private final Map<GroupKey, CompletableFuture<GatewayTopology>> moves = new ConcurrentHashMap<>();
+	private final GroupLocks locks;
+
+	private final boolean triesNext;
+
+	private final long createdAtNanos = System.nanoTime();
 
 	private volatile @Nullable Survey last;
 
@@ -48,8 +50,12 @@ public final class GroupMover {
 	 * Creates a mover.
 	 * @param settleTime how long other proxies may go on using a former ring
 	 * @param timeout how long a request waits for an inventory
+	 * @param triesNext whether a group starts empty if its gateway is unreachable
 	 */
-	public GroupMover(PushgatewayRouter router, HttpGateways gateways, Duration settleTime, Duration timeout) {
+	public GroupMover(PushgatewayRouter router, HttpGateways gateways, GroupLocks locks, Duration settleTime,
+			Duration timeout, boolean triesNext) {
+		this.locks = locks;
+		this.triesNext = triesNext;
 		this.router = router;
 		this.gateways = gateways;
 		this.settleTime = settleTime;
@@ -57,35 +63,15 @@ public final class GroupMover {
 	}
 
 	/**
-	 * Returns when no other gateway has a later copy of the group than its own.
+	 * Returns when no other gateway has a later copy of the group than its own. The
+	 * caller holds the group's lock.
 	 * @return the topology for which that holds. The POST must follow this one, even if
 	 * the ring has changed since, or it would arrive where the other metrics are not
-	 * @throws ExecutionException if a gateway has failed to list its groups, or a shared
-	 * move has failed
+	 * @throws ExecutionException if a gateway has failed to list its groups, or one that
+	 * may have the group cannot be reached
 	 * @throws TimeoutException if the lists have not arrived in time
 	 */
 	GatewayTopology moveIfMisplaced(GroupKey key) throws InterruptedException, ExecutionException, TimeoutException {
-		CompletableFuture<GatewayTopology> move = new CompletableFuture<>();
-		CompletableFuture<GatewayTopology> earlier = this.moves.putIfAbsent(key, move);
-		if (earlier != null) {
-			return earlier.get();
-		}
-		try {
-			GatewayTopology topology = findAndMove(key);
-			move.complete(topology);
-			return topology;
-		}
-		catch (Throwable ex) {
-			move.completeExceptionally(ex);
-			throw ex;
-		}
-		finally {
-			this.moves.remove(key);
-		}
-	}
-
-	private GatewayTopology findAndMove(GroupKey key)
-			throws InterruptedException, ExecutionException, TimeoutException {
 		long arrivedAtNanos = System.nanoTime();
 		while (true) {
 			GatewayTopology topology = this.router.topology();
@@ -95,6 +81,11 @@ public final class GroupMover {
 			}
 			// An earlier survey may have a copy that a PUT or DELETE has outdated since.
 			if (survey != null && survey.startedAtNanos - arrivedAtNanos >= 0 && survey.topology.equals(topology)) {
+				List<String> holders = unreachableHolders(key, survey);
+				if (!holders.isEmpty()) {
+					throw new ExecutionException(new ConnectException(holders
+							+ " cannot be reached. Start it, replace the group with a PUT, or remove the Pushgateway from the configuration and from service discovery"));
+				}
 				move(key, survey);
 				return topology;
 			}
@@ -103,21 +94,45 @@ public final class GroupMover {
 	}
 
 	private boolean mayBeMisplaced(GroupKey key, GatewayTopology topology, Survey survey) {
-		return survey.misplaced.containsKey(key) || !Collections.disjoint(survey.unlisted, topology.ring().reachable())
-				|| this.router.hasMovedSince(key, topology, survey.startedAtNanos - this.settleTime.toNanos());
+		return !survey.lasting || !survey.topology.equals(topology) || survey.misplaced.containsKey(key)
+				|| !Collections.disjoint(survey.unlisted, topology.ring().reachable())
+				|| this.router.hasPlacedSince(key, (node) -> !topology.places(key, node),
+						survey.startedAtNanos - this.settleTime.toNanos())
+				|| !unreachableHolders(key, survey).isEmpty();
+	}
+
+	/** Returns the unlisted gateways that may have the latest copy of a group. */
+	private List<String> unreachableHolders(GroupKey key, Survey survey) {
+		return survey.unlisted.stream().filter((node) -> !this.triesNext && mayHoldLatest(node, key, survey)).toList();
+	}
+
+	private boolean mayHoldLatest(String node, GroupKey key, Survey survey) {
+		GroupCopy found = survey.latest.get(key);
+		if (found != null
+				&& survey.topology.sentAtEpochSeconds(node, Double.MAX_VALUE) < found.pushedAtEpochSeconds()) {
+			return false;
+		}
+		HttpGateways.Listing listing = this.gateways.lastListing(node);
+		if (listing == null) {
+			return found == null || this.router.hasPlacedSince(key, node::equals, this.createdAtNanos);
+		}
+		return listing.strays().contains(key)
+				|| this.router.hasPlacedSince(key, node::equals, listing.startedAtNanos() - this.settleTime.toNanos());
 	}
 
 	private synchronized CompletableFuture<?> startOrJoinSurvey() {
 		if (this.running.isDone()) {
 			long startedAtNanos = System.nanoTime();
 			GatewayTopology topology = this.router.topology();
+			boolean lasting = !this.locks.isHeldFromBefore(topology);
 			this.running = this.gateways.inventory(topology, true).thenAccept((inventory) -> {
 				if (!topology.replaced().isDone()) {
 					Map<GroupKey, GroupCopy> misplaced = new ConcurrentHashMap<>();
 					inventory.misplaced().forEach((copy) -> misplaced.put(copy.key(), copy));
 					Set<String> unlisted = topology.ring().all();
+					unlisted.addAll(this.router.forgotten(inventory));
 					unlisted.removeAll(inventory.listed());
-					this.last = new Survey(topology, startedAtNanos, misplaced, unlisted);
+					this.last = new Survey(topology, startedAtNanos, misplaced, inventory.latest(), unlisted, lasting);
 				}
 			});
 		}
@@ -137,9 +152,11 @@ public final class GroupMover {
 	 * The misplaced groups of an inventory that have not been moved yet.
 	 *
 	 * @param unlisted the gateways that were away or accepted no connection
+	 * @param lasting whether all requests with an earlier ring had ended, so that no
+	 * other group can become misplaced
 	 */
 	private record Survey(GatewayTopology topology, long startedAtNanos, Map<GroupKey, GroupCopy> misplaced,
-			Set<String> unlisted) {
+			Map<GroupKey, GroupCopy> latest, Set<String> unlisted, boolean lasting) {
 
 	}
 

@@ -1,5 +1,7 @@
 package dev.sm.internal.services.pushgateway;
 
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
 import java.net.ConnectException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -9,10 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.concurrent.Threads;
@@ -45,6 +49,8 @@ public final class HttpGateways {
 
 	private final RestClient lists;
 
+	private final Map<String, Listing> listings = new ConcurrentHashMap<>();
+
 	/**
 	 * Creates a client from one for each kind of request, because their timeouts differ.
 	 * @param quick for probes and deletes, to which a gateway responds immediately
@@ -73,22 +79,29 @@ public final class HttpGateways {
 		}, THREADS)).toArray(CompletableFuture[]::new)).thenApply((done) -> results);
 	}
 
-	/** Returns for each gateway whether it is healthy. */
-	Map<String, Boolean> probe(Set<String> nodes) {
-		return askAll(nodes, this::isHealthy).join();
+	/**
+	 * Returns the healthy gateways, each with a text that identifies its process. Two
+	 * addresses of one gateway have the same text.
+	 */
+	Map<String, String> probe(Set<String> nodes) {
+		return askAll(nodes, this::identifyIfHealthy).join();
 	}
 
-	private boolean isHealthy(String node) {
+	private @Nullable String identifyIfHealthy(String node) {
 		try {
-			return this.quick.get()
+			if (!this.quick.get()
 				.uri(uri(node, "/-/healthy"))
 				.retrieve()
 				.toBodilessEntity()
 				.getStatusCode()
-				.is2xxSuccessful();
+				.is2xxSuccessful()) {
+				return null;
+			}
+			// The status has the flags of the process, and its start time in nanoseconds.
+			return this.quick.get().uri(uri(node, "/api/v1/status")).retrieve().body(String.class);
 		}
 		catch (RestClientException ex) {
-			return false;
+			return null;
 		}
 	}
 
@@ -101,7 +114,8 @@ public final class HttpGateways {
 	 */
 	CompletableFuture<Inventory> inventory(GatewayTopology topology, boolean withMetrics) {
 		CompletableFuture<Inventory> listed = askAll(topology.ring().reachable(),
-				(node) -> list(node, topology, (key) -> withMetrics && !topology.places(key, node)))
+				(node) -> list(node, topology,
+						(key) -> RingNote.isNote(key) || (withMetrics && !topology.places(key, node))))
 			.thenApply((copies) -> Inventory.of(copies, (copy) -> topology.places(copy.key(), copy.node())));
 		return CompletableFuture.anyOf(listed, topology.replaced()).thenApply((first) -> listed.getNow(Inventory.NONE));
 	}
@@ -110,6 +124,7 @@ public final class HttpGateways {
 	 * Reads one group at a time, because the list of a large gateway would fill the heap.
 	 */
 	private @Nullable List<GroupCopy> list(String node, GatewayTopology topology, Predicate<GroupKey> withMetrics) {
+		long startedAtNanos = System.nanoTime();
 		try {
 			return this.lists.get().uri(uri(node, "/api/v1/metrics")).exchange((request, response) -> {
 				if (!response.getStatusCode().is2xxSuccessful()) {
@@ -124,6 +139,13 @@ public final class HttpGateways {
 						}
 					}
 				}
+				this.listings.keySet().retainAll(topology.ring().all());
+				this.listings.put(node,
+						new Listing(startedAtNanos,
+								copies.stream()
+									.map(GroupCopy::key)
+									.filter((key) -> !topology.places(key, node))
+									.collect(Collectors.toSet())));
 				return copies;
 			});
 		}
@@ -151,18 +173,55 @@ public final class HttpGateways {
 		return new GroupCopy(node, key, topology.sentAtEpochSeconds(node, pushedAtEpochSeconds), metrics.toString());
 	}
 
+	/** Returns the last list that this proxy has read from a gateway, if any. */
+	@Nullable Listing lastListing(String node) {
+		return this.listings.get(node);
+	}
+
+	/** Reads the lines that a gateway shows to Prometheus and that are wanted. */
+	private List<String> scrape(String node, Predicate<String> wanted) {
+		return this.pushes.get()
+			.uri(uri(node, "/metrics"))
+			.accept(MediaType.TEXT_PLAIN)
+			.exchangeForRequiredValue((request, response) -> {
+				if (!response.getStatusCode().is2xxSuccessful()) {
+					throw response.createException();
+				}
+				List<String> lines = new ArrayList<>();
+				try (BufferedReader text = new BufferedReader(
+						new InputStreamReader(response.getBody(), StandardCharsets.UTF_8))) {
+					for (String line = text.readLine(); line != null; line = text.readLine()) {
+						if (wanted.test(line)) {
+							lines.add(line);
+						}
+					}
+				}
+				return lines;
+			});
+	}
+
 	/** Replaces a group on a gateway with a copy from another one. */
 	void put(String node, GroupCopy copy) {
+		String metrics = FamilyText.withClassicBuckets(copy.metrics(), (wanted) -> scrape(copy.node(), wanted));
 		this.pushes.put()
 			.uri(uri(node, copy.key().path()))
 			.contentType(MediaType.TEXT_PLAIN)
-			.body(copy.metrics().getBytes(StandardCharsets.UTF_8))
+			.body(metrics.getBytes(StandardCharsets.UTF_8))
 			.retrieve()
 			.toBodilessEntity();
 	}
 
 	void delete(String node, GroupKey key) {
 		this.quick.delete().uri(uri(node, key.path())).retrieve().toBodilessEntity();
+	}
+
+	/**
+	 * What a gateway has listed.
+	 *
+	 * @param strays its groups that belonged on another gateway at that time
+	 */
+	record Listing(long startedAtNanos, Set<GroupKey> strays) {
+
 	}
 
 }

@@ -18,10 +18,13 @@ import java.util.function.Predicate;
  * @param misplaced the latest copies that are not on the gateway of their group
  * @param outdated the older copies that can be deleted. A copy on the gateway of its
  * group is not among them, because a push to it may be in flight
+ * @param superseded the older copies that are on the gateway of their group
  * @param duplicates the number of groups on several gateways
+ * @param latest the latest copy of each group
+ * @param notes the {@linkplain RingNote notes} of the proxy, which count as no group
  */
 record Inventory(Set<String> listed, Set<String> empty, List<GroupCopy> misplaced, List<GroupCopy> outdated,
-		int duplicates) {
+		List<GroupCopy> superseded, int duplicates, Map<GroupKey, GroupCopy> latest, List<GroupCopy> notes) {
 
 	static final Inventory NONE = of(Map.of(), (copy) -> true);
 
@@ -33,7 +36,12 @@ record Inventory(Set<String> listed, Set<String> empty, List<GroupCopy> misplace
 		Set<String> empty = new HashSet<>(lists.keySet());
 		Map<GroupKey, GroupCopy> latest = new HashMap<>();
 		List<GroupCopy> older = new ArrayList<>();
+		List<GroupCopy> notes = new ArrayList<>();
 		lists.values().stream().flatMap(List::stream).forEach((copy) -> {
+			if (RingNote.isNote(copy.key())) {
+				notes.add(copy);
+				return;
+			}
 			empty.remove(copy.node());
 			latest.merge(copy.key(), copy, (one, other) -> {
 				boolean later = other.pushedAtEpochSeconds() > one.pushedAtEpochSeconds();
@@ -43,8 +51,8 @@ record Inventory(Set<String> listed, Set<String> empty, List<GroupCopy> misplace
 		});
 		return new Inventory(Set.copyOf(lists.keySet()), empty,
 				latest.values().stream().filter(inPlace.negate()).toList(),
-				older.stream().filter(inPlace.negate()).toList(),
-				(int) older.stream().map(GroupCopy::key).distinct().count());
+				older.stream().filter(inPlace.negate()).toList(), older.stream().filter(inPlace).toList(),
+				(int) older.stream().map(GroupCopy::key).distinct().count(), latest, notes);
 	}
 
 }

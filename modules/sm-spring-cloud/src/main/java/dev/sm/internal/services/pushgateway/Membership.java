@@ -1,6 +1,8 @@
 package dev.sm.internal.services.pushgateway;
 
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -25,14 +27,18 @@ final class Membership {
 
 	private final Map<String, Integer> failures = new HashMap<>();
 
+	private Map<String, String> processes = Map.of();
+
 	/**
 	 * Processes the results of one round of probes.
-	 * @param results whether each gateway has responded successfully
+	 * @param processes the probed gateways that are healthy, each with a text that
+	 * identifies its process
 	 */
-	void recordProbes(Map<String, Boolean> results) {
-		this.failures.keySet().retainAll(results.keySet());
-		results.forEach((node, healthy) -> {
-			if (healthy) {
+	void recordProbes(Set<String> probed, Map<String, String> processes) {
+		this.processes = processes;
+		this.failures.keySet().retainAll(probed);
+		probed.forEach((node) -> {
+			if (processes.containsKey(node)) {
 				this.failures.put(node, 0);
 			}
 			else {
@@ -61,6 +67,29 @@ final class Membership {
 	 */
 	GatewayRing next(GatewayRing ring, Map<String, Integer> candidates, Predicate<String> expected, Inventory cleaned,
 			boolean overdue) {
+		// A gateway is used under one address, or its groups would count as duplicates.
+		Map<String, Integer> members = new TreeMap<>(ring.members());
+		Set<String> inactive = new TreeSet<>(ring.inactive());
+		Set<String> away = new TreeSet<>(ring.away());
+		Map<String, Integer> distinct = new TreeMap<>(candidates);
+		Map<String, String> addresses = new HashMap<>();
+		Comparator<String> preferred = Comparator.comparing((String node) -> !candidates.containsKey(node))
+			.thenComparing((node) -> !ring.members().containsKey(node))
+			.thenComparing(Comparator.naturalOrder());
+		this.processes.keySet().stream().sorted(preferred).forEach((node) -> {
+			String used = addresses.putIfAbsent(this.processes.get(node), node);
+			if (used != null) {
+				if (members.containsKey(node)) {
+					members.putIfAbsent(used, members.get(node));
+				}
+				List.of(members.keySet(), inactive, away, distinct.keySet()).forEach((nodes) -> nodes.remove(node));
+			}
+		});
+		return nextOfDistinct(GatewayRing.of(members, inactive, away), distinct, expected, cleaned, overdue);
+	}
+
+	private GatewayRing nextOfDistinct(GatewayRing ring, Map<String, Integer> candidates, Predicate<String> expected,
+			Inventory cleaned, boolean overdue) {
 		boolean urgent = overdue && ring.members().keySet().stream().noneMatch(this::isAlive);
 		Map<String, Integer> members = new TreeMap<>();
 		candidates.forEach((node, weight) -> {
@@ -85,7 +114,9 @@ final class Membership {
 		others.removeAll(members.keySet());
 		others.removeIf((node) -> !expected.test(node) && isFinished(node, ring, cleaned));
 		Set<String> away = new TreeSet<>(others);
-		away.removeIf((node) -> responds(node) || (isAlive(node) && ring.reachable().contains(node)));
+		// A newcomer may be another address of a gateway that has just missed a probe.
+		boolean identified = ring.reachable().stream().noneMatch((node) -> isAlive(node) && !responds(node));
+		away.removeIf((node) -> ring.reachable().contains(node) ? isAlive(node) : (responds(node) && identified));
 		others.removeAll(away);
 		return GatewayRing.of(members, others, away);
 	}

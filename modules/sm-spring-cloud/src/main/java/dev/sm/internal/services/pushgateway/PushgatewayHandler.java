@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
+import dev.sm.coordination.CoordinationException;
 import dev.sm.internal.services.http.RawBodyFilter;
 import jakarta.servlet.http.HttpServletRequest;
 import org.slf4j.Logger;
@@ -20,6 +21,7 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
+import org.springframework.util.Assert;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClientException;
 import org.springframework.web.servlet.function.HandlerFunction;
@@ -29,7 +31,8 @@ import org.springframework.web.servlet.function.ServerResponse;
 /**
  * Handler that forwards a push to the gateway of its group unchanged, or redirects the
  * client. Other gateways may have copies of the group too: before a POST, the latest one
- * is moved, and before a DELETE, all are deleted. Thread-safe.
+ * is moved, and before a DELETE, all are deleted. Each request holds the lock of its
+ * group. Thread-safe.
  */
 public final class PushgatewayHandler implements HandlerFunction<ServerResponse> {
 
@@ -48,6 +51,8 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 
 	private final HttpGateways gateways;
 
+	private final GroupLocks locks;
+
 	private final GroupMover mover;
 
 	private final ProxyExchange exchange;
@@ -64,10 +69,11 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 	 * unreachable
 	 */
 	public PushgatewayHandler(PushgatewayRouter router, PushgatewayRingManager manager, HttpGateways gateways,
-			GroupMover mover, ProxyExchange exchange, boolean redirects, boolean triesNext) {
+			GroupLocks locks, GroupMover mover, ProxyExchange exchange, boolean redirects, boolean triesNext) {
 		this.router = router;
 		this.manager = manager;
 		this.gateways = gateways;
+		this.locks = locks;
 		this.mover = mover;
 		this.exchange = exchange;
 		this.redirects = redirects;
@@ -86,6 +92,7 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 		GroupKey key;
 		try {
 			key = GroupKey.parse(path);
+			Assert.isTrue(!RingNote.isNote(key), "the job '" + RingNote.JOB + "' is reserved for the proxy");
 			// Web servers accept queries that are not valid in a URI. Answer those with
 			// 400 here, instead of failing when the push is forwarded.
 			URI.create(target);
@@ -96,9 +103,12 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 		if (this.router.ring().members().isEmpty()) {
 			return unavailable("no Pushgateway is known to be healthy");
 		}
-		try {
-			return HttpMethod.DELETE.equals(request.method()) ? delete(request, key, target)
-					: push(request, key, target);
+		try (GroupLocks.Lock lock = this.locks.lock(key)) {
+			return HttpMethod.DELETE.equals(request.method()) ? delete(request, key, target, lock.topology())
+					: push(request, key, target, lock.topology());
+		}
+		catch (CoordinationException ex) {
+			return unavailable(String.valueOf(ex.getMessage()));
 		}
 		catch (TimeoutException ex) {
 			return unavailable("the group may have to move, and the Pushgateways have not listed their groups in time. "
@@ -110,19 +120,13 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 		}
 	}
 
-	private ServerResponse push(ServerRequest request, GroupKey key, String target)
+	private ServerResponse push(ServerRequest request, GroupKey key, String target, GatewayTopology locked)
 			throws InterruptedException, ExecutionException, TimeoutException {
-		GatewayTopology topology = HttpMethod.POST.equals(request.method()) ? this.mover.moveIfMisplaced(key)
-				: this.router.topology();
+		GatewayTopology topology = HttpMethod.POST.equals(request.method()) ? this.mover.moveIfMisplaced(key) : locked;
 		List<String> nodes = topology.nodesFor(key, this.triesNext ? 2 : 1);
 		ServerResponse response = send(request, nodes, target);
 		if (HttpMethod.PUT.equals(request.method()) && response.statusCode().is2xxSuccessful()) {
-			// The gateway that has taken this push may have been retired meanwhile.
-			this.router.ring()
-				.inactive()
-				.stream()
-				.filter((node) -> !nodes.contains(node))
-				.forEach((node) -> deleteFromInactive(node, key));
+			topology.ring().inactive().forEach((node) -> deleteFromInactive(node, key));
 		}
 		return response;
 	}
@@ -144,8 +148,7 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 	 * The group's own gateway comes last. If it lost the latest copy while another one
 	 * kept an older copy, metrics that were removed long ago would be back.
 	 */
-	private ServerResponse delete(ServerRequest request, GroupKey key, String target) {
-		GatewayTopology topology = this.router.topology();
+	private ServerResponse delete(ServerRequest request, GroupKey key, String target, GatewayTopology topology) {
 		if (!topology.ring().away().isEmpty()) {
 			return unavailable(
 					"the Pushgateways " + topology.ring().away() + " may have the group, and cannot be reached. "

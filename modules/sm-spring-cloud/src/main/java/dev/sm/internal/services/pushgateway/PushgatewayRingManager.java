@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.concurrent.ThrottledLogger;
+import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.services.pushgateway.PushgatewayStatus.Gateway;
 import dev.sm.internal.services.pushgateway.PushgatewayStatus.State;
@@ -68,13 +69,14 @@ public final class PushgatewayRingManager implements AutoCloseable {
 	 * that all instances know it
 	 */
 	public PushgatewayRingManager(CoordinationStore store, String prefix, String name, PushgatewayRouter router,
-			KnownGateways discovery, HttpGateways gateways, Duration settleTime) {
+			KnownGateways discovery, HttpGateways gateways, GroupLocks locks, Duration settleTime) {
 		this.router = router;
 		this.ringStore = new RingStore(store, prefix, name, router);
 		this.discovery = discovery;
 		this.gateways = gateways;
 		this.settleTime = settleTime;
-		this.cleanUp = new CleanUp(router, gateways, settleTime, this::isLeader);
+		this.cleanUp = new CleanUp(router, gateways, locks, store instanceof LocalCoordinationStore, settleTime,
+				this::isLeader);
 	}
 
 	public void start(Duration interval) {
@@ -135,9 +137,14 @@ public final class PushgatewayRingManager implements AutoCloseable {
 	private void updateRing() {
 		Map<String, Integer> candidates = this.discovery.get();
 		GatewayTopology topology = this.router.topology();
+		Set<String> forgotten = this.router.forgotten(this.cleanUp.last());
+		if (!forgotten.isEmpty()) {
+			store(topology, topology.ring().withAway(forgotten));
+			topology = this.router.topology();
+		}
 		Set<String> all = topology.ring().all();
 		all.addAll(candidates.keySet());
-		this.membership.recordProbes(this.gateways.probe(all));
+		this.membership.recordProbes(all, this.gateways.probe(all));
 		boolean overdue = !topology.ring().inactive().isEmpty()
 				&& System.nanoTime() - topology.sinceNanos() > this.settleTime.toNanos();
 		store(topology, this.membership.next(topology.ring(), candidates, this.discovery::isExpected,

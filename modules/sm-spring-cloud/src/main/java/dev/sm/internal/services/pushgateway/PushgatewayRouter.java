@@ -2,9 +2,13 @@ package dev.sm.internal.services.pushgateway;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import dev.sm.continuum.Continuum;
@@ -26,6 +30,9 @@ public final class PushgatewayRouter {
 	/** The first topology of each recent set of members, the latest first. */
 	private volatile List<GatewayTopology> history = List.of(this.topology);
 
+	/** The gateways of all rings so far. */
+	private final Set<String> known = ConcurrentHashMap.newKeySet();
+
 	/**
 	 * Creates a router without gateways.
 	 * @param algorithm creates a continuum from gateways and their weights, of which at
@@ -43,6 +50,7 @@ public final class PushgatewayRouter {
 			.members()
 			.keySet()
 			.forEach((node) -> leftAtEpochSeconds.put(node, System.currentTimeMillis() / 1000.0));
+		ring.away().forEach((node) -> leftAtEpochSeconds.putIfAbsent(node, System.currentTimeMillis() / 1000.0));
 		leftAtEpochSeconds.keySet().removeIf((node) -> !ring.inactive().contains(node) && !ring.away().contains(node));
 		GatewayTopology next = new GatewayTopology(ring, sameMembers ? before.continuum() : continuum(ring), revision,
 				System.nanoTime(), leftAtEpochSeconds, new CompletableFuture<>());
@@ -50,6 +58,7 @@ public final class PushgatewayRouter {
 			this.history = Stream.concat(Stream.of(next), this.history.stream()).limit(MAX_HISTORY).toList();
 		}
 		this.topology = next;
+		this.known.addAll(ring.all());
 		before.replaced().complete(true);
 	}
 
@@ -70,14 +79,13 @@ public final class PushgatewayRouter {
 	}
 
 	/**
-	 * Whether this proxy may have sent a group to another gateway than its present one.
+	 * Whether this proxy may have sent a group to one of certain gateways.
 	 * @param sinceNanos the beginning of the period, by {@link System#nanoTime()}
 	 */
-	boolean hasMovedSince(GroupKey key, GatewayTopology present, long sinceNanos) {
-		String node = present.nodeFor(key);
+	boolean hasPlacedSince(GroupKey key, Predicate<String> nodes, long sinceNanos) {
 		for (GatewayTopology former : this.history) {
 			String formerNode = former.nodeFor(key);
-			if (formerNode != null && !formerNode.equals(node)) {
+			if (formerNode != null && nodes.test(formerNode)) {
 				return true;
 			}
 			if (formerNode == null || former.sinceNanos() - sinceNanos <= 0) {
@@ -85,6 +93,15 @@ public final class PushgatewayRouter {
 			}
 		}
 		return true;
+	}
+
+	/** Returns the gateways that only the notes from before a restart know. */
+	Set<String> forgotten(Inventory inventory) {
+		return inventory.notes()
+			.stream()
+			.flatMap(RingNote::nodes)
+			.filter((node) -> !this.known.contains(node))
+			.collect(Collectors.toSet());
 	}
 
 	/** Returns since when the members are unchanged, by {@link System#nanoTime()}. */

@@ -46,10 +46,14 @@ final class RingStore {
 
 	RingStore(CoordinationStore store, String prefix, String name, PushgatewayRouter router) {
 		this.store = store;
-		this.key = Keys.child(Keys.child(prefix, "pushgateways"), name);
+		this.key = key(prefix, name);
 		this.router = router;
 		this.cache = new StoreCache(store, this.key, this.loop, (task) -> this.loop.later(RETRY_DELAY.toNanos(), task),
 				this::changed);
+	}
+
+	static String key(String prefix, String name) {
+		return Keys.child(Keys.child(prefix, "pushgateways"), name);
 	}
 
 	/** Starts to read and watch the set. Returns immediately. */

@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -27,6 +28,18 @@ final class FakeGateway implements AutoCloseable {
 	final Map<String, Integer> groups = new ConcurrentHashMap<>();
 
 	final List<String> changes = new CopyOnWriteArrayList<>();
+
+	/** Further groups, as they are listed. */
+	final List<Map<String, ?>> listedAsTheyAre = new CopyOnWriteArrayList<>();
+
+	/** The note that the proxy has stored last. */
+	volatile String note = "";
+
+	/** What Prometheus scrapes. */
+	volatile String scraped = "";
+
+	volatile Runnable onList = () -> {
+	};
 
 	final AtomicInteger lists = new AtomicInteger();
 
@@ -49,8 +62,9 @@ final class FakeGateway implements AutoCloseable {
 		}
 		this.server.setExecutor(this.threads);
 		this.server.createContext("/-/healthy", (exchange) -> respond(exchange, 200, "OK"));
+		this.server.createContext("/api/v1/status", (exchange) -> respond(exchange, 200, Map.of("start_time", node())));
 		this.server.createContext("/api/v1/metrics", this::list);
-		this.server.createContext("/metrics/", this::change);
+		this.server.createContext("/metrics", this::change);
 		this.server.start();
 	}
 
@@ -59,8 +73,11 @@ final class FakeGateway implements AutoCloseable {
 	}
 
 	private void list(HttpExchange exchange) throws IOException {
-		List<Map<String, ?>> data = this.groups.entrySet().stream().map(FakeGateway::listed).toList();
+		List<Map<String, ?>> data = Stream
+			.concat(this.groups.entrySet().stream().map(FakeGateway::listed), this.listedAsTheyAre.stream())
+			.toList();
 		this.lists.incrementAndGet();
+		this.onList.run();
 		respond(exchange, this.listStatus.join(), Map.of("status", "success", "data", data));
 	}
 
@@ -72,8 +89,17 @@ final class FakeGateway implements AutoCloseable {
 	}
 
 	private void change(HttpExchange exchange) throws IOException {
+		if (exchange.getRequestMethod().equals("GET")) {
+			respond(exchange, 200, this.scraped);
+			return;
+		}
 		String job = GroupKey.parse(exchange.getRequestURI().getRawPath()).labels().get("job");
 		String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+		if (job.equals(RingNote.JOB)) {
+			this.note = body;
+			respond(exchange, 200, "");
+			return;
+		}
 		this.changes.add((exchange.getRequestMethod() + " " + job + " " + body).strip());
 		if (exchange.getRequestMethod().equals("DELETE")) {
 			this.groups.remove(job);
@@ -85,7 +111,9 @@ final class FakeGateway implements AutoCloseable {
 	private static void respond(HttpExchange exchange, int status, Object body) throws IOException {
 		try (exchange) {
 			exchange.sendResponseHeaders(status, 0);
-			exchange.getResponseBody().write(JsonMapper.shared().writeValueAsBytes(body));
+			exchange.getResponseBody()
+				.write((body instanceof String text) ? text.getBytes(StandardCharsets.UTF_8)
+						: JsonMapper.shared().writeValueAsBytes(body));
 		}
 	}
 

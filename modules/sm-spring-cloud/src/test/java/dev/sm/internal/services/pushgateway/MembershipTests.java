@@ -2,6 +2,7 @@ package dev.sm.internal.services.pushgateway;
 
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -10,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** Gateways have one letter each, and a ring is its members, inactive and away ones. */
+/**
+ * Gateways have one letter each, and a ring is its members, inactive and away ones. A
+ * capital letter is another address of the same gateway.
+ */
 class MembershipTests {
 
 	private final Membership membership = new Membership();
@@ -66,6 +70,26 @@ class MembershipTests {
 	}
 
 	@Test
+	void aSecondAddressOfAGatewayStaysOutOfTheRing() {
+		probe(1, "aAb", "");
+		assertThat(next(ring("ab", "", ""), "aAb")).isEqualTo(ring("ab", "", ""));
+		assertThat(next(ring("aAb", "", ""), "aAb")).isEqualTo(ring("Ab", "", ""));
+		assertThat(next(ring("b", "", "aA"), "aAb")).isEqualTo(ring("b", "A", ""));
+	}
+
+	@Test
+	void aNewAddressOfAMemberReplacesTheFormerOne() {
+		probe(1, "aAb", "");
+		assertThat(next(ring("ab", "", ""), "Ab")).isEqualTo(ring("Ab", "", ""));
+	}
+
+	@Test
+	void aNewAddressWaitsWhileItCannotBeComparedWithAMember() {
+		probe(1, "Ab", "a");
+		assertThat(next(ring("ab", "", ""), "aAb")).isEqualTo(ring("ab", "", "A"));
+	}
+
+	@Test
 	void aRingIsReadAsItWasWritten() {
 		GatewayRing ring = GatewayRing.of(Map.of("a:1", 100, "[::1]:9091", 0), Set.of("b:1"), Set.of("c:1"));
 		assertThat(GatewayRing.decode(ring.encode())).isEqualTo(ring);
@@ -75,10 +99,10 @@ class MembershipTests {
 	}
 
 	private void probe(int times, String healthy, String failing) {
-		Map<String, Boolean> results = new HashMap<>();
-		nodes(healthy + failing).forEach((node) -> results.put(node, healthy.contains(node)));
+		Map<String, String> processes = new HashMap<>();
+		nodes(healthy).forEach((node) -> processes.put(node, node.toLowerCase(Locale.ROOT)));
 		for (int i = 0; i < times; i++) {
-			this.membership.recordProbes(results);
+			this.membership.recordProbes(nodes(healthy + failing), processes);
 		}
 	}
 
@@ -91,7 +115,7 @@ class MembershipTests {
 	}
 
 	private static Inventory cleaned(String listed, String empty) {
-		return new Inventory(nodes(listed), nodes(empty), List.of(), List.of(), 0);
+		return new Inventory(nodes(listed), nodes(empty), List.of(), List.of(), List.of(), 0, Map.of(), List.of());
 	}
 
 	private static GatewayRing ring(String members, String inactive, String away) {

@@ -18,11 +18,14 @@ import java.util.stream.Stream;
 
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumSpec;
+import dev.sm.coordination.Transaction;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.ownership.ManagedShard;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.cloud.gateway.server.mvc.handler.ProxyExchange;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
@@ -65,12 +68,15 @@ class ProxyTests {
 	@AutoClose
 	private final LocalCoordinationStore store = LocalCoordinationStore.shared("proxy-" + this.own.node());
 
+	private GroupLocks locks = locks(Duration.ofSeconds(30));
+
 	@AutoClose
 	private final PushgatewayRingManager manager = new PushgatewayRingManager(this.store, "/sm", "g", this.router,
 			new KnownGateways("g", List.of(this.own.node(), this.other.node()), List.of(), Set::of), this.gateways,
-			Duration.ofMillis(100));
+			this.locks, Duration.ofMillis(100));
 
-	private GroupMover mover = new GroupMover(this.router, this.gateways, Duration.ZERO, Duration.ofSeconds(30));
+	private GroupMover mover = new GroupMover(this.router, this.gateways, this.locks, Duration.ZERO,
+			Duration.ofSeconds(30), false);
 
 	/** The gateways that the requests themselves were forwarded to. */
 	private final List<String> forwarded = new CopyOnWriteArrayList<>();
@@ -96,12 +102,12 @@ class ProxyTests {
 		RestClient writes = this.rest.mutate().requestInterceptor((request, body, execution) -> {
 			if (second.getState() == Thread.State.NEW) {
 				second.start();
-				await().until(() -> secondPost.isDone() || second.getState() == Thread.State.WAITING);
+				await().until(() -> secondPost.isDone() || second.getState() == Thread.State.TIMED_WAITING);
 			}
 			return execution.execute(request, body);
 		}).build();
-		this.mover = new GroupMover(this.router, new HttpGateways(writes, writes, this.rest), Duration.ZERO,
-				Duration.ofSeconds(30));
+		this.mover = new GroupMover(this.router, new HttpGateways(writes, writes, this.rest), this.locks, Duration.ZERO,
+				Duration.ofSeconds(30), false);
 		this.other.groups.put(this.job, 1);
 		useMembers(this.own, this.other);
 		assertThat(send("POST", this.job)).isEqualTo(200);
@@ -129,22 +135,22 @@ class ProxyTests {
 	}
 
 	@Test
-	void afterAChangeOnlyPostsOfGroupsThatHaveMovedWaitForTheLists() throws Exception {
-		useMembers(this.other);
+	void afterAChangeTheListsAreReadOnceEvenIfThisProxyHasMissedTheRingInBetween() throws Exception {
+		useMembers(this.own, this.other);
 		send("POST", this.job);
 		this.other.groups.put(this.job, 1);
 		useMembers(this.own, this.other);
+		send("POST", this.job);
+		send("POST", this.job);
 		send("POST", jobOf(this.other));
-		assertThat(this.other.lists).hasValue(1);
-		send("POST", this.job);
-		send("POST", this.job);
 		assertThat(this.other.lists).hasValue(2);
 		assertThat(this.own.changes).hasSize(1);
 	}
 
 	@Test
 	void aGroupThatAProxyWithTheFormerRingHasPushedIsFound() throws Exception {
-		this.mover = new GroupMover(this.router, this.gateways, Duration.ofHours(1), Duration.ofSeconds(30));
+		this.mover = new GroupMover(this.router, this.gateways, this.locks, Duration.ofHours(1), Duration.ofSeconds(30),
+				false);
 		useMembers(this.other);
 		useMembers(this.own, this.other);
 		send("POST", "another");
@@ -159,7 +165,8 @@ class ProxyTests {
 		this.other.listStatus = CompletableFuture.completedFuture(500);
 		assertThat(send("POST", this.job)).isEqualTo(503);
 		this.other.listStatus = new CompletableFuture<>();
-		this.mover = new GroupMover(this.router, this.gateways, Duration.ZERO, Duration.ofMillis(10));
+		this.mover = new GroupMover(this.router, this.gateways, this.locks, Duration.ZERO, Duration.ofMillis(10),
+				false);
 		assertThat(send("POST", this.job)).isEqualTo(503);
 		assertThat(this.forwarded).isEmpty();
 		assertThat(send("PUT", this.job)).isEqualTo(200);
@@ -167,13 +174,13 @@ class ProxyTests {
 
 	@Test
 	void aPostDoesNotWaitForAGatewayThatHasLeftTheRingOrIsDown() throws Exception {
+		this.own.groups.put(this.job, 1);
 		useMembers(this.own, this.other);
 		this.other.listStatus = new CompletableFuture<>();
 		FutureTask<Integer> post = new FutureTask<>(() -> send("POST", this.job));
 		new Thread(post).start();
 		await().until(() -> this.other.lists.get() == 1);
-		this.router.use(GatewayRing.of(Map.of(this.own.node(), 100), Set.of("127.0.0.1:1"), Set.of(this.other.node())),
-				2);
+		use(GatewayRing.of(Map.of(this.own.node(), 100), Set.of("127.0.0.1:1"), Set.of(this.other.node())));
 		assertThat(post.get()).isEqualTo(200);
 	}
 
@@ -186,11 +193,11 @@ class ProxyTests {
 			}
 			return execution.execute(request, body);
 		}).build();
-		this.mover = new GroupMover(this.router, new HttpGateways(this.rest, this.rest, lists), Duration.ZERO,
-				Duration.ofSeconds(30));
+		this.mover = new GroupMover(this.router, new HttpGateways(this.rest, this.rest, lists), this.locks,
+				Duration.ZERO, Duration.ofSeconds(30), false);
 		this.other.groups.put(this.job, 1);
 		useMembers(this.own, this.other);
-		assertThat(send("POST", "another")).isEqualTo(200);
+		assertThat(send("POST", this.job)).isEqualTo(503);
 		restarting.clear();
 		send("POST", this.job);
 		assertThat(this.own.changes).singleElement().asString().startsWith("PUT " + this.job);
@@ -199,10 +206,11 @@ class ProxyTests {
 	@Test
 	void theListsAreReadOnceMoreWhenARetiredGatewayReturns() throws Exception {
 		this.other.groups.put(this.job, 1);
-		this.router.use(GatewayRing.of(weights(this.own), Set.of(), Set.of(this.other.node())), 1);
+		this.own.groups.put("another", 1);
+		use(GatewayRing.of(weights(this.own), Set.of(), Set.of(this.other.node())));
 		send("POST", "another");
 		send("POST", "another");
-		this.router.use(GatewayRing.of(weights(this.own), Set.of(this.other.node()), Set.of()), 2);
+		use(GatewayRing.of(weights(this.own), Set.of(this.other.node()), Set.of()));
 		send("POST", this.job);
 		send("POST", "another");
 		assertThat(this.own.changes).singleElement().asString().startsWith("PUT " + this.job);
@@ -215,7 +223,7 @@ class ProxyTests {
 		assertThat(send("DELETE", this.job)).isEqualTo(200);
 		send("PUT", this.job);
 		assertThat(this.other.changes).containsExactly("DELETE " + this.job);
-		this.router.use(GatewayRing.of(Map.of(this.own.node(), 100), Set.of(this.other.node()), Set.of()), 2);
+		use(GatewayRing.of(Map.of(this.own.node(), 100), Set.of(this.other.node()), Set.of()));
 		send("DELETE", "deleted");
 		send("PUT", "replaced");
 		assertThat(this.other.changes).endsWith("DELETE deleted", "DELETE replaced");
@@ -224,16 +232,16 @@ class ProxyTests {
 	@Test
 	void aPutStaysOnAGatewayThatIsRetiredDuringTheRequest() throws Exception {
 		useMembers(this.own, this.other);
-		this.onForward = (node) -> this.router.use(GatewayRing.of(weights(this.other), Set.of(node), Set.of()), 2);
+		this.onForward = (node) -> use(GatewayRing.of(weights(this.other), Set.of(node), Set.of()));
 		assertThat(send("PUT", this.job)).isEqualTo(200);
 		assertThat(this.own.changes).isEmpty();
 	}
 
 	@Test
 	void aDeleteIsRefusedAndKeepsTheLatestCopyWhileAGatewayCannotBeReached() throws Exception {
-		this.router.use(GatewayRing.of(Map.of(this.own.node(), 100), Set.of(), Set.of(this.other.node())), 1);
+		use(GatewayRing.of(Map.of(this.own.node(), 100), Set.of(), Set.of(this.other.node())));
 		assertThat(send("DELETE", this.job)).isEqualTo(503);
-		this.router.use(GatewayRing.of(Map.of(this.own.node(), 100), Set.of("127.0.0.1:1"), Set.of()), 2);
+		use(GatewayRing.of(Map.of(this.own.node(), 100), Set.of("127.0.0.1:1"), Set.of()));
 		assertThat(send("DELETE", this.job)).isEqualTo(503);
 		assertThat(this.forwarded).isEmpty();
 		assertThat(this.own.changes).isEmpty();
@@ -267,10 +275,14 @@ class ProxyTests {
 		this.own.groups.put(this.job, 2);
 		this.other.groups.put(this.job, 1);
 		useMembers(this.own, this.other);
-		assertThat(new CleanUp(this.router, this.gateways, Duration.ofHours(1), () -> true).runIfDue()).isFalse();
-		assertThat(new CleanUp(this.router, this.gateways, Duration.ZERO, () -> false).runIfDue()).isFalse();
+		assertThat(
+				new CleanUp(this.router, this.gateways, this.locks, false, Duration.ofHours(1), () -> true).runIfDue())
+			.isFalse();
+		assertThat(new CleanUp(this.router, this.gateways, this.locks, false, Duration.ZERO, () -> false).runIfDue())
+			.isFalse();
 		assertThat(this.other.changes).isEmpty();
-		assertThat(new CleanUp(this.router, this.gateways, Duration.ZERO, () -> true).runIfDue()).isTrue();
+		assertThat(new CleanUp(this.router, this.gateways, this.locks, false, Duration.ZERO, () -> true).runIfDue())
+			.isTrue();
 		assertThat(this.other.groups).isEmpty();
 		assertThat(this.own.changes).isEmpty();
 	}
@@ -279,11 +291,11 @@ class ProxyTests {
 	void aGatewayThatReturnsKeepsItsLaterCopiesButNotThoseOfPushesThatItExecutedLate() throws Exception {
 		int now = Math.toIntExact(Instant.now().getEpochSecond());
 		useMembers(this.own, this.other);
-		this.router.use(GatewayRing.of(weights(this.other), Set.of(), Set.of(this.own.node())), 2);
-		this.router.use(GatewayRing.of(weights(this.other), Set.of(this.own.node()), Set.of()), 3);
+		use(GatewayRing.of(weights(this.other), Set.of(), Set.of(this.own.node())));
+		use(GatewayRing.of(weights(this.other), Set.of(this.own.node()), Set.of()));
 		this.own.groups.putAll(Map.of("before-the-freeze", now - 100, "at-the-thaw", now + 200));
 		this.other.groups.putAll(Map.of("before-the-freeze", now - 200, "at-the-thaw", now + 100));
-		new CleanUp(this.router, this.gateways, Duration.ZERO, () -> true).runIfDue();
+		new CleanUp(this.router, this.gateways, this.locks, false, Duration.ZERO, () -> true).runIfDue();
 		assertThat(this.own.groups).containsOnlyKeys("before-the-freeze");
 	}
 
@@ -291,13 +303,155 @@ class ProxyTests {
 	void aCleanupStopsWhenTheRingChanges() throws Exception {
 		this.own.groups.putAll(Map.of("first", 2, "second", 2));
 		this.other.groups.putAll(Map.of("first", 1, "second", 1));
-		this.router.use(GatewayRing.of(Map.of(this.own.node(), 100), Set.of(this.other.node()), Set.of()), 1);
-		CleanUp cleanUp = new CleanUp(this.router, this.gateways, Duration.ZERO, () -> {
+		use(GatewayRing.of(Map.of(this.own.node(), 100), Set.of(this.other.node()), Set.of()));
+		CleanUp cleanUp = new CleanUp(this.router, this.gateways, this.locks, false, Duration.ZERO, () -> {
 			useMembers(this.other);
 			return true;
 		});
 		assertThat(cleanUp.runIfDue()).isFalse();
 		assertThat(this.other.groups).hasSize(1);
+	}
+
+	@Test
+	void aPostIsRejectedWhileItsMetricsMayBeOnAGatewayThatIsAwayUntilAPutReplacesThem() throws Exception {
+		this.other.groups.put(this.job, 1);
+		this.own.groups.put(this.job, 2);
+		useMembers(this.own, this.other);
+		send("POST", "another");
+		this.forwarded.clear();
+		use(GatewayRing.of(weights(this.other), Set.of(), Set.of(this.own.node())));
+		assertThat(send("POST", this.job)).isEqualTo(503);
+		assertThat(this.forwarded).isEmpty();
+		assertThat(send("POST", jobOf(this.other))).isEqualTo(200);
+		this.other.groups.put(this.job, Integer.MAX_VALUE);
+		assertThat(send("POST", this.job)).isEqualTo(200);
+	}
+
+	@Test
+	void aPostIsRejectedIfItsGroupHadNotLeftTheGatewayThatIsAway() throws Exception {
+		this.other.groups.put(this.job, 1);
+		useMembers(this.own, this.other);
+		send("POST", "another");
+		use(GatewayRing.of(weights(this.own), Set.of(), Set.of(this.other.node())));
+		assertThat(send("POST", this.job)).isEqualTo(503);
+	}
+
+	@Test
+	void aPostStartsItsGroupEmptyIfTheNextGatewayIsToBeTried() throws Exception {
+		this.mover = new GroupMover(this.router, this.gateways, this.locks, Duration.ZERO, Duration.ofSeconds(30),
+				true);
+		use(GatewayRing.of(weights(this.other), Set.of(), Set.of(this.own.node())));
+		assertThat(send("POST", this.job)).isEqualTo(200);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "PUT", "POST", "DELETE" })
+	void aRequestIsRejectedWhileAnotherProxyChangesItsGroup(String method) throws Exception {
+		useMembers(this.own, this.other);
+		GroupLocks.Lock held = this.locks.lock(key());
+		this.locks = locks(Duration.ofMillis(100));
+		assertThat(send(method, this.job)).isEqualTo(503);
+		assertThat(this.forwarded).isEmpty();
+		held.close();
+		this.locks = locks(Duration.ofSeconds(30));
+		assertThat(send(method, this.job)).isEqualTo(200);
+	}
+
+	@Test
+	void theLockOfAProxyThatHasCrashedExpires() throws Exception {
+		useMembers(this.own, this.other);
+		GroupLocks.Lock abandoned = locks(Duration.ofMillis(20)).lock(key());
+		assertThat(send("PUT", this.job)).isEqualTo(200);
+		assertThat(abandoned.allowsWrite()).isFalse();
+	}
+
+	@Test
+	void aProxyThatHasNotLearnedOfAChangeForwardsNothing() throws Exception {
+		useMembers(this.other);
+		store(GatewayRing.of(weights(this.own, this.other), Set.of(), Set.of()));
+		this.locks = locks(Duration.ofMillis(100));
+		assertThat(send("PUT", this.job)).isEqualTo(503);
+		assertThat(this.forwarded).isEmpty();
+	}
+
+	@Test
+	void aSlowPushWithTheFormerRingIsAwaitedByTheCleanupAndFoundByTheNextPost() throws Exception {
+		use(GatewayRing.of(weights(this.own), Set.of(this.other.node()), Set.of()));
+		GroupLocks.Lock slow = this.locks.lock(key());
+		use(GatewayRing.of(weights(this.own), Set.of(this.other.node()), Set.of()));
+		assertThat(new CleanUp(this.router, this.gateways, this.locks, false, Duration.ZERO, () -> true).runIfDue())
+			.isFalse();
+		send("POST", "another");
+		this.other.groups.put(this.job, 1);
+		slow.close();
+		send("POST", this.job);
+		assertThat(this.own.changes).singleElement().asString().startsWith("PUT " + this.job);
+	}
+
+	@Test
+	void anOlderCopyOnTheGatewayOfItsGroupIsDeletedUnlessAPushHasRenewedIt() throws Exception {
+		this.own.groups.putAll(Map.of("older", 1, "renewed", 1));
+		this.other.groups.putAll(Map.of("older", 2, "renewed", 2));
+		use(GatewayRing.of(weights(this.own), Set.of(this.other.node()), Set.of()));
+		this.own.onList = () -> this.own.groups.put("renewed", 3);
+		new CleanUp(this.router, this.gateways, this.locks, false, Duration.ZERO, () -> true).runIfDue();
+		assertThat(this.own.groups).containsOnlyKeys("renewed");
+		assertThat(this.other.groups).containsKey("older");
+	}
+
+	@Test
+	void aRestartedProxyLearnsOfARetiredGatewayFromTheOthers() throws Exception {
+		try (FakeGateway retired = new FakeGateway()) {
+			retired.groups.put(this.job, 1);
+			this.own.listedAsTheyAre
+				.add(Map.of("labels", Map.of("job", RingNote.JOB, "instance", this.own.node()), "sm_pushgateway_known",
+						Map.of("metrics", List.of(Map.of("labels", Map.of("gateway", retired.node()), "value", "1")))));
+			useMembers(this.own, this.other);
+			assertThat(send("POST", this.job)).isEqualTo(503);
+			lead();
+			await().until(() -> this.router.ring().inactive().contains(retired.node())
+					&& this.other.note.contains(retired.node()));
+			assertThat(send("POST", this.job)).isEqualTo(200);
+			assertThat(retired.groups).isEmpty();
+			assertThat(send("PUT", RingNote.JOB)).isEqualTo(400);
+		}
+	}
+
+	@Test
+	void aMoveKeepsTheClassicBucketsThatOnlyTheScrapeShows() throws Exception {
+		Map<String, ?> histogram = Map.of("labels", Map.of("job", "j", "instance", "", "z", "1"), "count", "2", "sum",
+				"3", "buckets", List.of(List.of(0, "1", "2", "2")));
+		this.other.listedAsTheyAre
+			.add(Map.of("labels", Map.of("job", "j"), "h", Map.of("type", "HISTOGRAM", "metrics", List.of(histogram))));
+		String buckets = """
+				h_bucket{instance="",job="j",z="1",le="1.5"} 1
+				h_bucket{instance="",job="j",z="1",le="+Inf"} 2
+				""";
+		this.other.scraped = buckets + buckets.replace("job=\"j", "job=\"another");
+		use(GatewayRing.of(weights(this.own), Set.of(this.other.node()), Set.of()));
+		assertThat(send("POST", "j")).isEqualTo(200);
+		assertThat(this.own.changes).singleElement()
+			.asString()
+			.startsWith("PUT j # TYPE h histogram\n" + buckets + "h_sum");
+	}
+
+	private GroupKey key() {
+		return GroupKey.parse("/metrics/job/" + this.job);
+	}
+
+	private GroupLocks locks(Duration timeout) {
+		return new GroupLocks(this.store, "/sm", "g", this.router, timeout);
+	}
+
+	private long store(GatewayRing ring) {
+		return this.store.commit(Transaction.builder().put(RingStore.key("/sm", "g"), ring.encode()).build())
+			.toCompletableFuture()
+			.join()
+			.revision();
+	}
+
+	private void use(GatewayRing ring) {
+		this.router.use(ring, store(ring));
 	}
 
 	private void lead() {
@@ -309,7 +463,7 @@ class ProxyTests {
 	}
 
 	private void useMembers(FakeGateway... members) {
-		this.router.use(GatewayRing.of(weights(members), Set.of(), Set.of()), 1);
+		use(GatewayRing.of(weights(members), Set.of(), Set.of()));
 	}
 
 	private static Map<String, Integer> weights(FakeGateway... members) {
@@ -334,7 +488,8 @@ class ProxyTests {
 		};
 		MockHttpServletRequest request = new MockHttpServletRequest(method, "/metrics/job/" + job);
 		ServletRequestPathUtils.parseAndCache(request);
-		return new PushgatewayHandler(this.router, this.manager, this.gateways, this.mover, exchange, false, true)
+		return new PushgatewayHandler(this.router, this.manager, this.gateways, this.locks, this.mover, exchange, false,
+				true)
 			.handle(ServerRequest.create(request, List.of()))
 			.statusCode()
 			.value();
