@@ -1,6 +1,7 @@
 package dev.sm.internal.services.pushgateway;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.Map;
@@ -66,7 +67,13 @@ public record GroupKey(SortedMap<String, String> labels) {
 	 */
 	private static String decode(String value) {
 		String unpadded = value.replaceAll("=+$", "");
-		return new String(Base64.getUrlDecoder().decode(unpadded), StandardCharsets.UTF_8);
+		byte[] bytes = Base64.getUrlDecoder().decode(unpadded);
+		String text = new String(bytes, StandardCharsets.UTF_8);
+		// A gateway records the failed push under such a label, and then fails each
+		// scrape.
+		Assert.isTrue(Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8)),
+				"each label of a group must have a value in UTF-8");
+		return text;
 	}
 
 	/**

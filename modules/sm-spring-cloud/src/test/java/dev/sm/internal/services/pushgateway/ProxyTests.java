@@ -435,6 +435,13 @@ class ProxyTests {
 			.startsWith("PUT j # TYPE h histogram\n" + buckets + "h_sum");
 	}
 
+	@Test
+	void aLabelThatIsNotUtf8ReachesNoGateway() throws Exception {
+		useMembers(this.own, this.other);
+		assertThat(send("PUT", "j/a@base64/_w")).isEqualTo(400);
+		assertThat(this.forwarded).isEmpty();
+	}
+
 	private GroupKey key() {
 		return GroupKey.parse("/metrics/job/" + this.job);
 	}
