@@ -14,6 +14,7 @@ import dev.sm.continuum.ContinuumAlgorithms;
 import dev.sm.continuum.ContinuumSpec;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.concurrent.Threads;
+import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.loadbalancer.InstanceHealth;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import dev.sm.internal.services.http.RawBodyFilter;
@@ -109,7 +110,7 @@ public final class SmPushgatewayAutoConfiguration {
 		KnownGateways gateways = new KnownGateways(settings.service(), settings.gateways(),
 				discovery.orderedStream().toList(), () -> maintenance.inMaintenance(settings.service()));
 		return new PushgatewayRingManager(store, properties.coordination().prefix(), settings.service(), router,
-				gateways, client, locks, settings.stabilizationWindow());
+				gateways, client, locks, store instanceof LocalCoordinationStore, settings.stabilizationWindow());
 	}
 
 	@Bean

@@ -12,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.concurrent.ThrottledLogger;
-import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.services.pushgateway.PushgatewayStatus.Gateway;
 import dev.sm.internal.services.pushgateway.PushgatewayStatus.State;
@@ -65,18 +64,18 @@ public final class PushgatewayRingManager implements AutoCloseable {
 	 * gateways
 	 * @param prefix the key prefix for all data in the store
 	 * @param name the service name of the gateways
+	 * @param keepsNotes whether the store forgets the gateways when the proxy restarts
 	 * @param settleTime how long the set must be unchanged before copies are removed, so
 	 * that all instances know it
 	 */
 	public PushgatewayRingManager(CoordinationStore store, String prefix, String name, PushgatewayRouter router,
-			KnownGateways discovery, HttpGateways gateways, GroupLocks locks, Duration settleTime) {
+			KnownGateways discovery, HttpGateways gateways, GroupLocks locks, boolean keepsNotes, Duration settleTime) {
 		this.router = router;
 		this.ringStore = new RingStore(store, prefix, name, router);
 		this.discovery = discovery;
 		this.gateways = gateways;
 		this.settleTime = settleTime;
-		this.cleanUp = new CleanUp(router, gateways, locks, store instanceof LocalCoordinationStore, settleTime,
-				this::isLeader);
+		this.cleanUp = new CleanUp(router, gateways, locks, keepsNotes, settleTime, this::isLeader);
 	}
 
 	public void start(Duration interval) {

@@ -73,7 +73,7 @@ class ProxyTests {
 	@AutoClose
 	private final PushgatewayRingManager manager = new PushgatewayRingManager(this.store, "/sm", "g", this.router,
 			new KnownGateways("g", List.of(this.own.node(), this.other.node()), List.of(), Set::of), this.gateways,
-			this.locks, Duration.ofMillis(100));
+			this.locks, true, Duration.ofMillis(100));
 
 	private GroupMover mover = new GroupMover(this.router, this.gateways, this.locks, Duration.ZERO,
 			Duration.ofSeconds(30), false);
