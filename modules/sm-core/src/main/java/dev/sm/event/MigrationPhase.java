@@ -21,8 +21,8 @@ public enum MigrationPhase {
 	AWARE,
 
 	/**
-	 * The migration was reversed. No key moves until the old nodes have removed their
-	 * notes of which keys had left.
+	 * The migration was aborted, and the moves that were in progress are completed,
+	 * before the keys move back.
 	 */
 	SETTLE,
 

@@ -27,8 +27,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Migrates a pool of real Redis servers from three to four and back, again and again,
  * under real processes that read and write hot keys, and that are paused for longer than
  * their sessions live and killed, whoever copies among them; migrations are also taken
- * back in the middle, repeatedly and by all members at once. What every client asked and was answered is checked for
- * linearizability, key by key.
+ * back in the middle, repeatedly and by all members at once. What every client asked and
+ * was answered is checked for linearizability, key by key.
  */
 @Tag("nightly")
 class HistoriesTests {

@@ -146,7 +146,7 @@ public final class SimulatedCoordination {
 		private <T> CompletionStage<T> call(Supplier<T> request) {
 			SimulatedTime time = SimulatedCoordination.this.time;
 			CompletableFuture<T> answer = new CompletableFuture<>();
-			boolean lost = time.chance(0.02);
+			boolean lost = time.mishap(0.02);
 			time.after(time.delay(), () -> {
 				if (SimulatedCoordination.this.away || lost && time.chance(0.5)) {
 					fail(answer);

@@ -25,7 +25,7 @@ public final class SimulatedTime {
 
 	private long sequence;
 
-	private double shareOnTime = 0.97;
+	private boolean calm;
 
 	public SimulatedTime(long seed, boolean traced) {
 		this(new Random(seed), traced);
@@ -74,14 +74,21 @@ public final class SimulatedTime {
 		return from + (long) (this.random.nextDouble() * (to - from));
 	}
 
-	/** Makes all further delays short. */
+	/**
+	 * Whether something goes wrong that has the given probability, unless all is calm.
+	 */
+	public boolean mishap(double probability) {
+		return !this.calm && chance(probability);
+	}
+
+	/** Makes all further delays short, and ends all mishaps. */
 	public void calmDown() {
-		this.shareOnTime = 1;
+		this.calm = true;
 	}
 
 	/** Usually soon; sometimes so late that others have gone on. */
 	public long delay() {
-		return chance(this.shareOnTime) ? between(50_000, 2_000_000) : between(2_000_000, 800_000_000);
+		return (this.calm || chance(0.97)) ? between(50_000, 2_000_000) : between(2_000_000, 800_000_000);
 	}
 
 	public void note(String who, Object what) {

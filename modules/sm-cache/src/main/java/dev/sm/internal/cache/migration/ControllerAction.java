@@ -60,7 +60,7 @@ sealed interface ControllerAction {
 
 		/**
 		 * Write to the records of the old nodes that they must redirect every moving key,
-		 * even if they still have a value for it.
+		 * even if they still have a value for it. Then complete the moves in progress.
 		 */
 		CLOSE,
 
