@@ -108,7 +108,8 @@ function report(migration) {
     return [h('b', {}, 'All keys have moved.'), ' End the migration to make the new shares final.'];
   }
   if (migration.mode === 'passive') {
-    return [counted, ' Values move when they are read or written. End the migration when the old ones have expired.'];
+    // Only the copying of an active migration or of an abort counts keys.
+    return [h('b', {}, 'Values move when they are read or written.'), ' End the migration when the old ones have expired.'];
   }
   return [counted, remaining === null ? ' The keys are being counted.' : estimate];
 }

@@ -68,7 +68,7 @@ function text(entry, moves) {
   const parts = [entry.text];
   if (migration) {
     const moved = migration.remaining === null ? `${count(migration.moved)} moved` : `${count(migration.moved)} of ${count(migration.moved + migration.remaining)} moved`;
-    parts[0] = migration.aborting ? `Aborting, ${moved} back` : moved;
+    parts[0] = migration.aborting ? `Aborting, ${moved} back` : migration.mode === 'passive' ? 'Keys move when they are used' : moved;
   }
   else if (moves) {
     const left = entry.done > 0 ? (now() - entry.at) / entry.done * (entry.total - entry.done) : 0;

@@ -126,10 +126,10 @@ function confirmPlan(request, before, weights, estimate) {
   back.focus({ preventScroll: true });
 }
 
-export function endMigration({ pool, version, mode, moved, share, to }) {
+export function endMigration({ pool, version, mode, share, to }) {
   const passive = mode === 'passive';
   const text = !passive ? 'The new shares become final. Keys are no longer read from their old nodes.'
-    : [h('b', {}, 'The keys that have not moved are lost permanently.'), ` This passive migration gives ${percent(share)} of the keys another node, but has moved only those that were read or written, so far ${count(moved)}.`,
+    : [h('b', {}, 'The keys that have not moved are lost permanently.'), ` This passive migration gives ${percent(share)} of the keys another node, but has moved only those that were read or written.`,
       ' The others become misses, and sm deletes them from their old nodes. To keep them, abort this migration, and begin an active one.'];
   const done = (now) => (now.aborting || nodesOf(to).some((node) => to[node] !== (now.to[node] ?? 0)) ? `The migration of pool ${pool} was aborted meanwhile`
     : now.phase === 'STABLE' ? `Pool ${pool} has its new shares` : `The migration of pool ${pool} is ending`);

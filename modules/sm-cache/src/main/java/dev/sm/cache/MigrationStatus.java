@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param mode the mode, or {@code null} if no migration is running
  * @param from the weights before the migration
  * @param to the weights after the migration; the current weights if none is running
- * @param moved the number of keys that have moved
+ * @param moved the number of keys that sm has copied. Keys that move because they are
+ * used are not counted
  * @param remaining the number of keys that have yet to move, or {@code null} while it is
  * unknown
  * @param share the share of all possible keys that moves: 0 to 1

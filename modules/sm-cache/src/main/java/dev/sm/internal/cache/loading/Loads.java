@@ -185,8 +185,7 @@ public final class Loads {
 			long privateLoads = TransactionEvictions.privateLoads();
 			byte[] value = loader.get();
 			// The value may have uncommitted data if the loader has evicted its own key,
-			// or
-			// has loaded another key that the transaction has evicted.
+			// or has loaded another key that the transaction has evicted.
 			if (TransactionEvictions.claimPrivateLoad(this.pool, key.stored())
 					|| TransactionEvictions.privateLoads() > privateLoads) {
 				release(lease);

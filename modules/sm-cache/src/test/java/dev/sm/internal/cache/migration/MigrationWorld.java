@@ -767,7 +767,7 @@ final class MigrationWorld {
 		private <R, T> void send(History.Operation operation, SingleKeyRequest<R, T> request,
 				Function<T, Long> result) {
 			Topology topology = this.pool.topologies().current();
-			if (!topology.isMigrating() && this.world.time.chance(0.06)) {
+			if (!topology.isMigrating() && this.world.time.mishap(0.06)) {
 				Topology begun = this.pool.topologies().acquire();
 				PoolNode node = request.node(begun);
 				if (!this.pool.topologies().needsMigrationCheck(begun, request.routingKey(), node)) {
