@@ -595,6 +595,9 @@ final class MigrationWorld {
 			this.pool = new Pool(parts.nodes(), topologies, new KeyEncoder("", NestedPools.NONE), new PlainCodec(),
 					dispatcher, Runnable::run, null);
 			this.member.start();
+			if (this.world.quiet) {
+				this.poolNodes.forEach(PoolNode::warmUp);
+			}
 			beginSession();
 			beat();
 		}
