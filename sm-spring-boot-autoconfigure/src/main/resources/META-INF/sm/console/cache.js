@@ -1,7 +1,7 @@
 // The cache: its nodes with what they do, and keys on their way from node to node.
 import { h, svg, byId, put, count, amount, percent, duration, list } from './dom.js';
 import { model, now } from './model.js';
-import { part } from './verdict.js';
+import { part, lacksKeys } from './verdict.js';
 import { actions } from './operations.js';
 import { planMigration, endMigration, abortMigration } from './migrations.js';
 
@@ -18,8 +18,8 @@ function pool(one) {
   const migration = model.migrations.find((each) => each.pool === one.name && each.phase !== STABLE && each.mode);
   const id = `pool-${one.name}`;
   return h('section', { class: `card pool${migration ? ' moves' : ''}`, 'data-pool': one.name, 'aria-label': `Cache pool ${one.name}` },
-    h('div', {}, h('div', { class: 'head' }, h('h2', { id }, `Cache pool ${one.name}`), model.cutSince ? null : one.unserved > 0
-      ? h('em', { class: 'warn', css: { 'font-style': 'normal' } }, `${part(one.unserved)} of the keys cannot be read`) : h('span', { class: 'soft' }, 'every key can be read'),
+    h('div', {}, h('div', { class: 'head' }, h('h2', { id }, `Cache pool ${one.name}`), model.cutSince ? null : lacksKeys(one)
+      ? h('em', { class: 'warn', css: { 'font-style': 'normal' } }, `${one.unserved > 0 ? part(one.unserved) : 'Some'} of the keys cannot be read`) : h('span', { class: 'soft' }, 'every key can be read'),
     !migration && canMigrate(one) && actions(h('button', { class: 'push', 'data-plan': one.name, onclick: () => planMigration(one.name) }, 'Plan a migration'))), nodes(one, migration)),
     migration ? moving(migration) : null);
 }
@@ -29,14 +29,14 @@ const canMigrate = (one) => one.nodes.filter((node) => node.share === 1).length 
 
 const progress = ({ moved, remaining }) => (remaining === null ? 0 : moved / Math.max(1, moved + remaining));
 
-// While keys move, a node's share is what has arrived.
+// While keys move, a node's share is what has arrived. It is unknown how far an aborted migration had come, so that shows where the keys return.
 function shareOf(node, migration) {
   if (!migration) {
     return node.share;
   }
   const sum = (weights) => Object.values(weights).reduce((total, weight) => total + weight, 0) || 1;
   const from = (migration.from[node.name] ?? 0) / sum(migration.from);
-  return from + ((migration.to[node.name] ?? 0) / sum(migration.to) - from) * progress(migration);
+  return from + ((migration.to[node.name] ?? 0) / sum(migration.to) - from) * (migration.aborting ? 1 : progress(migration));
 }
 
 function nodes(one, migration) {
@@ -59,7 +59,7 @@ function state(node, migration) {
   if (!node.up) {
     return h('span', { class: 'pill bad' }, 'does not respond');
   }
-  const filling = migration && (migration.to[node.name] ?? 0) > (migration.from[node.name] ?? 0) && progress(migration) < 1;
+  const filling = migration && !migration.aborting && (migration.to[node.name] ?? 0) > (migration.from[node.name] ?? 0) && progress(migration) < 1;
   const text = filling ? 'filling' : { SERVING: 'up', LEFT_ALONE: 'does not respond', CATCHING_UP: 'catching up', WARMING: 'warming' }[node.state] ?? 'up';
   return h('span', { class: text === 'up' ? 'pill' : 'pill warn' }, text);
 }

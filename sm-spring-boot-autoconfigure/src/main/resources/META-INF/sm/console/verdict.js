@@ -48,18 +48,20 @@ function verdict() {
   const keys = unreadable();
   const singleJobs = services().find((service) => isSingleJobs(service.name));
   const troubles = headlines(work, singleJobs ? missing(singleJobs).length : 0);
-  if (total === 0) {
-    const fine = singleJobs?.shards.size > 0 ? 'Every job has an owner.' : 'There are no shards yet.';
-    return { level: troubles ? 'warn' : '', text: troubles ?? fine, issues: all, calm: all.length === 0 ? people() : null };
+  if (total === 0 && keys.nodes.length === 0) {
+    const hasJobs = singleJobs?.shards.size > 0;
+    const onlyCache = model.pools.length > 0 && services().every((service) => service.participants.length === 0);
+    const fine = hasJobs ? 'Every job has an owner.' : onlyCache ? 'Every cached key can be read.' : 'There are no shards yet.';
+    return { level: troubles ? 'warn' : '', text: troubles ?? fine, issues: all, calm: all.length === 0 && !onlyCache ? people() : null };
   }
-  if (unserved === total) {
+  if (total > 0 && unserved === total) {
     return { level: 'bad', text: [h('em', {}, 'No shard is served.'), ` ${model.services.size === 1 && services()[0].participants.length === 0 ? 'There is no participant.' : ''}`], issues: all };
   }
   if (unserved > 0) {
     return { level: 'warn', text: [`${count(total - unserved)} of ${some(total)} are served. `, h('em', {}, unserved === 1 ? '1 is not.' : `${count(unserved)} are not.`), troubles && [' ', troubles]], issues: all };
   }
-  if (keys.share > 0) {
-    return { level: 'warn', text: ['All shards are served. ', h('em', {}, `${part(keys.share)} of the cached keys cannot be read`), `: ${list(keys.nodes)} ${keys.nodes.length === 1 ? 'does' : 'do'} not respond.`, troubles && [' ', troubles]], issues: all };
+  if (keys.nodes.length > 0) {
+    return { level: 'warn', text: [total > 0 && 'All shards are served. ', h('em', {}, `${keys.share > 0 ? part(keys.share) : 'Some'} of the cached keys cannot be read`), `: ${list(keys.nodes)} ${keys.nodes.length === 1 ? 'does' : 'do'} not respond.`, troubles && [' ', troubles]], issues: all };
   }
   const served = total === 1 ? 'The only shard is served.' : `All ${some(total)} are served.`;
   if (troubles) {
@@ -131,7 +133,8 @@ function nodes() {
   return down().map(({ pool, node }) => {
     const entry = [...model.timeline.values()].findLast((one) => one.kind === 'NODE_DOWN' && one.subject === node.name && !one.until);
     return {
-      level: '', what: [h('b', {}, `Node ${node.name}`), ` of pool ${pool.name} does not respond. `, node.share > 0 ? `It has ${percent(node.share)} of the keys.` : 'It has no keys.'],
+      level: '', what: [h('b', {}, `Node ${node.name}`), ` of pool ${pool.name} does not respond. `, node.share > 0 ? `It has ${percent(node.share)} of the keys.`
+        : isFilling(pool, node) ? 'It has the keys that the migration has moved there.' : 'It has no keys.'],
       soft: `${entry ? `This began ${duration(now() - entry.at)} ago. ` : ''}It is used again as soon as it responds.`,
     };
   });
@@ -143,8 +146,14 @@ function migrations() {
   }));
 }
 
+// The server counts each key for its old node, so a new node has no share until the migration ends.
+const isFilling = (pool, node) => model.migrations.some((one) => one.pool === pool.name && one.phase !== 'STABLE' && one.to[node.name] > (one.from[node.name] ?? 0));
+
+export const lacksKeys = (pool) => pool.unserved > 0 || pool.nodes.some((node) => !node.up && isFilling(pool, node));
+
+// The share is 0 if only a new node is down.
 function unreadable() {
-  const worst = [...model.pools].sort((one, other) => other.unserved - one.unserved)[0];
+  const worst = model.pools.filter(lacksKeys).sort((one, other) => other.unserved - one.unserved)[0];
   return { share: worst?.unserved ?? 0, nodes: worst ? worst.nodes.filter((node) => !node.up).map((node) => node.name) : [] };
 }
 
@@ -186,8 +195,9 @@ function shardsServedIn(sample, total) {
 function keysServed() {
   const total = Math.max(1, services().reduce((sum, service) => sum + service.shards.size, 0));
   const unserved = model.session.valid || model.session.affinity ? services().reduce((sum, service) => sum + missing(service).length, 0) : total;
-  const known = model.cutSince === 0;
-  const served = known ? 1 - Math.max(unreadable().share, unserved / total) : 0;
+  const keys = unreadable();
+  const known = model.cutSince === 0 && (keys.share > 0 || keys.nodes.length === 0);
+  const served = known ? 1 - Math.max(keys.share, unserved / total) : 0;
   const history = model.samples.map((sample) => Math.min(sample.served, shardsServedIn(sample, total)));
   return h('div', { id: 'served', class: served < 1 ? 'warn' : 'good' }, h('dt', {}, 'Keys served'), h('dd', {}, known ? percent(served) : 'not known', spark(history.length > 1 ? history : [served, served], 1)));
 }

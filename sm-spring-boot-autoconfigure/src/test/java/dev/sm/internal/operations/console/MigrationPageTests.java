@@ -191,9 +191,26 @@ class MigrationPageTests extends PageTestSupport {
 		}
 	}
 
+	@Test
+	void aNewNodeThatIsDownIsNotShownAsEmpty() {
+		try (ConsoleApplication application = ConsoleApplication.start(Scripted.class)) {
+			Scripted source = application.bean(Scripted.class);
+			source.show(MigrationPhase.RUN, MigrationMode.ACTIVE, 900, 100L, false);
+			browser.open(application.url() + "/sm/console/");
+			shows(".says", "Every cached key can be read.");
+			source.newNodeIsUp = false;
+			source.show(MigrationPhase.RUN, MigrationMode.ACTIVE, 900, 100L, false);
+			shows(".says", "Some of the cached keys cannot be read: n3 does not respond.");
+			shows("#issues", "It has the keys that the migration has moved there.");
+			shows("#cache", "Some of the keys cannot be read");
+			shows("#served", "not known");
+			fits("new-node-down");
+		}
+	}
+
 	private static void assertAborting(String progress) {
 		shows(".migration", "The migration is aborting", progress);
-		assertThat(browser.text("#cache")).doesNotContain("End");
+		assertThat(browser.text("#cache")).contains("50 %").doesNotContain("End", "filling");
 		assertThat(browser.count("#cache button")).isZero();
 	}
 
@@ -247,11 +264,14 @@ class MigrationPageTests extends PageTestSupport {
 
 		private volatile ConsoleView view = Views.of();
 
+		private volatile boolean newNodeIsUp = true;
+
 		void show(MigrationPhase phase, MigrationMode mode, long moved, Long remaining, boolean aborting) {
 			PoolDescription pool = new PoolDescription("default", "weighted",
 					THREE.keySet()
 						.stream()
-						.map((node) -> new NodeInfo(node, 100, 1 / 3.0, true, NodeState.SERVING))
+						.map((node) -> node.equals("n3") ? new NodeInfo(node, 0, 0, this.newNodeIsUp, NodeState.SERVING)
+								: new NodeInfo(node, 100, 0.5, true, NodeState.SERVING))
 						.toList(),
 					0);
 			MigrationStatus status = new MigrationStatus(phase, mode, aborting ? THREE : TWO, aborting ? TWO : THREE,

@@ -191,8 +191,8 @@ final class MigrationExecutor {
 		for (Operation operation : transaction.operations()) {
 			if (operation instanceof Operation.Put put && put.key().equals(this.context.names().phase())) {
 				Phase phase = PhaseDocument.parse(put.value());
-				logger.info("Migration {} of pool '{}' has reached the phase {}", phase.migrationId(),
-						this.context.pool(), phase.step());
+				logger.info("Migration {} of pool '{}' has reached the phase {}{}", phase.migrationId(),
+						this.context.pool(), phase.step(), phase.aborting() ? ", and is aborting" : "");
 			}
 		}
 	}

@@ -142,8 +142,7 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 	/**
 	 * Executes a raw Redis command. Once keys are moving, the old node must not create
 	 * them, but it cannot tell whether a raw command would do so. Therefore, this method
-	 * first moves the keys of the command, and then sends the command to the new node. If
-	 * the migration does not allow keys to move yet, the old node executes the command.
+	 * first moves the keys of the command, and then sends the command to the new node.
 	 */
 	private CompletableFuture<R> moveThenExecute(Transfer transfer) {
 		return this.context.hooks().move(transfer, distinctKeys()).handle((moved, failure) -> {
@@ -151,8 +150,7 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 				return CompletableFuture.<R>failedFuture(timedOut(failure));
 			}
 			if (failure != null) {
-				return (Futures.unwrap(failure) instanceof PhaseMismatchException)
-						? sendStep(transfer.guard(), transfer.source(), Place.SOURCE, null).thenCompose(this::result)
+				return (Futures.unwrap(failure) instanceof PhaseMismatchException) ? executeWithoutMoving(transfer)
 						: CompletableFuture.<R>failedFuture(failure);
 			}
 			if (moved.reason() != null) {
@@ -161,6 +159,20 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 			return moved.remaining().isEmpty() ? executeOn(transfer.guard(), transfer.target(), null)
 					: moveThenExecute(transfer);
 		}).thenCompose(Function.identity());
+	}
+
+	/**
+	 * Executes a raw Redis command while keys may not move. At the beginning of a
+	 * migration, the old node still serves all of them, and at the end it serves none.
+	 */
+	private CompletableFuture<R> executeWithoutMoving(Transfer transfer) {
+		return transfer.completeMarked(distinctKeys()).thenCompose((left) -> {
+			if (isOverdue()) {
+				return CompletableFuture.failedFuture(timedOut(null));
+			}
+			return left ? executeOn(transfer.guard(), transfer.target(), null)
+					: sendStep(transfer.guard(), transfer.source(), Place.SOURCE, null).thenCompose(this::result);
+		});
 	}
 
 	private CompletableFuture<R> onSourceResponse(Transfer transfer, StepResult response) {

@@ -22,6 +22,7 @@ import dev.sm.storage.MigrationCommand.Step;
 import dev.sm.storage.MigrationCommand.Unmark;
 import dev.sm.storage.NodeCommand;
 import dev.sm.storage.SourceKeyState;
+import dev.sm.storage.StepResult;
 
 /**
  * The steps that move keys from one node to another without blocking readers or writers.
@@ -138,8 +139,18 @@ public record Transfer(Guard guard, PoolNode source, PoolNode target) {
 	 */
 	CompletableFuture<Transfer> settle(List<byte[]> keys) {
 		Guard settled = new Guard(this.guard.pool(), this.guard.migrationId(), true);
+		return new Transfer(settled, this.target, this.source).completeMarked(keys)
+			.thenApply((left) -> new Transfer(settled, this.source, this.target));
+	}
+
+	/**
+	 * Completes the unfinished moves of these keys, in any stage in which keys are
+	 * served.
+	 * @return whether the old node serves none of the keys any more
+	 */
+	CompletableFuture<Boolean> completeMarked(List<byte[]> keys) {
 		List<Operation> reads = keys.stream().map((key) -> new Operation(NodeCommand.Get.of(key), null)).toList();
-		return this.target.send(new Step(settled, Place.SOURCE, reads), null).thenCompose((responses) -> {
+		return this.source.send(new Step(this.guard, Place.SOURCE, reads), null).thenCompose((responses) -> {
 			List<KeyMove> marked = new ArrayList<>();
 			for (int i = 0; i < keys.size(); i++) {
 				String token = responses.get(i).token();
@@ -147,8 +158,9 @@ public record Transfer(Guard guard, PoolNode source, PoolNode target) {
 					marked.add(new KeyMove(keys.get(i), token));
 				}
 			}
-			return new Transfer(settled, this.target, this.source).complete(marked, false);
-		}).thenApply((completed) -> new Transfer(settled, this.source, this.target));
+			return complete(marked, false).thenApply(
+					(done) -> responses.stream().allMatch((response) -> response.kind() == StepResult.Kind.REDIRECT));
+		});
 	}
 
 	/** Describes, for operators, why keys cannot move. */

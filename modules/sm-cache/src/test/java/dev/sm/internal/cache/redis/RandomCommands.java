@@ -120,9 +120,9 @@ final class RandomCommands {
 			return this.last + " -> " + reply;
 		}
 		catch (DataAccessException ex) {
-			// a message of Redis shows a key as it is stored
+			// sm leaves out the key that a message of Redis names
 			return this.last + " -> " + ex.getClass() + " "
-					+ NestedExceptionUtils.getMostSpecificCause(ex).toString().replace(Instances.PREFIX, "");
+					+ NestedExceptionUtils.getMostSpecificCause(ex).toString().replaceAll("(?s)(?<=No such key) '.*'(?= or consumer group)", "");
 		}
 	}
 

@@ -119,7 +119,7 @@ class MigratingRequestTests {
 	void errorOfTheCommandReachesTheCaller() {
 		letKeysMove();
 		this.oldNode.put(KEY, "not a number");
-		assertFailed(send(INCREMENT), NumberFormatException.class);
+		assertFailed(send(INCREMENT), NodeCommandException.class);
 	}
 
 	@Test
@@ -227,9 +227,27 @@ class MigratingRequestTests {
 	@Test
 	void rawCommandRunsOnTheOldNodeBeforeKeysMove() {
 		this.pool.enter(MIGRATION, Stage.PREP);
-		this.oldNode.answerNext(Step.class, List.of(StepResult.done(RAW_REPLY)));
+		answerRawCommandAfterARead(this.oldNode);
 		assertThat(send(RAW_COMMAND)).isCompletedWithValue(RAW_REPLY);
-		assertThat(this.oldNode.received(Step.class)).map(Step::place).containsExactly(Place.SOURCE);
+		assertThat(this.oldNode.received(Step.class)).map(Step::place).containsOnly(Place.SOURCE);
+	}
+
+	@Test
+	void rawCommandRunsOnTheNewNodeWhileTheMigrationEnds() {
+		letKeysMove();
+		this.pool.moveHalfway(MIGRATION, KEY);
+		this.oldNode.enter(MIGRATION, Stage.CLOSED);
+		this.newNode.answerNext(Step.class, List.of(StepResult.done(RAW_REPLY)));
+		assertThat(send(RAW_COMMAND)).isCompletedWithValue(RAW_REPLY);
+		assertThat(this.newNode.get(KEY)).isEqualTo("10");
+	}
+
+	@Test
+	void rawCommandIsNotSentIfTheDeadlinePassesWhileTheOldNodeIsAsked() {
+		this.pool.enter(MIGRATION, Stage.CLOSED);
+		this.oldNode.beforeNext(Step.class, () -> this.pool.pass(TIMEOUT));
+		assertFailed(send(RAW_COMMAND), TimeoutException.class);
+		assertThat(this.newNode.received(Step.class)).isEmpty();
 	}
 
 	@Test
@@ -273,8 +291,7 @@ class MigratingRequestTests {
 	@Test
 	void rawCommandMovesItsKeyBackRightAfterAnAbort() {
 		abortHalfway();
-		this.oldNode.beforeNext(Step.class,
-				() -> this.oldNode.answerNext(Step.class, List.of(StepResult.done(RAW_REPLY))));
+		answerRawCommandAfterARead(this.oldNode);
 		assertThat(send(RAW_COMMAND)).isCompletedWithValue(RAW_REPLY);
 		assertThat(this.oldNode.get(KEY)).isEqualTo("10");
 		assertThat(this.newNode.content().keys()).isEmpty();
@@ -294,6 +311,10 @@ class MigratingRequestTests {
 		Phase.View view = new Phase.View(MIGRATION, true, ManualPool.ON_FIRST, ManualPool.ON_FIRST);
 		this.topologies = new TopologyHistory(this.pool.topology(view), true);
 		assertThat(send(INCREMENT)).isCompletedWithValue(11L);
+	}
+
+	private static void answerRawCommandAfterARead(ManualNode node) {
+		node.beforeNext(Step.class, () -> node.answerNext(Step.class, List.of(StepResult.done(RAW_REPLY))));
 	}
 
 	private void abortHalfway() {
