@@ -23,10 +23,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * the next one.
  * @param continuum Consistent hashing algorithm that assigns groups to Pushgateways.
  * @param timeout Maximum time of a push to a Pushgateway, of its wait for other requests
- * for its group, and of a POST's wait for the list of groups, from 100ms to 10m.
+ * for its group, and of its wait for a move of that group, from 100ms to 10m.
  * @param probeInterval Interval between health probes of Pushgateways, from 100ms to 10m.
  * @param stabilizationWindow Time that the set of Pushgateways must be unchanged before
- * duplicate groups are removed, from 100ms to 10m.
+ * groups are moved and their older copies are removed, from 100ms to 10m.
  */
 public record PushgatewayProperties(@DefaultValue("false") boolean enabled, @DefaultValue("pushgateway") String service,
 		@DefaultValue List<String> gateways, @DefaultValue("true") boolean register,

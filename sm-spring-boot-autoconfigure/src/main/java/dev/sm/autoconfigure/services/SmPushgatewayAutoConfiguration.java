@@ -135,7 +135,7 @@ public final class SmPushgatewayAutoConfiguration {
 			HttpGateways client, GroupLocks locks, SmProperties properties, GatewayMvcProperties gateway) {
 		PushgatewayProperties settings = properties.pushgateway();
 		boolean triesNext = settings.onFailure() == PushgatewayProperties.OnFailure.NEXT;
-		PushgatewayHandler handler = new PushgatewayHandler(router, manager, client, locks,
+		PushgatewayHandler handler = new PushgatewayHandler(router, manager, client,
 				new GroupMover(router, client, locks, settings.stabilizationWindow(), settings.timeout(), triesNext),
 				new RestClientProxyExchange(client(settings.timeout()), gateway),
 				settings.mode() == PushgatewayProperties.Mode.REDIRECT, triesNext);

@@ -109,12 +109,16 @@ final class CleanUp {
 			updateNotes(inventory, topology.ring());
 		}
 		boolean done = inventory.misplaced().isEmpty() && inventory.duplicates() == 0;
-		long endNanos = System.nanoTime();
-		this.dueAtNanos = endNanos + Math.max((done ? SETTLED_PAUSE : this.settleTime).toNanos(),
-				MIN_PAUSE_FACTOR * (endNanos - startNanos));
+		this.dueAtNanos = nextListAtNanos(startNanos, done ? SETTLED_PAUSE : this.settleTime);
 		this.last = inventory;
 		this.cleaned = topology;
 		return true;
+	}
+
+	/** Returns when to repeat a task that has read the lists, and that ends now. */
+	static long nextListAtNanos(long startNanos, Duration minPause) {
+		long endNanos = System.nanoTime();
+		return endNanos + Math.max(minPause.toNanos(), MIN_PAUSE_FACTOR * (endNanos - startNanos));
 	}
 
 	private boolean remove(GroupCopy copy, GatewayTopology topology, GroupLocks.Lock lock) {
@@ -129,11 +133,12 @@ final class CleanUp {
 
 	/**
 	 * A push may have renewed such a copy since it was listed. So the lists are read
-	 * again while the groups are locked.
+	 * again while the groups are locked, and no request of a former ring is without a
+	 * lock.
 	 */
 	private void removeSuperseded(Inventory inventory, GatewayTopology topology)
 			throws InterruptedException, ExecutionException {
-		if (inventory.superseded().isEmpty()) {
+		if (inventory.superseded().isEmpty() || System.nanoTime() - topology.settledAtNanos(this.settleTime) < 0) {
 			return;
 		}
 		Map<GroupKey, GroupLocks.Lock> held = new HashMap<>();

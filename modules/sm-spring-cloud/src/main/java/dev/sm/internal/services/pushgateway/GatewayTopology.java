@@ -1,5 +1,6 @@
 package dev.sm.internal.services.pushgateway;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,13 @@ record GatewayTopology(GatewayRing ring, @Nullable Continuum continuum, long rev
 	 */
 	double sentAtEpochSeconds(String node, double pushedAtEpochSeconds) {
 		return Math.min(pushedAtEpochSeconds, this.leftAtEpochSeconds.getOrDefault(node, pushedAtEpochSeconds));
+	}
+
+	/**
+	 * Returns when the requests that other proxies sent with a former ring have ended.
+	 */
+	long settledAtNanos(Duration settleTime) {
+		return this.sinceNanos + settleTime.toNanos();
 	}
 
 	/** Whether a gateway receives the pushes of a group. */

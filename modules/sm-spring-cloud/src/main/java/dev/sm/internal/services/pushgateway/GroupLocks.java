@@ -3,8 +3,10 @@ package dev.sm.internal.services.pushgateway;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 
 import dev.sm.coordination.CommitResult;
 import dev.sm.coordination.CoordinationException;
@@ -13,6 +15,7 @@ import dev.sm.coordination.Entry;
 import dev.sm.coordination.Keys;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.coordination.session.BlockingStore;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +26,8 @@ import org.springframework.util.DigestUtils;
  * Lets one thread of all proxies change a group at a time, and only with the current
  * ring. A gateway has no conditional write, so a move would otherwise undo a concurrent
  * request. A lock is a key in the coordination store, whose value is the time at which it
- * expires. Thread-safe.
+ * expires. A request for a group that nobody moves gets a pass instead, which only this
+ * proxy knows of. Thread-safe.
  */
 public final class GroupLocks {
 
@@ -36,6 +40,8 @@ public final class GroupLocks {
 
 	/** The threads of this proxy queue here, so that only the first polls the store. */
 	private final Map<GroupKey, ReentrantLock> queues = new ConcurrentReferenceHashMap<>();
+
+	private final Map<Thread, Pass> passes = new ConcurrentHashMap<>();
 
 	private final CoordinationStore store;
 
@@ -57,6 +63,33 @@ public final class GroupLocks {
 		this.prefix = Keys.child(Keys.child(prefix, "pushgateway-locks"), name);
 		this.router = router;
 		this.timeout = timeout;
+	}
+
+	/**
+	 * Admits a request without the store. It does not exclude other requests, but after a
+	 * change of the ring, this proxy treats it like a lock.
+	 * @param allowed whether the group needs no lock with a topology
+	 * @return the pass, or {@code null} if the group needs its lock
+	 */
+	@Nullable Lock pass(GroupKey group, Predicate<GatewayTopology> allowed) {
+		GatewayTopology topology = this.router.topology();
+		if (!allowed.test(topology)) {
+			return null;
+		}
+		Thread thread = Thread.currentThread();
+		this.passes.put(thread, new Pass(group, topology));
+		// Whoever already uses the next ring may have missed this pass.
+		if (!topology.equals(this.router.topology())) {
+			this.passes.remove(thread);
+			return null;
+		}
+		return new Lock(topology, false, 0, () -> this.passes.remove(thread));
+	}
+
+	private boolean hasPassFromBefore(GatewayTopology topology, Predicate<GroupKey> groups) {
+		return this.passes.values()
+			.stream()
+			.anyMatch((pass) -> groups.test(pass.group()) && !pass.topology().equals(topology));
 	}
 
 	/**
@@ -82,8 +115,8 @@ public final class GroupLocks {
 		String key = Keys.child(this.prefix, DigestUtils.md5DigestAsHex(group.path().getBytes(StandardCharsets.UTF_8)));
 		do {
 			Entry held = blocking().get(key);
-			if (held == null || isExpired(held)) {
-				GatewayTopology topology = this.router.topology();
+			GatewayTopology topology = this.router.topology();
+			if ((held == null || isExpired(held)) && !hasPassFromBefore(topology, group::equals)) {
 				long expiresAtEpochMillis = System.currentTimeMillis()
 						+ TIMEOUTS_UNTIL_EXPIRY * this.timeout.toMillis();
 				CommitResult result = blocking().await(() -> this.store.commit(Transaction.builder()
@@ -92,7 +125,7 @@ public final class GroupLocks {
 					.put(key, Long.toString(expiresAtEpochMillis))
 					.build()));
 				if (result.applied()) {
-					return new Lock(topology, expiresAtEpochMillis - this.timeout.toMillis(),
+					return new Lock(topology, true, expiresAtEpochMillis - this.timeout.toMillis(),
 							() -> unlock(key, result.revision(), queue));
 				}
 			}
@@ -114,9 +147,13 @@ public final class GroupLocks {
 		}
 	}
 
-	/** Whether a request that began with an earlier ring may still change a gateway. */
+	/** Whether a lock or a pass from the time of an earlier ring is still held. */
 	boolean isHeldFromBefore(GatewayTopology topology) {
-		return blocking().list(this.prefix)
+		if (hasPassFromBefore(topology, (group) -> true)) {
+			return true;
+		}
+		boolean allExpired = System.nanoTime() - topology.sinceNanos() > TIMEOUTS_UNTIL_EXPIRY * this.timeout.toNanos();
+		return !allExpired && blocking().list(this.prefix)
 			.entries()
 			.stream()
 			.anyMatch((held) -> held.revision() < topology.revision() && !isExpired(held));
@@ -140,12 +177,18 @@ public final class GroupLocks {
 				+ "current Pushgateways yet. If this lasts, raise 'sm.pushgateway.timeout'");
 	}
 
+	private record Pass(GroupKey group, GatewayTopology topology) {
+
+	}
+
 	/**
-	 * A lock that the current thread holds.
+	 * A lock or a pass that the current thread holds.
 	 *
-	 * @param topology the topology that the store had when it granted the lock
+	 * @param topology the topology with which it was granted
+	 * @param exclusive whether it is a lock
 	 */
-	record Lock(GatewayTopology topology, long lastWriteAtEpochMillis, Runnable release) implements AutoCloseable {
+	record Lock(GatewayTopology topology, boolean exclusive, long lastWriteAtEpochMillis,
+			Runnable release) implements AutoCloseable {
 
 		/** Whether a write that begins now ends before the lock expires. */
 		boolean allowsWrite() {

@@ -31,8 +31,7 @@ import org.springframework.web.servlet.function.ServerResponse;
 /**
  * Handler that forwards a push to the gateway of its group unchanged, or redirects the
  * client. Other gateways may have copies of the group too: before a POST, the latest one
- * is moved, and before a DELETE, all are deleted. Each request holds the lock of its
- * group. Thread-safe.
+ * is moved, and before a DELETE, all are deleted. Thread-safe.
  */
 public final class PushgatewayHandler implements HandlerFunction<ServerResponse> {
 
@@ -51,8 +50,6 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 
 	private final HttpGateways gateways;
 
-	private final GroupLocks locks;
-
 	private final GroupMover mover;
 
 	private final ProxyExchange exchange;
@@ -69,11 +66,10 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 	 * unreachable
 	 */
 	public PushgatewayHandler(PushgatewayRouter router, PushgatewayRingManager manager, HttpGateways gateways,
-			GroupLocks locks, GroupMover mover, ProxyExchange exchange, boolean redirects, boolean triesNext) {
+			GroupMover mover, ProxyExchange exchange, boolean redirects, boolean triesNext) {
 		this.router = router;
 		this.manager = manager;
 		this.gateways = gateways;
-		this.locks = locks;
 		this.mover = mover;
 		this.exchange = exchange;
 		this.redirects = redirects;
@@ -103,26 +99,36 @@ public final class PushgatewayHandler implements HandlerFunction<ServerResponse>
 		if (this.router.ring().members().isEmpty()) {
 			return unavailable("no Pushgateway is known to be healthy");
 		}
-		try (GroupLocks.Lock lock = this.locks.lock(key)) {
+		try (GroupLocks.Lock lock = this.mover.admit(key)) {
 			return HttpMethod.DELETE.equals(request.method()) ? delete(request, key, target, lock.topology())
-					: push(request, key, target, lock.topology());
+					: push(request, key, target, lock);
 		}
 		catch (CoordinationException ex) {
 			return unavailable(String.valueOf(ex.getMessage()));
 		}
 		catch (TimeoutException ex) {
-			return unavailable("the group may have to move, and the Pushgateways have not listed their groups in time. "
-					+ "If this lasts, raise 'sm.pushgateway.timeout'");
+			return unavailable(
+					"the group may have to move, and the Pushgateways have just changed or have not listed their groups in time. "
+							+ "If this lasts, raise 'sm.pushgateway.timeout'");
 		}
 		catch (ExecutionException | RestClientException ex) {
 			return unavailable("a Pushgateway that may have the group has failed: "
 					+ ((ex instanceof ExecutionException) ? ex.getCause() : ex));
 		}
+		finally {
+			this.mover.surveyUnlessAtRest(key);
+		}
 	}
 
-	private ServerResponse push(ServerRequest request, GroupKey key, String target, GatewayTopology locked)
+	private ServerResponse push(ServerRequest request, GroupKey key, String target, GroupLocks.Lock lock)
 			throws InterruptedException, ExecutionException, TimeoutException {
-		GatewayTopology topology = HttpMethod.POST.equals(request.method()) ? this.mover.moveIfMisplaced(key) : locked;
+		GatewayTopology topology = lock.topology();
+		if (lock.exclusive() && HttpMethod.POST.equals(request.method())) {
+			topology = this.mover.moveIfMisplaced(key);
+		}
+		else if (lock.exclusive()) {
+			this.mover.awaitFormerGateway(key, topology);
+		}
 		List<String> nodes = topology.nodesFor(key, this.triesNext ? 2 : 1);
 		ServerResponse response = send(request, nodes, target);
 		if (HttpMethod.PUT.equals(request.method()) && response.statusCode().is2xxSuccessful()) {

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -18,15 +19,19 @@ import java.util.stream.Stream;
 
 import dev.sm.continuum.Continuum;
 import dev.sm.continuum.ContinuumSpec;
+import dev.sm.coordination.CoordinationException;
+import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Transaction;
 import dev.sm.internal.coordination.local.LocalCoordinationStore;
 import dev.sm.internal.ownership.ManagedShard;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.cloud.gateway.server.mvc.handler.ProxyExchange;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.mock.web.MockHttpServletRequest;
@@ -67,6 +72,12 @@ class ProxyTests {
 
 	@AutoClose
 	private final LocalCoordinationStore store = LocalCoordinationStore.shared("proxy-" + this.own.node());
+
+	private final AtomicInteger storeCalls = new AtomicInteger();
+
+	private final AtomicInteger failedStoreCalls = new AtomicInteger();
+
+	private volatile boolean storeIsDown;
 
 	private GroupLocks locks = locks(Duration.ofSeconds(30));
 
@@ -147,16 +158,113 @@ class ProxyTests {
 		assertThat(this.own.changes).hasSize(1);
 	}
 
-	@Test
-	void aGroupThatAProxyWithTheFormerRingHasPushedIsFound() throws Exception {
-		this.mover = new GroupMover(this.router, this.gateways, this.locks, Duration.ofHours(1), Duration.ofSeconds(30),
-				false);
-		useMembers(this.other);
+	@ParameterizedTest
+	@ValueSource(strings = { "PUT", "POST", "DELETE" })
+	void aRequestForAGroupAtRestNeedsNoStore(String method) throws Exception {
+		this.own.groups.put(this.job, 1);
 		useMembers(this.own, this.other);
 		send("POST", "another");
+		this.storeIsDown = true;
+		assertThat(send(method, this.job)).isEqualTo(200);
+		assertThat(send(method, "new")).isEqualTo(200);
+		assertThat(this.failedStoreCalls).hasValue(0);
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 3 })
+	void aGroupNeedsTheStoreUntilASurveyFindsNoCopyOnAnotherGateway(int pushedAt) throws Exception {
+		this.own.groups.put(this.job, 2);
+		this.other.groups.put(this.job, pushedAt);
+		useMembers(this.own, this.other);
+		send("POST", "another");
+		this.storeIsDown = true;
+		assertThat(send("PUT", this.job)).isEqualTo(503);
+		this.storeIsDown = false;
+		this.other.groups.clear();
+		await().until(() -> send("PUT", this.job) == 200 && !needsLock());
+	}
+
+	@Test
+	void pushesResumeWithoutTheStoreWhenAllLocksOfFormerRingsHaveExpired() {
+		useLocks(Duration.ofMillis(20));
+		useMembers(this.own, this.other);
+		this.storeIsDown = true;
+		await().until(() -> send("PUT", this.job) == 200);
+	}
+
+	@Test
+	void aPostWithoutALockIsNotLostIfTheRingChangesWhileItIsInFlight() throws Exception {
 		this.other.groups.put(this.job, 1);
+		useMembers(this.other);
 		send("POST", this.job);
-		assertThat(this.own.changes).hasSize(1);
+		FutureTask<Integer> nextPost = new FutureTask<>(() -> send("POST", this.job));
+		Thread next = new Thread(nextPost);
+		this.onForward = (node) -> {
+			if (node.equals(this.other.node())) {
+				useMembers(this.own, this.other);
+				assertThat(this.locks.isHeldFromBefore(this.router.topology())).isTrue();
+				int calls = this.storeCalls.get();
+				next.start();
+				await().until(() -> nextPost.isDone() || this.storeCalls.get() > calls + 10);
+				assertThat(this.other.changes).isEmpty();
+			}
+		};
+		assertThat(send("POST", this.job)).isEqualTo(200);
+		assertThat(nextPost.get()).isEqualTo(200);
+		assertThat(this.own.changes).singleElement().asString().startsWith("PUT " + this.job);
+	}
+
+	@Test
+	void aRequestGetsNoPassForARingThatIsReplacedMeanwhile() {
+		assertThat(this.locks.pass(key(), (topology) -> {
+			useMembers(this.own);
+			return true;
+		})).isNull();
+		assertThat(this.locks.isHeldFromBefore(this.router.topology())).isFalse();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "PUT", "POST" })
+	void aPushWaitsWhileAnotherProxyMaySendItsGroupToTheFormerGateway(String method) throws Exception {
+		useSettleTime(Duration.ofHours(1));
+		useMembers(this.other);
+		useMembers(this.own, this.other);
+		assertThat(send(method, jobOf(this.other))).isEqualTo(200);
+		assertThat(send(method, this.job)).isEqualTo(503);
+		assertThat(this.forwarded).containsExactly(this.other.node());
+	}
+
+	@Test
+	void aPutDoesNotWaitIfItsFormerGatewayIsAway() throws Exception {
+		useSettleTime(Duration.ofHours(1));
+		useMembers(this.own, this.other);
+		use(GatewayRing.of(weights(this.other), Set.of(), Set.of(this.own.node())));
+		assertThat(send("PUT", this.job)).isEqualTo(200);
+	}
+
+	@Test
+	void noGroupIsAtRestOrMovesBeforeTheRingHasSettled() throws Exception {
+		useSettleTime(Duration.ofHours(1));
+		useMembers(this.own, this.other);
+		assertThat(send("POST", this.job)).isEqualTo(200);
+		assertThat(needsLock()).isTrue();
+		this.other.groups.put(this.job, 1);
+		useMembers(this.own, this.other);
+		assertThat(send("POST", this.job)).isEqualTo(503);
+		assertThat(this.own.changes).isEmpty();
+	}
+
+	@Test
+	void aCleanupKeepsTheCopyOnTheGatewayOfItsGroupUntilTheRingHasSettled() throws Exception {
+		Duration settleTime = Duration.ofMillis(500);
+		this.own.groups.put(this.job, 1);
+		this.other.groups.put(this.job, 2);
+		useMembers(this.own);
+		CleanUp cleanUp = new CleanUp(this.router, this.gateways, this.locks, false, settleTime, () -> true);
+		await().until(cleanUp::runIfDue);
+		use(GatewayRing.of(weights(this.own), Set.of(this.other.node()), Set.of()));
+		await().until(() -> cleanUp.runIfDue() && this.own.groups.isEmpty());
+		assertThat(System.nanoTime() - this.router.topology().sinceNanos()).isGreaterThan(settleTime.toNanos());
 	}
 
 	@Test
@@ -349,11 +457,11 @@ class ProxyTests {
 	void aRequestIsRejectedWhileAnotherProxyChangesItsGroup(String method) throws Exception {
 		useMembers(this.own, this.other);
 		GroupLocks.Lock held = this.locks.lock(key());
-		this.locks = locks(Duration.ofMillis(100));
+		useLocks(Duration.ofMillis(100));
 		assertThat(send(method, this.job)).isEqualTo(503);
 		assertThat(this.forwarded).isEmpty();
 		held.close();
-		this.locks = locks(Duration.ofSeconds(30));
+		useLocks(Duration.ofSeconds(30));
 		assertThat(send(method, this.job)).isEqualTo(200);
 	}
 
@@ -369,7 +477,7 @@ class ProxyTests {
 	void aProxyThatHasNotLearnedOfAChangeForwardsNothing() throws Exception {
 		useMembers(this.other);
 		store(GatewayRing.of(weights(this.own, this.other), Set.of(), Set.of()));
-		this.locks = locks(Duration.ofMillis(100));
+		useLocks(Duration.ofMillis(100));
 		assertThat(send("PUT", this.job)).isEqualTo(503);
 		assertThat(this.forwarded).isEmpty();
 	}
@@ -447,7 +555,31 @@ class ProxyTests {
 	}
 
 	private GroupLocks locks(Duration timeout) {
-		return new GroupLocks(this.store, "/sm", "g", this.router, timeout);
+		ProxyFactory connection = new ProxyFactory(this.store);
+		connection.addAdvice((MethodInterceptor) (call) -> {
+			this.storeCalls.incrementAndGet();
+			if (this.storeIsDown) {
+				this.failedStoreCalls.incrementAndGet();
+				return CompletableFuture.failedFuture(new CoordinationException("the store is down"));
+			}
+			return call.proceed();
+		});
+		return new GroupLocks((CoordinationStore) connection.getProxy(), "/sm", "g", this.router, timeout);
+	}
+
+	private void useLocks(Duration timeout) {
+		this.locks = locks(timeout);
+		useSettleTime(Duration.ZERO);
+	}
+
+	private void useSettleTime(Duration settleTime) {
+		this.mover = new GroupMover(this.router, this.gateways, this.locks, settleTime, Duration.ofSeconds(30), false);
+	}
+
+	private boolean needsLock() throws InterruptedException {
+		try (GroupLocks.Lock lock = this.mover.admit(key())) {
+			return lock.exclusive();
+		}
 	}
 
 	private long store(GatewayRing ring) {
@@ -495,8 +627,7 @@ class ProxyTests {
 		};
 		MockHttpServletRequest request = new MockHttpServletRequest(method, "/metrics/job/" + job);
 		ServletRequestPathUtils.parseAndCache(request);
-		return new PushgatewayHandler(this.router, this.manager, this.gateways, this.locks, this.mover, exchange, false,
-				true)
+		return new PushgatewayHandler(this.router, this.manager, this.gateways, this.mover, exchange, false, true)
 			.handle(ServerRequest.create(request, List.of()))
 			.statusCode()
 			.value();
