@@ -122,7 +122,9 @@ final class RandomCommands {
 		catch (DataAccessException ex) {
 			// sm leaves out the key that a message of Redis names
 			return this.last + " -> " + ex.getClass() + " "
-					+ NestedExceptionUtils.getMostSpecificCause(ex).toString().replaceAll("(?s)(?<=No such key) '.*'(?= or consumer group)", "");
+					+ NestedExceptionUtils.getMostSpecificCause(ex)
+						.toString()
+						.replaceAll("(?s)(?<=No such key) '.*'(?= or consumer group)", "");
 		}
 	}
 
