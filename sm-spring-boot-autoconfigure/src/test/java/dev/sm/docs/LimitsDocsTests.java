@@ -49,6 +49,8 @@ class LimitsDocsTests {
 			Map.entry("key, with its prefix", "KeyEncoderTests.longKeyIsRefusedAndNotReportedInFull"),
 			Map.entry("value", "CompressedValueTests.valueThatIsTooLargeIsRefusedBeforeAnythingIsSent"),
 			Map.entry("decompressed value", "CompressedValueTests.lengthThatCannotBeIsNotAllocated"),
+			Map.entry("value that a migration moves",
+					"KeyMoverTests.valueThatIsTooLargeForTheTimeoutIsRejectedAloneAndUnread"),
 			Map.entry("key of a JDBC node", "JdbcNodeTests.keysUpToTheMaximumLengthAreAccepted"),
 			Map.entry("value of a JDBC node", "JdbcNodeTests.valueBeyondTheLimitIsRefused"),
 			Map.entry("entries of a memory node", "MemoryNodeTests.entriesBeyondTheLimitAreEvicted"),
