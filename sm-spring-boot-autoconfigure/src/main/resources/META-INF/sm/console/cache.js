@@ -60,7 +60,8 @@ function state(node, migration) {
     return h('span', { class: 'pill bad' }, 'does not respond');
   }
   const filling = migration && !migration.aborting && (migration.to[node.name] ?? 0) > (migration.from[node.name] ?? 0) && progress(migration) < 1;
-  const text = filling ? 'filling' : { SERVING: 'up', LEFT_ALONE: 'does not respond', CATCHING_UP: 'catching up', WARMING: 'warming' }[node.state] ?? 'up';
+  const returning = migration?.aborting && (migration.from[node.name] ?? 0) > (migration.to[node.name] ?? 0);
+  const text = filling ? 'filling' : returning ? 'returning keys' : { SERVING: 'up', LEFT_ALONE: 'does not respond', CATCHING_UP: 'catching up', WARMING: 'warming' }[node.state] ?? 'up';
   return h('span', { class: text === 'up' ? 'pill' : 'pill warn' }, text);
 }
 

@@ -210,7 +210,7 @@ class MigrationPageTests extends PageTestSupport {
 
 	private static void assertAborting(String progress) {
 		shows(".migration", "The migration is aborting", progress);
-		assertThat(browser.text("#cache")).contains("50 %").doesNotContain("End", "filling");
+		assertThat(browser.text("#cache")).contains("50 %", "returning keys").doesNotContain("End", "filling");
 		assertThat(browser.count("#cache button")).isZero();
 	}
 
