@@ -211,9 +211,7 @@ final class MigrationScripts {
 			  local key = KEYS[2 * i]
 			  local kind, value, at, token = unpack(ARGV, 4 * i - 1, 4 * i + 2)
 			  results[i] = 0
-			  local now = redis.call('TYPE', key).ok
-			  if now ~= 'none' and (now == 'string') == (kind == 'string')
-			      and redis.call(now == 'string' and 'GET' or 'DUMP', key) == value then
+			  if redis.pcall(kind == 'string' and 'GET' or 'DUMP', key) == value then
 			    local expires, seen = expiry(key), tonumber(at)
 			    local apart = math.abs(expires - seen)
 			    if apart == 0 or (not exact and expires >= 0 and seen >= 0 and apart <= 2) then

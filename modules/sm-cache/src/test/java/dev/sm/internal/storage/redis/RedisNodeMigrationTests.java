@@ -83,6 +83,18 @@ class RedisNodeMigrationTests extends NodeMigrationContractTests {
 		assertThat(Long.parseLong(server.execute("PTTL", "k").substring(1))).isBetween(590_000L, 600_000L);
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "SET k a, RPUSH k a", "RPUSH k a, SET k a", "RPUSH k a, SADD k a" })
+	void keyWhoseTypeHasChangedIsNotMarked(String before, String after) {
+		record(7, Stage.RUN);
+		server.execute(before.split(" "));
+		KeyCopy copy = peek("k").copy();
+		server.execute("DEL", "k");
+		server.execute(after.split(" "));
+		assertThat(mark("k", copy, "p:7:1")).isFalse();
+		assertThat(server.execute("EXISTS", "k")).isEqualTo(":1");
+	}
+
 	@Test
 	void valueOfAnotherTypeThatHasChangedIsNotMarked() {
 		record(7, Stage.RUN);
