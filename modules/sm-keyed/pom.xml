@@ -141,21 +141,21 @@
                 <class>dev.sm.internal.message.TaskRunner</class>
                 <class>dev.sm.internal.message.TransactionAdvice</class>
                 <class>dev.sm.internal.message.TransactionAdvice$*</class>
-                <class>dev.sm.internal.state.AnswerCodec</class>
-                <class>dev.sm.internal.state.GroupCommit</class>
-                <class>dev.sm.internal.state.GroupCommit$*</class>
-                <class>dev.sm.internal.state.JdbcStateTable</class>
-                <class>dev.sm.internal.state.JdbcStateTable$*</class>
-                <class>dev.sm.internal.state.ReceiptFinder</class>
-                <class>dev.sm.internal.state.ReceiptFinder$*</class>
-                <class>dev.sm.internal.state.ReceiptTable</class>
-                <class>dev.sm.internal.state.RequestDeduplicator</class>
-                <class>dev.sm.internal.state.StateCache</class>
-                <class>dev.sm.internal.state.StateCache$*</class>
-                <class>dev.sm.internal.state.StateSql</class>
-                <class>dev.sm.internal.state.StateSql$*</class>
-                <class>dev.sm.internal.state.WriteThrough</class>
-                <class>dev.sm.internal.state.WriteThrough$*</class>
+                <class>dev.sm.internal.state.receipt.AnswerCodec</class>
+                <class>dev.sm.internal.state.durable.GroupCommit</class>
+                <class>dev.sm.internal.state.durable.GroupCommit$*</class>
+                <class>dev.sm.internal.state.table.JdbcStateTable</class>
+                <class>dev.sm.internal.state.table.JdbcStateTable$*</class>
+                <class>dev.sm.internal.state.receipt.ReceiptFinder</class>
+                <class>dev.sm.internal.state.receipt.ReceiptFinder$*</class>
+                <class>dev.sm.internal.state.receipt.ReceiptTable</class>
+                <class>dev.sm.internal.state.receipt.RequestDeduplicator</class>
+                <class>dev.sm.internal.state.table.StateCache</class>
+                <class>dev.sm.internal.state.table.StateCache$*</class>
+                <class>dev.sm.internal.state.table.StateSql</class>
+                <class>dev.sm.internal.state.table.StateSql$*</class>
+                <class>dev.sm.internal.state.durable.WriteThrough</class>
+                <class>dev.sm.internal.state.durable.WriteThrough$*</class>
               </targetClasses>
               <!-- Each surviving mutant runs all tests that reach it, so list only quick ones. -->
               <targetTests>
@@ -185,17 +185,17 @@
                 <test>dev.sm.internal.message.MessageRetryTests</test>
                 <test>dev.sm.internal.message.TimerTests</test>
                 <test>dev.sm.internal.message.TransactionAdviceTests</test>
-                <test>dev.sm.internal.state.DurableStatesTests*</test>
-                <test>dev.sm.internal.state.GroupCommitTests</test>
-                <test>dev.sm.internal.state.InvokeOnceContractTests*</test>
-                <test>dev.sm.internal.state.JdbcStateTableTests*</test>
+                <test>dev.sm.internal.state.durable.DurableStatesTests*</test>
+                <test>dev.sm.internal.state.durable.GroupCommitTests</test>
+                <test>dev.sm.internal.state.receipt.InvokeOnceContractTests*</test>
+                <test>dev.sm.internal.state.table.JdbcStateTableTests*</test>
                 <test>dev.sm.internal.state.KeyedStateContractTests*</test>
-                <test>dev.sm.internal.state.RequestDeduplicatorTests</test>
-                <test>dev.sm.internal.state.SharedUpdateTests</test>
-                <test>dev.sm.internal.state.StateCacheTests</test>
+                <test>dev.sm.internal.state.receipt.RequestDeduplicatorTests</test>
+                <test>dev.sm.internal.state.table.SharedUpdateTests</test>
+                <test>dev.sm.internal.state.table.StateCacheTests</test>
                 <test>dev.sm.internal.state.StateFailoverTests*</test>
-                <test>dev.sm.internal.state.WriteBehindTests</test>
-                <test>dev.sm.internal.state.WriteThroughTests</test>
+                <test>dev.sm.internal.state.writebehind.WriteBehindTests</test>
+                <test>dev.sm.internal.state.durable.WriteThroughTests</test>
               </targetTests>
             </configuration>
           </plugin>

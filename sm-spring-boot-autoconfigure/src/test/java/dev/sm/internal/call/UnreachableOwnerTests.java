@@ -16,7 +16,7 @@ import dev.sm.internal.operations.health.SmHealthIndicator;
 import dev.sm.internal.operations.health.WriteRefusals;
 import dev.sm.internal.operations.metrics.OwnershipMetrics;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
-import dev.sm.internal.state.StateLosses;
+import dev.sm.internal.state.writebehind.StateLosses;
 import dev.sm.manager.ParticipantState;
 import dev.sm.manager.ServiceDescription.ParticipantInfo;
 import dev.sm.manager.ShardManager;

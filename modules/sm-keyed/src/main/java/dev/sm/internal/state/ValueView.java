@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.sm.internal.schema.Sha256;
+import dev.sm.internal.state.table.StateRow;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,6 +6,7 @@ import dev.sm.internal.ownership.CurrentShard;
 import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.RetiredShards;
 import dev.sm.internal.ownership.TestShard;
+import dev.sm.internal.state.table.InMemoryStateTable;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedState;

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.internal.fence.OtherThread;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
+import dev.sm.internal.state.table.InMemoryStateTable;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedState;
 import org.junit.jupiter.api.AfterEach;

@@ -15,12 +15,12 @@ import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 
 /** Gives an owner an inbox whose messages stay in the table, where a test counts them. */
-final class UndeliveredInbox implements MessageRuntime.Cluster {
+public final class UndeliveredInbox implements MessageRuntime.Cluster {
 
 	private UndeliveredInbox() {
 	}
 
-	static Inbox<String> of(Owner owner) {
+	public static Inbox<String> of(Owner owner) {
 		ManualScheduler idle = new ManualScheduler();
 		MessageRuntime runtime = new MessageRuntime(
 				new MessageRuntime.Settings("orders", Duration.ofSeconds(1), null, Map.of()), idle,

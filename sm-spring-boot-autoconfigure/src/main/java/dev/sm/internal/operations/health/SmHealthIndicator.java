@@ -11,7 +11,7 @@ import dev.sm.internal.coordination.StoreDescription;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
-import dev.sm.internal.state.StateLosses;
+import dev.sm.internal.state.writebehind.StateLosses;
 import dev.sm.manager.ServiceDescription;
 import dev.sm.manager.ServiceDescription.FixedShards;
 import dev.sm.manager.ServiceDescription.ShardInfo;

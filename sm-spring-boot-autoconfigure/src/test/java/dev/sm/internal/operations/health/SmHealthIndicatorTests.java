@@ -15,7 +15,7 @@ import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.ownership.RecordingShardManager;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
-import dev.sm.internal.state.StateLosses;
+import dev.sm.internal.state.writebehind.StateLosses;
 import dev.sm.manager.ShardState;
 import org.junit.jupiter.api.Test;
 

@@ -1,0 +1,134 @@
+package dev.sm.internal.state.receipt;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.jdbc.Statements;
+import dev.sm.internal.keyed.sql.IndexedStatements;
+import dev.sm.internal.state.key.StateKey;
+
+/**
+ * The SQL for the table {@code sm_receipt}. The caller chooses the connection.
+ * Thread-safe.
+ */
+public final class ReceiptTable {
+
+	/**
+	 * Selects receipts by their request hashes. The condition on the key's hash lets
+	 * Citus query only the worker node that stores this key.
+	 */
+	private static final String FIND = """
+			select request_hash, fingerprint, answer, expires_at from %s where request_hash in (%s) and key_hash = ?""";
+
+	private static final String INSERT = "insert into %s (request_hash, key_hash, fingerprint, answer, expires_at) values %s";
+
+	/**
+	 * Writes the row of a key and inserts receipts in one statement. The join with
+	 * {@code written} ensures that no receipt is inserted if the row was not written.
+	 */
+	private static final String WRITE_AND_INSERT_POSTGRESQL = """
+			with written as (%s returning 1)
+			insert into %s (request_hash, key_hash, fingerprint, answer, expires_at)
+			select v.* from (values %s) v, written""";
+
+	private static final String PAGE_OF_EXPIRED = """
+			select request_hash from %s where expires_at <= ? order by expires_at limit %s""";
+
+	/**
+	 * Deletes receipts by their request hashes if they are still expired. The expiry is
+	 * checked again, because another instance may have deleted a receipt in the meantime,
+	 * and a new request may have reused its id. Adding 0 prevents the database from using
+	 * the index on {@code expires_at}, with which the delete of each page would read all
+	 * expired rows.
+	 */
+	private static final String DELETE_EXPIRED = "delete from %s where request_hash in (%s) and expires_at + 0 <= ?";
+
+	/**
+	 * The MySQL variant of {@link #DELETE_EXPIRED}. Without the index hint, MySQL would
+	 * scan the table if it is small. A scan locks the gaps between the rows, and can
+	 * deadlock with the inserts of a group commit.
+	 */
+	private static final String DELETE_EXPIRED_MYSQL = """
+			delete m from %s m force index (primary) where request_hash in (%s) and expires_at <= ?""";
+
+	private static final int PAGE_ROWS = 200;
+
+	private final String table;
+
+	private final Dialect dialect;
+
+	private final int timeoutSeconds;
+
+	/**
+	 * @param timeoutSeconds the timeout for statements that may wait for a row lock; 0
+	 * for no timeout
+	 */
+	public ReceiptTable(String table, Dialect dialect, int timeoutSeconds) {
+		this.table = table;
+		this.dialect = dialect;
+		this.timeoutSeconds = timeoutSeconds;
+	}
+
+	public List<Receipt> find(Connection connection, StateKey key, List<String> requestHashes) throws SQLException {
+		List<Object> parameters = new ArrayList<>(requestHashes);
+		parameters.add(key.hash());
+		return IndexedStatements.query(connection, 0,
+				FIND.formatted(this.table, Statements.placeholders(requestHashes.size())), parameters,
+				(row, number) -> new Receipt(row.getString(1), row.getString(2), row.getBytes(3), row.getLong(4)));
+	}
+
+	/** Inserts receipts, and throws if any of the requests already has a receipt. */
+	public int insert(Connection connection, StateKey key, List<Receipt> receipts) throws SQLException {
+		// Guarantee S8: this must be a plain insert. The violation of the primary key
+		// rolls back a duplicate request that the lookup has missed.
+		return Statements.execute(connection, this.timeoutSeconds, INSERT.formatted(this.table, placeholders(receipts)),
+				parameters(key, receipts));
+	}
+
+	/**
+	 * Extends a PostgreSQL statement that writes the row of a key, so that it also
+	 * inserts receipts. The {@link #parameters} of the receipts must be bound after the
+	 * parameters of the original statement.
+	 */
+	public String appendInsert(String writeSql, List<Receipt> receipts) {
+		return WRITE_AND_INSERT_POSTGRESQL.formatted(writeSql, this.table, placeholders(receipts));
+	}
+
+	private static String placeholders(List<Receipt> receipts) {
+		return Statements.repeat("(?, ?, ?, ?, ?)", receipts.size(), ", ");
+	}
+
+	public static List<Object> parameters(StateKey key, List<Receipt> receipts) {
+		String keyHash = key.hash();
+		List<Object> parameters = new ArrayList<>();
+		for (Receipt receipt : receipts) {
+			Collections.addAll(parameters, receipt.requestHash(), keyHash, receipt.fingerprintHash(), receipt.answer(),
+					receipt.expiresAtEpochMillis());
+		}
+		return parameters;
+	}
+
+	/**
+	 * Deletes one page of expired receipts, and returns whether any were deleted. If
+	 * another instance has deleted the page first, the result is false, which leaves the
+	 * remaining pages to that instance.
+	 */
+	public boolean deleteExpiredPage(Connection connection, long nowEpochMillis) throws SQLException {
+		List<String> requestHashes = IndexedStatements.query(connection, this.timeoutSeconds,
+				PAGE_OF_EXPIRED.formatted(this.table, PAGE_ROWS), List.of(nowEpochMillis),
+				(row, number) -> row.getString(1));
+		if (requestHashes.isEmpty()) {
+			return false;
+		}
+		String delete = (this.dialect == Dialect.MYSQL) ? DELETE_EXPIRED_MYSQL : DELETE_EXPIRED;
+		List<Object> parameters = new ArrayList<>(requestHashes);
+		parameters.add(nowEpochMillis);
+		return IndexedStatements.execute(connection, this.timeoutSeconds,
+				delete.formatted(this.table, Statements.placeholders(requestHashes.size())), parameters) > 0;
+	}
+
+}

@@ -1,0 +1,142 @@
+package dev.sm.internal.state.receipt;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import dev.sm.internal.keyed.RunningChange;
+import dev.sm.internal.keyed.sql.RowHash;
+import dev.sm.internal.state.key.KeyLocks;
+import dev.sm.internal.state.key.StateKey;
+import dev.sm.state.RequestIdReusedException;
+
+import org.springframework.util.Assert;
+
+/**
+ * Commits the update of a request at most once, and returns the stored answer to every
+ * retry. Each request goes through these steps:
+ * <ol>
+ * <li>Lock the request id in memory, which waits for a concurrent duplicate.</li>
+ * <li>Look up the request's {@link Receipt}. If it exists, skip to the last step.</li>
+ * <li>Run the change function, and create a receipt from its answer.</li>
+ * <li>Commit the receipt together with the value.</li>
+ * <li>After any exception in the previous two steps, look up the receipt again.</li>
+ * <li>Compare the request's fingerprint with the fingerprint in the receipt.</li>
+ * </ol>
+ * The primary key of the receipt table prevents a second commit. However, a duplicate
+ * that violates the primary key fails its whole group commit, so the first two steps
+ * protect the other requests for the same key. Nothing is kept in memory between
+ * requests, so a handoff or a failover leaves no stale data. Thread-safe.
+ */
+public final class RequestDeduplicator {
+
+	/** Hashes are truncated to 128 bits, which keeps the primary key small. */
+	private static final int HASH_HEX_DIGITS = 32;
+
+	/** One lock for each request, so that other requests for the same key do not wait. */
+	private final KeyLocks requestLocks = new KeyLocks();
+
+	private final ReceiptStore store;
+
+	private final ReceiptFinder finder;
+
+	private final Duration retention;
+
+	private final Clock clock;
+
+	private final RequestCounters counters;
+
+	public RequestDeduplicator(ReceiptStore store, Duration retention, Clock clock, RequestCounters counters) {
+		this.store = store;
+		this.finder = new ReceiptFinder(store);
+		this.retention = retention;
+		this.clock = clock;
+		this.counters = counters;
+	}
+
+	/**
+	 * Runs the update of a request unless the request already has a receipt, and returns
+	 * the JSON of the answer in either case.
+	 */
+	@SuppressWarnings("try")
+	public byte[] execute(StateKey key, String requestId, String fingerprint, Update update) {
+		checkRequest(key, requestId, fingerprint);
+		// Both hashes are stored, so their computation must never change. Otherwise,
+		// after an upgrade, the retries of earlier requests would be applied again or
+		// rejected.
+		String requestHash = hash(String.join("\n", key.service(), key.state(), key.hash(), requestId));
+		String fingerprintHash = hash(requestHash + fingerprint);
+		Function<byte[], Receipt> newReceipt = (answer) -> new Receipt(requestHash, fingerprintHash, answer,
+				this.clock.millis() + this.retention.toMillis());
+		StateKey lockKey = new StateKey(key.service(), key.state(), requestHash);
+		try (KeyLocks.Lock lock = this.requestLocks.lock(lockKey, KeyLocks.TIMEOUT)) {
+			// Guarantee S8: a retry must get the stored answer of the first commit,
+			// instead of running the change again.
+			Receipt earlier = this.finder.find(key, requestHash);
+			Receipt receipt = (earlier != null) ? earlier
+					: commitOrFindAgain(key, requestHash, () -> update.commit(newReceipt));
+			if (!receipt.fingerprintHash().equals(fingerprintHash)) {
+				this.counters.reused.increment();
+				throw new RequestIdReusedException("A key of state '" + key.state() + "' already has a request with "
+						+ "this id and another fingerprint. Nothing was changed. Give each request its own id");
+			}
+			if (earlier != null) {
+				this.counters.repeated.increment();
+			}
+			return receipt.answer();
+		}
+	}
+
+	private void checkRequest(StateKey key, String requestId, String fingerprint) {
+		// Reject a call inside another change even if there is no transaction. The
+		// enclosing change may get a transaction only when its key is contended, so the
+		// call would otherwise pass in tests and fail under load.
+		Assert.state(!this.store.isInTransaction() && RunningChange
+			.current() == null, () -> "invokeOnce was called on state '" + key.state()
+					+ "' inside a transaction or another change, "
+					+ "whose other writes a retry would repeat. Call it outside, and send a message for those writes");
+		Assert.hasText(requestId, () -> "A request id for state '" + key.state() + "' must not be blank");
+		Assert.notNull(fingerprint, () -> "A fingerprint for state '" + key.state() + "' must not be null");
+	}
+
+	/**
+	 * Commits a request, and returns its receipt. After an exception, this method looks
+	 * up the receipt again, and rethrows the exception only if there is none. If that
+	 * lookup fails too, its exception is thrown instead, because the caller could mistake
+	 * the original exception for a final rejection.
+	 * <p>
+	 * Guarantee S8: a request may have committed despite the exception. The commit may
+	 * have succeeded although it threw, or an earlier attempt may have committed since
+	 * the first lookup. The change may even have thrown "not enough money" because of
+	 * that attempt's debit.
+	 */
+	private Receipt commitOrFindAgain(StateKey key, String requestHash, Supplier<Receipt> commit) {
+		try {
+			return commit.get();
+		}
+		catch (Exception ex) {
+			Receipt committed = this.finder.find(key, requestHash);
+			if (committed == null) {
+				throw ex;
+			}
+			return committed;
+		}
+	}
+
+	private static String hash(String text) {
+		return RowHash.of(text).substring(0, HASH_HEX_DIGITS);
+	}
+
+	/** The update to run for a request that has no receipt yet. */
+	public interface Update {
+
+		/**
+		 * Runs the change, commits it together with its receipt, and returns the receipt.
+		 * @param newReceipt creates the receipt from the JSON of the change's answer
+		 */
+		Receipt commit(Function<byte[], Receipt> newReceipt);
+
+	}
+
+}

@@ -1,0 +1,652 @@
+package dev.sm.internal.state.table;
+
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.concurrent.Threads;
+import dev.sm.internal.fence.DataSources;
+import dev.sm.internal.fence.DatabaseLease;
+import dev.sm.internal.fence.DatabaseMonitor;
+import dev.sm.internal.fence.EpochTable;
+import dev.sm.internal.fence.EpochTable.Row;
+import dev.sm.internal.fence.JdbcFencedTransactions;
+import dev.sm.internal.fence.OpenTransactions.TransactionState;
+import dev.sm.internal.jdbc.ApplicationPool;
+import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.jdbc.JpaSessions;
+import dev.sm.internal.jdbc.SqlErrors;
+import dev.sm.internal.jdbc.Statements;
+import dev.sm.internal.keyed.sql.PortableName;
+import dev.sm.internal.keyed.sql.SharedStatement;
+import dev.sm.internal.ownership.ManagedShard;
+import dev.sm.internal.schema.Schema;
+import dev.sm.internal.state.key.StateKey;
+import dev.sm.internal.state.receipt.Receipt;
+import dev.sm.internal.state.receipt.ReceiptTable;
+import dev.sm.internal.state.table.StateTable.Change;
+import dev.sm.shard.Shard;
+import dev.sm.shard.ShardNotHeldException;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.TransientDataAccessResourceException;
+import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowMapper;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * The state table in the application's database. Outside a transaction, each write is an
+ * auto-committed statement that also checks the fence, which is the shard's epoch in the
+ * epoch table. So an owner that freezes or crashes during such a write leaves no lock
+ * that the next owner would have to wait for. Thread-safe.
+ */
+public final class JdbcStateTable extends StateTable {
+
+	/**
+	 * The number of recently flushed keys to remember. It is meant to exceed the number
+	 * of keys that write-behind states flush during a typical transaction.
+	 */
+	private static final int REMEMBERED_FLUSHED_KEYS = 20_000;
+
+	private static final Duration SECOND_CONNECTION_TIMEOUT = Duration.ofSeconds(2);
+
+	/**
+	 * The maximum combined size of the old and the new value for an update in a shared
+	 * statement. A larger update gets a separate statement, so that it does not slow down
+	 * small updates.
+	 */
+	private static final int MAX_SHARED_BYTES = 16 * 1024;
+
+	private final JdbcFencedTransactions fence;
+
+	private final DatabaseMonitor monitor;
+
+	private final DataSource dataSource;
+
+	private final JdbcTemplate jdbc;
+
+	private final EpochTable epochs;
+
+	private final ReceiptTable receiptTable;
+
+	/**
+	 * Whether the database lets one statement write a row and insert receipts, or update
+	 * the rows of several keys.
+	 */
+	private final boolean supportsCombinedWrite;
+
+	/**
+	 * Limits the concurrent single-row statements to 80% of the connection pool. A write
+	 * that gets a permit runs its own statement, which is fastest. A write without a
+	 * permit would probably have to wait for a connection, so it shares a statement with
+	 * other writes if possible.
+	 */
+	private final Semaphore singleWritePermits;
+
+	private final SharedStatement<RowUpdate> sharedUpdates;
+
+	private final String table;
+
+	private final StateSql sql;
+
+	private final int defaultIsolation;
+
+	private final long maxWriteBytes;
+
+	private final RecentWrites flushedKeys = new RecentWrites(REMEMBERED_FLUSHED_KEYS, System.nanoTime());
+
+	/**
+	 * Detects the dialect of the database, and checks that the tables exist, or creates
+	 * them.
+	 * @throws IllegalStateException if the database or the table is not available
+	 */
+	public JdbcStateTable(JdbcFencedTransactions fence, DatabaseMonitor monitor, Schema schema) {
+		this.fence = fence;
+		this.monitor = monitor;
+		this.dataSource = fence.requireOneDatabase("A keyed state");
+		this.jdbc = new JdbcTemplate(this.dataSource);
+		String updateRows;
+		try (Connection connection = this.dataSource.getConnection()) {
+			Dialect dialect = Dialect.require(connection, "A keyed state");
+			schema.prepare(connection, Schema.Script.STATE);
+			schema.prepare(connection, Schema.Script.RECEIPT);
+			this.table = schema.qualified(connection, "sm_keyed_state");
+			String epochTable = schema.qualified(connection, "sm_shard_epoch");
+			this.sql = StateSql.of(dialect, this.table, epochTable);
+			this.epochs = new EpochTable(epochTable);
+			updateRows = RowUpdate.statement(this.table, epochTable);
+			this.receiptTable = new ReceiptTable(schema.qualified(connection, "sm_receipt"), dialect,
+					this.sql.timeoutSeconds());
+			this.supportsCombinedWrite = Dialect.isPostgreSqlWithoutCitus(connection);
+			this.defaultIsolation = connection.getTransactionIsolation();
+			this.maxWriteBytes = this.sql.readMaxWriteBytes(connection);
+		}
+		catch (SQLException ex) {
+			throw new IllegalStateException("The database for keyed states failed: " + ex.getMessage(), ex);
+		}
+		this.singleWritePermits = new Semaphore(Math.max(1, ApplicationPool.size(this.dataSource).orElse(10) * 8 / 10));
+		this.sharedUpdates = new SharedStatement<>((updates) -> inCurrentTransaction(
+				Statements.autoCommitted((connection) -> RowUpdate.writeAll(connection, updateRows, updates))));
+	}
+
+	@Override
+	public long maxWriteBytes() {
+		return this.maxWriteBytes;
+	}
+
+	@Override
+	public DatabaseLease watch(Runnable onReplaced) {
+		return this.monitor.watch(onReplaced);
+	}
+
+	@Override
+	public Duration maxWait(Duration shortTimeout) {
+		return ApplicationPool.maxWait(this.dataSource, shortTimeout);
+	}
+
+	/** Returns the fence that checks this table's transactions. */
+	public JdbcFencedTransactions fence() {
+		return this.fence;
+	}
+
+	@Override
+	public boolean markDirty(Shard shard) {
+		if (!this.fence.isRaisedInPrimary(shard)) {
+			this.fence.raise(shard, List::of);
+		}
+		return onSeparateConnection((connection) -> {
+			boolean wasDirty = this.epochs.hasLowerEpoch(connection, dirtyMarker(shard));
+			this.epochs.raise(connection, List.of(dirtyMarker(shard)), this.sql.timeoutSeconds());
+			return wasDirty;
+		});
+	}
+
+	@Override
+	public void markClean(Shard shard) {
+		onSeparateConnection((connection) -> {
+			this.epochs.delete(connection, List.of(dirtyMarker(shard)), this.sql.timeoutSeconds());
+			return true;
+		});
+	}
+
+	/**
+	 * Returns the row of the epoch table that marks a shard as dirty, which means that
+	 * its owner may have unwritten write-behind changes. The row has the owner's epoch,
+	 * and a service name that no real service can have, so it cannot collide with a row
+	 * of the fence.
+	 */
+	private static Row dirtyMarker(Shard shard) {
+		return new Row(PortableName.of(ManagedShard.of(shard).fencedService() + "/unwritten"),
+				PortableName.of(shard.id()), shard.epoch());
+	}
+
+	@Override
+	public StateRow readLatest(StateKey key) {
+		TransactionState transaction = this.fence.transactions().current();
+		// Use a second connection only if this thread's connection could return a stale
+		// row. If every transaction requested a second connection, the transactions could
+		// exhaust the pool and deadlock.
+		Supplier<StateRow> separateRead = () -> onSeparateConnection((connection) -> read(connection, key, false));
+		if (readsReplica()) {
+			return separateRead.get();
+		}
+		boolean mayBeStale = transaction != null && readsSnapshot()
+				&& this.flushedKeys.mayBeWrittenSince(key, transaction.beganNanos());
+		return mayBeStale ? readWithTimeout(key, separateRead) : read(key);
+	}
+
+	/**
+	 * Reads a row on a second connection, and fails after a short timeout. The read runs
+	 * on another thread, because the pool's timeout cannot be shortened for one request.
+	 * A long wait could be a deadlock: the caller may hold row locks that all other
+	 * connections of the pool are waiting for.
+	 */
+	private static StateRow readWithTimeout(StateKey key, Supplier<StateRow> read) {
+		CompletableFuture<StateRow> row = CompletableFuture.supplyAsync(read,
+				(task) -> Threads.create("sm-state-read", task).start());
+		if (!Futures.await(row, SECOND_CONNECTION_TIMEOUT) && !row.isDone()) {
+			throw new TransientDataAccessResourceException("A value of state '" + key.state()
+					+ "' is newer than this transaction's snapshot, and no second connection was free to read it. Try the transaction again");
+		}
+		return Futures.join(row);
+	}
+
+	/**
+	 * Whether this thread is in a transaction whose isolation is above READ COMMITTED.
+	 * Such a transaction reads from a snapshot, and does not see later commits of other
+	 * transactions.
+	 */
+	public boolean readsSnapshot() {
+		return TransactionSynchronizationManager.isActualTransactionActive()
+				&& Objects.requireNonNullElse(TransactionSynchronizationManager.getCurrentTransactionIsolationLevel(),
+						this.defaultIsolation) > Connection.TRANSACTION_READ_COMMITTED;
+	}
+
+	/**
+	 * Whether this thread's reads may go to a replica, which can lag behind. A lazy data
+	 * source can send read-only transactions there.
+	 */
+	public boolean readsReplica() {
+		return TransactionSynchronizationManager.isCurrentTransactionReadOnly() && DataSources.isLazy(this.dataSource);
+	}
+
+	/** Reads a row, in this thread's transaction if it has one. */
+	public StateRow read(StateKey key) {
+		return inCurrentTransaction((connection) -> read(connection, key, readsReplica()));
+	}
+
+	private StateRow read(Connection connection, StateKey key, boolean replicaAllowed) throws SQLException {
+		return Statements.query(connection, 0, this.sql.readRow(), keyArgs(key), (row, number) -> {
+			if (row.getBoolean(4) && !replicaAllowed) {
+				throw this.monitor.refuseStaleRead();
+			}
+			return (row.getObject(1) != null) ? mapRow(row) : StateRow.ABSENT;
+		}).get(0);
+	}
+
+	private static StateRow mapRow(ResultSet result) throws SQLException {
+		return new StateRow(result.getLong(1), result.getBytes(2), result.getLong(3));
+	}
+
+	/**
+	 * Locks the row of a key until this thread's transaction ends, and returns the row.
+	 * The lock is taken with an upsert, which gives the row a new version, or inserts a
+	 * row without a value if the key has none. A locking read is not sufficient, because
+	 * it cannot lock a missing row. The upsert also ensures that the current row is read,
+	 * because a transaction sees its own writes regardless of its snapshot.
+	 * @param seconds how long to wait for the lock
+	 */
+	public StateRow lock(StateKey key, int seconds) {
+		List<Object> parameters = keyArgs(key, keyBytes(key), StateRow.nextVersion());
+		return inCurrentTransaction((connection) -> {
+			String lockAndRead = this.sql.lockAndReadRow();
+			if (lockAndRead == null) {
+				Statements.execute(connection, Math.min(this.sql.timeoutSeconds(), seconds), this.sql.lockRow(),
+						parameters);
+				return read(connection, key, false);
+			}
+			// Locking and reading in one statement saves a round trip, during which
+			// other updates of the key would wait for the lock.
+			List<StateRow> found = Statements.query(connection, seconds, lockAndRead, parameters,
+					(row, number) -> mapRow(row));
+			return found.isEmpty() ? StateRow.ABSENT : found.get(0);
+		});
+	}
+
+	/**
+	 * Writes a row in this thread's transaction, or deletes it if the new row has no
+	 * value. The caller must have fenced that transaction.
+	 * @param expected the content that the stored row must have, or
+	 * {@link StateRow#ABSENT} if the row must not exist
+	 * @return false if the stored row differs from the expected row
+	 */
+	public boolean replace(StateKey key, StateRow expected, StateRow next) {
+		return inCurrentTransaction((connection) -> replace(connection, key, expected, next, List.of(), "", List.of()));
+	}
+
+	/**
+	 * Inserts receipts in this thread's transaction, and throws if any of them already
+	 * exists.
+	 */
+	public void insertReceipts(StateKey key, List<Receipt> receipts) {
+		if (!receipts.isEmpty()) {
+			inCurrentTransaction((connection) -> this.receiptTable.insert(connection, key, receipts));
+		}
+	}
+
+	/** Reads receipts. This thread must have no transaction. */
+	public List<Receipt> findReceipts(StateKey key, List<String> requestHashes) {
+		return inCurrentTransaction(
+				Statements.autoCommitted((connection) -> this.receiptTable.find(connection, key, requestHashes)));
+	}
+
+	/**
+	 * Deletes expired receipts page by page. Each page commits separately, and the
+	 * connection is returned to the pool between pages.
+	 */
+	public void deleteExpiredReceipts(long nowEpochMillis) {
+		boolean more = true;
+		while (more) {
+			more = onSeparateConnection(
+					(connection) -> this.receiptTable.deleteExpiredPage(connection, nowEpochMillis));
+		}
+	}
+
+	/**
+	 * Whether {@link #replaceAndCommit} can insert receipts together with a row. This is
+	 * not possible for a row without a value, because deleting a missing row runs no
+	 * statement.
+	 */
+	public boolean canCommitReceiptsWith(StateRow row) {
+		return this.supportsCombinedWrite && row.json != null;
+	}
+
+	/**
+	 * Writes a row, or deletes it if the new row has no value, in an auto-committed
+	 * statement that also checks the fence. Under load, that statement may be shared with
+	 * the updates of other keys. This thread must have no transaction.
+	 * @param expected the content that the stored row must have, or
+	 * {@link StateRow#ABSENT} if the row must not exist
+	 * @param receipts the receipts to insert with the row; must be empty unless
+	 * {@link #canCommitReceiptsWith} returns true for the new row
+	 * @return false if the stored row differs from the expected row, or one of the
+	 * receipts already exists
+	 * @throws ShardNotHeldException if the shard has a later owner
+	 */
+	public boolean replaceAndCommit(StateKey key, StateRow expected, StateRow next, List<Receipt> receipts,
+			Shard shard) {
+		if (this.singleWritePermits.tryAcquire()) {
+			try {
+				return replaceAlone(key, expected, next, receipts, shard);
+			}
+			finally {
+				this.singleWritePermits.release();
+			}
+		}
+		if (canShare(expected, next, receipts)
+				&& this.sharedUpdates.write(new RowUpdate(key, expected, next, Row.of(shard)))) {
+			return true;
+		}
+		return replaceAlone(key, expected, next, receipts, shard);
+	}
+
+	/**
+	 * Whether a write can share a statement with the writes of other keys. A thread that
+	 * may hold a connection must not share. It could block that connection while it waits
+	 * for another thread, which needs a connection to run the shared statement.
+	 */
+	private boolean canShare(StateRow expected, StateRow next, List<Receipt> receipts) {
+		boolean updatesOnly = expected.json != null && next.json != null && receipts.isEmpty();
+		return this.supportsCombinedWrite && updatesOnly && expected.jsonBytes() + next.jsonBytes() <= MAX_SHARED_BYTES
+				&& !JpaSessions.threadMayHoldConnection();
+	}
+
+	private boolean replaceAlone(StateKey key, StateRow expected, StateRow next, List<Receipt> receipts, Shard shard) {
+		List<Object> fenceArgs = new ArrayList<>();
+		// Guarantee O2: no fenced transaction surrounds this write, so the statement
+		// itself must check the epoch. Otherwise a former owner could still write.
+		String fenceCheck = buildFenceCheck(List.of(shard), fenceArgs);
+		return inCurrentTransaction(Statements.autoCommitted((connection) -> {
+			if (replace(connection, key, expected, next, receipts, "and " + fenceCheck, fenceArgs)) {
+				return true;
+			}
+			// Either the row or the fence did not match. Throw if the shard has a later
+			// owner. Otherwise retry once, because the shard's row in the epoch table may
+			// have been missing, and has now been restored.
+			checkOwnerAndRestoreFence(connection, shard);
+			return replace(connection, key, expected, next, receipts, "and " + fenceCheck, fenceArgs);
+		}));
+	}
+
+	/**
+	 * Throws if this instance no longer holds a shard, or the shard has a later owner. It
+	 * also restores the shard's row in the epoch table if someone has deleted it, because
+	 * all fenced statements fail without that row.
+	 */
+	private void checkOwnerAndRestoreFence(Connection connection, Shard shard) {
+		shard.requireHeld();
+		this.fence.raiseEpochOrThrow(connection, shard);
+		shard.requireHeld();
+	}
+
+	/**
+	 * Deletes, updates or inserts a row if the stored row matches the expected row, and
+	 * returns whether it matched.
+	 * @param receipts the receipts to insert in the same statement; usually empty
+	 * @param condition further SQL for the where clause, beginning with "and", or empty
+	 * @param parameters the parameters of that condition
+	 */
+	private boolean replace(Connection connection, StateKey key, StateRow expected, StateRow next,
+			List<Receipt> receipts, String condition, List<Object> parameters) throws SQLException {
+		String sql;
+		List<Object> all;
+		if (next.json == null) {
+			sql = this.sql.deleteUnchangedRow(condition);
+			all = unchangedRowArgs(key, expected);
+		}
+		else if (expected != StateRow.ABSENT) {
+			sql = this.sql.updateUnchangedRow(condition);
+			all = unchangedRowArgs(key, expected);
+			all.addAll(0, List.of(next.version, next.json, next.writtenAtEpochMillis));
+		}
+		else {
+			sql = this.sql.insertRow(condition);
+			all = newRowArgs(key, next);
+		}
+		all.addAll(parameters);
+		if (!receipts.isEmpty()) {
+			sql = this.receiptTable.appendInsert(sql, receipts);
+			all.addAll(ReceiptTable.parameters(key, receipts));
+		}
+		// Deleting a missing row needs no statement.
+		if (next.json == null && expected == StateRow.ABSENT) {
+			return true;
+		}
+		try {
+			return Statements.execute(connection, this.sql.singleRowTimeoutSeconds(), sql, all) > 0;
+		}
+		catch (SQLException ex) {
+			// A primary key was violated: either the row to insert or one of the receipts
+			// already exists.
+			if (SqlErrors.isConstraintViolation(ex)) {
+				return false;
+			}
+			throw ex;
+		}
+	}
+
+	@Override
+	public boolean write(List<Change> changes) {
+		List<Shard> shards = changes.stream().map(Change::shard).distinct().toList();
+		try {
+			return onSeparateConnection((connection) -> {
+				if (write(connection, changes, shards)) {
+					return true;
+				}
+				// With several shards, it is unknown which of them failed the fence
+				// check. The caller finds out by writing each shard separately.
+				if (shards.size() > 1) {
+					return false;
+				}
+				checkOwnerAndRestoreFence(connection, shards.get(0));
+				return write(connection, changes, shards);
+			});
+		}
+		catch (ShardNotHeldException ex) {
+			return false;
+		}
+		finally {
+			long nowNanos = System.nanoTime();
+			changes.forEach((change) -> this.flushedKeys.recordWrite(change.key(), nowNanos));
+		}
+	}
+
+	/**
+	 * Writes changes with at most two statements: an upsert for new values, and a delete
+	 * for removed values. Returns false if any shard fails the fence check.
+	 */
+	private boolean write(Connection connection, List<Change> changes, List<Shard> shards) throws SQLException {
+		List<Object> fenceArgs = new ArrayList<>();
+		String fenceCheck = buildFenceCheck(shards, fenceArgs);
+		List<Change> written = changes.stream().filter((change) -> change.row().json != null).toList();
+		List<Change> removed = changes.stream().filter((change) -> change.row().json == null).toList();
+		boolean changed = true;
+		if (!written.isEmpty()) {
+			List<Object> parameters = new ArrayList<>();
+			written.forEach((change) -> parameters.addAll(newRowArgs(change.key(), change.row())));
+			String sql = this.sql.upsertRows(written.size(), fenceCheck);
+			changed = Statements.execute(connection, this.sql.timeoutSeconds(), sql, concat(parameters, fenceArgs)) > 0;
+		}
+		if (!removed.isEmpty()) {
+			List<Object> parameters = new ArrayList<>();
+			removed.forEach((change) -> parameters.addAll(keyArgs(change.key())));
+			parameters.add(StateRow.nextVersion());
+			String sql = this.sql.deleteRows(removed.size(), fenceCheck);
+			changed &= Statements.execute(connection, this.sql.timeoutSeconds(), sql,
+					concat(parameters, fenceArgs)) > 0;
+		}
+		// If a statement has changed no row, either the fence check failed, or there was
+		// nothing to do, as when deleting missing rows. To distinguish these cases, run
+		// the fence check as a separate query.
+		String fenceQuery = "select " + fenceCheck;
+		return changed || Statements.query(connection, 0, fenceQuery, fenceArgs, (row, n) -> row.getBoolean(1)).get(0);
+	}
+
+	/**
+	 * Returns an SQL condition that is true if none of the given shards has a later
+	 * owner, and adds the condition's parameters to the list.
+	 */
+	private String buildFenceCheck(List<Shard> shards, List<Object> parameters) {
+		for (Shard shard : shards) {
+			Row row = Row.of(shard);
+			Collections.addAll(parameters, row.service(), row.shard(), row.epoch());
+		}
+		return this.sql.fenceCheck(shards.size());
+	}
+
+	@Override
+	public Stream<Map.Entry<String, StateRow>> scan(String service, String state) {
+		return pages(this.sql.pageOfRows(StateSql.PAGE_ROWS), List.of(PortableName.of(service), state),
+				(result, number) -> Map.entry(new String(result.getBytes(4), StandardCharsets.UTF_8), mapRow(result)))
+			.flatMap(List::stream);
+	}
+
+	@Override
+	public List<StateRow> sample(String service, String state, int limit) {
+		return pages(this.sql.pageOfRows(limit), List.of(PortableName.of(service), state),
+				(result, number) -> mapRow(result))
+			.flatMap(List::stream)
+			.limit(limit)
+			.toList();
+	}
+
+	@Override
+	public void deleteExpired(String service, String state, long writtenUntilEpochMillis) {
+		String delete = this.sql.deleteExpiredRow();
+		List<Object> parameters = List.of(PortableName.of(service), state, writtenUntilEpochMillis);
+		// Delete and commit one row at a time, so that the cleanup never waits for a row
+		// while it has locked another. Otherwise the cleanup could deadlock with the
+		// application's transactions, and make them fail.
+		pages(this.sql.pageOfExpiredKeys(), parameters, (result, number) -> result.getString(1))
+			.forEach((hashes) -> onSeparateConnection((connection) -> {
+				for (String hash : hashes) {
+					Statements.execute(connection, this.sql.timeoutSeconds(), delete,
+							concat(parameters, List.of(hash)));
+				}
+				return true;
+			}));
+	}
+
+	/**
+	 * Runs a query lazily in pages, ordered by the hash of the key. Each page is a
+	 * separate query, so a slow consumer or an unclosed stream holds no connection or
+	 * cursor.
+	 */
+	private <T> Stream<List<T>> pages(String query, List<Object> parameters, RowMapper<T> mapper) {
+		Function<String, Page<T>> after = (hash) -> {
+			List<String> hashes = new ArrayList<>();
+			List<T> rows = Objects.requireNonNull(this.jdbc.execute((Connection connection) -> Statements
+				.query(connection, 0, query, concat(parameters, List.of(hash)), (result, number) -> {
+					hashes.add(result.getString("key_hash"));
+					return mapper.mapRow(result, number);
+				})));
+			return new Page<>(rows, (rows.size() == StateSql.PAGE_ROWS) ? hashes.get(StateSql.PAGE_ROWS - 1) : null);
+		};
+		return Stream
+			.<@Nullable Page<T>>iterate(new Page<>(List.of(), ""), Objects::nonNull,
+					(page) -> (page != null && page.nextAfterHash() != null) ? after.apply(page.nextAfterHash()) : null)
+			.map((page) -> Objects.requireNonNull(page).rows());
+	}
+
+	/**
+	 * Runs work on the connection of this thread's transaction, or on one from the pool
+	 * if there is no transaction.
+	 */
+	private <T> T inCurrentTransaction(ConnectionCallback<T> work) {
+		Connection connection = DataSourceUtils.getConnection(this.dataSource);
+		try {
+			return work.doInConnection(connection);
+		}
+		catch (SQLException ex) {
+			throw translate(ex);
+		}
+		finally {
+			DataSourceUtils.releaseConnection(connection, this.dataSource);
+		}
+	}
+
+	/**
+	 * Runs work in auto-commit mode on a separate connection, so that the work is
+	 * independent of any transaction of this thread.
+	 */
+	private <T> T onSeparateConnection(ConnectionCallback<T> work) {
+		try (Connection connection = this.dataSource.getConnection()) {
+			return Statements.autoCommitted(work).doInConnection(connection);
+		}
+		catch (SQLException ex) {
+			throw translate(ex);
+		}
+	}
+
+	private DataAccessException translate(SQLException ex) {
+		this.monitor.recordFailure(ex);
+		return Objects.requireNonNullElseGet(this.jdbc.getExceptionTranslator().translate(this.table, null, ex),
+				() -> new UncategorizedSQLException(this.table, null, ex));
+	}
+
+	/**
+	 * Returns the SQL parameters that identify a key's row (service, state and hash of
+	 * the key), followed by the given parameters.
+	 */
+	private static List<Object> keyArgs(StateKey key, Object... others) {
+		return concat(List.of(PortableName.of(key.service()), key.state(), key.hash()), List.of(others));
+	}
+
+	private static List<Object> newRowArgs(StateKey key, StateRow row) {
+		return keyArgs(key, keyBytes(key), row.version, Objects.requireNonNull(row.json), row.writtenAtEpochMillis);
+	}
+
+	/** Returns the SQL parameters that match a key's row only if it is unchanged. */
+	private static List<Object> unchangedRowArgs(StateKey key, StateRow row) {
+		return keyArgs(key, row.version, row.writtenAtEpochMillis, (row.json != null) ? row.json : new byte[0]);
+	}
+
+	private static List<Object> concat(List<Object> first, List<Object> second) {
+		List<Object> all = new ArrayList<>(first);
+		all.addAll(second);
+		return all;
+	}
+
+	private static byte[] keyBytes(StateKey key) {
+		return key.key().getBytes(StandardCharsets.UTF_8);
+	}
+
+	/**
+	 * One page of the results of a query.
+	 *
+	 * @param nextAfterHash the key hash after which the next page begins, or {@code null}
+	 * if this is the last page
+	 */
+	private record Page<T>(List<T> rows, @Nullable String nextAfterHash) {
+	}
+
+}
