@@ -8,7 +8,7 @@ import { messageButtons } from './inboxes.js';
 import { indented, withEmoji } from './json.js';
 import { keyInAddress, ownerLabel } from './links.js';
 import { permissions, actions, whoSeesData } from './operations.js';
-import { editValue, removeValue, reloadState, cancelTimer } from './repairs.js';
+import { editValue, removeValue, reloadState, cancelTimer, eraseKey } from './repairs.js';
 
 const INTERVAL = 3000;
 
@@ -95,7 +95,8 @@ export function showKey() {
   put(byId('key-place'), shown && ['Its owner is ', ownerLabel(shown), '. ', work ? ['It is busy with ', h('code', {}, work.target), '.'] : 'It is not among the busiest keys.']);
   put(byId('key-figures'), work && figures(work));
   put(byId('key-note'), note());
-  put(byId('key-parts'), shown && [values(), h('div', { class: 'stack' }, shown.lists.map(waiting), idleInboxes())]);
+  put(byId('key-parts'), shown && [values(), h('div', { class: 'stack' }, shown.lists.map(waiting), idleInboxes(),
+    actions(h('div', { class: 'row' }, button('erase', 'Erase this key', () => eraseKey(shown)))))]);
 }
 
 function note() {

@@ -4,7 +4,7 @@ import { get, bodyOf, refreshAll } from './api.js';
 import { model } from './model.js';
 
 // These actions delete something permanently.
-const DESTRUCTIVE = new Set(['discard', 'cancel']);
+const DESTRUCTIVE = new Set(['discard', 'cancel', 'erase']);
 
 // Retrying or discarding a large backlog can take minutes.
 const LONGEST_OPERATION = 600000;

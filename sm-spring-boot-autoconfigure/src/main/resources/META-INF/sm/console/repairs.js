@@ -87,3 +87,9 @@ export function cancelTimer(inbox, key, timer) {
   confirmFirst(`Cancel the ${timer ? `timer ${shortened(timer)}` : 'unnamed timer'} of ${shortened(key)}?`, `The timer of this name is deleted permanently from the inbox ${inbox}, even if the application has just set it to another time.`,
     'Cancel the timer', { action: 'cancel', inbox, key, timer }, 'The timer is cancelled');
 }
+
+export function eraseKey({ service, key }) {
+  confirmFirst(`Erase the key ${shortened(key)}?`,
+    'Its values in all states, and its messages and timers in all inboxes, are deleted permanently, and its live objects are closed. The stored answers to its requests stay until they expire. The application\u2019s own tables are not touched.',
+    'Erase the key', { action: 'erase', service, key }, 'The key is erased');
+}

@@ -6,7 +6,7 @@ import java.time.Instant;
  * Stores messages and timers in your database, and delivers each to a listener on the
  * instance that owns its key. You can use it on any instance and thread. Each method
  * joins the transaction that is under way, and otherwise commits immediately. What the
- * change of a durable state sends or schedules is written with its new value. A
+ * change of a durable state or a row sends or schedules is written with its new value. A
  * transaction that began inside that change is refused with an
  * {@link IllegalStateException}, because it would commit by itself. A failure of the
  * database throws Spring's {@code DataAccessException}. A write in a transaction that is
@@ -81,11 +81,29 @@ public interface Inbox<M> {
 	 * @return whether there was such a timer, even if it is overdue. If so, no
 	 * transactional listener commits for it. If not, its listener may have committed
 	 * since this transaction began
-	 * @throws IllegalStateException in the change of a durable state whose caller has no
-	 * transaction. Otherwise the removal is a part of that transaction, even if the
-	 * change throws
+	 * @throws IllegalStateException in the change of a durable state or a row whose
+	 * caller has no transaction; use {@link #unschedule(String, String)} there. With a
+	 * transaction, the removal is a part of it, even if the change throws
 	 */
 	boolean cancel(String key, String timer);
+
+	/**
+	 * Removes the timer of a key that has the empty name, as
+	 * {@link #unschedule(String, String)} does. Its other timers stay.
+	 * @param key the key of the timer
+	 */
+	default void unschedule(String key) {
+		unschedule(key, "");
+	}
+
+	/**
+	 * Removes a timer if there is one. Unlike {@link #cancel(String, String)}, it gives
+	 * no answer, and so works in any change of a durable state or a row. The removal then
+	 * commits with the new value, and not at all if the change throws.
+	 * @param key the key of the timer
+	 * @param timer the name that it was scheduled with
+	 */
+	void unschedule(String key, String timer);
 
 	/**
 	 * Asks the database what a key has in this inbox, at a cost that grows with its

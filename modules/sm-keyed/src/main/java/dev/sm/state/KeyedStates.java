@@ -139,6 +139,47 @@ public interface KeyedStates {
 	<T> KeyedObjects<T> live(String name, Function<String, T> factory, Duration idleTimeout);
 
 	/**
+	 * Declares {@linkplain KeyedRows updates of the rows} of one of the application's own
+	 * tables. Use them for a value that is busy and also queried.
+	 * <p>
+	 * Each component of the record stands for the column of that name in snake case, and
+	 * no other column is written. It may be a number, a text, a boolean, an enum, a UUID,
+	 * or a date or time of {@code java.time}. A whole number with {@code @Version}, of
+	 * Jakarta Persistence or Spring Data, is raised with each change.
+	 * <p>
+	 * The application fails to start if the table or a column is missing, if the key
+	 * column is not unique, or if a JPA entity of the table has a version that the record
+	 * lacks. These checks run after Flyway and Liquibase.
+	 * @param <V> the type of the record
+	 * @param table the name of the table, without quotes, and with its schema if needed.
+	 * Stored request ids belong to this name and that of the key column
+	 * @param keyColumn a unique column with whole numbers, texts or UUIDs
+	 * @param columns the class of the record
+	 * @return the rows
+	 * @throws IllegalArgumentException if a name is no identifier, or the class is no
+	 * record
+	 */
+	<V> KeyedRows<V> rows(String table, String keyColumn, Class<V> columns);
+
+	/**
+	 * Removes a key's values in all states of the service, its messages and timers in all
+	 * inboxes, and its live objects, in one commit. Like an update, it works only in code
+	 * that sm runs for the shard of the key, and joins a transaction that is under way.
+	 * Call it before you delete your own rows in that transaction.
+	 * <p>
+	 * A listener that is running for the key can commit no transaction afterwards, and
+	 * can no longer use states, rows, live objects or inboxes. If it is an at-least-once
+	 * listener, this method first waits up to five seconds for it to return. The live
+	 * objects are closed under the same restrictions, even if the transaction rolls back.
+	 * The answers of {@code invokeOnce} stay until they expire, so that a late retry does
+	 * not count as new. The application's own tables are not touched.
+	 * @param key the key
+	 * @throws IllegalStateException if this is called inside a change or in a read-only
+	 * transaction; nothing was removed
+	 */
+	void erase(String key);
+
+	/**
 	 * Returns the factory for the states of another service, that is another set of
 	 * shards than the application's own. If a {@code @ShardIds} method names its shards,
 	 * a key is the id of a shard. The value stays when that shard is removed.

@@ -26,8 +26,10 @@ import dev.sm.internal.services.pushgateway.PushgatewayRingManager;
 import dev.sm.internal.state.StateRuntime;
 import dev.sm.internal.state.receipt.RequestCounters;
 import dev.sm.internal.state.writebehind.StateLosses;
+import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter.MeterProvider;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.config.MeterFilter;
@@ -104,6 +106,10 @@ public final class SmMetricsAutoConfiguration {
 			Gauge.builder("sm.state.live.objects", states, StateRuntime::liveObjectCount)
 				.description("Live objects on this instance")
 				.register(registry);
+			MeterProvider<DistributionSummary> groups = DistributionSummary.builder("sm.state.rows.group.size")
+				.description("Updates of a row that have shared one transaction")
+				.withRegistry(registry);
+			states.rows().onGroup((table, callers) -> groups.withTag("table", table).record(callers));
 		};
 	}
 

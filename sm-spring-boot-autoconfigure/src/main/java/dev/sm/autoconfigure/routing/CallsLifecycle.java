@@ -45,6 +45,7 @@ import dev.sm.internal.start.StartFailureException;
 import dev.sm.internal.state.StateRuntime;
 import dev.sm.json.ValueMapper;
 import dev.sm.routing.ShardRouter;
+import dev.sm.state.KeyedStates;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 
@@ -216,7 +217,8 @@ final class CallsLifecycle implements SmartLifecycle, Notifier, Peers {
 	/** Each instance takes these commands, even if only another one has the console. */
 	private Peer withKeyCommands(Peer calls) {
 		return new KeyCommandHandler(calls, this.context.getBean(ShardingRuntime.class),
-				this.context.getBean(StateRuntime.class), this.context.getBean(KeyTraffic.class));
+				this.context.getBean(StateRuntime.class), () -> this.context.getBean(KeyedStates.class),
+				this.context.getBean(KeyTraffic.class));
 	}
 
 	private PeerDirectory.Settings peerSettings(SmProperties properties, Set<String> keyedServices) {

@@ -2,6 +2,7 @@ package dev.sm.internal.fence;
 
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import javax.sql.DataSource;
@@ -16,6 +17,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -30,6 +32,9 @@ public final class DefaultTransactions {
 
 	/** The name of the bean property that holds the flush mode of a Hibernate session. */
 	private static final String FLUSH_MODE = "hibernateFlushMode";
+
+	/** The name of a transaction that is not marked at its begin, but by its work. */
+	static final String MARKED_BY_WORK = "sm";
 
 	private final PlatformTransactionManager manager;
 
@@ -141,8 +146,13 @@ public final class DefaultTransactions {
 	 */
 	public <T> T inIdleSession(Supplier<T> statements) {
 		AtomicReference<T> result = new AtomicReference<>();
+		commitOwnStatements(this.transactions, () -> result.set(statements.get()));
+		return Objects.requireNonNull(result.get());
+	}
+
+	private void commitOwnStatements(TransactionTemplate template, Runnable statements) {
 		try {
-			commitWithoutFlush(() -> result.set(statements.get()));
+			commitWithoutFlush(template, statements);
 		}
 		catch (TransactionException ex) {
 			// Unless a DataAccessException is among the causes, Spring MVC mistakes a
@@ -150,7 +160,6 @@ public final class DefaultTransactions {
 			// 200.
 			throw new DataAccessResourceFailureException(ex.getMessage(), ex);
 		}
-		return Objects.requireNonNull(result.get());
 	}
 
 	/**
@@ -159,14 +168,18 @@ public final class DefaultTransactions {
 	 * changes would otherwise be committed here, without a fence.
 	 */
 	void commitWithoutFlush(Runnable work) {
+		commitWithoutFlush(this.transactions, work);
+	}
+
+	private void commitWithoutFlush(TransactionTemplate template, Runnable work) {
 		BeanWrapper session = JpaSessions.current(this.manager);
 		if (session == null || !session.isWritableProperty(FLUSH_MODE)) {
-			this.transactions.executeWithoutResult((status) -> work.run());
+			template.executeWithoutResult((status) -> work.run());
 			return;
 		}
 		Object mode = session.getPropertyValue(FLUSH_MODE);
 		try {
-			this.transactions.executeWithoutResult((status) -> {
+			template.executeWithoutResult((status) -> {
 				// Set the flush mode inside the transaction, because Spring enables
 				// flushing when a transaction begins.
 				session.setPropertyValue(FLUSH_MODE, "MANUAL");
@@ -184,6 +197,27 @@ public final class DefaultTransactions {
 	 */
 	public <T extends @Nullable Object> T inTransaction(Supplier<T> work) {
 		return this.transactions.execute((status) -> work.get());
+	}
+
+	/**
+	 * Runs statements in a new transaction of the default manager, which selects this
+	 * thread's tenant. The commit does not flush an open-in-view session. The statements
+	 * must mark the transaction before they lock a row.
+	 * @param isolation a constant of {@link TransactionDefinition}
+	 */
+	public void inNewTransaction(int isolation, Consumer<TransactionState> statements) {
+		TransactionTemplate template = new TransactionTemplate(this.manager);
+		template.setName(MARKED_BY_WORK);
+		template.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+		template.setIsolationLevel(isolation);
+		commitOwnStatements(template, () -> statements.accept(Objects.requireNonNull(current())));
+	}
+
+	/** Runs work as if this thread had no transaction. */
+	public void suspendDuring(Runnable work) {
+		TransactionTemplate template = new TransactionTemplate(this.manager);
+		template.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+		template.executeWithoutResult((status) -> work.run());
 	}
 
 	/**

@@ -23,6 +23,7 @@ import javax.sql.DataSource;
 
 import dev.sm.internal.concurrent.Threads;
 import dev.sm.internal.concurrent.ThrottledLogger;
+import dev.sm.internal.fence.OpenTransactions.Mark;
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.jdbc.SqlErrors;
 import dev.sm.internal.ownership.CurrentShard;
@@ -112,7 +113,8 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 	@Override
 	public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
 		Shard shard = CurrentShard.get();
-		if (shard != null && failure == null && !transaction.isReadOnly()) {
+		if (shard != null && failure == null && !transaction.isReadOnly()
+				&& !DefaultTransactions.MARKED_BY_WORK.equals(transaction.getTransactionName())) {
 			mark(shard, CurrentShard.isInJob());
 		}
 	}
@@ -124,20 +126,30 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 	 * finish
 	 */
 	void mark(Shard shard, boolean ofJob) {
+		mark(shard, ofJob, false);
+	}
+
+	/**
+	 * Like {@link #mark(Shard, boolean)}, but can leave the statement to the caller.
+	 * @return that statement, or {@code null} if the caller has nothing to send
+	 */
+	@Nullable Mark mark(Shard shard, boolean ofJob, boolean callerSends) {
 		Marking marking = this.marking;
 		if (marking == null || !(TransactionSynchronizationManager
 			.getResource(this.dataSource) instanceof ConnectionHolder holder)) {
-			return;
+			return null;
 		}
 		OwnMark ownMark = new OwnMark(holder, shard, ofJob);
-		if (this.ownMarksSinceNanos.putIfAbsent(ownMark, System.nanoTime()) == null) {
-			long mark = marking.markOf(shard, ofJob);
-			changeMark(holder, marking.markSql(), mark);
-			TransactionListeners.afterCompletion(() -> {
-				this.ownMarksSinceNanos.remove(ownMark);
-				changeMark(holder, marking.sql().unmark(), mark);
-			});
+		if (this.ownMarksSinceNanos.putIfAbsent(ownMark, System.nanoTime()) != null) {
+			return null;
 		}
+		long mark = marking.markOf(shard, ofJob);
+		changeMark(holder, callerSends ? null : marking.markSql(), mark);
+		TransactionListeners.afterCompletion(() -> {
+			this.ownMarksSinceNanos.remove(ownMark);
+			changeMark(holder, marking.sql().unmark(), mark);
+		});
+		return callerSends ? new Mark(marking.markSql(), mark) : null;
 	}
 
 	/**

@@ -1,10 +1,13 @@
 package dev.sm.internal.keyed;
 
+import java.util.function.Supplier;
+
 import org.jspecify.annotations.Nullable;
 
 /**
- * The update of a keyed state that a thread is running. Calls and inboxes ask for it,
- * because they behave differently inside the application's change function. Thread-safe.
+ * The update of a keyed state or a row that a thread is running. Calls and inboxes ask
+ * for it, because they behave differently inside the application's change function.
+ * Thread-safe.
  */
 public final class RunningChange {
 
@@ -15,21 +18,53 @@ public final class RunningChange {
 	/** The change that has started this one, if any. */
 	private final @Nullable RunningChange outer = CURRENT.get();
 
+	private final boolean ofRow;
+
 	private volatile boolean hasSent;
 
-	private RunningChange(String state) {
+	private RunningChange(String state, boolean ofRow) {
 		this.state = state;
+		this.ofRow = ofRow;
 	}
 
 	/** Runs an update of the state with the given name as this thread's current one. */
 	public static void run(String state, Runnable update) {
-		RunningChange change = new RunningChange(state);
-		CURRENT.set(change);
-		try {
+		rejectUpdateInsideRow(state);
+		new RunningChange(state, false).call(() -> {
 			update.run();
+			return true;
+		});
+	}
+
+	/** Runs the change of a row of the application's table, and returns its result. */
+	public static <R extends @Nullable Object> R runForRow(String rows, Supplier<R> change) {
+		return new RunningChange(rows, true).call(change);
+	}
+
+	private <R extends @Nullable Object> R call(Supplier<R> work) {
+		CURRENT.set(this);
+		try {
+			return work.get();
 		}
 		finally {
-			CURRENT.set(change.outer);
+			CURRENT.set(this.outer);
+		}
+	}
+
+	/** Whether this thread is running the change of a row. */
+	public static boolean isOfRow() {
+		RunningChange change = CURRENT.get();
+		return change != null && change.ofRow;
+	}
+
+	/**
+	 * Throws if this thread is running the change of a row. That change may run twice or
+	 * never commit, and the inner update would commit each time.
+	 */
+	public static void rejectUpdateInsideRow(String name) {
+		if (isOfRow()) {
+			throw new IllegalStateException("'" + name + "' was updated inside the change of a row. "
+					+ "Send a message, or make the updates one after the other in a transaction");
 		}
 	}
 

@@ -17,14 +17,14 @@ public final class DeclaredInbox<M> {
 	private final InboxOperations operations;
 
 	DeclaredInbox(String name, Kind kind, Listener<M> listener, MessageRuntime.Resources resources,
-			OwnerNotifier notifier) {
+			OwnerNotifier notifier, DeliveryGate gate) {
 		boolean transactional = kind.isTransactional();
 		MessageContext context = new MessageContext(resources.beans(), resources.mapper());
 		this.kind = kind;
 		this.listeners = new ListenerRouter<>(name, listener);
 		this.sender = new InboxSender<>(name, transactional, this.listeners, context, resources, notifier);
 		this.deliverer = new InboxDeliverer<>(name, transactional, this.listeners, this.sender, context, resources,
-				notifier);
+				notifier, gate);
 		this.operations = new InboxOperations(name, transactional, resources, notifier);
 	}
 

@@ -19,7 +19,7 @@ import org.springframework.util.function.SingletonSupplier;
  * tenant, from a sender to the listener. They are stored in the message's row as a JSON
  * object with the accessors' keys, or as an empty text if there are none. Thread-safe.
  */
-final class MessageContext {
+public final class MessageContext {
 
 	/** Handles only the object around the values, and changes no digit of them. */
 	private static final JsonMapper JSON = JsonMapper.builder()
@@ -29,7 +29,7 @@ final class MessageContext {
 	/** Lazy, because an accessor may depend on the bean that is declaring the inbox. */
 	private final SingletonSupplier<Map<String, ThreadValue>> accessors;
 
-	MessageContext(ListableBeanFactory beans, ValueMapper mapper) {
+	public MessageContext(ListableBeanFactory beans, ValueMapper mapper) {
 		this.accessors = SingletonSupplier.of(() -> ThreadValue.ofAccessors(beans, mapper));
 	}
 
@@ -37,7 +37,7 @@ final class MessageContext {
 	 * Returns this thread's values as the text for a row.
 	 * @throws IllegalArgumentException if one cannot be written and read back
 	 */
-	String capture() {
+	public String capture() {
 		Map<String, JsonNode> values = new TreeMap<>();
 		this.accessors.obtain().forEach((key, accessor) -> {
 			Object value = accessor.getter().get();

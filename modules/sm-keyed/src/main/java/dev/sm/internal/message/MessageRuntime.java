@@ -71,6 +71,11 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 	/** Created with the first inbox, and {@code null} until then. */
 	private volatile @Nullable Dispatcher dispatcher;
 
+	private final DeliveryGate gate = new DeliveryGate(DeliveryGate.LISTENER_TIMEOUT);
+
+	/** Created with the first inbox, and {@code null} until then. */
+	private volatile @Nullable MessageEraser eraser;
+
 	private volatile boolean started;
 
 	public MessageRuntime(Settings settings, BackgroundScheduler scheduler, Cluster cluster, ListeningShards shards) {
@@ -151,10 +156,12 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 		Dispatcher dispatcher = Objects.requireNonNullElseGet(this.dispatcher,
 				() -> new Dispatcher(this.settings, resources, this.shards, this.scheduler));
 		DeclaredInbox<M> inbox = new DeclaredInbox<>(name, kind, listener, resources, new OwnerNotifier(this.cluster,
-				resources.table().database(), this.scheduler, resources.clock(), this.settings.pollInterval()));
+				resources.table().database(), this.scheduler, resources.clock(), this.settings.pollInterval()),
+				this.gate);
 		Map<String, Integer> ownWorkers = this.settings.ownWorkers();
 		dispatcher.add(name, inbox, ownWorkers.get(RelaxedNames.spellingAmong(ownWorkers.keySet(), name)));
 		this.dispatcher = dispatcher;
+		this.eraser = new MessageEraser(this.gate, resources.table().remover());
 		if (this.started) {
 			logger.warn("The inbox '{}' was declared only after the start. Its messages and timers wait at each "
 					+ "instance that has not declared it yet. Declare it in a bean with @Lazy(false)", name);
@@ -270,6 +277,11 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 		Predicate<FailingRow> hasId = (failing) -> id == null || id.equals(failing.row().id());
 		return inbox(inbox).operations()
 			.retryOrDiscard((group != null) ? hasId.and(ErrorGroups.membersOf(group)) : hasId, discard, version);
+	}
+
+	/** Returns what erases the keys of a service, or {@code null} if it has no inbox. */
+	public @Nullable MessageEraser eraser(String service) {
+		return service.equals(this.settings.service()) ? this.eraser : null;
 	}
 
 	/** Returns an inbox, which must have been declared. */

@@ -18,9 +18,9 @@ import org.springframework.util.Assert;
 
 /**
  * Collects the messages and timers that a change sends. A change is the application's
- * function that computes the new value of a durable state. Its messages wait in memory
- * until it has returned, and are then written in one transaction with the new value. If
- * the change throws, they are never written. Not thread-safe.
+ * function that computes the new value of a durable state or a row. Its messages wait in
+ * memory until it has returned, and are then written in one transaction with the new
+ * value. If the change throws, they are never written. Not thread-safe.
  */
 public final class Outbox {
 
@@ -52,7 +52,7 @@ public final class Outbox {
 	}
 
 	/** Runs the change and returns its result. What it sends goes into this outbox. */
-	public <T> T collect(Supplier<T> change) {
+	public <T extends @Nullable Object> T collect(Supplier<T> change) {
 		CURRENT.set(this);
 		try {
 			return change.get();
@@ -105,12 +105,12 @@ public final class Outbox {
 	 */
 	boolean cancel(InboxSender<?> inbox, Address to) {
 		if (!this.callerHasTransaction) {
-			throw new IllegalStateException("A change of a durable state has cancelled a timer of inbox '" + to.inbox()
-					+ "' without a transaction, so the answer would come before the write. Annotate the "
-					+ "keyed method with @Transactional");
+			throw new IllegalStateException("A change has cancelled a timer of inbox '" + to.inbox()
+					+ "' without a transaction, so the answer would come before the write. Use 'unschedule', which "
+					+ "gives no answer, or annotate the keyed method with @Transactional");
 		}
 		List<NewMessage> sent = this.messages.getOrDefault(inbox, new ArrayList<>());
-		return sent.removeIf((message) -> message.to().equals(to));
+		return sent.removeIf((message) -> message.to().equals(to) && !message.isRemoval());
 	}
 
 	public boolean isEmpty() {

@@ -28,6 +28,7 @@ public final class UndeliveredInbox implements MessageRuntime.Cluster {
 		MessageRuntime.Resources resources = new MessageRuntime.Resources(
 				new MessageTable(owner.fence, owner.monitor, Owner.SCHEMA, "orders"), new KeyTraffic(idle::nanoTime),
 				Owner.MAPPER, Clock.systemUTC(), ObservationRegistry.NOOP, new DefaultListableBeanFactory());
+		owner.messages = runtime;
 		return runtime.inboxes(() -> resources).atLeastOnce("mails", String.class, (mail) -> {
 		});
 	}

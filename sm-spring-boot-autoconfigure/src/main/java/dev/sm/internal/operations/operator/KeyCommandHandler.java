@@ -3,6 +3,7 @@ package dev.sm.internal.operations.operator;
 import java.sql.Connection;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import dev.sm.internal.keyed.KeyTraffic;
 import dev.sm.internal.ownership.CurrentShard;
@@ -14,6 +15,7 @@ import dev.sm.internal.peer.Reply;
 import dev.sm.internal.peer.Reply.Outcome;
 import dev.sm.internal.peer.Request;
 import dev.sm.internal.state.StateRuntime;
+import dev.sm.state.KeyedStates;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -33,12 +35,16 @@ public final class KeyCommandHandler implements Peer {
 
 	private final StateRuntime states;
 
+	private final Supplier<KeyedStates> eraser;
+
 	private final KeyTraffic traffic;
 
-	public KeyCommandHandler(Peer calls, ShardingRuntime runtime, StateRuntime states, KeyTraffic traffic) {
+	public KeyCommandHandler(Peer calls, ShardingRuntime runtime, StateRuntime states, Supplier<KeyedStates> eraser,
+			KeyTraffic traffic) {
 		this.calls = calls;
 		this.runtime = runtime;
 		this.states = states;
+		this.eraser = eraser;
 		this.traffic = traffic;
 	}
 
@@ -57,6 +63,7 @@ public final class KeyCommandHandler implements Peer {
 				case READ -> asOwner(command, this::read);
 				case RELOAD -> this.states.reload(command.service(), command.state());
 				case REPAIR -> asOwner(command, this::repair);
+				case ERASE -> asOwner(command, this::erase);
 			};
 			return new Reply(Outcome.RETURNED, json.writeValueAsBytes(answer));
 		}
@@ -92,6 +99,11 @@ public final class KeyCommandHandler implements Peer {
 	private OperatorKeyCommand.Values read(OperatorKeyCommand command) {
 		return new OperatorKeyCommand.Values(OperatorService.byName(this.states.names(command.service()),
 				(state) -> this.states.view(command.service(), state, command.key())));
+	}
+
+	private boolean erase(OperatorKeyCommand command) {
+		this.eraser.get().forService(command.service()).erase(command.key());
+		return true;
 	}
 
 	private boolean repair(OperatorKeyCommand command) {

@@ -31,7 +31,7 @@ import org.springframework.util.Assert;
 public final class KeyService {
 
 	/** The actions that {@link #execute} takes. */
-	public static final List<String> ACTIONS = List.of("set", "remove", "cancel", "reload");
+	public static final List<String> ACTIONS = List.of("set", "remove", "cancel", "erase", "reload");
 
 	private static final int DEFAULT_LIMIT = 20;
 
@@ -115,6 +115,7 @@ public final class KeyService {
 				case "set" -> repair(service, request, request.required("value"));
 				case "remove" -> repair(service, request, null);
 				case "cancel" -> cancel(service, request);
+				case "erase" -> erase(service, request);
 				default -> reload(service, request.required("state"));
 			}
 			return Map.of("service", service, "action", action);
@@ -128,6 +129,14 @@ public final class KeyService {
 		askOwner(place, new OperatorKeyCommand(OperatorKeyCommand.Type.REPAIR, service, place.shard(), place.key(),
 				request.required("state"), value, Long.parseLong(version), Boolean.valueOf(request.get("overwrite"))),
 				Boolean.class);
+	}
+
+	private void erase(String service, OperatorRequest request) {
+		Assert.isTrue(request.get("state") == null && request.get("inbox") == null,
+				"'erase' removes the key from all states and inboxes. For one of them, use 'remove' or 'cancel'");
+		KeyView place = this.operator.place(service, request.present("key"));
+		askOwner(place, new OperatorKeyCommand(OperatorKeyCommand.Type.ERASE, service, place.shard(), place.key(), "",
+				null, 0, false), Boolean.class);
 	}
 
 	private void cancel(String service, OperatorRequest request) {

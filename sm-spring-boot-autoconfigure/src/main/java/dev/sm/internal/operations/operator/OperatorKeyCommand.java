@@ -69,7 +69,7 @@ record OperatorKeyCommand(Type type, String service, String shard, String key, S
 	/** What a command does, and how long its sender waits. */
 	enum Type {
 
-		TRAFFIC(3), READ(5), RELOAD(10), REPAIR(30);
+		TRAFFIC(3), READ(5), RELOAD(10), REPAIR(30), ERASE(30);
 
 		private final int timeoutSeconds;
 

@@ -1,5 +1,6 @@
 package dev.sm.internal.message.table;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -16,6 +17,8 @@ public final class MessageRemover {
 
 	private static final String TRY_LOCK = """
 			select seq from %s where key_hash = ? and service = ? and inbox = ? and %s for update skip locked""";
+
+	private static final String DELETE_KEY = "delete %s from %s where key_hash = ? and service = ? and id not in ('' %s)";
 
 	private final MessageSql sql;
 
@@ -37,6 +40,21 @@ public final class MessageRemover {
 		String statement = this.sql.deleteRow();
 		return this.database.write(MessageDatabase.withoutTimeout(
 				(connection) -> IndexedStatements.execute(connection, 0, statement, this.sql.rowArgs(message)))) > 0;
+	}
+
+	/** Deletes the rows of a key in all inboxes, except those with the given ids. */
+	public void removeKey(String hash, List<String> keptIds) {
+		List<Object> parameters = new ArrayList<>(List.of(hash, this.sql.service()));
+		parameters.addAll(keptIds);
+		this.database.write(
+				DELETE_KEY.formatted(this.sql.deleteAlias(), this.sql.byPrimaryKey(), ", ?".repeat(keptIds.size())),
+				parameters);
+	}
+
+	/** Deletes the rows that were just written for some {@link NewMessage#removal}s. */
+	public void removePlaceholders(List<NewMessage> removals) {
+		MessageSql.inChunks(removals, MessageSql.PAGE, (chunk) -> this.bulk.delete(chunk.get(0).to().inbox(),
+				chunk.stream().map((each) -> new RowId(each.to().hash(), each.to().timerSeq(), each.id())).toList()));
 	}
 
 	public boolean canRemoveUnlocked() {

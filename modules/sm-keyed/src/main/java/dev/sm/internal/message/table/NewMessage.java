@@ -17,4 +17,17 @@ public record NewMessage(String id, Address to, long dueAtEpochMillis, byte[] pa
 		this(UUID.randomUUID().toString(), to, dueAtEpochMillis, payload, headers, context);
 	}
 
+	/**
+	 * Returns a placeholder that stands for the removal of a timer. It replaces the timer
+	 * like any other, and is deleted in the same transaction. So any number of removals
+	 * need two statements, and lock their rows in the same order as new timers.
+	 */
+	public static NewMessage removal(Address timer) {
+		return new NewMessage(timer, Long.MAX_VALUE, new byte[0], "", "");
+	}
+
+	public boolean isRemoval() {
+		return this.payload.length == 0;
+	}
+
 }

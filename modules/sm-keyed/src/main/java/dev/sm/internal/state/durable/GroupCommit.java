@@ -153,7 +153,7 @@ final class GroupCommit {
 		if (group.setsTimer(transaction.lockedTimers())) {
 			throw new CannotAcquireLockException("A transaction has changed a timer, and now needs a key of state '"
 					+ key.state() + "' whose updates wait for that timer. Update the state first, or use "
-					+ "'schedule' and 'cancel' inside the change");
+					+ "'schedule' and 'unschedule' inside the change");
 		}
 		if (!group.awaitEnd(seconds)) {
 			throw new CannotAcquireLockException("A key of state '" + key.state() + "' was busy with another write for "

@@ -360,8 +360,9 @@ public final class WriteThrough implements DurableStrategy {
 					+ "' cannot be updated in a read-only transaction. Remove 'readOnly', or update it outside");
 		}
 		PendingWrite pending;
-		try (KeyLocks.Lock lock = this.locks.lock(key, Duration.ofSeconds(remainingWaitSeconds(transaction)))) {
-			this.groups.awaitGroups(key, shard, transaction, remainingWaitSeconds(transaction));
+		try (KeyLocks.Lock lock = this.locks.lock(key,
+				Duration.ofSeconds(transaction.remainingSeconds(KeyLocks.TIMEOUT)))) {
+			this.groups.awaitGroups(key, shard, transaction, transaction.remainingSeconds(KeyLocks.TIMEOUT));
 			StateRow expected = this.cache.isBeingWritten(key) ? null : this.cache.getUnverified(key, shard);
 			pending = new PendingWrite(key, transaction);
 			// Optimistic path: run the change on the cached row. This requires a row that
@@ -371,7 +372,7 @@ public final class WriteThrough implements DurableStrategy {
 				return pending.replace(shard, change.apply(expected));
 			}
 		}
-		StateRow current = pending.lock(remainingWaitSeconds(transaction));
+		StateRow current = pending.lock(transaction.remainingSeconds(KeyLocks.TIMEOUT));
 		Write write;
 		try {
 			write = change.apply(current);
@@ -394,17 +395,6 @@ public final class WriteThrough implements DurableStrategy {
 		catch (DataAccessException ex) {
 			failure.addSuppressed(ex);
 		}
-	}
-
-	/**
-	 * Returns how long a transaction may wait for a key: the lock timeout, or the time
-	 * until the transaction's timeout if that is shorter. Throws if the transaction has
-	 * timed out.
-	 */
-	private static int remainingWaitSeconds(TransactionState transaction) {
-		int limit = (int) KeyLocks.TIMEOUT.toSeconds();
-		return transaction.holder().hasTimeout() ? Math.min(limit, transaction.holder().getTimeToLiveInSeconds())
-				: limit;
 	}
 
 	private static OptimisticLockingFailureException conflict(StateKey key) {
@@ -476,7 +466,7 @@ public final class WriteThrough implements DurableStrategy {
 				}
 			});
 			// Throws if the transaction has timed out while the change was running.
-			remainingWaitSeconds(this.transaction);
+			this.transaction.remainingSeconds(KeyLocks.TIMEOUT);
 			if (!WriteThrough.this.table.replace(this.key, write.before(), write.after())) {
 				shard.requireHeld();
 				WriteThrough.this.liveObjects.discard(shard, this.key.key());

@@ -63,6 +63,11 @@ public final class KeyLocks {
 		};
 	}
 
+	public boolean isHeldByThisThread(StateKey key) {
+		KeyLock keyLock = this.locks.get(key);
+		return keyLock != null && Thread.currentThread().equals(keyLock.holder);
+	}
+
 	private void await(StateKey key, KeyLock keyLock, Duration timeout) {
 		registerWaiter(key, keyLock);
 		long startNanos = System.nanoTime();

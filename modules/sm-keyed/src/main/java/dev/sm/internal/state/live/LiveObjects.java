@@ -22,6 +22,7 @@ import dev.sm.internal.concurrent.BackgroundScheduler;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.fence.DatabaseLease;
+import dev.sm.internal.keyed.ErasedKey;
 import dev.sm.internal.keyed.RunningChange;
 import dev.sm.internal.keyed.RunningClose;
 import dev.sm.internal.ownership.CurrentShard;
@@ -176,6 +177,22 @@ public final class LiveObjects {
 		}
 	}
 
+	/** Like {@link #discardAfter}, but then {@link #erase erases} the objects. */
+	public void eraseAfter(Shard shard, String key, Runnable deletion) {
+		discardAfter(shard, key, () -> {
+			deletion.run();
+			erase(shard, key);
+		});
+	}
+
+	/**
+	 * Retires a key's objects, and does not even let them send a message as they close.
+	 */
+	public void erase(Shard shard, String key) {
+		slotsOf(shard, key).forEach((slot) -> slot.erased = true);
+		discard(shard, key);
+	}
+
 	/** Retires a key's objects of all names as out of date. */
 	public void discard(Shard shard, String key) {
 		discard(shard, key, (slot) -> true);
@@ -320,6 +337,7 @@ public final class LiveObjects {
 			Shard shard = this.accessCheck.requireShard(this.name, key);
 			Ownership ownership = ownershipOf(shard);
 			ownership.requireUsable(shard);
+			ErasedKey.rejectWrite();
 			StateKey id = new StateKey(shard.service(), this.name, key);
 			Slot outer = ownership.slots.get(id);
 			// An action that completes a stream runs its callbacks, which may come here.
@@ -499,6 +517,8 @@ public final class LiveObjects {
 
 		private volatile boolean outOfDate;
 
+		private volatile boolean erased;
+
 		private long usedAtNanos = LiveObjects.this.scheduler.nanoTime();
 
 		/** Whether the key had an open stream or future at the last look. */
@@ -569,7 +589,7 @@ public final class LiveObjects {
 				this.object = null;
 				this.user = Thread.currentThread();
 				if (closing instanceof AutoCloseable closeable) {
-					close(closeable);
+					ErasedKey.guard(() -> this.erased, () -> close(closeable));
 				}
 				if (closing != null) {
 					LiveObjects.this.count.decrementAndGet();

@@ -61,43 +61,44 @@ public final class RequestDeduplicator {
 	 */
 	@SuppressWarnings("try")
 	public byte[] execute(StateKey key, String requestId, String fingerprint, Update update) {
-		checkRequest(key, requestId, fingerprint);
-		// Both hashes are stored, so their computation must never change. Otherwise,
-		// after an upgrade, the retries of earlier requests would be applied again or
-		// rejected.
-		String requestHash = hash(String.join("\n", key.service(), key.state(), key.hash(), requestId));
-		String fingerprintHash = hash(requestHash + fingerprint);
-		Function<byte[], Receipt> newReceipt = (answer) -> new Receipt(requestHash, fingerprintHash, answer,
-				this.clock.millis() + this.retention.toMillis());
-		StateKey lockKey = new StateKey(key.service(), key.state(), requestHash);
+		checkRequest(key.state(), requestId, fingerprint);
+		Request request = request(key, requestId, fingerprint);
+		StateKey lockKey = new StateKey(key.service(), key.state(), request.hash());
 		try (KeyLocks.Lock lock = this.requestLocks.lock(lockKey, KeyLocks.TIMEOUT)) {
 			// Guarantee S8: a retry must get the stored answer of the first commit,
 			// instead of running the change again.
-			Receipt earlier = this.finder.find(key, requestHash);
+			Receipt earlier = this.finder.find(key, request.hash());
 			Receipt receipt = (earlier != null) ? earlier
-					: commitOrFindAgain(key, requestHash, () -> update.commit(newReceipt));
-			if (!receipt.fingerprintHash().equals(fingerprintHash)) {
-				this.counters.reused.increment();
-				throw new RequestIdReusedException("A key of state '" + key.state() + "' already has a request with "
-						+ "this id and another fingerprint. Nothing was changed. Give each request its own id");
-			}
-			if (earlier != null) {
-				this.counters.repeated.increment();
-			}
-			return receipt.answer();
+					: commitOrFindAgain(key, request.hash(), () -> update.commit(request::newReceipt));
+			return request.answerOf(receipt, earlier != null);
 		}
 	}
 
-	private void checkRequest(StateKey key, String requestId, String fingerprint) {
+	/** Identifies a request, for a caller that has its own lock and its own lookup. */
+	public Request request(StateKey key, String requestId, String fingerprint) {
+		// Both hashes are stored, so their computation must never change. Otherwise,
+		// after an upgrade, the retries of earlier requests would be applied again or
+		// rejected.
+		String requestHash = hash(key, requestId);
+		return new Request(key.state(), requestHash, hash(requestHash + fingerprint));
+	}
+
+	/** Returns the hash by which the receipt of a request is found. */
+	public static String hash(StateKey key, String requestId) {
+		return hash(String.join("\n", key.service(), key.state(), key.hash(), requestId));
+	}
+
+	/** Throws if a request is invalid, or this thread must not make one. */
+	public void checkRequest(String state, String requestId, String fingerprint) {
 		// Reject a call inside another change even if there is no transaction. The
 		// enclosing change may get a transaction only when its key is contended, so the
 		// call would otherwise pass in tests and fail under load.
 		Assert.state(!this.store.isInTransaction() && RunningChange
-			.current() == null, () -> "invokeOnce was called on state '" + key.state()
+			.current() == null, () -> "invokeOnce was called on state '" + state
 					+ "' inside a transaction or another change, "
 					+ "whose other writes a retry would repeat. Call it outside, and send a message for those writes");
-		Assert.hasText(requestId, () -> "A request id for state '" + key.state() + "' must not be blank");
-		Assert.notNull(fingerprint, () -> "A fingerprint for state '" + key.state() + "' must not be null");
+		Assert.hasText(requestId, () -> "A request id for state '" + state + "' must not be blank");
+		Assert.notNull(fingerprint, () -> "A fingerprint for state '" + state + "' must not be null");
 	}
 
 	/**
@@ -126,6 +127,49 @@ public final class RequestDeduplicator {
 
 	private static String hash(String text) {
 		return RowHash.of(text).substring(0, HASH_HEX_DIGITS);
+	}
+
+	/** One request for one key. */
+	public final class Request {
+
+		private final String state;
+
+		private final String hash;
+
+		private final String fingerprintHash;
+
+		private Request(String state, String hash, String fingerprintHash) {
+			this.state = state;
+			this.hash = hash;
+			this.fingerprintHash = fingerprintHash;
+		}
+
+		public String hash() {
+			return this.hash;
+		}
+
+		public Receipt newReceipt(byte[] answer) {
+			return new Receipt(this.hash, this.fingerprintHash, answer,
+					RequestDeduplicator.this.clock.millis() + RequestDeduplicator.this.retention.toMillis());
+		}
+
+		/**
+		 * Returns the JSON of the answer in a committed receipt with this request's id.
+		 * @param repeated whether the receipt was there before this attempt
+		 * @throws RequestIdReusedException if it belongs to another request
+		 */
+		public byte[] answerOf(Receipt receipt, boolean repeated) {
+			if (!receipt.fingerprintHash().equals(this.fingerprintHash)) {
+				RequestDeduplicator.this.counters.reused.increment();
+				throw new RequestIdReusedException("A key of state '" + this.state + "' already has a request with "
+						+ "this id and another fingerprint. Nothing was changed. Give each request its own id");
+			}
+			if (repeated) {
+				RequestDeduplicator.this.counters.repeated.increment();
+			}
+			return receipt.answer();
+		}
+
 	}
 
 	/** The update to run for a request that has no receipt yet. */

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Expiry {
 
+	public static final Expiry NEVER = new Expiry(null, Clock.systemUTC());
+
 	private final @Nullable Duration timeToLive;
 
 	private final Clock clock;

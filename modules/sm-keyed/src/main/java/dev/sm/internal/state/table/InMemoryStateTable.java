@@ -126,6 +126,16 @@ public final class InMemoryStateTable extends StateTable implements DurableStrat
 	}
 
 	@Override
+	public List<String> storedStates(String service) {
+		return this.rows.keySet()
+			.stream()
+			.filter((key) -> key.service().equals(service))
+			.map(StateKey::state)
+			.distinct()
+			.toList();
+	}
+
+	@Override
 	public List<StateRow> sample(String service, String state, int limit) {
 		return scan(service, state).limit(limit).map(Map.Entry::getValue).toList();
 	}

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -27,6 +28,7 @@ import dev.sm.internal.fence.EpochTable;
 import dev.sm.internal.fence.EpochTable.Row;
 import dev.sm.internal.fence.JdbcFencedTransactions;
 import dev.sm.internal.fence.OpenTransactions.TransactionState;
+import dev.sm.internal.fence.StoredNames;
 import dev.sm.internal.jdbc.ApplicationPool;
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.jdbc.JpaSessions;
@@ -51,6 +53,7 @@ import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -87,6 +90,8 @@ public final class JdbcStateTable extends StateTable {
 	private final EpochTable epochs;
 
 	private final ReceiptTable receiptTable;
+
+	private final StoredNames storedNames;
 
 	/**
 	 * Whether the database lets one statement write a row and insert receipts, or update
@@ -143,6 +148,7 @@ public final class JdbcStateTable extends StateTable {
 		catch (SQLException ex) {
 			throw new IllegalStateException("The database for keyed states failed: " + ex.getMessage(), ex);
 		}
+		this.storedNames = new StoredNames(fence, schema);
 		this.singleWritePermits = new Semaphore(Math.max(1, ApplicationPool.size(this.dataSource).orElse(10) * 8 / 10));
 		this.sharedUpdates = new SharedStatement<>((updates) -> inCurrentTransaction(
 				Statements.autoCommitted((connection) -> RowUpdate.writeAll(connection, updateRows, updates))));
@@ -166,6 +172,10 @@ public final class JdbcStateTable extends StateTable {
 	/** Returns the fence that checks this table's transactions. */
 	public JdbcFencedTransactions fence() {
 		return this.fence;
+	}
+
+	public ReceiptTable receipts() {
+		return this.receiptTable;
 	}
 
 	@Override
@@ -531,6 +541,31 @@ public final class JdbcStateTable extends StateTable {
 	}
 
 	@Override
+	public List<String> storedStates(String service) {
+		return this.storedNames.list(StoredNames.Kind.STATE, PortableName.of(service));
+	}
+
+	@Override
+	public void atomically(Shard shard, Runnable updates) {
+		Consumer<TransactionState> fenced = (transaction) -> {
+			this.fence.joinPrimaryTransaction(shard);
+			updates.run();
+		};
+		TransactionState callers = this.fence.transactions().current();
+		if (callers != null) {
+			fenced.accept(callers);
+		}
+		else {
+			this.fence.transactions().inNewTransaction(TransactionDefinition.ISOLATION_DEFAULT, fenced);
+		}
+	}
+
+	@Override
+	public void recordWrite(StateKey key) {
+		this.flushedKeys.recordWrite(key, System.nanoTime());
+	}
+
+	@Override
 	public List<StateRow> sample(String service, String state, int limit) {
 		return pages(this.sql.pageOfRows(limit), List.of(PortableName.of(service), state),
 				(result, number) -> mapRow(result))
@@ -577,17 +612,22 @@ public final class JdbcStateTable extends StateTable {
 			.map((page) -> Objects.requireNonNull(page).rows());
 	}
 
+	private <T> T inCurrentTransaction(ConnectionCallback<T> work) {
+		return inCurrentTransaction(this.table, work);
+	}
+
 	/**
 	 * Runs work on the connection of this thread's transaction, or on one from the pool
 	 * if there is no transaction.
+	 * @param table the table that the work uses, for error messages
 	 */
-	private <T> T inCurrentTransaction(ConnectionCallback<T> work) {
+	public <T> T inCurrentTransaction(String table, ConnectionCallback<T> work) {
 		Connection connection = DataSourceUtils.getConnection(this.dataSource);
 		try {
 			return work.doInConnection(connection);
 		}
 		catch (SQLException ex) {
-			throw translate(ex);
+			throw translate(table, ex);
 		}
 		finally {
 			DataSourceUtils.releaseConnection(connection, this.dataSource);
@@ -598,19 +638,19 @@ public final class JdbcStateTable extends StateTable {
 	 * Runs work in auto-commit mode on a separate connection, so that the work is
 	 * independent of any transaction of this thread.
 	 */
-	private <T> T onSeparateConnection(ConnectionCallback<T> work) {
+	public <T> T onSeparateConnection(ConnectionCallback<T> work) {
 		try (Connection connection = this.dataSource.getConnection()) {
 			return Statements.autoCommitted(work).doInConnection(connection);
 		}
 		catch (SQLException ex) {
-			throw translate(ex);
+			throw translate(this.table, ex);
 		}
 	}
 
-	private DataAccessException translate(SQLException ex) {
+	private DataAccessException translate(String table, SQLException ex) {
 		this.monitor.recordFailure(ex);
-		return Objects.requireNonNullElseGet(this.jdbc.getExceptionTranslator().translate(this.table, null, ex),
-				() -> new UncategorizedSQLException(this.table, null, ex));
+		return Objects.requireNonNullElseGet(this.jdbc.getExceptionTranslator().translate(table, null, ex),
+				() -> new UncategorizedSQLException(table, null, ex));
 	}
 
 	/**

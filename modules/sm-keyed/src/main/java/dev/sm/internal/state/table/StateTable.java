@@ -74,6 +74,26 @@ public abstract sealed class StateTable permits JdbcStateTable, InMemoryStateTab
 	 */
 	public abstract Stream<Map.Entry<String, StateRow>> scan(String service, String state);
 
+	/**
+	 * Returns the states of a service that have rows, whichever release declares them.
+	 */
+	public abstract List<String> storedStates(String service);
+
+	/**
+	 * Runs updates of durable states so that all or none commit, in this thread's
+	 * transaction if it has one.
+	 */
+	public void atomically(Shard shard, Runnable updates) {
+		updates.run();
+	}
+
+	/**
+	 * Records that a row has just changed, so that {@link #readLatest} does not take it
+	 * from an older snapshot.
+	 */
+	public void recordWrite(StateKey key) {
+	}
+
 	/** Returns some rows of a state, up to a limit. */
 	public abstract List<StateRow> sample(String service, String state, int limit);
 

@@ -225,6 +225,31 @@ public final class WriteBehind implements WriteStrategy {
 	}
 
 	/**
+	 * Blocks the updates of a key until the returned lock is closed, and writes its
+	 * buffered change. No flush can then overwrite what the caller does to the key's row.
+	 */
+	public KeyLocks.Lock flushAndLock(StateKey key, Shard shard) {
+		Buffer buffer = openBuffer(shard);
+		// A transaction may erase the same key twice.
+		KeyLocks.Lock lock = this.locks.isHeldByThisThread(key) ? () -> {
+		} : this.locks.lock(key, KeyLocks.TIMEOUT);
+		if (buffer.changes.containsKey(key)) {
+			buffer.flushLock.lock();
+			try {
+				flush(List.of(buffer));
+			}
+			catch (RuntimeException ex) {
+				lock.close();
+				throw ex;
+			}
+			finally {
+				buffer.flushLock.unlock();
+			}
+		}
+		return lock;
+	}
+
+	/**
 	 * Refuses a change that no statement can carry. In a buffer it would fail every
 	 * flush, and so stop the updates of all other keys.
 	 */

@@ -1,0 +1,55 @@
+package dev.sm.autoconfigure;
+
+import java.util.List;
+import java.util.Locale;
+
+import dev.sm.autoconfigure.HibernateMappings.VersionedTable;
+import dev.sm.internal.state.rows.DeclaredRows;
+import dev.sm.internal.state.rows.RowRegistry;
+
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.context.ApplicationContext;
+
+/**
+ * Checks that the declared rows fit their tables and the JPA entities of those. It waits
+ * for all singletons, because Hibernate or a script may create the tables.
+ */
+final class RowsCheck implements SmartInitializingSingleton {
+
+	private final ApplicationContext context;
+
+	private final RowRegistry registry;
+
+	RowsCheck(ApplicationContext context, RowRegistry registry) {
+		this.context = context;
+		this.registry = registry;
+	}
+
+	@Override
+	public void afterSingletonsInstantiated() {
+		this.registry.checkAll(this::check);
+	}
+
+	private void check(DeclaredRows<?> rows) {
+		List<VersionedTable> versioned = HibernateMappings.versionedTables(this.context);
+		rows.checkTable();
+		for (VersionedTable each : versioned) {
+			if (isSameTable(each.table(), rows.declaration().table()) && !rows.raisesVersion(each.versionColumn())) {
+				throw rows.declaration()
+					.mistake(
+							"it lacks the version of the entity " + each.entity()
+									+ ", so a stale entity could overwrite its updates",
+							"Add a component with @Version for the column '" + each.versionColumn()
+									+ "' to the record.");
+			}
+		}
+	}
+
+	/** Either name may have a schema that the other leaves out. */
+	private static boolean isSameTable(String one, String other) {
+		String first = "." + one.toLowerCase(Locale.ROOT);
+		String second = "." + other.toLowerCase(Locale.ROOT);
+		return first.endsWith(second) || second.endsWith(first);
+	}
+
+}
