@@ -156,7 +156,7 @@ final class H2Translation {
 	}
 
 	private static String translateClauses(String sql) {
-		return sql.replaceAll("for share|lock in share mode", "for update")
+		return sql.replaceAll("for share|for no key update|lock in share mode", "for update")
 			.replace(" if(", " casewhen(")
 			.replaceAll(" m force index \\(\\w+\\)", "")
 			.replace("delete m from", "delete from")
