@@ -71,6 +71,9 @@ public record PushgatewayProperties(@DefaultValue("false") boolean enabled, @Def
 		check("probe-interval", probeInterval);
 		check("stabilization-window", stabilizationWindow);
 		check("check-interval", checkInterval);
+		PropertyChecks.require(!enabled || stabilizationWindow.compareTo(timeout) < 0, PREFIX + "stabilization-window",
+				PropertyChecks.text(stabilizationWindow),
+				"shorter than '" + PREFIX + "timeout', which is " + PropertyChecks.text(timeout));
 	}
 
 	private static void check(String name, Duration value) {
