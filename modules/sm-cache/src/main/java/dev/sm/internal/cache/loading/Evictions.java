@@ -19,7 +19,10 @@ import dev.sm.internal.cache.command.MultiRequest;
 import dev.sm.internal.cache.command.NodeResponse;
 import dev.sm.internal.cache.command.SingleKeyRequest;
 import dev.sm.internal.cache.node.NodeExceptionTranslator;
+import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.pool.Pool;
+import dev.sm.internal.cache.replication.FailedEvictions;
+import dev.sm.internal.cache.topology.Topology;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.Fence;
 import dev.sm.storage.NodeCommand;
@@ -77,6 +80,20 @@ public final class Evictions {
 	public CompletableFuture<Long> async(MultiRequest<Long, Long> delete) {
 		return evict(delete.keys(), delete.stored(), delete.fence(),
 				() -> this.pool.dispatcher().multi().async(delete));
+	}
+
+	/**
+	 * Retries a failed eviction until the key's node responds. The retry goes through the
+	 * pool. A delete on the node alone would miss a key that a migration has moved, and
+	 * would not cancel a load.
+	 */
+	public void retryLater(byte[] stored) {
+		FailedEvictions failed = this.pool.dispatcher()
+			.failedKeys((node, keys) -> async(this.pool.requests().multiDelete(texts(keys), keys, null)));
+		Topology topology = this.pool.topology();
+		List<PoolNode> nodes = (this.pool.dispatcher().replicas() != null) ? topology.owners()
+				: List.of(topology.owner(stored));
+		nodes.forEach((node) -> failed.add(node, stored));
 	}
 
 	private <T> CompletableFuture<T> evict(List<String> keys, List<byte[]> stored, @Nullable Fence fence,

@@ -179,8 +179,18 @@ public final class TransactionEvictions implements TransactionSynchronization {
 
 		void delete(List<String> keys) {
 			RequestFactory requests = this.pool.requests();
-			new Evictions(this.pool)
-				.await(requests.multiDelete(keys, keys.stream().map(requests::stored).toList(), this.fence));
+			Evictions evictions = new Evictions(this.pool);
+			List<byte[]> stored = keys.stream().map(requests::stored).toList();
+			try {
+				evictions.await(requests.multiDelete(keys, stored, this.fence));
+			}
+			catch (RuntimeException ex) {
+				// A retry has no fence, so it could delete the value of the next owner.
+				if (this.fence == null) {
+					stored.forEach(evictions::retryLater);
+				}
+				throw ex;
+			}
 		}
 
 	}

@@ -82,6 +82,8 @@ public final class CommandDispatcher {
 
 	private final List<FailedEvictions> failedEvictions = new CopyOnWriteArrayList<>();
 
+	private @Nullable FailedEvictions failedKeys;
+
 	private final AtomicBoolean unreadableLogged = new AtomicBoolean();
 
 	private final AtomicInteger replacements = new AtomicInteger();
@@ -121,6 +123,20 @@ public final class CommandDispatcher {
 		FailedEvictions evictions = new FailedEvictions(this.context, deleter);
 		this.failedEvictions.add(evictions);
 		return evictions;
+	}
+
+	/** Returns the pool's failed evictions of keys. The first call creates the list. */
+	public synchronized FailedEvictions failedKeys(Deleter deleter) {
+		if (this.failedKeys == null) {
+			// A replica is repaired on its own, so that it need not wait for a quorum.
+			this.failedKeys = newFailedEvictions((replicas() != null) ? null : deleter);
+		}
+		return this.failedKeys;
+	}
+
+	/** Whether moves from before an abort may still be unfinished. */
+	boolean isSettling(long migrationId) {
+		return this.migration.hooks().isSettling(migrationId);
 	}
 
 	public NodeExceptionTranslator failures() {

@@ -93,6 +93,9 @@ public final class KeyScan {
 	private void restart() {
 		this.legs.clear();
 		for (Pass pass : this.topology.isMigrating() ? List.of(Pass.values()) : List.of(Pass.OLD_PLACES)) {
+			if (pass == Pass.OPPOSITE_MARKS && !this.pool.dispatcher().isSettling(this.topology.migrationId())) {
+				continue;
+			}
 			List<PoolNode> nodes = pass.onNewNodes() ? this.topology.nodesWithKeys() : this.topology.owners();
 			nodes.stream()
 				.sorted(Comparator.comparing(PoolNode::id))

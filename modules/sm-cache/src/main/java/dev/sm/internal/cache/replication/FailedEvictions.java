@@ -12,13 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The evictions of Spring's caches that nodes have missed. {@link MissedWriteRepair}
- * repeats them until they succeed, or else a node would come back with the old entries.
+ * The evictions that nodes have missed. {@link MissedWriteRepair} repeats them until they
+ * succeed, or else a node would come back with the old entries.
  * <p>
- * A repeat may delete what another instance has stored in the meantime. For Spring's
- * caches that is one more miss, but a value of the template could be lost, so the
- * template's deletes are not repeated. For the same reason, a node that misses too many
- * evictions is not cleared: the further ones are given up. Thread-safe.
+ * A repeat may delete what another instance has stored in the meantime. For an evicted
+ * key that is one more miss, but another value of the template could be lost, so the
+ * template's {@code delete} is not repeated. For the same reason, a node that misses too
+ * many evictions is not cleared: the further ones are given up. Thread-safe.
  */
 public final class FailedEvictions {
 

@@ -25,7 +25,6 @@ import dev.sm.internal.cache.pool.Pool;
 import dev.sm.internal.cache.replication.FailedEvictions;
 import dev.sm.internal.cache.replication.Replicas;
 import dev.sm.internal.cache.topology.KeyEncoder;
-import dev.sm.internal.cache.topology.Topology;
 import dev.sm.internal.schema.Sha256;
 import dev.sm.internal.storage.ByteArrays;
 import dev.sm.internal.storage.Utf8;
@@ -65,8 +64,6 @@ final class PoolEntries {
 
 	private final Evictions evictions;
 
-	private final FailedEvictions failedKeys;
-
 	private final FailedEvictions failedPatterns;
 
 	/**
@@ -82,9 +79,6 @@ final class PoolEntries {
 		this.pool = pool;
 		this.loads = new Loads(pool);
 		this.evictions = new Evictions(pool);
-		// A replica is repaired on its own, so that it need not wait for a quorum.
-		this.failedKeys = pool.dispatcher()
-			.newFailedEvictions((pool.dispatcher().replicas() != null) ? null : (node, keys) -> evictAgain(keys));
 		this.failedPatterns = pool.dispatcher()
 			.newFailedEvictions(
 					(node, patterns) -> CompletableFuture.runAsync(() -> clearAgain(node, patterns), executor));
@@ -176,20 +170,7 @@ final class PoolEntries {
 	}
 
 	private void evictLater(byte[] key) {
-		byte[] stored = this.pool.keys().encode(shortened(key));
-		Topology topology = this.pool.topology();
-		List<PoolNode> nodes = (this.pool.dispatcher().replicas() != null) ? topology.owners()
-				: List.of(topology.owner(stored));
-		nodes.forEach((node) -> this.failedKeys.add(node, stored));
-	}
-
-	/**
-	 * Repeats evictions through the pool. A delete on the node alone would miss a key
-	 * that a migration has moved, and would not cancel a load.
-	 */
-	private CompletableFuture<Long> evictAgain(List<byte[]> stored) {
-		return this.evictions.async(this.pool.requests()
-			.multiDelete(stored.stream().map(this.pool.keys()::original).toList(), stored, null));
+		this.evictions.retryLater(this.pool.keys().encode(shortened(key)));
 	}
 
 	/** Removes the entries that match a pattern, and returns their number. */

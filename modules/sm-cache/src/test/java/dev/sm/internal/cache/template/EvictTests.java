@@ -31,6 +31,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -231,6 +232,27 @@ class EvictTests {
 	}
 
 	@Test
+	void secondDeleteThatFailsIsRetried() {
+		assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> inTransaction(() -> {
+			evictAndSet();
+			this.pool.first().loseNext(NodeCommand.Delete.class);
+			this.pool.first().loseNext(NodeCommand.Delete.class);
+		}));
+		this.pool.pass(Duration.ofSeconds(1));
+		assertThat(cached()).isNull();
+	}
+
+	@Test
+	void formerOwnerDoesNotDeleteTheValueOfTheNextOwner() {
+		assertThatException().isThrownBy(() -> inTransaction(() -> {
+			this.cache.fencedBy(TestShard.held("1", 1)).evict("price");
+			this.cache.fencedBy(TestShard.held("1", 2)).set("price", "new");
+		}));
+		this.pool.pass(Duration.ofSeconds(1));
+		assertThat(cached()).isEqualTo("new");
+	}
+
+	@Test
 	void callerThatIgnoresAFailedEvictionCanCommitAndTheKeyIsDeletedAgain() {
 		this.cache.set("price", "old");
 		inTransaction(() -> {
@@ -239,7 +261,7 @@ class EvictTests {
 			assertThat(load("new")).isEqualTo("new");
 			this.pool.first().loseNext(NodeCommand.Delete.class);
 		});
-		assertThat(this.pool.first().received(NodeCommand.Delete.class)).hasSize(2);
+		assertThat(cached()).isNull();
 	}
 
 	@Test
