@@ -151,8 +151,9 @@ final class PoolsFactory {
 			}
 
 			@Override
-			public void onStep(String pool, long migration, MigrationPhase step, Map<String, Integer> weights) {
-				listeners.forEach((listener) -> listener.onStep(pool, migration, step, weights));
+			public void onStep(String pool, long migration, MigrationPhase step, Map<String, Integer> weights,
+					boolean aborted) {
+				listeners.forEach((listener) -> listener.onStep(pool, migration, step, weights, aborted));
 			}
 
 		};

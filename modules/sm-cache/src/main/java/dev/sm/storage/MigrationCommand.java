@@ -223,7 +223,8 @@ public sealed interface MigrationCommand<R> extends NodeCommand<R> {
 	 * Command that returns the state of keys on their old node; requires stage
 	 * {@link NodeRecord.Stage#RUN}. The response ends before the first key whose value
 	 * would exceed {@code maxBytes}, so it can even be empty. The node must not read or
-	 * serialize that value, which may take long.
+	 * serialize that value, which may take long. A value of more than 1 MB may count
+	 * several times if it is slow to serialize.
 	 *
 	 * @param guard the expected record
 	 * @param keys the keys

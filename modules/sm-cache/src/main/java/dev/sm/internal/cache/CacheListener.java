@@ -32,8 +32,10 @@ public interface CacheListener {
 	 * @param step the step, as in the pool's status; {@code STABLE} if no migration is
 	 * running
 	 * @param weights the weights of its nodes; during a migration, the target weights
+	 * @param aborted whether the migration has been aborted
 	 */
-	default void onStep(String pool, long migration, MigrationPhase step, Map<String, Integer> weights) {
+	default void onStep(String pool, long migration, MigrationPhase step, Map<String, Integer> weights,
+			boolean aborted) {
 	}
 
 	/** Something that has happened to a node. */

@@ -42,8 +42,8 @@ public final class PoolEvents implements CacheListener {
 	}
 
 	@Override
-	public void onStep(String pool, long migration, MigrationPhase step, Map<String, Integer> next) {
-		this.events.accept(new MigrationEvent(pool, migration, step));
+	public void onStep(String pool, long migration, MigrationPhase step, Map<String, Integer> next, boolean aborted) {
+		this.events.accept(new MigrationEvent(pool, migration, step, aborted));
 		if (step != MigrationPhase.STABLE) {
 			return;
 		}

@@ -56,7 +56,7 @@ class AsyncEventPublisherTests {
 	}
 
 	private static SmEvent event(long migration) {
-		return new MigrationEvent("pool", migration, MigrationPhase.RUN);
+		return new MigrationEvent("pool", migration, MigrationPhase.RUN, false);
 	}
 
 	private static void await(CountDownLatch latch) {

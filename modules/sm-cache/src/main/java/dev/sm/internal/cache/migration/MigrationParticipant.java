@@ -71,8 +71,6 @@ public final class MigrationParticipant implements MigrationHooks {
 
 	private final MigrationExecutor controller;
 
-	private final MoveQueue moves;
-
 	private final ProblemReports problems;
 
 	/** Where this instance writes its confirmation in the store. */
@@ -121,7 +119,6 @@ public final class MigrationParticipant implements MigrationHooks {
 				(recorded) -> support.loop().execute(() -> syncPhase(recorded)));
 		this.latest = first;
 		this.controller = new MigrationExecutor(context, support, this.records, this::reportProblem);
-		this.moves = new MoveQueue(support.loop(), this);
 		String name = PoolNames.encode(context.connections().substring(context.names().connections().length()));
 		this.confirmationKey = context.names().participants() + "/" + name;
 		this.problems = new ProblemReports(context, support, this.storeCache, context.names().problems() + "/" + name);
@@ -225,7 +222,8 @@ public final class MigrationParticipant implements MigrationHooks {
 			follow(phase, entry);
 			if (phase.migrationId() != before.migrationId() || phase.step() != before.step()) {
 				this.rejection = null;
-				this.listener.onStep(this.context.pool(), phase.migrationId(), phase.step(), phase.to().weights());
+				this.listener.onStep(this.context.pool(), phase.migrationId(), phase.step(), phase.to().weights(),
+						phase.aborting() || phase.endsAbortOf(before));
 			}
 			this.waiters.removeIf((waiter) -> waiter.condition().test(phase) && waiter.seen().complete(true));
 		}
@@ -245,6 +243,9 @@ public final class MigrationParticipant implements MigrationHooks {
 	private void follow(Phase phase, Entry entry) {
 		if (!phase.precedes(this.latest)) {
 			this.latest = phase;
+		}
+		if (phase.aborting()) {
+			this.support.mover().onAbort(phase.migrationId());
 		}
 		dispatch(new FollowerEvent.Seen(phase, entry.revision()));
 	}
@@ -466,10 +467,11 @@ public final class MigrationParticipant implements MigrationHooks {
 	}
 
 	@Override
-	public void onUsedOnOldNode(Transfer transfer, byte[] key) {
-		if (isPassive(transfer)) {
-			this.moves.add(transfer, key);
-		}
+	public boolean isPassive(long migrationId) {
+		Phase phase = this.known.phase();
+		// The nodes close a little later than the phase does.
+		return phase.migrationId() == migrationId && phase.mode() == MigrationMode.PASSIVE && !phase.copying()
+				&& (phase.step() == MigrationPhase.RUN || phase.step() == MigrationPhase.CLOSED);
 	}
 
 	@Override
@@ -484,18 +486,11 @@ public final class MigrationParticipant implements MigrationHooks {
 
 	/** Reports a key that cannot move, unless there is a copy job, which reports it. */
 	private void onRejected(Transfer transfer, String problem) {
-		if (this.rejection == null && isPassive(transfer)) {
+		if (this.rejection == null && isPassive(transfer.guard().migrationId())) {
 			logger.warn("The migration of pool '{}' has a problem: {}", this.context.pool(), problem);
 			this.rejection = problem;
 			reportProblem();
 		}
-	}
-
-	/** Whether a transfer belongs to a running migration in which only used keys move. */
-	private boolean isPassive(Transfer transfer) {
-		Phase phase = this.known.phase();
-		return phase.migrationId() == transfer.guard().migrationId() && phase.mode() == MigrationMode.PASSIVE
-				&& !phase.copying() && phase.step() == MigrationPhase.RUN;
 	}
 
 	/**

@@ -97,7 +97,15 @@ public record Phase(long migrationId, MigrationPhase step, @Nullable MigrationMo
 		};
 	}
 
-	private static MigrationRefusedException refused(String reason) {
+	/** Whether this phase is the end of an aborted migration that was in another one. */
+	boolean endsAbortOf(Phase before) {
+		// An instance may have missed the phases of the abort.
+		return this.step == MigrationPhase.STABLE && before.step != MigrationPhase.STABLE
+				&& this.to.equals(before.aborting ? before.to : before.from);
+	}
+
+	/** Returns the exception for a request about a pool that exists. */
+	public static MigrationRefusedException refused(String reason) {
 		return new MigrationRefusedException(reason, false);
 	}
 

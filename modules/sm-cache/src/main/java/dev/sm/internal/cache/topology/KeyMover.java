@@ -4,18 +4,22 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import dev.sm.internal.cache.node.PoolNode;
 import dev.sm.internal.cache.node.Scheduler;
 import dev.sm.internal.cache.topology.Transfer.Batch;
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.storage.MigrationCommand.Guard;
+import dev.sm.storage.NodeCommand;
 import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.NodeUnavailableException;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs all {@linkplain Transfer moves} of one pool on this instance, and limits what they
  * cost. Callers that need the same key share one move. Small values move in batches that
- * are bounded by bytes, and large values one at a time. A value that is too large for the
- * pool's timeout is rejected unread, because reading it would block its node for all
- * other keys. Thread-safe.
+ * are bounded by bytes, and large values one at a time for each pair of nodes. A value
+ * that is too large for the pool's timeout is rejected unread, because reading it would
+ * block its node for all other keys. Thread-safe.
  */
 public final class KeyMover {
 
@@ -38,8 +42,14 @@ public final class KeyMover {
 	 */
 	static final int SMALL_BYTES = 32 << 10;
 
-	/** About the speed at which Redis dumps a hash twice, and restores it. */
-	private static final long BYTES_PER_MILLISECOND = 25_000;
+	/** About the speed at which Redis executes one step for a string or a list. */
+	private static final long BYTES_PER_MILLISECOND = 125_000;
+
+	/**
+	 * How much larger a value may be on its way back. It may have grown on its new node,
+	 * and an abort cannot end without it.
+	 */
+	private static final int ABORT_FACTOR = 4;
 
 	/** How long a key is rejected after its move has taken too long. */
 	static final Duration PAUSE_AFTER_TIMEOUT = Duration.ofSeconds(30);
@@ -57,8 +67,13 @@ public final class KeyMover {
 	/** The keys whose move has recently taken too long, with the reason to report. */
 	private final Map<MovingKey, String> paused = new ConcurrentHashMap<>();
 
-	/** Completes when all large values so far have had their turn. */
-	private CompletableFuture<?> lastTurn = CompletableFuture.completedFuture(true);
+	/** The keys whose last attempt to move has timed out. */
+	private final Set<MovingKey> suspects = ConcurrentHashMap.newKeySet();
+
+	/** Completes when the large values between two nodes have all had their turn. */
+	private final Map<List<PoolNode>, CompletableFuture<?>> lastTurns = new HashMap<>();
+
+	private volatile long abortId;
 
 	/**
 	 * @param name the unique name of this mover
@@ -68,6 +83,11 @@ public final class KeyMover {
 		this.name = name;
 		this.timeout = timeout;
 		this.later = later;
+	}
+
+	/** Called with the id of a migration that moves keys back. */
+	public void onAbort(long migrationId) {
+		this.abortId = migrationId;
 	}
 
 	/**
@@ -135,31 +155,39 @@ public final class KeyMover {
 		if (reason != null) {
 			return rejected(reason);
 		}
-		return ifSkipped(moveUpTo(SMALL_BYTES, transfer, key),
-				() -> inTurn(() -> ifSkipped(moveUpTo(BATCH_BYTES, transfer, key), () -> moveHuge(transfer, key))));
+		return ifSkipped(moveUpTo(SMALL_BYTES, transfer, key), () -> inTurn(transfer,
+				() -> ifSkipped(moveUpTo(BATCH_BYTES, transfer, key), () -> moveHuge(transfer, key))));
 	}
 
 	/**
-	 * Moves a value that is larger than a batch. If a node fails after the move has taken
-	 * long, that is blamed on the value, so that the migration goes on with the other
-	 * keys.
+	 * Moves a value that is larger than a batch. A timeout may be the pause of a node. If
+	 * both nodes respond again, and the move times out once more, that is blamed on the
+	 * value, so that the migration goes on with the other keys.
 	 */
 	private CompletableFuture<Batch> moveHuge(Transfer transfer, List<byte[]> key) {
-		long maxBytes = Math.max(BATCH_BYTES, this.timeout.toMillis() * BYTES_PER_MILLISECOND);
-		CompletableFuture<Boolean> slow = this.later.pause(this.timeout.toNanos() / 2);
-		return ifSkipped(moveUpTo(maxBytes, transfer, key),
-				() -> rejected(tooLarge("has more than " + maxBytes / 1_000_000 + " MB")))
-			.exceptionallyCompose((failure) -> {
-				Throwable cause = Futures.unwrap(failure);
-				if (!(cause instanceof NodeUnavailableException) || !slow.isDone()) {
-					return CompletableFuture.failedFuture(cause);
-				}
-				String reason = tooLarge("has more than 1 MB, and " + cause.getMessage());
-				MovingKey moving = new MovingKey(transfer, key.get(0));
-				this.paused.put(moving, reason);
-				this.later.run(PAUSE_AFTER_TIMEOUT.toNanos(), () -> this.paused.remove(moving));
-				return rejected(reason);
-			});
+		MovingKey moving = new MovingKey(transfer, key.get(0));
+		long maxBytes = Math.max(BATCH_BYTES, this.timeout.toMillis() * BYTES_PER_MILLISECOND)
+				* ((transfer.guard().migrationId() == this.abortId) ? ABORT_FACTOR : 1);
+		// The old node has just responded that the value does not fit into a batch.
+		return transfer.target().send(new NodeCommand.Ping(), null).thenCompose((responded) -> {
+			CompletableFuture<Boolean> slow = this.later.pause(this.timeout.toNanos() / 2);
+			return ifSkipped(moveUpTo(maxBytes, transfer, key),
+					() -> rejected(tooLarge("counts as more than " + maxBytes / 1_000_000 + " MB")))
+				.exceptionallyCompose((failure) -> onHugeFailed(moving, Futures.unwrap(failure), slow.isDone()));
+		}).thenApply((batch) -> {
+			this.suspects.remove(moving);
+			return batch;
+		});
+	}
+
+	private CompletableFuture<Batch> onHugeFailed(MovingKey key, Throwable cause, boolean slow) {
+		if (!(cause instanceof NodeUnavailableException) || !slow || this.suspects.add(key)) {
+			return CompletableFuture.failedFuture(cause);
+		}
+		String reason = tooLarge("has more than 1 MB, and " + cause.getMessage());
+		this.paused.put(key, reason);
+		this.later.run(PAUSE_AFTER_TIMEOUT.toNanos(), () -> this.paused.remove(key));
+		return rejected(reason);
 	}
 
 	private String tooLarge(String evidence) {
@@ -173,10 +201,16 @@ public final class KeyMover {
 				+ this.counter.incrementAndGet());
 	}
 
-	/** Starts a move when the moves of all earlier large values have ended. */
-	private synchronized CompletableFuture<Batch> inTurn(Supplier<CompletableFuture<Batch>> move) {
-		CompletableFuture<Batch> moved = this.lastTurn.thenCompose((ended) -> move.get());
-		this.lastTurn = moved.handle((batch, failure) -> true);
+	/**
+	 * Starts a move when the earlier large values between its nodes have moved.
+	 * <p>
+	 * Guarantee C5: with one queue for the pool, a frozen node would delay all others.
+	 */
+	private synchronized CompletableFuture<Batch> inTurn(Transfer transfer, Supplier<CompletableFuture<Batch>> move) {
+		List<PoolNode> nodes = List.of(transfer.source(), transfer.target());
+		CompletableFuture<Batch> moved = this.lastTurns.getOrDefault(nodes, CompletableFuture.completedFuture(true))
+			.thenCompose((ended) -> move.get());
+		this.lastTurns.put(nodes, moved.handle((batch, failure) -> true));
 		return moved;
 	}
 

@@ -129,8 +129,37 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 		// Guarantee C2: only the old node decides where the command runs. If each
 		// instance decided, two instances could create the key on different nodes.
 		return announceEpoch(transfer.source()).thenCompose((announced) -> announceEpoch(transfer.target()))
-			.thenCompose((announced) -> sendStep(transfer.guard(), transfer.source(), Place.SOURCE, null))
-			.thenCompose((response) -> onSourceResponse(transfer, response));
+			.thenCompose((announced) -> moveIfPassive(transfer))
+			.thenCompose((moved) -> moved ? executeOn(transfer.guard(), transfer.target(), null)
+					: sendStep(transfer.guard(), transfer.source(), Place.SOURCE, null)
+						.thenCompose((response) -> onSourceResponse(transfer, response)));
+	}
+
+	/**
+	 * Moves the key in a passive migration, and returns whether it has left its old node.
+	 * If the move fails or takes half of the request's time, the old node still serves
+	 * it.
+	 * <p>
+	 * Guarantee C2: the move comes before the command. The migration could otherwise end
+	 * in between, and lose a key that was used, or a write that was confirmed.
+	 */
+	private CompletableFuture<Boolean> moveIfPassive(Transfer transfer) {
+		if (!this.context.hooks().isPassive(transfer.guard().migrationId())) {
+			return CompletableFuture.completedFuture(false);
+		}
+		CompletableFuture<Boolean> moved = moveUntilOverdue(transfer).exceptionally((failure) -> false);
+		this.context.later()
+			.unlessDone(moved, Math.max(0, this.deadlineNanos - this.context.clock().getAsLong()) / 2,
+					() -> moved.complete(false));
+		return moved.thenCompose((left) -> isOverdue() ? CompletableFuture.failedFuture(timedOut(null)) : moved);
+	}
+
+	private CompletableFuture<Boolean> moveUntilOverdue(Transfer transfer) {
+		return this.context.hooks()
+			.move(transfer, distinctKeys())
+			.thenCompose((result) -> (result.remaining().isEmpty() || isOverdue())
+					? CompletableFuture.completedFuture(result.reason() == null && result.remaining().isEmpty())
+					: moveUntilOverdue(transfer));
 	}
 
 	private List<byte[]> distinctKeys() {
@@ -180,9 +209,6 @@ public final class MigratingRequest<R> extends CompletableFuture<R> {
 			transfer.source().bulkhead().onResponseAsOldNode();
 			return isOverdue() ? CompletableFuture.failedFuture(timedOut(null))
 					: executeOn(transfer.guard(), transfer.target(), response.token());
-		}
-		if (response.kind() == StepResult.Kind.DONE) {
-			this.context.hooks().onUsedOnOldNode(transfer, new Operation(this.command, null).key());
 		}
 		return result(response);
 	}

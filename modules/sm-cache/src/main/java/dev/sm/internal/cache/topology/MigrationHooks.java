@@ -22,7 +22,8 @@ public interface MigrationHooks {
 		}
 
 		@Override
-		public void onUsedOnOldNode(Transfer transfer, byte[] key) {
+		public boolean isPassive(long migrationId) {
+			return false;
 		}
 
 		@Override
@@ -44,10 +45,10 @@ public interface MigrationHooks {
 	 */
 	boolean isSettling(long migrationId);
 
-	/** Called when a key was used on its old node. A passive migration then moves it. */
-	void onUsedOnOldNode(Transfer transfer, byte[] key);
+	/** Whether a migration is running in which only the keys that are used move. */
+	boolean isPassive(long migrationId);
 
-	/** Moves keys immediately, for a command that only their new node may execute. */
+	/** Moves keys immediately, for a command that their new node is to execute. */
 	CompletableFuture<KeyMover.Result> move(Transfer transfer, List<byte[]> keys);
 
 }

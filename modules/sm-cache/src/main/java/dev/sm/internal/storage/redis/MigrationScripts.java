@@ -158,6 +158,8 @@ final class MigrationScripts {
 	 * It stops before the value that would exceed {@code ARGV[3]} bytes. A collection
 	 * counts with the memory that it takes, which the server estimates without reading
 	 * all of it. Where a user may not ask for that estimate, the dump counts afterwards.
+	 * Above 1 MB, all types but strings and lists count five times, because the server
+	 * dumps and restores them element by element.
 	 */
 	static final Script PEEK = new Script(ScriptOutputType.MULTI, REQUIRE_RUNNING + EXPIRY + """
 			local results, left = {}, tonumber(ARGV[3])
@@ -168,6 +170,7 @@ final class MigrationScripts {
 			  else
 			    local size = kind == 'string' and redis.call('STRLEN', key)
 			        or tonumber(redis.pcall('MEMORY', 'USAGE', key)) or 0
+			    if size > 1048576 and kind ~= 'string' and kind ~= 'list' then size = 5 * size end
 			    if size > left then break end
 			    local value, at = redis.call(kind == 'string' and 'GET' or 'DUMP', key), expiry(key)
 			    left = left - math.max(size, #value)

@@ -1,12 +1,16 @@
 package dev.sm.internal.cache.migration;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 import dev.sm.cache.AsyncShardedOperations;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.Transaction;
+import dev.sm.event.MigrationPhase;
 import dev.sm.internal.cache.CacheListener;
 import dev.sm.internal.cache.ManualPool;
 import dev.sm.internal.cache.SimulatedCoordination;
@@ -33,6 +37,8 @@ final class ManualMigration {
 
 	private final SimulatedCoordination store;
 
+	private final List<String> steps = new ArrayList<>();
+
 	ManualMigration(ManualPool pool) {
 		this.pool = pool;
 		this.time = pool.time();
@@ -42,6 +48,11 @@ final class ManualMigration {
 
 	SimulatedCoordination store() {
 		return this.store;
+	}
+
+	/** Returns the steps that instances have reported, and whether each was aborted. */
+	List<String> steps() {
+		return this.steps;
 	}
 
 	Phase phase() {
@@ -90,13 +101,27 @@ final class ManualMigration {
 				KeyspaceScan.of(ManualPool.NAME, new byte[0], null, this.time::after), null, loop, this.time::after,
 				this.time::now);
 		MigrationParticipant participant = new MigrationParticipant(context, support, phase(),
-				this.store.get(NAMES.phase()).revision(), CacheListener.NONE);
+				this.store.get(NAMES.phase()).revision(), new Steps());
 		return new Instance(participant, this.pool.open(topologies, participant), this.store.open());
 	}
 
 	void crash(Instance instance) {
 		instance.participant().stop();
 		this.store.close(instance.session());
+	}
+
+	private final class Steps implements CacheListener {
+
+		@Override
+		public void onCommand(String pool, String node, String operation, Outcome outcome, long nanos) {
+		}
+
+		@Override
+		public void onStep(String pool, long migration, MigrationPhase step, Map<String, Integer> weights,
+				boolean aborted) {
+			steps().add(step + " " + aborted);
+		}
+
 	}
 
 	record Instance(MigrationParticipant participant, Pool pool, String session) {

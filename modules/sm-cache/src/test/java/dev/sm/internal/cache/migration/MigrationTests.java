@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 import dev.sm.cache.MigrationMode;
 import dev.sm.cache.ShardedTemplate;
@@ -17,7 +18,6 @@ import dev.sm.internal.cache.TestPools;
 import dev.sm.internal.cache.migration.ManualMigration.Instance;
 import dev.sm.internal.cache.template.DefaultShardedTemplate;
 import dev.sm.internal.cache.topology.PoolNames;
-import dev.sm.internal.cache.topology.Transfer;
 import dev.sm.internal.storage.Utf8;
 import dev.sm.storage.Fence;
 import dev.sm.storage.KeyspacePage;
@@ -176,6 +176,22 @@ class MigrationTests {
 	}
 
 	@Test
+	void scanLooksForMarksOnlyOnTheOldNodeUnlessTheMigrationIsAborted() {
+		this.migration.enter(passive(MigrationPhase.PURGE));
+		int before = this.newNode.received(MigrationCommand.ScanKeys.class).size();
+		assertThat(new DefaultShardedTemplate(this.follower.pool()).scan("")).containsAll(INITIAL.keySet());
+		assertThat(this.newNode.received(MigrationCommand.ScanKeys.class)).hasSize(before);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void lastStepSaysWhetherTheMigrationWasAborted(boolean aborted) {
+		this.migration.enter(passive(MigrationPhase.PURGE));
+		this.migration.enter(aborted ? this.migration.phase().reverse() : passive(MigrationPhase.CLOSED));
+		assertThat(this.migration.steps()).contains("RUN false").endsWith("STABLE " + aborted);
+	}
+
+	@Test
 	void passiveMigrationKeepsOnlyTheKeysThatAreUsed() {
 		this.oldNode.put("unused", "old");
 		this.migration.enter(passive(MigrationPhase.PURGE));
@@ -186,25 +202,45 @@ class MigrationTests {
 	}
 
 	@Test
-	void busyKeyDoesNotKeepOthersFromMovingInAPassiveMigration() {
+	void writeJustBeforeTheEndOfAPassiveMigrationIsKept() {
+		this.migration.enter(passive(MigrationPhase.PURGE));
+		DelayedCommand slow = this.oldNode.delayNext(Peek.class);
+		CompletableFuture<?> written = this.follower.cache().set("written", "new");
+		this.migration.write(passive(MigrationPhase.CLOSED));
+		this.pool.pass(Duration.ofMillis(100));
+		deliver(slow);
+		assertThat(written).isCompleted();
+		assertEndedOn(ManualPool.ON_SECOND, Map.of("written", "new"));
+	}
+
+	@Test
+	void oldNodeServesAKeyWhoseMoveIsSlowInAPassiveMigration() {
+		this.migration.enter(passive(MigrationPhase.PURGE));
+		DelayedCommand slow = this.oldNode.delayNext(MigrationCommand.Mark.class);
+		CompletableFuture<?> written = this.follower.cache().set("written", "new");
+		this.pool.pass(this.pool.configured().settings().timeout().dividedBy(2));
+		assertThat(written).isCompleted();
+		deliver(slow);
+		assertThat(this.newNode.get("written")).isEqualTo("new");
+	}
+
+	@Test
+	void slowKeyDoesNotKeepOthersFromMovingInAPassiveMigration() {
 		this.migration.enter(passive(MigrationPhase.PURGE));
 		DelayedCommand slow = this.oldNode.delayNext(Peek.class);
 		this.follower.cache().get("kept", String.class);
-		Transfer transfer = this.pool.transfer(this.migration.phase().migrationId());
-		for (int i = 0; i < 10_000; i++) {
-			this.follower.participant().onUsedOnOldNode(transfer, Utf8.bytes("kept"));
-		}
 		this.follower.cache().get("written", String.class);
 		this.migration.proceed();
-		deliver(slow);
 		assertThat(this.newNode.get("written")).isEqualTo("old");
+		deliver(slow);
+		assertThat(this.newNode.get("kept")).isEqualTo("old");
 	}
 
 	@Test
 	void usedKeyThatCannotMoveIsTheProblemOfAPassiveMigrationUntilItEnds() {
 		this.migration.enter(passive(MigrationPhase.PURGE));
 		this.newNode.failNext(MigrationCommand.Stage.class, new NodeCommandException("too large", null));
-		this.follower.cache().get("kept", String.class);
+		assertThat(this.follower.cache().get("kept", String.class)).isCompletedWithValue("old");
 		this.migration.proceed();
 		assertThat(this.controller.participant().problem())
 			.isEqualTo("keys cannot move from node 'n1' to node 'n2': too large");

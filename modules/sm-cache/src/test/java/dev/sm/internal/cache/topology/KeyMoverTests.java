@@ -144,24 +144,65 @@ class KeyMoverTests {
 	}
 
 	@Test
+	void largeValueDoesNotWaitForAFrozenNodeThatItDoesNotNeed() {
+		Stream.of("a", "b").forEach((key) -> putLarge(key, KeyMover.SMALL_BYTES + 1));
+		try (ManualPool others = new ManualPool()) {
+			others.enter(MIGRATION, Stage.RUN);
+			Transfer usual = this.pool.transfer(MIGRATION);
+			others.second().delayNext(MigrationCommand.Stage.class);
+			assertThat(this.mover.move(new Transfer(usual.guard(), usual.source(), others.transfer(MIGRATION).target()),
+					List.of(Utf8.bytes("a"))))
+				.isNotDone();
+			assertThat(move("b")).isCompletedWithValue(moved(1));
+		}
+	}
+
+	@Test
+	void stringThatANodeCanReadWithinTheTimeoutMoves() {
+		putLarge("a", 2_500_000);
+		KeyMover hasty = new KeyMover("hasty", Duration.ofMillis(20), this.pool.time()::after);
+		assertThat(this.pool.move(hasty, MIGRATION, "a")).isCompletedWithValue(moved(1));
+	}
+
+	@Test
 	void valueThatIsTooLargeForTheTimeoutIsRejectedAloneAndUnread() {
 		putLarge("b", 2_500_001);
-		KeyMover hasty = new KeyMover("hasty", Duration.ofMillis(100), this.pool.time()::after);
+		KeyMover hasty = new KeyMover("hasty", Duration.ofMillis(20), this.pool.time()::after);
 		KeyMover.Result result = this.pool.move(hasty, MIGRATION, "a", "b", "c").getNow(null);
-		assertThat(result.reason()).isEqualTo("a value is too large to move within the pool's timeout of 100ms"
-				+ " (it has more than 2 MB). Delete or split it, or raise the pool's 'timeout'");
+		assertThat(result.reason()).isEqualTo("a value is too large to move within the pool's timeout of 20ms"
+				+ " (it counts as more than 2 MB). Delete or split it, or raise the pool's 'timeout'");
 		assertThat(this.oldNode.content().keys()).map(Utf8::text).containsExactly("b");
 		assertThat(this.oldNode.received(Peek.class)).allMatch((peek) -> peek.maxBytes() <= 2_500_000);
 	}
 
 	@Test
-	void hugeValueWhoseMoveTimesOutIsRejectedForAWhile() {
+	void valueThatHasOutgrownTheLimitStillMovesBack() {
+		putLarge("a", 2_500_001);
+		KeyMover hasty = new KeyMover("hasty", Duration.ofMillis(20), this.pool.time()::after);
+		hasty.onAbort(MIGRATION);
+		assertThat(this.pool.move(hasty, MIGRATION, "a")).isCompletedWithValue(moved(1));
+	}
+
+	@Test
+	void hugeValueWhoseMoveTimesOutTwiceIsRejectedForAWhile() {
 		putLarge("a", KeyMover.BATCH_BYTES + 1);
+		timeOutNextCopy();
+		assertThat(move("a")).isCompletedExceptionally();
 		timeOutNextCopy();
 		assertThat(move("a", "b").getNow(null).reason()).contains("too large to move", "did not respond in time");
 		assertThat(this.newNode.get("b")).isEqualTo("of b");
 		assertThat(move("a").getNow(null).reason()).contains("too large to move");
 		this.pool.pass(KeyMover.PAUSE_AFTER_TIMEOUT);
+		assertThat(move("a")).isCompletedWithValue(moved(1));
+	}
+
+	@Test
+	void pauseOfANodeIsNotBlamedOnTheValue() {
+		putLarge("a", KeyMover.BATCH_BYTES + 1);
+		timeOutNextCopy();
+		assertThat(move("a")).isCompletedExceptionally();
+		timeOutNext(NodeCommand.class);
+		assertThat(move("a")).isCompletedExceptionally();
 		assertThat(move("a")).isCompletedWithValue(moved(1));
 	}
 
@@ -220,7 +261,11 @@ class KeyMoverTests {
 	}
 
 	private void timeOutNextCopy() {
-		this.newNode.beforeNext(MigrationCommand.Stage.class, () -> {
+		timeOutNext(MigrationCommand.Stage.class);
+	}
+
+	private void timeOutNext(Class<?> command) {
+		this.newNode.beforeNext(command, () -> {
 			this.pool.pass(this.pool.configured().settings().timeout());
 			throw new NodeUnavailableException("node 'n2' did not respond in time", null);
 		});

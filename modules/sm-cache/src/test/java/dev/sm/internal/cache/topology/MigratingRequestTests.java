@@ -1,7 +1,6 @@
 package dev.sm.internal.cache.topology;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -87,7 +86,6 @@ class MigratingRequestTests {
 		letKeysMove();
 		assertThat(send(INCREMENT)).isCompletedWithValue(11L);
 		assertThat(this.oldNode.get(KEY)).isEqualTo("11");
-		assertThat(this.hooks.usedOnOldNode).containsExactly(KEY);
 	}
 
 	@ParameterizedTest
@@ -367,8 +365,6 @@ class MigratingRequestTests {
 
 		private final KeyMover mover = MigratingRequestTests.this.pool.mover("mover");
 
-		private final List<String> usedOnOldNode = new ArrayList<>();
-
 		private int mismatches;
 
 		private boolean settling;
@@ -384,8 +380,8 @@ class MigratingRequestTests {
 		}
 
 		@Override
-		public void onUsedOnOldNode(Transfer transfer, byte[] key) {
-			this.usedOnOldNode.add(Utf8.text(key));
+		public boolean isPassive(long migrationId) {
+			return false;
 		}
 
 		@Override

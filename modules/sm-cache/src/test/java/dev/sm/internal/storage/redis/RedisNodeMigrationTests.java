@@ -115,6 +115,17 @@ class RedisNodeMigrationTests extends NodeMigrationContractTests {
 		assertThat(server.execute("INFO", "commandstats")).contains("cmdstat_type").doesNotContain("cmdstat_dump");
 	}
 
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', quoteCharacter = '"',
+			value = { "'APPEND', 'k'|1", "'RPUSH', 'k'|1", "'HSET', 'k', i|0" })
+	void largeHashCountsMoreThanAStringOrAListOfItsSize(String command, int fitting) {
+		record(7, Stage.RUN);
+		server.execute("EVAL", "for i = 1, 2000 do redis.call(" + command + ", string.rep('x', 1000)) end return 1",
+				"0");
+		assertThat(run(new MigrationCommand.Peek(new Guard("p", 7), List.of(Utf8.bytes("k")), 5_000_000)))
+			.hasSize(fitting);
+	}
+
 	@Test
 	void rawCommandForASettledKeyRunsRightAfterAnAbort() {
 		record(7, Stage.SETTLE);
