@@ -99,15 +99,19 @@ function confirmPlan(request, before, weights, estimate) {
   const buttons = [back, closeButton('Cancel'), h('button', { class: 'main', onclick: begin }, 'Begin')];
 
   async function begin() {
+    if (estimate.needsOwnsAllKeys && !ownsAllKeys.checked) {
+      const used = nodes.filter((node) => before[node] > 0 || weights[node] > 0);
+      refuse(refusal, `Not done: pool '${pool}' has no 'key-prefix', so a migration would also move or delete other data on its old and new nodes, such as sessions.`,
+        h('label', {}, ownsAllKeys, h('span', {}, `I confirm that ${list(used, 10)} hold no data other than the keys of this pool.`)));
+      back.focus();
+      return;
+    }
     buttons.forEach((one) => { one.disabled = true; });
     put(refusal, h('p', { class: 'soft' }, 'Checking the nodes. The request has been sent, and cannot be cancelled.'));
     const error = await send({ ...request, action: 'begin', ownsAllKeys: ownsAllKeys.checked || undefined }).then(() => null, (failure) => failure);
     buttons.forEach((one) => { one.disabled = false; });
     if (error && isShown(refusal)) {
-      // The checkbox takes the place of the server's advice for scripts.
-      const [text, advice] = explain(error).split(/ If they hold no other data, (?=.*ownsAllKeys)/);
-      const used = nodes.filter((node) => before[node] > 0 || weights[node] > 0);
-      refuse(refusal, text, advice || ownsAllKeys.checked ? h('label', {}, ownsAllKeys, h('span', {}, `I confirm that ${list(used, 10)} hold no data other than the keys of this pool.`)) : null);
+      refuse(refusal, explain(error));
       back.focus();
       return;
     }

@@ -39,10 +39,11 @@ public record MigrationView(MigrationPhase phase, @Nullable String mode, Map<Str
 
 	/** A {@link MigrationPlan} whose unknown figures show as {@code null}. */
 	@JsonInclude(JsonInclude.Include.ALWAYS)
-	record Plan(double share, @Nullable Long keys, @Nullable Long bytes, List<MigrationPlan.Move> moves) {
+	record Plan(double share, @Nullable Long keys, @Nullable Long bytes, List<MigrationPlan.Move> moves,
+			boolean needsOwnsAllKeys) {
 
-		static Plan of(MigrationPlan plan) {
-			return new Plan(plan.share(), plan.keys(), plan.bytes(), plan.moves());
+		static Plan of(MigrationPlan plan, boolean needsOwnsAllKeys) {
+			return new Plan(plan.share(), plan.keys(), plan.bytes(), plan.moves(), needsOwnsAllKeys);
 		}
 
 	}

@@ -31,6 +31,7 @@ import dev.sm.continuum.ContinuumSpec;
 import dev.sm.event.MigrationPhase;
 import dev.sm.event.OperatorAction.Outcome;
 import dev.sm.event.OperatorLog;
+import dev.sm.internal.cache.bootstrap.LivePoolMigrations;
 import dev.sm.internal.coordination.session.MembershipStatus;
 import dev.sm.internal.message.MessageRuntime;
 import dev.sm.internal.message.table.InboxStatus;
@@ -433,9 +434,17 @@ public final class OperatorService {
 		String pool = requirePool(request.required("pool"));
 		PoolMigrations migrations = requireMigrations();
 		ContinuumSpec continuum = continuum(request.get("continuum"), request.get("hash"));
-		requireAsShown(pool, migrations, request.get("version"));
+		String version = request.get("version");
+		boolean needsOwnsAllKeys = migrations instanceof LivePoolMigrations live && live.needsOwnsAllKeys(pool);
+		if (version != null) {
+			requireAsShown(pool, migrations.status(pool), version);
+			if (migrations instanceof LivePoolMigrations live) {
+				// This instance may lag, and another operator may be faster.
+				migrations = live.checking((stored) -> requireAsShown(pool, stored, version));
+			}
+		}
 		return switch (action) {
-			case "plan" -> MigrationView.Plan.of(migrations.plan(pool, weights(request), continuum));
+			case "plan" -> MigrationView.Plan.of(migrations.plan(pool, weights(request), continuum), needsOwnsAllKeys);
 			case "begin" -> MigrationView.of(migrations.begin(pool, weights(request), continuum, mode(request),
 					Boolean.parseBoolean(request.get("ownsAllKeys"))));
 			case "end" -> MigrationView.of(migrations.end(pool));
@@ -444,11 +453,7 @@ public final class OperatorService {
 	}
 
 	/** Rejects a request that was confirmed for another state of the pool. */
-	private static void requireAsShown(String pool, PoolMigrations migrations, @Nullable String version) {
-		if (version == null) {
-			return;
-		}
-		MigrationStatus now = migrations.status(pool);
+	private static void requireAsShown(String pool, MigrationStatus now, String version) {
 		if (!version.equals(MigrationView.versionOf(now))) {
 			Map<String, Integer> weights = new TreeMap<>(now.to());
 			String state = now.aborting() ? "Its migration is already aborting" : (now.step() == MigrationPhase.STABLE)

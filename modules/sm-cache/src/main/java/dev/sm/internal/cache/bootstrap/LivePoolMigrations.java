@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -41,7 +42,7 @@ import dev.sm.storage.NodeCommandException;
 import dev.sm.storage.NodeRecord;
 import org.jspecify.annotations.Nullable;
 
-import static dev.sm.internal.cache.bootstrap.MigrationPlanner.refused;
+import static dev.sm.internal.cache.migration.Phase.refused;
 
 /**
  * Handles requests to begin, end or abort a migration, in any instance. It checks the
@@ -49,7 +50,7 @@ import static dev.sm.internal.cache.bootstrap.MigrationPlanner.refused;
  * then does the work. The write is a compare-and-set, so of two concurrent requests, the
  * second is checked against the result of the first. Blocks the caller's thread.
  */
-final class LivePoolMigrations implements PoolMigrations {
+public final class LivePoolMigrations implements PoolMigrations {
 
 	private static final Duration STORE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -69,16 +70,35 @@ final class LivePoolMigrations implements PoolMigrations {
 
 	private final Function<String, PoolInstances> instances;
 
+	private final @Nullable Consumer<MigrationStatus> precondition;
+
 	LivePoolMigrations(MigrationPlanner planner, PoolCoordination coordination, MigrationRuntime runtime,
-			Function<String, PoolInstances> instances) {
+			Function<String, PoolInstances> instances, @Nullable Consumer<MigrationStatus> precondition) {
+		this.precondition = precondition;
 		this.planner = planner;
 		this.coordination = coordination;
 		this.runtime = runtime;
 		this.instances = instances;
 	}
 
+	/**
+	 * Returns migrations that change a phase only if a check accepts it.
+	 * @param check gets the status that the change replaces, and throws to reject it
+	 */
+	public PoolMigrations checking(Consumer<MigrationStatus> check) {
+		return new LivePoolMigrations(this.planner, this.coordination, this.runtime, this.instances, check);
+	}
+
+	/** Whether a request must confirm that the nodes of a pool hold no other data. */
+	public boolean needsOwnsAllKeys(String pool) {
+		return !this.planner.pool(pool).settings().scansOnlyOwnKeys();
+	}
+
 	@Override
 	public MigrationPlan plan(String pool, Map<String, Integer> weights, @Nullable ContinuumSpec continuum) {
+		if (status(pool).aborting()) {
+			throw refused("the migration of pool '" + pool + "' is aborting; plan anew when its phase is STABLE");
+		}
 		return this.planner.plan(pool, weights, continuum);
 	}
 
@@ -116,7 +136,7 @@ final class LivePoolMigrations implements PoolMigrations {
 						+ ((continuum != null) ? " and this continuum" : ""));
 			}
 			checkStore(this.planner.pool(pool));
-			if (!ownsAllKeys && !settings.scansOnlyOwnKeys()) {
+			if (!ownsAllKeys && needsOwnsAllKeys(pool)) {
 				throw refused("pool '" + pool + "' has no 'key-prefix', so a migration would also move or delete other"
 						+ " data on its old and new nodes, such as sessions. If they hold no other data, "
 						+ (automatic ? "set 'sm.cache.pools." + pool + ".owns-all-keys' to true"
@@ -252,17 +272,18 @@ final class LivePoolMigrations implements PoolMigrations {
 			Map<String, Integer> weights = this.planner.pool(pool).topology().weights();
 			return new MigrationStatus(MigrationPhase.STABLE, null, weights, weights, 0, 0L, 0, null, null, false);
 		}
-		MigrationParticipant.Known known = participant.known();
+		return status(pool, participant.known(), participant.problem());
+	}
+
+	private MigrationStatus status(String pool, MigrationParticipant.Known known, @Nullable String problem) {
 		Phase phase = known.phase();
 		Map<String, Integer> to = this.planner.forAllNodes(pool, phase.to().weights());
 		if (phase.step() == MigrationPhase.STABLE) {
-			return new MigrationStatus(MigrationPhase.STABLE, null, to, to, 0, 0L, 0, null, participant.problem(),
-					false);
+			return new MigrationStatus(MigrationPhase.STABLE, null, to, to, 0, 0L, 0, null, problem, false);
 		}
 		CopyProgress progress = (known.progress().migrationId() == phase.migrationId()) ? known.progress()
 				: CopyProgress.none(phase.migrationId());
 		Map<String, Integer> from = this.planner.forAllNodes(pool, phase.from().weights());
-		String problem = participant.problem();
 		Long remaining = (phase.mode() == MigrationMode.PASSIVE) ? null : progress.remaining();
 		return new MigrationStatus(phase.step(), phase.mode(), from, to, progress.moved(), remaining,
 				this.planner.share(pool, phase.from(), phase.to()),
@@ -291,7 +312,12 @@ final class LivePoolMigrations implements PoolMigrations {
 			if (entry == null) {
 				throw refused("the coordination store has no phase of pool '" + pool + "'");
 			}
-			Phase next = change.apply(PhaseDocument.parse(entry.value()));
+			Phase stored = PhaseDocument.parse(entry.value());
+			if (this.precondition != null) {
+				this.precondition
+					.accept(status(pool, new MigrationParticipant.Known(stored, CopyProgress.none(0)), null));
+			}
+			Phase next = change.apply(stored);
 			if (next == null) {
 				return;
 			}

@@ -29,6 +29,8 @@ import dev.sm.storage.MigrationCommand;
 import dev.sm.storage.NodeSize;
 import org.jspecify.annotations.Nullable;
 
+import static dev.sm.internal.cache.migration.Phase.refused;
+
 /**
  * Checks the layout that a migration asks for, and estimates how much it would move. It
  * changes nothing. Thread-safe.
@@ -182,10 +184,6 @@ final class MigrationPlanner {
 	/** Cached share of the key space that moves between two layouts. */
 	private record Share(Layout from, Layout to, double share) {
 
-	}
-
-	static MigrationRefusedException refused(String reason) {
-		return new MigrationRefusedException(reason, false);
 	}
 
 }

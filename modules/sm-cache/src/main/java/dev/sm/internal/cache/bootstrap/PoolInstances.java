@@ -17,6 +17,7 @@ import dev.sm.coordination.Transaction;
 import dev.sm.internal.cache.InvalidPoolException;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
+import dev.sm.internal.cache.migration.Phase;
 import dev.sm.internal.cache.migration.PlacementDocument;
 import dev.sm.internal.cache.topology.PoolNames;
 import dev.sm.internal.concurrent.Futures;
@@ -99,9 +100,8 @@ final class PoolInstances implements MembershipListener {
 		Map<String, String> other = PlacementDocument.values(description.value());
 		List<String> nodes = nodesWithOtherAddress(other);
 		if (!nodes.isEmpty() && !isAnotherPool(other)) {
-			throw MigrationPlanner.refused("instance '" + other.get("instance") + "' has other addresses for the nodes "
-					+ nodes + " of pool '" + this.settings.name() + "' than instance '"
-					+ this.coordination.participantId()
+			throw Phase.refused("instance '" + other.get("instance") + "' has other addresses for the nodes " + nodes
+					+ " of pool '" + this.settings.name() + "' than instance '" + this.coordination.participantId()
 					+ "', so a migration could lose keys. Stop the instance that is wrong. If both addresses are one"
 					+ " server, give the node the same 'url' in all instances, and restart those that change");
 		}

@@ -87,7 +87,7 @@ public final class Pools implements ShardedTemplates, AutoCloseable {
 			throw ex;
 		}
 		this.migrations = new LivePoolMigrations(new MigrationPlanner(this.pools, factory.continua()), coordination,
-				this.runtime, factory::instances);
+				this.runtime, factory::instances, null);
 		this.refresher = new PoolRefresher(this.migrations, this.runtime, factory);
 		// An application without pools needs no session for them.
 		if (!this.pools.isEmpty()) {

@@ -100,6 +100,9 @@ class MigrationRequestTests {
 		assertThat(Futures.join(this.store.get(NAMES.phase())).value()).isEqualTo(PhaseDocument.format(back));
 		assertBeginIsRefused(pools, "is aborting");
 		assertEndIsRefused("is aborting");
+		assertThatExceptionOfType(MigrationRefusedException.class)
+			.isThrownBy(() -> pools.migrations().plan("p", Map.of("n2", 1)))
+			.withMessageContaining("is aborting");
 	}
 
 	@Test
