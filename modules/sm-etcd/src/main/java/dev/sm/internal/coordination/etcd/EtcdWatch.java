@@ -69,16 +69,17 @@ final class EtcdWatch implements Watch {
 		Client client = this.connection.client();
 		EtcdWatchStream next = new EtcdWatchStream(this, client);
 		this.stream = next;
-		next.begin(EtcdMessages.bytes(this.prefix),
-				WatchOption.builder()
-					.withRange(EtcdMessages.end(this.prefix))
-					.withRevision(this.position + 1)
-					.withCreateNotify(true)
-					.withProgressNotify(true)
-					// makes a member that has lost its leader end the watch instead of
-					// going silent
-					.withRequireLeader(true)
-					.build());
+		next.begin(EtcdMessages.bytes(this.prefix), WatchOption.builder()
+			.withRange(EtcdMessages.end(this.prefix))
+			// Newer versions of etcd ignore the probes of a watch that starts at a
+			// future revision. So it starts at one whose changes it will skip.
+			.withRevision(Math.max(1, this.position))
+			.withCreateNotify(true)
+			.withProgressNotify(true)
+			// makes a member that has lost its leader end the watch instead of
+			// going silent
+			.withRequireLeader(true)
+			.build());
 		if (this.closed) {
 			next.end();
 		}
