@@ -5,10 +5,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import dev.sm.storage.KeyTracking;
+import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.StatefulRedisConnectionImpl;
 import io.lettuce.core.TrackingArgs;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.push.PushMessage;
 import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.protocol.ProtocolVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,13 +29,18 @@ final class RedisTracking {
 
 	/**
 	 * Enables tracking on the server, if there is a listener. If the server rejects this,
-	 * the listener is never called.
+	 * or the connection has fallen back to RESP2, the listener is never called.
 	 * @param connection a new connection, not used yet
 	 */
 	CompletionStage<?> begin(NodeConnection connection) {
 		KeyTracking listener = this.listener;
 		if (listener == null || !(connection.lettuce() instanceof StatefulRedisConnection<byte[], byte[]> server)) {
 			return CompletableFuture.completedFuture(null);
+		}
+		// Redis accepts CLIENT TRACKING with RESP2 too, but then sends no invalidations.
+		if (!(server instanceof StatefulRedisConnectionImpl<?, ?> negotiated)
+				|| negotiated.getConnectionState().getNegotiatedProtocolVersion() != ProtocolVersion.RESP3) {
+			return CompletableFuture.failedFuture(new RedisCommandExecutionException("RESP2 as its protocol"));
 		}
 		server.addListener((message) -> onPush(listener, message));
 		return connection.commands().clientTracking(TrackingArgs.Builder.enabled()).thenRun(listener::onConnected);

@@ -203,6 +203,20 @@ class NearCacheTests {
 		assertThat(hits()).isZero();
 	}
 
+	/** Without the command HELLO, the client falls back to RESP2. */
+	@Test
+	void aServerThatSpeaksOnlyResp2IsAskedAlways() {
+		try (RedisServerFixture resp2 = RedisServerFixture.start("--rename-command", "HELLO", "")) {
+			this.template = open(resp2.url(), (pool) -> pool.near(NEAR));
+			for (int i = 0; i < 20; i++) {
+				resp2.execute("SET", "k", "v" + i);
+				assertThat(get("k")).isEqualTo("v" + i);
+			}
+			assertThat(hits()).isZero();
+			servers.closePools();
+		}
+	}
+
 	/** What a write is refused for is not what memory has. */
 	@Test
 	void whatAFullServerRefusesIsNotSeen() {
