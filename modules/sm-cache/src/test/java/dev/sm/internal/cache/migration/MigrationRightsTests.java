@@ -1,10 +1,14 @@
 package dev.sm.internal.cache.migration;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import dev.sm.cache.MigrationMode;
 import dev.sm.cache.MigrationPlan;
@@ -14,6 +18,7 @@ import dev.sm.cache.ShardedTemplate;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.event.MigrationPhase;
 import dev.sm.fixture.RedisServerFixture;
+import dev.sm.fixture.SourceTree;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings.MigrationFence;
 import dev.sm.internal.cache.PoolSettingsBuilder;
@@ -41,10 +46,6 @@ import static org.awaitility.Awaitility.await;
 @Tag("full")
 class MigrationRightsTests {
 
-	/** As docs/cache-nodes.md lists them. */
-	private static final String[] RIGHTS = { "~app:*", "~sm:*", "-@all", "+@read", "+@write", "+@scripting",
-			"+@connection", "+@transaction", "-@dangerous", "+time", "+restore", "+client|list", "+client|kill" };
-
 	private static RedisServerFixture server;
 
 	private final CoordinationStore store = LocalCoordinationStore.shared("rights-" + UUID.randomUUID());
@@ -66,6 +67,7 @@ class MigrationRightsTests {
 	@BeforeEach
 	void clear() {
 		server.execute("FLUSHALL");
+		server.execute("CONFIG", "RESETSTAT");
 	}
 
 	@AfterEach
@@ -75,8 +77,8 @@ class MigrationRightsTests {
 	}
 
 	@Test
-	void listedRightsAreEnough() {
-		allow(RIGHTS);
+	void listedRightsAreEnough() throws IOException {
+		allowWhatTheGuideLists();
 		Pools pools = open(MigrationFence.CONNECTION);
 		ShardedTemplate template = pools.get("p");
 		fill(template);
@@ -88,11 +90,12 @@ class MigrationRightsTests {
 		migrate(pools);
 		assertFilled(template);
 		assertThat(redis.opsForHash().get("hash", "field")).isEqualTo("value");
+		assertThat(server.execute("INFO", "errorstats")).doesNotContain("NOPERM");
 	}
 
 	@Test
-	void whoMayNotEndConnectionsIsInformedBeforeAnythingBegins() {
-		allow(RIGHTS);
+	void whoMayNotEndConnectionsIsInformedBeforeAnythingBegins() throws IOException {
+		allowWhatTheGuideLists();
 		server.execute("ACL", "SETUSER", "app", "-client|kill");
 		Pools pools = open(MigrationFence.CONNECTION);
 		fill(pools.get("p"));
@@ -105,8 +108,8 @@ class MigrationRightsTests {
 	}
 
 	@Test
-	void scriptsNeedNoRightToEndConnections() {
-		allow(RIGHTS);
+	void scriptsNeedNoRightToEndConnections() throws IOException {
+		allowWhatTheGuideLists();
 		server.execute("ACL", "SETUSER", "app", "-client|kill", "-client|list");
 		Pools first = open(MigrationFence.SCRIPT);
 		Pools second = open(MigrationFence.SCRIPT);
@@ -118,10 +121,11 @@ class MigrationRightsTests {
 		assertThat(first.get("p").increment("counter", 2)).isEqualTo(4);
 	}
 
-	private static void allow(String... rights) {
-		List<String> command = new ArrayList<>(List.of("ACL", "SETUSER", "app", "reset", "on", ">secret"));
-		command.addAll(List.of(rights));
-		server.execute(command.toArray(String[]::new));
+	private static void allowWhatTheGuideLists() throws IOException {
+		Matcher rule = Pattern.compile("`ACL SETUSER app on >PASSWORD (.*)`")
+			.matcher(Files.readString(SourceTree.ROOT.resolve("docs/cache-nodes.md")));
+		assertThat(rule.find()).isTrue();
+		server.execute(("ACL SETUSER app reset on >secret " + rule.group(1)).split(" "));
 	}
 
 	private static void fill(ShardedTemplate template) {
