@@ -73,7 +73,7 @@ public final class ValueSerializer {
 	private byte[] serialize(String key, @Nullable Object value, @Nullable Type type) {
 		Assert.notNull(value, () -> describe(key) + " must not be null");
 		if (value instanceof String text) {
-			byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+			byte[] utf8 = checkBeforeCopying(key, text.getBytes(StandardCharsets.UTF_8));
 			if (!new String(utf8, StandardCharsets.UTF_8).equals(text)) {
 				throw new CacheCodecException(describe(key)
 						+ " has half a surrogate pair, which UTF-8 cannot hold: cut the text between code points",
@@ -82,7 +82,7 @@ public final class ValueSerializer {
 			return utf8;
 		}
 		if (value instanceof byte[] bytes) {
-			return bytes.clone();
+			return checkBeforeCopying(key, bytes).clone();
 		}
 		if (value instanceof Long || value instanceof Integer) {
 			return value.toString().getBytes(StandardCharsets.UTF_8);
@@ -93,6 +93,11 @@ public final class ValueSerializer {
 		catch (RuntimeException ex) {
 			throw failed(describe(key) + " cannot be encoded", ex);
 		}
+	}
+
+	/** A value that is too large to be compressed already has its stored size. */
+	private byte[] checkBeforeCopying(String key, byte[] plain) {
+		return (plain.length > CompressedValue.MAX_BYTES) ? this.settings.checkSize(key, plain) : plain;
 	}
 
 	private static byte[] uncompressed(String key, byte[] stored) {

@@ -10,9 +10,12 @@ import dev.sm.cache.CacheCodec;
 import dev.sm.cache.CacheCodecException;
 import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.PoolSettingsBuilder;
+import dev.sm.internal.cache.ValueSettings;
 import dev.sm.internal.cache.json.JsonCacheCodec;
 import dev.sm.json.ValueMapper;
 import org.junit.jupiter.api.Test;
+
+import org.springframework.dao.InvalidDataAccessApiUsageException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -43,6 +46,17 @@ class ValueSerializerTests {
 		assertThatExceptionOfType(CacheCodecException.class)
 			.isThrownBy(() -> this.json.encode("k", emoji.substring(0, 1)))
 			.withMessageContaining("half a surrogate pair");
+	}
+
+	@Test
+	void valueAboveTheDefaultLimitIsRefusedAndAStoredOneStaysReadable() {
+		byte[] large = new byte[(64 << 20) + 1];
+		assertThatExceptionOfType(InvalidDataAccessApiUsageException.class)
+			.isThrownBy(() -> this.plain.encode("k", large))
+			.withMessageContainingAll("67108865 bytes", "'values.max-size' is 67108864");
+		assertThat(this.plain.<byte[]>decode("k", large, byte[].class).length).isEqualTo(large.length);
+		ValueSerializer raised = new ValueSerializer(new PlainCodec(), new ValueSettings(large.length, null));
+		assertThat(raised.encode("k", large).length).isEqualTo(large.length);
 	}
 
 	@Test
