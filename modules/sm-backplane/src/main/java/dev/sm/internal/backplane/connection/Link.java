@@ -1,6 +1,5 @@
 package dev.sm.internal.backplane.connection;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,8 +9,9 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
 
+import dev.sm.internal.jdbc.Batches;
 import dev.sm.internal.peer.Instance;
 
 /**
@@ -26,6 +26,9 @@ final class Link implements Holder {
 
 	/** Beyond this many changes for keys that have left, a reset takes less memory. */
 	private static final int MAX_SURPLUS_CHANGES = 100_000;
+
+	/** The bytes that a location takes in an envelope besides its key. */
+	private static final int LOCATION_OVERHEAD = 18;
 
 	final ClockOffset clock = new ClockOffset();
 
@@ -183,7 +186,13 @@ final class Link implements Holder {
 			return new Envelope(self, sequence, this.resetDue, 0, 0, Map.of(), List.of(), List.of());
 		}
 		Map<String, Location> changes = new HashMap<>();
-		this.changed.forEach((key) -> changes.put(key, this.local.locate(key)));
+		firstOf(this.changed, (key) -> key.length() + LOCATION_OVERHEAD)
+			.forEach((key) -> changes.put(key, this.local.locate(key)));
+		if (changes.size() < this.changed.size()) {
+			// Everything else waits, because it relies on the locations being complete.
+			this.changed.removeAll(changes.keySet());
+			return new Envelope(self, sequence, false, sync, 0, changes, List.of(), List.of());
+		}
 		this.changed = new HashSet<>();
 		this.syncDue = false;
 		List<Attempt> attempts = firstOf(this.attempts.values(), (each) -> each.command().size());
@@ -193,17 +202,8 @@ final class Link implements Holder {
 	}
 
 	/** Limits an envelope, because both instances hold several copies of it. */
-	private static <T> List<T> firstOf(Collection<T> queue, ToIntFunction<T> sizeOf) {
-		List<T> first = new ArrayList<>();
-		int size = 0;
-		for (T each : queue) {
-			first.add(each);
-			size += sizeOf.applyAsInt(each);
-			if (size >= ClientCommand.MAX_TEXT_LENGTH) {
-				break;
-			}
-		}
-		return first;
+	private static <T> List<T> firstOf(Collection<T> queue, ToLongFunction<T> sizeOf) {
+		return Batches.first(List.copyOf(queue), Integer.MAX_VALUE, ClientCommand.MAX_TEXT_LENGTH, sizeOf);
 	}
 
 	void onDelivered(Envelope sent) {
