@@ -177,6 +177,7 @@
             </goals>
             <configuration>
               <includes>
+                <include>**/DriverSettings.class</include>
                 <include>**/LosableShard.class</include>
                 <include>**/ManualScheduler*.class</include>
                 <include>**/SwitchableStore*.class</include>

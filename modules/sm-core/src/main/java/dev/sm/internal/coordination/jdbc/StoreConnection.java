@@ -11,6 +11,7 @@ import java.util.function.Function;
 import dev.sm.internal.coordination.jdbc.SessionSql.Variables;
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.jdbc.PostgreSql;
+import dev.sm.internal.jdbc.PostgreSqlDriver;
 import org.postgresql.PGConnection;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -70,6 +71,7 @@ final class StoreConnection implements AutoCloseable {
 			this.connection.setAutoCommit(true);
 			this.resets.push(() -> this.connection.setAutoCommit(false));
 		}
+		this.resets.push(PostgreSqlDriver.sendAsWritten(this.connection)::run);
 		if (POSTGRESQL && this.connection.isWrapperFor(PGConnection.class)) {
 			// a prepared statement would stay in a session of PgBouncer
 			PGConnection driver = this.connection.unwrap(PGConnection.class);

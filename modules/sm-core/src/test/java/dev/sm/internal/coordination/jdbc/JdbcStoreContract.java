@@ -31,11 +31,14 @@ abstract class JdbcStoreContract extends CoordinationStoreContractTests {
 		return pool;
 	}
 
+	DataSource application() {
+		return applications.computeIfAbsent(getClass(), (type) -> dataSource());
+	}
+
 	@Override
 	protected CoordinationStore open() {
 		return new JdbcCoordinationStore(
-				new JdbcCoordinationStore.Settings(applications.computeIfAbsent(getClass(), (type) -> dataSource()),
-						"sm_", true, Duration.ofSeconds(5), null));
+				new JdbcCoordinationStore.Settings(application(), "sm_", true, Duration.ofSeconds(5), null));
 	}
 
 }
