@@ -97,7 +97,7 @@ final class Entries {
 	/** Reads rows, including expired ones. */
 	Map<ByteBuffer, Row> find(Collection<byte[]> keys, boolean lock) throws SQLException {
 		Map<ByteBuffer, Row> found = new LinkedHashMap<>();
-		for (List<byte[]> chunk : ParameterBatches.padded(sorted(keys))) {
+		for (List<byte[]> chunk : ParameterBatches.padded(sorted(storable(keys)))) {
 			this.session.forEachRow(READ.formatted(placeholders(chunk.size()), lock ? "for update" : ""), chunk,
 					(row) -> found.put(ByteBuffer.wrap(row.getBytes(1)), mapRow(row)));
 		}
@@ -194,11 +194,11 @@ final class Entries {
 	}
 
 	long deleteLive(Collection<byte[]> keys) throws SQLException {
-		return this.session.updateAll(DELETE_LIVE, sorted(keys));
+		return this.session.updateAll(DELETE_LIVE, sorted(storable(keys)));
 	}
 
 	long delete(Collection<byte[]> keys) throws SQLException {
-		return this.session.updateAll(DELETE, sorted(keys));
+		return this.session.updateAll(DELETE, sorted(storable(keys)));
 	}
 
 	/** Sets the TTL of a key, and returns whether a row was updated. */
@@ -253,6 +253,14 @@ final class Entries {
 
 	static List<byte[]> sorted(Collection<byte[]> keys) {
 		return keys.stream().sorted(Arrays::compareUnsigned).toList();
+	}
+
+	/**
+	 * Leaves out the keys that are too long to have a row. A batch of them could exceed
+	 * the server's packet size.
+	 */
+	static List<byte[]> storable(Collection<byte[]> keys) {
+		return keys.stream().filter((key) -> ReservedKeys.subject(key).length <= MAX_KEY).toList();
 	}
 
 	private void checkSizes(byte[] key, byte[] value) {

@@ -99,7 +99,7 @@ final class JdbcCommands {
 	private @Nullable List<byte @Nullable []> get(JdbcSession session, byte[] lease, List<byte[]> keys)
 			throws SQLException {
 		Map<ByteBuffer, byte[]> found = new HashMap<>();
-		for (List<byte[]> chunk : ParameterBatches.padded(keys)) {
+		for (List<byte[]> chunk : ParameterBatches.padded(Entries.storable(keys))) {
 			List<Object> parameters = new ArrayList<>(chunk);
 			parameters.add(lease);
 			List<Boolean> rows = session.query(READ_WITH_LEASE.formatted(placeholders(chunk.size())), (row) -> {

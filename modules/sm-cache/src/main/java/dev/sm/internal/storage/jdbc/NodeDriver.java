@@ -9,6 +9,7 @@ import java.util.Map;
 
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.jdbc.PostgreSql;
+import dev.sm.internal.jdbc.PostgreSqlDriver;
 import org.postgresql.PGConnection;
 
 /**
@@ -30,7 +31,8 @@ enum NodeDriver {
 	private static final String SET_TIMEOUTS_H2 = "set lock_timeout %1$s; set query_timeout %1$s";
 
 	private static final String SET_TIMEOUTS_MYSQL = """
-			set session time_zone = '+00:00', innodb_lock_wait_timeout = %s%s /*!50708 , max_execution_time = %s */""";
+			set session sql_mode = 'STRICT_ALL_TABLES', time_zone = '+00:00', \
+			innodb_lock_wait_timeout = %s%s /*!50708 , max_execution_time = %s */""";
 
 	private static final String MARIADB_TIMEOUTS = " /*M! , max_statement_time = %s, idle_transaction_timeout = %s */";
 
@@ -73,6 +75,7 @@ enum NodeDriver {
 	 * reason.
 	 */
 	void configure(Connection connection, Duration timeout) throws SQLException {
+		PostgreSqlDriver.sendAsWritten(connection);
 		if (this != POSTGRESQL) {
 			connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
 			try (Statement statement = connection.createStatement()) {
@@ -98,7 +101,8 @@ enum NodeDriver {
 	 * Returns the statement that limits all statements of a session on the server, for
 	 * any driver but PostgreSQL's. MySQL and MariaDB each skip the comment that is meant
 	 * for the other. MySQL's limit applies to queries only, not to transactions of silent
-	 * clients.
+	 * clients. In another SQL mode, these servers could truncate a value, or take an
+	 * empty one for null.
 	 */
 	String sessionSettings(Duration timeout) {
 		long millis = timeout.toMillis();

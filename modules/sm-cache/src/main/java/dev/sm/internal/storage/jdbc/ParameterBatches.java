@@ -3,7 +3,9 @@ package dev.sm.internal.storage.jdbc;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
+
+import dev.sm.internal.jdbc.Batches;
 
 /**
  * Splits lists into batches of a few fixed sizes. A statement has a question mark for
@@ -14,8 +16,6 @@ final class ParameterBatches {
 
 	private static final int[] SIZES = { 256, 32, 4, 1 };
 
-	private static final int MAX_BYTES = 1 << 20;
-
 	private ParameterBatches() {
 	}
 
@@ -23,20 +23,21 @@ final class ParameterBatches {
 	 * Returns batches without padding, each of about a megabyte at most unless it has a
 	 * single item.
 	 */
-	static <T> List<List<T>> exact(List<T> items, ToIntFunction<T> bytes) {
+	static <T> List<List<T>> exact(List<T> items, ToLongFunction<T> bytes) {
 		List<List<T>> chunks = new ArrayList<>();
 		int from = 0;
 		while (from < items.size()) {
-			int size = largestThatFits(items.subList(from, items.size()), bytes);
+			int size = exactSize(
+					Batches.first(items.subList(from, items.size()), SIZES[0], Batches.MAX_BYTES, bytes).size());
 			chunks.add(items.subList(from, from + size));
 			from += size;
 		}
 		return chunks;
 	}
 
-	private static <T> int largestThatFits(List<T> items, ToIntFunction<T> bytes) {
+	private static int exactSize(int count) {
 		for (int size : SIZES) {
-			if (size <= items.size() && items.stream().limit(size).mapToLong(bytes::applyAsInt).sum() <= MAX_BYTES) {
+			if (size <= count) {
 				return size;
 			}
 		}

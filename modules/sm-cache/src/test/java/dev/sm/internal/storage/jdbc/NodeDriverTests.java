@@ -26,8 +26,9 @@ class NodeDriverTests {
 
 	@Test
 	void mySqlGetsNothingThatOnlyMariaDbKnows() {
-		assertThat(NodeDriver.MYSQL.sessionSettings(TIMEOUT)).isEqualTo("set session time_zone = '+00:00',"
-				+ " innodb_lock_wait_timeout = 3 /*!50708 , max_execution_time = 2500 */");
+		assertThat(NodeDriver.MYSQL.sessionSettings(TIMEOUT))
+			.isEqualTo("set session sql_mode = 'STRICT_ALL_TABLES', time_zone = '+00:00',"
+					+ " innodb_lock_wait_timeout = 3 /*!50708 , max_execution_time = 2500 */");
 		assertThat(NodeDriver.MARIADB.sessionSettings(TIMEOUT))
 			.endsWith(" /*M! , max_statement_time = 2.5, idle_transaction_timeout = 4 */"
 					+ " /*!50708 , max_execution_time = 2500 */");

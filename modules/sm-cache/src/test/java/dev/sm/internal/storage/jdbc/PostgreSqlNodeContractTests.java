@@ -16,6 +16,8 @@ import dev.sm.testkit.NodeStorageContractTests;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -39,6 +41,15 @@ class PostgreSqlNodeContractTests extends NodeStorageContractTests {
 	protected NodeStorage createNode() {
 		server.clear();
 		return JdbcNodes.on(server, server.url());
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "prepareThreshold=-1", "autosave=always" })
+	void nodeIsWritableWithTheSettingsOfTheDriver(String settings) {
+		try (NodeStorage node = JdbcNodes.on(server,
+				server.url() + "?options=-c%20default_transaction_isolation=serializable&" + settings)) {
+			JdbcNodes.assertWritable(node);
+		}
 	}
 
 	// https://github.com/laravel/framework/pull/53404
