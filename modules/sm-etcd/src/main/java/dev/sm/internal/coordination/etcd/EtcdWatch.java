@@ -41,6 +41,9 @@ final class EtcdWatch implements Watch {
 
 	private long position;
 
+	/** The oldest revision at which etcd may still accept a watch. */
+	private long oldestRevision = 1;
+
 	private boolean refused;
 
 	private volatile @Nullable EtcdWatchStream stream;
@@ -73,7 +76,7 @@ final class EtcdWatch implements Watch {
 			.withRange(EtcdMessages.end(this.prefix))
 			// Newer versions of etcd ignore the probes of a watch that starts at a
 			// future revision. So it starts at one whose changes it will skip.
-			.withRevision(Math.max(1, this.position))
+			.withRevision(Math.max(this.oldestRevision, this.position))
 			.withCreateNotify(true)
 			.withProgressNotify(true)
 			// makes a member that has lost its leader end the watch instead of
@@ -167,7 +170,12 @@ final class EtcdWatch implements Watch {
 
 	void failed(EtcdWatchStream source, Throwable error) {
 		EtcdFailure failure = EtcdFailure.of(error);
-		if (error instanceof CompactedException compacted) {
+		if (error instanceof CompactedException compacted && compacted.getCompactedRevision() == this.position + 1) {
+			// Only changes that were already reported are gone.
+			this.oldestRevision = this.position + 1;
+			reconnect(source, RETRY_DELAY);
+		}
+		else if (error instanceof CompactedException compacted) {
 			gap("the changes after revision " + this.position + " were compacted up to "
 					+ compacted.getCompactedRevision());
 		}

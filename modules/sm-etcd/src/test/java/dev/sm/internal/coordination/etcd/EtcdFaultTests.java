@@ -142,6 +142,17 @@ class EtcdFaultTests {
 	}
 
 	@Test
+	void watchMissesNothingIfOnlyItsLastKnownRevisionIsCompacted() {
+		restart();
+		long known = put("/k", "1");
+		EtcdAdmin.compact(this.server, put("/k", "2"));
+		try (StoreMirror mirror = new StoreMirror(this.store, "/k").startAfter(known)) {
+			eventually().until(() -> mirror.entries().equals(list("/k")));
+			assertThat(mirror.gaps()).isZero();
+		}
+	}
+
+	@Test
 	void watchThatIsUpToDateOutlivesACompaction() {
 		restart();
 		put("/k", "1");
