@@ -185,7 +185,7 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	 * Size limit and compression of values.
 	 *
 	 * @param maxSize Maximum size of a stored value, 1B or more. Larger values are
-	 * rejected. Unlimited by default.
+	 * rejected. The default is 64MB.
 	 * @param compressAbove Size above which values are compressed, 0B or more. Values are
 	 * not compressed by default.
 	 */
