@@ -22,11 +22,13 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>
  * It may return what it has opened for the shard, so that sm closes it: an
  * {@link AutoCloseable}, a {@link org.springframework.context.Lifecycle}, a
- * {@link org.springframework.beans.factory.DisposableBean}, or a collection of these. sm
- * starts a {@code Lifecycle} that is not running, after its {@code afterPropertiesSet()}
- * if it has one. It stops and closes these objects when the shard leaves, before it calls
- * the {@link OnShardDrop} method, or immediately if one of them fails. So each shard
- * needs objects of its own. A singleton bean is only started and stopped.
+ * {@link org.springframework.beans.factory.DisposableBean}, an
+ * {@link java.util.concurrent.ExecutorService}, or a collection of these. sm starts a
+ * {@code Lifecycle} that is not running, after its {@code afterPropertiesSet()} if it has
+ * one. It stops and closes these objects when the shard leaves, before it calls the
+ * {@link OnShardDrop} method, or immediately if one of them fails. So each shard needs
+ * objects of its own. An executor's tasks are interrupted, and then awaited. A singleton
+ * bean is only started and stopped.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -57,8 +57,8 @@ enum HandlerEvent {
 		return switch (this) {
 			case LOAD -> "a number, such as double";
 			case ADD ->
-				"nothing, or a resource for the time of the ownership: an AutoCloseable, a Lifecycle, a DisposableBean or a"
-						+ " Collection of these";
+				"nothing, or a resource for the time of the ownership: an AutoCloseable, a Lifecycle, a DisposableBean, an"
+						+ " ExecutorService or a Collection of these";
 			case IDS -> "a Collection, Iterable, Stream or array of ids or of dev.sm.shard.ShardSpec";
 			default -> "nothing";
 		};

@@ -8,6 +8,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.ownership.ManagedShard;
@@ -21,6 +24,8 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.util.Assert;
 
 /**
@@ -46,7 +51,7 @@ final class ShardResources {
 
 	private static boolean isResource(Class<?> type) {
 		return AutoCloseable.class.isAssignableFrom(type) || Lifecycle.class.isAssignableFrom(type)
-				|| DisposableBean.class.isAssignableFrom(type);
+				|| DisposableBean.class.isAssignableFrom(type) || ExecutorService.class.isAssignableFrom(type);
 	}
 
 	/**
@@ -94,8 +99,12 @@ final class ShardResources {
 		List<?> resources = Objects.requireNonNullElse(this.byShard.remove(shard.id()), List.of());
 		for (int i = resources.size() - 1; i >= 0; i--) {
 			Object resource = resources.get(i);
-			attempt(resource, shard, () -> stop(resource));
-			if (!isBean(resource)) {
+			boolean bean = isBean(resource);
+			// Spring's executors interrupt their tasks in destroy(), and not in stop()
+			if (bean || threadPool(resource) == null) {
+				attempt(resource, shard, () -> stop(resource));
+			}
+			if (!bean) {
 				attempt(resource, shard, () -> close(resource));
 			}
 		}
@@ -114,12 +123,39 @@ final class ShardResources {
 	}
 
 	private static void close(Object resource) throws Exception {
+		if (resource instanceof ExecutorService executor) {
+			// its close() interrupts nothing, and waits for delayed tasks too
+			for (Runnable waiting : executor.shutdownNow()) {
+				if (waiting instanceof Future<?> future) {
+					future.cancel(false);
+				}
+			}
+			await(executor);
+		}
+		ExecutorService pool = threadPool(resource);
 		if (resource instanceof DisposableBean disposable) {
 			disposable.destroy();
 		}
 		else if (resource instanceof AutoCloseable closeable) {
 			closeable.close();
 		}
+		if (pool != null) {
+			await(pool);
+		}
+	}
+
+	/** Returns the threads of one of Spring's executors, if it is running. */
+	private static @Nullable ExecutorService threadPool(Object resource) {
+		if (resource instanceof ThreadPoolTaskExecutor executor && executor.isRunning()) {
+			return executor.getThreadPoolExecutor();
+		}
+		return (resource instanceof ThreadPoolTaskScheduler scheduler && scheduler.isRunning())
+				? scheduler.getScheduledExecutor() : null;
+	}
+
+	/** The handler timeout ends this wait with an interrupt. */
+	private static void await(ExecutorService executor) throws InterruptedException {
+		executor.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
 	}
 
 	private static void attempt(Object resource, Shard shard, AutoCloseable step) {

@@ -3,8 +3,15 @@ package dev.sm.internal.handler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
@@ -13,11 +20,15 @@ import dev.sm.internal.ownership.TestShard;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -118,6 +129,59 @@ class ShardResourcesTests {
 		container.start();
 		add(SHARD, container);
 		assertThat(this.events).containsExactly("start a");
+	}
+
+	static Stream<Executor> executors() {
+		ThreadPoolTaskExecutor executor = new ThreadPoolTaskExecutor();
+		executor.initialize();
+		ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+		scheduler.initialize();
+		return Stream.of(Executors.newSingleThreadExecutor(), executor, scheduler);
+	}
+
+	@ParameterizedTest(autoCloseArguments = false)
+	@MethodSource("executors")
+	void dropInterruptsTheTaskOfAnExecutorAndThenWaitsForIt(Executor executor) throws Exception {
+		CountDownLatch started = new CountDownLatch(1);
+		CountDownLatch interrupted = new CountDownLatch(1);
+		CompletableFuture<Void> cleanup = new CompletableFuture<>();
+		executor.execute(() -> {
+			try {
+				started.countDown();
+				cleanup.get();
+			}
+			catch (InterruptedException | ExecutionException ex) {
+				interrupted.countDown();
+				cleanup.join();
+			}
+		});
+		FutureTask<Void> drop = new FutureTask<>(() -> {
+			this.callback.drop(SHARD);
+			return null;
+		});
+		Thread thread = new Thread(drop);
+		try {
+			add(SHARD, executor);
+			started.await();
+			thread.start();
+			assertThat(interrupted.await(10, TimeUnit.SECONDS)).isTrue();
+			await().until(() -> drop.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+			assertThat(drop).isNotDone();
+		}
+		finally {
+			cleanup.complete(null);
+		}
+		drop.get(10, TimeUnit.SECONDS);
+	}
+
+	@Test
+	void dropCancelsTheDelayedTaskOfAnExecutor() throws Exception {
+		ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
+		Future<?> tomorrow = executor.schedule(() -> "late", 1, TimeUnit.DAYS);
+		add(SHARD, executor);
+		this.callback.drop(SHARD);
+		assertThat(tomorrow).isCancelled();
+		assertThat(executor.isTerminated()).isTrue();
 	}
 
 	@Test
