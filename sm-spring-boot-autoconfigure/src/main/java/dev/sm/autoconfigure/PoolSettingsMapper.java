@@ -17,6 +17,7 @@ import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
 import dev.sm.internal.cache.ReplicaSettings;
 import dev.sm.internal.cache.ValueSettings;
+import dev.sm.internal.cache.bootstrap.ContinuumFactory;
 import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +75,28 @@ final class PoolSettingsMapper {
 		}
 		checkNodes(name, pool, nodes);
 		warnOfUnusedSettings(name, pool);
+		if (contradictsTwemproxy(pool, nodes)) {
+			logger.warn("Pool '{}' numbers its nodes by their labels, as twemproxy does. Remove each node's 'index', "
+					+ "or remove the labels if the keys were placed by index", name);
+			// The stored placement has the indexes, so a pool that has followed them
+			// fails to start.
+			nodes.replaceAll(NodeSettings::withoutIndex);
+		}
 		return settings(name, pool, nodes);
+	}
+
+	/**
+	 * Whether a pool has twemproxy's names as labels, and indexes in another order than
+	 * twemproxy's. Other clients hash with {@code crc32a} too, so there the indexes
+	 * count.
+	 */
+	private static boolean contradictsTwemproxy(CacheProperties.Pool pool, List<NodeSettings> nodes) {
+		if (!ContinuumFactory.isModula(pool.continuum(), pool.hash()) || "crc32a".equals(pool.hash())
+				|| nodes.stream().anyMatch((node) -> node.label() == null || node.index() == null)) {
+			return false;
+		}
+		List<Integer> indexes = nodes.stream().sorted(ContinuumFactory.AS_TWEMPROXY).map(NodeSettings::index).toList();
+		return !indexes.equals(indexes.stream().sorted().toList());
 	}
 
 	private void checkNodes(String name, CacheProperties.Pool pool, List<NodeSettings> nodes) {
@@ -184,10 +206,10 @@ final class PoolSettingsMapper {
 	}
 
 	private NodeSettings configured(String pool, String id, CacheProperties.Node node) {
-		return new NodeSettings(id, String.valueOf(node.url()).trim(), node.weight(), node.label(), node.index(),
+		return new NodeSettings(id, String.valueOf(node.url()), node.weight(), node.label(), node.index(),
 				node.username(), node.password(),
 				ssl(pool, id, bundle(PREFIX + pool + ".nodes." + id + ".ssl.bundle", node.ssl().bundle())), node.zone(),
-				node.readFrom().stream().map(String::trim).toList());
+				node.readFrom());
 	}
 
 	private NodeSettings connected(String pool, String id, CacheProperties.Node node, NodeConnectionDetails details) {

@@ -126,7 +126,7 @@ public record CacheProperties(@DefaultValue Map<String, Pool> pools, @DefaultVal
 	 * @param label Name of the node in the hash function. Its id by default.
 	 * @param index Position of the node, 0 or more, for algorithms that number their
 	 * nodes, such as jump. The algorithm weighted ignores it, but a pool that has
-	 * migrated to weighted must keep it.
+	 * migrated to weighted must keep it. Omit it for twemproxy's modula.
 	 * @param username User name. Taken from the URL by default.
 	 * @param password Password. Taken from the URL by default.
 	 * @param ssl TLS settings.

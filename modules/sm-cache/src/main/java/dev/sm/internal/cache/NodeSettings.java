@@ -70,6 +70,11 @@ public record NodeSettings(String id, String url, int weight, @Nullable String l
 				this.ssl, this.zone, this.readFrom);
 	}
 
+	public NodeSettings withoutIndex() {
+		return new NodeSettings(this.id, this.url, this.weight, this.label, null, this.username, this.password,
+				this.ssl, this.zone, this.readFrom);
+	}
+
 	/** Returns these settings with another supplier of TLS contexts. */
 	public NodeSettings ssl(@Nullable Supplier<SSLContext> ssl) {
 		return new NodeSettings(this.id, this.url, this.weight, this.label, this.index, this.username, this.password,

@@ -1,6 +1,8 @@
 package dev.sm.internal.cache.bootstrap;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,9 +15,10 @@ import dev.sm.continuum.ContinuumSpec;
 import dev.sm.internal.cache.InvalidPoolException;
 import dev.sm.internal.cache.NodeSettings;
 import dev.sm.internal.cache.PoolSettings;
-import dev.sm.internal.start.NearestName;
 import dev.sm.internal.cache.migration.Layout;
 import dev.sm.internal.cache.topology.TaggedContinuum;
+import dev.sm.internal.start.NearestName;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the continuum of a pool from its settings and weights, and explains to the user
@@ -31,6 +34,11 @@ public final class ContinuumFactory {
 	private static final Comparator<NodeSettings> BY_INDEX_THEN_NAME = Comparator
 		.comparing((NodeSettings node) -> (node.index() != null) ? node.index() : Integer.MAX_VALUE)
 		.thenComparing(NodeSettings::continuumName);
+
+	/** twemproxy sorts its servers by the length of their names, and then by bytes. */
+	public static final Comparator<NodeSettings> AS_TWEMPROXY = Comparator.comparing(
+			(node) -> node.continuumName().getBytes(StandardCharsets.UTF_8),
+			Comparator.<byte[]>comparingInt((name) -> name.length).thenComparing(Arrays::compareUnsigned));
 
 	private final ContinuumAlgorithms algorithms;
 
@@ -84,8 +92,18 @@ public final class ContinuumFactory {
 		return continuum(layout.apply(settings), layout.weights());
 	}
 
+	/** Whether a continuum is twemproxy's {@code modula}: it has one of its hashes. */
+	public static boolean isModula(String algorithm, @Nullable String hash) {
+		return algorithm.equals("modulo") && hash != null && !hash.startsWith("java");
+	}
+
 	private List<NodeSettings> orderedNodes(PoolSettings settings) {
 		List<NodeSettings> nodes = new ArrayList<>(settings.nodes());
+		if (isModula(settings.algorithm(), settings.hash())
+				&& nodes.stream().allMatch((node) -> node.index() == null)) {
+			nodes.sort(AS_TWEMPROXY);
+			return nodes;
+		}
 		if (!this.algorithms.ordered(settings.algorithm())) {
 			nodes.sort(BY_INDEX_THEN_NAME);
 			return nodes;
