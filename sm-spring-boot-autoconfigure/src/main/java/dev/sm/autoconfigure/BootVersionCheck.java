@@ -53,7 +53,7 @@ final class BootVersionCheck implements ApplicationContextInitializer<Configurab
 	}
 
 	static void check(String version, Environment environment) {
-		if (version.matches(TOO_OLD) && !"false".equalsIgnoreCase(environment.getProperty("sm.enabled"))) {
+		if (version.matches(TOO_OLD) && environment.getProperty("sm.enabled", Boolean.class, true)) {
 			throw new StartFailureException(
 					"sm needs Spring Boot 4.0 or newer, but the application runs on Spring Boot " + version + ".",
 					ACTION, null);

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import dev.sm.autoconfigure.properties.BackplaneProperties;
+import dev.sm.autoconfigure.properties.SettingsBinder;
 import dev.sm.internal.start.StartFailureException;
 
 import org.springframework.aot.AotDetector;
@@ -41,14 +42,14 @@ final class ConditionPropertiesCheck {
 
 	private static Map<String, String> read(Environment environment, ListableBeanFactory beans) {
 		Map<String, String> values = new TreeMap<>();
-		values.put("sm.enabled", environment.getProperty("sm.enabled", "true"));
+		values.put("sm.enabled", String.valueOf(SettingsBinder.isOn(environment, "sm.enabled", true)));
 		values.put("sm.coordination.type", CoordinationChoice.text(CoordinationChoice.of(environment, beans).type()));
 		values.put(SmSpringCacheAutoConfiguration.ENABLED,
 				String.valueOf(SmSpringCacheAutoConfiguration.isEnabled(environment)));
 		values.put("sm.backplane.caches.names", String.join(",", BackplaneProperties.Caches.of(environment).names()));
 		for (String key : List.of("sm.console.enabled", "sm.pushgateway.enabled", "sm.coordination.raft.http.enabled",
 				"sm.backplane.stomp.enabled")) {
-			values.put(key, environment.getProperty(key, "false"));
+			values.put(key, String.valueOf(SettingsBinder.isOn(environment, key, false)));
 		}
 		return values;
 	}

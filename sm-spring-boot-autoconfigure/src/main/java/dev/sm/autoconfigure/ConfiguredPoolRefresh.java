@@ -4,14 +4,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 import dev.sm.autoconfigure.properties.CacheProperties;
+import dev.sm.autoconfigure.properties.SettingsBinder;
 import dev.sm.cache.PoolRefresh;
 import dev.sm.internal.cache.bootstrap.Pools;
 import dev.sm.internal.concurrent.Causes;
 import dev.sm.internal.start.StartFailureException;
 
 import org.springframework.boot.context.properties.bind.BindException;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
@@ -51,8 +50,7 @@ final class ConfiguredPoolRefresh implements PoolRefresh {
 
 	private CacheProperties bind() {
 		try {
-			return Binder.get(this.environment)
-				.bindOrCreate("sm.cache", Bindable.of(CacheProperties.class), new MapKeyBindHandler());
+			return SettingsBinder.get(this.environment).bindOrCreate("sm.cache", CacheProperties.class);
 		}
 		catch (BindException ex) {
 			// only the cause names the property and its valid values

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 import dev.sm.autoconfigure.properties.CoordinationType;
+import dev.sm.autoconfigure.properties.SettingsBinder;
 import dev.sm.coordination.CoordinationStore;
 import dev.sm.coordination.StoreAccessException;
 import dev.sm.internal.coordination.StoreDescription;
@@ -49,7 +50,7 @@ record CoordinationChoice(CoordinationType type, boolean explicit, String reason
 	 * @throws StartFailureException if several are configured and none is selected
 	 */
 	static CoordinationChoice of(Environment environment, ListableBeanFactory beans) {
-		Binder binder = Binder.get(environment);
+		Binder binder = SettingsBinder.get(environment);
 		return binder.bind(TYPE, CoordinationType.class)
 			.map((type) -> new CoordinationChoice(type, true, "'" + TYPE + "' is " + text(type)))
 			.orElseGet(() -> ofConfigured(binder, beans));

@@ -2,6 +2,7 @@ package dev.sm.autoconfigure;
 
 import java.util.UUID;
 
+import dev.sm.autoconfigure.properties.SettingsBinder;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.ownership.Application;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,7 @@ final class Identity {
 
 	static boolean isNamed(SmProperties properties, Environment environment) {
 		return StringUtils.hasText(properties.service())
-				|| StringUtils.hasText(environment.getProperty("spring.application.name"));
+				|| StringUtils.hasText(SettingsBinder.applicationName(environment));
 	}
 
 	/** Stored state belongs to the name of the service, so a later name would hide it. */
@@ -60,7 +61,7 @@ final class Identity {
 	}
 
 	private static String applicationName(Environment environment) {
-		String name = environment.getProperty("spring.application.name");
+		String name = SettingsBinder.applicationName(environment);
 		return StringUtils.hasText(name) ? name : APPLICATION;
 	}
 

@@ -71,7 +71,7 @@ final class PoolsFactory {
 		}
 		return new Pools(settings, warning,
 				new PoolCoordination(this.store, coordination.prefix(), isShared(), coordination.startTimeout(),
-						this.context.getEnvironment().getProperty("spring.application.name", "application"),
+						this.context.getEnvironment().getProperty("spring.application.name", "application").strip(),
 						this.properties.determineService(this.context.getEnvironment()), participantId,
 						coordination.sessionTtl()),
 				components());

@@ -4,6 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
+import dev.sm.autoconfigure.properties.SettingsBinder;
 import dev.sm.cache.ShardedOperations;
 import dev.sm.cache.ShardedTemplate;
 import dev.sm.cache.ShardedTemplates;
@@ -16,7 +17,6 @@ import org.springframework.beans.factory.support.AutowireCandidateQualifier;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
@@ -65,9 +65,7 @@ final class ShardedTemplateRegistrar implements ImportBeanDefinitionRegistrar {
 	}
 
 	static Set<String> configuredPools(Environment environment) {
-		Map<String, Object> pools = Binder.get(environment)
-			.bind("sm.cache.pools", POOLS, new MapKeyBindHandler())
-			.orElse(Map.of());
+		Map<String, Object> pools = SettingsBinder.get(environment).bind("sm.cache.pools", POOLS).orElse(Map.of());
 		Set<String> names = new LinkedHashSet<>(pools.keySet());
 		names.removeIf((name) -> isStartOfAnotherName(name, pools));
 		return names;

@@ -1,12 +1,13 @@
 package dev.sm.autoconfigure;
 
+import dev.sm.autoconfigure.properties.ConditionalOnSwitch;
+import dev.sm.autoconfigure.properties.SettingsBinder;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.coordination.CoordinationStore;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
@@ -22,9 +23,7 @@ import org.springframework.core.Ordered;
  */
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @AutoConfiguration
-// matches every value but "false", so that a typing error fails the start and does not
-// disable sm
-@ConditionalOnProperty(name = "sm.enabled", matchIfMissing = true)
+@ConditionalOnSwitch(onByDefault = "sm.enabled")
 @EnableConfigurationProperties(SmProperties.class)
 @Import({ ConditionPropertiesCheck.Registrar.class, SchemaConfiguration.class, LocalCoordinationConfiguration.class,
 		JdbcCoordinationConfiguration.class, RedisCoordinationConfiguration.class, EtcdCoordinationConfiguration.class,
@@ -39,8 +38,8 @@ public final class SmAutoConfiguration {
 	}
 
 	@Bean
-	static ConfigurationPropertiesBindHandlerAdvisor smMapKeyAdvisor() {
-		return MapKeyBindHandler::new;
+	static ConfigurationPropertiesBindHandlerAdvisor smBindHandlerAdvisor() {
+		return SettingsBinder::handler;
 	}
 
 	@Bean(StartChecks.BEAN)

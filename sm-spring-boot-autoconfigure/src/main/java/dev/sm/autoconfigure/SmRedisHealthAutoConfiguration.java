@@ -3,6 +3,8 @@ package dev.sm.autoconfigure;
 import java.util.Map;
 import java.util.Objects;
 
+import dev.sm.autoconfigure.properties.CoordinationType;
+import dev.sm.autoconfigure.properties.SettingsBinder;
 import dev.sm.autoconfigure.properties.SmProperties;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -72,7 +74,9 @@ public final class SmRedisHealthAutoConfiguration {
 				.entrySet()
 				.stream()
 				.anyMatch((entry) -> entry.getKey().endsWith(".url") && entry.getValue().trim().startsWith("redis"));
-			boolean other = "redis".equalsIgnoreCase(environment.getProperty("sm.coordination.type"))
+			boolean other = SettingsBinder.get(environment)
+				.bind("sm.coordination.type", CoordinationType.class)
+				.orElse(null) == CoordinationType.REDIS
 					|| ApplicationRedis.isConfigured(Objects.requireNonNull(context.getBeanFactory()), environment);
 			String need = pools ? "pools need Spring Data Redis" : "pools do not need Spring Data Redis";
 			String has = other ? "the application has another Redis" : "the application has no other Redis";

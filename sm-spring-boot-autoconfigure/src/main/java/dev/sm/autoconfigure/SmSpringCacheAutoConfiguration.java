@@ -1,7 +1,6 @@
 package dev.sm.autoconfigure;
 
-import java.util.stream.Stream;
-
+import dev.sm.autoconfigure.properties.SettingsBinder;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.cache.ShardedTemplates;
 
@@ -45,10 +44,10 @@ public final class SmSpringCacheAutoConfiguration {
 	static final String ENABLED = "sm.cache.spring.enabled";
 
 	static boolean isEnabled(Environment environment) {
-		Binder binder = Binder.get(environment);
+		Binder binder = SettingsBinder.get(environment);
 		return binder.bind(ENABLED, Boolean.class)
-			.orElseGet(() -> Stream.of("sm.cache.spring", "sm.cache.caches")
-				.anyMatch((name) -> binder.bind(name, Bindable.mapOf(String.class, Object.class)).isBound()));
+			.orElseGet(() -> binder.bind("sm.cache.spring.pool", String.class).isBound()
+					|| binder.bind("sm.cache.caches", Bindable.mapOf(String.class, Object.class)).isBound());
 	}
 
 	/**

@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
+import dev.sm.autoconfigure.properties.SettingsBinder;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.concurrent.BackgroundScheduler;
 import dev.sm.internal.coordination.StoreDescription;
@@ -205,7 +206,7 @@ public final class SmTransactionAutoConfiguration {
 
 	@Bean
 	TransactionListeners smTransactionLocks(SmProperties properties, Schema schema, Environment environment) {
-		String applicationId = String.join("\n", environment.getProperty("spring.application.name", ""),
+		String applicationId = String.join("\n", SettingsBinder.applicationName(environment),
 				properties.coordination().prefix(), schema.prefix());
 		return new TransactionListeners(applicationId);
 	}

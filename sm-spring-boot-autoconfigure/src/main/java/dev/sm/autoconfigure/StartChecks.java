@@ -1,14 +1,15 @@
 package dev.sm.autoconfigure;
 
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import dev.sm.autoconfigure.properties.SettingsBinder;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.operations.diagnostics.ClientLibrary;
-import dev.sm.internal.operations.diagnostics.PropertyChecks;
 import dev.sm.internal.start.NearestName;
 import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
@@ -44,13 +45,11 @@ final class StartChecks {
 
 	private static final Logger logger = LoggerFactory.getLogger(StartChecks.class);
 
+	private final Map<ConfigurationPropertyName, String> spaced = new LinkedHashMap<>();
+
 	StartChecks(SmProperties properties, ApplicationContext context) {
 		Environment environment = context.getEnvironment();
 		checkPropertyNames(environment);
-		if (!properties.enabled()) {
-			// the binder reads 'off' and 'no' as false, but Spring's conditions do not
-			throw PropertyChecks.invalid("sm.enabled", environment.getProperty("sm.enabled"), "true or false");
-		}
 		ApplicationContext parent = context.getParent();
 		if (parent != null && parent.containsBean(ShardCallbacks.JOB_RUNTIME)) {
 			throw new StartFailureException("Both an application context and its parent would run sm.",
@@ -60,13 +59,21 @@ final class StartChecks {
 		requireSecurityForRole(environment, context.getClassLoader());
 	}
 
+	/** Returns the values whose spaces were dropped, as they are written. */
+	Map<ConfigurationPropertyName, String> spaced() {
+		return this.spaced;
+	}
+
 	/** Leaves out environment variables, because platforms set their own with SM_. */
-	private static void checkPropertyNames(Environment environment) {
+	private void checkPropertyNames(Environment environment) {
 		try {
 			Binder.get(environment)
-				.bind("sm", Bindable.of(SmProperties.class), new MapKeyBindHandler(new NoUnboundElementsBindHandler(
-						BindHandler.DEFAULT,
-						(source) -> !(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource))));
+				.bind("sm", Bindable.of(SmProperties.class),
+						SettingsBinder.handler(
+								new NoUnboundElementsBindHandler(BindHandler.DEFAULT,
+										(source) -> !(source
+											.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)),
+								this.spaced::put));
 		}
 		catch (BindException ex) {
 			// any other failure is for the binding of the bean to report

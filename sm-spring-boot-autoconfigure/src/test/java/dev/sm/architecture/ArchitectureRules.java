@@ -86,6 +86,7 @@ final class ArchitectureRules {
 		rules.put("pureCodeUsesNoSpring", pureCodeUsesNoSpring());
 		rules.put("operationsDoNotKnowTheWiring", operationsDoNotKnowTheWiring());
 		rules.put("onlyTheWiringKnowsAutoConfiguration", onlyTheWiringKnowsAutoConfiguration());
+		rules.put("switchesAreBound", switchesAreBound());
 		rules.put("noCycles", noCycles());
 		rules.put("simulatedCodeReadsNoClock", simulatedCodeReadsNoClock());
 		rules.put("onlyDialectDetectsTheDatabase", onlyDialectDetectsTheDatabase());
@@ -201,7 +202,8 @@ final class ArchitectureRules {
 			.and()
 			.areNotEnums()
 			.should()
-			.haveNameMatching(".*(AutoConfiguration|Properties|ConnectionDetails)")
+			.haveNameMatching(
+					".*(AutoConfiguration|Properties|ConnectionDetails|\\.SettingsBinder|\\.ConditionalOnSwitch)")
 			.because("whatever is public outside 'internal' is API")
 			.allowEmptyShould(true);
 	}
@@ -271,6 +273,14 @@ final class ArchitectureRules {
 			.orShould()
 			.dependOnClassesThat()
 			.areAssignableTo(Conditional.class)
+			.allowEmptyShould(true);
+	}
+
+	private ArchRule switchesAreBound() {
+		return noClasses().should()
+			.dependOnClassesThat()
+			.haveNameMatching("org\\.springframework\\..*\\.ConditionalOn(Boolean)?Propert(y|ies)")
+			.because("those conditions compare text, whereas ConditionalOnSwitch reads a switch as its property does")
 			.allowEmptyShould(true);
 	}
 

@@ -45,6 +45,7 @@ class ArchitectureRulesTests {
 			operationsDoNotKnowTheWiring | internal.operations: class Bad { dev.sm.autoconfigure.Wiring wiring; } | autoconfigure: public class Wiring { }
 			onlyTheWiringKnowsAutoConfiguration | internal.operations: class Bad { @Bean Object bean() { return null; } }
 			onlyTheWiringKnowsAutoConfiguration | internal.operations: @Conditional(Condition.class) class Bad { }
+			switchesAreBound | autoconfigure: @org.springframework.boot.autoconfigure.condition.ConditionalOnProperty("sm.a") class Bad { }
 			noCycles | shard: public class Left { dev.sm.cache.Right right; } | cache: public class Right { dev.sm.shard.Left left; }
 			simulatedCodeReadsNoClock | internal.ownership.controller: class Bad { long now = System.nanoTime(); }
 			simulatedCodeReadsNoClock | internal.ownership.runtime: class BadStateMachine { java.util.function.LongSupplier clock = System::nanoTime; }

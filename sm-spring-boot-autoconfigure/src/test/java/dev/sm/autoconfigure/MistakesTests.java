@@ -72,7 +72,8 @@ class MistakesTests {
 		for (String mistake : List.of("sm.shards.count=-5", "sm.coordination.session-ttl=300ms",
 				"sm.coordination.prefix=sm", "sm.coordination.etcd.endpoints=nowhere", "sm.participant.id=a/b",
 				"sm.participant.weight=-1", "sm.participant.address=10.0.0.1:99999", "sm.balance.tolerance=5",
-				"sm.service=a/b", "sm.coordination.sesion-ttl=5s", "spring.main.cloud-platform=kubernetes",
+				"sm.service=a/b", "sm.state.request-retention=3600", POOL + "nodes[0].url=memory:",
+				"sm.coordination.sesion-ttl=5s", "spring.main.cloud-platform=kubernetes",
 				POOL + "nodes.n1.url=localhost:6379", POOL + "nodes.n1.url=memcached://localhost",
 				POOL + "nodes.n1.url=redis://localhost:port", POOL + "timeout=0s")) {
 			add(rows, "`" + mistake + "`", () -> FailedStart.of(output, "--" + mistake));

@@ -69,7 +69,6 @@ class StartChecksTests {
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
-			sm.enabled=off | true or false
 			sm.coordination.raft.http.enabled=true sm.coordination.raft.http.token=${UNSET} | whose variable is set
 			sm.coordination.etcd.endpoints= ~allow-private-nodes=true | endpoints' is empty
 			sm.coordination.etcd.ssl.bundle=a ~allow-private-nodes=true | do not use TLS

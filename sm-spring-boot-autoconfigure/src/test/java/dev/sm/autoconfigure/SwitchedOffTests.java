@@ -41,21 +41,12 @@ class SwitchedOffTests {
 			.run()) {
 			Map<String, ConditionAndOutcomes> report = ConditionEvaluationReport.get(context.getBeanFactory())
 				.getConditionAndOutcomesBySource();
-			assertThat(report.get(SmAutoConfiguration.class.getName())).anySatisfy(
-					(asked) -> assertThat(asked.getOutcome().getMessage()).contains("sm.enabled", "different value"));
+			assertThat(report.get(SmAutoConfiguration.class.getName()))
+				.anySatisfy((asked) -> assertThat(asked.getOutcome().getMessage()).contains("'sm.enabled' is off"));
 			assertThat(ours()).hasSizeGreaterThan(10)
 				.allSatisfy((name) -> assertThat(report.get(name).isFullMatch()).as(name).isFalse());
 			assertThat(beans(context)).isEmpty();
 		}
-	}
-
-	@Test
-	void anotherWordForFalseFailsTheStart() {
-		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(SmAutoConfiguration.class))
-			.withPropertyValues("sm.enabled=off")
-			.run((context) -> assertThat(context).getFailure()
-				.rootCause()
-				.hasMessage("'sm.enabled' must be true or false (was 'off')."));
 	}
 
 	@Test

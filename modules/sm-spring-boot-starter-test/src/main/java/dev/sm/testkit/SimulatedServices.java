@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.handler.ShardHandlers;
 import dev.sm.internal.job.JobMethods;
+import dev.sm.internal.start.SettingText;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.StringUtils;
@@ -32,7 +33,7 @@ record SimulatedServices(String own, String tested, Map<String, Integer> counts,
 		String fallback = configured.isEmpty() ? DEFAULT : configured;
 		List<String> handled = Stream.of(beans.getBeanNamesForAnnotation(ShardHandler.class))
 			.map((bean) -> beans.resolveEmbeddedValue(beans.findAnnotationOnBean(bean, ShardHandler.class).service()))
-			.map((service) -> StringUtils.hasText(service) ? service : fallback)
+			.map((service) -> StringUtils.hasText(service) ? SettingText.read(service) : fallback)
 			.distinct()
 			.toList();
 		Set<String> named = ShardHandlers.servicesWithNamedShards(beans, fallback);

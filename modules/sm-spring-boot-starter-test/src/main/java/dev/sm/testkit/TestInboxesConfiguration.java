@@ -13,17 +13,21 @@ import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
+import org.springframework.core.convert.support.DefaultConversionService;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The beans of {@link AutoConfigureInboxes}: sm's real inboxes, with threads that a test
  * can wait for, and rows that belong to this context alone.
  */
-@ConditionalOnProperty(name = "sm.enabled", matchIfMissing = true)
+@Conditional(TestInboxesConfiguration.OnSmEnabled.class)
 class TestInboxesConfiguration {
 
 	@Bean
@@ -52,6 +56,17 @@ class TestInboxesConfiguration {
 		return senders.watch(deliveries.runtime()
 			.inboxes(() -> new MessageRuntime.Resources(deliveries.rows().table(), new KeyTraffic(System::nanoTime),
 					mapper, deliveries.clock(), observations.getIfUnique(() -> ObservationRegistry.NOOP), beans)));
+	}
+
+	/** Converts the switch as the binder does, whereas Boot's conditions compare text. */
+	static final class OnSmEnabled implements Condition {
+
+		@Override
+		public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+			String enabled = context.getEnvironment().getProperty("sm.enabled", "true");
+			return Boolean.TRUE.equals(DefaultConversionService.getSharedInstance().convert(enabled, Boolean.class));
+		}
+
 	}
 
 }

@@ -2,6 +2,7 @@ package dev.sm.autoconfigure.backplane;
 
 import java.util.List;
 
+import dev.sm.autoconfigure.properties.ConditionalOnSwitch;
 import dev.sm.internal.backplane.Backplane;
 import dev.sm.internal.backplane.stomp.StompBridge;
 import dev.sm.internal.backplane.stomp.StompShutdown;
@@ -11,7 +12,6 @@ import dev.sm.internal.start.StartFailureException;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -25,7 +25,7 @@ import org.springframework.web.socket.config.annotation.WebSocketMessageBrokerCo
 /** Connects the application's simple broker to the backplane. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass({ SimpleBrokerMessageHandler.class, WebSocketMessageBrokerConfigurer.class })
-@ConditionalOnBooleanProperty("sm.backplane.stomp.enabled")
+@ConditionalOnSwitch("sm.backplane.stomp.enabled")
 class StompConfiguration {
 
 	@Bean

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.properties.ConditionalOnSwitch;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.cache.PoolMigrations;
 import dev.sm.internal.coordination.StoreDescription;
@@ -37,7 +38,6 @@ import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -55,7 +55,7 @@ import org.springframework.web.servlet.DispatcherServlet;
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnClass(DispatcherServlet.class)
 @ConditionalOnBean(SmProperties.class)
-@ConditionalOnProperty("sm.console.enabled")
+@ConditionalOnSwitch("sm.console.enabled")
 @Import({ BodyLimitConfiguration.class, OperatorConfiguration.class })
 public final class SmConsoleAutoConfiguration {
 
@@ -109,7 +109,7 @@ public final class SmConsoleAutoConfiguration {
 		}
 		checkPort(properties.console().readOnly(), environment);
 		Map<String, Object> hello = new LinkedHashMap<>();
-		hello.put("application", environment.getProperty("spring.application.name", "application"));
+		hello.put("application", environment.getProperty("spring.application.name", "application").strip());
 		hello.put("service", properties.determineService(environment));
 		hello.put("singleJobs", JobMethods.singleJobsOf(properties.determineService(environment)));
 		hello.put("readOnly", properties.console().readOnly());

@@ -1,6 +1,7 @@
 package dev.sm.autoconfigure.operations;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.properties.ConditionalOnSwitch;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.services.SmPushgatewayAutoConfiguration;
 import dev.sm.cache.PoolMigrations;
@@ -27,7 +28,6 @@ import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -104,7 +104,7 @@ public final class SmEndpointAutoConfiguration {
 	/** Separate, because its method names classes of an optional module. */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(PushgatewayRingManager.class)
-	@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
+	@ConditionalOnSwitch("sm.pushgateway.enabled")
 	@Lazy
 	static class PushgatewayEndpointConfiguration {
 

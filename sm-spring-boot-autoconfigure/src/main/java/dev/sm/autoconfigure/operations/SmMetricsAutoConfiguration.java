@@ -3,6 +3,7 @@ package dev.sm.autoconfigure.operations;
 import java.util.List;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.properties.ConditionalOnSwitch;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.autoconfigure.services.SmPushgatewayAutoConfiguration;
 import dev.sm.cache.ShardedTemplates;
@@ -39,7 +40,6 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.ApplicationContext;
@@ -172,7 +172,7 @@ public final class SmMetricsAutoConfiguration {
 	/** Separate, because its method names classes of an optional module. */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(PushgatewayRingManager.class)
-	@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
+	@ConditionalOnSwitch("sm.pushgateway.enabled")
 	static class PushgatewayMetricsConfiguration {
 
 		@Bean

@@ -2,7 +2,6 @@ package dev.sm.autoconfigure.properties;
 
 import java.util.List;
 
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.env.Environment;
 
@@ -25,7 +24,7 @@ public record BackplaneProperties(@DefaultValue Caches caches, @DefaultValue Sto
 
 		/** Reads the properties before their bean exists. */
 		public static Caches of(Environment environment) {
-			return Binder.get(environment).bindOrCreate("sm.backplane.caches", Caches.class);
+			return SettingsBinder.get(environment).bindOrCreate("sm.backplane.caches", Caches.class);
 		}
 
 	}

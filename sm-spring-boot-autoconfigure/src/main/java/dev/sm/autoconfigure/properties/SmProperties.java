@@ -74,7 +74,7 @@ public record SmProperties(@DefaultValue("true") boolean enabled, @Nullable Stri
 		if (StringUtils.hasText(this.service)) {
 			return this.service;
 		}
-		String name = environment.getProperty("spring.application.name");
+		String name = SettingsBinder.applicationName(environment);
 		if (!StringUtils.hasText(name)) {
 			return "application";
 		}

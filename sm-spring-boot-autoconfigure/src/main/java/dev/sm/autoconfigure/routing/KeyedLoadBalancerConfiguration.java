@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Objects;
 
 import dev.sm.autoconfigure.properties.LoadBalancerProperties;
+import dev.sm.autoconfigure.properties.SettingsBinder;
 import dev.sm.internal.loadbalancer.InstanceHealth;
 import dev.sm.internal.loadbalancer.KeyedLoadBalancer;
 
@@ -12,7 +13,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.loadbalancer.core.ReactorLoadBalancer;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
@@ -50,7 +50,7 @@ class KeyedLoadBalancerConfiguration {
 		@Override
 		public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
 			String name = context.getEnvironment().getProperty(LoadBalancerClientFactory.PROPERTY_NAME, "");
-			Map<String, LoadBalancerProperties.Service> services = Binder.get(context.getEnvironment())
+			Map<String, LoadBalancerProperties.Service> services = SettingsBinder.get(context.getEnvironment())
 				.bind("sm.load-balancer.services", Bindable.mapOf(String.class, LoadBalancerProperties.Service.class))
 				.orElse(Map.of());
 			return new ConditionOutcome(services.containsKey(name),

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.properties.ConditionalOnSwitch;
 import dev.sm.autoconfigure.properties.PushgatewayProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.coordination.consul.ConsulToken;
@@ -22,7 +23,6 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
@@ -94,8 +94,7 @@ public final class SmConsulAutoConfiguration {
 
 	@Bean
 	@ConditionalOnBean(ConsulClientSettings.class)
-	@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
-	@ConditionalOnBooleanProperty(name = "sm.pushgateway.register", matchIfMissing = true)
+	@ConditionalOnSwitch(value = "sm.pushgateway.enabled", onByDefault = "sm.pushgateway.register")
 	@ConditionalOnMissingBean
 	@Lazy(false)
 	GatewayRegistration smGatewayRegistration(ConsulClientSettings consul, SmProperties properties,

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.properties.ConditionalOnSwitch;
 import dev.sm.autoconfigure.properties.PushgatewayProperties;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.continuum.ContinuumAlgorithm;
@@ -31,7 +32,6 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
@@ -59,7 +59,7 @@ import org.springframework.web.servlet.function.ServerResponse;
 		afterName = { "org.springframework.cloud.gateway.server.mvc.GatewayServerMvcAutoConfiguration",
 				"org.springframework.cloud.client.CommonsClientAutoConfiguration",
 				"org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClientAutoConfiguration" })
-@ConditionalOnBooleanProperty("sm.pushgateway.enabled")
+@ConditionalOnSwitch("sm.pushgateway.enabled")
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnClass({ PushgatewayRouter.class, RestClientProxyExchange.class, DiscoveryClient.class })
 @ConditionalOnBean(SmProperties.class)

@@ -3,6 +3,7 @@ package dev.sm.autoconfigure.services;
 import java.time.Duration;
 
 import dev.sm.autoconfigure.SmAutoConfiguration;
+import dev.sm.autoconfigure.properties.ConditionalOnSwitch;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.event.OperatorLog;
 import dev.sm.internal.coordination.raft.RaftCoordinationStore;
@@ -20,7 +21,6 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
@@ -37,7 +37,7 @@ import org.springframework.web.servlet.DispatcherServlet;
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnClass({ RaftCoordinationStore.class, DispatcherServlet.class })
 @ConditionalOnBean(type = "dev.sm.internal.coordination.raft.RaftCoordinationStore")
-@ConditionalOnProperty("sm.coordination.raft.http.enabled")
+@ConditionalOnSwitch("sm.coordination.raft.http.enabled")
 public final class SmRaftHttpAutoConfiguration {
 
 	private static final Logger logger = LoggerFactory.getLogger(SmRaftHttpAutoConfiguration.class);

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 
+import dev.sm.autoconfigure.properties.SettingsBinder;
 import dev.sm.autoconfigure.properties.SmProperties;
 import dev.sm.internal.message.InboxListenerFactory;
 import dev.sm.internal.ownership.document.ServiceKeys;
@@ -22,7 +23,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.context.event.ApplicationReadyEvent;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
@@ -61,7 +61,7 @@ final class SmContextCustomizerFactory implements ContextCustomizerFactory {
 	/** These override the application's files, but not what the test sets. */
 	private static void addProperties(ConfigurableEnvironment environment) {
 		String suffix = "-" + UUID.randomUUID().toString().substring(0, 8);
-		String prefix = Binder.get(environment).bind(PREFIX, String.class).orElseGet(() -> "/sm") + suffix;
+		String prefix = SettingsBinder.get(environment).bind(PREFIX, String.class).orElseGet(() -> "/sm") + suffix;
 		// no cache, because other contexts and scripts change the table of keyed states
 		Map<String, Object> properties = new HashMap<>(Map.of("sm.coordination.type", "local", PREFIX, prefix,
 				"sm.peers.port", "0", "sm.state.cache-size", "0", "sm.keys-include-tenant", "true"));

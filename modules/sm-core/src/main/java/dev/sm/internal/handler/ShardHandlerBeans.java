@@ -8,6 +8,7 @@ import java.util.TreeSet;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.ownership.ApplicationClasses;
+import dev.sm.internal.start.SettingText;
 import dev.sm.job.ShardScheduled;
 import org.jspecify.annotations.Nullable;
 
@@ -135,7 +136,7 @@ final class ShardHandlerBeans {
 			throw new InvalidShardHandlerException(type, null,
 					"must name its service with a text or a ${...} placeholder (was the expression '" + service + "')");
 		}
-		return StringUtils.hasText(service) ? service : defaultService;
+		return StringUtils.hasText(service) ? SettingText.read(service) : defaultService;
 	}
 
 	private boolean hasAnnotatedBeanMethod(String name) {

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.ownership.ApplicationClasses;
+import dev.sm.internal.start.SettingText;
 import dev.sm.job.JobRun;
 import dev.sm.job.ShardScheduled;
 import org.jspecify.annotations.Nullable;
@@ -184,7 +185,7 @@ public final class JobMethods {
 		ShardHandler handler = AnnotatedElementUtils.findMergedAnnotation(type, ShardHandler.class);
 		handler = (handler != null) ? handler : this.beans.findAnnotationOnBean(name, ShardHandler.class);
 		String service = (handler != null) ? this.beans.resolveEmbeddedValue(handler.service()) : null;
-		return StringUtils.hasText(service) ? service : defaultService;
+		return StringUtils.hasText(service) ? SettingText.read(service) : defaultService;
 	}
 
 	private static ShardScheduled annotation(Method method) {

@@ -1,5 +1,6 @@
 package dev.sm.internal.ownership;
 
+import dev.sm.internal.start.SettingText;
 import dev.sm.internal.start.StartFailureException;
 
 /** Thrown when an application wants to own shards of another application's service. */
@@ -15,7 +16,8 @@ public class ForeignServiceException extends StartFailureException {
 				+ ", and would get a part of the other's shards.",
 				(!own.mainClass().isEmpty() ? "Set 'spring.application.name', and use a service name of its own."
 						: "Give the service another name, as in @ShardHandler(\"" + own.name() + "-" + service + "\").")
-						+ " If this is the same application under a new name, set 'sm.service=" + owner.name()
+						+ " If this is the same application under a new name, set 'sm.service="
+						+ SettingText.write(owner.name())
 						+ "'. If the other one has given up the service, delete the key '" + key
 						+ "' in the coordination store.");
 	}

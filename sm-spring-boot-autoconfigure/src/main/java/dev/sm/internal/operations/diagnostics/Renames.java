@@ -19,6 +19,7 @@ import dev.sm.internal.job.machine.StoredJob;
 import dev.sm.internal.keyed.sql.PortableName;
 import dev.sm.internal.ownership.document.ServiceKeys;
 import dev.sm.internal.ownership.runtime.ShardingRuntime;
+import dev.sm.internal.start.SettingText;
 import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 
@@ -109,7 +110,10 @@ public record Renames(ShardingRuntime runtime, BlockingStore store, String servi
 		this.runtime.services().forEach((each) -> others.remove(PortableName.of(each)));
 		for (String other : others) {
 			if (hasMostOf(own, stored.names(other).stream().map((name) -> name + " " + ownService).toList())) {
-				throw renamedApplication(plain(other), "the database has its states or inboxes");
+				// the tables show a space at the end of a name as an underscore
+				String spaced = this.service + " ";
+				throw renamedApplication(other.equals(PortableName.of(spaced)) ? spaced : plain(other),
+						"the database has its states or inboxes");
 			}
 		}
 	}
@@ -185,7 +189,7 @@ public record Renames(ShardingRuntime runtime, BlockingStore store, String servi
 		return new StartFailureException(
 				"The application '" + this.service + "' would start empty, although " + evidence + " under the name '"
 						+ former + "'.",
-				"If it is the same application, set 'sm.service=" + former
+				"If it is the same application, set 'sm.service=" + SettingText.write(former)
 						+ "'. If it is another application, such as one that gets these names from a shared module, set both "
 						+ "'spring.application.name' and 'sm.service' to '" + this.service + "'.");
 	}

@@ -195,6 +195,16 @@ class RenamesTests {
 		}
 
 		@Test
+		void stateUnderANameWithASpaceIsNotLeftBehind() {
+			String quoted = "sm.service=\"shop \"";
+			fill("states=accounts", quoted);
+			assertRejected(() -> start("states=accounts")).contains(quoted);
+			assertRejected(() -> start("states=accounts", "spring.application.name=shop ", "sm.service=shop "))
+				.contains(quoted);
+			assertThat(start("states=accounts", quoted).getBean(Shop.class).read("ada")).containsExactly("tea");
+		}
+
+		@Test
 		void applicationThatGetsItsFirstNameIsRejected() {
 			fill("inboxes=orders", "spring.application.name=");
 			assertRejected(() -> start("inboxes=orders")).contains("'sm.service=application'");

@@ -154,7 +154,7 @@ public final class InitialPhaseLoader {
 	 * would share one phase, but a migration would move the keys of only one of them.
 	 */
 	private void checkApplication(PoolSettings settings, PoolNames names, String creator) {
-		if (!creator.equals(this.application) && !settings.nodes().stream().allMatch(NodeSettings::isPrivate)) {
+		if (!creator.strip().equals(this.application) && !settings.nodes().stream().allMatch(NodeSettings::isPrivate)) {
 			throw new InvalidPoolException(settings.name(),
 					"application '" + creator + "' has a pool with this name and key prefix on other nodes. Both would"
 							+ " use the weights at '" + names.root() + "'. Set another 'key-prefix', pool name or"

@@ -24,20 +24,24 @@ public record PoolNames(String root, String encoded) {
 	}
 
 	public static PoolNames of(String prefix, PoolSettings pool) {
-		return new PoolNames(of(prefix, pool.name() + suffix(pool)).root(), onNodes(pool));
+		return of(prefix, pool.name(), pool.keyPrefix());
+	}
+
+	public static PoolNames of(String prefix, String pool, String keyPrefix) {
+		return new PoolNames(of(prefix, pool + suffix(keyPrefix)).root(), encode(pool) + suffix(keyPrefix));
 	}
 
 	/** Returns the {@linkplain #encoded() encoded name} of a pool. */
 	public static String onNodes(PoolSettings pool) {
-		return encode(pool.name()) + suffix(pool);
+		return encode(pool.name()) + suffix(pool.keyPrefix());
 	}
 
 	/**
 	 * Returns the part of the name that stands for the key prefix. It is a digest,
 	 * because a prefix can be longer than the store allows for a key.
 	 */
-	private static String suffix(PoolSettings pool) {
-		return pool.keyPrefix().isEmpty() ? "" : "@" + digest(pool.keyPrefix());
+	private static String suffix(String keyPrefix) {
+		return keyPrefix.isEmpty() ? "" : "@" + digest(keyPrefix);
 	}
 
 	/** Returns 16 hexadecimal digits that stand for a text. */
