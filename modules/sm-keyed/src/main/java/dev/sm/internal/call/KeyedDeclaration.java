@@ -13,6 +13,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 import dev.sm.call.ShardKey;
+import dev.sm.internal.start.SettingText;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.framework.AopProxyUtils;
@@ -81,7 +82,7 @@ public record KeyedDeclaration(String beanName, Object bean, Class<?> beanClass,
 		}
 		String service = beans.resolveEmbeddedValue(key.annotation().service());
 		return new KeyedDeclaration(name, beans.getBean(name), ClassUtils.getUserClass(type), method, key.index(),
-				key.annotation(), StringUtils.hasText(service) ? service : defaultService);
+				key.annotation(), StringUtils.hasText(service) ? SettingText.read(service) : defaultService);
 	}
 
 	/**

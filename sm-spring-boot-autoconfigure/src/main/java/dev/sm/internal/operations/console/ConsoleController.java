@@ -44,7 +44,7 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
  * Controller for the console's page and its requests.
  */
 @Controller
-@RequestMapping("${sm.console.path:/sm/console}")
+@RequestMapping("#{'${sm.console.path:/sm/console}'.strip()}")
 public final class ConsoleController {
 
 	/** The request attribute in which Spring Security offers its token. */

@@ -69,7 +69,7 @@ class ConsoleTests {
 	@Test
 	void servesThePageFromHereAlone() {
 		try (ConsoleApplication application = ConsoleApplication.start(Nothing.class,
-				"server.servlet.context-path=/app", "sm.console.path=/ops/sm")) {
+				"server.servlet.context-path=/app", "sm.console.path=/ops/sm ")) {
 			HttpResponse<String> base = application.get("/app/ops/sm");
 			assertThat(base.statusCode()).isEqualTo(302);
 			assertThat(base.headers().firstValue("Location")).contains("sm/");
