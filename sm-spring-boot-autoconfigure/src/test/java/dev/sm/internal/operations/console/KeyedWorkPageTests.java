@@ -62,6 +62,20 @@ class KeyedWorkPageTests extends PageTestSupport {
 	}
 
 	@Test
+	void aKeyIsErasedAfterAConfirmation() {
+		this.shop.book("ada", "");
+		open("#key=ada");
+		shows("#values", "seats");
+		fits("erase-button");
+		press("[data-action=erase]");
+		shows("#dialog", "Erase the key ada?", "deleted permanently");
+		fits("erase");
+		press(CONFIRM);
+		shows("#said", "The key is erased");
+		assertThat(this.shop.booking("ada")).isNull();
+	}
+
+	@Test
 	void anEditIsRejectedWithItsCause() {
 		edit("ada", "");
 		assertRejected("{\"seats\":5,\"vip\":true,\"tier\":\"GOLD\"}", "Add the field value.notes");

@@ -224,6 +224,18 @@ class KeysEndpointTests {
 	}
 
 	@Test
+	void aKeyIsErasedAtItsOwner(CapturedOutput log) {
+		bank.deposit(this.key, "durable");
+		bank.deposit(this.key, "behind");
+		bank.remind(this.key);
+		assertThat(post("erase", Map.of("state", "durable")).status()).isEqualTo(400);
+		assertThat(post("erase", Map.of()).status()).isEqualTo(200);
+		assertThat(bank.balance(this.key, "durable") + bank.balance(this.key, "behind")).isZero();
+		assertThat(page().at("/inboxes/reminders/timers")).isEmpty();
+		assertThat(log).contains("erase {keyHash=").doesNotContain("secret");
+	}
+
+	@Test
 	void unknownNamesAreRefused() {
 		assertThat(set("nothing", "1", 0).status()).isEqualTo(404);
 		assertThat(post("reload", Map.of("state", "nothing")).status()).isEqualTo(404);
