@@ -14,6 +14,7 @@ import java.util.function.BiFunction;
 
 import dev.sm.call.OutcomeUnknownException;
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.jdbc.Batches;
 import dev.sm.internal.ownership.Permits.Permit;
 import dev.sm.internal.peer.Reply;
 import dev.sm.internal.peer.Reply.Outcome;
@@ -179,7 +180,13 @@ final class FutureServer {
 		while (!this.outboxes.containsKey(caller) && deadlineNanos - System.nanoTime() > 0) {
 			TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
 		}
-		return Objects.requireNonNullElse(this.outboxes.remove(caller), List.of());
+		List<Unfetched> all = Objects.requireNonNullElse(this.outboxes.remove(caller), List.of());
+		List<Unfetched> first = Batches.first(all, all.size(), Batches.MAX_BYTES,
+				(each) -> each.completion().reply().body().length);
+		if (first.size() < all.size()) {
+			this.outboxes.put(caller, new ArrayList<>(all.subList(first.size(), all.size())));
+		}
+		return first;
 	}
 
 	/** Ends the futures that are overdue, or whose shard has left. */

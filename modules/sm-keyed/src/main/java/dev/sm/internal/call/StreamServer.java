@@ -13,6 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 import dev.sm.call.OwnerUnavailableException;
+import dev.sm.internal.jdbc.Batches;
 import dev.sm.internal.peer.Reply;
 import dev.sm.internal.peer.Reply.Outcome;
 import dev.sm.internal.peer.Request;
@@ -96,7 +97,11 @@ final class StreamServer {
 			Signal first = outbox.signals.poll(LONG_POLL_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
 			if (first != null) {
 				signals.add(first);
-				outbox.signals.drainTo(signals, MAX_SIGNALS_PER_POLL);
+				List<Signal> waiting = new ArrayList<>(signals);
+				outbox.signals.stream().limit(MAX_SIGNALS_PER_POLL).forEach(waiting::add);
+				int count = Batches.first(waiting, waiting.size(), Batches.MAX_BYTES, (each) -> each.body().length)
+					.size();
+				outbox.signals.drainTo(signals, count - 1);
 			}
 		}
 		catch (InterruptedException ex) {

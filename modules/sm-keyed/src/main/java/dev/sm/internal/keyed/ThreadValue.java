@@ -85,7 +85,7 @@ public final class ThreadValue {
 	}
 
 	public String write(Object value) {
-		return new String(this.codec.copy(value).json(), StandardCharsets.UTF_8);
+		return new String(this.codec.copy(value, null, Limits.MAX_JSON_BYTES).json(), StandardCharsets.UTF_8);
 	}
 
 	public Object read(String json) {

@@ -2,6 +2,7 @@ package dev.sm.internal.call;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -40,6 +41,14 @@ class FutureServerTests {
 		ask();
 		this.answer.complete("yes");
 		assertThat(poll().reason()).isEqualTo("\"yes\"");
+	}
+
+	@Test
+	void largeValuesAreFetchedInSeveralPolls() {
+		ask();
+		ask();
+		this.answer.complete("x".repeat(600_000));
+		assertThat(List.of(poll(), poll())).extracting(Reply::outcome).containsOnly(Outcome.RETURNED);
 	}
 
 	@Test

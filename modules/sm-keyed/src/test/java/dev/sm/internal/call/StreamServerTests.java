@@ -62,6 +62,15 @@ class StreamServerTests {
 	}
 
 	@Test
+	void largeElementsAreFetchedInSeveralPolls() {
+		this.stream = this.owner.call("pages").reason();
+		demand(DEMAND);
+		assertThat(this.owner.shop.answer).succeedsWithin(TIMEOUT);
+		assertThat(signals()).extracting((signal) -> (char) signal.body()[1]).containsExactly('a', 'b');
+		assertThat((char) signals()[0].body()[1]).isEqualTo('c');
+	}
+
+	@Test
 	void handoffFailsAnOpenStreamAndCancelsItsSource() {
 		handOff();
 		this.owner.streams.tick(System.nanoTime());

@@ -176,6 +176,12 @@ final class TestOwner {
 			return this.prices;
 		}
 
+		Flux<String> pages(@ShardKey String key) {
+			return Flux.just("a", "b", "c")
+				.map((letter) -> letter.repeat(400_000))
+				.doOnComplete(() -> this.answer.complete("sent"));
+		}
+
 		List<Object> cycle(@ShardKey String key) {
 			List<Object> cycle = new ArrayList<>();
 			cycle.add(cycle);
