@@ -4,8 +4,11 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
 
 import org.postgresql.PGConnection;
+import org.postgresql.util.PGobject;
 
 /** What sm asks PostgreSQL's driver. */
 public final class PostgreSql {
@@ -22,6 +25,27 @@ public final class PostgreSql {
 				ResultSet process = statement.executeQuery("select pg_backend_pid()")) {
 			return process.next() && process.getInt(1) == connection.unwrap(PGConnection.class).getBackendPID();
 		}
+	}
+
+	/**
+	 * Gives texts the type that they lack with {@code stringtype=unspecified}. Before a
+	 * query with an untyped parameter, the driver may end the implicit transaction, and
+	 * with it the local settings of the statements before that query.
+	 */
+	public static List<Object> withTypes(Connection connection, List<Object> parameters) throws SQLException {
+		if (!connection.getAutoCommit() || !connection.isWrapperFor(PGConnection.class)) {
+			return parameters;
+		}
+		List<Object> typed = new ArrayList<>(parameters);
+		for (int i = 0; i < typed.size(); i++) {
+			if (typed.get(i) instanceof String text) {
+				PGobject varchar = new PGobject();
+				varchar.setType("varchar");
+				varchar.setValue(text);
+				typed.set(i, varchar);
+			}
+		}
+		return typed;
 	}
 
 }

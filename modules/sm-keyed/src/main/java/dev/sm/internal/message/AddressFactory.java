@@ -1,7 +1,6 @@
 package dev.sm.internal.message;
 
-import java.nio.charset.StandardCharsets;
-
+import dev.sm.internal.keyed.Limits;
 import dev.sm.internal.keyed.sql.RowHash;
 import dev.sm.internal.message.table.Address;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +26,14 @@ final class AddressFactory {
 		return address(key, null);
 	}
 
+	/** Like {@link #ofKey}, but rejects a key that is too long for a new row. */
+	Address ofNewMessage(String key) {
+		if (key != null) {
+			Limits.requireShort(key, () -> subject("key"));
+		}
+		return ofKey(key);
+	}
+
 	Address ofTimer(String key, String timer) {
 		return address(key, requireText("timer's name", timer));
 	}
@@ -36,9 +43,19 @@ final class AddressFactory {
 	}
 
 	private String requireText(String what, String text) {
-		Assert.isTrue(text != null && StandardCharsets.UTF_8.newEncoder().canEncode(text),
-				() -> "A " + what + " of inbox '" + this.inbox + "' must be valid Unicode, and not null");
+		Assert.isTrue(text != null, () -> subject(what) + " must be valid Unicode, and not null");
+		Limits.requireUnicode(text, () -> subject(what));
 		return text;
+	}
+
+	/** Rejects a timer whose key or name is too long for a new row. */
+	void requireShort(String key, String timer) {
+		Limits.requireShort(key, () -> subject("key"));
+		Limits.requireShort(timer, () -> subject("timer's name"));
+	}
+
+	private String subject(String what) {
+		return "A " + what + " of inbox '" + this.inbox + "'";
 	}
 
 }

@@ -5,8 +5,10 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.TreeMap;
 
+import dev.sm.internal.keyed.Limits;
 import dev.sm.internal.keyed.ThreadValue;
 import dev.sm.json.ValueMapper;
+import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -21,9 +23,13 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class MessageContext {
 
-	/** Handles only the object around the values, and changes no digit of them. */
+	/**
+	 * Handles only the object around the values, and changes no digit of them. It writes
+	 * ASCII, because the encoding of the database may lack other characters.
+	 */
 	private static final JsonMapper JSON = JsonMapper.builder()
 		.enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+		.enable(JsonWriteFeature.ESCAPE_NON_ASCII)
 		.build();
 
 	/** Lazy, because an accessor may depend on the bean that is declaring the inbox. */
@@ -35,7 +41,8 @@ final class MessageContext {
 
 	/**
 	 * Returns this thread's values as the text for a row.
-	 * @throws IllegalArgumentException if one cannot be written and read back
+	 * @throws IllegalArgumentException if one cannot be written and read back, or they
+	 * are too large
 	 */
 	String capture() {
 		Map<String, JsonNode> values = new TreeMap<>();
@@ -45,7 +52,9 @@ final class MessageContext {
 				values.put(key, JSON.readTree(accessor.write(value)));
 			}
 		});
-		return values.isEmpty() ? "" : JSON.writeValueAsString(values);
+		String context = values.isEmpty() ? "" : JSON.writeValueAsString(values);
+		Limits.requireShort(context, () -> "A message's context, with the values of " + values.keySet() + ",");
+		return context;
 	}
 
 	/**

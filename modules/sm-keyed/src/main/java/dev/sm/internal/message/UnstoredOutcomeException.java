@@ -1,5 +1,10 @@
 package dev.sm.internal.message;
 
+import java.sql.SQLException;
+
+import dev.sm.internal.concurrent.Causes;
+import dev.sm.internal.jdbc.SqlErrors;
+
 /**
  * Thrown if a listener has run, and the database has not stored the outcome: that the
  * message is done, has failed, or is postponed. The row still looks due, so the
@@ -32,6 +37,16 @@ final class UnstoredOutcomeException extends RuntimeException {
 	/** Repeats the write, and throws a new such exception if it fails again. */
 	void storeAgain() {
 		store(this.write);
+	}
+
+	/**
+	 * Whether the database has rejected this write for its content, so that waiting will
+	 * not help, and the writes of other keys may succeed.
+	 */
+	boolean isRowRejected() {
+		SQLException error = Causes.find(this, SQLException.class);
+		return error != null && (SqlErrors.isPacketTooLarge(error) || (SqlErrors.isRowRejected(error)
+				&& !SqlErrors.isMissingOrForbidden(error) && !SqlErrors.isConflict(error)));
 	}
 
 }

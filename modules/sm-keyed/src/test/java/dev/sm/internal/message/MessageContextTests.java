@@ -18,6 +18,7 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.util.Assert;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** The sender's tenant at the listener. */
 class MessageContextTests extends InboxTestSupport {
@@ -42,6 +43,23 @@ class MessageContextTests extends InboxTestSupport {
 		this.instance.runDueTasks();
 		assertThat(this.seen).containsExactly("acme", null);
 		assertThat(this.tenants.current).isEqualTo("worker");
+	}
+
+	@Test
+	void contextIsStoredAsAsciiWhichEveryEncodingHas() {
+		declare(Kind.TRANSACTIONAL);
+		sendAs("\u0141\u00f3d\u017a", "a");
+		assertThat(firstRow().context()).isASCII();
+		this.instance.runDueTasks();
+		assertThat(this.seen).containsExactly("\u0141\u00f3d\u017a");
+	}
+
+	@Test
+	void contextThatIsTooLargeIsRejected() {
+		declare(Kind.TRANSACTIONAL);
+		assertThatIllegalArgumentException().isThrownBy(() -> sendAs("x".repeat(70_000), "a"))
+			.withMessageContainingAll("tenant", "70013 bytes", "65536");
+		assertThat(stored()).isEmpty();
 	}
 
 	@Test

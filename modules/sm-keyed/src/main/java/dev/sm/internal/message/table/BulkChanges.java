@@ -133,12 +133,13 @@ public final class BulkChanges {
 	 * Returns this database's form of a statement on several rows, which takes
 	 * {@link #rowsArgs}. Only a join makes MySQL and MariaDB look up each row by its
 	 * primary key. With an IN list they may scan the table, and wait for rows that a
-	 * sender has not committed yet.
+	 * sender has not committed yet. Without the cast, MySQL may take {@code seq} for a
+	 * text.
 	 */
 	private String onRows(String standard, String mySql, String condition, int rows) {
 		if (this.sql.dialect() == Dialect.MYSQL) {
-			return mySql.formatted(this.sql.byPrimaryKey(), repeat("select ? h, ? s, ? i", rows, " union all "),
-					condition);
+			return mySql.formatted(this.sql.byPrimaryKey(),
+					repeat("select ? h, cast(? as signed) s, ? i", rows, " union all "), condition);
 		}
 		return standard.formatted(this.sql.table(), repeat("(?, ?, ?)", rows, ", "), condition);
 	}

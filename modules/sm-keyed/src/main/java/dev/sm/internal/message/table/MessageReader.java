@@ -3,10 +3,12 @@ package dev.sm.internal.message.table;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 import dev.sm.internal.fence.DatabaseMonitor;
 
@@ -23,13 +25,15 @@ import static dev.sm.internal.message.table.MessageSql.text;
 public final class MessageReader {
 
 	/**
-	 * The columns of a {@link StoredMessage}. Payloads above 64 KiB are left out, so that
-	 * a limit on rows is also one on bytes. Such a payload is read just before its
-	 * delivery.
+	 * The columns of a {@link StoredMessage}. Large payloads and long keys are left out,
+	 * so that a limit on rows is also one on bytes. Such a payload is read just before
+	 * its delivery.
 	 */
 	private static final String ROW_COLUMNS = """
-			key_hash, seq, id, entry_key, timer_name, due_at, next_at, attempts, postponed, wake_ups,
-			case when octet_length(payload) <= 65536 then payload end, trace, context, error, %s as server_read_only""";
+			key_hash, seq, id, %s, timer_name, due_at, next_at, attempts, postponed, wake_ups,
+			case when octet_length(payload) <= %s then payload end, trace, context, error, %s as server_read_only""";
+
+	private static final int MAX_PAYLOAD_BYTES_IN_PAGE = 64 * 1024;
 
 	private static final String NEXT_ROWS_OF_KEY = """
 			(select %1$s from %2$s where key_hash = ? and service = ? and inbox = ? and timer = true and next_at <= ?
@@ -56,6 +60,10 @@ public final class MessageReader {
 	private static final String READ_PAYLOAD = """
 			select payload from %s where key_hash = ? and service = ? and inbox = ? and seq = ? and id = ?""";
 
+	private static final String READ_KEY = "select entry_key from %s where key_hash = ? and service = ? and inbox = ? limit 1";
+
+	private static final String TIMER_BYTES = "select octet_length(payload) from %s where key_hash = ? and service = ? and inbox = ? and seq = ?";
+
 	private final MessageSql sql;
 
 	private final MessageDatabase database;
@@ -68,7 +76,11 @@ public final class MessageReader {
 		this.sql = sql;
 		this.database = database;
 		this.monitor = monitor;
-		this.rowColumns = ROW_COLUMNS.formatted(sql.dialect().serverIsReadOnly());
+		this.rowColumns = columns(MAX_PAYLOAD_BYTES_IN_PAGE);
+	}
+
+	private String columns(int maxPayloadBytes) {
+		return ROW_COLUMNS.formatted(MessageSql.SHORT_KEY, maxPayloadBytes, this.sql.dialect().serverIsReadOnly());
 	}
 
 	/**
@@ -102,17 +114,19 @@ public final class MessageReader {
 
 	/**
 	 * Reads all rows of some keys, ordered by {@code seq}. Keys whose rows do not all fit
-	 * into the limit are left out.
+	 * into the limit are left out, and so are long keys.
 	 */
 	public Map<String, List<StoredMessage>> readAll(String inbox, List<String> hashes, int limit) {
 		List<Object> parameters = new ArrayList<>(hashes);
 		Collections.addAll(parameters, this.sql.service(), inbox);
-		List<StoredMessage> rows = queryRows(inbox, ALL_ROWS_OF_KEYS.formatted(this.rowColumns, this.sql.byPrimaryKey(),
-				placeholders(hashes.size()), limit), parameters);
+		Set<String> withLongKey = new HashSet<>();
+		List<StoredMessage> rows = queryPage(inbox, ALL_ROWS_OF_KEYS.formatted(this.rowColumns, this.sql.byPrimaryKey(),
+				placeholders(hashes.size()), limit), parameters, withLongKey);
 		Map<String, List<StoredMessage>> keys = StoredMessage.byKey(rows);
 		if (rows.size() == limit) {
 			keys.remove(rows.get(limit - 1).hash());
 		}
+		keys.keySet().removeAll(withLongKey);
 		return keys;
 	}
 
@@ -138,13 +152,31 @@ public final class MessageReader {
 
 	/**
 	 * Returns a key's rows that wait for a retry: messages first, then timers by the time
-	 * of their retry.
+	 * of their retry. They have no payloads, because their number has no limit.
 	 */
 	public List<StoredMessage> findRetries(String inbox, String hash) {
-		List<StoredMessage> rows = queryRows(inbox, RETRIES_OF_KEY.formatted(this.rowColumns, this.sql.byPrimaryKey()),
+		List<StoredMessage> rows = queryRows(inbox, RETRIES_OF_KEY.formatted(columns(0), this.sql.byPrimaryKey()),
 				this.sql.keyArgs(inbox, hash));
 		rows.sort(Comparator.comparing(StoredMessage::isTimer).thenComparingLong(StoredMessage::nextAtEpochMillis));
 		return rows;
+	}
+
+	/** Returns a key that a page has left out, or nothing if all its rows have gone. */
+	Optional<String> readKey(String inbox, String hash) {
+		return this.database
+			.query(READ_KEY.formatted(this.sql.byPrimaryKey()), this.sql.keyArgs(inbox, hash),
+					(row, number) -> text(row.getBytes(1)))
+			.stream()
+			.findFirst();
+	}
+
+	/** Returns the size of a timer's payload, or nothing if the timer is not stored. */
+	public Optional<Integer> timerBytes(Address to) {
+		return this.database
+			.query(TIMER_BYTES.formatted(this.sql.byPrimaryKey()),
+					this.sql.keyArgs(to.inbox(), to.hash(), to.timerSeq()), (row, number) -> row.getInt(1))
+			.stream()
+			.findFirst();
 	}
 
 	public long countMessages(String inbox, String hash) {
@@ -155,6 +187,21 @@ public final class MessageReader {
 	}
 
 	private List<StoredMessage> queryRows(String inbox, String statement, List<Object> parameters) {
+		Set<String> withLongKey = new HashSet<>();
+		List<StoredMessage> rows = queryPage(inbox, statement, parameters, withLongKey);
+		for (String hash : withLongKey) {
+			readKey(inbox, hash).ifPresentOrElse(
+					(key) -> rows.replaceAll((row) -> row.hash().equals(hash) ? row.withKey(key) : row),
+					() -> rows.removeIf((row) -> row.hash().equals(hash)));
+		}
+		return rows;
+	}
+
+	/**
+	 * @param withLongKey collects the hashes of the rows whose key was left out
+	 */
+	private List<StoredMessage> queryPage(String inbox, String statement, List<Object> parameters,
+			Set<String> withLongKey) {
 		long readAtNanos = System.nanoTime();
 		return this.database.query(statement, parameters, (row, number) -> {
 			// A demoted primary still has the rows that were handled since the
@@ -164,10 +211,14 @@ public final class MessageReader {
 					&& !TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
 				throw this.monitor.refuseStaleRead();
 			}
-			return new StoredMessage(inbox, row.getString(1), row.getLong(2), row.getString(3), text(row.getBytes(4)),
+			byte[] key = row.getBytes(4);
+			if (key == null) {
+				withLongKey.add(row.getString(1));
+			}
+			return new StoredMessage(inbox, row.getString(1), row.getLong(2), row.getString(3), text(key),
 					(row.getLong(2) < 0) ? text(row.getBytes(5)) : null, row.getLong(6), row.getLong(7), row.getInt(8),
 					row.getBoolean(9), row.getInt(10), row.getBytes(11), Objects.toString(row.getString(12), ""),
-					Objects.toString(row.getString(13), ""), Objects.toString(row.getString(14), ""), readAtNanos);
+					Objects.toString(row.getString(13), ""), ErrorText.read(row.getString(14)), readAtNanos);
 		});
 	}
 

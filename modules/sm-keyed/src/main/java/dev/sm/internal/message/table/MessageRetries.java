@@ -2,15 +2,12 @@ package dev.sm.internal.message.table;
 
 import java.util.List;
 
-import static dev.sm.internal.message.table.MessageSql.cut;
 import static dev.sm.internal.message.table.MessageSql.seqIn;
 
 /**
  * Stores in a row how its delivery has failed, and when to try again. Thread-safe.
  */
 public final class MessageRetries {
-
-	private static final int MAX_ERROR_LENGTH = 1000;
 
 	private static final String RECORD_RETRY = """
 			update %s set attempts = ?, postponed = ?, error = ?, next_at = case when wake_ups = ? then ? else due_at end
@@ -55,17 +52,12 @@ public final class MessageRetries {
 	 * false if the row was handled, replaced or cancelled meanwhile.
 	 */
 	public boolean recordFailure(StoredMessage message, String error, long retryAtEpochMillis) {
-		return recordRetry(message, message.attempts() + 1, false, storable(error), retryAtEpochMillis);
+		return recordRetry(message, message.attempts() + 1, false, error, retryAtEpochMillis);
 	}
 
 	/** Marks a row as failing, and counts an attempt only if it has none yet. */
 	public void recordUnreadable(StoredMessage message, String error, long retryAtEpochMillis) {
-		recordRetry(message, Math.max(1, message.attempts()), false, storable(error), retryAtEpochMillis);
-	}
-
-	private static String storable(String error) {
-		// PostgreSQL rejects the NUL character in text
-		return cut(error, MAX_ERROR_LENGTH).replace('\0', ' ');
+		recordRetry(message, Math.max(1, message.attempts()), false, error, retryAtEpochMillis);
 	}
 
 	/**
@@ -87,8 +79,8 @@ public final class MessageRetries {
 	private boolean recordRetry(StoredMessage message, int attempts, boolean postponed, String error,
 			long retryAtEpochMillis) {
 		String statement = RECORD_RETRY.formatted(this.sql.byPrimaryKey());
-		return this.database.write(statement,
-				this.sql.rowArgs(message, attempts, postponed, error, message.wakeUps(), retryAtEpochMillis));
+		return this.database.write(statement, this.sql.rowArgs(message, attempts, postponed, ErrorText.write(error),
+				message.wakeUps(), retryAtEpochMillis));
 	}
 
 	/**

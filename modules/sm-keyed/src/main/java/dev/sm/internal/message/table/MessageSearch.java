@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -60,7 +62,8 @@ public final class MessageSearch {
 			  order by next_at limit %6$s) r
 			limit %6$s""";
 
-	private static final String POLLED_COLUMNS = "key_hash, seq, next_at, shard, case when shard_count <> %s then entry_key end";
+	private static final String POLLED_COLUMNS = "key_hash, seq, next_at, shard, case when shard_count <> %s then "
+			+ MessageSql.SHORT_KEY + " end";
 
 	/**
 	 * Each group is one timer, or the messages of one key. Unlike a subquery for the
@@ -110,11 +113,15 @@ public final class MessageSearch {
 
 	private final String rowsOfShards;
 
+	private final MessageReader reader;
+
 	/**
 	 * @param table the table's name, with a hint for the index if the database has hints
 	 * @param lateralJoins whether to use PostgreSQL's lateral joins
 	 */
-	MessageSearch(JdbcTemplate jdbc, String table, String service, Dialect dialect, boolean lateralJoins) {
+	MessageSearch(JdbcTemplate jdbc, String table, String service, Dialect dialect, boolean lateralJoins,
+			MessageReader reader) {
+		this.reader = reader;
 		this.dialect = dialect;
 		this.jdbc = jdbc;
 		this.table = table;
@@ -170,10 +177,23 @@ public final class MessageSearch {
 		List<Object> parameters = new ArrayList<>(
 				List.of(this.service, section.inbox(), section.shardCount(), untilEpochMillis));
 		parameters.addAll(skipped);
-		return query(sql, parameters,
-				(row, number) -> new PolledRow(row.getString(1), row.getLong(2), row.getLong(3), row.getInt(4),
-						(section.shardCount() == count) ? new FixedShard(row.getInt(4), count)
-								: FixedShard.of(MessageSql.text(row.getBytes(5)), count)));
+		Set<String> withLongKey = new HashSet<>();
+		List<PolledRow> rows = query(sql, parameters, (row, number) -> {
+			byte[] key = row.getBytes(5);
+			if (key == null && section.shardCount() != count) {
+				withLongKey.add(row.getString(1));
+			}
+			return new PolledRow(row.getString(1), row.getLong(2), row.getLong(3), row.getInt(4),
+					(section.shardCount() == count) ? new FixedShard(row.getInt(4), count)
+							: FixedShard.of(MessageSql.text(key), count));
+		});
+		// One long key at a time. If its rows have gone, any shard will do.
+		for (String hash : withLongKey) {
+			FixedShard shard = FixedShard.of(this.reader.readKey(section.inbox(), hash).orElse(""), count);
+			rows.replaceAll((row) -> row.hash().equals(hash)
+					? new PolledRow(hash, row.seq(), row.nextAtEpochMillis(), row.storedShard(), shard) : row);
+		}
+		return rows;
 	}
 
 	/**
@@ -201,7 +221,7 @@ public final class MessageSearch {
 		return queryDue(FAILURES, FAILURE_COLUMNS, inbox, nowEpochMillis,
 				(row, number) -> new InboxStatus.Failure(row.getString(1), cutKey(row), row.getBoolean(3),
 						Instant.ofEpochMilli(row.getLong(4)), row.getInt(5), Instant.ofEpochMilli(row.getLong(6)),
-						row.getString(7)));
+						ErrorText.read(row.getString(7))));
 	}
 
 	/**
@@ -210,7 +230,7 @@ public final class MessageSearch {
 	 */
 	public void forEachFailing(String inbox, long nowEpochMillis, Consumer<List<FailingRow>> consumer) {
 		RowMapper<FailingRow> mapper = (row, number) -> new FailingRow(RowId.of(row, number), cutKey(row),
-				row.getString("e"));
+				ErrorText.read(row.getString("e")));
 		for (Section section : sections(List.of(inbox))) {
 			// no backoff is longer than this bound, which skips the later timers
 			long untilEpochMillis = section.timers() ? nowEpochMillis + PollVisibility.PARKED_MILLIS : Long.MAX_VALUE;

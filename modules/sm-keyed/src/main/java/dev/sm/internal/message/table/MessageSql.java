@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
+import dev.sm.internal.jdbc.Batches;
 import dev.sm.internal.jdbc.Dialect;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,12 @@ public record MessageSql(String table, String service, Dialect dialect, boolean 
 	 * updates use it as their chunk size too.
 	 */
 	public static final int PAGE = 500;
+
+	/**
+	 * Selects a row's key, or null if it is long. Each row has a copy of its key, so a
+	 * long one is read once, by {@link MessageReader#readKey}.
+	 */
+	static final String SHORT_KEY = "case when octet_length(entry_key) <= 4096 then entry_key end";
 
 	private static final String DELETE_ROW = "delete %s from %s where key_hash = ? and service = ? and inbox = ? and seq = ? and id = ?";
 
@@ -85,10 +92,9 @@ public record MessageSql(String table, String service, Dialect dialect, boolean 
 				Collections.min(seqs), Collections.max(seqs));
 	}
 
+	/** Splits ids or other items whose size is small and fixed. */
 	public static <T> void inChunks(List<T> all, int size, Consumer<List<T>> consumer) {
-		for (int from = 0; from < all.size(); from += size) {
-			consumer.accept(all.subList(from, Math.min(from + size, all.size())));
-		}
+		Batches.split(all, size, (each) -> 0).forEach(consumer);
 	}
 
 	static String text(byte @Nullable [] bytes) {

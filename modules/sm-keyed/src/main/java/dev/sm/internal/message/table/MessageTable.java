@@ -9,6 +9,7 @@ import dev.sm.internal.fence.DatabaseMonitor;
 import dev.sm.internal.fence.EpochTable;
 import dev.sm.internal.fence.JdbcFencedTransactions;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.keyed.sql.PacketLimit;
 import dev.sm.internal.keyed.sql.PortableName;
 import dev.sm.internal.schema.Schema;
 
@@ -69,7 +70,7 @@ public final class MessageTable {
 			sql = new MessageSql(table, storedService, dialect, lateralJoins);
 			this.database = new MessageDatabase(fence.transactions(), monitor, jdbc, sql,
 					connection.getMetaData().getURL(), connection.getCatalog());
-			this.writer = new MessageWriter(sql, this.database, sequence);
+			this.writer = new MessageWriter(sql, this.database, sequence, PacketLimit.of(connection));
 			this.markers = new ListeningMarkers(epochs, this.database);
 		}
 		catch (SQLException ex) {
@@ -77,9 +78,9 @@ public final class MessageTable {
 		}
 		// so that the monitor knows the server before the first send
 		monitor.tick();
-		this.search = new MessageSearch(jdbc, sql.withIndex("by_next_at"), sql.service(), sql.dialect(),
-				sql.lateralJoins());
 		this.reader = new MessageReader(sql, this.database, monitor);
+		this.search = new MessageSearch(jdbc, sql.withIndex("by_next_at"), sql.service(), sql.dialect(),
+				sql.lateralJoins(), this.reader);
 		this.bulk = new BulkChanges(sql, this.database, this.search);
 		this.remover = new MessageRemover(sql, this.database, this.bulk);
 		this.retries = new MessageRetries(sql, this.database);

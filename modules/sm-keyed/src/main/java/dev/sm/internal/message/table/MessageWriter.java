@@ -5,15 +5,17 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
+import dev.sm.internal.jdbc.Batches;
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.jdbc.Statements;
+import dev.sm.internal.keyed.sql.PacketLimit;
 import org.jspecify.annotations.Nullable;
 
 import static dev.sm.internal.jdbc.Statements.repeat;
-import static dev.sm.internal.message.table.MessageSql.inChunks;
 
 /**
  * The statements of senders, which insert messages, and set or cancel timers.
@@ -22,6 +24,9 @@ import static dev.sm.internal.message.table.MessageSql.inChunks;
 public final class MessageWriter {
 
 	private static final int MAX_ROWS_PER_INSERT = 50;
+
+	/** Covers the names and numbers of a row. */
+	private static final int ROW_OVERHEAD_BYTES = 500;
 
 	/** The columns that are overwritten when an existing timer is set again. */
 	private static final String[] RESET_BY_SCHEDULE = { "id", "shard", "shard_count", "due_at", "next_at", "attempts",
@@ -48,10 +53,34 @@ public final class MessageWriter {
 	/** Only on PostgreSQL. */
 	private final @Nullable MessageSequence sequence;
 
-	MessageWriter(MessageSql sql, MessageDatabase database, @Nullable MessageSequence sequence) {
+	private final PacketLimit packets;
+
+	MessageWriter(MessageSql sql, MessageDatabase database, @Nullable MessageSequence sequence, PacketLimit packets) {
 		this.sql = sql;
 		this.database = database;
 		this.sequence = sequence;
+		this.packets = packets;
+	}
+
+	/** Rejects a message that no statement can carry. */
+	public void requireFits(NewMessage message) {
+		if (sizeOf(message) > this.packets.batchBytes()) {
+			Address to = message.to();
+			String texts = to.key() + Objects.toString(to.timer(), "") + message.headers() + message.context();
+			this.packets.requireFits(() -> "A message of inbox '" + to.inbox() + "'", message.payload(),
+					texts.getBytes(StandardCharsets.UTF_8));
+		}
+	}
+
+	private List<List<NewMessage>> batches(List<NewMessage> messages) {
+		return Batches.split(messages, MAX_ROWS_PER_INSERT, this.packets.batchBytes(), MessageWriter::sizeOf);
+	}
+
+	/** Returns the most bytes that a row can have. */
+	private static long sizeOf(NewMessage message) {
+		long characters = (long) message.to().key().length() + Objects.toString(message.to().timer(), "").length();
+		return ROW_OVERHEAD_BYTES + 3 * characters + message.payload().length + message.headers().length()
+				+ message.context().length();
 	}
 
 	/**
@@ -60,8 +89,7 @@ public final class MessageWriter {
 	 * gain of committing many updates together.
 	 */
 	public void insert(List<NewMessage> all) {
-		inChunks(all.stream().filter((message) -> !message.to().isTimer()).toList(), MAX_ROWS_PER_INSERT,
-				this::insertMessages);
+		batches(all.stream().filter((message) -> !message.to().isTimer()).toList()).forEach(this::insertMessages);
 		// One upsert must not contain a row twice, so keep only the last value of each
 		// timer. Sort the timers, so that two statements lock them in the same order and
 		// cannot deadlock.
@@ -71,10 +99,10 @@ public final class MessageWriter {
 				timers.put(message.to().timerId(), message);
 			}
 		}
-		inChunks(List.copyOf(timers.values()), MAX_ROWS_PER_INSERT,
-				(chunk) -> insert(this.sql.dialect()
+		batches(List.copyOf(timers.values())).forEach((chunk) -> insert(
+				this.sql.dialect()
 					.upsert(forTimers(INSERT_TIMERS, chunk.size()), "key_hash, service, inbox, seq", RESET_BY_SCHEDULE),
-						newRows(chunk)));
+				newRows(chunk)));
 	}
 
 	private void insertMessages(List<NewMessage> messages) {

@@ -70,11 +70,12 @@ public final class OperatorQueries {
 	private static PendingMessages.Row pendingRow(ResultSet row, int number) throws SQLException {
 		String name = row.getBoolean("timer") ? text(row.getBytes("timer_name")) : null;
 		boolean retry = row.getInt("attempts") > 0 || row.getBoolean("postponed");
+		String error = row.getString("last_error");
 		String payload = text(row.getBytes("beginning"));
 		String shown = cut(payload, PendingMessages.MAX_PAYLOAD_LENGTH);
 		return new PendingMessages.Row(row.getString("id"), name, Instant.ofEpochMilli(row.getLong("due_at")),
 				row.getInt("attempts"), retry ? Instant.ofEpochMilli(row.getLong("next_at")) : null,
-				row.getString("last_error"), shown, shown.length() < payload.length());
+				(error != null) ? ErrorText.read(error) : null, shown, shown.length() < payload.length());
 	}
 
 }

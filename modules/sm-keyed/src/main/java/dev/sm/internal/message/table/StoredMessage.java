@@ -58,6 +58,12 @@ public record StoredMessage(String inbox, String hash, long seq, String id, Stri
 		return time.plusNanos(999_999).toEpochMilli();
 	}
 
+	StoredMessage withKey(String key) {
+		return new StoredMessage(this.inbox, this.hash, this.seq, this.id, key, this.timer, this.dueAtEpochMillis,
+				this.nextAtEpochMillis, this.attempts, this.postponed, this.wakeUps, this.payload, this.headers,
+				this.context, this.error, this.readAtNanos);
+	}
+
 	RowId rowId() {
 		return new RowId(this.hash, this.seq, this.id);
 	}
