@@ -158,6 +158,7 @@ final class H2Translation {
 	private static String translateClauses(String sql) {
 		return sql.replaceAll("for share|lock in share mode", "for update")
 			.replace(" if(", " casewhen(")
+			.replace("sha2(entry_value, 256)", "rawtohex(hash('SHA-256', entry_value))")
 			.replaceAll(" m force index \\(\\w+\\)", "")
 			.replace("delete m from", "delete from")
 			.replaceAll("^(insert into \\S+) as n (.*) returning (.*)", "select $3 from final table ($1 $2) n");

@@ -6,10 +6,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.fixture.MySqlSetup;
 import dev.sm.internal.fence.OtherThread;
 import dev.sm.internal.ownership.ShardLifecycleInterceptor.Event;
 import dev.sm.internal.state.table.InMemoryStateTable;
@@ -19,6 +21,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.dao.TransientDataAccessResourceException;
@@ -80,6 +86,28 @@ class KeyedStateContractTests {
 
 		MySqlWithoutAutoCommit() {
 			super(StateDatabases.mySqlWithoutAutoCommit());
+		}
+
+	}
+
+	@Nested
+	@Tag("nightly")
+	@ParameterizedClass
+	@EnumSource(MySqlSetup.class)
+	class EachDriver extends DatabaseContract {
+
+		EachDriver(MySqlSetup setup) {
+			super(StateDatabases.of(setup, ""));
+		}
+
+	}
+
+	@Nested
+	@Tag("full")
+	class MySqlPreparedInLatin1 extends DatabaseContract {
+
+		MySqlPreparedInLatin1() {
+			super(StateDatabases.of(MySqlSetup.MYSQL_PREPARED, "&characterEncoding=ISO-8859-1"));
 		}
 
 	}
@@ -205,6 +233,42 @@ class KeyedStateContractTests {
 			assertThat(withoutExpiry.durable("brief", Integer.class).scan()).hasSize(1);
 			assertThat(withoutExpiry.durable("short", Integer.class).scan()).hasSize(1);
 			states.forEach((state) -> assertThat(state.update("old", (none) -> (none == null) ? 7 : 0)).isEqualTo(7));
+			owner.on(Event.DROP);
+		}
+
+		@ParameterizedTest
+		@ValueSource(ints = { 1, 7_000, 100_000 })
+		void keysAndValuesKeepEachByte(int repeats) throws Exception {
+			String text = "\u0141\u00e4\u4e2d'\"\\\0";
+			Map<String, String> expected = Map.of(text + "\ud83d\ude00", text.repeat(repeats), text.repeat(5_000),
+					"small");
+			Owner owner = nextOwner(0);
+			for (KeyedState<String> state : List.of(owner.durable("notes", String.class),
+					owner.writeBehind("drafts", String.class))) {
+				expected.forEach((key, value) -> state.update(key, (none) -> value + "first"));
+				owner.runPeriodicTasks();
+				expected.forEach((key, value) -> state.update(key, (first) -> first.replace("first", "")));
+				owner.runPeriodicTasks();
+				// The messages of assertions would be too long with the texts.
+				assertThat(Set.copyOf(state.scan().toList()).equals(expected.entrySet())).isTrue();
+				expected.keySet().forEach(state::remove);
+				owner.runPeriodicTasks();
+				assertThat(state.scan().count()).isZero();
+			}
+			owner.on(Event.DROP);
+		}
+
+		@Test
+		void keyThatIsTooLongOrNoUnicodeGetsNoValue() throws Exception {
+			Owner owner = nextOwner(CACHE);
+			for (KeyedState<Integer> state : List.of(owner.durable("seats", Integer.class), counts(owner))) {
+				assertThatIllegalArgumentException().isThrownBy(() -> state.update("a\ud83d", (none) -> 1))
+					.withMessageContaining("surrogate");
+				assertThatIllegalArgumentException().isThrownBy(() -> state.update("k".repeat(65_537), (none) -> 1))
+					.withMessageContainingAll("65537 bytes", "65536");
+				owner.runPeriodicTasks();
+				assertThat(state.scan()).isEmpty();
+			}
 			owner.on(Event.DROP);
 		}
 

@@ -289,8 +289,8 @@ public final class WriteThrough implements DurableStrategy {
 		Access access = this.cache.beginWrite(key);
 		Outcome outcome = Outcome.UNKNOWN;
 		try {
-			if (write.outbox().isEmpty()
-					&& (write.receipts().isEmpty() || this.table.canCommitReceiptsWith(write.after()))) {
+			if (write.outbox().isEmpty() && (write.receipts().isEmpty()
+					|| this.table.canCommitReceiptsWith(write.after(), write.receipts()))) {
 				replace(key, shard, expiry, write, (expected) -> this.table.replaceAndCommit(key, expected,
 						write.after(), write.receipts(), shard));
 			}

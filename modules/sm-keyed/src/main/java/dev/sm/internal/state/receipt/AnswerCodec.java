@@ -16,7 +16,6 @@ import dev.sm.json.ValueMapper;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.DataRetrievalFailureException;
-import org.springframework.util.Assert;
 
 /**
  * Converts the answers that one state's {@code invokeOnce} returns to and from the JSON
@@ -55,10 +54,7 @@ public final class AnswerCodec {
 	 * the answer
 	 */
 	public byte[] write(@Nullable Object answer, Class<?> type) {
-		byte[] json = (answer != null) ? codecOf(type).copy(answer).json() : JSON_NULL;
-		Assert.isTrue(json.length <= MAX_ANSWER_BYTES, () -> this.subject + " must have at most " + MAX_ANSWER_BYTES
-				+ " bytes of JSON (was " + json.length + "). Return a smaller answer");
-		return json;
+		return (answer != null) ? codecOf(type).copy(answer, null, MAX_ANSWER_BYTES).json() : JSON_NULL;
 	}
 
 	/**

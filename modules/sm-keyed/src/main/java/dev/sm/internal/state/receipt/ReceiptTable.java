@@ -5,6 +5,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.jdbc.Statements;
@@ -36,7 +38,7 @@ public final class ReceiptTable {
 			select v.* from (values %s) v, written""";
 
 	private static final String PAGE_OF_EXPIRED = """
-			select request_hash from %s where expires_at <= ? order by expires_at limit %s""";
+			select request_hash, expires_at from %s where expires_at between ? and ? order by expires_at limit %s""";
 
 	/**
 	 * Deletes receipts by their request hashes if they are still expired. The expiry is
@@ -113,22 +115,27 @@ public final class ReceiptTable {
 	}
 
 	/**
-	 * Deletes one page of expired receipts, and returns whether any were deleted. If
-	 * another instance has deleted the page first, the result is false, which leaves the
+	 * Deletes one page of expired receipts, and returns where the next page begins. If
+	 * another instance has deleted the page first, the result is empty, which leaves the
 	 * remaining pages to that instance.
+	 * @param fromEpochMillis skips the rows of earlier pages, which the index keeps for
+	 * as long as an older transaction is open
 	 */
-	public boolean deleteExpiredPage(Connection connection, long nowEpochMillis) throws SQLException {
-		List<String> requestHashes = IndexedStatements.query(connection, this.timeoutSeconds,
-				PAGE_OF_EXPIRED.formatted(this.table, PAGE_ROWS), List.of(nowEpochMillis),
-				(row, number) -> row.getString(1));
-		if (requestHashes.isEmpty()) {
-			return false;
+	public OptionalLong deleteExpiredPage(Connection connection, long fromEpochMillis, long nowEpochMillis)
+			throws SQLException {
+		List<Map.Entry<String, Long>> page = IndexedStatements.query(connection, this.timeoutSeconds,
+				PAGE_OF_EXPIRED.formatted(this.table, PAGE_ROWS), List.of(fromEpochMillis, nowEpochMillis),
+				(row, number) -> Map.entry(row.getString(1), row.getLong(2)));
+		if (page.isEmpty()) {
+			return OptionalLong.empty();
 		}
+		List<String> requestHashes = page.stream().map(Map.Entry::getKey).toList();
 		String delete = (this.dialect == Dialect.MYSQL) ? DELETE_EXPIRED_MYSQL : DELETE_EXPIRED;
 		List<Object> parameters = new ArrayList<>(requestHashes);
 		parameters.add(nowEpochMillis);
-		return IndexedStatements.execute(connection, this.timeoutSeconds,
-				delete.formatted(this.table, Statements.placeholders(requestHashes.size())), parameters) > 0;
+		int deleted = IndexedStatements.execute(connection, this.timeoutSeconds,
+				delete.formatted(this.table, Statements.placeholders(requestHashes.size())), parameters);
+		return (deleted > 0) ? OptionalLong.of(page.get(page.size() - 1).getValue()) : OptionalLong.empty();
 	}
 
 }

@@ -10,11 +10,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 import javax.sql.DataSource;
 
@@ -28,14 +31,18 @@ import dev.sm.internal.fence.EpochTable.Row;
 import dev.sm.internal.fence.JdbcFencedTransactions;
 import dev.sm.internal.fence.OpenTransactions.TransactionState;
 import dev.sm.internal.jdbc.ApplicationPool;
+import dev.sm.internal.jdbc.Batches;
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.jdbc.JpaSessions;
 import dev.sm.internal.jdbc.SqlErrors;
 import dev.sm.internal.jdbc.Statements;
+import dev.sm.internal.keyed.Limits;
+import dev.sm.internal.keyed.sql.PacketLimit;
 import dev.sm.internal.keyed.sql.PortableName;
 import dev.sm.internal.keyed.sql.SharedStatement;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.schema.Schema;
+import dev.sm.internal.schema.Sha256;
 import dev.sm.internal.state.key.StateKey;
 import dev.sm.internal.state.receipt.Receipt;
 import dev.sm.internal.state.receipt.ReceiptTable;
@@ -110,7 +117,7 @@ public final class JdbcStateTable extends StateTable {
 
 	private final int defaultIsolation;
 
-	private final long maxWriteBytes;
+	private final PacketLimit packets;
 
 	private final RecentWrites flushedKeys = new RecentWrites(REMEMBERED_FLUSHED_KEYS, System.nanoTime());
 
@@ -138,7 +145,7 @@ public final class JdbcStateTable extends StateTable {
 					this.sql.timeoutSeconds());
 			this.supportsCombinedWrite = Dialect.isPostgreSqlWithoutCitus(connection);
 			this.defaultIsolation = connection.getTransactionIsolation();
-			this.maxWriteBytes = this.sql.readMaxWriteBytes(connection);
+			this.packets = PacketLimit.of(connection);
 		}
 		catch (SQLException ex) {
 			throw new IllegalStateException("The database for keyed states failed: " + ex.getMessage(), ex);
@@ -149,8 +156,8 @@ public final class JdbcStateTable extends StateTable {
 	}
 
 	@Override
-	public long maxWriteBytes() {
-		return this.maxWriteBytes;
+	public PacketLimit packets() {
+		return this.packets;
 	}
 
 	@Override
@@ -276,7 +283,9 @@ public final class JdbcStateTable extends StateTable {
 	 * @param seconds how long to wait for the lock
 	 */
 	public StateRow lock(StateKey key, int seconds) {
-		List<Object> parameters = keyArgs(key, keyBytes(key), StateRow.nextVersion());
+		byte[] keyBytes = keyBytes(key);
+		this.packets.requireFits(() -> "A key of state '" + key.state() + "'", keyBytes);
+		List<Object> parameters = keyArgs(key, keyBytes, StateRow.nextVersion());
 		return inCurrentTransaction((connection) -> {
 			String lockAndRead = this.sql.lockAndReadRow();
 			if (lockAndRead == null) {
@@ -308,9 +317,14 @@ public final class JdbcStateTable extends StateTable {
 	 * exists.
 	 */
 	public void insertReceipts(StateKey key, List<Receipt> receipts) {
-		if (!receipts.isEmpty()) {
-			inCurrentTransaction((connection) -> this.receiptTable.insert(connection, key, receipts));
+		for (List<Receipt> batch : batches(receipts)) {
+			inCurrentTransaction((connection) -> this.receiptTable.insert(connection, key, batch));
 		}
+	}
+
+	private List<List<Receipt>> batches(List<Receipt> receipts) {
+		return Batches.split(receipts, StateSql.PAGE_ROWS, this.packets.batchBytes(),
+				(receipt) -> receipt.answer().length);
 	}
 
 	/** Reads receipts. This thread must have no transaction. */
@@ -324,20 +338,21 @@ public final class JdbcStateTable extends StateTable {
 	 * connection is returned to the pool between pages.
 	 */
 	public void deleteExpiredReceipts(long nowEpochMillis) {
-		boolean more = true;
-		while (more) {
-			more = onSeparateConnection(
-					(connection) -> this.receiptTable.deleteExpiredPage(connection, nowEpochMillis));
+		OptionalLong next = OptionalLong.of(Long.MIN_VALUE);
+		while (next.isPresent()) {
+			long fromEpochMillis = next.getAsLong();
+			next = onSeparateConnection(
+					(connection) -> this.receiptTable.deleteExpiredPage(connection, fromEpochMillis, nowEpochMillis));
 		}
 	}
 
 	/**
 	 * Whether {@link #replaceAndCommit} can insert receipts together with a row. This is
 	 * not possible for a row without a value, because deleting a missing row runs no
-	 * statement.
+	 * statement, nor for more receipts than one statement takes.
 	 */
-	public boolean canCommitReceiptsWith(StateRow row) {
-		return this.supportsCombinedWrite && row.json != null;
+	public boolean canCommitReceiptsWith(StateRow row, List<Receipt> receipts) {
+		return this.supportsCombinedWrite && row.json != null && batches(receipts).size() == 1;
 	}
 
 	/**
@@ -417,15 +432,18 @@ public final class JdbcStateTable extends StateTable {
 	 */
 	private boolean replace(Connection connection, StateKey key, StateRow expected, StateRow next,
 			List<Receipt> receipts, String condition, List<Object> parameters) throws SQLException {
+		// The old and the new value may each fit into a packet, but not both.
+		boolean byHash = this.packets.isLimited() && expected.json != null
+				&& (long) expected.jsonBytes() + next.jsonBytes() > this.packets.batchBytes();
 		String sql;
 		List<Object> all;
 		if (next.json == null) {
-			sql = this.sql.deleteUnchangedRow(condition);
-			all = unchangedRowArgs(key, expected);
+			sql = this.sql.deleteUnchangedRow(byHash, condition);
+			all = unchangedRowArgs(key, expected, byHash);
 		}
 		else if (expected != StateRow.ABSENT) {
-			sql = this.sql.updateUnchangedRow(condition);
-			all = unchangedRowArgs(key, expected);
+			sql = this.sql.updateUnchangedRow(byHash, condition);
+			all = unchangedRowArgs(key, expected, byHash);
 			all.addAll(0, List.of(next.version, next.json, next.writtenAtEpochMillis));
 		}
 		else {
@@ -525,17 +543,41 @@ public final class JdbcStateTable extends StateTable {
 
 	@Override
 	public Stream<Map.Entry<String, StateRow>> scan(String service, String state) {
-		return pages(this.sql.pageOfRows(StateSql.PAGE_ROWS), List.of(PortableName.of(service), state),
-				(result, number) -> Map.entry(new String(result.getBytes(4), StandardCharsets.UTF_8), mapRow(result)))
+		return scan(service, state, StateSql.PAGE_ROWS);
+	}
+
+	private Stream<Map.Entry<String, StateRow>> scan(String service, String state, int pageRows) {
+		List<Object> parameters = List.of(PortableName.of(service), state);
+		Stream<PagedRow> rows = pages(this.sql.pageOfRows(pageRows), parameters,
+				(result, number) -> new PagedRow(result.getString(5), mapEntry(result)))
 			.flatMap(List::stream);
+		// Begin a new stream. An iterator would otherwise read all large rows of a page
+		// before it returns the first.
+		return StreamSupport.stream(rows.spliterator(), false).mapMulti((row, entries) -> {
+			if (row.entry() != null) {
+				entries.accept(row.entry());
+			}
+			else {
+				// finds nothing if the row was deleted since its page was read
+				this.jdbc.execute((Connection connection) -> Statements.query(connection, 0, this.sql.largeRow(),
+						concat(parameters, List.of(row.hash())),
+						(result, number) -> Objects.requireNonNull(mapEntry(result))))
+					.forEach(entries);
+			}
+		});
+	}
+
+	private static Map.@Nullable Entry<String, StateRow> mapEntry(ResultSet result) throws SQLException {
+		byte[] key = result.getBytes(4);
+		return (key != null) ? Map.entry(new String(key, StandardCharsets.UTF_8), mapRow(result)) : null;
 	}
 
 	@Override
 	public List<StateRow> sample(String service, String state, int limit) {
-		return pages(this.sql.pageOfRows(limit), List.of(PortableName.of(service), state),
-				(result, number) -> mapRow(result))
-			.flatMap(List::stream)
+		AtomicLong bytes = new AtomicLong();
+		return scan(service, state, limit).map(Map.Entry::getValue)
 			.limit(limit)
+			.takeWhile((row) -> bytes.getAndAdd(row.jsonBytes()) < Limits.MAX_JSON_BYTES)
 			.toList();
 	}
 
@@ -626,8 +668,9 @@ public final class JdbcStateTable extends StateTable {
 	}
 
 	/** Returns the SQL parameters that match a key's row only if it is unchanged. */
-	private static List<Object> unchangedRowArgs(StateKey key, StateRow row) {
-		return keyArgs(key, row.version, row.writtenAtEpochMillis, (row.json != null) ? row.json : new byte[0]);
+	private static List<Object> unchangedRowArgs(StateKey key, StateRow row, boolean byHash) {
+		byte[] json = (row.json != null) ? row.json : new byte[0];
+		return keyArgs(key, row.version, row.writtenAtEpochMillis, byHash ? Sha256.of(json) : json);
 	}
 
 	private static List<Object> concat(List<Object> first, List<Object> second) {
@@ -636,8 +679,12 @@ public final class JdbcStateTable extends StateTable {
 		return all;
 	}
 
-	private static byte[] keyBytes(StateKey key) {
-		return key.key().getBytes(StandardCharsets.UTF_8);
+	/**
+	 * A row of a page.
+	 *
+	 * @param entry is {@code null} if the row is too large for a page
+	 */
+	private record PagedRow(String hash, Map.@Nullable Entry<String, StateRow> entry) {
 	}
 
 	/**

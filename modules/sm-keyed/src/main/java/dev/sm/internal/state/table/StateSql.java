@@ -1,11 +1,6 @@
 package dev.sm.internal.state.table;
 
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.util.List;
-
 import dev.sm.internal.jdbc.Dialect;
-import dev.sm.internal.jdbc.Statements;
 import dev.sm.internal.state.key.KeyLocks;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +43,7 @@ abstract class StateSql {
 
 	private static final String INSERT_ROW = """
 			insert into %s (service, state, key_hash, entry_key, version, entry_value, written_at)
-			select * from %s where 1 = 1 %s""";
+			select %s where 1 = 1 %s""";
 
 	/**
 	 * Updates the row of a key only if its version, write time and value are unchanged.
@@ -59,19 +54,29 @@ abstract class StateSql {
 	 */
 	private static final String UPDATE_UNCHANGED_ROW = """
 			update %s set version = ?, entry_value = ?, written_at = ? where service = ? and state = ? and key_hash = ?
-			  and version = ? and written_at = ? and coalesce(entry_value, '') = ? %s""";
+			  and version = ? and written_at = ? and %s = ? %s""";
 
 	private static final String DELETE_UNCHANGED_ROW = """
 			delete from %s where service = ? and state = ? and key_hash = ?
-			  and version = ? and written_at = ? and coalesce(entry_value, '') = ? %s""";
+			  and version = ? and written_at = ? and %s = ? %s""";
 
 	private static final String DELETE_ROWS = "delete from %s where (%s) and version - ? %s and %s";
 
 	private static final String FENCE_CHECK = "(select count(*) from (select %s from %s where (%s) %s) e) = %s";
 
+	/**
+	 * Leaves out the content of large rows, so that the limit on rows is also one on
+	 * bytes.
+	 */
 	private static final String PAGE_OF_ROWS = """
-			select version, entry_value, written_at, entry_key, key_hash from %s
-			where service = ? and state = ? and key_hash > ? order by key_hash limit %s""";
+			select version, case when %3$s then entry_value end, written_at, case when %3$s then entry_key end, key_hash
+			from %1$s
+			where service = ? and state = ? and key_hash > ? order by key_hash limit %2$s""";
+
+	private static final String IS_SMALL = "octet_length(entry_key) + coalesce(octet_length(entry_value), 0) <= 65536";
+
+	private static final String LARGE_ROW = """
+			select version, entry_value, written_at, entry_key from %s where service = ? and state = ? and key_hash = ?""";
 
 	private static final String PAGE_OF_EXPIRED_KEYS = """
 			select key_hash from %s
@@ -124,15 +129,28 @@ abstract class StateSql {
 	 * @param condition further SQL for the where clause, beginning with "and", or empty
 	 */
 	String insertRow(String condition) {
-		return INSERT_ROW.formatted(this.table, valuesTable(1), condition);
+		return INSERT_ROW.formatted(this.table, newRow(), condition);
 	}
 
-	String updateUnchangedRow(String condition) {
-		return UPDATE_UNCHANGED_ROW.formatted(this.table, condition);
+	/** Returns the select list and the source of {@link #INSERT_ROW}. */
+	String newRow() {
+		return "* from " + valuesTable(1);
 	}
 
-	String deleteUnchangedRow(String condition) {
-		return DELETE_UNCHANGED_ROW.formatted(this.table, condition);
+	/**
+	 * @param byHash whether the expected value is given as its SHA-256 hash, which only
+	 * MySQL and MariaDB need
+	 */
+	String updateUnchangedRow(boolean byHash, String condition) {
+		return UPDATE_UNCHANGED_ROW.formatted(this.table, comparedValue(byHash), condition);
+	}
+
+	String deleteUnchangedRow(boolean byHash, String condition) {
+		return DELETE_UNCHANGED_ROW.formatted(this.table, comparedValue(byHash), condition);
+	}
+
+	private static String comparedValue(boolean byHash) {
+		return byHash ? "sha2(entry_value, 256)" : "coalesce(entry_value, '')";
 	}
 
 	/**
@@ -168,7 +186,11 @@ abstract class StateSql {
 	}
 
 	String pageOfRows(int rows) {
-		return PAGE_OF_ROWS.formatted(this.table, rows);
+		return PAGE_OF_ROWS.formatted(this.table, rows, IS_SMALL);
+	}
+
+	String largeRow() {
+		return LARGE_ROW.formatted(this.table);
 	}
 
 	String pageOfExpiredKeys() {
@@ -193,11 +215,6 @@ abstract class StateSql {
 	/** Like {@link #timeoutSeconds}, for the insert, update or delete of a single row. */
 	int singleRowTimeoutSeconds() {
 		return timeoutSeconds();
-	}
-
-	/** Returns the maximum total size of the values that one statement can write. */
-	long readMaxWriteBytes(Connection connection) throws SQLException {
-		return Long.MAX_VALUE;
 	}
 
 	private static final class ForPostgreSql extends StateSql {
@@ -272,21 +289,21 @@ abstract class StateSql {
 			return UPSERT_ROWS.formatted(this.table, valuesTable(rows), fenceCheck, STORED_NOT_NEWER);
 		}
 
+		/** Parameters that feed an insert directly get the types of its columns. */
 		@Override
-		String valuesTable(int rows) {
-			return "(" + repeat("select ? a, ? b, ? c, ? d, ? e, ? f, ? g", rows, " union all ") + ") v";
+		String newRow() {
+			return "?, ?, ?, ?, ?, ?, ? from dual";
 		}
 
 		/**
-		 * Returns 45% of {@code max_allowed_packet}, because escaping may double the size
-		 * of a value, and the rest of the statement needs space too.
+		 * The first query returns no row, and gives the columns the types of the table.
+		 * In a server-side prepared statement, MySQL would otherwise make each of them a
+		 * varchar, and cut a value after 64 KB without an error.
 		 */
 		@Override
-		long readMaxWriteBytes(Connection connection) throws SQLException {
-			long packet = Statements
-				.query(connection, 0, "select @@max_allowed_packet", List.of(), (row, number) -> row.getLong(1))
-				.get(0);
-			return packet * 45 / 100;
+		String valuesTable(int rows) {
+			return "(select service a, state b, key_hash c, entry_key d, version e, entry_value f, written_at g from "
+					+ this.table + " where false" + " union all select ?, ?, ?, ?, ?, ?, ?".repeat(rows) + ") v";
 		}
 
 	}

@@ -1,11 +1,14 @@
 package dev.sm.internal.state.table;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 import dev.sm.internal.fence.DatabaseLease;
+import dev.sm.internal.keyed.Limits;
+import dev.sm.internal.keyed.sql.PacketLimit;
 import dev.sm.internal.state.key.StateKey;
 import dev.sm.shard.Shard;
 
@@ -33,9 +36,29 @@ public abstract sealed class StateTable permits JdbcStateTable, InMemoryStateTab
 		return shortTimeout;
 	}
 
-	/** Returns how many bytes of keys and values one {@link #write} may have. */
-	public long maxWriteBytes() {
-		return Long.MAX_VALUE;
+	/** Returns how large the statement of a write may be. */
+	public PacketLimit packets() {
+		return PacketLimit.NONE;
+	}
+
+	/**
+	 * Returns the result of a change, unless this table cannot store it. In a group or a
+	 * buffer, such a row would fail the writes of others. Only a new key is checked, so
+	 * that a value from a release without limits can still be changed.
+	 * @throws IllegalArgumentException if the key or the row is not storable
+	 */
+	public StateRow requireStorable(StateKey key, StateRow current, StateRow next) {
+		if (next != current && next.json != null) {
+			if (current.json == null) {
+				Limits.requireKey(key.key(), () -> "A key of state '" + key.state() + "'");
+			}
+			packets().requireFits(() -> "A value of state '" + key.state() + "'", keyBytes(key), next.json);
+		}
+		return next;
+	}
+
+	static byte[] keyBytes(StateKey key) {
+		return key.key().getBytes(StandardCharsets.UTF_8);
 	}
 
 	/**
@@ -74,7 +97,7 @@ public abstract sealed class StateTable permits JdbcStateTable, InMemoryStateTab
 	 */
 	public abstract Stream<Map.Entry<String, StateRow>> scan(String service, String state);
 
-	/** Returns some rows of a state, up to a limit. */
+	/** Returns some rows of a state, up to a limit, and fewer if they are large. */
 	public abstract List<StateRow> sample(String service, String state, int limit);
 
 	/**

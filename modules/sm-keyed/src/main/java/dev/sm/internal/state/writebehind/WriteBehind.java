@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 
 import dev.sm.internal.concurrent.ThrottledLogger;
 import dev.sm.internal.fence.OpenTransactions.Outcome;
+import dev.sm.internal.jdbc.Batches;
 import dev.sm.internal.keyed.RunningChange;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.state.key.KeyLocks;
@@ -33,7 +34,6 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 import org.springframework.dao.TransientDataAccessResourceException;
-import org.springframework.util.Assert;
 
 /**
  * The strategy for the write-behind states of one service: an update changes only memory,
@@ -48,11 +48,6 @@ public final class WriteBehind implements WriteStrategy {
 
 	/** The most rows that one statement writes. */
 	private static final int BATCH_ROWS = 500;
-
-	/**
-	 * The most bytes that several rows in one statement may have together.
-	 */
-	private static final int BATCH_BYTES = 1024 * 1024;
 
 	/** The estimated size of a buffered change, without its key and value. */
 	private static final int ROW_OVERHEAD_BYTES = 200;
@@ -208,7 +203,6 @@ public final class WriteBehind implements WriteStrategy {
 				return;
 			}
 			Change unwritten = new Change(key, shard, next);
-			requireWritable(unwritten);
 			Access write = this.cache.beginWrite(key);
 			Outcome outcome = Outcome.ROLLED_BACK;
 			try {
@@ -222,17 +216,6 @@ public final class WriteBehind implements WriteStrategy {
 		finally {
 			this.runningChanges.remove(key, running);
 		}
-	}
-
-	/**
-	 * Refuses a change that no statement can carry. In a buffer it would fail every
-	 * flush, and so stop the updates of all other keys.
-	 */
-	private void requireWritable(Change change) {
-		Assert.isTrue(sizeOf(change) <= this.table.maxWriteBytes(),
-				() -> "A value of state '" + change.key().state() + "' needs " + sizeOf(change)
-						+ " bytes, and the database takes " + this.table.maxWriteBytes()
-						+ ". Store less under one key, or raise 'max_allowed_packet'");
 	}
 
 	private synchronized void addToBuffer(Buffer buffer, Change change) {
@@ -432,20 +415,9 @@ public final class WriteBehind implements WriteStrategy {
 	 * refuses one, because a shard has a later owner.
 	 */
 	private boolean writeInChunks(List<Change> changes) {
-		long maxSize = Math.min(BATCH_BYTES, this.table.maxWriteBytes());
-		int from = 0;
-		long size = 0;
-		for (int to = 1; to <= changes.size(); to++) {
-			size += sizeOf(changes.get(to - 1));
-			if (to == changes.size() || to - from == BATCH_ROWS || size + sizeOf(changes.get(to)) > maxSize) {
-				if (!this.table.write(changes.subList(from, to))) {
-					return false;
-				}
-				from = to;
-				size = 0;
-			}
-		}
-		return true;
+		return Batches.split(changes, BATCH_ROWS, this.table.packets().batchBytes(), WriteBehind::sizeOf)
+			.stream()
+			.allMatch(this.table::write);
 	}
 
 	/**

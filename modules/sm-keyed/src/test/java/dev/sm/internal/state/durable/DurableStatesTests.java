@@ -268,7 +268,8 @@ class DurableStatesTests {
 		void writeBehindValueAboveThePacketSizeIsRejectedAndOtherValuesAreWritten() {
 			KeyedState<String> notes = this.owner.writeBehind("notes", String.class);
 			int packet = this.jdbc.queryForObject("select @@max_allowed_packet", Integer.class);
-			assertThatIllegalArgumentException().isThrownBy(() -> notes.update("huge", (none) -> "x".repeat(packet)))
+			assertThatIllegalArgumentException()
+				.isThrownBy(() -> notes.update("huge", (none) -> "'".repeat(packet / 2)))
 				.withMessageContaining("max_allowed_packet");
 			List.of("a", "b").forEach((key) -> notes.update(key, (none) -> "'".repeat(packet * 44 / 100)));
 			this.owner.runPeriodicTasks();
@@ -354,8 +355,8 @@ class DurableStatesTests {
 
 		@Test
 		void keysDifferWhenTheirCharactersDiffer() {
-			List<String> keys = List.of("a", "A", "a ", "\u00e4", "a\u0308", "", "a\0", "\ud83d\ude00", "\ud83d", "?",
-					"k".repeat(70_000), "k".repeat(70_001));
+			List<String> keys = List.of("a", "A", "a ", "\u00e4", "a\u0308", "", "a\0", "\ud83d\ude00", "?",
+					"k".repeat(65_535), "k".repeat(65_536));
 			keys.forEach((key) -> this.texts.update(key, (none) -> none + "-" + keys.indexOf(key)));
 			this.texts.update("empty", (none) -> "");
 			this.texts.update("removed", (none) -> "soon");

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.fixture.MySqlSetup;
 import dev.sm.internal.fence.OtherThread;
 import dev.sm.internal.fence.TestDatabase;
 import dev.sm.internal.jdbc.Dialect;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import org.springframework.dao.DataRetrievalFailureException;
 import org.springframework.dao.OptimisticLockingFailureException;
@@ -133,6 +136,18 @@ class InvokeOnceContractTests {
 
 	}
 
+	@Nested
+	@Tag("nightly")
+	@ParameterizedClass
+	@EnumSource(MySqlSetup.class)
+	class EachDriver extends OnServer {
+
+		EachDriver(MySqlSetup setup) {
+			super(StateDatabases.of(setup, ""));
+		}
+
+	}
+
 	abstract static class Contract {
 
 		Owner owner;
@@ -216,6 +231,13 @@ class InvokeOnceContractTests {
 			book(this.balances, "a", 5);
 			assertThat(this.balances.invokeOnce("bob", "a", "book 5", Long.class, (entry) -> 7L)).isEqualTo(7);
 			assertThat(book(this.owner.durable("points", Long.class), "a", 9)).isEqualTo(9);
+		}
+
+		@Test
+		void requestIdThatIsTooLongChangesNothing() {
+			assertThatIllegalArgumentException().isThrownBy(() -> book(this.balances, "i".repeat(65_537), 1))
+				.withMessageContainingAll("request id", "'balances'", "65537 bytes", "65536");
+			assertThat(book(this.balances, "i".repeat(65_536), 2)).isEqualTo(2);
 		}
 
 		@Test

@@ -2,16 +2,21 @@ package dev.sm.internal.state.table;
 
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 import dev.sm.internal.fence.TestDatabase;
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.keyed.Limits;
 import dev.sm.internal.ownership.LosableShard;
 import dev.sm.internal.ownership.TestShard;
 import dev.sm.internal.state.Owner;
 import dev.sm.internal.state.key.StateKey;
+import dev.sm.internal.state.receipt.Receipt;
 import dev.sm.internal.state.table.StateTable.Change;
 import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedState;
@@ -54,6 +59,37 @@ class JdbcStateTableTests {
 			assertThat(write(KEY, StateRow.ABSENT)).isTrue();
 			assertThat(text(KEY)).isNull();
 			assertThat(neighbours).map(this::text).containsOnly("stored");
+		}
+
+		@Test
+		void scanReadsEachLargeRowOnlyWhenItIsNeeded() {
+			List.of(KEY, OTHER_KEY).forEach((key) -> write(key, row("x".repeat(70_000))));
+			Iterator<Map.Entry<String, StateRow>> rows = this.table.scan(KEY.service(), KEY.state()).iterator();
+			assertThat(this.database.stepsOf(() -> assertThat(rows.next().getValue().json).hasSize(70_000)))
+				.containsExactly(Step.READ, Step.READ);
+			this.database.admin.update("delete from durable_keyed_state");
+			assertThat(rows).isExhausted();
+		}
+
+		@Test
+		void storedValueOfAKeyThatIsNowRejectedCanBeReadChangedAndRemoved() {
+			KeyedState<Integer> seats = this.owner.durable("seats", Integer.class);
+			for (String key : List.of("k".repeat(70_000), "a\ud83d")) {
+				write(new StateKey("orders", "seats", key), row("1"));
+				assertThat(seats.scan()).hasSize(1);
+				assertThat(seats.get(key)).isOne();
+				assertThat(seats.update(key, (one) -> one + 1)).isEqualTo(2);
+				seats.remove(key);
+				assertThat(seats.scan()).isEmpty();
+			}
+		}
+
+		@Test
+		void valueThatIsTooLargeIsRejected() {
+			KeyedState<String> notes = this.owner.durable("notes", String.class);
+			assertThatIllegalArgumentException()
+				.isThrownBy(() -> notes.update("ada", (none) -> "x".repeat(Limits.MAX_JSON_BYTES - 1)))
+				.withMessageContainingAll("'notes'", "16777217 bytes", "16777216");
 		}
 
 		@Test
@@ -189,6 +225,37 @@ class JdbcStateTableTests {
 			assertThatIllegalArgumentException()
 				.isThrownBy(() -> notes.update("half", (none) -> "'".repeat(TestDatabase.MAX_PACKET_BYTES / 2)))
 				.withMessageContaining("max_allowed_packet");
+		}
+
+		@Test
+		void durableValueThatExceedsThePacketIsRejectedBeforeItJoinsAGroup() {
+			KeyedState<String> notes = this.owner.durable("notes", String.class);
+			assertThatIllegalArgumentException()
+				.isThrownBy(() -> notes.update("half", (none) -> "x".repeat(TestDatabase.MAX_PACKET_BYTES / 2)))
+				.withMessageContainingAll("'notes'", "5006 bytes", "10000");
+			assertThat(notes.scan()).isEmpty();
+		}
+
+		@Test
+		void largeValueIsComparedByItsHashSoThatItsSuccessorFitsIntoThePacket() {
+			StateRow large = row("x".repeat(TestDatabase.MAX_PACKET_BYTES / 2));
+			write(KEY, large);
+			StateRow other = new StateRow(large.version, row("y".repeat(large.jsonBytes())).json,
+					large.writtenAtEpochMillis);
+			List<String> statements = this.database.recordStatements();
+			assertThat(this.table.replace(KEY, other, row("small"))).isFalse();
+			assertThat(this.table.replace(KEY, other, StateRow.ABSENT)).isFalse();
+			assertThat(this.table.replace(KEY, large, row("small"))).isTrue();
+			assertThat(statements).hasSize(3).allMatch((sql) -> sql.contains("sha2("));
+		}
+
+		@Test
+		void receiptsThatDoNotFitIntoOnePacketGetAStatementEach() {
+			List<Receipt> receipts = Stream.of("a", "b")
+				.map((id) -> new Receipt(id, id, new byte[TestDatabase.MAX_PACKET_BYTES / 3], 0))
+				.toList();
+			assertThat(this.database.stepsOf(() -> this.table.insertReceipts(KEY, receipts)))
+				.containsExactly(Step.WRITE, Step.WRITE);
 		}
 
 		@Test
