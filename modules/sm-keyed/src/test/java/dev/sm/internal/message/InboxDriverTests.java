@@ -92,6 +92,21 @@ class InboxDriverTests {
 		assertThatAllArrives();
 	}
 
+	@Tag("nightly")
+	@ParameterizedTest
+	@EnumSource(names = { "MYSQL_PREPARED", "MARIADB" })
+	void messagesArriveThroughATableInLatin1(MySqlSetup setup) {
+		start(setup.server(), setup.url());
+		String convert = "alter table sm_message convert to character set %1$s collate %1$s_bin";
+		setup.server().execute(convert.formatted("latin1"));
+		try {
+			assertThatAllArrives();
+		}
+		finally {
+			setup.server().execute(convert.formatted("utf8mb4"));
+		}
+	}
+
 	/** MariaDB's packet has 16 MB by default. */
 	@Tag("nightly")
 	@ParameterizedTest
