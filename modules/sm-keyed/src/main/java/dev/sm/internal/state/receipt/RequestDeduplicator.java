@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import dev.sm.internal.keyed.Limits;
 import dev.sm.internal.keyed.RunningChange;
 import dev.sm.internal.keyed.sql.RowHash;
 import dev.sm.internal.state.key.KeyLocks;
@@ -68,6 +69,9 @@ public final class RequestDeduplicator {
 			// Guarantee S8: a retry must get the stored answer of the first commit,
 			// instead of running the change again.
 			Receipt earlier = this.finder.find(key, request.hash());
+			if (earlier == null) {
+				Limits.requireRequestId(requestId, key.state());
+			}
 			Receipt receipt = (earlier != null) ? earlier
 					: commitOrFindAgain(key, request.hash(), () -> update.commit(request::newReceipt));
 			return request.answerOf(receipt, earlier != null);
@@ -98,6 +102,10 @@ public final class RequestDeduplicator {
 					+ "' inside a transaction or another change, "
 					+ "whose other writes a retry would repeat. Call it outside, and send a message for those writes");
 		Assert.hasText(requestId, () -> "A request id for state '" + state + "' must not be blank");
+		if (requestId.length() > Limits.MAX_JSON_BYTES) {
+			// Too long even to look for a receipt from a release without limits.
+			Limits.requireRequestId(requestId, state);
+		}
 		Assert.notNull(fingerprint, () -> "A fingerprint for state '" + state + "' must not be null");
 	}
 
