@@ -8,6 +8,7 @@ import java.util.Objects;
 import dev.sm.call.ShardKey;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
+import dev.sm.state.KeyedRows;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 
@@ -20,7 +21,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Sells the seats of a concert in three ways. Each holds a free seat for a buyer until a
+ * Sells the seats of a concert in four ways. Each holds a free seat for a buyer until a
  * deadline, stores that in the seat's row, and answers with the number of the seat.
  */
 @RestController
@@ -54,6 +55,8 @@ class SaleApplication {
 
 	private final KeyedState<Integer> sold;
 
+	private final KeyedRows<Concert> concerts;
+
 	private final Inbox<Hold> holds;
 
 	private final Inbox<Integer> deadlines;
@@ -61,6 +64,7 @@ class SaleApplication {
 	SaleApplication(JdbcTemplate jdbc, KeyedStates states, Inboxes inboxes) {
 		this.jdbc = jdbc;
 		this.sold = states.durable("sold", Integer.class);
+		this.concerts = states.rows("concerts", "id", Concert.class);
 		this.holds = inboxes.batched("holds", Hold.class, (batch) -> {
 			List<Object[]> rows = batch.stream()
 				.map((each) -> new Object[] { each.message().buyer(), each.key(), each.message().seat() })
@@ -82,10 +86,23 @@ class SaleApplication {
 		return this.sold.invoke(concert, (entry) -> {
 			int seat = Objects.requireNonNullElse(entry.getValue(), 0) + 1;
 			entry.setValue(seat);
-			this.holds.send(concert, new Hold(seat, buyer));
-			this.deadlines.schedule(concert, "seat-" + seat, seat, Instant.now().plus(Duration.ofHours(1)));
+			hold(concert, seat, buyer);
 			return seat;
 		});
+	}
+
+	@PostMapping("/sm-rows/{concert}/{buyer}")
+	int withRows(@ShardKey @PathVariable String concert, @PathVariable String buyer) {
+		return this.concerts.update(concert, (old) -> {
+			int seat = old.sold() + 1;
+			hold(concert, seat, buyer);
+			return new Concert(seat);
+		}).sold();
+	}
+
+	private void hold(String concert, int seat, String buyer) {
+		this.holds.send(concert, new Hold(seat, buyer));
+		this.deadlines.schedule(concert, "seat-" + seat, seat, Instant.now().plus(Duration.ofHours(1)));
 	}
 
 	@Transactional
@@ -100,6 +117,9 @@ class SaleApplication {
 	@PostMapping("/skip-locked/{concert}/{buyer}")
 	int withSkipLocked(@PathVariable String concert, @PathVariable String buyer) {
 		return this.jdbc.queryForObject(HOLD_ANY_FREE_SEAT, Integer.class, buyer, concert);
+	}
+
+	record Concert(int sold) {
 	}
 
 	record Hold(int seat, String buyer) {

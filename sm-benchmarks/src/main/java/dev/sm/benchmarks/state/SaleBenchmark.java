@@ -20,13 +20,13 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.util.Assert;
 
 /**
- * Measures a whole ticket sale over HTTP with a durable state, beside a row lock and
- * {@code skip locked}. The module's README has the set-up.
+ * Measures a whole ticket sale over HTTP with a durable state and with rows, beside a row
+ * lock and {@code skip locked}. The module's README has the set-up.
  */
 public final class SaleBenchmark {
 
 	/** The first segment of each path of {@link SaleApplication}. */
-	private static final List<String> VARIANTS = List.of("sm", "row-lock", "skip-locked");
+	private static final List<String> VARIANTS = List.of("sm", "sm-rows", "row-lock", "skip-locked");
 
 	private static final int CLIENTS = 48;
 
@@ -53,26 +53,33 @@ public final class SaleBenchmark {
 		this.jdbc = new JdbcTemplate(new SingleConnectionDataSource(url, true));
 	}
 
+	/**
+	 * Runs the benchmark.
+	 * @param args the names of the variants, or none for all
+	 */
 	public static void main(String[] args) throws IOException {
+		List<String> variants = (args.length > 0) ? List.of(args) : VARIANTS;
+		Assert.isTrue(VARIANTS.containsAll(variants), () -> "The variants are " + VARIANTS);
 		Jvm jvm = Jvm.of(SaleApplication.class, (library) -> !library.matches(EventBenchmark.UNUSED_LIBRARIES)).small();
 		try (Servers servers = new Servers();
 				Fleet fleet = new Fleet(jvm, Files.createDirectory(servers.directory().resolve("sale")))) {
 			DistantDatabase database = new DistantDatabase(servers.postgreSql());
+			SaleBenchmark benchmark = new SaleBenchmark(fleet, database.url());
+			benchmark.jdbc.execute(SaleApplication.TABLES);
 			fleet.start(List.of("--spring.datasource.url=" + database.url(), "--spring.application.name=sale",
 					"--sm.jdbc.initialize-schema=always"));
-			new SaleBenchmark(fleet, database.url()).run(database);
+			benchmark.run(database, variants);
 		}
 	}
 
-	private void run(DistantDatabase database) {
-		this.jdbc.execute(SaleApplication.TABLES);
+	private void run(DistantDatabase database, List<String> variants) {
 		// these turns warm up
 		for (int turn = 0; turn < TURNS; turn++) {
-			VARIANTS.forEach(this::sell);
+			variants.forEach(this::sell);
 		}
 		System.out.println(database.slowDown(this.jdbc));
 		for (int turn = 0; turn < TURNS; turn++) {
-			for (String variant : VARIANTS) {
+			for (String variant : variants) {
 				Result result = sell(variant);
 				System.out.printf("%-12s %,6.0f seats a second, p99 %,5d ms%n", variant, result.seatsPerSecond(),
 						result.p99().toMillis());

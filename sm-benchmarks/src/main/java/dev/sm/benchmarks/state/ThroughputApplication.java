@@ -19,6 +19,7 @@ import dev.sm.call.ShardKey;
 import dev.sm.message.Delivery;
 import dev.sm.message.Inbox;
 import dev.sm.message.Inboxes;
+import dev.sm.state.KeyedRows;
 import dev.sm.state.KeyedState;
 import dev.sm.state.KeyedStates;
 
@@ -34,7 +35,8 @@ import org.springframework.transaction.support.TransactionTemplate;
  * new value of the counter.
  */
 @EnableAutoConfiguration
-@Import({ ThroughputApplication.WithSm.class, ThroughputApplication.Peer.class, ThroughputApplication.Entries.class })
+@Import({ ThroughputApplication.WithSm.class, ThroughputApplication.WithRows.class, ThroughputApplication.Peer.class,
+		ThroughputApplication.Entries.class })
 class ThroughputApplication {
 
 	static final String TABLES = """
@@ -163,6 +165,32 @@ class ThroughputApplication {
 			this.entries.insertAll(LongStream.rangeClosed(last - batch.size() + 1, last)
 				.mapToObj((n) -> new Object[] { key, n })
 				.toList());
+		}
+
+	}
+
+	/** Updates the table that the {@link Peer} updates too. */
+	static class WithRows {
+
+		private final KeyedRows<Counter> counters;
+
+		WithRows(KeyedStates states) {
+			this.counters = states.rows("counter", "id", Counter.class);
+		}
+
+		void add(@ShardKey String key) {
+			this.counters.update(key, (old) -> new Counter(old.n() + 1));
+		}
+
+		void addOnce(@ShardKey(idempotent = true) String key, String requestId) {
+			this.counters.invokeOnce(key, requestId, "add 1", Long.class, (entry) -> {
+				long n = entry.getValue().n() + 1;
+				entry.setValue(new Counter(n));
+				return n;
+			});
+		}
+
+		record Counter(long n) {
 		}
 
 	}

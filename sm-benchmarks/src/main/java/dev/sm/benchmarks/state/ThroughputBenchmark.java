@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 
 import dev.sm.benchmarks.state.ThroughputApplication.Entries;
 import dev.sm.benchmarks.state.ThroughputApplication.Peer;
+import dev.sm.benchmarks.state.ThroughputApplication.WithRows;
 import dev.sm.benchmarks.state.ThroughputApplication.WithSm;
 import dev.sm.system.launcher.Fleet;
 import dev.sm.system.launcher.Servers;
@@ -35,9 +36,10 @@ import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.Assert;
 
 /**
- * Measures durable states and inboxes beside what they replace, with a PostgreSQL that is
- * as far away and commits as slowly as a managed one. The two sides of a case take turns,
- * and the median counts. After each turn, the database must have exactly what was done.
+ * Measures durable states, rows and inboxes beside what they replace, with a PostgreSQL
+ * that is as far away and commits as slowly as a managed one. The two sides of a case
+ * take turns, and the median counts. After each turn, the database must have exactly what
+ * was done.
  * <p>
  * One instance owns all shards, and has the defaults of sm and of the pool. A second one
  * in the same JVM calls it over the port for calls, and sends the backlogs.
@@ -98,6 +100,7 @@ public final class ThroughputBenchmark {
 	private List<Case> cases() {
 		WithSm sm = this.owner.getBean(WithSm.class);
 		WithSm otherSm = this.other.getBean(WithSm.class);
+		WithRows rows = this.owner.getBean(WithRows.class);
 		Peer peer = this.owner.getBean(Peer.class);
 		Peer otherPeer = this.other.getBean(Peer.class);
 		AtomicLong calls = new AtomicLong();
@@ -115,6 +118,12 @@ public final class ThroughputBenchmark {
 		String sqlWithIds = "With request ids, against one SQL statement";
 		DoubleSupplier hotOnce = callsWithIds(1, sm::addOnce);
 		DoubleSupplier hotStatement = callsWithIds(1, peer::addOnceInOneStatement);
+		String rowsLock = "Rows, against select for update and update";
+		String rowsSql = "Rows, against update set n = n + 1";
+		String rowsLockWithIds = "Rows with request ids, against a row lock and a table of ids";
+		String rowsSqlWithIds = "Rows with request ids, against one SQL statement";
+		DoubleSupplier hotRow = hot(rows::add, Effect.COUNTER);
+		DoubleSupplier manyRows = calls(CALLERS, KEYS, rows::add, Effect.COUNTER);
 		String tasks = "Messages, against db-scheduler";
 		return List.of(
 				new Case("hot", lock, "one hot key", 10, hot(sm::add, Effect.COUNTER), hot(peer::add, Effect.COUNTER)),
@@ -147,6 +156,23 @@ public final class ThroughputBenchmark {
 						withoutFlushes(hotStatement)),
 				new Case("many-id-sql", sqlWithIds, "10,000 keys", 0, callsWithIds(KEYS, sm::addOnce),
 						callsWithIds(KEYS, peer::addOnceInOneStatement)),
+				new Case("row-hot", rowsLock, "one hot row", 0, hotRow, hot(peer::add, Effect.COUNTER)),
+				new Case("row-many", rowsLock, "10,000 rows", 0, manyRows,
+						calls(CALLERS, KEYS, peer::add, Effect.COUNTER)),
+				new Case("row-hot-sql", rowsSql, "one hot row", 0, hotRow,
+						hot(peer::addInOneStatement, Effect.COUNTER)),
+				new Case("row-many-sql", rowsSql, "10,000 rows", 0, manyRows,
+						calls(CALLERS, KEYS, peer::addInOneStatement, Effect.COUNTER)),
+				new Case("row-hot-id", rowsLockWithIds, "one hot row", 10, callsWithIds(1, rows::addOnce),
+						callsWithIds(1, peer::addOnce)),
+				new Case("row-five-id", rowsLockWithIds, "five rows", 4, callsWithIds(5, rows::addOnce),
+						callsWithIds(5, peer::addOnce)),
+				new Case("row-many-id", rowsLockWithIds, "10,000 rows", 0.75, callsWithIds(KEYS, rows::addOnce),
+						callsWithIds(KEYS, peer::addOnce)),
+				new Case("row-hot-id-sql", rowsSqlWithIds, "one hot row", 2, callsWithIds(1, rows::addOnce),
+						hotStatement),
+				new Case("row-many-id-sql", rowsSqlWithIds, "10,000 rows", 0, callsWithIds(KEYS, rows::addOnce),
+						callsWithIds(KEYS, peer::addOnceInOneStatement)),
 				new Case("single", tasks, "one at a time", 0.6, backlog(2000, 1, otherSm::send, Effect.ENTRY),
 						backlog(2000, 1, otherPeer::send, Effect.ENTRY)),
 				new Case("batch-1", tasks, "in batches, one for each key", 1.5,
@@ -173,7 +199,7 @@ public final class ThroughputBenchmark {
 			warmUp(cases);
 			String conditions = "%s, a pool of 10, %d callers"
 				.formatted(this.distant.slowDown(this.owner.getBean(JdbcTemplate.class)), CALLERS);
-			System.out.printf("%s%n%-12s %-42s %8s %8s %7s %6s%n", conditions, "case", "operations a second", "sm",
+			System.out.printf("%s%n%-15s %-42s %8s %8s %7s %6s%n", conditions, "case", "operations a second", "sm",
 					"peer", "ratio", "goal");
 			List<ThroughputChart.Bar> bars = cases.stream().map(this::measure).toList();
 			this.owner.getBean(Peer.class).scheduler.stop();
@@ -215,7 +241,7 @@ public final class ThroughputBenchmark {
 		}
 		ThroughputChart.Bar bar = new ThroughputChart.Bar(each.group(), each.label(), median(sm.subList(1, sm.size())),
 				median(peer.subList(1, peer.size())));
-		System.out.printf("%-12s %-42s %,8.0f %,8.0f %7.2f %6s%s%n", each.name(), each.label(), bar.sm(), bar.peer(),
+		System.out.printf("%-15s %-42s %,8.0f %,8.0f %7.2f %6s%s%n", each.name(), each.label(), bar.sm(), bar.peer(),
 				bar.ratio(), (each.goal() > 0) ? each.goal() : "", (bar.ratio() < each.goal()) ? "  missed" : "");
 		return bar;
 	}

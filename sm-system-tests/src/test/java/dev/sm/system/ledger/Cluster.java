@@ -101,6 +101,9 @@ final class Cluster implements AutoCloseable {
 		}
 		else {
 			this.settings.add("--sm.backplane.caches.names=prices");
+			// one bucket counts the groups of one caller, for the whole life of a process
+			this.settings.addAll(List.of("--management.metrics.distribution.slo." + Tills.GROUP_SIZE + "=1",
+					"--management.metrics.distribution.expiry." + Tills.GROUP_SIZE + "=1d"));
 		}
 		if (store == Store.REDIS) {
 			this.settings.add("--spring.data.redis.port=" + this.otherServers.redis());

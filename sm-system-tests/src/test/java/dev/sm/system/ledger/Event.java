@@ -38,6 +38,7 @@ sealed interface Event {
 	/**
 	 * One attempt of the {@link Payers} to get the answer to a payment.
 	 *
+	 * @param wallet the key of a wallet or a till
 	 * @param answer {@code null} if the attempt has failed
 	 */
 	record Payment(long begin, long end, String wallet, int id, Wallets.@Nullable Booking answer) implements Event {
@@ -45,6 +46,21 @@ sealed interface Event {
 		@Override
 		public boolean concerns(String account) {
 			return this.wallet.equals(account);
+		}
+
+	}
+
+	/**
+	 * A process stops, and has counted its transactions for the {@link Tills}.
+	 *
+	 * @param single those with one caller
+	 * @param shared those with several
+	 */
+	record Groups(long begin, long single, long shared) implements Event {
+
+		@Override
+		public boolean concerns(String account) {
+			return false;
 		}
 
 	}

@@ -31,6 +31,8 @@ enum Guarantee {
 
 	S8("a request with an id commits at most once, and every answer is that commit's"),
 
+	S9("an update of a row sees what has committed, whoever wrote it, and overwrites no other write"),
+
 	S10("a change of a class loses the content of no field, in a rolling update or a rollback"),
 
 	M1("a message exists if, and only if, its transaction has committed"),

@@ -36,8 +36,8 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @EnableAutoConfiguration
 @Import({ Accounts.class, Sessions.class, Invoices.class, Workshop.class, SlowWork.class, Bursts.class, Probes.class,
-		Prices.class, Terminals.class, Wallets.class, Counters.class, Cards.class, LedgerApplication.Relay.class,
-		LedgerApplication.Audits.class })
+		Prices.class, Terminals.class, Wallets.class, Tills.class, Counters.class, Cards.class,
+		LedgerApplication.Relay.class, LedgerApplication.Audits.class })
 class LedgerApplication {
 
 	private final Accounts accounts;

@@ -21,11 +21,13 @@ import dev.sm.system.ledger.Event.Announcement;
 import dev.sm.system.ledger.Event.Call;
 import dev.sm.system.ledger.Event.Command;
 import dev.sm.system.ledger.Event.Firing;
+import dev.sm.system.ledger.Event.Groups;
 import dev.sm.system.ledger.Event.Outage;
 import dev.sm.system.ledger.Event.Payment;
 import dev.sm.system.ledger.Event.Quote;
 import dev.sm.system.ledger.Event.Use;
 import dev.sm.system.ledger.InvoiceChecker.Invoice;
+import dev.sm.system.ledger.Payers.Payee;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -74,10 +76,12 @@ class LedgerTests {
 			printCounts("Repairs", repairs.repairs().stream().map((repair) -> repair.step() + " " + repair.outcome()));
 			CardChecker cards = CardChecker.of(cluster.jdbc());
 			System.out.println("Vouchers that wait for the other release: " + cards.waitingVouchers());
+			TillChecker tills = TillChecker.of(history, cluster.jdbc());
+			printCounts("Writes of tills", tills.writers().stream());
 			verify(new Checker(history, tables, cluster.fleet().hasLogged("may have lost their last updates")),
 					List.of(checkInvoices(cluster, tables), repairs.check(), new HarmChecker(history).check(),
 							BackplaneChecker.of(history, cluster.jdbc()).check(),
-							PaymentChecker.of(history, cluster.jdbc()).check(),
+							PaymentChecker.of(history, cluster.jdbc()).check(), tills.check(),
 							CounterChecker.of(history, cluster).check(), cards.check()));
 			assertThat(finished).as("M6 and J2: after the faults, no message waits, and the job runs for each shard")
 				.isTrue();
@@ -92,8 +96,14 @@ class LedgerTests {
 					.as("the repairs that were confirmed")
 					.contains(Step.APPEND, Step.SET, Step.REMOVE, Step.CORRECT, Step.CANCEL, Step.RETRY, Step.DISCARD);
 				assertBackplaneWasUsed(history);
-				assertThat(answersByPayment(history)).as("some payment was answered more than once")
-					.anyMatch((count) -> count > 1);
+				for (Payee payee : Payee.values()) {
+					assertThat(answersByPayment(payee.select(history)))
+						.as("some payment to the %s was answered more than once", payee)
+						.anyMatch((count) -> count > 1);
+				}
+				assertThat(tills.writers()).as("the writers of the tills").contains("sm", "SQL");
+				assertThat(all(history, Groups.class)).as("some payments to a till have shared a transaction")
+					.anyMatch((groups) -> groups.shared() > 0);
 			}
 			if (cluster.watchesCounters()) {
 				List<Integer> sizes = cluster.jdbc()
@@ -111,11 +121,15 @@ class LedgerTests {
 		try (Operators operators = new Operators(cluster, journal)) {
 			try (Clients clients = new Clients(cluster.fleet(), this.seed, journal);
 					Shoppers shoppers = new Shoppers(cluster.fleet());
-					Payers payers = new Payers(cluster.fleet(), journal)) {
+					Payers toWallets = new Payers(Payee.WALLETS, cluster.fleet(), journal);
+					Payers toTills = new Payers(Payee.TILLS, cluster.fleet(), journal);
+					Clerk clerk = new Clerk(cluster.jdbcThroughProxy().getDataSource())) {
 				if (this.earlierSm == null) {
 					operators.start();
 					shoppers.start();
-					payers.start();
+					toWallets.start();
+					toTills.start();
+					clerk.start();
 				}
 				injectFaults(cluster, clients, operators, journal);
 				operators.finish();
@@ -245,9 +259,15 @@ class LedgerTests {
 		printCounts("Timers by their number in a batch", timersTogether(history));
 		printCounts("Cached reads", all(history, Quote.class).map((quote) -> quote.hit() ? "hit" : "miss"));
 		printCounts("Commands", all(history, Command.class).map(Command::outcome));
-		printCounts("Attempts to pay",
-				all(history, Payment.class).map((payment) -> (payment.answer() != null) ? "answered" : "failed"));
-		printCounts("Payments by their number of answers", answersByPayment(history));
+		for (Payee payee : Payee.values()) {
+			List<Event> ofPayee = payee.select(history);
+			printCounts("Attempts to pay " + payee,
+					all(ofPayee, Payment.class).map((payment) -> (payment.answer() != null) ? "answered" : "failed"));
+			printCounts("Payments to " + payee + " by their number of answers", answersByPayment(ofPayee));
+		}
+		System.out.printf("Transactions for tills: %d with one caller, %d with several%n",
+				all(history, Groups.class).mapToLong(Groups::single).sum(),
+				all(history, Groups.class).mapToLong(Groups::shared).sum());
 		System.out.println("Runs of the job: " + tables.audits().size());
 	}
 

@@ -32,7 +32,7 @@ record PaymentChecker(List<Event> history, Map<String, Wallet> wallets) {
 		RowCallbackHandler reader = (row) -> wallets.put(new String(row.getBytes(1), StandardCharsets.UTF_8),
 				Journal.JSON.readValue(row.getBytes(2), Wallet.class));
 		jdbc.query(WALLETS, reader);
-		return new PaymentChecker(history, wallets);
+		return new PaymentChecker(Payers.Payee.WALLETS.select(history), wallets);
 	}
 
 	List<Violation> check() {

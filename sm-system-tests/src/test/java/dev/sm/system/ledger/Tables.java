@@ -45,6 +45,9 @@ record Tables(Map<String, Account> accounts, Map<String, Account> visits, Map<St
 			create table invoice (id varchar(36) primary key, account varchar(20) not null, number int not null, operation int not null, tenant varchar(20) not null);
 			create index invoice_account on invoice (account);
 			create table price (amount bigint primary key, product varchar(20) not null);
+			create table till (id varchar(20) primary key, credits bigint not null, writes bigint not null);
+			insert into till values ('till0', 0, 0), ('till1', 0, 0), ('till2', 0, 0);
+			create table till_line (till varchar(20) not null, number bigint not null, amount bigint not null, payment int, booking varchar(36));
 			create table chore (id int not null);
 			create table probe (wave int not null, kind varchar(20) not null, shard varchar(20) not null);
 			create table audit (shard varchar(20) not null, run int not null, epoch bigint not null, written bigint not null);

@@ -36,7 +36,7 @@ class Wallets {
 
 	/** Refuses some payments at random. A refusal stores a receipt, but no value. */
 	private static Booking book(Map.Entry<String, Wallet> entry, int id) {
-		Booking booking = new Booking(id, ThreadLocalRandom.current().nextInt(5) > 0, UUID.randomUUID());
+		Booking booking = Booking.random(id);
 		if (booking.accepted()) {
 			Stream<Booking> earlier = (entry.getValue() != null) ? entry.getValue().bookings().stream()
 					: Stream.empty();
@@ -72,6 +72,11 @@ class Wallets {
 	 * @param number is random, so that each run of the change gives another answer
 	 */
 	record Booking(int id, boolean accepted, UUID number) {
+
+		static Booking random(int id) {
+			return new Booking(id, ThreadLocalRandom.current().nextInt(5) > 0, UUID.randomUUID());
+		}
+
 	}
 
 }
