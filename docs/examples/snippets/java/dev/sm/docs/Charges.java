@@ -1,8 +1,6 @@
 package dev.sm.docs;
 
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
 import dev.sm.call.ShardKey;
 import dev.sm.docs.Credits.Balance;
@@ -34,17 +32,14 @@ class Charges {
 	}
 
 	boolean charge(@ShardKey(idempotent = true) long account, String request, long amount) {
-		return this.balances.invokeOnce(String.valueOf(account), request, "charge " + amount, Boolean.class,
-				(row) -> book(row, account, request, amount));
-	}
-
-	private boolean book(Map.Entry<String, Balance> row, long account, String request, long amount) {
-		boolean accepted = row.getValue().credits() >= amount;
-		if (accepted) {
-			row.setValue(new Balance(row.getValue().credits() - amount));
-		}
-		this.journal.send(row.getKey(), new Charge(account, request, amount, accepted));
-		return accepted;
+		return this.balances.invokeOnce(String.valueOf(account), request, "charge " + amount, Boolean.class, (row) -> {
+			boolean accepted = row.getValue().credits() >= amount;
+			if (accepted) {
+				row.setValue(new Balance(row.getValue().credits() - amount));
+			}
+			this.journal.send(row.getKey(), new Charge(account, request, amount, accepted));
+			return accepted;
+		});
 	}
 
 	record Charge(long account, String request, long amount, boolean accepted) {
@@ -58,13 +53,9 @@ class Charges {
 
 	// tag::stored[]
 	boolean chargeUnlessStored(@ShardKey(idempotent = true) long account, String request, long amount) {
-		return this.balances.invokeOnce(String.valueOf(account), request, "charge " + amount, Boolean.class,
-				(row) -> storedAnswer(account, request).orElseGet(() -> book(row, account, request, amount)));
-	}
-
-	private Optional<Boolean> storedAnswer(long account, String request) {
 		String sql = "select accepted from charge where account = ? and request = ?";
-		return this.jdbc.query(sql, (row, number) -> row.getBoolean(1), account, request).stream().findFirst();
+		List<Boolean> stored = this.jdbc.query(sql, (row, number) -> row.getBoolean(1), account, request);
+		return stored.isEmpty() ? charge(account, request, amount) : stored.get(0);
 	}
 	// end::stored[]
 

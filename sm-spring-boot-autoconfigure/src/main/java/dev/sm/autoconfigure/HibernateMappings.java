@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.PersistenceException;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.context.ApplicationContext;
@@ -25,17 +26,20 @@ final class HibernateMappings {
 		return isPresent(context) && Hibernate.hasTenants(context);
 	}
 
-	/** Returns the tables of all entities that have a version. */
-	static List<VersionedTable> versionedTables(ApplicationContext context) {
-		return isPresent(context) ? Hibernate.versionedTables(context) : List.of();
+	/** Returns the tables of all entities. */
+	static List<EntityTable> entityTables(ApplicationContext context) {
+		return isPresent(context) ? Hibernate.entityTables(context) : List.of();
 	}
 
 	private static boolean isPresent(ApplicationContext context) {
 		return ClassUtils.isPresent("org.hibernate.SessionFactory", context.getClassLoader());
 	}
 
-	/** A table of an entity, and the column of its version. The names have no quotes. */
-	record VersionedTable(String entity, String table, String versionColumn) {
+	/**
+	 * A table of an entity, and the column of its version if it has one. The names have
+	 * no quotes.
+	 */
+	record EntityTable(String entity, String table, @Nullable String versionColumn) {
 	}
 
 	/** Loaded only if Hibernate is on the class path. */
@@ -50,15 +54,13 @@ final class HibernateMappings {
 					|| sessions.getDefinedFilterNames().contains(TENANT_FILTER));
 		}
 
-		static List<VersionedTable> versionedTables(ApplicationContext context) {
-			List<VersionedTable> tables = new ArrayList<>();
+		static List<EntityTable> entityTables(ApplicationContext context) {
+			List<EntityTable> tables = new ArrayList<>();
 			factories(context)
 				.forEach((sessions) -> sessions.getMappingMetamodel().forEachEntityDescriptor((entity) -> {
-					if (entity.isVersioned()) {
-						for (String table : entity.getPropertySpaces()) {
-							tables.add(new VersionedTable(entity.getEntityName(), unquote(table),
-									unquote(entity.getVersionColumnName())));
-						}
+					String version = entity.isVersioned() ? unquote(entity.getVersionColumnName()) : null;
+					for (String table : entity.getPropertySpaces()) {
+						tables.add(new EntityTable(entity.getEntityName(), unquote(table), version));
 					}
 				}));
 			return tables;

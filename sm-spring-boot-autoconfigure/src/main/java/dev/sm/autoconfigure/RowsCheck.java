@@ -3,7 +3,7 @@ package dev.sm.autoconfigure;
 import java.util.List;
 import java.util.Locale;
 
-import dev.sm.autoconfigure.HibernateMappings.VersionedTable;
+import dev.sm.autoconfigure.HibernateMappings.EntityTable;
 import dev.sm.internal.state.rows.DeclaredRows;
 import dev.sm.internal.state.rows.RowRegistry;
 
@@ -31,10 +31,16 @@ final class RowsCheck implements SmartInitializingSingleton {
 	}
 
 	private void check(DeclaredRows<?> rows) {
-		List<VersionedTable> versioned = HibernateMappings.versionedTables(this.context);
+		List<EntityTable> entities = HibernateMappings.entityTables(this.context)
+			.stream()
+			.filter((each) -> isSameTable(each.table(), rows.declaration().table()))
+			.toList();
+		if (!entities.isEmpty()) {
+			rows.recordEntity();
+		}
 		rows.checkTable();
-		for (VersionedTable each : versioned) {
-			if (isSameTable(each.table(), rows.declaration().table()) && !rows.raisesVersion(each.versionColumn())) {
+		for (EntityTable each : entities) {
+			if (each.versionColumn() != null && !rows.raisesVersion(each.versionColumn())) {
 				throw rows.declaration()
 					.mistake(
 							"it lacks the version of the entity " + each.entity()

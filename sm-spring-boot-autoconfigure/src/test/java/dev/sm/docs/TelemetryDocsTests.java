@@ -35,6 +35,7 @@ import dev.sm.internal.operations.metrics.CacheMetrics;
 import dev.sm.internal.operations.metrics.InboxMetrics;
 import dev.sm.internal.operations.metrics.PushgatewayMetrics;
 import dev.sm.internal.services.pushgateway.PushgatewayStatus;
+import dev.sm.internal.state.StateRuntime;
 import dev.sm.job.ShardScheduled;
 import dev.sm.manager.ShardManager;
 import dev.sm.shard.Shard;
@@ -134,6 +135,7 @@ class TelemetryDocsTests {
 		new InboxMetrics(() -> true, (inbox) -> new InboxStatus.Backlog(0, 0, Duration.ZERO), (inbox) -> 0,
 				context.getBean(BackgroundScheduler.class))
 			.bindTo(registry, Set.of("mails"));
+		context.getBean(StateRuntime.class).rows().recordGroup("account", 1);
 		Map<String, String> found = new TreeMap<>();
 		Set<String> observed = TelemetryPage.rows("Observations").keySet();
 		for (Meter meter : registry.getMeters()) {

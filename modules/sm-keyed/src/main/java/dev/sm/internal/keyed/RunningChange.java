@@ -64,7 +64,7 @@ public final class RunningChange {
 	public static void rejectUpdateInsideRow(String name) {
 		if (isOfRow()) {
 			throw new IllegalStateException("'" + name + "' was updated inside the change of a row. "
-					+ "Send a message, or make the updates one after the other in a transaction");
+					+ "Send a message, or update both rows with SQL in a transaction");
 		}
 	}
 

@@ -22,7 +22,7 @@ public final class DeclaredInbox<M> {
 		MessageContext context = new MessageContext(resources.beans(), resources.mapper());
 		this.kind = kind;
 		this.listeners = new ListenerRouter<>(name, listener);
-		this.sender = new InboxSender<>(name, transactional, this.listeners, context, resources, notifier);
+		this.sender = new InboxSender<>(name, transactional, this.listeners, context, resources, notifier, gate);
 		this.deliverer = new InboxDeliverer<>(name, transactional, this.listeners, this.sender, context, resources,
 				notifier, gate);
 		this.operations = new InboxOperations(name, transactional, resources, notifier);

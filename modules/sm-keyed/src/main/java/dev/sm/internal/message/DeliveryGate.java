@@ -1,15 +1,18 @@
 package dev.sm.internal.message;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 
 import dev.sm.internal.concurrent.Futures;
 import dev.sm.internal.keyed.ErasedKey;
+import dev.sm.internal.message.table.NewMessage;
 import dev.sm.internal.message.table.StoredMessage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stops the deliveries of a key that is being erased, in all inboxes of one instance.
@@ -32,12 +35,10 @@ final class DeliveryGate {
 	private final Set<Closure> closures = ConcurrentHashMap.newKeySet();
 
 	/**
-	 * When a key was last erased, in nanoseconds since {@link #startNanos}. Many keys
+	 * The {@link System#nanoTime()} at which a key was last erased, if it was. Many keys
 	 * share an element, which costs the others only a second read.
 	 */
-	private final AtomicLongArray erasedAt = new AtomicLongArray(1024);
-
-	private final long startNanos = System.nanoTime();
+	private final AtomicReferenceArray<@Nullable Long> erasedAtNanos = new AtomicReferenceArray<>(1024);
 
 	private final Duration listenerTimeout;
 
@@ -77,11 +78,12 @@ final class DeliveryGate {
 	}
 
 	private boolean wasReadBeforeErasure(StoredMessage row) {
-		return row.readAtNanos() - this.startNanos < this.erasedAt.get(indexOf(row.hash()));
+		Long erasedAt = this.erasedAtNanos.get(indexOf(row.hash()));
+		return erasedAt != null && row.readAtNanos() - erasedAt < 0;
 	}
 
 	private int indexOf(String hash) {
-		return Math.floorMod(hash.hashCode(), this.erasedAt.length());
+		return Math.floorMod(hash.hashCode(), this.erasedAtNanos.length());
 	}
 
 	/**
@@ -92,9 +94,15 @@ final class DeliveryGate {
 	Closure close(String hash) {
 		Closure closure = new Closure(hash);
 		this.closures.add(closure);
-		List<Delivery> others = this.deliveries.stream()
-			.filter((each) -> each.isFor(hash) && !each.thread.equals(closure.thread))
-			.toList();
+		List<Delivery> others = new ArrayList<>();
+		for (Delivery delivery : this.deliveries) {
+			if (delivery.thread.equals(closure.thread)) {
+				delivery.rows.forEach((row) -> closure.keptIds.add(row.id()));
+			}
+			else if (delivery.isFor(hash)) {
+				others.add(delivery);
+			}
+		}
 		Futures.await(
 				Futures.all(others.stream().filter((each) -> !each.transactional).map((each) -> each.ended).toList()),
 				this.listenerTimeout);
@@ -102,12 +110,15 @@ final class DeliveryGate {
 		return closure;
 	}
 
-	/** Returns the ids of the rows that this thread is delivering. */
-	List<String> idsOfThisThread() {
-		return this.deliveries.stream()
-			.filter((each) -> each.thread.equals(Thread.currentThread()))
-			.flatMap((each) -> each.rows.stream().map(StoredMessage::id))
-			.toList();
+	/** Records messages that this thread has written after it has erased their key. */
+	void recordWritten(List<NewMessage> messages) {
+		for (Closure closure : this.closures) {
+			if (closure.thread.equals(Thread.currentThread())) {
+				messages.stream()
+					.filter((message) -> message.to().hash().equals(closure.hash))
+					.forEach((message) -> closure.keptIds.add(message.id()));
+			}
+		}
 	}
 
 	/** The time in which one key has no deliveries. */
@@ -117,16 +128,27 @@ final class DeliveryGate {
 
 		private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
+		private final List<String> keptIds = new ArrayList<>();
+
 		private final String hash;
 
 		private Closure(String hash) {
 			this.hash = hash;
 		}
 
+		/**
+		 * Returns the ids of the rows that the erasure must leave alone: those that its
+		 * thread has sent since, and those that its thread is delivering. That delivery
+		 * would roll back if it missed them.
+		 */
+		List<String> keptIds() {
+			return this.keptIds;
+		}
+
 		/** Lets the key have deliveries again, of rows that are read from now on. */
 		void end() {
 			DeliveryGate gate = DeliveryGate.this;
-			gate.erasedAt.accumulateAndGet(indexOf(this.hash), System.nanoTime() - gate.startNanos, Math::max);
+			gate.erasedAtNanos.updateAndGet(indexOf(this.hash), (earlier) -> System.nanoTime());
 			gate.closures.remove(this);
 			this.ended.complete(true);
 		}

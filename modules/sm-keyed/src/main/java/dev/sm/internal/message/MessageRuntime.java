@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 
 import dev.sm.internal.concurrent.BackgroundScheduler;
 import dev.sm.internal.keyed.KeyTraffic;
+import dev.sm.internal.keyed.sql.RowHash;
 import dev.sm.internal.message.DeclaredInbox.Kind;
 import dev.sm.internal.message.KeyTaskQueue.KeyTask;
 import dev.sm.internal.message.table.ErrorGroups;
@@ -74,7 +75,7 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 	private final DeliveryGate gate = new DeliveryGate(DeliveryGate.LISTENER_TIMEOUT);
 
 	/** Created with the first inbox, and {@code null} until then. */
-	private volatile @Nullable MessageEraser eraser;
+	private volatile @Nullable MessageTable table;
 
 	private volatile boolean started;
 
@@ -161,7 +162,7 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 		Map<String, Integer> ownWorkers = this.settings.ownWorkers();
 		dispatcher.add(name, inbox, ownWorkers.get(RelaxedNames.spellingAmong(ownWorkers.keySet(), name)));
 		this.dispatcher = dispatcher;
-		this.eraser = new MessageEraser(this.gate, resources.table().remover());
+		this.table = resources.table();
 		if (this.started) {
 			logger.warn("The inbox '{}' was declared only after the start. Its messages and timers wait at each "
 					+ "instance that has not declared it yet. Declare it in a bean with @Lazy(false)", name);
@@ -279,9 +280,14 @@ public final class MessageRuntime implements ShardLifecycleInterceptor {
 			.retryOrDiscard((group != null) ? hasId.and(ErrorGroups.membersOf(group)) : hasId, discard, version);
 	}
 
-	/** Returns what erases the keys of a service, or {@code null} if it has no inbox. */
-	public @Nullable MessageEraser eraser(String service) {
-		return service.equals(this.settings.service()) ? this.eraser : null;
+	/**
+	 * Stops the deliveries of a key that is about to be erased.
+	 * @return {@code null} if the service has no inbox
+	 */
+	public @Nullable MessageErasure beginErasure(String service, String key) {
+		MessageTable table = this.table;
+		return (table != null && service.equals(this.settings.service()))
+				? new MessageErasure(RowHash.of(key), this.gate, table) : null;
 	}
 
 	/** Returns an inbox, which must have been declared. */

@@ -5,10 +5,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 import dev.sm.internal.fence.OpenTransactions.Outcome;
-import dev.sm.internal.keyed.sql.RowHash;
-import dev.sm.internal.message.MessageEraser;
+import dev.sm.internal.message.MessageErasure;
 import dev.sm.internal.state.key.StateKey;
 import dev.sm.internal.state.live.LiveObjects;
 import dev.sm.internal.state.table.DurableStrategy;
@@ -30,30 +30,31 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  *
  * @param durable deletes the rows of all states, including write-behind ones
  * @param writeBehind is {@code null} if the service has no such state
- * @param messages is {@code null} if the service has no inbox
  */
 record KeyEraser(StateTable table, StateCache cache, DurableStrategy durable, @Nullable WriteBehind writeBehind,
-		LiveObjects liveObjects, @Nullable MessageEraser messages) {
+		LiveObjects liveObjects) {
 
 	/**
 	 * Erases a key, in this thread's transaction if it has one.
 	 * @param declared the states of this release, which may have no rows yet
+	 * @param inboxes stops the deliveries of the key, if the service has an inbox
 	 */
-	void erase(Shard shard, String key, List<String> declared) {
+	void erase(Shard shard, String key, List<String> declared, Supplier<@Nullable MessageErasure> inboxes) {
 		Set<String> states = new TreeSet<>(declared);
 		states.addAll(this.table.storedStates(shard.service()));
 		List<StateKey> keys = states.stream().map((state) -> new StateKey(shard.service(), state, key)).toList();
 		Deque<Runnable> releases = new ArrayDeque<>();
 		try {
-			if (this.messages != null) {
-				releases.push(this.messages.stopDeliveries(RowHash.of(key)));
+			MessageErasure messages = inboxes.get();
+			if (messages != null) {
+				releases.push(messages::end);
 			}
 			this.liveObjects.eraseAfter(shard, key, () -> {
 				keys.forEach((each) -> hold(each, shard, releases));
 				// Until the commit, another thread can make an object from the old
 				// values.
 				releases.push(() -> this.liveObjects.erase(shard, key));
-				this.table.atomically(shard, () -> delete(keys, shard, RowHash.of(key)));
+				this.table.atomically(shard, () -> delete(keys, shard, messages));
 			});
 		}
 		finally {
@@ -78,11 +79,11 @@ record KeyEraser(StateTable table, StateCache cache, DurableStrategy durable, @N
 		});
 	}
 
-	private void delete(List<StateKey> keys, Shard shard, String hash) {
+	private void delete(List<StateKey> keys, Shard shard, @Nullable MessageErasure messages) {
 		keys.forEach((each) -> this.durable.update(each, shard, Expiry.NEVER, (current) -> StateRow.ABSENT));
 		// Last, because an update that was under way may have sent a message.
-		if (this.messages != null) {
-			this.messages.delete(hash);
+		if (messages != null) {
+			messages.delete();
 		}
 	}
 

@@ -11,7 +11,6 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 import dev.sm.internal.keyed.RunningChange;
-import dev.sm.internal.message.MessageEraser;
 import dev.sm.internal.start.StartFailureException;
 import dev.sm.internal.state.DeclaredState.Declaration;
 import dev.sm.internal.state.DeclaredState.Kind;
@@ -129,14 +128,14 @@ final class ServiceStates implements KeyedStates {
 				RunningChange.current() == null && !TransactionSynchronizationManager.isCurrentTransactionReadOnly(),
 				"A key cannot be erased inside a change or in a read-only transaction. Erase it outside");
 		List<String> declared = this.runtime.names(this.service);
-		MessageEraser messages = this.resources.messages().apply(this.service);
 		// Live objects alone need no database, and the application may have none.
-		if (declared.isEmpty() && messages == null && BeanFactoryUtils
-			.beanNamesForTypeIncludingAncestors(this.resources.beans(), DataSource.class).length == 0) {
+		if (declared.isEmpty() && BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.resources.beans(),
+				DataSource.class).length == 0) {
 			this.runtime.liveObjects().eraseAfter(shard, key, shard::requireHeld);
 			return;
 		}
-		this.runtime.eraser(this.service, table(), messages).erase(shard, key, declared);
+		this.runtime.eraser(this.service, table())
+			.erase(shard, key, declared, () -> this.resources.messages().apply(this.service, key));
 	}
 
 }

@@ -22,14 +22,14 @@ class DeliveryGateTests extends InboxTestSupport {
 
 	private static final String HASH = RowHash.of(KEY);
 
-	private MessageEraser eraser() {
-		return this.instance.runtime.eraser("orders");
+	private MessageErasure beginErasure() {
+		return this.instance.runtime.beginErasure("orders", KEY);
 	}
 
 	private void erase() {
-		Runnable resume = eraser().stopDeliveries(HASH);
-		eraser().delete(HASH);
-		resume.run();
+		MessageErasure erasure = beginErasure();
+		inTransaction(erasure::delete);
+		erasure.end();
 	}
 
 	@Test
@@ -42,13 +42,13 @@ class DeliveryGateTests extends InboxTestSupport {
 		send("after");
 		this.instance.runFor(A_MOMENT);
 		assertThat(delivered()).containsExactly("after");
-		assertThat(this.instance.runtime.eraser("devices")).isNull();
+		assertThat(this.instance.runtime.beginErasure("devices", KEY)).isNull();
 	}
 
 	@Test
 	void onlyOtherKeysAreDeliveredUntilTheErasureHasEnded() {
 		declare(Kind.AT_LEAST_ONCE);
-		Runnable resume = eraser().stopDeliveries(HASH);
+		MessageErasure erasure = beginErasure();
 		send("held");
 		this.inbox.send(OTHER_KEY, "other");
 		onAnotherThread(() -> {
@@ -56,7 +56,7 @@ class DeliveryGateTests extends InboxTestSupport {
 			deliver(this.instance.table.reader().findFirstOrLast(INBOX, RowHash.of(OTHER_KEY), false).get(0));
 		});
 		assertThat(delivered()).containsExactly("other");
-		resume.run();
+		erasure.end();
 		onAnotherThread(() -> deliver(firstRow()));
 		assertThat(delivered()).containsExactly("other", "held");
 	}
@@ -64,7 +64,7 @@ class DeliveryGateTests extends InboxTestSupport {
 	@Test
 	void runningTransactionalListenerRollsBackAndRunsAgainIfTheErasureDoesNotCommit() {
 		declare(Kind.TRANSACTIONAL);
-		duringFirstDeliveryOf("a", () -> onAnotherThread(() -> eraser().stopDeliveries(HASH).run()));
+		duringFirstDeliveryOf("a", () -> onAnotherThread(() -> beginErasure().end()));
 		send("a");
 		this.instance.runFor(A_MOMENT);
 		assertThat(attempts()).containsExactly(1, 1);
@@ -75,7 +75,7 @@ class DeliveryGateTests extends InboxTestSupport {
 	void erasureWaitsForAListenerWithoutATransaction() {
 		declare(Kind.AT_LEAST_ONCE);
 		List<Future<?>> erasures = new ArrayList<>();
-		duringFirstDeliveryOf("a", () -> erasures.add(OtherThread.startWaiting(() -> eraser().stopDeliveries(HASH))));
+		duringFirstDeliveryOf("a", () -> erasures.add(OtherThread.startWaiting(this::beginErasure)));
 		send("a");
 		assertThat(deliver(firstRow())).isTrue();
 		assertThat(erasures.get(0)).succeedsWithin(OtherThread.TIMEOUT);

@@ -83,6 +83,29 @@ class KeyEraserTests {
 		}
 
 		@Test
+		void messageOfAnotherThreadIsRemovedAtTheCommitButALaterOneOfTheTransactionStays() {
+			inTransaction(() -> {
+				this.states.erase("ada");
+				this.mails.schedule("ada", "you have been erased", Instant.now().plus(Duration.ofDays(1)));
+				OtherThread.run(() -> this.mails.send("ada", "a charge that was under way"));
+			});
+			assertThat(this.mails.status("ada").waiting()).isZero();
+			assertThat(this.mails.cancel("ada")).isTrue();
+		}
+
+		@Test
+		void rollbackToASavepointKeepsTheMessages() {
+			fill("ada");
+			this.owner.transactions.executeWithoutResult((status) -> {
+				Object savepoint = status.createSavepoint();
+				this.states.erase("ada");
+				status.rollbackToSavepoint(savepoint);
+			});
+			assertThat(this.mails.status("ada").waiting()).isOne();
+			assertThat(valuesOf("ada")).containsOnly(1L);
+		}
+
+		@Test
 		void keyCanBeUpdatedAfterItsFlushHasFailed() {
 			fill("ada");
 			this.database.failNext(Step.WRITE);

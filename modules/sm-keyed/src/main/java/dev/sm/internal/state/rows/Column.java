@@ -32,15 +32,16 @@ import org.springframework.jdbc.support.JdbcUtils;
  * @param sqlType one of {@link Types}
  * @param typeName the database's own name of the type
  * @param precision the digits of a number, or 0 if they are not limited
+ * @param ofEntity whether a JPA entity has its table
  */
-record Column(String name, int sqlType, String typeName, int precision, int scale) {
+record Column(String name, int sqlType, String typeName, int precision, int scale, boolean ofEntity) {
 
 	private static final int UUID_BYTES = 16;
 
 	static final Set<Class<?>> WHOLE_NUMBERS = Set.of(Byte.class, Short.class, Integer.class, Long.class,
 			BigInteger.class);
 
-	/** These travel as a {@link Timestamp}, which all drivers read as they write it. */
+	/** These are sent as a {@link Timestamp}, which all drivers read as they write it. */
 	private static final Set<Class<?>> POINTS_IN_TIME = Set.of(Instant.class, OffsetDateTime.class,
 			ZonedDateTime.class);
 
@@ -70,6 +71,14 @@ record Column(String name, int sqlType, String typeName, int precision, int scal
 	private boolean isBinaryUuid() {
 		return !isUuid() && (this.sqlType == Types.BINARY || this.sqlType == Types.VARBINARY)
 				&& this.precision == UUID_BYTES;
+	}
+
+	/**
+	 * In a column without a time zone, Hibernate stores a point in time in UTC, whereas
+	 * JDBC uses the zone of the JVM.
+	 */
+	private boolean hasUtcTimes() {
+		return this.ofEntity && this.sqlType == Types.TIMESTAMP && !this.typeName.equals("timestamptz");
 	}
 
 	boolean isText() {
@@ -129,7 +138,8 @@ record Column(String name, int sqlType, String typeName, int precision, int scal
 				.array() : id.toString();
 		}
 		if (value instanceof Temporal time && POINTS_IN_TIME.contains(time.getClass())) {
-			return Timestamp.from(Instant.from(time));
+			Instant instant = Instant.from(time);
+			return hasUtcTimes() ? LocalDateTime.ofInstant(instant, ZoneOffset.UTC) : Timestamp.from(instant);
 		}
 		return (value instanceof BigInteger number) ? new BigDecimal(number) : value;
 	}
@@ -137,11 +147,15 @@ record Column(String name, int sqlType, String typeName, int precision, int scal
 	/**
 	 * Reads what {@link #toParameter} has written. Spring converts the result further.
 	 */
-	static @Nullable Object read(ResultSet row, int index, Class<?> type) throws SQLException {
+	@Nullable Object read(ResultSet row, int index, Class<?> type) throws SQLException {
 		if (type == UUID.class) {
 			Object id = row.getObject(index);
 			ByteBuffer bytes = (id instanceof byte[] array) ? ByteBuffer.wrap(array) : null;
 			return (bytes != null) ? new UUID(bytes.getLong(), bytes.getLong()) : id;
+		}
+		if (POINTS_IN_TIME.contains(type) && hasUtcTimes()) {
+			LocalDateTime time = row.getObject(index, LocalDateTime.class);
+			return (time != null) ? time.atZone(ZoneOffset.UTC) : null;
 		}
 		if (POINTS_IN_TIME.contains(type)) {
 			Timestamp time = row.getTimestamp(index);

@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import dev.sm.internal.fence.DefaultTransactions;
 import dev.sm.internal.fence.OpenTransactions.TransactionState;
 import dev.sm.internal.jdbc.JpaSessions;
+import dev.sm.internal.keyed.Limits;
 import dev.sm.internal.keyed.RunningChange;
 import dev.sm.internal.message.MessageContext;
 import dev.sm.internal.start.StartFailureException;
@@ -54,6 +55,8 @@ public final class DeclaredRows<V> implements KeyedRows<V> {
 	/** Lazy, because Hibernate or a script may create the table after the declaration. */
 	private final SingletonSupplier<RowGroup.Target<V>> target;
 
+	private volatile boolean hasEntity;
+
 	/**
 	 * Creates the rows without looking at their table yet.
 	 * @param sizes is told the number of callers in each group
@@ -64,8 +67,10 @@ public final class DeclaredRows<V> implements KeyedRows<V> {
 		this.resources = resources;
 		this.transactions = resources.database().fence().transactions();
 		this.answerCodec = new AnswerCodec(resources.mapper(), this.name);
-		this.target = SingletonSupplier.of(() -> new RowGroup.Target<>(this.name, resources.database()
-			.onSeparateConnection((connection) -> new RowTable<>(declaration, type, resources.database(), connection)),
+		this.target = SingletonSupplier.of(() -> new RowGroup.Target<>(this.name,
+				resources.database()
+					.onSeparateConnection((connection) -> new RowTable<>(declaration, type, this.hasEntity,
+							resources.database(), connection)),
 				this.transactions, resources.timeout(), sizes));
 	}
 
@@ -79,6 +84,11 @@ public final class DeclaredRows<V> implements KeyedRows<V> {
 	 */
 	public void checkTable() {
 		this.target.obtain();
+	}
+
+	/** Records that a JPA entity has this table. Call it before the table is checked. */
+	public void recordEntity() {
+		this.hasEntity = true;
 	}
 
 	/** Whether each write raises the given column, because it is a version. */
@@ -111,6 +121,7 @@ public final class DeclaredRows<V> implements KeyedRows<V> {
 		Shard shard = requireShard(key);
 		RequestDeduplicator deduplicator = this.resources.deduplicator();
 		deduplicator.checkRequest(this.name, requestId, fingerprint);
+		Limits.requireRequestId(requestId, this.name);
 		Supplier<byte[]> answer = run(shard, key, requestId, (row) -> {
 			Request request = deduplicator.request(row.key(), requestId, fingerprint);
 			Receipt earlier = row.receipt(request.hash());
@@ -126,7 +137,9 @@ public final class DeclaredRows<V> implements KeyedRows<V> {
 
 	private Shard requireShard(String key) {
 		RunningChange.rejectUpdateInsideRow(this.name);
-		return this.resources.accessCheck().requireShard(this.name, key);
+		Shard shard = this.resources.accessCheck().requireShard(this.name, key);
+		Limits.requireKey(key, () -> "A key of '" + this.name + "'");
+		return shard;
 	}
 
 	/**

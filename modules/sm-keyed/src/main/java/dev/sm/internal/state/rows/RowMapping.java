@@ -18,7 +18,9 @@ import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeanUtils;
+import org.springframework.beans.BeansException;
 import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.dao.DataRetrievalFailureException;
 import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
@@ -30,6 +32,9 @@ final class RowMapping<V> {
 
 	private static final Set<String> VERSION_ANNOTATIONS = Set.of("jakarta.persistence.Version",
 			"org.springframework.data.annotation.Version");
+
+	/** The position of the first component in a result, after the schema and the key. */
+	private static final int FIRST_COLUMN = 3;
 
 	private final List<Component> components = new ArrayList<>();
 
@@ -56,7 +61,7 @@ final class RowMapping<V> {
 
 			@Override
 			protected @Nullable Object getColumnValue(ResultSet row, int index, Class<?> wanted) throws SQLException {
-				return Column.read(row, index, wanted);
+				return RowMapping.this.components.get(index - FIRST_COLUMN).column().read(row, index, wanted);
 			}
 
 		};
@@ -93,7 +98,14 @@ final class RowMapping<V> {
 	}
 
 	V read(ResultSet row) throws SQLException {
-		return this.mapper.mapRow(row, 0);
+		try {
+			return this.mapper.mapRow(row, 0);
+		}
+		catch (BeansException ex) {
+			throw new DataRetrievalFailureException("A row of table '" + this.declaration.table()
+					+ "' cannot be read as " + this.declaration.type().getName()
+					+ ". Check it for a null in a primitive component, and for an unknown enum constant", ex);
+		}
 	}
 
 	boolean raisesVersion(String column) {

@@ -23,7 +23,7 @@ public final class RowRegistry {
 	/** Creates the rows, or returns the existing ones with the same declaration. */
 	@SuppressWarnings("unchecked") // the declarations, and so their types, are equal
 	public <V> KeyedRows<V> declare(RowsDeclaration declaration, Class<V> type, DeclaredRows.Resources resources) {
-		IntConsumer sizes = (callers) -> this.groupSizes.accept(declaration.table(), callers);
+		IntConsumer sizes = (callers) -> recordGroup(declaration.table(), callers);
 		DeclaredRows<?> rows = this.declared.computeIfAbsent(declaration,
 				(absent) -> new DeclaredRows<>(declaration, type, resources, sizes));
 		Consumer<DeclaredRows<?>> check = this.check;
@@ -39,6 +39,10 @@ public final class RowRegistry {
 	public void checkAll(Consumer<DeclaredRows<?>> check) {
 		this.check = check;
 		this.declared.values().forEach(check);
+	}
+
+	public void recordGroup(String table, int callers) {
+		this.groupSizes.accept(table, callers);
 	}
 
 	/** Sets who is told the table and the number of callers of each group. */

@@ -60,13 +60,14 @@ final class RowTable<V> {
 
 	/**
 	 * Checks the table against the declaration.
+	 * @param hasEntity whether a JPA entity has the table
 	 * @throws StartFailureException if they do not fit
 	 */
-	RowTable(RowsDeclaration declaration, Class<V> type, JdbcStateTable database, Connection connection)
-			throws SQLException {
+	RowTable(RowsDeclaration declaration, Class<V> type, boolean hasEntity, JdbcStateTable database,
+			Connection connection) throws SQLException {
 		this.declaration = declaration;
 		this.database = database;
-		this.definition = new TableDefinition(declaration, connection);
+		this.definition = new TableDefinition(declaration, hasEntity, connection);
 		this.mapping = new RowMapping<>(declaration, type, this.definition);
 		this.dialect = Dialect.of(connection);
 		this.combinesStatements = Dialect.isPostgreSqlWithoutCitus(connection);

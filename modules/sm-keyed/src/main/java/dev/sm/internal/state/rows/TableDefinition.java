@@ -36,15 +36,16 @@ final class TableDefinition {
 
 	/**
 	 * Reads the definition of a declared table.
+	 * @param hasEntity whether a JPA entity has the table
 	 * @throws StartFailureException if the table or its key column cannot be used
 	 */
-	TableDefinition(RowsDeclaration declaration, Connection connection) throws SQLException {
+	TableDefinition(RowsDeclaration declaration, boolean hasEntity, Connection connection) throws SQLException {
 		DatabaseMetaData database = connection.getMetaData();
 		List<String> parts = List.of(asStored(declaration.table(), database).split("\\.", -1));
 		this.declaration = declaration;
 		this.quote = database.getIdentifierQuoteString();
 		this.quotedName = parts.stream().map(this::quote).collect(Collectors.joining("."));
-		readColumns(connection);
+		readColumns(connection, hasEntity);
 		this.key = column(declaration.keyColumn());
 		if (!this.key.canBeKey()) {
 			throw declaration.mistake("its column '" + this.key.name() + "' has the type " + this.key.typeName(),
@@ -64,13 +65,13 @@ final class TableDefinition {
 		return database.storesLowerCaseIdentifiers() ? name.toLowerCase(Locale.ROOT) : name;
 	}
 
-	private void readColumns(Connection connection) throws SQLException {
+	private void readColumns(Connection connection, boolean hasEntity) throws SQLException {
 		try (Statement statement = connection.createStatement();
 				ResultSet nothing = statement.executeQuery("select * from " + this.quotedName + " where 1 = 0")) {
 			ResultSetMetaData found = nothing.getMetaData();
 			for (int i = 1; i <= found.getColumnCount(); i++) {
 				this.columns.put(found.getColumnName(i), new Column(found.getColumnName(i), found.getColumnType(i),
-						found.getColumnTypeName(i), found.getPrecision(i), found.getScale(i)));
+						found.getColumnTypeName(i), found.getPrecision(i), found.getScale(i), hasEntity));
 			}
 		}
 		catch (SQLException ex) {

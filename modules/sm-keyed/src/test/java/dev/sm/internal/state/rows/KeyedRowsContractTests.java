@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.dao.DataRetrievalFailureException;
 import org.springframework.dao.EmptyResultDataAccessException;
 import org.springframework.dao.TransientDataAccessException;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -375,6 +376,23 @@ class KeyedRowsContractTests {
 			rows.invokeOnce(key, UUID.randomUUID().toString(), "set", Boolean.class,
 					(row) -> row.setValue(value) != null);
 			assertThat(rows.update(key, UnaryOperator.identity())).isEqualTo(value);
+		}
+
+		@Test
+		void pointInTimeIsStoredInUtcIfAnEntityHasTheTable() {
+			createTable("hot_visit", "id int primary key, plan varchar(10), seen_at " + this.timeType);
+			sql("insert into hot_visit (id) values (1)");
+			KeyedRows<Visit> rows = this.owner.rows("hot_visit", "id", Visit.class);
+			this.owner.runtime.rows().checkAll(DeclaredRows::recordEntity);
+			assertIsReadAsWritten(rows, "1", new Visit(Plan.FREE, Instant.parse("2027-07-01T12:00:00Z")));
+			assertThat(query("select seen_at from hot_visit", LocalDateTime.class)).isEqualTo("2027-07-01T12:00:00");
+		}
+
+		@Test
+		void rowThatItsRecordCannotHoldIsReportedWithItsTable() {
+			sql("update hot_account set credits = null");
+			assertThatExceptionOfType(DataRetrievalFailureException.class).isThrownBy(() -> add(1))
+				.withMessageContaining("'hot_account'");
 		}
 
 		@Test

@@ -274,6 +274,13 @@ class RowGroupTests extends RowsTestSupport {
 	}
 
 	@Test
+	void keysAndRequestIdsHaveTheLimitsOfStates() {
+		assertThatIllegalArgumentException().isThrownBy(() -> book(this.balances, "1\uD83D", "a", 1));
+		assertThatIllegalArgumentException().isThrownBy(() -> book("a".repeat(70_000), 1));
+		assertThat(this.groups).isEmpty();
+	}
+
+	@Test
 	void declarationNeedsIdentifiersARecordAndADatabase() {
 		assertThatIllegalArgumentException()
 			.isThrownBy(() -> this.owner.states.rows("account; drop table account", "id", Balance.class))
