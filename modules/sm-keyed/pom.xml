@@ -133,14 +133,18 @@
                 <class>dev.sm.internal.message.BatchDeliverer</class>
                 <class>dev.sm.internal.message.BatchDeliverer$*</class>
                 <class>dev.sm.internal.message.Dispatcher</class>
+                <class>dev.sm.internal.message.DeliveryGate*</class>
                 <class>dev.sm.internal.message.InboxDeliverer</class>
                 <class>dev.sm.internal.message.InboxSender</class>
                 <class>dev.sm.internal.message.KeyDeliverer</class>
+                <class>dev.sm.internal.message.MessageErasure*</class>
                 <class>dev.sm.internal.message.table.MessageRemover</class>
                 <class>dev.sm.internal.message.PoisonMessageGuard</class>
                 <class>dev.sm.internal.message.TaskRunner</class>
                 <class>dev.sm.internal.message.TransactionAdvice</class>
                 <class>dev.sm.internal.message.TransactionAdvice$*</class>
+                <class>dev.sm.internal.state.KeyEraser*</class>
+                <class>dev.sm.internal.state.rows.*</class>
                 <class>dev.sm.internal.state.receipt.AnswerCodec</class>
                 <class>dev.sm.internal.state.durable.GroupCommit</class>
                 <class>dev.sm.internal.state.durable.GroupCommit$*</class>
@@ -149,7 +153,7 @@
                 <class>dev.sm.internal.state.receipt.ReceiptFinder</class>
                 <class>dev.sm.internal.state.receipt.ReceiptFinder$*</class>
                 <class>dev.sm.internal.state.receipt.ReceiptTable</class>
-                <class>dev.sm.internal.state.receipt.RequestDeduplicator</class>
+                <class>dev.sm.internal.state.receipt.RequestDeduplicator*</class>
                 <class>dev.sm.internal.state.table.StateCache</class>
                 <class>dev.sm.internal.state.table.StateCache$*</class>
                 <class>dev.sm.internal.state.table.StateSql</class>
@@ -177,6 +181,7 @@
                 <test>dev.sm.internal.message.DispatcherTests</test>
                 <test>dev.sm.internal.message.InboxDelivererTests</test>
                 <test>dev.sm.internal.message.InboxFailoverTests</test>
+                <test>dev.sm.internal.message.DeliveryGateTests</test>
                 <test>dev.sm.internal.message.InboxOwnershipTests</test>
                 <test>dev.sm.internal.message.InboxSenderTests</test>
                 <test>dev.sm.internal.message.InboxWorkersTests</test>
@@ -185,6 +190,9 @@
                 <test>dev.sm.internal.message.MessageRetryTests</test>
                 <test>dev.sm.internal.message.TimerTests</test>
                 <test>dev.sm.internal.message.TransactionAdviceTests</test>
+                <test>dev.sm.internal.state.KeyEraserTests*</test>
+                <test>dev.sm.internal.state.rows.KeyedRowsContractTests*</test>
+                <test>dev.sm.internal.state.rows.RowGroupTests</test>
                 <test>dev.sm.internal.state.durable.DurableStatesTests*</test>
                 <test>dev.sm.internal.state.durable.GroupCommitTests</test>
                 <test>dev.sm.internal.state.receipt.InvokeOnceContractTests*</test>

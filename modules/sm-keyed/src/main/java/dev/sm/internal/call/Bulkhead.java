@@ -26,8 +26,17 @@ final class Bulkhead<T> {
 	 */
 	static final Duration MAX_STALL_TIMEOUT = Duration.ofSeconds(5);
 
-	/** How many calls may run at the same time. */
+	/** A call that takes longer ends the use of {@link #maxPermits}. */
+	static final Duration QUICK_CALL = Duration.ofMillis(100);
+
+	/** How many calls may always run at the same time. */
 	private final int permits;
+
+	/**
+	 * How many calls may run while they end quickly and others wait. The updates of a hot
+	 * key share their commits, so its throughput grows with the calls that reach it.
+	 */
+	private final int maxPermits;
 
 	private final int backlog;
 
@@ -47,6 +56,9 @@ final class Bulkhead<T> {
 	 */
 	private long slowestCallNanos;
 
+	/** The present limit, from {@link #permits} to {@link #maxPermits}. */
+	private int limit;
+
 	/** When a permit was last taken or released. */
 	private long lastProgressAtNanos;
 
@@ -57,8 +69,10 @@ final class Bulkhead<T> {
 	 * @param maxWait how long a call behind the backlog may wait for an owner that has
 	 * not stalled
 	 */
-	Bulkhead(int permits, int backlog, Duration minStallTimeout, Duration maxWait) {
+	Bulkhead(int permits, int maxPermits, int backlog, Duration minStallTimeout, Duration maxWait) {
 		this.permits = permits;
+		this.maxPermits = maxPermits;
+		this.limit = permits;
 		this.backlog = backlog;
 		this.minStallTimeoutNanos = minStallTimeout.toNanos();
 		this.maxWaitNanos = maxWait.toNanos();
@@ -66,14 +80,14 @@ final class Bulkhead<T> {
 
 	/** Gives a new call a permit, queues it, or refuses it. */
 	Admission admit(T call, long nowNanos) {
-		if (this.runningSinceNanos.size() < this.permits) {
+		if (this.runningSinceNanos.size() < this.limit) {
 			this.runningSinceNanos.put(call, nowNanos);
 			this.lastProgressAtNanos = nowNanos;
 			return Admission.RUN;
 		}
 		// Guarantee R4: each queued call may block a thread of the application, so the
 		// queue of a frozen owner must not grow beyond the backlog.
-		if (this.queuedSinceNanos.size() >= this.backlog && hasStalled(nowNanos)) {
+		if (this.queuedSinceNanos.size() >= backlog() && hasStalled(nowNanos)) {
 			return Admission.REFUSE;
 		}
 		this.queuedSinceNanos.put(call, nowNanos);
@@ -86,6 +100,15 @@ final class Bulkhead<T> {
 				MAX_STALL_TIMEOUT.toNanos());
 		this.slowestCallNanos = Math.max(tookNanos, this.slowestCallNanos - this.slowestCallNanos / this.permits);
 		this.lastProgressAtNanos = nowNanos;
+		if (tookNanos > QUICK_CALL.toNanos()) {
+			this.limit = this.permits;
+		}
+		else if (!this.queuedSinceNanos.isEmpty()) {
+			this.limit = Math.min(this.limit + 1, this.maxPermits);
+		}
+		if (this.runningSinceNanos.size() >= this.limit) {
+			return null;
+		}
 		T next = this.queuedSinceNanos.keySet().stream().findFirst().orElse(null);
 		if (next != null) {
 			this.queuedSinceNanos.remove(next);
@@ -98,9 +121,14 @@ final class Bulkhead<T> {
 	List<T> shed(long nowNanos) {
 		Predicate<T> overdue = (call) -> hasStalled(nowNanos)
 				|| nowNanos - this.queuedSinceNanos.getOrDefault(call, nowNanos) >= this.maxWaitNanos;
-		List<T> refused = this.queuedSinceNanos.keySet().stream().skip(this.backlog).takeWhile(overdue).toList();
+		List<T> refused = this.queuedSinceNanos.keySet().stream().skip(backlog()).takeWhile(overdue).toList();
 		refused.forEach(this.queuedSinceNanos::remove);
 		return refused;
+	}
+
+	/** Calls beyond the usual permits block threads too, and so shorten the backlog. */
+	private int backlog() {
+		return this.backlog - Math.max(0, this.runningSinceNanos.size() - this.permits);
 	}
 
 	/**

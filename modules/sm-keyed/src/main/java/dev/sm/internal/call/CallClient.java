@@ -153,7 +153,8 @@ final class CallClient {
 		boolean outermost = id.depth() == 0;
 		Duration stallTimeout = outermost ? STALL_TIMEOUT : Bulkhead.MAX_STALL_TIMEOUT;
 		Duration maxWait = outermost ? this.settings.timeout().dividedBy(3) : this.settings.timeout();
-		return new Bulkhead<>(permits, this.settings.concurrency() - permits, stallTimeout, maxWait);
+		int others = this.settings.concurrency() - permits;
+		return new Bulkhead<>(permits, Math.max(permits, others), others, stallTimeout, maxWait);
 	}
 
 	private synchronized @Nullable Call release(BulkheadId id, Call call) {

@@ -16,7 +16,7 @@ class BulkheadTests {
 	private static final long MAX_WAIT = 10_000;
 
 	private static Bulkhead<String> bulkhead(int permits, int backlog) {
-		return new Bulkhead<>(permits, backlog, Duration.ofNanos(SILENCE), Duration.ofNanos(MAX_WAIT));
+		return new Bulkhead<>(permits, permits, backlog, Duration.ofNanos(SILENCE), Duration.ofNanos(MAX_WAIT));
 	}
 
 	@Test
@@ -39,6 +39,24 @@ class BulkheadTests {
 		owner.release("a", 3 * SILENCE);
 		assertThat(owner.shed(6 * SILENCE - 1)).isEmpty();
 		assertThat(owner.shed(6 * SILENCE)).containsExactly("c");
+	}
+
+	@Test
+	void aKeyGetsMorePermitsOnlyWhileItsCallsAreQuickAndOthersWait() {
+		Bulkhead<String> key = new Bulkhead<>(1, 2, 1, Duration.ofNanos(SILENCE), Duration.ofNanos(MAX_WAIT));
+		key.admit("alone", 0);
+		key.release("alone", 0);
+		key.admit("a", 0);
+		assertThat(key.admit("b", 0)).isEqualTo(Admission.WAIT);
+		assertThat(key.release("a", 0)).isEqualTo("b");
+		assertThat(key.admit("c", 0)).isEqualTo(Admission.RUN);
+		key.admit("d", 0);
+		assertThat(key.release("b", 0)).isEqualTo("d");
+		assertThat(key.admit("beyond the backlog of a stalled key", SILENCE)).isEqualTo(Admission.REFUSE);
+		assertThat(key.admit("e", 0)).isEqualTo(Admission.WAIT);
+		long slow = Bulkhead.QUICK_CALL.toNanos() + 1;
+		assertThat(key.release("c", slow)).isNull();
+		assertThat(key.release("d", slow)).isEqualTo("e");
 	}
 
 	@Test
