@@ -191,8 +191,7 @@
                 <test>dev.sm.internal.message.TimerTests</test>
                 <test>dev.sm.internal.message.TransactionAdviceTests</test>
                 <test>dev.sm.internal.state.KeyEraserTests*</test>
-                <test>dev.sm.internal.state.rows.KeyedRowsContractTests*</test>
-                <test>dev.sm.internal.state.rows.RowGroupTests</test>
+                <test>dev.sm.internal.state.rows.*Tests*</test>
                 <test>dev.sm.internal.state.durable.DurableStatesTests*</test>
                 <test>dev.sm.internal.state.durable.GroupCommitTests</test>
                 <test>dev.sm.internal.state.receipt.InvokeOnceContractTests*</test>

@@ -94,6 +94,13 @@ class KeyEraserTests {
 		}
 
 		@Test
+		void erasedKeyIsCachedAgain() {
+			this.states.erase("ada");
+			this.durable.update("ada", (old) -> 1L);
+			assertThat(this.database.stepsOf(() -> this.durable.get("ada"))).isEmpty();
+		}
+
+		@Test
 		void rollbackToASavepointKeepsTheMessages() {
 			fill("ada");
 			this.owner.transactions.executeWithoutResult((status) -> {
@@ -289,6 +296,7 @@ class KeyEraserTests {
 			this.owner.transactions.executeWithoutResult((status) -> {
 				this.states.erase("ada");
 				assertThat(this.durable.get("ada")).isNull();
+				assertThat(count("message")).isZero();
 				status.setRollbackOnly();
 			});
 			assertThat(valuesOf("ada")).containsOnly(1L);

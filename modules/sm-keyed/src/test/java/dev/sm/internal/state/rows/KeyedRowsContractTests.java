@@ -414,7 +414,10 @@ class KeyedRowsContractTests {
 					() -> rows.invoke("1", (row) -> row.getValue()),
 					() -> rows.update("1", (old) -> new Versioned(1, 0, 0)))))
 				.containsExactly(new Versioned(1, 5, 1), new Versioned(1, 5, 1), new Versioned(1, 0, 2));
-			assertThatIllegalArgumentException().isThrownBy(() -> rows.update("1", (old) -> new Versioned(9, 1, 0)));
+			assertThatIllegalArgumentException().isThrownBy(() -> rows.update("1", (old) -> new Versioned(9, 1, 0)))
+				.withMessageContaining("key");
+			DeclaredRows<?> declared = (DeclaredRows<?>) this.owner.states.rows("hot_versioned", "id", Versioned.class);
+			assertThat(List.of("VERSION", "credits")).map(declared::raisesVersion).containsExactly(true, false);
 			assertThat(query("select version from hot_versioned where id = 1", Integer.class)).isEqualTo(2);
 		}
 

@@ -17,6 +17,7 @@ import dev.sm.internal.fence.ShortLimit;
 import dev.sm.internal.fence.TestDatabase;
 import dev.sm.internal.fence.TestDatabase.Step;
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.keyed.ErasedKey;
 import dev.sm.internal.keyed.LockWait;
 import dev.sm.internal.start.StartFailureException;
 import dev.sm.internal.state.Owner;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.dao.QueryTimeoutException;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.TransactionExecution;
@@ -103,7 +105,8 @@ class RowGroupTests extends RowsTestSupport {
 		});
 		List<Object> results = outcomes(concurrently(failing, () -> add(1),
 				() -> this.balances.update("1", (old) -> null), () -> book("a", 1)));
-		assertThat(results.get(2)).isInstanceOf(IllegalArgumentException.class);
+		assertThat((Throwable) results.get(2)).isInstanceOf(IllegalArgumentException.class)
+			.hasMessageContaining("must not be null");
 		assertThat(results).containsExactly(failure, 1L, results.get(2), 2L);
 		assertThat(storedMessages()).isZero();
 	}
@@ -159,7 +162,7 @@ class RowGroupTests extends RowsTestSupport {
 		Callable<Object> caller = () -> impatient.invoke("1",
 				(row) -> (changes.getAndIncrement() != hanging || resume.join()) ? add(row, 1) : 0);
 		List<Future<?>> callers = concurrently(caller, caller, caller);
-		assertThat(outcome(callers.get(2))).isInstanceOf(QueryTimeoutException.class);
+		assertThat((Throwable) outcome(callers.get(2))).hasMessageContaining("a change has not returned");
 		assertThat(book("after the hang", 100)).isEqualTo(100);
 		resume.complete(true);
 		assertThat(outcomes(callers)).hasOnlyElementsOfType(QueryTimeoutException.class);
@@ -245,6 +248,50 @@ class RowGroupTests extends RowsTestSupport {
 	}
 
 	@Test
+	void pendingChangesOfTheCallersTransactionAreFlushedBeforeTheRowIsRead() {
+		inTransaction(() -> {
+			TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+
+				@Override
+				public void flush() {
+					sql("update hot_account set credits = 100 where id = 1");
+				}
+
+			});
+			assertThat(add(1)).isEqualTo(101);
+		});
+	}
+
+	@Test
+	void listenerOfAnErasedKeyCannotWriteThroughTheGroupOfAnother() {
+		Callable<Boolean> erased = () -> {
+			ErasedKey.guard(() -> true, () -> add(100));
+			return true;
+		};
+		assertThat(outcomes(concurrently(() -> add(1), erased)).get(1)).isInstanceOf(IllegalStateException.class);
+		assertThat(credits(1)).isOne();
+	}
+
+	@Test
+	void callersGetAnErrorIfTheLeaderNeverGetsTheLock() {
+		KeyedRows<Balance> impatient = balances(owner(Duration.ofMillis(1500)));
+		book(impatient, "2", "check the table", 1);
+		CompletableFuture<Boolean> resume = new CompletableFuture<>();
+		this.database.beforeNext("for no key update", (sql) -> resume.join());
+		List<Future<?>> callers = concurrently(() -> book(impatient, "1", "a", 1), () -> book(impatient, "1", "b", 1));
+		assertThat((Throwable) outcome(callers.get(1))).hasMessageContaining("the row's lock");
+		resume.complete(true);
+		assertThat(outcome(callers.get(0))).isInstanceOf(QueryTimeoutException.class);
+		assertThat(credits(1)).isZero();
+	}
+
+	@Test
+	void updateThatWritesNoRowIsNotConfirmed() {
+		this.database.beforeNext("update \"HOT_ACCOUNT\"", (sql) -> sql("delete from hot_account"));
+		assertThatExceptionOfType(DataIntegrityViolationException.class).isThrownBy(() -> add(1));
+	}
+
+	@Test
 	void changeMayUpdateNeitherARowNorAState() {
 		KeyedState<Long> counts = this.owner.durable("counts", Long.class);
 		for (Runnable nested : List.<Runnable>of(() -> add(1), () -> counts.update("1", (old) -> 1L))) {
@@ -275,7 +322,8 @@ class RowGroupTests extends RowsTestSupport {
 
 	@Test
 	void keysAndRequestIdsHaveTheLimitsOfStates() {
-		assertThatIllegalArgumentException().isThrownBy(() -> book(this.balances, "1\uD83D", "a", 1));
+		assertThatIllegalArgumentException().isThrownBy(() -> book(this.balances, "1\uD83D", "a", 1))
+			.withMessageContaining("A key of 'hot_account(id)'");
 		assertThatIllegalArgumentException().isThrownBy(() -> book("a".repeat(70_000), 1));
 		assertThat(this.groups).isEmpty();
 	}
