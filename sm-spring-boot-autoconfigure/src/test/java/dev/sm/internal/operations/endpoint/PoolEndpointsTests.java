@@ -110,8 +110,9 @@ class PoolEndpointsTests {
 		assertThat(share).isCloseTo(0.25, within(0.01));
 		String size = "\"keys\":" + plan.keys() + ",\"bytes\":" + plan.bytes();
 		assertThat(server.post("migration/default", "{\"action\":\"plan\",\"nodes\":\"n1=100,n2=100\"}"))
-			.isEqualTo(new Response(200, "{\"share\":" + share + "," + size
-					+ ",\"moves\":[{\"from\":\"n2\",\"to\":\"n1\",\"share\":" + share + "," + size + "}]}"));
+			.isEqualTo(new Response(200,
+					"{\"share\":" + share + "," + size + ",\"moves\":[{\"from\":\"n2\",\"to\":\"n1\",\"share\":" + share
+							+ "," + size + "}],\"needsOwnsAllKeys\":false}"));
 	}
 
 	@Test
