@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.util.Assert;
@@ -61,11 +62,20 @@ class InboxDriverTests {
 		assertThatAllArrives();
 	}
 
-	@Test
-	void plannerSettingsReachAQueryWhoseTextsHaveNoType() throws SQLException {
+	@ParameterizedTest
+	@FieldSource("dev.sm.internal.state.StateDatabases#POSTGRESQL_SETTINGS")
+	void messagesArriveWithEachPostgreSqlSetting(String settings) {
 		DatabaseServerFixture server = DatabaseServerFixture.postgreSql();
-		try (Connection connection = DriverManager.getConnection(server.url() + "?stringtype=unspecified",
-				server.username(), server.password())) {
+		start(server, server.url() + "?" + settings);
+		assertThatAllArrives();
+	}
+
+	@ParameterizedTest
+	@FieldSource("dev.sm.internal.state.StateDatabases#POSTGRESQL_SETTINGS")
+	void plannerSettingsReachTheQuery(String settings) throws SQLException {
+		DatabaseServerFixture server = DatabaseServerFixture.postgreSql();
+		try (Connection connection = DriverManager.getConnection(server.url() + "?" + settings, server.username(),
+				server.password())) {
 			// The driver changes its ways after five executions.
 			for (int i = 0; i < 10; i++) {
 				assertThat(IndexedStatements.query(connection, 0,

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.core.ParameterizedTypeReference;
@@ -98,6 +99,18 @@ class KeyedStateContractTests {
 
 		EachDriver(MySqlSetup setup) {
 			super(StateDatabases.of(setup, ""));
+		}
+
+	}
+
+	@Nested
+	@Tag("nightly")
+	@ParameterizedClass
+	@FieldSource("dev.sm.internal.state.StateDatabases#POSTGRESQL_SETTINGS")
+	class EachPostgreSqlSetting extends DatabaseContract {
+
+		EachPostgreSqlSetting(String settings) {
+			super(StateDatabases.postgreSql(settings));
 		}
 
 	}

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 
 import dev.sm.internal.jdbc.Dialect;
-import dev.sm.internal.jdbc.PostgreSql;
 import dev.sm.internal.jdbc.PostgreSqlDriver;
 import org.postgresql.PGConnection;
 
@@ -82,7 +81,7 @@ enum NodeDriver {
 				statement.execute(sessionSettings(timeout));
 			}
 		}
-		else if (connection.isWrapperFor(PGConnection.class) && !PostgreSql.isDirect(connection)) {
+		else if (connection.isWrapperFor(PGConnection.class) && !PostgreSqlDriver.isDirect(connection)) {
 			connection.unwrap(PGConnection.class).setPrepareThreshold(0);
 		}
 	}

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 import javax.sql.DataSource;
 
-import dev.sm.internal.jdbc.PostgreSql;
+import dev.sm.internal.jdbc.PostgreSqlDriver;
 import org.postgresql.PGConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +56,7 @@ final class PostgreSqlListener implements Runnable {
 	private void listen(Connection connection) throws SQLException {
 		PGConnection postgreSql = connection.unwrap(PGConnection.class);
 		try (Statement statement = connection.createStatement()) {
-			if (!PostgreSql.isDirect(connection)) {
+			if (!PostgreSqlDriver.isDirect(connection)) {
 				close();
 				return;
 			}

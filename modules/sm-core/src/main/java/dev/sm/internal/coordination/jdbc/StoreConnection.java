@@ -10,7 +10,6 @@ import java.util.function.Function;
 
 import dev.sm.internal.coordination.jdbc.SessionSql.Variables;
 import dev.sm.internal.jdbc.Dialect;
-import dev.sm.internal.jdbc.PostgreSql;
 import dev.sm.internal.jdbc.PostgreSqlDriver;
 import org.postgresql.PGConnection;
 
@@ -97,7 +96,7 @@ final class StoreConnection implements AutoCloseable {
 	 */
 	boolean limitSession() throws SQLException {
 		boolean direct = POSTGRESQL && this.connection.isWrapperFor(PGConnection.class)
-				&& PostgreSql.isDirect(this.connection);
+				&& PostgreSqlDriver.isDirect(this.connection);
 		if (direct) {
 			this.sql.setSessionTimeout().forEach(this.tables::execute);
 		}

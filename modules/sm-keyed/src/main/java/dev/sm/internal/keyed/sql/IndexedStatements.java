@@ -6,14 +6,13 @@ import java.sql.SQLException;
 import java.util.List;
 
 import dev.sm.internal.jdbc.Dialect;
-import dev.sm.internal.jdbc.PostgreSql;
+import dev.sm.internal.jdbc.PostgreSqlDriver;
 import dev.sm.internal.jdbc.Statements;
 
 import org.springframework.jdbc.core.PreparedStatementCallback;
 import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.core.RowMapperResultSetExtractor;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /**
  * Runs statements that must use an index, whatever the database believes about the table.
@@ -43,9 +42,6 @@ public final class IndexedStatements {
 			select set_config('enable_seqscan', null, true), set_config('enable_sort', null, true),
 			  set_config('jit', nullif(current_setting('sm.former_jit', true), ''), true)""";
 
-	private static final boolean HAS_DRIVER = ClassUtils.isPresent("org.postgresql.PGConnection",
-			IndexedStatements.class.getClassLoader());
-
 	private IndexedStatements() {
 	}
 
@@ -69,9 +65,9 @@ public final class IndexedStatements {
 			PreparedStatementCallback<T> result) throws SQLException {
 		Dialect dialect = Dialect.of(connection);
 		String reset = TransactionSynchronizationManager.isActualTransactionActive() ? RESET : "";
-		try (PreparedStatement statement = Statements.prepare(connection, timeoutSeconds,
-				(dialect == Dialect.POSTGRESQL) ? SET + sql + reset : sql, (dialect == Dialect.POSTGRESQL && HAS_DRIVER)
-						? PostgreSql.withTypes(connection, parameters) : parameters)) {
+		try (PreparedStatement statement = (dialect == Dialect.POSTGRESQL)
+				? PostgreSqlDriver.prepareSeveral(connection, timeoutSeconds, SET + sql + reset, parameters)
+				: Statements.prepare(connection, timeoutSeconds, sql, parameters)) {
 			statement.execute();
 			if (dialect == Dialect.POSTGRESQL) {
 				statement.getMoreResults();

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 import org.springframework.dao.DataRetrievalFailureException;
 import org.springframework.dao.OptimisticLockingFailureException;
@@ -144,6 +145,18 @@ class InvokeOnceContractTests {
 
 		EachDriver(MySqlSetup setup) {
 			super(StateDatabases.of(setup, ""));
+		}
+
+	}
+
+	@Nested
+	@Tag("nightly")
+	@ParameterizedClass
+	@FieldSource("dev.sm.internal.state.StateDatabases#POSTGRESQL_SETTINGS")
+	class EachPostgreSqlSetting extends OnServer {
+
+		EachPostgreSqlSetting(String settings) {
+			super(StateDatabases.postgreSql(settings));
 		}
 
 	}

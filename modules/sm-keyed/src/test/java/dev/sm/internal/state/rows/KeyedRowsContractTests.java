@@ -20,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.function.UnaryOperator;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.sm.fixture.MySqlSetup;
 import dev.sm.internal.fence.OtherThread;
 import dev.sm.internal.fence.TransactionListeners;
 import dev.sm.internal.ownership.LosableShard;
@@ -33,6 +34,9 @@ import jakarta.persistence.Version;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DataIntegrityViolationException;
@@ -146,6 +150,31 @@ class KeyedRowsContractTests {
 
 		MySqlWithoutAutoCommit() {
 			super(StateDatabases.mySqlWithoutAutoCommit(), "char(36)");
+		}
+
+	}
+
+	@Nested
+	@Tag("nightly")
+	@ParameterizedClass
+	@EnumSource(MySqlSetup.class)
+	class EachDriver extends OnMySql {
+
+		EachDriver(MySqlSetup setup) {
+			super(StateDatabases.of(setup, ""), "char(36)");
+		}
+
+	}
+
+	@Nested
+	@Tag("nightly")
+	@ParameterizedClass
+	@FieldSource("dev.sm.internal.state.StateDatabases#POSTGRESQL_SETTINGS")
+	class EachPostgreSqlSetting extends OnServer {
+
+		EachPostgreSqlSetting(String settings) {
+			super(StateDatabases.postgreSql(settings), "uuid", "timestamp",
+					"select count(*) from pg_locks where not granted");
 		}
 
 	}
