@@ -156,6 +156,17 @@ class InboxLimitsTests {
 		}
 
 		@Test
+		void removalOfATimerThatExceedsThePacketIsRejectedBeforeItJoinsAnUpdate() {
+			declare(Kind.TRANSACTIONAL);
+			Outbox outbox = new Outbox(null, false);
+			assertThatIllegalArgumentException().isThrownBy(() -> outbox.collect(() -> {
+				this.inbox.unschedule(KEY, "t".repeat(TestDatabase.MAX_PACKET_BYTES));
+				return true;
+			})).withMessageContaining("max_allowed_packet");
+			assertThat(outbox.isEmpty()).isTrue();
+		}
+
+		@Test
 		void messagesOfAnUpdateAreSplitIntoStatementsThatFit() {
 			declare(Kind.TRANSACTIONAL);
 			String third = "x".repeat(TestDatabase.MAX_PACKET_BYTES / 3);

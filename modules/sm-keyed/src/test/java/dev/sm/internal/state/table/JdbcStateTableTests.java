@@ -72,6 +72,13 @@ class JdbcStateTableTests {
 		}
 
 		@Test
+		void sampleEndsWhenItHasEnoughBytes() {
+			StateRow half = row("x".repeat(Limits.MAX_JSON_BYTES / 2));
+			Stream.of("a", "b", "c").forEach((key) -> write(new StateKey("orders", "books", key), half));
+			assertThat(this.table.sample("orders", "books", 10).size()).isEqualTo(2);
+		}
+
+		@Test
 		void storedValueOfAKeyThatIsNowRejectedCanBeReadChangedAndRemoved() {
 			KeyedState<Integer> seats = this.owner.durable("seats", Integer.class);
 			for (String key : List.of("k".repeat(70_000), "a\ud83d")) {
@@ -234,6 +241,13 @@ class JdbcStateTableTests {
 				.isThrownBy(() -> notes.update("half", (none) -> "x".repeat(TestDatabase.MAX_PACKET_BYTES / 2)))
 				.withMessageContainingAll("'notes'", "5006 bytes", "10000");
 			assertThat(notes.scan()).isEmpty();
+		}
+
+		@Test
+		void keyThatExceedsThePacketIsNotLocked() {
+			StateKey key = new StateKey("orders", "texts", "k".repeat(TestDatabase.MAX_PACKET_BYTES));
+			assertThatIllegalArgumentException().isThrownBy(() -> this.table.lock(key, 1))
+				.withMessageContainingAll("A key of state 'texts'", "max_allowed_packet");
 		}
 
 		@Test
