@@ -18,7 +18,8 @@ final class Rooms {
 	static final List<List<String>> FLOORS = List.of(List.of("operations"), List.of("services"),
 			List.of("call", "routing", "loadbalancer", "handler", "job", "state", "backplane"),
 			List.of("cache", "message"), List.of("fence", "peer"), List.of("keyed"), List.of("ownership"),
-			List.of("coordination", "storage"), List.of("schema", "json"), List.of("concurrent", "jdbc", "start"));
+			List.of("coordination", "storage"), List.of("schema", "json"),
+			List.of("concurrent", "jdbc", "start", "text"));
 
 	/** Packages with one adapter each. Only the wiring uses them. */
 	static final List<String> ADAPTERS = List.of("internal.coordination.local", "internal.coordination.etcd",

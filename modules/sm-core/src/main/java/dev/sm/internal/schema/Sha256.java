@@ -6,6 +6,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
+import dev.sm.internal.text.Unicode;
+
 /** The hash that stands for a name or a key in stored data. */
 public final class Sha256 {
 
@@ -27,15 +29,14 @@ public final class Sha256 {
 	 * for the key in logs and exceptions.
 	 */
 	public static String ofText(String text) {
-		byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-		if (!text.equals(new String(bytes, StandardCharsets.UTF_8))) {
-			// UTF-8 turns each half of a surrogate pair into '?', which would mix up
-			// keys. Hash the characters instead, after a byte that UTF-8 never has.
-			ByteBuffer characters = ByteBuffer.allocate(1 + 2 * text.length()).put((byte) 0xff);
-			characters.asCharBuffer().put(text);
-			bytes = characters.array();
+		if (Unicode.isWellFormed(text)) {
+			return of(text.getBytes(StandardCharsets.UTF_8));
 		}
-		return of(bytes);
+		// UTF-8 turns each half of a surrogate pair into '?', which would mix up keys.
+		// Hash the characters instead, after a byte that UTF-8 never has.
+		ByteBuffer characters = ByteBuffer.allocate(1 + 2 * text.length()).put((byte) 0xff);
+		characters.asCharBuffer().put(text);
+		return of(characters.array());
 	}
 
 	/** Returns the first bytes of the hash of a text, in hexadecimal. */

@@ -2,6 +2,9 @@ package dev.sm.internal.keyed;
 
 import java.util.function.Supplier;
 
+import dev.sm.coordination.Keys;
+import dev.sm.internal.text.Unicode;
+
 /**
  * The limits on what applications pass to keyed methods, states and inboxes. They apply
  * to what is about to be sent or stored, and never to what is read or removed.
@@ -41,28 +44,21 @@ public final class Limits {
 	/** Rejects a text that exceeds {@link #MAX_KEY_BYTES} in UTF-8. */
 	public static void requireShort(String text, Supplier<String> subject) {
 		if (!isShort(text)) {
-			throw new IllegalArgumentException(subject.get() + " has " + utf8Bytes(text) + " bytes, and the limit is "
+			throw new IllegalArgumentException(subject.get() + " has " + Keys.bytes(text) + " bytes, and the limit is "
 					+ MAX_KEY_BYTES + ". Use a shorter one, such as a hash of it");
 		}
 	}
 
 	private static boolean isShort(String text) {
-		return text.length() <= MAX_KEY_BYTES / 3 || utf8Bytes(text) <= MAX_KEY_BYTES;
+		return text.length() <= MAX_KEY_BYTES / 3 || Keys.bytes(text) <= MAX_KEY_BYTES;
 	}
 
 	/** Rejects half a surrogate pair, which UTF-8 would turn into a question mark. */
 	public static void requireUnicode(String text, Supplier<String> subject) {
-		if (text.codePoints().anyMatch((each) -> each >= Character.MIN_SURROGATE && each <= Character.MAX_SURROGATE)) {
+		if (!Unicode.isWellFormed(text)) {
 			throw new IllegalArgumentException(subject.get()
 					+ " must be valid Unicode, but has half a surrogate pair. Cut a text only between code points");
 		}
-	}
-
-	/** Counts without a copy of the text, which may fill much of the heap. */
-	private static long utf8Bytes(String text) {
-		return text.codePoints()
-			.mapToLong((each) -> (each < 0x80) ? 1 : (each < 0x800) ? 2 : (each < 0x10000) ? 3 : 4)
-			.sum();
 	}
 
 }

@@ -1,19 +1,16 @@
 package dev.sm.internal.message;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.fixture.DatabaseServerFixture;
+import dev.sm.fixture.SmallHeap;
 import dev.sm.internal.call.LargeCalls;
 import dev.sm.internal.keyed.Limits;
 import dev.sm.internal.keyed.sql.RowHash;
@@ -22,7 +19,6 @@ import dev.sm.message.Inbox;
 import dev.sm.state.KeyedState;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -41,9 +37,6 @@ class SmallHeapTests {
 	/** JSON adds two quotes to a text. */
 	private static final int QUOTES = 2;
 
-	@TempDir
-	private Path folder;
-
 	@Test
 	void argumentsAndResultsHaveALimit() throws Exception {
 		runInSmallHeap("calls");
@@ -59,22 +52,11 @@ class SmallHeapTests {
 		runInSmallHeap("inboxes");
 	}
 
-	private void runInSmallHeap(String subject) throws Exception {
+	private static void runInSmallHeap(String subject) throws Exception {
 		DatabaseServerFixture server = DatabaseServerFixture.postgreSql();
 		server.execute("create database heap_" + subject);
-		Path log = this.folder.resolve("log");
-		ProcessBuilder builder = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-Xmx300m", "-XX:+ExitOnOutOfMemoryError", SmallHeapTests.class.getName(), subject,
-				server.url().replace("/cache", "/heap_" + subject), server.username(), server.password());
-		builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
-		Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
-		try {
-			assertThat(process.waitFor(3, TimeUnit.MINUTES)).isTrue();
-			assertThat(process.exitValue()).as(Files.readString(log, StandardCharsets.ISO_8859_1)).isZero();
-		}
-		finally {
-			process.destroyForcibly();
-		}
+		SmallHeap.run(SmallHeapTests.class, subject, server.url().replace("/cache", "/heap_" + subject),
+				server.username(), server.password());
 	}
 
 	public static void main(String[] arguments) {

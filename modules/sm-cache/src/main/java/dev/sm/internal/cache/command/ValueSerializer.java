@@ -8,6 +8,7 @@ import dev.sm.cache.CacheCodec;
 import dev.sm.cache.CacheCodecException;
 import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.cache.ValueSettings;
+import dev.sm.internal.text.Unicode;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.InvalidDataAccessApiUsageException;
@@ -73,13 +74,12 @@ public final class ValueSerializer {
 	private byte[] serialize(String key, @Nullable Object value, @Nullable Type type) {
 		Assert.notNull(value, () -> describe(key) + " must not be null");
 		if (value instanceof String text) {
-			byte[] utf8 = checkBeforeCopying(key, text.getBytes(StandardCharsets.UTF_8));
-			if (!new String(utf8, StandardCharsets.UTF_8).equals(text)) {
+			if (!Unicode.isWellFormed(text)) {
 				throw new CacheCodecException(describe(key)
 						+ " has half a surrogate pair, which UTF-8 cannot hold: cut the text between code points",
 						null);
 			}
-			return utf8;
+			return text.getBytes(StandardCharsets.UTF_8);
 		}
 		if (value instanceof byte[] bytes) {
 			return checkBeforeCopying(key, bytes).clone();

@@ -3,9 +3,11 @@ package dev.sm.internal.cache.topology;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
+import dev.sm.coordination.Keys;
 import dev.sm.internal.cache.KeyText;
 import dev.sm.internal.storage.ByteArrays;
 import dev.sm.internal.storage.Utf8;
+import dev.sm.internal.text.Unicode;
 import dev.sm.storage.ReservedKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +44,10 @@ public final class KeyEncoder {
 	 */
 	public byte[] encode(@Nullable String key) {
 		Assert.notNull(key, "'key' must not be null");
-		checkSurrogates(key);
+		checkLength(Keys.bytes(key));
+		// Different keys would otherwise share one value.
+		Assert.isTrue(Unicode.isWellFormed(key),
+				() -> KeyText.of(key) + " must be well-formed (has half a surrogate pair)");
 		return encode(key.getBytes(StandardCharsets.UTF_8));
 	}
 
@@ -51,11 +56,8 @@ public final class KeyEncoder {
 	 * @throws IllegalArgumentException if the key is too long or reserved
 	 */
 	public byte[] encode(byte[] key) {
+		checkLength(key.length);
 		byte[] stored = ByteArrays.concat(this.prefix, key);
-		if (stored.length > MAX_BYTES) {
-			throw new IllegalArgumentException(KeyText.of(Utf8.text(key)) + " must have at most " + MAX_BYTES
-					+ " bytes with the pool's prefix (had " + stored.length + ")");
-		}
 		ReservedKeys.requireNotReserved(stored);
 		String other = this.nested.owner(stored);
 		if (other != null) {
@@ -91,19 +93,12 @@ public final class KeyEncoder {
 		return lossy ? null : text;
 	}
 
-	/**
-	 * Rejects half a surrogate pair. It would be encoded as a question mark, so different
-	 * keys would share one value.
-	 */
-	private static void checkSurrogates(String key) {
-		for (int i = 0; i < key.length(); i++) {
-			if (Character.isSurrogate(key.charAt(i))) {
-				if (i + 1 == key.length() || !Character.isSurrogatePair(key.charAt(i), key.charAt(i + 1))) {
-					throw new IllegalArgumentException(
-							KeyText.of(key) + " must be well-formed (has half a surrogate pair at index " + i + ")");
-				}
-				i++;
-			}
+	/** Comes before any copy or hash of the key, which may fill much of the heap. */
+	private void checkLength(long keyBytes) {
+		long bytes = this.prefix.length + keyBytes;
+		if (bytes > MAX_BYTES) {
+			throw new IllegalArgumentException(
+					"a key must have at most " + MAX_BYTES + " bytes with the pool's prefix (had " + bytes + ")");
 		}
 	}
 

@@ -49,7 +49,7 @@ class KeyEncoderTests {
 	void halfASurrogatePairIsRefused() {
 		assertThat(this.keys.encode("a\uD83C\uDF3F")).hasSize(9);
 		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.encode("a\uD83Cb"))
-			.withMessageContaining("index 1");
+			.withMessageContaining("half a surrogate pair");
 		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.encode("a\uDF3F"));
 		assertThatIllegalArgumentException().isThrownBy(() -> this.keys.encode("a\uD83C"));
 	}

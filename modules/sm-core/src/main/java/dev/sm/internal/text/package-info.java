@@ -1,0 +1,5 @@
+/** Checks of the texts that applications pass to sm. */
+@NullMarked
+package dev.sm.internal.text;
+
+import org.jspecify.annotations.NullMarked;
