@@ -188,21 +188,35 @@ final class CallServer implements AutoCloseable {
 		socket.setSoTimeout((int) IDLE_TIMEOUT.toMillis());
 		DefaultBHttpServerConnection connection = new DefaultBHttpServerConnection("https", Wire.HTTP);
 		connection.bind(secure);
-		for (Request request = Wire.receive(connection); request != null; request = Wire.receive(connection)) {
-			// Guarantee R2: the caller is checked for each request, because a connection
-			// may stay open after the caller's registration has ended.
-			if (this.listener.isClosed() || !this.isRegistered.test(caller)) {
-				Wire.send(connection, Reply.of(Outcome.NOT_HERE, "its owner stops, or does not know this instance"),
-						true);
-				return;
-			}
-			if (request.target().equals(Lifelines.TARGET)) {
-				this.lifelines.accept(request, connection, socket);
-				return;
-			}
-			Wire.send(connection, request.target().equals(Wire.PING.target()) ? Reply.of(Outcome.RETURNED, "")
-					: this.handler.exchange(request), false);
+		boolean open = true;
+		while (open) {
+			open = serveNext(connection, socket, caller);
 		}
+	}
+
+	/**
+	 * Serves one request, and returns whether another may follow. As a variable of the
+	 * loop, the request would stay in memory while the connection is idle.
+	 */
+	private boolean serveNext(DefaultBHttpServerConnection connection, Socket socket, String caller)
+			throws IOException, HttpException {
+		Request request = Wire.receive(connection);
+		if (request == null) {
+			return false;
+		}
+		// Guarantee R2: the caller is checked for each request, because a connection may
+		// stay open after the caller's registration has ended.
+		if (this.listener.isClosed() || !this.isRegistered.test(caller)) {
+			Wire.send(connection, Reply.of(Outcome.NOT_HERE, "its owner stops, or does not know this instance"), true);
+			return false;
+		}
+		if (request.target().equals(Lifelines.TARGET)) {
+			this.lifelines.accept(request, connection, socket);
+			return false;
+		}
+		Wire.send(connection, request.target().equals(Wire.PING.target()) ? Reply.of(Outcome.RETURNED, "")
+				: this.handler.exchange(request), false);
+		return true;
 	}
 
 	/**

@@ -1,6 +1,7 @@
 package dev.sm.internal.peer;
 
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 
 import dev.sm.internal.peer.Reply.Outcome;
 import org.junit.jupiter.api.AfterEach;
@@ -66,6 +68,20 @@ class RemotePeerTests {
 		Reply reply = this.peer.exchange(new Request(CALL.target(), Map.of("user", user), CALL.body()));
 		assertThat(reply.outcome()).isEqualTo(outcome);
 		assertThat(reply.reason()).isEqualTo(user);
+	}
+
+	@Test
+	void idleConnectionDoesNotKeepItsLastRequestInMemory() throws IOException {
+		AtomicReference<WeakReference<byte[]>> body = new AtomicReference<>();
+		this.handler = (request) -> {
+			body.set(new WeakReference<>(request.body()));
+			return Reply.of(Outcome.RETURNED, "");
+		};
+		this.peer.exchange(new Request(CALL.target(), Map.of(), new byte[1000]));
+		await().until(() -> {
+			System.gc();
+			return body.get().refersTo(null);
+		});
 	}
 
 	@Test
