@@ -3,8 +3,13 @@ package dev.sm.autoconfigure.properties;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 import dev.sm.internal.start.StartFailureException;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +29,8 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
  * reads {@code redis-a} in a file and {@code REDISA} in an environment variable as one
  * name, but puts both spellings into the map, each with the properties of both. One
  * server would then be two nodes. It rejects entries that would be lost or misnamed:
- * those of a list, and two whose names Spring Boot reads as one. Not thread-safe.
+ * those of a list, two whose names Spring Boot reads as one, and nodes whose names it
+ * cuts short. Not thread-safe.
  */
 final class MapKeyBindHandler extends AbstractBindHandler {
 
@@ -40,6 +46,7 @@ final class MapKeyBindHandler extends AbstractBindHandler {
 		if (SettingsBinder.SM.isAncestorOf(name)) {
 			if (this.maps.contains(name.getParent()) && target.getType().toClass().isRecord()) {
 				checkEntry(name, context);
+				checkVariables(name, context);
 			}
 			if (this.maps.contains(name.getParent())
 					&& !name.getLastElement(Form.ORIGINAL).equals(preferredSpelling(name, context))) {
@@ -87,11 +94,46 @@ final class MapKeyBindHandler extends AbstractBindHandler {
 					"Give each entry a name, as in 'a: { ... }'. If the list has been in use, keep its positions as "
 							+ "the names: \"0\", \"1\" and so on, with the quotes in YAML.");
 		}
-		if (name.getElement(index - 1, Form.UNIFORM).equals("nodes") && name.getNumberOfElements() > index + 2
-				&& name.getLastElement(Form.UNIFORM).equals("url")) {
+		if (isUrlOfSplitNode(name, index)) {
 			throw new StartFailureException("Spring Boot ends the name of a node at its first dot, in '" + name + "'.",
 					"Put the node's name in brackets, as in \"[cache1.internal]\".");
 		}
+	}
+
+	/**
+	 * Spring Boot finds {@code NODES_REDIS_A_URL} only if it already knows the node
+	 * {@code redis-a} from another source, and otherwise ignores it.
+	 */
+	private static void checkVariables(ConfigurationPropertyName entry, BindContext context) {
+		int index = entry.getNumberOfElements() - 1;
+		for (ConfigurationPropertyName name : names(context, true).filter(entry::isAncestorOf)
+			.filter((each) -> isUrlOfSplitNode(each, index))
+			.toList()) {
+			List<String> parts = IntStream.range(index, name.getNumberOfElements() - 1)
+				.mapToObj((i) -> name.getElement(i, Form.UNIFORM).toUpperCase(Locale.ROOT))
+				.toList();
+			String node = String.join("", parts);
+			if (names(context, false).filter(entry.getParent()::isAncestorOf)
+				.noneMatch((
+						each) -> each.getElement(index, Form.ORIGINAL).replaceAll("[-_]", "").equalsIgnoreCase(node))) {
+				throw new StartFailureException(
+						"Spring Boot ends the name of a node at its first underscore, in the environment variable for '"
+								+ name + "'.",
+						"Write " + node + " instead of " + String.join("_", parts) + " in the variables of that node.");
+			}
+		}
+	}
+
+	private static Stream<ConfigurationPropertyName> names(BindContext context, boolean ofVariables) {
+		return StreamSupport.stream(context.getSources().spliterator(), false)
+			.flatMap((source) -> (source instanceof IterableConfigurationPropertySource names
+					&& isVariables(source) == ofVariables) ? names.stream() : Stream.empty());
+	}
+
+	/** Whether a name is that of a node's URL, with several elements for the node. */
+	private static boolean isUrlOfSplitNode(ConfigurationPropertyName name, int index) {
+		return name.getElement(index - 1, Form.UNIFORM).equals("nodes") && name.getNumberOfElements() > index + 2
+				&& name.getLastElement(Form.UNIFORM).equals("url");
 	}
 
 	/** Whether two spellings differ as {@code ip-1-11} and {@code ip-11-1} do. */

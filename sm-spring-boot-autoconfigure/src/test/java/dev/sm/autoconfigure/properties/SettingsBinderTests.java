@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -127,9 +128,7 @@ class SettingsBinderTests {
 	@Test
 	void numbersMayBeNames() throws IOException {
 		addFile(POOL + "nodes: { '0': { url: 'memory:' }, 1: { url: 'memory:' } }");
-		this.environment.getPropertySources()
-			.addFirst(new SystemEnvironmentPropertySource("systemEnvironment",
-					Map.of("SM_CACHE_POOLS_P_NODES_0_WEIGHT", "7")));
+		setVariable("SM_CACHE_POOLS_P_NODES_0_WEIGHT", "7");
 		assertThat(nodes()).containsOnlyKeys("0", "1");
 		assertThat(nodes().get("0").weight()).isEqualTo(7);
 	}
@@ -162,6 +161,15 @@ class SettingsBinderTests {
 		assertRejected("at its first dot");
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "REDIS_A, .redis-a", "REDIS_1, .redis-1", "REDIS_A, [redis-a]" })
+	void variableWithAnUnderscoreInTheNameOfANodeIsNotIgnored(String inVariable, String inFile) throws IOException {
+		setVariable("SM_CACHE_POOLS_P_NODES_" + inVariable + "_URL", "memory:b");
+		assertRejected("at its first underscore");
+		addFile(POOL + "nodes" + inFile + ".weight: 7");
+		assertThat(nodes().values()).map(CacheProperties.Node::url).containsExactly("memory:b");
+	}
+
 	@Test
 	void bracketsKeepNamesApart() throws IOException {
 		addFile(POOL + "nodes: { '[ip-1-11]': { url: a }, '[ip-11-1]': { url: b }, '[cache.internal]': { url: c } }");
@@ -172,6 +180,11 @@ class SettingsBinderTests {
 	private void addFile(String yaml) throws IOException {
 		new YamlPropertySourceLoader().load(yaml, new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8)))
 			.forEach(this.environment.getPropertySources()::addFirst);
+	}
+
+	private void setVariable(String name, String value) {
+		this.environment.getPropertySources()
+			.addFirst(new SystemEnvironmentPropertySource("systemEnvironment", Map.of(name, value)));
 	}
 
 	private Map<String, CacheProperties.Node> nodes() {
