@@ -44,9 +44,10 @@ class TypedSettingsTests {
 			.getPropertySources()
 			.addFirst(new MapPropertySource("typed", this.properties)));
 
-	@Test
-	void spaceAfterTheNameMakesNoOtherService(CapturedOutput output) {
-		this.properties.putAll(Map.of("spring.application.name", "shop ", "sm.calls.timeout", "5s "));
+	@ParameterizedTest
+	@ValueSource(strings = { "shop ", "shop\t", "shop\r" })
+	void spaceAfterTheNameMakesNoOtherService(String name, CapturedOutput output) {
+		this.properties.putAll(Map.of("spring.application.name", name, "sm.calls.timeout", "5s "));
 		this.runner.withBean(Handler.class)
 			.run((context) -> assertThat(context.getBean(ShardManager.class).service()).isEqualTo("shop"));
 		assertThat(output).doesNotContain("Unknown property");

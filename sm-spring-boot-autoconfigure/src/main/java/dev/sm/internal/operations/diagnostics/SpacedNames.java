@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 public record SpacedNames(BlockingStore store, String prefix, @Nullable Orphans orphans) {
 
 	public void checkService(String key, String written) {
+		// No store accepts a tab or a line break in a name, so nothing can have one.
+		if (written.chars().anyMatch(Character::isISOControl)) {
+			return;
+		}
 		if (Stream.of(written, JobMethods.singleJobsOf(written))
 			.anyMatch((service) -> this.store.get(ServiceKeys.of(this.prefix, service).application()) != null)
 				|| (this.orphans != null && this.orphans.stored().services().contains(PortableName.of(written)))) {
