@@ -61,23 +61,23 @@
     <excludedGroups>full,nightly</excludedGroups>
     <!-- the profile 'full' checks the format -->
     <spring-javaformat.validate.skip>true</spring-javaformat.validate.skip>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring-cloud.version>2026.0.0</spring-cloud.version>
-    <hash4j.version>0.31.0</hash4j.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
+    <hash4j.version>0.32.0</hash4j.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <guava.version>33.6.0-jre</guava.version>
+    <guava.version>33.8.0-jre</guava.version>
     <ratis.version>3.3.0</ratis.version>
-    <checker-qual.version>3.55.1</checker-qual.version>
-    <archunit.version>1.5.0</archunit.version>
+    <checker-qual.version>4.5.0</checker-qual.version>
+    <archunit.version>1.5.1</archunit.version>
     <lincheck.version>3.7</lincheck.version>
     <embedded-redis.version>1.4.4</embedded-redis.version>
-    <kubernetes-client.version>27.0.0</kubernetes-client.version>
-    <error-prone.version>2.42.0</error-prone.version>
-    <nullaway.version>0.12.15</nullaway.version>
-    <spring-javaformat.version>0.0.47</spring-javaformat.version>
+    <kubernetes-client.version>27.0.1</kubernetes-client.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <spring-javaformat.version>0.0.48</spring-javaformat.version>
     <!-- set to false by the one module that can run, so that the run command works from the root -->
     <spring-boot.run.skip>true</spring-boot.run.skip>
     <!-- set to false by the one module that has all libraries -->
@@ -240,9 +240,10 @@
         <test.verification>-Xverify:remote</test.verification>
         <!-- a long build shows its progress -->
         <surefire.printSummary>true</surefire.printSummary>
-        <!-- Two default checks are off. Keys and values are byte arrays in records, which nothing compares.
-             Callbacks on futures end a chain, and the future that they return has no further use. -->
-        <error-prone.checks>-Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:ERROR</error-prone.checks>
+        <!-- Three default checks are off. Keys and values are byte arrays in records, which nothing compares.
+             Callbacks on futures end a chain, and the future that they return has no further use.
+             An SQL statement has a name and a comment, even if it is formatted in one place. -->
+        <error-prone.checks>-Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:InlineFormatString:OFF -Xep:NullAway:ERROR</error-prone.checks>
         <spring-javaformat.validate.skip>false</spring-javaformat.validate.skip>
       </properties>
       <build>
@@ -260,7 +261,6 @@
                     <compilerArgs combine.children="append">
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
-                      <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                       <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true ${error-prone.checks}</arg>
                     </compilerArgs>
                     <annotationProcessorPaths combine.children="append">
@@ -374,7 +374,7 @@
           <plugin>
             <groupId>com.github.siom79.japicmp</groupId>
             <artifactId>japicmp-maven-plugin</artifactId>
-            <version>0.27.0</version>
+            <version>1.1.0</version>
             <configuration>
               <parameter>
                 <onlyModified>true</onlyModified>
@@ -497,7 +497,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.9.1</version>
           <executions>
             <execution>
               <id>test-kit-sources</id>
@@ -515,7 +515,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.15.0</version>
+          <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
@@ -539,7 +539,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.6</version>
+          <version>3.7.0</version>
           <configuration>
             <includes>
               <include>**/*Tests.java</include>
@@ -547,8 +547,7 @@
             <forkCount>${test.forks}</forkCount>
             <!-- the same order on each machine -->
             <runOrder>alphabetical</runOrder>
-            <!-- an assertion in the HTTP client of Java 17 fails on an empty DATA frame, which HTTP/2 allows -->
-            <argLine>${test.verification} -Xshare:auto -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -XX:MetaspaceSize=256m -Xms512m -Xmx1g -da:jdk.internal.net.http...</argLine>
+            <argLine>${test.verification} -Xshare:auto -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -XX:MetaspaceSize=256m -Xms512m -Xmx1g</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- many tests provoke errors; their logs go to target/surefire-reports/*-output.txt -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -568,7 +567,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
           <executions>
             <execution>
               <id>count-tests</id>
@@ -623,7 +622,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
           <configuration>
             <!-- the starter has none, and is asked for them all the same -->
             <forceCreation>true</forceCreation>
@@ -660,7 +659,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.7.3</version>
+          <version>1.10.2</version>
           <configuration>
             <flattenMode>ossrh</flattenMode>
             <outputDirectory>${project.build.directory}</outputDirectory>
@@ -678,17 +677,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.springframework.boot</groupId>
@@ -698,11 +697,11 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- each library in one version, and none older than what another one asks for -->
+      <!-- current tools; each library in one version, and none older than what another one asks for -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.3</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>dependencies</id>
@@ -711,6 +710,12 @@
             </goals>
             <configuration>
               <rules>
+                <requireJavaVersion>
+                  <version>[${maven.compiler.release},)</version>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                </requireMavenVersion>
                 <requireUpperBoundDeps/>
                 <dependencyConvergence/>
                 <banDuplicatePomDependencyVersions/>
@@ -723,7 +728,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>
-        <version>2.7.1</version>
+        <version>2.11.1</version>
         <executions>
           <execution>
             <id>licences</id>

@@ -12,14 +12,14 @@ updates:
       libraries:
         patterns: ["*"]
         update-types: [minor, patch]
-    ignore:
-      # later versions do not run on Java 17
-      - dependency-name: com.google.errorprone:error_prone_core
-        versions: ["[2.43,)"]
   - package-ecosystem: npm
     directory: /docs
     schedule:
       interval: monthly
+    ignore:
+      # vitepress-plugin-mermaid accepts no later one
+      - dependency-name: mermaid
+        versions: [">=12"]
   - package-ecosystem: github-actions
     directory: /
     schedule:

@@ -37,7 +37,7 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-remote_2.13</artifactId>
-      <version>1.2.1</version>
+      <version>2.1.0</version>
     </dependency>
     <!-- peer of jobs and messages -->
     <dependency>
@@ -114,7 +114,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <phase>package</phase>

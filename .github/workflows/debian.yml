@@ -28,10 +28,10 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - name: Install Java 17 and the tools
+      - name: Install the tools
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends openjdk-17-jdk-headless maven git ca-certificates curl unzip bzip2 procps
+          apt-get install -y -qq --no-install-recommends git ca-certificates curl unzip bzip2 procps
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
@@ -43,16 +43,17 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - name: Install a newer JDK for the nightly parts 'jdk' and 'aot'
-        if: inputs.script == '.ci/nightly'
-        run: |
-          micromamba create -q -y -p /opt/jdk -c conda-forge openjdk=25
-          echo JAVA_NEWEST_HOME=/opt/jdk/lib/jvm >> "$GITHUB_ENV"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - name: Put the wrapper's Maven on the path, for the examples
+        run: ./mvnw -B --version | sed -n 's|^Maven home: \(.*\)|\1/bin|p' >> "$GITHUB_PATH"
       - name: Install Node.js for the nightly part 'site'
         if: inputs.script == '.ci/nightly'
         uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
       - name: Run ${{ inputs.script }}
         env:
           SCRIPT: ${{ inputs.script }}

@@ -15,7 +15,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { os: windows-latest, java: 17 }
+          - { os: windows-latest, java: 25 }
           - { os: macos-latest, java: 25 }
           # raise this with each release of the JDK
           - { os: ubuntu-latest, java: 27 }

@@ -23,10 +23,10 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
       - id: pages
         uses: actions/configure-pages@v5
       - run: npm ci && npm run build

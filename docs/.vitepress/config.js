@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
+import { cpSync } from 'node:fs'
 import { withMermaid } from 'vitepress-plugin-mermaid'
 import { inRepository, read, repository, resolveLinks, slugify } from './links.js'
 
@@ -43,9 +43,6 @@ function renderForSearch(source, env, markdown) {
 }
 
 function addJavadoc({ srcDir, outDir }) {
-  // The style sheet of JDK 17's Javadoc imports this file, but OpenJDK does not supply it.
-  mkdirSync(`${outDir}/javadoc/resources/fonts`, { recursive: true })
-  writeFileSync(`${outDir}/javadoc/resources/fonts/dejavu.css`, '')
   cpSync(`${srcDir}/../target/reports/apidocs`, `${outDir}/javadoc`, { recursive: true })
 }
 

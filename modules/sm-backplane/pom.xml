@@ -83,18 +83,10 @@
       <artifactId>spring-security-web</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Boot's version, 7.1.1, could not be resolved; remove the version and the exclusion with the next Boot -->
     <dependency>
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-messaging</artifactId>
-      <version>7.1.2</version>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
   </dependencies>
 

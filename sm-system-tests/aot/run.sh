@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the commands of docs/reference/startup.md on the sample: processes it ahead of time, starts it so, then with a class archive,
-# then, where the JVM has one, with an AOT cache: run.sh [FOLDER]. Fails where an instance does not own all its shards.
+# then with an AOT cache: run.sh [FOLDER]. Fails where an instance does not own all its shards.
 # Needs a JDK, Maven, curl, the port 18080, and sm in the local Maven repository. JAVA_HOME says which JVM, as it does
 # for Maven. It builds in a copy, so that nothing of it is left where others build.
 set -euo pipefail
@@ -50,9 +50,7 @@ step=0
 while read -ra command <&3; do
   name=step-$((++step))
   echo "$name: ${command[*]}"
-  if [[ ${command[*]} == *-XX:AOTCache* ]] && ! java -XX:AOTCacheOutput=none.aot -version >/dev/null 2>&1; then
-    echo "this JVM has no AOT cache (Java 25 and newer do)"
-  elif [[ ${command[*]} =~ ^mvn|jarmode|context.exit ]]; then
+  if [[ ${command[*]} =~ ^mvn|jarmode|context.exit ]]; then
     "${command[@]}" >"$name.log" 2>&1 || fail "$name" "$name"
   else
     # without these, the JVM ignores an archive that it cannot use

@@ -1,5 +1,5 @@
 # Build the jar first. A build inside the image would not find sm, which is not on Maven Central yet.
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 WORKDIR /app
 COPY target/auction.jar .
 # The user is a number, because Kubernetes cannot tell from a name that it is not root.

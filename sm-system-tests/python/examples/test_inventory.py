@@ -44,7 +44,7 @@ BLOCKS_RUN_ELSEWHERE = {
     block("load-balancing", "service_prefix"): "ConsulCoordinationTests#registersTheApplicationWithWhatSmKnowsOfIt",
     block("reference/startup", "-Paot"): "aot/run.sh",
     block("reference/startup", "-XX:SharedArchiveFile"): "aot/run.sh",
-    block("reference/startup", "-XX:AOTCache"): "aot/run.sh",  # if the machine has Java 25
+    block("reference/startup", "-XX:AOTCache"): "aot/run.sh",
 }
 
 BLOCKS_NOT_RUN = {

@@ -46,8 +46,8 @@ def deploy(run, old, new, *settings):
     return after
 
 
-@example(*releases("ShedLockBilling Locks", "SwitchingBilling Locks", "net.javacrumbs.shedlock:shedlock-spring:7.10.1 "
-                   "net.javacrumbs.shedlock:shedlock-provider-jdbc-template:7.10.1"),
+@example(*releases("ShedLockBilling Locks", "SwitchingBilling Locks", "net.javacrumbs.shedlock:shedlock-spring:7.12.0 "
+                   "net.javacrumbs.shedlock:shedlock-provider-jdbc-template:7.12.0"),
          App("jobs setup", "Billing Time", f"{SM} {DATABASE}", replace=("@ShardScheduled(", '@ShardScheduled(name = "invoices", ')))
 def from_shedlock(run, old, new, without_lock):
     database = run.database("create table shedlock (name text primary key, lock_until timestamp, locked_at timestamp, locked_by text)")

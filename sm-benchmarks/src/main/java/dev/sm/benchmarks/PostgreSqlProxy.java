@@ -80,7 +80,6 @@ public final class PostgreSqlProxy {
 		}
 	}
 
-	/** On Java 17, {@code Thread.sleep} would round to milliseconds. */
 	private void delay() {
 		long due = System.nanoTime() + this.roundTrip.toNanos();
 		while (due - System.nanoTime() > 0) {

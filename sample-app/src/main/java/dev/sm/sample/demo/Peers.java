@@ -3,6 +3,7 @@ package dev.sm.sample.demo;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -115,7 +116,7 @@ class Peers {
 
 	synchronized void unplug(String id) {
 		if (!this.worker.isShutdown() && this.states.replace(id, State.RUNNING, State.UNPLUGGED)) {
-			this.worker.execute(() -> disconnect(this.contexts.remove(id)));
+			this.worker.execute(() -> disconnect(Objects.requireNonNull(this.contexts.remove(id))));
 		}
 	}
 

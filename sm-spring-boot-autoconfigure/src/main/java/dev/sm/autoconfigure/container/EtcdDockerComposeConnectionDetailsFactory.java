@@ -38,6 +38,7 @@ final class EtcdDockerComposeConnectionDetailsFactory
 		}
 
 		@Override
+		@SuppressWarnings("removal") // Spring Boot 4.2.0 lacks its replacement
 		public List<URI> getEndpoints() {
 			return List.of(URI.create(((getSslBundle() != null) ? "https" : "http") + "://" + this.service.host() + ":"
 					+ this.service.ports().get(Images.ETCD_PORT)));

@@ -50,6 +50,7 @@ final class NodeDockerComposeConnectionDetailsFactory
 		}
 
 		@Override
+		@SuppressWarnings("removal") // Spring Boot 4.2.0 lacks its replacement
 		public String getUrl() {
 			return ((getSslBundle() != null) ? "rediss" : "redis") + "://" + this.service.host() + ":"
 					+ this.service.ports().get(Images.REDIS_PORT);

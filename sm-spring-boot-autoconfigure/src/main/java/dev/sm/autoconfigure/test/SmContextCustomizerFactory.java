@@ -78,6 +78,7 @@ final class SmContextCustomizerFactory implements ContextCustomizerFactory {
 	}
 
 	/** Waits after the runners and listeners of the start, which handlers may need. */
+	@SuppressWarnings("ReferenceEquality")
 	private static void awaitShardsAtEachStart(ConfigurableApplicationContext context, ShardingRuntime runtime) {
 		SmProperties properties = context.getBean(SmProperties.class);
 		Runnable await = () -> runtime.services()
@@ -174,6 +175,7 @@ final class SmContextCustomizerFactory implements ContextCustomizerFactory {
 	private record Customizer() implements ContextCustomizer {
 
 		@Override
+		@SuppressWarnings("ReferenceEquality")
 		public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration test) {
 			addProperties(context.getEnvironment());
 			// A slice has no beans of sm, and Spring's own factory would refuse a

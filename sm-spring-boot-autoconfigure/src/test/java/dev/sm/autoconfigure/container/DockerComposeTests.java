@@ -136,7 +136,13 @@ class DockerComposeTests {
 			return new ConnectionPorts() {
 
 				@Override
+				@SuppressWarnings("removal")
 				public int get(int containerPort) {
+					return get(containerPort, "tcp");
+				}
+
+				@Override
+				public int get(int containerPort, String protocol) {
 					return Service.this.port;
 				}
 

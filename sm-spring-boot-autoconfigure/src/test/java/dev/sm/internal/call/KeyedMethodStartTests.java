@@ -19,8 +19,6 @@ import jakarta.servlet.http.HttpServletRequest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -131,7 +129,6 @@ class KeyedMethodStartTests {
 	}
 
 	@Test
-	@EnabledForJreRange(min = JRE.JAVA_21)
 	void methodsRunOnVirtualThreadsIfTheApplicationAsksForThem() {
 		this.runner.withBean(Plain.class)
 			.withPropertyValues("spring.threads.virtual.enabled=true")

@@ -122,7 +122,7 @@ class Etcd implements AutoCloseable {
 
 	/** Where all members but one are. */
 	List<Site> sitesWithout(Member member) {
-		return sites().stream().filter((site) -> site != member.site).toList();
+		return sites().stream().filter((site) -> !site.equals(member.site)).toList();
 	}
 
 	record Member(String name, Site site, int clientPort, int peerPort, ServerProcess process) {

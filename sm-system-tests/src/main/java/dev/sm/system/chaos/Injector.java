@@ -282,6 +282,7 @@ final class Injector {
 		Waits.sleep(Math.round(ttls * this.bed.options.ttl().toMillis()));
 	}
 
+	@SuppressWarnings("AnnotateFormatMethod")
 	void say(String format, Object... arguments) {
 		String line = String.format(Locale.ROOT, format, arguments);
 		this.what += (this.what.isEmpty() ? "" : "; ") + line;

@@ -31,6 +31,7 @@ final class Report {
 		this.log = log;
 	}
 
+	@SuppressWarnings("AnnotateFormatMethod")
 	synchronized void line(String format, Object... arguments) {
 		System.out.printf(Locale.ROOT, "%8.3f  %s%n", (System.nanoTime() - this.start) / 1e9,
 				String.format(Locale.ROOT, format, arguments));

@@ -69,6 +69,7 @@ final class QueuedSubscriber implements Subscriber {
 	}
 
 	@Override
+	@SuppressWarnings("ReferenceEquality")
 	public synchronized void onGap() {
 		if (this.queue.isEmpty() || this.queue.getLast().body() != GAP) {
 			add(new Broadcast(0, this.topic, this.scheduler.nanoTime(), GAP));
@@ -100,6 +101,7 @@ final class QueuedSubscriber implements Subscriber {
 		return this.current;
 	}
 
+	@SuppressWarnings("ReferenceEquality")
 	private void drain(Broadcast first, int retries) {
 		for (Broadcast entry = first; entry != null; entry = takeNext()) {
 			if (entry.body() != GAP) {

@@ -118,6 +118,7 @@ public final class Reconnector<T> {
 	}
 
 	/** Replaces a connection immediately, unless it was replaced already. */
+	@SuppressWarnings("ReferenceEquality")
 	public void onConnectionLost(T connection) {
 		synchronized (this) {
 			if (this.current != connection) {

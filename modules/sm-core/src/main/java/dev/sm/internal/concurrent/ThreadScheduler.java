@@ -1,14 +1,11 @@
 package dev.sm.internal.concurrent;
 
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
-
-import org.springframework.core.task.VirtualThreadTaskExecutor;
 
 /**
  * Scheduler with real time: one thread waits, and each running task has another. None
@@ -24,15 +21,13 @@ public final class ThreadScheduler implements BackgroundScheduler, AutoCloseable
 
 	private final ThreadPoolExecutor workers;
 
-	/** Hands a task to the workers, whose new threads must inherit no tenant or user. */
-	private final Executor launcher;
-
 	/**
-	 * @param virtual whether tasks get virtual threads, which need Java 21
+	 * @param virtual whether tasks get virtual threads
 	 * @param classLoader the context class loader of the tasks
 	 */
 	public ThreadScheduler(String name, boolean virtual, @Nullable ClassLoader classLoader) {
-		ThreadFactory threads = virtual ? new VirtualThreadTaskExecutor(name + "-").getVirtualThreadFactory()
+		ThreadFactory threads = virtual
+				? Thread.ofVirtual().name(name + "-", 0).inheritInheritableThreadLocals(false).factory()
 				: Threads.numbered(name);
 		this.timer = new EventLoop(name + "-timer");
 		this.workers = Threads.cachedPool((task) -> {
@@ -41,9 +36,6 @@ public final class ThreadScheduler implements BackgroundScheduler, AutoCloseable
 			return thread;
 		}, virtual ? Duration.ZERO : Threads.IDLE_TIMEOUT);
 		this.workers.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
-		// virtual threads inherit from the thread that starts them, and the timer has
-		// nothing
-		this.launcher = virtual ? this.timer : Runnable::run;
 	}
 
 	@Override
@@ -78,7 +70,7 @@ public final class ThreadScheduler implements BackgroundScheduler, AutoCloseable
 
 	@Override
 	public void execute(Runnable task) {
-		this.launcher.execute(() -> this.workers.execute(() -> run(task)));
+		this.workers.execute(() -> run(task));
 	}
 
 	private void run(Runnable task) {

@@ -90,7 +90,7 @@ public final class Threads {
 	 * Creates an executor for the application's code, whose calls may block and must not
 	 * wait for each other. Each task gets a new thread, which inherits thread-locals. The
 	 * executor needs no shutdown.
-	 * @param virtual whether to use virtual threads, which need Java 21
+	 * @param virtual whether to use virtual threads
 	 */
 	public static SimpleAsyncTaskExecutor threadPerTask(String namePrefix, boolean virtual) {
 		SimpleAsyncTaskExecutor executor = new SimpleAsyncTaskExecutor(namePrefix);

@@ -47,6 +47,7 @@ record ClassTraits(boolean opaque, List<Field> fields, boolean hasEquals, boolea
 		return CACHE.get(type);
 	}
 
+	@SuppressWarnings("ReferenceEquality")
 	private static boolean isOpaque(Class<?> type) {
 		return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
 	}

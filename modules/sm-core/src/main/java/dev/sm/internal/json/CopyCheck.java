@@ -177,6 +177,7 @@ final class CopyCheck {
 			this.previous = previous;
 		}
 
+		@SuppressWarnings("ReferenceEquality")
 		@Nullable Difference compare(@Nullable Object original, @Nullable Object copy, Place place) {
 			if (original == copy) {
 				return null;
@@ -261,6 +262,7 @@ final class CopyCheck {
 			return traits.hasEquals() ? original.equals(copy) : original.toString().equals(copy.toString());
 		}
 
+		@SuppressWarnings("ReferenceEquality")
 		private @Nullable Difference compareObjects(Object original, Object copy, Place place, ClassTraits traits) {
 			if (!(original instanceof Record)) {
 				this.copies = (this.copies != null) ? this.copies : new IdentityHashMap<>(4);
@@ -341,6 +343,7 @@ final class CopyCheck {
 					|| !contains(this.previous, original, Collections.newSetFromMap(new IdentityHashMap<>()));
 		}
 
+		@SuppressWarnings("ReferenceEquality")
 		private static boolean contains(@Nullable Object value, Object part, Set<Object> visited) {
 			if (value == null || value == part || !visited.add(value)) {
 				return value == part;

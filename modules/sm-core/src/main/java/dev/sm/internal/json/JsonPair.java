@@ -56,7 +56,7 @@ record JsonPair(JsonNode stored, JsonNode known) {
 		}
 		pairs.replaceAll((pair) -> (pair.known.isMissingNode() && !unpaired.isEmpty())
 				? new JsonPair(pair.stored, unpaired.remove()) : pair);
-		return pairs;
+		return List.copyOf(pairs);
 	}
 
 	/** Whether two nodes are equal, apart from the fields that only one of them has. */

@@ -5,9 +5,10 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import dev.sm.internal.peer.Reply.Outcome;
 import org.apache.hc.core5.http.HttpException;
@@ -39,11 +40,8 @@ final class Lifelines {
 
 	private static final Logger logger = LoggerFactory.getLogger(Lifelines.class);
 
-	/**
-	 * The open lifelines, by their TCP sockets. The values only keep the TLS sockets
-	 * reachable: Java 17 closes one that is garbage collected, which would send a FIN.
-	 */
-	private final Map<Socket, HttpServerConnection> held = new HashMap<>();
+	/** The TCP sockets of the open lifelines. */
+	private final Set<Socket> held = new HashSet<>();
 
 	private boolean closed;
 
@@ -75,13 +73,13 @@ final class Lifelines {
 			Wire.send(connection, Reply.of(direct ? Outcome.NOT_HERE : Outcome.REFUSED, ""), true);
 			return;
 		}
-		this.held.put(socket, connection);
+		this.held.add(socket);
 		Wire.send(connection, Reply.of(Outcome.RETURNED, ""), false);
 		logger.debug("A lifeline from {} is open", socket.getRemoteSocketAddress());
 	}
 
 	synchronized boolean holds(Socket socket) {
-		return this.held.containsKey(socket);
+		return this.held.contains(socket);
 	}
 
 	/**
@@ -89,7 +87,7 @@ final class Lifelines {
 	 * a firewall has silently dropped the connection.
 	 */
 	synchronized void sendHeartbeats() {
-		for (Socket socket : List.copyOf(this.held.keySet())) {
+		for (Socket socket : List.copyOf(this.held)) {
 			try {
 				socket.getOutputStream().write(0);
 			}
@@ -105,7 +103,7 @@ final class Lifelines {
 	 */
 	synchronized void close() {
 		this.closed = true;
-		List.copyOf(this.held.keySet()).forEach(this::reset);
+		List.copyOf(this.held).forEach(this::reset);
 	}
 
 	/** Closes a lifeline with a TCP reset instead of a FIN, by a linger time of zero. */

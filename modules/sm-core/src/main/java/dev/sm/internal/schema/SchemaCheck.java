@@ -63,11 +63,10 @@ final class SchemaCheck {
 	}
 
 	/** Looks before it locks, because the user may lack the right to create anything. */
-	@SuppressWarnings("try")
 	void run(boolean mayRunScripts) throws SQLException {
 		Problem problem = findProblem();
 		if (problem != null && mayRunScripts) {
-			try (SchemaLock lock = SchemaLock.take(this.statement, this.schema)) {
+			try (SchemaLock _ = SchemaLock.take(this.statement, this.schema)) {
 				this.inTransaction = this.dialect == Dialect.POSTGRESQL;
 				problem = runMissingScripts();
 			}

@@ -6,14 +6,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 class ThreadsTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void threadsDoNotKeepTheJvmAlive(boolean virtual) {
-		assumeTrue(!virtual || Runtime.version().feature() >= 21, "virtual threads need Java 21");
 		Thread thread = CompletableFuture.supplyAsync(Thread::currentThread, Threads.threadPerTask("sm-test-", virtual))
 			.join();
 		assertThat(thread.isDaemon()).isTrue();

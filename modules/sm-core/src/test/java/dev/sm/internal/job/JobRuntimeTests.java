@@ -368,9 +368,8 @@ class JobRuntimeTests {
 		await().until(() -> waitsOf(thread) > waits || !thread.isAlive());
 	}
 
-	@SuppressWarnings("deprecation") // threadId() needs Java 19
 	private static long waitsOf(Thread thread) {
-		ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId());
+		ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.threadId());
 		return (info != null) ? info.getWaitedCount() : 0;
 	}
 

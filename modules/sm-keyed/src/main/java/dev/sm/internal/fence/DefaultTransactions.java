@@ -97,6 +97,7 @@ public final class DefaultTransactions {
 	 * Returns this thread's transaction on the default manager's data source, or
 	 * {@code null} if it has none.
 	 */
+	@SuppressWarnings("ReferenceEquality")
 	public @Nullable TransactionState current() {
 		for (TransactionState transaction : this.openTransactions.current()) {
 			if (transaction.dataSource() == this.dataSource) {

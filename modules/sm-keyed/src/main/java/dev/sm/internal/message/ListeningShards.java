@@ -85,7 +85,7 @@ public final class ListeningShards {
 			.stream()
 			.filter((entry) -> entry.getKey().count() == this.shardCount && condition.test(entry.getValue()))
 			.map(Map.Entry::getKey)
-			.sorted(Comparator.comparing(FixedShard::id))
+			.sorted(Comparator.comparingInt(FixedShard::id))
 			.toList();
 	}
 

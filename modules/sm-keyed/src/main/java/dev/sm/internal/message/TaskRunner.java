@@ -117,7 +117,7 @@ final class TaskRunner {
 				unfinished.add(task);
 			}
 		}
-		return unfinished;
+		return List.copyOf(unfinished);
 	}
 
 	/**

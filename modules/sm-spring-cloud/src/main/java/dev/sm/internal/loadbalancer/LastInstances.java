@@ -29,6 +29,7 @@ final class LastInstances {
 	 * @param list the instances; empty if discovery returned none
 	 * @param nowNanos the monotonic time in nanoseconds
 	 */
+	@SuppressWarnings("ReferenceEquality")
 	InstanceContinuum update(List<ServiceInstance> list, long nowNanos) {
 		Known before = this.known;
 		// a caching supplier returns the same list until discovery runs again

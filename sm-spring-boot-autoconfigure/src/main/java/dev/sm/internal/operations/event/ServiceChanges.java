@@ -80,7 +80,7 @@ final class ServiceChanges {
 		}
 		shards(before != null, now, events);
 		this.seen = now;
-		return events;
+		return List.copyOf(events);
 	}
 
 	private boolean isHere(ServiceDescription service) {

@@ -172,7 +172,7 @@ final class ServiceTimeline {
 		if (this.moves != null) {
 			describeMoves(this.moves);
 		}
-		return gapsMillis;
+		return List.copyOf(gapsMillis);
 	}
 
 	/** An owner serves a shard until it has dropped it, unless it never added it. */

@@ -43,6 +43,7 @@ final class NativeCacheProxy implements InvocationHandler {
 	}
 
 	@Override
+	@SuppressWarnings("ReferenceEquality")
 	public @Nullable Object invoke(Object proxy, Method method, @Nullable Object[] arguments) throws Throwable {
 		if (LOCAL_METHODS.contains(method.getName())) {
 			this.logger.atLevel(Level.WARN, method.getName())

@@ -32,7 +32,7 @@ public final class ContinuumFactory {
 	 * reproduce the order of another client.
 	 */
 	private static final Comparator<NodeSettings> BY_INDEX_THEN_NAME = Comparator
-		.comparing((NodeSettings node) -> (node.index() != null) ? node.index() : Integer.MAX_VALUE)
+		.comparingInt((NodeSettings node) -> (node.index() != null) ? node.index() : Integer.MAX_VALUE)
 		.thenComparing(NodeSettings::continuumName);
 
 	/** twemproxy sorts its servers by the length of their names, and then by bytes. */

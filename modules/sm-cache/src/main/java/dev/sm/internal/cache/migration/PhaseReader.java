@@ -69,8 +69,7 @@ final class PhaseReader {
 		}
 		try {
 			// Building the topology is the check: it fails for an unusable continuum.
-			var unused = this.context.topology()
-				.apply(new Phase.View(phase.migrationId(), true, phase.from(), phase.to()));
+			var _ = this.context.topology().apply(new Phase.View(phase.migrationId(), true, phase.from(), phase.to()));
 			return null;
 		}
 		catch (InvalidPoolException ex) {

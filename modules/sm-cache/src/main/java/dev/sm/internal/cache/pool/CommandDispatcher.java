@@ -243,6 +243,7 @@ public final class CommandDispatcher {
 		return this.readReplicas.serves(node, operation) ? this.readReplicas : null;
 	}
 
+	@SuppressWarnings("ReferenceEquality")
 	private void recordNode(PoolNode node, PoolOperation operation, @Nullable Throwable failure, long startedAtNanos) {
 		Outcome outcome = (failure != null) ? NodeExceptionTranslator.outcome(failure) : Outcome.SUCCESS;
 		long nowNanos = nowNanos();

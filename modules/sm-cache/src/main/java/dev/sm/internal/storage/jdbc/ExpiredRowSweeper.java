@@ -83,6 +83,7 @@ final class ExpiredRowSweeper {
 		}
 	}
 
+	@SuppressWarnings("ReferenceEquality")
 	private void renewLease(byte[] lease) throws SQLException {
 		long nowNanos = System.nanoTime();
 		if (lease == this.renewedLease && nowNanos - this.renewedAtNanos < LEASE_RENEWAL_INTERVAL.toNanos()) {

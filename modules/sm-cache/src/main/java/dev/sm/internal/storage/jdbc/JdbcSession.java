@@ -153,17 +153,11 @@ final class JdbcSession {
 			throws SQLException {
 		int index = 1;
 		for (Object parameter : parameters) {
-			if (parameter instanceof byte[] bytes) {
-				statement.setBytes(index, bytes);
-			}
-			else if (parameter instanceof String text) {
-				statement.setBytes(index, Utf8.bytes(text));
-			}
-			else if (parameter instanceof Number number) {
-				statement.setLong(index, number.longValue());
-			}
-			else {
-				statement.setNull(index, Types.BIGINT);
+			switch (parameter) {
+				case byte[] bytes -> statement.setBytes(index, bytes);
+				case String text -> statement.setBytes(index, Utf8.bytes(text));
+				case Number number -> statement.setLong(index, number.longValue());
+				case null, default -> statement.setNull(index, Types.BIGINT);
 			}
 			index++;
 		}

@@ -1,7 +1,8 @@
 package dev.sm.internal.storage.jdbc;
 
 import java.nio.ByteBuffer;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +26,7 @@ final class KeyOrder {
 	 */
 	synchronized Set<CompletableFuture<?>> append(JdbcCall<?> call) {
 		boolean writes = call.command().writes();
-		Set<CompletableFuture<?>> earlier = new HashSet<>();
+		Set<CompletableFuture<?>> earlier = Collections.newSetFromMap(new IdentityHashMap<>());
 		call.command().keys().stream().map(ByteBuffer::wrap).distinct().forEach((key) -> {
 			Tail last = this.tails.getOrDefault(key, IDLE);
 			earlier.add(writes ? last.all() : last.write());

@@ -115,6 +115,7 @@ final class KeyspaceScanner {
 	 * Whether a key can move to another node. Of sm's reserved keys, only leases do: they
 	 * follow the keys that they belong to.
 	 */
+	@SuppressWarnings("ReferenceEquality")
 	private static boolean isMovable(byte[] key) {
 		return !ReservedKeys.isReserved(key) || ReservedKeys.subject(key) != key;
 	}

@@ -90,7 +90,7 @@ final class SentinelSubscription extends RedisPubSubAdapter<byte[], byte[]>
 					channels));
 		});
 		all.forEach((subscription) -> subscription.reconnector.getOrConnect());
-		return all;
+		return List.copyOf(all);
 	}
 
 	/**

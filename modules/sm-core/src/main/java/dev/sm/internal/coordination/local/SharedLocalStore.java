@@ -69,6 +69,7 @@ final class SharedLocalStore implements HistoryWatch.Source {
 	}
 
 	/** Ends a view's use of this store and its watches. */
+	@SuppressWarnings("ReferenceEquality")
 	void release(Object view) {
 		this.watches.forEach((watch, of) -> {
 			if (of == view) {

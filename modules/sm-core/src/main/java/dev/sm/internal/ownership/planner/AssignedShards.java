@@ -66,7 +66,7 @@ final class AssignedShards {
 
 	/** Moves the shard at an index of one participant's list to another participant. */
 	void move(int index, int from, int to) {
-		int shard = of(from).remove(index);
+		int shard = of(from).remove(/* index */ index);
 		this.eligible.move(shard, from, to);
 		of(to).add(-1 - Collections.binarySearch(of(to), shard, this.largestFirst), shard);
 	}

@@ -187,6 +187,7 @@ final class Model {
 	}
 
 	/** Whether the sizes are measured loads, and not only weights. */
+	@SuppressWarnings("ReferenceEquality")
 	boolean hasLoads() {
 		return this.sizes != this.layout.weights;
 	}

@@ -64,7 +64,7 @@ final class MoveCycleElimination {
 				if (this.path.isEmpty()) {
 					return;
 				}
-				at = this.model.owner[this.path.remove(this.path.size() - 1)];
+				at = this.model.owner[this.path.removeLast()];
 				continue;
 			}
 			this.path.add(shard);

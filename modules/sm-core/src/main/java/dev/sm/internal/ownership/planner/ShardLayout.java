@@ -60,6 +60,7 @@ final class ShardLayout {
 	 * Returns the layout of a request's shards.
 	 * @return the layout of the last plan if the list is the same, else a new one
 	 */
+	@SuppressWarnings("ReferenceEquality")
 	static ShardLayout of(PlanRequest request) {
 		if (request.owners() instanceof Targets targets && targets.layout().source == request.shards()) {
 			return targets.layout();

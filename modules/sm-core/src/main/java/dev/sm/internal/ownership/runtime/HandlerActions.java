@@ -67,17 +67,13 @@ final class HandlerActions {
 	 * @return whether it was one for the handler
 	 */
 	boolean perform(ServiceAction action) {
-		if (action instanceof ServiceAction.Invoke invoke) {
-			invoke(invoke);
-		}
-		else if (action instanceof ServiceAction.Interrupt interrupt) {
-			interrupt(interrupt.invocationId());
-		}
-		else if (action instanceof ServiceAction.MeasureLoads measure) {
-			this.loads.measure(measure.shards());
-		}
-		else {
-			return false;
+		switch (action) {
+			case ServiceAction.Invoke invoke -> invoke(invoke);
+			case ServiceAction.Interrupt interrupt -> interrupt(interrupt.invocationId());
+			case ServiceAction.MeasureLoads measure -> this.loads.measure(measure.shards());
+			default -> {
+				return false;
+			}
 		}
 		return true;
 	}

@@ -150,60 +150,37 @@ public final class OwnershipStateMachine {
 	}
 
 	private void dispatch(ServiceEvent event, long nowNanos) {
-		if (event instanceof ServiceEvent.Start) {
-			this.started = true;
-		}
-		else if (event instanceof ServiceEvent.SessionBegan began) {
-			sessionBegan(began, nowNanos);
-		}
-		else if (event instanceof ServiceEvent.SessionEnded ended) {
-			sessionEnded(ended.sessionId(), ended.reason());
-		}
-		else if (event instanceof ServiceEvent.Watched watched) {
-			this.cache.watched(watched.watchId(), watched.events(), watched.revision());
-		}
-		else if (event instanceof ServiceEvent.Gap gap) {
-			this.cache.gap(this.out, gap.watchId(), gap.reason(), nowNanos);
-		}
-		else if (event instanceof ServiceEvent.InvocationStarted call && this.participant != null) {
-			this.participant.localShards().started(call.invocationId(), nowNanos);
-		}
-		else if (event instanceof ServiceEvent.InvocationDone done && this.participant != null) {
-			this.participant.localShards().done(done, nowNanos);
-		}
-		else if (event instanceof ServiceEvent.DropDeferred deferred && this.participant != null) {
-			this.participant.localShards().deferred(deferred.invocationId());
-		}
-		else if (event instanceof ServiceEvent.Quiesced quiesced && this.participant != null) {
-			this.participant.localShards().quiesced(quiesced.shardId(), quiesced.epoch());
-		}
-		else if (event instanceof ServiceEvent.FencedOff fenced && this.participant != null) {
-			this.participant.localShards().fencedOff(fenced.shardId(), fenced.epoch(), nowNanos);
-		}
-		else if (event instanceof ServiceEvent.RestartRequested restart && this.participant != null) {
-			this.participant.localShards().restart(restart.shardId(), restart.epoch(), nowNanos);
-		}
-		else if (event instanceof ServiceEvent.LoadsMeasured measured && this.participant != null) {
-			this.participant.localShards().recordLoads(measured.loads(), nowNanos);
-		}
-		else if (event instanceof ServiceEvent.Offered offered && this.participant != null) {
-			this.participant.offer(offered.offer());
-		}
-		else if (event instanceof ServiceEvent.PeersUnreachable peers && this.participant != null) {
-			this.participant.setUnreachableSessions(peers.sessions());
-		}
-		else if (event instanceof ServiceEvent.RefreshEnded) {
-			this.coldStart.refreshEnded();
-		}
-		else if (event instanceof ServiceEvent.WatchAll) {
-			this.watchAll = true;
-		}
-		else if (event instanceof ServiceEvent.StopRequested stop) {
-			this.shutdown.begin(stop.budget().toNanos(), this.service.handlerTimeout().toNanos(), nowNanos);
-			this.started = true;
-		}
-		else {
-			dispatchResponse(event, nowNanos);
+		switch (event) {
+			case ServiceEvent.Start _ -> this.started = true;
+			case ServiceEvent.SessionBegan began -> sessionBegan(began, nowNanos);
+			case ServiceEvent.SessionEnded ended -> sessionEnded(ended.sessionId(), ended.reason());
+			case ServiceEvent.Watched watched ->
+				this.cache.watched(watched.watchId(), watched.events(), watched.revision());
+			case ServiceEvent.Gap gap -> this.cache.gap(this.out, gap.watchId(), gap.reason(), nowNanos);
+			case ServiceEvent.InvocationStarted call when this.participant != null ->
+				this.participant.localShards().started(call.invocationId(), nowNanos);
+			case ServiceEvent.InvocationDone done when this.participant != null ->
+				this.participant.localShards().done(done, nowNanos);
+			case ServiceEvent.DropDeferred deferred when this.participant != null ->
+				this.participant.localShards().deferred(deferred.invocationId());
+			case ServiceEvent.Quiesced quiesced when this.participant != null ->
+				this.participant.localShards().quiesced(quiesced.shardId(), quiesced.epoch());
+			case ServiceEvent.FencedOff fenced when this.participant != null ->
+				this.participant.localShards().fencedOff(fenced.shardId(), fenced.epoch(), nowNanos);
+			case ServiceEvent.RestartRequested restart when this.participant != null ->
+				this.participant.localShards().restart(restart.shardId(), restart.epoch(), nowNanos);
+			case ServiceEvent.LoadsMeasured measured when this.participant != null ->
+				this.participant.localShards().recordLoads(measured.loads(), nowNanos);
+			case ServiceEvent.Offered offered when this.participant != null -> this.participant.offer(offered.offer());
+			case ServiceEvent.PeersUnreachable peers when this.participant != null ->
+				this.participant.setUnreachableSessions(peers.sessions());
+			case ServiceEvent.RefreshEnded _ -> this.coldStart.refreshEnded();
+			case ServiceEvent.WatchAll _ -> this.watchAll = true;
+			case ServiceEvent.StopRequested stop -> {
+				this.shutdown.begin(stop.budget().toNanos(), this.service.handlerTimeout().toNanos(), nowNanos);
+				this.started = true;
+			}
+			default -> dispatchResponse(event, nowNanos);
 		}
 	}
 

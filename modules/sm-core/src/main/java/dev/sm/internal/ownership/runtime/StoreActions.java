@@ -44,20 +44,14 @@ final class StoreActions {
 	 * @return whether it was one for the store
 	 */
 	boolean perform(ServiceAction action) {
-		if (action instanceof ServiceAction.ListKeys list) {
-			list(list);
-		}
-		else if (action instanceof ServiceAction.Commit commit) {
-			commit(commit);
-		}
-		else if (action instanceof ServiceAction.Watch watch) {
-			watch(watch);
-		}
-		else if (action instanceof ServiceAction.Unwatch unwatch) {
-			unwatch(unwatch.watchId());
-		}
-		else {
-			return false;
+		switch (action) {
+			case ServiceAction.ListKeys list -> list(list);
+			case ServiceAction.Commit commit -> commit(commit);
+			case ServiceAction.Watch watch -> watch(watch);
+			case ServiceAction.Unwatch unwatch -> unwatch(unwatch.watchId());
+			default -> {
+				return false;
+			}
 		}
 		return true;
 	}

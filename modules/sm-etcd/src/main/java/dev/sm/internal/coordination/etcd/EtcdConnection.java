@@ -170,6 +170,7 @@ final class EtcdConnection {
 	}
 
 	/** Replaces a client whose server does not respond, unless it is still new. */
+	@SuppressWarnings("ReferenceEquality")
 	void replaceIfUnresponsive(Client unresponsive, EtcdFailure failure) {
 		if (this.client != unresponsive || this.closed) {
 			return;
@@ -195,6 +196,7 @@ final class EtcdConnection {
 	}
 
 	/** Replaces a client. Its running requests may still finish. */
+	@SuppressWarnings("ReferenceEquality")
 	private void replace(Client old) {
 		synchronized (this) {
 			if (this.closed || this.client != old) {

@@ -64,6 +64,7 @@ public final class MessageDatabase {
 		return ApplicationPool.size(Objects.requireNonNull(this.jdbc.getDataSource()));
 	}
 
+	@SuppressWarnings("ReferenceEquality")
 	public boolean isInDatabaseOf(PlatformTransactionManager manager) {
 		return DataSources.of(manager) == this.jdbc.getDataSource();
 	}

@@ -63,13 +63,12 @@ final class GroupCommit {
 	 * @return false if the change did not run, because {@code committedRow} returned
 	 * {@code null}
 	 */
-	@SuppressWarnings("try")
 	boolean update(StateKey key, Shard shard, Supplier<@Nullable StateRow> committedRow,
 			Function<StateRow, Write> change, Consumer<Write> commit) {
 		GroupKey groupKey = new GroupKey(key, shard);
 		Group latest = null;
 		Group newGroup = null;
-		try (KeyLocks.Lock lock = this.locks.lock(key, KeyLocks.TIMEOUT)) {
+		try (KeyLocks.Lock _ = this.locks.lock(key, KeyLocks.TIMEOUT)) {
 			latest = this.groups.get(groupKey);
 			StateRow current = (latest != null) ? latest.latestRow() : committedRow.get();
 			if (current == null) {

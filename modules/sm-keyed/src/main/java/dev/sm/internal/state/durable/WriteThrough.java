@@ -234,11 +234,10 @@ public final class WriteThrough implements DurableStrategy {
 	 * the group commit afterwards. If all updates fell back, each would find the previous
 	 * transaction still writing, and a busy key would never return to group commits.
 	 */
-	@SuppressWarnings("try")
 	private void updateWithoutTransaction(StateKey key, Shard shard, Expiry expiry, Function<StateRow, Write> change) {
 		while (!this.groups.update(key, shard, () -> committedRow(key, shard), change,
 				(write) -> commitGroup(key, shard, expiry, write))) {
-			try (KeyLocks.Lock lock = this.fallbackLocks.lock(key, KeyLocks.TIMEOUT)) {
+			try (KeyLocks.Lock _ = this.fallbackLocks.lock(key, KeyLocks.TIMEOUT)) {
 				if (needsFallback(key, shard)) {
 					this.transactions.inTransaction(() -> updateInTransaction(key, shard, expiry, change));
 					return;
@@ -253,9 +252,8 @@ public final class WriteThrough implements DurableStrategy {
 	 * write of a group from the write of a transaction. This method therefore checks for
 	 * a group first, and holds the key's lock so that no new group can begin.
 	 */
-	@SuppressWarnings("try")
 	private boolean needsFallback(StateKey key, Shard shard) {
-		try (KeyLocks.Lock lock = this.locks.lock(key, KeyLocks.TIMEOUT)) {
+		try (KeyLocks.Lock _ = this.locks.lock(key, KeyLocks.TIMEOUT)) {
 			return !this.groups.hasGroup(key, shard) && !canReadWithoutLock(key);
 		}
 	}
@@ -352,7 +350,6 @@ public final class WriteThrough implements DurableStrategy {
 	 * Fences this thread's transaction for the shard, updates a key in that transaction,
 	 * and returns the new row.
 	 */
-	@SuppressWarnings("try")
 	private StateRow updateInTransaction(StateKey key, Shard shard, Expiry expiry, Function<StateRow, Write> change) {
 		TransactionState transaction = this.fence.joinPrimaryTransaction(shard);
 		if (transaction.status().isReadOnly()) {
@@ -360,7 +357,7 @@ public final class WriteThrough implements DurableStrategy {
 					+ "' cannot be updated in a read-only transaction. Remove 'readOnly', or update it outside");
 		}
 		PendingWrite pending;
-		try (KeyLocks.Lock lock = this.locks.lock(key,
+		try (KeyLocks.Lock _ = this.locks.lock(key,
 				Duration.ofSeconds(transaction.remainingSeconds(KeyLocks.TIMEOUT)))) {
 			this.groups.awaitGroups(key, shard, transaction, transaction.remainingSeconds(KeyLocks.TIMEOUT));
 			StateRow expected = this.cache.isBeingWritten(key) ? null : this.cache.getUnverified(key, shard);

@@ -332,7 +332,7 @@ public final class LiveObjects {
 		}
 
 		@Override
-		@SuppressWarnings({ "try", "unchecked" }) // the factory has made the object
+		@SuppressWarnings("unchecked") // the factory has made the object
 		public <R extends @Nullable Object> R invoke(String key, Function<? super T, R> action) {
 			Shard shard = this.accessCheck.requireShard(this.name, key);
 			Ownership ownership = ownershipOf(shard);
@@ -358,7 +358,7 @@ public final class LiveObjects {
 				Slot slot;
 				// Guarantee S7: the lock keeps actions from overlapping each other or the
 				// close, and tryEnter() keeps them from using a retired object.
-				try (KeyLocks.Lock lock = lock(id)) {
+				try (KeyLocks.Lock _ = lock(id)) {
 					slot = ownership.slots.computeIfAbsent(id, (absent) -> new Slot(ownership, id, this.idleTimeout));
 					if (slot.tryEnter()) {
 						return runAndLeave(slot, shard, action);
@@ -579,12 +579,11 @@ public final class LiveObjects {
 			retire();
 		}
 
-		@SuppressWarnings("try")
 		private void lockAndClose() {
 			// Streams go first. A close() that completed them would run their callbacks,
 			// and fail at the first one that invokes the object.
 			Futures.await(Objects.requireNonNull(this.retirement), CANCEL_TIMEOUT);
-			try (KeyLocks.Lock lock = LiveObjects.this.locks.lock(this.id, FOR_EVER)) {
+			try (KeyLocks.Lock _ = LiveObjects.this.locks.lock(this.id, FOR_EVER)) {
 				Object closing = this.object;
 				this.object = null;
 				this.user = Thread.currentThread();

@@ -60,9 +60,8 @@ final class ReceiptFinder {
 	}
 
 	/** Waits for the key's previous query, closes the batch, and runs its query. */
-	@SuppressWarnings("try")
 	private void query(StateKey key, Batch batch) {
-		try (KeyLocks.Lock lock = this.queryLocks.lock(key, KeyLocks.TIMEOUT)) {
+		try (KeyLocks.Lock _ = this.queryLocks.lock(key, KeyLocks.TIMEOUT)) {
 			this.openBatches.remove(key, batch);
 			batch.receipts.complete(this.store.findReceipts(key, batch.requestHashes));
 		}

@@ -60,12 +60,11 @@ public final class RequestDeduplicator {
 	 * Runs the update of a request unless the request already has a receipt, and returns
 	 * the JSON of the answer in either case.
 	 */
-	@SuppressWarnings("try")
 	public byte[] execute(StateKey key, String requestId, String fingerprint, Update update) {
 		checkRequest(key.state(), requestId, fingerprint);
 		Request request = request(key, requestId, fingerprint);
 		StateKey lockKey = new StateKey(key.service(), key.state(), request.hash());
-		try (KeyLocks.Lock lock = this.requestLocks.lock(lockKey, KeyLocks.TIMEOUT)) {
+		try (KeyLocks.Lock _ = this.requestLocks.lock(lockKey, KeyLocks.TIMEOUT)) {
 			// Guarantee S8: a retry must get the stored answer of the first commit,
 			// instead of running the change again.
 			Receipt earlier = this.finder.find(key, request.hash());

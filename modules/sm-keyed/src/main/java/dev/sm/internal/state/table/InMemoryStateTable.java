@@ -49,10 +49,9 @@ public final class InMemoryStateTable extends StateTable implements DurableStrat
 	}
 
 	@Override
-	@SuppressWarnings("try")
 	public void update(StateKey key, Shard shard, Expiry expiry, UnaryOperator<StateRow> change,
 			Supplier<List<Receipt>> receipts) {
-		try (KeyLocks.Lock lock = this.locks.lock(key, KeyLocks.TIMEOUT)) {
+		try (KeyLocks.Lock _ = this.locks.lock(key, KeyLocks.TIMEOUT)) {
 			StateRow next = change.apply(readLatest(key));
 			List<Receipt> newReceipts = receipts.get();
 			// This stands in for the database's primary key. Another participant of a

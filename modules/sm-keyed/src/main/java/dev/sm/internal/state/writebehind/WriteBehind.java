@@ -188,14 +188,13 @@ public final class WriteBehind implements WriteStrategy {
 	}
 
 	@Override
-	@SuppressWarnings("try")
 	public void update(StateKey key, Shard shard, Expiry expiry, UnaryOperator<StateRow> change) {
 		Buffer buffer = openBuffer(shard);
 		// Wait before taking the key's lock too, not only in addToBuffer(). Otherwise
 		// the updates of a busy key would each wait out the timeout, one after another.
 		awaitCapacity(buffer);
 		RunningChange running = Objects.requireNonNull(RunningChange.current());
-		try (KeyLocks.Lock lock = this.locks.lock(key, KeyLocks.TIMEOUT)) {
+		try (KeyLocks.Lock _ = this.locks.lock(key, KeyLocks.TIMEOUT)) {
 			this.runningChanges.put(key, running);
 			StateRow current = get(key, shard);
 			StateRow next = change.apply(current);

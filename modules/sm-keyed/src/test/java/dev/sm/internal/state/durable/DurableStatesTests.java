@@ -211,15 +211,14 @@ class DurableStatesTests {
 		}
 
 		@Test
-		@SuppressWarnings("try")
 		void invokeWaitsAndLiveObjectIsKeptWhileThePoolIsExhausted() throws Exception {
 			KeyedObjects<Object> objects = this.owner.live("objects", (key) -> new Object(), Duration.ofSeconds(1));
 			Object before = objects.invoke("any", (object) -> object);
 			Future<?> check;
 			Future<Boolean> sameObject;
-			try (Connection first = this.pool.getConnection();
-					Connection second = this.pool.getConnection();
-					Connection third = this.pool.getConnection()) {
+			try (Connection _ = this.pool.getConnection();
+					Connection _ = this.pool.getConnection();
+					Connection _ = this.pool.getConnection()) {
 				this.owner.advance(Duration.ofSeconds(7));
 				check = this.threads.submit(this.owner::runPeriodicTasks);
 				await().until(() -> ApplicationPool.isExhausted(this.pool));

@@ -44,21 +44,15 @@ final class Codec {
 	}
 
 	private static void write(Encoder out, RaftCommand command) throws IOException {
-		if (command instanceof RaftCommand.Open open) {
-			out.number(OPEN).text(open.id()).number(open.ttlNanos());
-		}
-		else if (command instanceof RaftCommand.Renew renew) {
-			out.number(RENEW).text(renew.id());
-		}
-		else if (command instanceof RaftCommand.Close close) {
-			out.number(CLOSE).text(close.id());
-		}
-		else if (command instanceof RaftCommand.Commit commit) {
-			out.number(COMMIT).number(commit.client()).number(commit.number()).number(commit.floor());
-			write(out, commit.transaction());
-		}
-		else {
-			out.number(TICK);
+		switch (command) {
+			case RaftCommand.Open open -> out.number(OPEN).text(open.id()).number(open.ttlNanos());
+			case RaftCommand.Renew renew -> out.number(RENEW).text(renew.id());
+			case RaftCommand.Close close -> out.number(CLOSE).text(close.id());
+			case RaftCommand.Commit commit -> {
+				out.number(COMMIT).number(commit.client()).number(commit.number()).number(commit.floor());
+				write(out, commit.transaction());
+			}
+			default -> out.number(TICK);
 		}
 	}
 

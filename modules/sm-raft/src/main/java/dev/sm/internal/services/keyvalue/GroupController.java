@@ -114,7 +114,7 @@ public final class GroupController extends GuardedController {
 					"'" + name + "' must be a string that is not empty");
 			fields.put(name, value.asString());
 		});
-		return fields;
+		return Map.copyOf(fields);
 	}
 
 	private void changeAndLog(String action, String member, HttpServletRequest request,

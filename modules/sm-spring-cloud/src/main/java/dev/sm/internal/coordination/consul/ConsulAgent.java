@@ -188,6 +188,7 @@ final class ConsulAgent {
 	}
 
 	void close() {
+		this.http.shutdown();
 		this.threads.shutdown();
 	}
 

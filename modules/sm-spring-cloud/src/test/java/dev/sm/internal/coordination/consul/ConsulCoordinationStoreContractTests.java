@@ -27,8 +27,7 @@ class ConsulCoordinationStoreContractTests extends CoordinationStoreContractTest
 
 	@BeforeAll
 	static void startServer() {
-		// Java 17 cannot close an HTTP client, so the connections of all tests add up
-		server = ConsulServerFixture.start("limits { txn_max_req_len = 2097152, http_max_conns_per_client = 2000 }");
+		server = ConsulServerFixture.start("limits { txn_max_req_len = 2097152 }");
 		token = server.token(ConsulServerFixture.documented("consul-policy.hcl").replace("sm/", "contract/"));
 	}
 
