@@ -102,8 +102,8 @@ public enum Mutation {
 	LOSS_NOT_NOTICED(replace("ownership.controller.StoreLossGuard", "!isLost()", "true")),
 
 	/** What a watch has missed is not read. */
-	GAP_IGNORED(skip("ownership.runtime.OwnershipStateMachine",
-			"this.cache.gap(this.out, gap.watchId(), gap.reason(), nowNanos);")),
+	GAP_IGNORED(skip("ownership.view.ServiceCache",
+			"watchedBy(watchId).ifPresent((part) -> part.gap(out, reason, nowNanos));")),
 
 	ANY_CHUNK_BELIEVED(replace("ownership.view.ChunkedDocument", "chunk.hash().equals(hash)", "true")),
 
