@@ -21,8 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Tests that every {@link CoordinationStore} must pass. A subclass says how to
- * {@link #open()} a client of one store, and which {@link #ttl() time to live} is short
- * there. The tests that wait for that time have the tag {@code full}.
+ * {@code open()} a client of one store, and which {@code ttl()} is short there. The tests
+ * that wait for that time have the tag {@code full}.
  * <p>
  * <b>Unstable:</b> any release may change this type, like all of
  * {@code dev.sm.coordination}.
