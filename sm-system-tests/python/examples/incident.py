@@ -309,15 +309,16 @@ class Incident:
 
     def hostile_text_does_no_harm(self):
         key = f"concert-{MARKUP}/../a b?&service=x#%2F%+\\" + "W" * 200
-        def huge(start):
-            return f"'{start}{MARKUP}'.concat('W'.repeat(1000000))"
+        longest_key = 65_000  # keys and the names of timers may have 64 KB
+        def huge(start, length=1_000_000):
+            return f"'{start}{MARKUP}'.concat('W'.repeat({length}))"
         self.shop.ask(f"@tickets.announce('{key}', {huge('Midnight')}, 1)")
         self.shop.ask(f"@tickets.expire('{key}', 'seat-{key}', {huge('@example.org')}, 86400)")
         self.shop.ask(f"@tickets.expire('{key}', '', 'ada@example.org', 86401)")
-        self.shop.ask(f"@tickets.expire('{key}', {huge('seat-')}, 'ada@example.org', 86402)")
+        self.shop.ask(f"@tickets.expire('{key}', {huge('seat-', longest_key)}, 'ada@example.org', 86402)")
         self.shop.ask(f"@tickets.refund('{key}', 'ada@example.org', {huge('')})")
-        self.shop.ask(f"@tickets.refund({huge('order-')}, 'ada@example.org', '{MARKUP}')")
-        self.shop.ask(f"@tickets.reserve({huge('concert-')}, 1100)")
+        self.shop.ask(f"@tickets.refund({huge('order-', longest_key)}, 'ada@example.org', '{MARKUP}')")
+        self.shop.ask(f"@tickets.reserve({huge('concert-', longest_key)}, 1100)")
         self.page.shows("#inbox-failures", f"concert-{MARKUP}", f"order-{MARKUP}")
         if self.page.sees("#busiest-more"):
             self.page.press("#busiest-more")
