@@ -18,6 +18,7 @@ import org.springframework.core.MethodIntrospector;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
@@ -118,6 +119,11 @@ final class HandlerMethods {
 		if (!event.accepts(method.getReturnType())) {
 			throw invalid(method, event + " must return " + event.expectedReturn() + " (was "
 					+ method.getReturnType().getSimpleName() + ")" + advice);
+		}
+		if (method.getReturnType() == SimpleAsyncTaskExecutor.class) {
+			throw invalid(method,
+					"must not return a SimpleAsyncTaskExecutor, whose tasks would continue when the shard "
+							+ "leaves. Return an ExecutorService, such as Executors.newVirtualThreadPerTaskExecutor()");
 		}
 		return callable;
 	}

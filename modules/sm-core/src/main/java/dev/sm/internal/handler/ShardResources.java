@@ -24,6 +24,7 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.util.Assert;
@@ -100,6 +101,10 @@ final class ShardResources {
 		for (int i = resources.size() - 1; i >= 0; i--) {
 			Object resource = resources.get(i);
 			boolean bean = isBean(resource);
+			if (!bean && resource instanceof SimpleAsyncTaskScheduler scheduler) {
+				// its close() interrupts a task, and only its stop() waits for one
+				attempt(resource, shard, scheduler);
+			}
 			// Spring's executors interrupt their tasks in destroy(), and not in stop()
 			if (bean || threadPool(resource) == null) {
 				attempt(resource, shard, () -> stop(resource));

@@ -1,5 +1,6 @@
 package dev.sm.internal.handler;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,7 @@ import dev.sm.handler.OnShardAdd;
 import dev.sm.handler.ShardHandler;
 import dev.sm.internal.ownership.ShardCallback;
 import dev.sm.internal.ownership.TestShard;
+import dev.sm.internal.start.StartFailureException;
 import dev.sm.shard.Shard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -27,6 +29,9 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
@@ -136,7 +141,7 @@ class ShardResourcesTests {
 		executor.initialize();
 		ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
 		scheduler.initialize();
-		return Stream.of(Executors.newSingleThreadExecutor(), executor, scheduler);
+		return Stream.of(Executors.newSingleThreadExecutor(), executor, scheduler, new SimpleAsyncTaskScheduler());
 	}
 
 	@ParameterizedTest(autoCloseArguments = false)
@@ -145,7 +150,7 @@ class ShardResourcesTests {
 		CountDownLatch started = new CountDownLatch(1);
 		CountDownLatch interrupted = new CountDownLatch(1);
 		CompletableFuture<Void> cleanup = new CompletableFuture<>();
-		executor.execute(() -> {
+		Runnable task = () -> {
 			try {
 				started.countDown();
 				cleanup.get();
@@ -154,7 +159,13 @@ class ShardResourcesTests {
 				interrupted.countDown();
 				cleanup.join();
 			}
-		});
+		};
+		if (executor instanceof TaskScheduler scheduler) {
+			scheduler.scheduleWithFixedDelay(task, Duration.ofDays(1));
+		}
+		else {
+			executor.execute(task);
+		}
 		FutureTask<Void> drop = new FutureTask<>(() -> {
 			this.callback.drop(SHARD);
 			return null;
@@ -165,7 +176,8 @@ class ShardResourcesTests {
 			started.await();
 			thread.start();
 			assertThat(interrupted.await(10, TimeUnit.SECONDS)).isTrue();
-			await().until(() -> drop.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+			await().until(() -> drop.isDone() || thread.getState() == Thread.State.TIMED_WAITING
+					|| thread.getState() == Thread.State.WAITING);
 			assertThat(drop).isNotDone();
 		}
 		finally {
@@ -190,6 +202,15 @@ class ShardResourcesTests {
 			.withMessageContaining("can be stopped or closed");
 	}
 
+	@Test
+	void executorThatDoesNotTrackItsTasksFailsTheStartup() {
+		try (var untracked = new AnnotationConfigApplicationContext(UntrackedHandler.class)) {
+			assertThatExceptionOfType(StartFailureException.class)
+				.isThrownBy(() -> ShardHandlers.of(untracked.getBeanFactory(), "orders"))
+				.withMessageContaining("must not return a SimpleAsyncTaskExecutor");
+		}
+	}
+
 	private void add(Shard shard, Object... resources) throws Exception {
 		this.context.getBean(Handler.class).next = List.of(resources);
 		this.callback.add(shard);
@@ -204,6 +225,16 @@ class ShardResourcesTests {
 		List<Object> add(long id) {
 			assertThat(id).isEqualTo(7);
 			return this.next;
+		}
+
+	}
+
+	@ShardHandler
+	static class UntrackedHandler {
+
+		@OnShardAdd
+		SimpleAsyncTaskExecutor add() {
+			return new SimpleAsyncTaskExecutor();
 		}
 
 	}
