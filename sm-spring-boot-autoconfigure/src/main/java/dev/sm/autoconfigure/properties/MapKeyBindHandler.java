@@ -22,6 +22,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.core.convert.ConverterNotFoundException;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
@@ -57,6 +58,18 @@ final class MapKeyBindHandler extends AbstractBindHandler {
 			}
 		}
 		return super.onStart(name, target, context);
+	}
+
+	/** Spring Boot's own report would show the text, whose URLs may have passwords. */
+	@Override
+	public @Nullable Object onFailure(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
+			Exception error) throws Exception {
+		if (error instanceof ConverterNotFoundException
+				&& (this.maps.contains(name) || this.maps.contains(name.getParent()))) {
+			throw new StartFailureException("'" + name + "' has a text as its value, but needs properties below it.",
+					"Give each entry a name and properties of its own, as in 'nodes.a.url=redis://host:6379'.");
+		}
+		return super.onFailure(name, target, context, error);
 	}
 
 	/** Leaves out environment variables, which have neither lists nor dashes. */

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import dev.sm.internal.start.StartFailureException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -123,6 +124,18 @@ class SettingsBinderTests {
 	void nodesInAListAreRejected(String nodes) throws IOException {
 		addFile(POOL + "nodes: " + nodes);
 		assertRejected("'sm.cache.pools.p.nodes' is a list");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "'redis://:s3cret@a,redis://:s3cret@b'", "{ a: 'redis://:s3cret@a' }",
+			"['redis://:s3cret@a']" })
+	void urlsInPlaceOfNodesAreRejectedWithoutBeingShown(String nodes) throws IOException {
+		addFile(POOL + "nodes: " + nodes);
+		assertThatExceptionOfType(BindException.class).isThrownBy(this::bind)
+			.havingRootCause()
+			.isInstanceOf(StartFailureException.class)
+			.withMessageContaining("'sm.cache.pools.p.nodes")
+			.withMessageNotContaining("s3cret");
 	}
 
 	@Test
