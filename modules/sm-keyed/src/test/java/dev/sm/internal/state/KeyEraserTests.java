@@ -31,6 +31,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -91,6 +93,33 @@ class KeyEraserTests {
 			});
 			assertThat(this.mails.status("ada").waiting()).isZero();
 			assertThat(this.mails.cancel("ada")).isTrue();
+		}
+
+		@Test
+		void messageThatArrivesBeforeJpaDeletesItsRowIsRemoved() {
+			inTransaction(() -> {
+				this.states.erase("ada");
+				TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+
+					private boolean flushed;
+
+					@Override
+					public void flush() {
+						if (!this.flushed) {
+							this.flushed = true;
+							OtherThread.run(() -> H2.this.mails.send("ada", "a charge that still had the row's lock"));
+						}
+					}
+
+					@Override
+					public void beforeCommit(boolean readOnly) {
+						// JPA flushes only after the callbacks, unless it is asked to.
+						flush();
+					}
+
+				});
+			});
+			assertThat(this.mails.status("ada").waiting()).isZero();
 		}
 
 		@Test
