@@ -96,10 +96,10 @@ public final class RequestDeduplicator {
 		// Reject a call inside another change even if there is no transaction. The
 		// enclosing change may get a transaction only when its key is contended, so the
 		// call would otherwise pass in tests and fail under load.
-		Assert.state(!this.store.isInTransaction() && RunningChange
-			.current() == null, () -> "invokeOnce was called on state '" + state
-					+ "' inside a transaction or another change, "
-					+ "whose other writes a retry would repeat. Call it outside, and send a message for those writes");
+		Assert.state(!this.store.isInTransaction() && RunningChange.current() == null,
+				() -> "invokeOnce was called on '" + state + "' inside a transaction or another change, "
+						+ "whose other writes a retry would repeat. Remove @Transactional or call it outside, "
+						+ "and send a message for those writes");
 		Assert.hasText(requestId, () -> "A request id for state '" + state + "' must not be blank");
 		if (requestId.length() > Limits.MAX_JSON_BYTES) {
 			// Too long even to look for a receipt from a release without limits.
