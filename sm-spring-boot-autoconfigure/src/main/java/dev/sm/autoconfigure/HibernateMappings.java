@@ -1,12 +1,17 @@
 package dev.sm.autoconfigure;
 
+import java.time.Instant;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TimeZone;
 import java.util.stream.Stream;
 
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.PersistenceException;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.descriptor.converter.spi.BasicValueConverter;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanFactoryUtils;
@@ -39,7 +44,17 @@ final class HibernateMappings {
 	 * A table of an entity, and the column of its version if it has one. The names have
 	 * no quotes.
 	 */
-	record EntityTable(String entity, String table, @Nullable String versionColumn) {
+	record EntityTable(String entity, String table, @Nullable String versionColumn, List<ConvertedColumn> converted) {
+	}
+
+	/**
+	 * A column whose value Hibernate converts in a way that JDBC does not.
+	 *
+	 * @param type the type of the entity's attribute, boxed
+	 * @param storedType the type that JDBC reads and writes correctly
+	 * @param cause what the application has configured
+	 */
+	record ConvertedColumn(String name, Class<?> type, Class<?> storedType, String cause) {
 	}
 
 	/** Loaded only if Hibernate is on the class path. */
@@ -60,10 +75,37 @@ final class HibernateMappings {
 				.forEach((sessions) -> sessions.getMappingMetamodel().forEachEntityDescriptor((entity) -> {
 					String version = entity.isVersioned() ? unquote(entity.getVersionColumnName()) : null;
 					for (String table : entity.getPropertySpaces()) {
-						tables.add(new EntityTable(entity.getEntityName(), unquote(table), version));
+						tables.add(new EntityTable(entity.getEntityName(), unquote(table), version,
+								convertedColumns(entity, table, sessions)));
 					}
 				}));
 			return tables;
+		}
+
+		private static List<ConvertedColumn> convertedColumns(EntityPersister entity, String table,
+				SessionFactoryImplementor sessions) {
+			TimeZone zone = sessions.getSessionFactoryOptions().getJdbcTimeZone();
+			boolean shiftsTimes = zone != null && !zone.hasSameRules(TimeZone.getDefault());
+			List<ConvertedColumn> columns = new ArrayList<>();
+			entity.forEachSelectable((index, column) -> {
+				// With a table for each class, an inherited column names its parent's
+				// table.
+				String home = column.getContainingTableExpression();
+				if (!table.equals(home) && List.of(entity.getPropertySpaces()).contains(home)) {
+					return;
+				}
+				String name = unquote(column.getSelectionExpression());
+				Class<?> type = column.getJdbcMapping().getMappedJavaType().getJavaTypeClass();
+				BasicValueConverter<?, ?> converter = column.getJdbcMapping().getValueConverter();
+				if (converter != null) {
+					columns.add(new ConvertedColumn(name, type, converter.getRelationalJavaType().getJavaTypeClass(),
+							"a converter or @EnumeratedValue"));
+				}
+				else if (shiftsTimes && type == LocalDateTime.class) {
+					columns.add(new ConvertedColumn(name, type, Instant.class, "'hibernate.jdbc.time_zone'"));
+				}
+			});
+			return columns;
 		}
 
 		private static String unquote(String name) {

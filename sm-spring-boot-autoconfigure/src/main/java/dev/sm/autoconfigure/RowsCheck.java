@@ -3,6 +3,7 @@ package dev.sm.autoconfigure;
 import java.util.List;
 import java.util.Locale;
 
+import dev.sm.autoconfigure.HibernateMappings.ConvertedColumn;
 import dev.sm.autoconfigure.HibernateMappings.EntityTable;
 import dev.sm.internal.state.rows.DeclaredRows;
 import dev.sm.internal.state.rows.RowRegistry;
@@ -48,6 +49,24 @@ final class RowsCheck implements SmartInitializingSingleton {
 							"Add a component with @Version for the column '" + each.versionColumn()
 									+ "' to the record.");
 			}
+			each.converted().forEach((column) -> checkConverted(rows, each, column));
+		}
+	}
+
+	/**
+	 * sm does not apply the entity's conversions, so it would read the code of one enum
+	 * constant as the ordinal of another, or write plain text into an encrypted column.
+	 */
+	private static void checkConverted(DeclaredRows<?> rows, EntityTable entity, ConvertedColumn column) {
+		Class<?> type = rows.componentType(column.name());
+		if (type != null && (type.isEnum() || type == column.type())) {
+			throw rows.declaration()
+				.mistake(
+						"the entity " + entity.entity() + " maps its column '" + column.name() + "' with "
+								+ column.cause() + ", which sm does not apply",
+						(type == column.storedType()) ? "Remove that component from the record."
+								: "Give that component the type " + column.storedType().getSimpleName()
+										+ ", and convert it in your change, or remove it from the record.");
 		}
 	}
 

@@ -1,5 +1,8 @@
 package dev.sm.internal.state;
 
+import java.time.DayOfWeek;
+import java.time.Instant;
+import java.time.LocalDateTime;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -16,13 +19,17 @@ import dev.sm.state.KeyedStates;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import jakarta.persistence.Column;
+import jakarta.persistence.Convert;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.EnumeratedValue;
 import jakarta.persistence.Id;
 import jakarta.persistence.OptimisticLockException;
 import jakarta.persistence.Table;
 import jakarta.persistence.Version;
+import org.hibernate.type.YesNoConverter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +48,7 @@ import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Rows in an application whose table belongs to a JPA entity with a version. */
@@ -57,6 +65,20 @@ class RowsApplicationTests {
 		this.runner.withBean(Unversioned.class)
 			.run((context) -> assertThat(context).getFailure()
 				.hasMessageContaining("lacks the version of the entity " + Account.class.getName()));
+	}
+
+	@Test
+	void componentThatItsEntityConvertsFailsTheStartup() {
+		this.runner.run((context) -> {
+			KeyedStates states = context.getBean(KeyedStates.class);
+			assertThatException().isThrownBy(() -> states.rows("card", "id", WithStatus.class))
+				.withMessageContaining("column 'status' with a converter or @EnumeratedValue");
+			assertThatException().isThrownBy(() -> states.rows("card", "number", WithActive.class))
+				.withMessageContaining("column 'active' with a converter");
+			assertThatException().isThrownBy(() -> states.rows("card", "barcode", WithTime.class))
+				.withMessageContaining("column 'used' with 'hibernate.jdbc.time_zone'");
+			assertThat(states.rows("public.card", "id", AsStored.class)).isNotNull();
+		});
 	}
 
 	@Test
@@ -127,8 +149,10 @@ class RowsApplicationTests {
 			LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
 			factory.setDataSource(dataSource);
 			factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-			factory.setManagedTypes(PersistenceManagedTypes.of(Account.class.getName()));
-			factory.setJpaPropertyMap(Map.of("hibernate.hbm2ddl.auto", "create"));
+			factory.setManagedTypes(PersistenceManagedTypes.of(Account.class.getName(), Card.class.getName()));
+			// No machine has this time zone.
+			factory
+				.setJpaPropertyMap(Map.of("hibernate.hbm2ddl.auto", "create", "hibernate.jdbc.time_zone", "GMT+01:23"));
 			return factory;
 		}
 
@@ -153,6 +177,55 @@ class RowsApplicationTests {
 		@Version
 		long revision;
 
+	}
+
+	@Entity
+	@Table(name = "card")
+	static class Card {
+
+		@Id
+		long id;
+
+		@Column(unique = true)
+		long number;
+
+		@Column(unique = true)
+		long barcode;
+
+		Status status;
+
+		@Convert(converter = YesNoConverter.class)
+		boolean active;
+
+		LocalDateTime used;
+
+		DayOfWeek payday;
+
+	}
+
+	enum Status {
+
+		ACTIVE(1), BLOCKED(2);
+
+		@EnumeratedValue
+		final int code;
+
+		Status(int code) {
+			this.code = code;
+		}
+
+	}
+
+	record WithStatus(Status status) {
+	}
+
+	record WithActive(boolean active) {
+	}
+
+	record WithTime(LocalDateTime used) {
+	}
+
+	record AsStored(int status, String active, Instant used, DayOfWeek payday) {
 	}
 
 	record Balance(long credits, @org.springframework.data.annotation.Version long revision) {

@@ -96,6 +96,13 @@ public final class DeclaredRows<V> implements KeyedRows<V> {
 		return this.target.obtain().table().mapping().raisesVersion(column);
 	}
 
+	/**
+	 * Returns the type of a column's component, boxed, or {@code null} if it has none.
+	 */
+	public @Nullable Class<?> componentType(String column) {
+		return this.target.obtain().table().mapping().componentType(column);
+	}
+
 	@Override
 	public V update(String key, UnaryOperator<V> change) {
 		Shard shard = requireShard(key);

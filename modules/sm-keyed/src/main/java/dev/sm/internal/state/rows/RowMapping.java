@@ -114,6 +114,17 @@ final class RowMapping<V> {
 	}
 
 	/**
+	 * Returns the type of a column's component, boxed, or {@code null} if it has none.
+	 */
+	@Nullable Class<?> componentType(String column) {
+		return this.components.stream()
+			.filter((each) -> each.column().name().equalsIgnoreCase(column))
+			.map((each) -> ClassUtils.resolvePrimitiveIfNecessary(each.accessor().getReturnType()))
+			.findFirst()
+			.orElse(null);
+	}
+
+	/**
 	 * Returns the value that a row has after a change has set one: with the next version,
 	 * and with its numbers rounded.
 	 * @throws IllegalArgumentException if the change would delete the row or alter its
