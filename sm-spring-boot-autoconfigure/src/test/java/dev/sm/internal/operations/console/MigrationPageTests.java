@@ -15,6 +15,7 @@ import dev.sm.cache.ShardedTemplate;
 import dev.sm.event.MigrationPhase;
 import dev.sm.fixture.RedisServerFixture;
 import dev.sm.internal.operations.console.ConsoleApplication.Nothing;
+import dev.sm.internal.operations.operator.MigrationView;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -157,7 +158,7 @@ class MigrationPageTests extends PageTestSupport {
 			shows("#said", "Not done: pool 'default' has changed since it was shown");
 			assertThat(status(application).to()).isEqualTo(THREE);
 
-			browser.open(application.url() + "/sm/console/");
+			awaitShown(status(application));
 			operate("[data-abort]");
 			shows("#said", "The migration of pool default is abort");
 			awaitStable(application, TWO);
@@ -248,6 +249,15 @@ class MigrationPageTests extends PageTestSupport {
 	private static void begin(ConsoleApplication application, MigrationMode mode) {
 		application.bean(PoolMigrations.class).begin("default", THREE, mode);
 		await().until(() -> status(application).step() == MigrationPhase.RUN);
+	}
+
+	/** The page follows the pool with a delay, and two migrations can look alike. */
+	private static void awaitShown(MigrationStatus status) {
+		await().until(() -> browser.driver().executeAsyncScript("""
+				import('./model.js').then(({ model }) => {
+				  const version = model.migrations[0]?.version;
+				  requestAnimationFrame(() => arguments[0](version));
+				})"""), MigrationView.versionOf(status)::equals);
 	}
 
 	private static void awaitStable(ConsoleApplication application, Map<String, Integer> weights) {
