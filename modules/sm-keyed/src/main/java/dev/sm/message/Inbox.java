@@ -1,6 +1,8 @@
 package dev.sm.message;
 
 import java.time.Instant;
+import java.util.Collection;
+import java.util.Map;
 
 /**
  * Stores messages and timers in your database, and delivers each to a listener on the
@@ -30,6 +32,14 @@ public interface Inbox<M> {
 	 * @throws IllegalArgumentException if the message cannot be written and read back
 	 */
 	void send(String key, M message);
+
+	/**
+	 * Adds many messages in their order, as {@link #send(String, Object)} does, but with
+	 * few statements. Without a transaction, they commit together.
+	 * @param messages the key and the message of each, such as the entries of a map
+	 * @throws IllegalArgumentException if a message cannot be written and read back
+	 */
+	void sendAll(Collection<? extends Map.Entry<String, ? extends M>> messages);
 
 	/**
 	 * Sets the timer of a key that has the empty name, as
@@ -63,6 +73,15 @@ public interface Inbox<M> {
 	 * @throws IllegalArgumentException if the message cannot be written and read back
 	 */
 	void schedule(String key, String timer, M message, Instant due);
+
+	/**
+	 * Sets many timers, as {@link #schedule(String, String, Object, Instant)} does, but
+	 * with few statements. Without a transaction, they commit together.
+	 * @param timers the timers. Of several with the same key and name, the last one
+	 * counts
+	 * @throws IllegalArgumentException if a message cannot be written and read back
+	 */
+	void scheduleAll(Collection<? extends Timer<? extends M>> timers);
 
 	/**
 	 * Removes the timer of a key that has the empty name, as
@@ -106,6 +125,23 @@ public interface Inbox<M> {
 	void unschedule(String key, String timer);
 
 	/**
+	 * Removes the timers of many keys that have the empty name, as
+	 * {@link #unscheduleAll(Collection, String)} does. Their other timers stay.
+	 * @param keys the keys of the timers
+	 */
+	default void unscheduleAll(Collection<String> keys) {
+		unscheduleAll(keys, "");
+	}
+
+	/**
+	 * Removes a timer of each of many keys, as {@link #unschedule(String, String)} does,
+	 * but with few statements. Without a transaction, the removals commit together.
+	 * @param keys the keys of the timers
+	 * @param timer the name that they were scheduled with
+	 */
+	void unscheduleAll(Collection<String> keys, String timer);
+
+	/**
 	 * Asks the database what a key has in this inbox, at a cost that grows with its
 	 * messages and timers.
 	 * @param key any key, also one that has never been used
@@ -123,5 +159,28 @@ public interface Inbox<M> {
 	 * @return whether anything was waiting for a retry
 	 */
 	boolean retryNow(String key);
+
+	/**
+	 * A timer for {@link Inbox#scheduleAll(Collection)}.
+	 *
+	 * @param <M> the type of the message
+	 * @param key decides which instance handles the timer
+	 * @param name any text that tells it from the key's other timers
+	 * @param message the listener gets a copy from JSON, which must equal it
+	 * @param due the timer fires then or later
+	 */
+	record Timer<M>(String key, String name, M message, Instant due) {
+
+		/**
+		 * Creates the timer of a key that has the empty name.
+		 * @param key decides which instance handles the timer
+		 * @param message the listener gets a copy from JSON, which must equal it
+		 * @param due the timer fires then or later
+		 */
+		public Timer(String key, M message, Instant due) {
+			this(key, "", message, due);
+		}
+
+	}
 
 }

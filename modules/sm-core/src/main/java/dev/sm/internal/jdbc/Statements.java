@@ -45,6 +45,41 @@ public final class Statements {
 	}
 
 	/**
+	 * Returns work whose statements commit together. If the connection has a transaction
+	 * already, they become a part of it.
+	 */
+	public static <T> ConnectionCallback<T> inOneTransaction(ConnectionCallback<T> work) {
+		return (connection) -> {
+			if (!connection.getAutoCommit()) {
+				return work.doInConnection(connection);
+			}
+			connection.setAutoCommit(false);
+			T result;
+			try {
+				result = work.doInConnection(connection);
+				connection.commit();
+			}
+			catch (SQLException | RuntimeException | Error ex) {
+				rollBack(connection, ex);
+				throw ex;
+			}
+			connection.setAutoCommit(true);
+			return result;
+		};
+	}
+
+	/** Enables auto-commit only after the rollback has succeeded, because it commits. */
+	private static void rollBack(Connection connection, Throwable cause) {
+		try {
+			connection.rollback();
+			connection.setAutoCommit(true);
+		}
+		catch (SQLException ex) {
+			cause.addSuppressed(ex);
+		}
+	}
+
+	/**
 	 * Executes an insert, update or delete, and returns how many rows it has found.
 	 * @param timeoutSeconds in seconds; 0 for none
 	 */

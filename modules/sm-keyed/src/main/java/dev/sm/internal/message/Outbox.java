@@ -127,7 +127,7 @@ public final class Outbox {
 
 	/** Inserts the collected messages and timers, in this thread's transaction. */
 	public void write() {
-		this.messages.forEach(InboxSender::write);
+		this.messages.forEach(InboxSender::writeAll);
 	}
 
 }

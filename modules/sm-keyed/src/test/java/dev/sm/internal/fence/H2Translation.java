@@ -160,6 +160,9 @@ final class H2Translation {
 			.replace(" if(", " casewhen(")
 			.replace("sha2(entry_value, 256)", "rawtohex(hash('SHA-256', entry_value))")
 			.replaceAll(" m force index \\(\\w+\\)", "")
+			.replaceAll("^delete m from (\\(.*\\) r) straight_join (\\S+) (where .*)",
+					"delete from $2 where exists (select 1 from $1 $3)")
+			.replace("? h, cast(? as signed) s, ? i", "cast(? as varchar) h, cast(? as bigint) s, cast(? as varchar) i")
 			.replace("delete m from", "delete from")
 			.replaceAll("^(insert into \\S+) as n (.*) returning (.*)", "select $3 from final table ($1 $2) n");
 	}

@@ -1,5 +1,7 @@
 package dev.sm.internal.message.table;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -111,6 +113,16 @@ public final class BulkChanges {
 		return change(DELETE, "", inbox, rows, 0);
 	}
 
+	/** Deletes rows that the connection's transaction has locked. */
+	void deleteOwn(Connection connection, String inbox, List<RowId> rows) throws SQLException {
+		if (this.sql.lateralJoins()) {
+			changeUnlocked(connection, DELETE, "", inbox, rows);
+		}
+		else {
+			change(connection, DELETE, "", inbox, rows, 0);
+		}
+	}
+
 	/**
 	 * Deletes the rows that nobody has locked, and returns their ids. It needs
 	 * {@link MessageSql#lateralJoins()}.
@@ -120,13 +132,17 @@ public final class BulkChanges {
 	}
 
 	private List<String> changeUnlocked(BulkChange action, String condition, String inbox, List<RowId> rows) {
+		return this.database.write((connection) -> changeUnlocked(connection, action, condition, inbox, rows));
+	}
+
+	private List<String> changeUnlocked(Connection connection, BulkChange action, String condition, String inbox,
+			List<RowId> rows) throws SQLException {
 		String statement = action.unlocked()
 			.formatted(this.sql.table(), UNLOCKED_CTIDS.formatted(this.sql.table()), condition);
 		String[] ids = rows.stream().map(RowId::id).toArray(String[]::new);
 		List<Object> parameters = List.of(rows.stream().map(RowId::hash).toArray(String[]::new),
 				rows.stream().mapToLong(RowId::seq).toArray(), ids, this.sql.service(), inbox, ids);
-		return this.database.write((connection) -> IndexedStatements.query(connection, 0, statement, parameters,
-				(row, number) -> row.getString(1)));
+		return IndexedStatements.query(connection, 0, statement, parameters, (row, number) -> row.getString(1));
 	}
 
 	/**
@@ -153,9 +169,14 @@ public final class BulkChanges {
 
 	/** Updates or deletes those of some rows that meet a condition, and counts them. */
 	private int change(BulkChange action, String condition, String inbox, List<RowId> rows, int timeoutSeconds) {
-		return rows.isEmpty() ? 0
-				: this.database.write((connection) -> IndexedStatements.execute(connection, timeoutSeconds,
-						onRows(action.standard(), action.mySql(), condition, rows.size()), rowsArgs(inbox, rows)));
+		return rows.isEmpty() ? 0 : this.database
+			.write((connection) -> change(connection, action, condition, inbox, rows, timeoutSeconds));
+	}
+
+	private int change(Connection connection, BulkChange action, String condition, String inbox, List<RowId> rows,
+			int timeoutSeconds) throws SQLException {
+		return IndexedStatements.execute(connection, timeoutSeconds,
+				onRows(action.standard(), action.mySql(), condition, rows.size()), rowsArgs(inbox, rows));
 	}
 
 	/**

@@ -51,12 +51,6 @@ public final class MessageRemover {
 				parameters);
 	}
 
-	/** Deletes the rows that were just written for some {@link NewMessage#removal}s. */
-	public void removePlaceholders(List<NewMessage> removals) {
-		MessageSql.inChunks(removals, MessageSql.PAGE, (chunk) -> this.bulk.delete(chunk.get(0).to().inbox(),
-				chunk.stream().map((each) -> new RowId(each.to().hash(), each.to().timerSeq(), each.id())).toList()));
-	}
-
 	public boolean canRemoveUnlocked() {
 		return this.sql.lateralJoins();
 	}

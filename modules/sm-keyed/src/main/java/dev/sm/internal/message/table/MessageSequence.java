@@ -111,11 +111,11 @@ final class MessageSequence {
 	}
 
 	/**
-	 * Inserts messages of one inbox, and returns their number.
+	 * Inserts messages of one inbox.
 	 * @param values SQL for the rows, each in parentheses
 	 * @throws IllegalStateException if the sequence needs a repair, and that fails
 	 */
-	int insert(Connection connection, String inbox, String columns, String values, List<Object> parameters)
+	void insert(Connection connection, String inbox, String columns, String values, List<Object> parameters)
 			throws SQLException {
 		Position last = this.positions.getOrDefault(inbox, new Position("", 0));
 		String identity = last.identity();
@@ -127,7 +127,6 @@ final class MessageSequence {
 				seqs = insertIf(connection, "true", columns, values, parameters);
 			}
 			this.positions.put(inbox, new Position(identity, Collections.max(seqs)));
-			return seqs.size();
 		}
 		catch (SQLException ex) {
 			if (!SqlErrors.isDivisionByZero(ex)) {

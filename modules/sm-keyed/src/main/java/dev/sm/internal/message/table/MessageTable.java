@@ -58,6 +58,8 @@ public final class MessageTable {
 		JdbcTemplate jdbc = new JdbcTemplate(dataSource);
 		String storedService = PortableName.of(service);
 		MessageSql sql;
+		MessageSequence sequence;
+		PacketLimit packets;
 		try (Connection connection = dataSource.getConnection()) {
 			Dialect dialect = Dialect.require(connection, "An inbox");
 			schema.prepare(connection, Schema.Script.MESSAGE);
@@ -65,12 +67,11 @@ public final class MessageTable {
 			EpochTable epochs = new EpochTable(schema.qualified(connection, "sm_shard_epoch"));
 			boolean postgreSql = dialect == Dialect.POSTGRESQL;
 			boolean lateralJoins = Dialect.isPostgreSqlWithoutCitus(connection);
-			MessageSequence sequence = postgreSql ? new MessageSequence(connection, table, storedService, !lateralJoins)
-					: null;
+			sequence = postgreSql ? new MessageSequence(connection, table, storedService, !lateralJoins) : null;
 			sql = new MessageSql(table, storedService, dialect, lateralJoins);
 			this.database = new MessageDatabase(fence.transactions(), monitor, jdbc, sql,
 					connection.getMetaData().getURL(), connection.getCatalog());
-			this.writer = new MessageWriter(sql, this.database, sequence, PacketLimit.of(connection));
+			packets = PacketLimit.of(connection);
 			this.markers = new ListeningMarkers(epochs, this.database);
 		}
 		catch (SQLException ex) {
@@ -82,6 +83,7 @@ public final class MessageTable {
 		this.search = new MessageSearch(jdbc, sql.withIndex("by_next_at"), sql.service(), sql.dialect(),
 				sql.lateralJoins(), this.reader);
 		this.bulk = new BulkChanges(sql, this.database, this.search);
+		this.writer = new MessageWriter(sql, this.database, this.bulk, sequence, packets);
 		this.remover = new MessageRemover(sql, this.database, this.bulk);
 		this.retries = new MessageRetries(sql, this.database);
 		this.visibility = new PollVisibility(sql, this.database);

@@ -1,6 +1,8 @@
 package dev.sm.internal.message.table;
 
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -15,6 +17,8 @@ import dev.sm.internal.jdbc.Statements;
 import dev.sm.internal.keyed.sql.PacketLimit;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.jdbc.core.ConnectionCallback;
+
 import static dev.sm.internal.jdbc.Statements.repeat;
 
 /**
@@ -23,7 +27,7 @@ import static dev.sm.internal.jdbc.Statements.repeat;
  */
 public final class MessageWriter {
 
-	private static final int MAX_ROWS_PER_INSERT = 50;
+	private static final int MAX_ROWS_PER_INSERT = 250;
 
 	/** Covers the names and numbers of a row. */
 	private static final int ROW_OVERHEAD_BYTES = 500;
@@ -50,14 +54,18 @@ public final class MessageWriter {
 
 	private final MessageDatabase database;
 
+	private final BulkChanges bulk;
+
 	/** Only on PostgreSQL. */
 	private final @Nullable MessageSequence sequence;
 
 	private final PacketLimit packets;
 
-	MessageWriter(MessageSql sql, MessageDatabase database, @Nullable MessageSequence sequence, PacketLimit packets) {
+	MessageWriter(MessageSql sql, MessageDatabase database, BulkChanges bulk, @Nullable MessageSequence sequence,
+			PacketLimit packets) {
 		this.sql = sql;
 		this.database = database;
+		this.bulk = bulk;
 		this.sequence = sequence;
 		this.packets = packets;
 	}
@@ -84,41 +92,64 @@ public final class MessageWriter {
 	}
 
 	/**
-	 * Inserts messages of one inbox in their order, and inserts or replaces timers. Each
-	 * statement writes several rows, because a round trip for each row would undo the
-	 * gain of committing many updates together.
+	 * Inserts messages of one inbox in their order, and sets or removes timers, all or
+	 * none. Each statement writes many rows, because a round trip for each row would undo
+	 * the gain of committing them together.
 	 */
 	public void insert(List<NewMessage> all) {
-		batches(all.stream().filter((message) -> !message.to().isTimer()).toList()).forEach(this::insertMessages);
-		// One upsert must not contain a row twice, so keep only the last value of each
-		// timer. Sort the timers, so that two statements lock them in the same order and
-		// cannot deadlock.
+		ConnectionCallback<Boolean> statements = (connection) -> {
+			for (List<NewMessage> batch : batches(all.stream().filter((each) -> !each.to().isTimer()).toList())) {
+				insertMessages(connection, batch);
+			}
+			for (List<NewMessage> batch : batches(lastTimers(all))) {
+				writeTimers(connection, batch);
+			}
+			return true;
+		};
+		boolean oneStatement = all.size() == 1 && !all.getFirst().isRemoval();
+		this.database.write(oneStatement ? statements : Statements.inOneTransaction(statements));
+	}
+
+	/**
+	 * Returns the last value of each timer, because one upsert must not contain a row
+	 * twice. They are sorted, so that two transactions lock them in the same order and
+	 * cannot deadlock.
+	 */
+	static List<NewMessage> lastTimers(List<NewMessage> all) {
 		Map<String, NewMessage> timers = new TreeMap<>();
 		for (NewMessage message : all) {
 			if (message.to().isTimer()) {
 				timers.put(message.to().timerId(), message);
 			}
 		}
-		batches(List.copyOf(timers.values())).forEach((chunk) -> insert(
-				this.sql.dialect()
-					.upsert(forTimers(INSERT_TIMERS, chunk.size()), "key_hash, service, inbox, seq", RESET_BY_SCHEDULE),
-				newRows(chunk)));
+		return List.copyOf(timers.values());
 	}
 
-	private void insertMessages(List<NewMessage> messages) {
+	private void insertMessages(Connection connection, List<NewMessage> messages) throws SQLException {
 		String values = repeat("(" + VALUES + ")", messages.size(), ", ");
-		MessageSequence sequence = this.sequence;
-		if (sequence != null) {
-			this.database.write((connection) -> sequence.insert(connection, messages.get(0).to().inbox(), COLUMNS,
-					values, newRows(messages)));
+		if (this.sequence != null) {
+			this.sequence.insert(connection, messages.getFirst().to().inbox(), COLUMNS, values, newRows(messages));
 		}
 		else {
-			insert(INSERT_MESSAGES.formatted(this.sql.table(), values), newRows(messages));
+			Statements.execute(connection, 0, INSERT_MESSAGES.formatted(this.sql.table(), values), newRows(messages));
 		}
 	}
 
-	private void insert(String statement, List<Object> parameters) {
-		this.database.write((connection) -> Statements.execute(connection, 0, statement, parameters));
+	/** Upserts timers, and then deletes those that are a {@link NewMessage#removal}. */
+	private void writeTimers(Connection connection, List<NewMessage> timers) throws SQLException {
+		Statements.execute(connection, 0, replacingTimers(forTimers(INSERT_TIMERS, timers.size())), newRows(timers));
+		List<RowId> removals = timers.stream()
+			.filter(NewMessage::isRemoval)
+			.map((each) -> new RowId(each.to().hash(), each.to().timerSeq(), each.id()))
+			.toList();
+		if (!removals.isEmpty()) {
+			this.bulk.deleteOwn(connection, timers.getFirst().to().inbox(), removals);
+		}
+	}
+
+	/** Turns an insert of timers into a statement that replaces the existing ones. */
+	String replacingTimers(String insert) {
+		return this.sql.dialect().upsert(insert, "key_hash, service, inbox, seq", RESET_BY_SCHEDULE);
 	}
 
 	private String forTimers(String insert, int rows) {
@@ -150,7 +181,7 @@ public final class MessageWriter {
 			// On MySQL, a delete that finds no row locks a gap in the index, which can
 			// deadlock with inserts of unrelated timers. So insert a placeholder with an
 			// empty id if the timer is missing: then there is always a row to delete.
-			insert(forTimers(INSERT_TIMERS_IF_ABSENT_MYSQL, 1),
+			this.database.write(forTimers(INSERT_TIMERS_IF_ABSENT_MYSQL, 1),
 					newRows(List.of(new NewMessage("", to, 0, new byte[0], "", ""))));
 			if (this.database.write(this.sql.deleteRow(), this.sql.keyArgs(to.inbox(), to.hash(), to.timerSeq(), ""))) {
 				return false;

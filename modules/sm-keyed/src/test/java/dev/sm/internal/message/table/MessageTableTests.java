@@ -183,7 +183,7 @@ class MessageTableTests {
 	}
 
 	private static NewMessage message(Address to, long dueMillis) {
-		return new NewMessage(to, dueMillis, new byte[0], "", "");
+		return new NewMessage(to, dueMillis, new byte[1], "", "");
 	}
 
 	private StoredMessage firstRow() {
