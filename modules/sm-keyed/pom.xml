@@ -130,6 +130,7 @@
                 <class>dev.sm.internal.fence.JdbcFencedTransactions</class>
                 <class>dev.sm.internal.keyed.sql.SharedStatement</class>
                 <class>dev.sm.internal.keyed.sql.SharedStatement$*</class>
+                <class>dev.sm.internal.keyed.sql.StatementPermits*</class>
                 <class>dev.sm.internal.message.BatchDeliverer</class>
                 <class>dev.sm.internal.message.BatchDeliverer$*</class>
                 <class>dev.sm.internal.message.Dispatcher</class>
@@ -146,8 +147,10 @@
                 <class>dev.sm.internal.state.KeyEraser*</class>
                 <class>dev.sm.internal.state.rows.*</class>
                 <class>dev.sm.internal.state.receipt.AnswerCodec</class>
-                <class>dev.sm.internal.state.durable.GroupCommit</class>
-                <class>dev.sm.internal.state.durable.GroupCommit$*</class>
+                <class>dev.sm.internal.state.durable.*</class>
+                <class>dev.sm.internal.state.group.GroupRejectedException</class>
+                <class>dev.sm.internal.state.group.MySqlGroupWriter</class>
+                <class>dev.sm.internal.state.group.SharedWrites</class>
                 <class>dev.sm.internal.state.table.JdbcStateTable</class>
                 <class>dev.sm.internal.state.table.JdbcStateTable$*</class>
                 <class>dev.sm.internal.state.receipt.ReceiptFinder</class>
@@ -158,8 +161,8 @@
                 <class>dev.sm.internal.state.table.StateCache$*</class>
                 <class>dev.sm.internal.state.table.StateSql</class>
                 <class>dev.sm.internal.state.table.StateSql$*</class>
-                <class>dev.sm.internal.state.durable.WriteThrough</class>
-                <class>dev.sm.internal.state.durable.WriteThrough$*</class>
+                <class>dev.sm.internal.state.table.SharedReads</class>
+                <class>dev.sm.internal.state.table.StatePages*</class>
               </targetClasses>
               <!-- Each surviving mutant runs all tests that reach it, so list only quick ones. -->
               <targetTests>
@@ -178,6 +181,7 @@
                 <test>dev.sm.internal.message.BacklogTests</test>
                 <test>dev.sm.internal.message.BatchedInboxTests</test>
                 <test>dev.sm.internal.message.BulkDeleteTests</test>
+                <test>dev.sm.internal.message.BulkSendTests*</test>
                 <test>dev.sm.internal.message.DispatcherTests</test>
                 <test>dev.sm.internal.message.InboxDelivererTests</test>
                 <test>dev.sm.internal.message.InboxFailoverTests</test>
@@ -198,7 +202,8 @@
                 <test>dev.sm.internal.state.table.JdbcStateTableTests*</test>
                 <test>dev.sm.internal.state.KeyedStateContractTests*</test>
                 <test>dev.sm.internal.state.receipt.RequestDeduplicatorTests</test>
-                <test>dev.sm.internal.state.table.SharedUpdateTests</test>
+                <test>dev.sm.internal.state.group.*Tests*</test>
+                <test>dev.sm.internal.state.table.SharedReadsTests*</test>
                 <test>dev.sm.internal.state.table.StateCacheTests</test>
                 <test>dev.sm.internal.state.StateFailoverTests*</test>
                 <test>dev.sm.internal.state.writebehind.WriteBehindTests</test>

@@ -43,7 +43,7 @@ final class Rooms {
 			entry("com.zaxxer..", List.of("internal.jdbc", "internal.*.jdbc")),
 			entry("org.springframework.jdbc..",
 					List.of("internal.jdbc", "internal.*.jdbc", "internal.fence", "internal.state.table",
-							"internal.state.rows", "internal.message..", "internal.keyed.sql")),
+							"internal.state.group", "internal.state.rows", "internal.message..", "internal.keyed.sql")),
 			entry("org.springframework.security..", List.of("internal.call", "internal.concurrent")),
 			entry("io.micrometer.context..", List.of("internal.keyed")),
 			entry("com.github.benmanes..", List.of("internal.cache.near", "internal.backplane.cache")),

@@ -103,6 +103,9 @@ public final class SmMetricsAutoConfiguration {
 			FunctionCounter.builder("sm.state.requests.reused", states.requestCounters(), RequestCounters::reused)
 				.description("Requests that were refused, because their id had committed with another fingerprint")
 				.register(registry);
+			FunctionCounter.builder("sm.state.groups.rejected", states, StateRuntime::rejectedGroups)
+				.description("Groups of durable writes that the database rejected, and that were retried separately")
+				.register(registry);
 			Gauge.builder("sm.state.live.objects", states, StateRuntime::liveObjectCount)
 				.description("Live objects on this instance")
 				.register(registry);

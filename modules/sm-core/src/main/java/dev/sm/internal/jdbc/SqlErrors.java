@@ -19,6 +19,8 @@ public final class SqlErrors {
 
 	private static final String CONNECTION_EXCEPTION = "08";
 
+	private static final String CARDINALITY_VIOLATION = "21";
+
 	private static final String DATA_EXCEPTION = "22";
 
 	private static final String INTEGRITY_CONSTRAINT_VIOLATION = "23";
@@ -28,6 +30,9 @@ public final class SqlErrors {
 	private static final String TRANSACTION_ROLLBACK = "40";
 
 	private static final String SYNTAX_ERROR_OR_ACCESS_RULE_VIOLATION = "42";
+
+	/** What a trigger of MySQL or MariaDB usually signals. */
+	private static final String UNHANDLED_USER_EXCEPTION = "45";
 
 	private static final String INSUFFICIENT_RESOURCES = "53";
 
@@ -98,6 +103,8 @@ public final class SqlErrors {
 
 	private static final int ER_OPTION_PREVENTS_STATEMENT = 1290;
 
+	private static final int ER_SIGNAL_EXCEPTION = 1644;
+
 	private static final int ER_BINLOG_STMT_MODE_AND_ROW_ENGINE = 1665;
 
 	private static final int ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION = 1792;
@@ -113,6 +120,8 @@ public final class SqlErrors {
 	private static final int MYSQL_ER_QUERY_TIMEOUT = 3024;
 
 	private static final int MYSQL_ER_ACCOUNT_HAS_BEEN_LOCKED = 3118;
+
+	private static final int MYSQL_ER_CHECK_CONSTRAINT_VIOLATED = 3819;
 
 	private static final int MARIADB_ER_ACCOUNT_HAS_BEEN_LOCKED = 4151;
 
@@ -275,12 +284,15 @@ public final class SqlErrors {
 	}
 
 	/**
-	 * Whether PostgreSQL has rejected a row and rolled the statement back, so that
-	 * nothing was written. This includes exceptions that a trigger has raised.
+	 * Whether the database has rejected a row and rolled the statement back, so that
+	 * nothing was written. This includes exceptions that a trigger has raised, and a row
+	 * whose lock was not granted in time.
 	 */
 	public static boolean isRowRejected(SQLException error) {
 		return hasState(error, DATA_EXCEPTION, INTEGRITY_CONSTRAINT_VIOLATION, SERIALIZATION_FAILURE, DEADLOCK_DETECTED,
-				SYNTAX_ERROR_OR_ACCESS_RULE_VIOLATION, PLPGSQL_ERROR);
+				SYNTAX_ERROR_OR_ACCESS_RULE_VIOLATION, PLPGSQL_ERROR, CARDINALITY_VIOLATION, LOCK_NOT_AVAILABLE,
+				UNHANDLED_USER_EXCEPTION)
+				|| hasCode(error, ER_LOCK_WAIT_TIMEOUT, ER_SIGNAL_EXCEPTION, MYSQL_ER_CHECK_CONSTRAINT_VIOLATED);
 	}
 
 	/**

@@ -1,5 +1,6 @@
 package dev.sm.internal.fence;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -9,6 +10,7 @@ import javax.sql.DataSource;
 
 import dev.sm.internal.fence.OpenTransactions.TransactionState;
 import dev.sm.internal.jdbc.JpaSessions;
+import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeanWrapper;
@@ -19,6 +21,7 @@ import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -222,11 +225,18 @@ public final class DefaultTransactions {
 	}
 
 	/**
-	 * Runs sm's own statements in a new internal transaction. The calling thread must not
-	 * be in a transaction.
+	 * Runs sm's own statements in a new internal transaction, which the next owner of any
+	 * of some shards can end. The statements must check the fence. The calling thread
+	 * must not be in a transaction.
 	 */
-	void inInternalTransaction(Runnable statements) {
-		this.internalTransactions.executeWithoutResult((status) -> statements.run());
+	public void inInternalTransaction(List<Shard> shards, Consumer<TransactionStatus> statements) {
+		TransactionTemplate template = new TransactionTemplate(
+				Objects.requireNonNull(this.internalTransactions.getTransactionManager()));
+		template.setName(MARKED_BY_WORK);
+		template.executeWithoutResult((status) -> {
+			Objects.requireNonNull(current()).markAll(shards);
+			statements.accept(status);
+		});
 	}
 
 	/**

@@ -1,6 +1,7 @@
 package dev.sm.internal.fence;
 
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.jdbc.Statements;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,10 +10,11 @@ import org.jspecify.annotations.Nullable;
  * transaction takes an advisory lock with that number, which blocks nobody, but which
  * other sessions can see. A number of 16 bits tells which instance has set it.
  *
- * @param mark marks the current transaction. It is formatted with the instance's number,
- * and has the mark as its JDBC parameter
- * @param unmark removes the mark that is its JDBC parameter; {@code null} if the database
- * does that at the end of the transaction
+ * @param verb begins a statement that evaluates expressions
+ * @param mark the expression that marks the current transaction. It is formatted with the
+ * instance's number, and has the mark as its JDBC parameter
+ * @param unmark the expression that removes the mark that is its JDBC parameter;
+ * {@code null} if the database does that at the end of the transaction
  * @param findOthers selects the session and the mark of other instances' transactions. It
  * is formatted with a list of marks, and this instance's number
  * @param kill ends a session. It is formatted with the mark, this instance's number and
@@ -20,12 +22,12 @@ import org.jspecify.annotations.Nullable;
  * the session to other work meanwhile. If the mark is gone, MySQL and MariaDB report an
  * unknown session
  */
-record MarkStatements(String mark, @Nullable String unmark, String findOthers, String kill) {
+record MarkStatements(String verb, String mark, @Nullable String unmark, String findOthers, String kill) {
 
 	/**
 	 * The upper 48 bits of the lock's number are the mark, and the lower 16 the instance.
 	 */
-	private static final String MARK_POSTGRESQL = "select pg_try_advisory_xact_lock_shared((?::bigint << 16) | %1$s)";
+	private static final String MARK_POSTGRESQL = "pg_try_advisory_xact_lock_shared((?::bigint << 16) | %1$s)";
 
 	/**
 	 * The view {@code pg_locks} has the upper half of a lock's number in {@code classid},
@@ -48,10 +50,10 @@ record MarkStatements(String mark, @Nullable String unmark, String findOthers, S
 	 * and tells which instance it belongs to.
 	 */
 	private static final String MARK_MYSQL = """
-			do coalesce(is_used_lock(concat('sm-of-%1$s-', connection_id())),
+			coalesce(is_used_lock(concat('sm-of-%1$s-', connection_id())),
 			get_lock(concat('sm-of-%1$s-', connection_id()), 0)), get_lock(concat('sm-', ?, '-', connection_id()), 0)""";
 
-	private static final String UNMARK_MYSQL = "do release_lock(concat('sm-', ?, '-', connection_id()))";
+	private static final String UNMARK_MYSQL = "release_lock(concat('sm-', ?, '-', connection_id()))";
 
 	private static final String FIND_MYSQL = """
 			select p.id, m.mark from information_schema.processlist p,
@@ -65,8 +67,13 @@ record MarkStatements(String mark, @Nullable String unmark, String findOthers, S
 	 * rejects them when they are first tried, its transactions are not marked.
 	 */
 	static MarkStatements of(Dialect dialect) {
-		return (dialect == Dialect.MYSQL) ? new MarkStatements(MARK_MYSQL, UNMARK_MYSQL, FIND_MYSQL, KILL_MYSQL)
-				: new MarkStatements(MARK_POSTGRESQL, null, FIND_POSTGRESQL, KILL_POSTGRESQL);
+		return (dialect == Dialect.MYSQL) ? new MarkStatements("do", MARK_MYSQL, UNMARK_MYSQL, FIND_MYSQL, KILL_MYSQL)
+				: new MarkStatements("select", MARK_POSTGRESQL, null, FIND_POSTGRESQL, KILL_POSTGRESQL);
+	}
+
+	/** Returns a statement that sets or removes a number of marks. */
+	String statement(String expression, int marks) {
+		return this.verb + " " + Statements.repeat(expression, marks, ", ");
 	}
 
 }

@@ -126,40 +126,49 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 	 * finish
 	 */
 	void mark(Shard shard, boolean ofJob) {
-		mark(shard, ofJob, false);
+		mark(List.of(shard), ofJob, false);
 	}
 
 	/**
-	 * Like {@link #mark(Shard, boolean)}, but can leave the statement to the caller.
+	 * Like {@link #mark(Shard, boolean)}, with one statement for several shards. For one
+	 * shard, it can leave that statement to the caller.
 	 * @return that statement, or {@code null} if the caller has nothing to send
 	 */
-	@Nullable Mark mark(Shard shard, boolean ofJob, boolean callerSends) {
+	@Nullable Mark mark(List<Shard> shards, boolean ofJob, boolean callerSends) {
 		Marking marking = this.marking;
 		if (marking == null || !(TransactionSynchronizationManager
 			.getResource(this.dataSource) instanceof ConnectionHolder holder)) {
 			return null;
 		}
-		OwnMark ownMark = new OwnMark(holder, shard, ofJob);
-		if (this.ownMarksSinceNanos.putIfAbsent(ownMark, System.nanoTime()) != null) {
+		List<OwnMark> added = new ArrayList<>();
+		for (Shard shard : shards) {
+			OwnMark ownMark = new OwnMark(holder, shard, ofJob);
+			if (this.ownMarksSinceNanos.putIfAbsent(ownMark, System.nanoTime()) == null) {
+				added.add(ownMark);
+			}
+		}
+		if (added.isEmpty()) {
 			return null;
 		}
-		long mark = marking.markOf(shard, ofJob);
-		changeMark(holder, callerSends ? null : marking.markSql(), mark);
+		List<Long> marks = added.stream().map((each) -> marking.markOf(each.shard(), ofJob)).toList();
+		changeMarks(holder, marking, callerSends ? null : marking.mark(), marks);
 		TransactionListeners.afterCompletion(() -> {
-			this.ownMarksSinceNanos.remove(ownMark);
-			changeMark(holder, marking.sql().unmark(), mark);
+			added.forEach(this.ownMarksSinceNanos::remove);
+			changeMarks(holder, marking, marking.sql().unmark(), marks);
 		});
-		return callerSends ? new Mark(marking.markSql(), mark) : null;
+		return callerSends ? new Mark(marking.sql().statement(marking.mark(), 1), marks.getFirst()) : null;
 	}
 
 	/**
-	 * Runs the statement that sets or removes a mark, if there is one. A failure is only
-	 * logged: if a listener throws after the begin, Spring leaves the transaction open.
+	 * Evaluates the expression that sets or removes a mark, if there is one. A failure is
+	 * only logged: if a listener throws after the begin, Spring leaves the transaction
+	 * open.
 	 */
-	private static void changeMark(ConnectionHolder holder, @Nullable String sql, long mark) {
+	private static void changeMarks(ConnectionHolder holder, Marking marking, @Nullable String expression,
+			List<Long> marks) {
 		try {
-			if (sql != null) {
-				execute(holder.getConnection(), sql, mark);
+			if (expression != null) {
+				execute(holder.getConnection(), marking.sql().statement(expression, marks.size()), marks);
 			}
 		}
 		catch (SQLException | RuntimeException ex) {
@@ -167,9 +176,11 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 		}
 	}
 
-	private static void execute(Connection connection, String sql, long mark) throws SQLException {
+	private static void execute(Connection connection, String sql, List<Long> marks) throws SQLException {
 		try (PreparedStatement statement = connection.prepareStatement(sql)) {
-			statement.setLong(1, mark);
+			for (int i = 0; i < marks.size(); i++) {
+				statement.setLong(i + 1, marks.get(i));
+			}
 			statement.execute();
 		}
 	}
@@ -254,10 +265,10 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 	 */
 	private Marking enableMarking(Connection connection, Statement statement) throws SQLException {
 		MarkStatements sql = MarkStatements.of(Dialect.of(connection));
-		String markSql = sql.mark().formatted(this.instanceId);
-		execute(connection, markSql, 0);
+		String mark = sql.mark().formatted(this.instanceId);
+		execute(connection, sql.statement(mark, 1), List.of(0L));
 		statement.execute(sql.findOthers().formatted(0, this.instanceId));
-		Marking marking = new Marking(sql, markSql,
+		Marking marking = new Marking(sql, mark,
 				this.applicationId + "\n" + connection.getCatalog() + "\n" + connection.getSchema());
 		this.marking = marking;
 		return marking;
@@ -331,12 +342,12 @@ final class OrphanedTransactionReaper implements TransactionExecutionListener {
 	/**
 	 * How this instance marks transactions in one database.
 	 *
-	 * @param markSql the statement that sets a mark, with this instance's number filled
-	 * in beforehand, because each transaction sends it
+	 * @param mark the expression that sets a mark, with this instance's number filled in
+	 * beforehand, because each transaction sends it
 	 * @param scope names the application, the catalog and the schema. It goes into each
 	 * mark, because marks are visible on the whole database server
 	 */
-	private record Marking(MarkStatements sql, String markSql, String scope) {
+	private record Marking(MarkStatements sql, String mark, String scope) {
 
 		/**
 		 * Returns a shard's mark: a hash of 48 bits, which is the same on all instances.

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 import dev.sm.internal.fence.OpenTransactions.TransactionState;
 import dev.sm.internal.message.table.Address;
+import dev.sm.internal.message.table.MessageClauses;
 import dev.sm.internal.message.table.NewMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -123,6 +124,30 @@ public final class Outbox {
 	 */
 	public boolean setsTimer(Set<String> timers) {
 		return allMessages().anyMatch((message) -> timers.contains(message.to().timerId()));
+	}
+
+	/** Returns the most bytes that the rows of this outbox can have. */
+	public long bytes() {
+		return isEmpty() ? 0 : allMessages().mapToLong(NewMessage::maxBytes).sum();
+	}
+
+	/**
+	 * Returns the clauses with which one statement of PostgreSQL writes several outboxes.
+	 * All inboxes of an application have the same table.
+	 */
+	public static MessageClauses clausesOf(List<Outbox> outboxes) {
+		return outboxes.stream()
+			.flatMap((outbox) -> outbox.messages.keySet().stream())
+			.findAny()
+			.map((inbox) -> inbox.table()
+				.writer()
+				.clausesOf(outboxes.stream().map((outbox) -> outbox.allMessages().toList()).toList()))
+			.orElse(MessageClauses.NONE);
+	}
+
+	/** Notifies the owners of the keys, after {@link #clausesOf} has been committed. */
+	public void notifyOwners() {
+		this.messages.forEach(InboxSender::notifyOwners);
 	}
 
 	/** Inserts the collected messages and timers, in this thread's transaction. */

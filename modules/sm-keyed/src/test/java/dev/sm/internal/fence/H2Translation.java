@@ -23,7 +23,7 @@ final class H2Translation {
 			alter table sm_message alter seq drop identity;
 			alter table sm_message alter seq set default next value for numbers""";
 
-	private static final List<String> POSTGRESQL_CLAUSES = List.of("on conflict", "for share", "set_config");
+	private static final List<String> POSTGRESQL_CLAUSES = List.of("on conflict", "set_config");
 
 	private static final List<String> MYSQL_CLAUSES = List.of("on duplicate key", "lock in share mode");
 
@@ -74,6 +74,9 @@ final class H2Translation {
 	private static String translateCatalogQueries(String sql) {
 		return sql.replace("version()", "h2version()")
 			.replace("@@max_allowed_packet", Integer.toString(TestDatabase.MAX_PACKET_BYTES))
+			.replace("@@innodb_lock_wait_timeout", "50")
+			.replace("set session innodb", "set @innodb")
+			.replace("= any ((select ?::text[])::text[])", "= any (?)")
 			.replaceAll("current_setting\\('\\w+'\\)", "''")
 			.replaceAll("set_config\\(.*?\\)", "'ignored'")
 			.replaceAll("^show variables .*", "select 1 where false")
@@ -102,7 +105,8 @@ final class H2Translation {
 			.replaceAll("([\\w:]+) >> (\\d+)", "rshift($1, $2)")
 			.replaceAll("([\\w:]+) & (\\d+)", "bitand($1, $2)")
 			.replace("connection_id()", "session_id()")
-			.replace("do release_lock", "delete from named_locks where name = ")
+			.replaceAll("^do (release_lock.*)", "delete from named_locks where name in ($1)")
+			.replace("release_lock", "")
 			.replace("information_schema.processlist", "(select session_id id from information_schema.sessions)")
 			.replace("is_free_lock", "null is not distinct from is_used_lock")
 			.replaceAll("json_table\\('(.*?)'.*? m\\b", "unnest(array$1) m (mark)")

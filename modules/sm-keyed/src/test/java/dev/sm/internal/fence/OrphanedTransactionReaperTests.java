@@ -2,6 +2,8 @@ package dev.sm.internal.fence;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -66,6 +68,31 @@ class OrphanedTransactionReaperTests {
 		assertThat(this.next.survives(callFor(this.received),
 				() -> assertThat(this.former.survives(callFor(MOVED), this::takeOver)).isFalse()))
 			.isTrue();
+	}
+
+	@Test
+	void transactionThatSeveralShardsShareIsEndedByTheNextOwnerOfAny() throws SQLException {
+		start(Dialect.MYSQL);
+		assertThat(this.former.survives(sharedBy(KEPT, MOVED), this::takeOver)).isFalse();
+	}
+
+	@Test
+	void transactionThatSeveralShardsShareLeavesNoMark() throws SQLException {
+		start(Dialect.MYSQL);
+		List<String> marks = new ArrayList<>();
+		sharedBy(KEPT, MOVED, KEPT).accept(() -> marks.addAll(shardMarks()));
+		assertThat(marks).hasSize(2);
+		assertThat(shardMarks()).doesNotContainAnyElementsOf(marks);
+	}
+
+	private List<String> shardMarks() {
+		return this.former.fenced.jdbc.queryForList(
+				"select name from named_locks where name not like 'sm-of-%' and name not like 'sm-0-%'", String.class);
+	}
+
+	private Consumer<Runnable> sharedBy(Shard... shards) {
+		return (work) -> this.former.fenced.fence.transactions()
+			.inInternalTransaction(List.of(shards), (status) -> work.run());
 	}
 
 	@Test

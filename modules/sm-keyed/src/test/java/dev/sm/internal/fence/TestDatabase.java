@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.schema.Schema;
+import org.h2.api.ErrorCode;
 import org.h2.jdbcx.JdbcDataSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -57,6 +58,8 @@ public final class TestDatabase extends AbstractDataSource implements AutoClosea
 
 	/** Where new connections lead. All servers have the same rows. */
 	private volatile Server server = new Server(1, new AtomicBoolean());
+
+	private volatile String binlogFormat = "ROW";
 
 	private volatile CompletableFuture<Void> blocked;
 
@@ -172,6 +175,10 @@ public final class TestDatabase extends AbstractDataSource implements AutoClosea
 		this.server.readOnly().set(readOnly);
 	}
 
+	public void setBinlogFormat(String format) {
+		this.binlogFormat = format;
+	}
+
 	/** Makes a table look as if a restore had created it anew. */
 	public void recreate(String table) {
 		this.admin.execute("comment on table " + table + " is '" + UUID.randomUUID() + "'");
@@ -217,7 +224,7 @@ public final class TestDatabase extends AbstractDataSource implements AutoClosea
 	}
 
 	private PreparedStatement prepare(Connection connection, String sql, Server server) throws Exception {
-		PreparedStatement statement = connection.prepareStatement(receive(sql, server));
+		PreparedStatement statement = prepareOnH2(connection, receive(sql, server));
 		Step step = sql.startsWith("select") ? Step.READ : Step.WRITE;
 		return proxy(PreparedStatement.class, (proxy, method, arguments) -> switch (method.getName()) {
 			case "execute", "executeQuery", "executeUpdate", "executeBatch" ->
@@ -230,6 +237,22 @@ public final class TestDatabase extends AbstractDataSource implements AutoClosea
 		});
 	}
 
+	/**
+	 * Fails the test if H2 cannot parse a statement. sm would take that error for a
+	 * rejected row, and might retry in another way that hides it.
+	 */
+	private static PreparedStatement prepareOnH2(Connection connection, String sql) throws SQLException {
+		try {
+			return connection.prepareStatement(sql);
+		}
+		catch (SQLException ex) {
+			if (ex.getErrorCode() == ErrorCode.SYNTAX_ERROR_1 || ex.getErrorCode() == ErrorCode.SYNTAX_ERROR_2) {
+				throw new AssertionError("H2Translation lacks a clause", ex);
+			}
+			throw ex;
+		}
+	}
+
 	/** Shows a statement to the test, and returns what H2 is to run for it. */
 	private String receive(String sql, Server server) throws Exception {
 		this.beforeStatement.acceptWithException(sql);
@@ -239,6 +262,7 @@ public final class TestDatabase extends AbstractDataSource implements AutoClosea
 		return H2Translation.of(this.dialect,
 				sql.replace(this.dialect.serverId(), Integer.toString(server.id()))
 					.replace(this.dialect.exactServerId(), Integer.toString(server.id()))
+					.replace("@@binlog_format", "'" + this.binlogFormat + "'")
 					.replace("pg_is_in_recovery()", server.readOnly().toString())
 					.replace("concat(@@global.read_only)", server.readOnly().get() ? "'ON'" : "'OFF'"));
 	}

@@ -1,86 +1,135 @@
 package dev.sm.internal.keyed.sql;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 import dev.sm.internal.concurrent.Futures;
+import dev.sm.internal.concurrent.InterruptScope;
+import dev.sm.internal.keyed.sql.StatementPermits.Permit;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.dao.QueryTimeoutException;
 
 /**
- * Writes the rows of several threads with one statement and one commit. While a statement
- * is running, the rows from other threads are collected into the next group. The first
- * thread of a group runs the group's statement, and the other threads wait for the
- * result. Thread-safe; starts no thread.
+ * Reads or writes the rows of several threads with one statement. The first thread of a
+ * group is its leader. It waits for a {@linkplain StatementPermits permit}, and then runs
+ * the statement for all rows that have arrived in the meantime. While a permit is free,
+ * each row therefore runs immediately, as a group of one. No row joins a statement that
+ * has begun, so a query sees all that was committed before the row arrived. Thread-safe;
+ * starts no thread.
  *
  * @param <R> the type of a row
+ * @param <T> the type of a row's result
  */
-public final class SharedStatement<R> {
+public final class SharedStatement<R, T extends @Nullable Object> {
 
-	/**
-	 * How long a group waits for the statement of the previous group. Without this limit,
-	 * a statement on a dead connection would block all later groups.
-	 */
-	private static final long MAX_WAIT_MILLIS = 100;
+	static final int MAX_ROWS = 200;
 
-	private final Function<List<R>, Set<R>> statement;
+	/** How long the other threads of a group wait for its leader. */
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-	/** The group to which new rows are added. Guarded by this. */
-	private Group<R> open = new Group<>(CompletableFuture.completedFuture(Set.of()));
+	private final StatementPermits permits;
+
+	private final long maxBytes;
+
+	private final Duration timeout;
+
+	private final Function<List<R>, Function<R, T>> statement;
+
+	/** The group to which new rows are added, if any. Guarded by this. */
+	private @Nullable Group open;
+
+	/** The size of the last group, which is the estimate for the next one. */
+	private volatile int expectedRows;
 
 	/**
 	 * Creates a shared statement.
-	 * @param statement writes and commits rows, and returns the rows that it has written.
-	 * It must skip locked rows, because the whole group would otherwise wait for one lock
+	 * @param maxBytes the limit for the rows of a group together
+	 * @param statement runs the statement, and returns a lookup for the result of each
+	 * row. It must not wait long for a lock, because the whole group would wait with it
 	 */
-	public SharedStatement(Function<List<R>, Set<R>> statement) {
+	public SharedStatement(StatementPermits permits, long maxBytes, Function<List<R>, Function<R, T>> statement) {
+		this(permits, maxBytes, TIMEOUT, statement);
+	}
+
+	SharedStatement(StatementPermits permits, long maxBytes, Duration timeout,
+			Function<List<R>, Function<R, T>> statement) {
+		this.permits = permits;
+		this.maxBytes = maxBytes;
+		this.timeout = timeout;
 		this.statement = statement;
 	}
 
 	/**
-	 * Adds a row to the next statement, and waits until that statement has finished. If
-	 * the statement throws an exception, the exception is rethrown in all threads of the
-	 * group.
-	 * @return {@code false} if the statement has skipped the row, in which case the
-	 * caller has to write the row separately
+	 * Adds a row to the next statement, and returns its result. An exception of the
+	 * statement is rethrown in all threads of the group.
+	 * @param bytes how much the row adds to the statement
 	 */
-	public boolean write(R row) {
-		Group<R> group;
-		boolean first;
+	public T execute(R row, long bytes) {
+		Group group;
+		boolean leads;
 		synchronized (this) {
-			group = this.open;
-			first = group.rows.isEmpty();
+			group = (this.open != null && this.open.hasRoomFor(bytes)) ? this.open : new Group();
+			leads = group.rows.isEmpty();
 			group.rows.add(row);
+			group.bytes += bytes;
+			this.open = group;
 		}
-		if (first) {
-			run(group);
+		if (leads) {
+			// An interrupt of this thread would otherwise fail the whole group.
+			InterruptScope.deferDuring(() -> group.results.completeAsync(() -> run(group), Runnable::run));
 		}
-		return Futures.join(group.written).contains(row);
+		return await(group.results).apply(row);
 	}
 
-	private void run(Group<R> group) {
-		group.previous.handle((rows, failure) -> true)
-			.completeOnTimeout(false, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS)
-			.join();
-		synchronized (this) {
-			this.open = new Group<>(group.written);
+	private Function<R, T> run(Group group) {
+		try (Permit _ = this.permits.acquire(this.expectedRows)) {
+			synchronized (this) {
+				group.closed = true;
+			}
+			this.expectedRows = group.rows.size();
+			return this.statement.apply(group.rows);
 		}
-		group.written.completeAsync(() -> this.statement.apply(group.rows), Runnable::run);
 	}
 
-	private static final class Group<R> {
+	/**
+	 * An interrupt does not end the wait, because the caller must learn whether its write
+	 * has committed. The interrupt flag is restored afterwards.
+	 */
+	private Function<R, T> await(CompletableFuture<Function<R, T>> results) {
+		long deadlineNanos = System.nanoTime() + this.timeout.toNanos();
+		boolean interrupted = false;
+		while (!results.isDone() && deadlineNanos - System.nanoTime() > 0) {
+			Futures.await(results, Duration.ofNanos(deadlineNanos - System.nanoTime()));
+			interrupted |= Thread.interrupted();
+		}
+		if (interrupted) {
+			Thread.currentThread().interrupt();
+		}
+		if (!results.isDone()) {
+			throw new QueryTimeoutException("A statement that several keys share has not ended within "
+					+ this.timeout.toSeconds() + " s, and may still commit. Check the database and its pool");
+		}
+		return Futures.join(results);
+	}
 
-		/** Completes when the statement of the previous group has ended. */
-		private final CompletableFuture<?> previous;
+	/** The rows of one statement. Guarded by the outer instance until it is closed. */
+	private final class Group {
 
 		private final List<R> rows = new ArrayList<>();
 
-		private final CompletableFuture<Set<R>> written = new CompletableFuture<>();
+		private final CompletableFuture<Function<R, T>> results = new CompletableFuture<>();
 
-		Group(CompletableFuture<?> previous) {
-			this.previous = previous;
+		private long bytes;
+
+		private boolean closed;
+
+		boolean hasRoomFor(long moreBytes) {
+			return !this.closed && this.rows.size() < MAX_ROWS
+					&& this.bytes + moreBytes <= SharedStatement.this.maxBytes;
 		}
 
 	}

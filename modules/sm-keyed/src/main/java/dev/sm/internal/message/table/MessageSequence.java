@@ -3,12 +3,13 @@ package dev.sm.internal.message.table;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.jdbc.SqlErrors;
@@ -117,11 +118,11 @@ final class MessageSequence {
 	 */
 	void insert(Connection connection, String inbox, String columns, String values, List<Object> parameters)
 			throws SQLException {
-		Position last = this.positions.getOrDefault(inbox, new Position("", 0));
+		Position last = positionOf(List.of(inbox));
+		List<Object> withPosition = new ArrayList<>(parameters);
 		String identity = last.identity();
 		try {
-			List<Long> seqs = insertIf(connection, this.unchanged, columns, values,
-					Stream.concat(parameters.stream(), Stream.of(identity, last.seq())).toList());
+			List<Long> seqs = insertIf(connection, isUnchanged(last, withPosition), columns, values, withPosition);
 			if (seqs.isEmpty()) {
 				identity = checkAndRepair(connection, inbox);
 				seqs = insertIf(connection, "true", columns, values, parameters);
@@ -137,6 +138,34 @@ final class MessageSequence {
 			throw new IllegalStateException("The sequence " + this.sequence + " is behind the rows of inbox '" + inbox
 					+ "', so this message would have overtaken older ones. Send it again", ex);
 		}
+	}
+
+	/**
+	 * Returns the position that an insert for some inboxes must find. If one of them
+	 * needs a check first, no sequence has that position.
+	 */
+	Position positionOf(Collection<String> inboxes) {
+		return inboxes.stream()
+			.map((inbox) -> this.positions.getOrDefault(inbox, Position.UNCHECKED))
+			.reduce((one, other) -> one.identity().equals(other.identity())
+					? new Position(one.identity(), Math.max(one.seq(), other.seq())) : Position.UNCHECKED)
+			.orElse(Position.UNCHECKED);
+	}
+
+	/** Returns the condition of an insert, and adds its parameters to the list. */
+	String isUnchanged(Position position, List<Object> parameters) {
+		Collections.addAll(parameters, position.identity(), position.seq());
+		return this.unchanged;
+	}
+
+	/** Returns the expression that an insert into the table {@code n} must return. */
+	String requireLast() {
+		return this.requireLast;
+	}
+
+	/** Records an insert. An inbox that needs a check meanwhile still gets that check. */
+	void recordReached(Collection<String> inboxes, Position reached) {
+		inboxes.forEach((inbox) -> this.positions.replace(inbox, reached));
 	}
 
 	private List<Long> insertIf(Connection connection, String condition, String columns, String values,
@@ -181,7 +210,10 @@ final class MessageSequence {
 	}
 
 	/** The identity of a sequence that was checked, and a number that it has reached. */
-	private record Position(String identity, long seq) {
+	record Position(String identity, long seq) {
+
+		static final Position UNCHECKED = new Position("", 0);
+
 	}
 
 }

@@ -29,15 +29,11 @@ public final class MessageWriter {
 
 	private static final int MAX_ROWS_PER_INSERT = 250;
 
-	/** Covers the names and numbers of a row. */
-	private static final int ROW_OVERHEAD_BYTES = 500;
-
 	/** The columns that are overwritten when an existing timer is set again. */
 	private static final String[] RESET_BY_SCHEDULE = { "id", "shard", "shard_count", "due_at", "next_at", "attempts",
 			"postponed", "payload", "trace", "context", "error" };
 
-	private static final String COLUMNS = "key_hash, service, inbox, timer, entry_key, "
-			+ String.join(", ", RESET_BY_SCHEDULE);
+	static final String COLUMNS = "key_hash, service, inbox, timer, entry_key, " + String.join(", ", RESET_BY_SCHEDULE);
 
 	/** The values of a new row, in the order of {@link #COLUMNS}. */
 	private static final String VALUES = "?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, false, ?, ?, ?, null";
@@ -72,7 +68,7 @@ public final class MessageWriter {
 
 	/** Rejects a message that no statement can carry. */
 	public void requireFits(NewMessage message) {
-		if (sizeOf(message) > this.packets.batchBytes()) {
+		if (message.maxBytes() > this.packets.batchBytes()) {
 			Address to = message.to();
 			String texts = to.key() + Objects.toString(to.timer(), "") + message.headers() + message.context();
 			this.packets.requireFits(() -> "A message of inbox '" + to.inbox() + "'", message.payload(),
@@ -81,14 +77,12 @@ public final class MessageWriter {
 	}
 
 	private List<List<NewMessage>> batches(List<NewMessage> messages) {
-		return Batches.split(messages, MAX_ROWS_PER_INSERT, this.packets.batchBytes(), MessageWriter::sizeOf);
+		return Batches.split(messages, MAX_ROWS_PER_INSERT, this.packets.batchBytes(), NewMessage::maxBytes);
 	}
 
-	/** Returns the most bytes that a row can have. */
-	private static long sizeOf(NewMessage message) {
-		long characters = (long) message.to().key().length() + Objects.toString(message.to().timer(), "").length();
-		return ROW_OVERHEAD_BYTES + 3 * characters + message.payload().length + message.headers().length()
-				+ message.context().length();
+	/** Prepares the messages of several writes for one statement of PostgreSQL. */
+	public MessageClauses clausesOf(List<List<NewMessage>> byWrite) {
+		return new UnnestedMessages(this, Objects.requireNonNull(this.sequence), this.sql.table(), byWrite);
 	}
 
 	/**
@@ -160,7 +154,7 @@ public final class MessageWriter {
 	 * Returns the SQL parameters for new rows. Those of a timer begin with its
 	 * {@code seq} and its name. The database generates the {@code seq} of a message.
 	 */
-	private List<Object> newRows(List<NewMessage> messages) {
+	List<Object> newRows(List<NewMessage> messages) {
 		List<Object> parameters = new ArrayList<>();
 		for (NewMessage message : messages) {
 			Address to = message.to();

@@ -1,5 +1,6 @@
 package dev.sm.internal.message.table;
 
+import java.util.Objects;
 import java.util.UUID;
 
 /**
@@ -13,6 +14,9 @@ import java.util.UUID;
  */
 public record NewMessage(String id, Address to, long dueAtEpochMillis, byte[] payload, String headers, String context) {
 
+	/** Covers the names and numbers of a row. */
+	private static final int OVERHEAD_BYTES = 500;
+
 	public NewMessage(Address to, long dueAtEpochMillis, byte[] payload, String headers, String context) {
 		this(UUID.randomUUID().toString(), to, dueAtEpochMillis, payload, headers, context);
 	}
@@ -24,6 +28,12 @@ public record NewMessage(String id, Address to, long dueAtEpochMillis, byte[] pa
 	 */
 	public static NewMessage removal(Address timer) {
 		return new NewMessage(timer, Long.MAX_VALUE, new byte[0], "", "");
+	}
+
+	/** Returns the most bytes that the row can have. */
+	public long maxBytes() {
+		long characters = (long) this.to.key().length() + Objects.toString(this.to.timer(), "").length();
+		return OVERHEAD_BYTES + 3 * characters + this.payload.length + this.headers.length() + this.context.length();
 	}
 
 	public boolean isRemoval() {

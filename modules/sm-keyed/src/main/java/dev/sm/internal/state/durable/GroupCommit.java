@@ -1,6 +1,5 @@
 package dev.sm.internal.state.durable;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,10 +11,9 @@ import java.util.function.Supplier;
 
 import dev.sm.internal.concurrent.InterruptScope;
 import dev.sm.internal.fence.OpenTransactions.TransactionState;
-import dev.sm.internal.message.Outbox;
+import dev.sm.internal.state.group.Write;
 import dev.sm.internal.state.key.KeyLocks;
 import dev.sm.internal.state.key.StateKey;
-import dev.sm.internal.state.receipt.Receipt;
 import dev.sm.internal.state.table.StateRow;
 import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
@@ -158,23 +156,6 @@ final class GroupCommit {
 			throw new CannotAcquireLockException("A key of state '" + key.state() + "' was busy with another write for "
 					+ seconds + " s. Check the database and its pool");
 		}
-	}
-
-	/**
-	 * The data that one change, or a group of changes, has to write to the database.
-	 *
-	 * @param before the row that the first change received
-	 * @param after the row that the last change returned; the same object as
-	 * {@code before} if the row is unchanged
-	 * @param outbox the messages and timers that the changes have sent
-	 * @param receipts the answers of the changes that have a request id
-	 */
-	record Write(StateRow before, StateRow after, Outbox outbox, List<Receipt> receipts) {
-
-		boolean isEmpty() {
-			return this.after == this.before && this.outbox.isEmpty() && this.receipts.isEmpty();
-		}
-
 	}
 
 	/**

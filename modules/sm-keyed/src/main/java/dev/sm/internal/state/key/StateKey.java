@@ -1,7 +1,10 @@
 package dev.sm.internal.state.key;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.List;
 
+import dev.sm.internal.keyed.sql.PortableName;
 import dev.sm.internal.keyed.sql.RowHash;
 
 /**
@@ -21,6 +24,15 @@ public record StateKey(String service, String state, String key) implements Comp
 	 */
 	public String hash() {
 		return RowHash.of(this.key);
+	}
+
+	/** Returns the service, the state and the hash, as the table has them. */
+	public List<Object> primaryKey() {
+		return List.of(PortableName.of(this.service), this.state, hash());
+	}
+
+	public byte[] keyBytes() {
+		return this.key.getBytes(StandardCharsets.UTF_8);
 	}
 
 	@Override

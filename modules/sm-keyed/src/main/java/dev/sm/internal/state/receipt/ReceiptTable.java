@@ -19,14 +19,18 @@ import dev.sm.internal.state.key.StateKey;
  */
 public final class ReceiptTable {
 
-	/**
-	 * Selects receipts by their request hashes. The condition on the key's hash lets
-	 * Citus query only the worker node that stores this key.
-	 */
-	private static final String FIND = """
-			select request_hash, fingerprint, answer, expires_at from %s where request_hash in (%s) and key_hash = ?""";
+	/** The columns, in the order of {@link #parameters}. */
+	public static final String COLUMNS = "request_hash, key_hash, fingerprint, answer, expires_at";
 
-	private static final String INSERT = "insert into %s (request_hash, key_hash, fingerprint, answer, expires_at) values %s";
+	private static final String FIND = "select " + COLUMNS + " from %s where request_hash %s";
+
+	/**
+	 * Has one plan for any number of requests, because the subquery hides the length of
+	 * the array from the planner.
+	 */
+	private static final String IN_ARRAY_POSTGRESQL = "= any ((select ?::text[])::text[])";
+
+	private static final String INSERT = "insert into %s (" + COLUMNS + ") values %s";
 
 	/**
 	 * Writes the row of a key and inserts receipts in one statement. The join with
@@ -75,20 +79,43 @@ public final class ReceiptTable {
 		this.timeoutSeconds = timeoutSeconds;
 	}
 
+	/** Returns the qualified name of the table. */
+	public String name() {
+		return this.table;
+	}
+
+	/**
+	 * Finds receipts of one key. The condition on the key's hash lets Citus query only
+	 * the worker node that stores this key.
+	 */
 	public List<Receipt> find(Connection connection, StateKey key, List<String> requestHashes) throws SQLException {
 		List<Object> parameters = new ArrayList<>(requestHashes);
 		parameters.add(key.hash());
-		return IndexedStatements.query(connection, 0,
-				FIND.formatted(this.table, Statements.placeholders(requestHashes.size())), parameters,
-				(row, number) -> new Receipt(row.getString(1), row.getString(2), row.getBytes(3), row.getLong(4)));
+		return find(connection, "in (" + Statements.placeholders(requestHashes.size()) + ") and key_hash = ?",
+				parameters);
+	}
+
+	/** Finds receipts of several keys, which the hashes of the requests tell apart. */
+	public List<Receipt> findOfAnyKey(Connection connection, List<String> requestHashes) throws SQLException {
+		if (this.dialect == Dialect.POSTGRESQL) {
+			return find(connection, IN_ARRAY_POSTGRESQL, List.of((Object) requestHashes.toArray(String[]::new)));
+		}
+		return find(connection, "in (" + Statements.placeholders(requestHashes.size()) + ")",
+				List.copyOf(requestHashes));
+	}
+
+	private List<Receipt> find(Connection connection, String condition, List<Object> parameters) throws SQLException {
+		return IndexedStatements.query(connection, 0, FIND.formatted(this.table, condition), parameters,
+				(row, number) -> new Receipt(row.getString(1), row.getString(2), row.getString(3), row.getBytes(4),
+						row.getLong(5)));
 	}
 
 	/** Inserts receipts, and throws if any of the requests already has a receipt. */
-	public int insert(Connection connection, StateKey key, List<Receipt> receipts) throws SQLException {
+	public int insert(Connection connection, List<Receipt> receipts) throws SQLException {
 		// Guarantee S8: this must be a plain insert. The violation of the primary key
 		// rolls back a duplicate request that the lookup has missed.
 		return Statements.execute(connection, this.timeoutSeconds, INSERT.formatted(this.table, placeholders(receipts)),
-				parameters(key, receipts));
+				parameters(receipts));
 	}
 
 	/**
@@ -104,12 +131,11 @@ public final class ReceiptTable {
 		return Statements.repeat("(?, ?, ?, ?, ?)", receipts.size(), ", ");
 	}
 
-	public static List<Object> parameters(StateKey key, List<Receipt> receipts) {
-		String keyHash = key.hash();
+	public static List<Object> parameters(List<Receipt> receipts) {
 		List<Object> parameters = new ArrayList<>();
 		for (Receipt receipt : receipts) {
-			Collections.addAll(parameters, receipt.requestHash(), keyHash, receipt.fingerprintHash(), receipt.answer(),
-					receipt.expiresAtEpochMillis());
+			Collections.addAll(parameters, receipt.requestHash(), receipt.keyHash(), receipt.fingerprintHash(),
+					receipt.answer(), receipt.expiresAtEpochMillis());
 		}
 		return parameters;
 	}

@@ -83,7 +83,7 @@ public final class RequestDeduplicator {
 		// after an upgrade, the retries of earlier requests would be applied again or
 		// rejected.
 		String requestHash = hash(key, requestId);
-		return new Request(key.state(), requestHash, hash(requestHash + fingerprint));
+		return new Request(key, requestHash, hash(requestHash + fingerprint));
 	}
 
 	/** Returns the hash by which the receipt of a request is found. */
@@ -139,14 +139,14 @@ public final class RequestDeduplicator {
 	/** One request for one key. */
 	public final class Request {
 
-		private final String state;
+		private final StateKey key;
 
 		private final String hash;
 
 		private final String fingerprintHash;
 
-		private Request(String state, String hash, String fingerprintHash) {
-			this.state = state;
+		private Request(StateKey key, String hash, String fingerprintHash) {
+			this.key = key;
 			this.hash = hash;
 			this.fingerprintHash = fingerprintHash;
 		}
@@ -156,7 +156,7 @@ public final class RequestDeduplicator {
 		}
 
 		public Receipt newReceipt(byte[] answer) {
-			return new Receipt(this.hash, this.fingerprintHash, answer,
+			return new Receipt(this.hash, this.key.hash(), this.fingerprintHash, answer,
 					RequestDeduplicator.this.clock.millis() + RequestDeduplicator.this.retention.toMillis());
 		}
 
@@ -168,8 +168,9 @@ public final class RequestDeduplicator {
 		public byte[] answerOf(Receipt receipt, boolean repeated) {
 			if (!receipt.fingerprintHash().equals(this.fingerprintHash)) {
 				RequestDeduplicator.this.counters.reused.increment();
-				throw new RequestIdReusedException("A key of state '" + this.state + "' already has a request with "
-						+ "this id and another fingerprint. Nothing was changed. Give each request its own id");
+				throw new RequestIdReusedException(
+						"A key of state '" + this.key.state() + "' already has a request with "
+								+ "this id and another fingerprint. Nothing was changed. Give each request its own id");
 			}
 			if (repeated) {
 				RequestDeduplicator.this.counters.repeated.increment();

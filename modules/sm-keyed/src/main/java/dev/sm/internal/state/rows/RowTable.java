@@ -182,22 +182,22 @@ final class RowTable<V> {
 		Map<Column, @Nullable Object> changed = row.changedColumns();
 		boolean together = this.combinesStatements && !changed.isEmpty();
 		if (!changed.isEmpty()) {
-			update(key, changed, row.key(), together ? row.newReceipts() : List.of());
+			update(key, changed, together ? row.newReceipts() : List.of());
 		}
 		if (!together) {
-			this.database.insertReceipts(row.key(), row.newReceipts());
+			this.database.insertReceipts(row.newReceipts());
 		}
 		row.outbox().write();
 	}
 
-	private void update(Object key, Map<Column, @Nullable Object> changed, StateKey id, List<Receipt> receipts) {
+	private void update(Object key, Map<Column, @Nullable Object> changed, List<Receipt> receipts) {
 		String update = changed.keySet()
 			.stream()
 			.map((column) -> this.definition.quote(column.name()) + " = " + column.placeholder(this.dialect))
 			.collect(Collectors.joining(", ", "update " + this.definition.quotedName() + " set ", this.whereKey));
 		List<Object> parameters = new ArrayList<>(changed.values());
 		parameters.add(Objects.requireNonNull(this.definition.key().toParameter(key)));
-		parameters.addAll(ReceiptTable.parameters(id, receipts));
+		parameters.addAll(ReceiptTable.parameters(receipts));
 		String sql = receipts.isEmpty() ? update : this.database.receipts().appendInsert(update, receipts);
 		int count = this.database.inCurrentTransaction(this.declaration.table(),
 				(connection) -> Statements.execute(connection, 0, sql, parameters));

@@ -1,8 +1,6 @@
 package dev.sm.internal.state.table;
 
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,13 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 import javax.sql.DataSource;
 
@@ -35,13 +30,12 @@ import dev.sm.internal.fence.StoredNames;
 import dev.sm.internal.jdbc.ApplicationPool;
 import dev.sm.internal.jdbc.Batches;
 import dev.sm.internal.jdbc.Dialect;
-import dev.sm.internal.jdbc.JpaSessions;
 import dev.sm.internal.jdbc.SqlErrors;
 import dev.sm.internal.jdbc.Statements;
 import dev.sm.internal.keyed.Limits;
 import dev.sm.internal.keyed.sql.PacketLimit;
 import dev.sm.internal.keyed.sql.PortableName;
-import dev.sm.internal.keyed.sql.SharedStatement;
+import dev.sm.internal.keyed.sql.StatementPermits;
 import dev.sm.internal.ownership.ManagedShard;
 import dev.sm.internal.schema.Schema;
 import dev.sm.internal.schema.Sha256;
@@ -51,23 +45,21 @@ import dev.sm.internal.state.receipt.ReceiptTable;
 import dev.sm.internal.state.table.StateTable.Change;
 import dev.sm.shard.Shard;
 import dev.sm.shard.ShardNotHeldException;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.TransientDataAccessResourceException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * The state table in the application's database. Outside a transaction, each write is an
- * auto-committed statement that also checks the fence, which is the shard's epoch in the
- * epoch table. So an owner that freezes or crashes during such a write leaves no lock
- * that the next owner would have to wait for. Thread-safe.
+ * The state table in the application's database. Outside a transaction, each write of
+ * this class is an auto-committed statement that also checks the fence, which is the
+ * shard's epoch in the epoch table. So an owner that freezes or crashes during such a
+ * write leaves no lock that the next owner would have to wait for. Thread-safe.
  */
 public final class JdbcStateTable extends StateTable {
 
@@ -79,12 +71,8 @@ public final class JdbcStateTable extends StateTable {
 
 	private static final Duration SECOND_CONNECTION_TIMEOUT = Duration.ofSeconds(2);
 
-	/**
-	 * The maximum combined size of the old and the new value for an update in a shared
-	 * statement. A larger update gets a separate statement, so that it does not slow down
-	 * small updates.
-	 */
-	private static final int MAX_SHARED_BYTES = 16 * 1024;
+	/** The most receipts in one insert. */
+	private static final int MAX_RECEIPTS = 200;
 
 	private final JdbcFencedTransactions fence;
 
@@ -100,21 +88,16 @@ public final class JdbcStateTable extends StateTable {
 
 	private final StoredNames storedNames;
 
-	/**
-	 * Whether the database lets one statement write a row and insert receipts, or update
-	 * the rows of several keys.
-	 */
-	private final boolean supportsCombinedWrite;
+	private final Sharing sharing;
 
-	/**
-	 * Limits the concurrent single-row statements to 80% of the connection pool. A write
-	 * that gets a permit runs its own statement, which is fastest. A write without a
-	 * permit would probably have to wait for a connection, so it shares a statement with
-	 * other writes if possible.
-	 */
-	private final Semaphore singleWritePermits;
+	/** Limits the shared reads and writes to 80% of the connection pool. */
+	private final StatementPermits permits;
 
-	private final SharedStatement<RowUpdate> sharedUpdates;
+	private final SharedReads sharedReads;
+
+	private final StatePages pages;
+
+	private final String epochTable;
 
 	private final String table;
 
@@ -136,19 +119,17 @@ public final class JdbcStateTable extends StateTable {
 		this.monitor = monitor;
 		this.dataSource = fence.requireOneDatabase("A keyed state");
 		this.jdbc = new JdbcTemplate(this.dataSource);
-		String updateRows;
 		try (Connection connection = this.dataSource.getConnection()) {
 			Dialect dialect = Dialect.require(connection, "A keyed state");
 			schema.prepare(connection, Schema.Script.STATE);
 			schema.prepare(connection, Schema.Script.RECEIPT);
 			this.table = schema.qualified(connection, "sm_keyed_state");
-			String epochTable = schema.qualified(connection, "sm_shard_epoch");
-			this.sql = StateSql.of(dialect, this.table, epochTable);
-			this.epochs = new EpochTable(epochTable);
-			updateRows = RowUpdate.statement(this.table, epochTable);
+			this.epochTable = schema.qualified(connection, "sm_shard_epoch");
+			this.sql = StateSql.of(connection, this.table, this.epochTable);
+			this.epochs = new EpochTable(this.epochTable);
 			this.receiptTable = new ReceiptTable(schema.qualified(connection, "sm_receipt"), dialect,
 					this.sql.timeoutSeconds());
-			this.supportsCombinedWrite = Dialect.isPostgreSqlWithoutCitus(connection);
+			this.sharing = Sharing.of(connection);
 			this.defaultIsolation = connection.getTransactionIsolation();
 			this.packets = PacketLimit.of(connection);
 		}
@@ -156,9 +137,9 @@ public final class JdbcStateTable extends StateTable {
 			throw new IllegalStateException("The database for keyed states failed: " + ex.getMessage(), ex);
 		}
 		this.storedNames = new StoredNames(fence, schema);
-		this.singleWritePermits = new Semaphore(Math.max(1, ApplicationPool.size(this.dataSource).orElse(10) * 8 / 10));
-		this.sharedUpdates = new SharedStatement<>((updates) -> inCurrentTransaction(
-				Statements.autoCommitted((connection) -> RowUpdate.writeAll(connection, updateRows, updates))));
+		this.permits = new StatementPermits(Math.max(1, ApplicationPool.size(this.dataSource).orElse(10) * 8 / 10));
+		this.sharedReads = new SharedReads(this, this.sql, monitor, this.permits);
+		this.pages = new StatePages(this.jdbc, this.sql);
 	}
 
 	@Override
@@ -179,6 +160,28 @@ public final class JdbcStateTable extends StateTable {
 	/** Returns the fence that checks this table's transactions. */
 	public JdbcFencedTransactions fence() {
 		return this.fence;
+	}
+
+	/** Returns the qualified name of this table. */
+	public String name() {
+		return this.table;
+	}
+
+	public String epochTableName() {
+		return this.epochTable;
+	}
+
+	public Sharing sharing() {
+		return this.sharing;
+	}
+
+	public StatementPermits permits() {
+		return this.permits;
+	}
+
+	/** Returns an insert of several whole rows, up to its condition. */
+	public String insertRowsWhere(int rows) {
+		return this.sql.insertRowsWhere(rows);
 	}
 
 	public ReceiptTable receipts() {
@@ -222,7 +225,8 @@ public final class JdbcStateTable extends StateTable {
 		// Use a second connection only if this thread's connection could return a stale
 		// row. If every transaction requested a second connection, the transactions could
 		// exhaust the pool and deadlock.
-		Supplier<StateRow> separateRead = () -> onSeparateConnection((connection) -> read(connection, key, false));
+		Supplier<StateRow> separateRead = () -> onSeparateConnection(
+				(connection) -> read(connection, key.primaryKey(), false));
 		if (readsReplica()) {
 			return separateRead.get();
 		}
@@ -268,20 +272,18 @@ public final class JdbcStateTable extends StateTable {
 
 	/** Reads a row, in this thread's transaction if it has one. */
 	public StateRow read(StateKey key) {
-		return inCurrentTransaction((connection) -> read(connection, key, readsReplica()));
+		StateRow row = this.sharedReads.isAllowed() ? this.sharedReads.read(key) : null;
+		return (row != null) ? row
+				: inCurrentTransaction((connection) -> read(connection, key.primaryKey(), readsReplica()));
 	}
 
-	private StateRow read(Connection connection, StateKey key, boolean replicaAllowed) throws SQLException {
-		return Statements.query(connection, 0, this.sql.readRow(), keyArgs(key), (row, number) -> {
+	StateRow read(Connection connection, List<Object> primaryKey, boolean replicaAllowed) throws SQLException {
+		return Statements.query(connection, 0, this.sql.readRow(), primaryKey, (row, number) -> {
 			if (row.getBoolean(4) && !replicaAllowed) {
 				throw this.monitor.refuseStaleRead();
 			}
-			return (row.getObject(1) != null) ? mapRow(row) : StateRow.ABSENT;
+			return (row.getObject(1) != null) ? StateSql.mapRow(row) : StateRow.ABSENT;
 		}).get(0);
-	}
-
-	private static StateRow mapRow(ResultSet result) throws SQLException {
-		return new StateRow(result.getLong(1), result.getBytes(2), result.getLong(3));
 	}
 
 	/**
@@ -293,7 +295,7 @@ public final class JdbcStateTable extends StateTable {
 	 * @param seconds how long to wait for the lock
 	 */
 	public StateRow lock(StateKey key, int seconds) {
-		byte[] keyBytes = keyBytes(key);
+		byte[] keyBytes = key.keyBytes();
 		this.packets.requireFits(() -> "A key of state '" + key.state() + "'", keyBytes);
 		List<Object> parameters = keyArgs(key, keyBytes, StateRow.nextVersion());
 		return inCurrentTransaction((connection) -> {
@@ -301,12 +303,12 @@ public final class JdbcStateTable extends StateTable {
 			if (lockAndRead == null) {
 				Statements.execute(connection, Math.min(this.sql.timeoutSeconds(), seconds), this.sql.lockRow(),
 						parameters);
-				return read(connection, key, false);
+				return read(connection, key.primaryKey(), false);
 			}
 			// Locking and reading in one statement saves a round trip, during which
 			// other updates of the key would wait for the lock.
 			List<StateRow> found = Statements.query(connection, seconds, lockAndRead, parameters,
-					(row, number) -> mapRow(row));
+					(row, number) -> StateSql.mapRow(row));
 			return found.isEmpty() ? StateRow.ABSENT : found.get(0);
 		});
 	}
@@ -319,28 +321,34 @@ public final class JdbcStateTable extends StateTable {
 	 * @return false if the stored row differs from the expected row
 	 */
 	public boolean replace(StateKey key, StateRow expected, StateRow next) {
-		return inCurrentTransaction((connection) -> replace(connection, key, expected, next, List.of(), "", List.of()));
+		return inCurrentTransaction((connection) -> replace(connection, key, expected, next,
+				this.sql.singleRowTimeoutSeconds(), List.of()));
+	}
+
+	/**
+	 * Like {@link #replace(StateKey, StateRow, StateRow)}, for a transaction of sm, which
+	 * has no timeout to end the wait for the row's lock.
+	 */
+	public boolean replaceWithTimeout(StateKey key, StateRow expected, StateRow next) {
+		return inCurrentTransaction(
+				(connection) -> replace(connection, key, expected, next, this.sql.timeoutSeconds(), List.of()));
 	}
 
 	/**
 	 * Inserts receipts in this thread's transaction, and throws if any of them already
 	 * exists.
 	 */
-	public void insertReceipts(StateKey key, List<Receipt> receipts) {
-		for (List<Receipt> batch : batches(receipts)) {
-			inCurrentTransaction((connection) -> this.receiptTable.insert(connection, key, batch));
+	public void insertReceipts(List<Receipt> receipts) {
+		for (List<Receipt> batch : Batches.split(receipts, MAX_RECEIPTS, this.packets.batchBytes(),
+				(receipt) -> receipt.answer().length)) {
+			inCurrentTransaction((connection) -> this.receiptTable.insert(connection, batch));
 		}
-	}
-
-	private List<List<Receipt>> batches(List<Receipt> receipts) {
-		return Batches.split(receipts, StateSql.PAGE_ROWS, this.packets.batchBytes(),
-				(receipt) -> receipt.answer().length);
 	}
 
 	/** Reads receipts. This thread must have no transaction. */
 	public List<Receipt> findReceipts(StateKey key, List<String> requestHashes) {
-		return inCurrentTransaction(
-				Statements.autoCommitted((connection) -> this.receiptTable.find(connection, key, requestHashes)));
+		return this.sharedReads.isAllowed() ? this.sharedReads.receipts(requestHashes)
+				: autoCommitted((connection) -> this.receiptTable.find(connection, key, requestHashes));
 	}
 
 	/**
@@ -357,69 +365,26 @@ public final class JdbcStateTable extends StateTable {
 	}
 
 	/**
-	 * Whether {@link #replaceAndCommit} can insert receipts together with a row. This is
-	 * not possible for a row without a value, because deleting a missing row runs no
-	 * statement, nor for more receipts than one statement takes.
-	 */
-	public boolean canCommitReceiptsWith(StateRow row, List<Receipt> receipts) {
-		return this.supportsCombinedWrite && row.json != null && batches(receipts).size() == 1;
-	}
-
-	/**
 	 * Writes a row, or deletes it if the new row has no value, in an auto-committed
-	 * statement that also checks the fence. Under load, that statement may be shared with
-	 * the updates of other keys. This thread must have no transaction.
+	 * statement that also checks the fence. This thread must have no transaction.
 	 * @param expected the content that the stored row must have, or
 	 * {@link StateRow#ABSENT} if the row must not exist
-	 * @param receipts the receipts to insert with the row; must be empty unless
-	 * {@link #canCommitReceiptsWith} returns true for the new row
-	 * @return false if the stored row differs from the expected row, or one of the
-	 * receipts already exists
-	 * @throws ShardNotHeldException if the shard has a later owner
+	 * @return false if the stored row differs from the expected row, or the epoch table
+	 * does not have the shard's epoch
 	 */
-	public boolean replaceAndCommit(StateKey key, StateRow expected, StateRow next, List<Receipt> receipts,
-			Shard shard) {
-		if (this.singleWritePermits.tryAcquire()) {
-			try {
-				return replaceAlone(key, expected, next, receipts, shard);
-			}
-			finally {
-				this.singleWritePermits.release();
-			}
-		}
-		if (canShare(expected, next, receipts)
-				&& this.sharedUpdates.write(new RowUpdate(key, expected, next, Row.of(shard)))) {
-			return true;
-		}
-		return replaceAlone(key, expected, next, receipts, shard);
-	}
-
-	/**
-	 * Whether a write can share a statement with the writes of other keys. A thread that
-	 * may hold a connection must not share. It could block that connection while it waits
-	 * for another thread, which needs a connection to run the shared statement.
-	 */
-	private boolean canShare(StateRow expected, StateRow next, List<Receipt> receipts) {
-		boolean updatesOnly = expected.json != null && next.json != null && receipts.isEmpty();
-		return this.supportsCombinedWrite && updatesOnly && expected.jsonBytes() + next.jsonBytes() <= MAX_SHARED_BYTES
-				&& !JpaSessions.threadMayHoldConnection();
-	}
-
-	private boolean replaceAlone(StateKey key, StateRow expected, StateRow next, List<Receipt> receipts, Shard shard) {
-		List<Object> fenceArgs = new ArrayList<>();
+	public boolean replaceAndCommit(StateKey key, StateRow expected, StateRow next, Shard shard) {
 		// Guarantee O2: no fenced transaction surrounds this write, so the statement
 		// itself must check the epoch. Otherwise a former owner could still write.
-		String fenceCheck = buildFenceCheck(List.of(shard), fenceArgs);
-		return inCurrentTransaction(Statements.autoCommitted((connection) -> {
-			if (replace(connection, key, expected, next, receipts, "and " + fenceCheck, fenceArgs)) {
-				return true;
-			}
-			// Either the row or the fence did not match. Throw if the shard has a later
-			// owner. Otherwise retry once, because the shard's row in the epoch table may
-			// have been missing, and has now been restored.
+		return autoCommitted((connection) -> replace(connection, key, expected, next,
+				this.sql.singleRowTimeoutSeconds(), List.of(shard)));
+	}
+
+	/** Throws if a shard has a later owner. This thread must have no transaction. */
+	public void requireLatestOwner(Shard shard) {
+		autoCommitted((connection) -> {
 			checkOwnerAndRestoreFence(connection, shard);
-			return replace(connection, key, expected, next, receipts, "and " + fenceCheck, fenceArgs);
-		}));
+			return true;
+		});
 	}
 
 	/**
@@ -436,12 +401,12 @@ public final class JdbcStateTable extends StateTable {
 	/**
 	 * Deletes, updates or inserts a row if the stored row matches the expected row, and
 	 * returns whether it matched.
-	 * @param receipts the receipts to insert in the same statement; usually empty
-	 * @param condition further SQL for the where clause, beginning with "and", or empty
-	 * @param parameters the parameters of that condition
+	 * @param fenced the shards whose epochs the statement must check too, if any
 	 */
-	private boolean replace(Connection connection, StateKey key, StateRow expected, StateRow next,
-			List<Receipt> receipts, String condition, List<Object> parameters) throws SQLException {
+	private boolean replace(Connection connection, StateKey key, StateRow expected, StateRow next, int timeoutSeconds,
+			List<Shard> fenced) throws SQLException {
+		List<Object> parameters = new ArrayList<>();
+		String condition = fenced.isEmpty() ? "" : "and " + buildFenceCheck(fenced, parameters);
 		// The old and the new value may each fit into a packet, but not both.
 		boolean byHash = this.packets.isLimited() && expected.json != null
 				&& (long) expected.jsonBytes() + next.jsonBytes() > this.packets.batchBytes();
@@ -461,20 +426,15 @@ public final class JdbcStateTable extends StateTable {
 			all = newRowArgs(key, next);
 		}
 		all.addAll(parameters);
-		if (!receipts.isEmpty()) {
-			sql = this.receiptTable.appendInsert(sql, receipts);
-			all.addAll(ReceiptTable.parameters(key, receipts));
-		}
 		// Deleting a missing row needs no statement.
 		if (next.json == null && expected == StateRow.ABSENT) {
 			return true;
 		}
 		try {
-			return Statements.execute(connection, this.sql.singleRowTimeoutSeconds(), sql, all) > 0;
+			return Statements.execute(connection, timeoutSeconds, sql, all) > 0;
 		}
 		catch (SQLException ex) {
-			// A primary key was violated: either the row to insert or one of the receipts
-			// already exists.
+			// The row to insert already exists.
 			if (SqlErrors.isConstraintViolation(ex)) {
 				return false;
 			}
@@ -553,33 +513,7 @@ public final class JdbcStateTable extends StateTable {
 
 	@Override
 	public Stream<Map.Entry<String, StateRow>> scan(String service, String state) {
-		return scan(service, state, StateSql.PAGE_ROWS);
-	}
-
-	private Stream<Map.Entry<String, StateRow>> scan(String service, String state, int pageRows) {
-		List<Object> parameters = List.of(PortableName.of(service), state);
-		Stream<PagedRow> rows = pages(this.sql.pageOfRows(pageRows), parameters,
-				(result, number) -> new PagedRow(result.getString(5), mapEntry(result)))
-			.flatMap(List::stream);
-		// Begin a new stream. An iterator would otherwise read all large rows of a page
-		// before it returns the first.
-		return StreamSupport.stream(rows.spliterator(), false).mapMulti((row, entries) -> {
-			if (row.entry() != null) {
-				entries.accept(row.entry());
-			}
-			else {
-				// finds nothing if the row was deleted since its page was read
-				this.jdbc.execute((Connection connection) -> Statements.query(connection, 0, this.sql.largeRow(),
-						concat(parameters, List.of(row.hash())),
-						(result, number) -> Objects.requireNonNull(mapEntry(result))))
-					.forEach(entries);
-			}
-		});
-	}
-
-	private static Map.@Nullable Entry<String, StateRow> mapEntry(ResultSet result) throws SQLException {
-		byte[] key = result.getBytes(4);
-		return (key != null) ? Map.entry(new String(key, StandardCharsets.UTF_8), mapRow(result)) : null;
+		return this.pages.rows(service, state, StatePages.MIN_ROWS);
 	}
 
 	@Override
@@ -610,7 +544,8 @@ public final class JdbcStateTable extends StateTable {
 	@Override
 	public List<StateRow> sample(String service, String state, int limit) {
 		AtomicLong bytes = new AtomicLong();
-		return scan(service, state, limit).map(Map.Entry::getValue)
+		return this.pages.rows(service, state, limit)
+			.map(Map.Entry::getValue)
 			.limit(limit)
 			.takeWhile((row) -> bytes.getAndAdd(row.jsonBytes()) < Limits.MAX_JSON_BYTES)
 			.toList();
@@ -623,7 +558,7 @@ public final class JdbcStateTable extends StateTable {
 		// Delete and commit one row at a time, so that the cleanup never waits for a row
 		// while it has locked another. Otherwise the cleanup could deadlock with the
 		// application's transactions, and make them fail.
-		pages(this.sql.pageOfExpiredKeys(), parameters, (result, number) -> result.getString(1))
+		this.pages.expiredKeys(service, state, writtenUntilEpochMillis)
 			.forEach((hashes) -> onSeparateConnection((connection) -> {
 				for (String hash : hashes) {
 					Statements.execute(connection, this.sql.timeoutSeconds(), delete,
@@ -633,28 +568,12 @@ public final class JdbcStateTable extends StateTable {
 			}));
 	}
 
-	/**
-	 * Runs a query lazily in pages, ordered by the hash of the key. Each page is a
-	 * separate query, so a slow consumer or an unclosed stream holds no connection or
-	 * cursor.
-	 */
-	private <T> Stream<List<T>> pages(String query, List<Object> parameters, RowMapper<T> mapper) {
-		Function<String, Page<T>> after = (hash) -> {
-			List<String> hashes = new ArrayList<>();
-			List<T> rows = Objects.requireNonNull(this.jdbc.execute((Connection connection) -> Statements
-				.query(connection, 0, query, concat(parameters, List.of(hash)), (result, number) -> {
-					hashes.add(result.getString("key_hash"));
-					return mapper.mapRow(result, number);
-				})));
-			return new Page<>(rows, (rows.size() == StateSql.PAGE_ROWS) ? hashes.get(StateSql.PAGE_ROWS - 1) : null);
-		};
-		return Stream
-			.<@Nullable Page<T>>iterate(new Page<>(List.of(), ""), Objects::nonNull,
-					(page) -> (page != null && page.nextAfterHash() != null) ? after.apply(page.nextAfterHash()) : null)
-			.map((page) -> Objects.requireNonNull(page).rows());
+	/** Runs work in auto-commit mode. This thread must have no transaction. */
+	public <T> T autoCommitted(ConnectionCallback<T> work) {
+		return inCurrentTransaction(Statements.autoCommitted(work));
 	}
 
-	private <T> T inCurrentTransaction(ConnectionCallback<T> work) {
+	public <T> T inCurrentTransaction(ConnectionCallback<T> work) {
 		return inCurrentTransaction(this.table, work);
 	}
 
@@ -700,11 +619,11 @@ public final class JdbcStateTable extends StateTable {
 	 * the key), followed by the given parameters.
 	 */
 	private static List<Object> keyArgs(StateKey key, Object... others) {
-		return concat(List.of(PortableName.of(key.service()), key.state(), key.hash()), List.of(others));
+		return concat(key.primaryKey(), List.of(others));
 	}
 
 	private static List<Object> newRowArgs(StateKey key, StateRow row) {
-		return keyArgs(key, keyBytes(key), row.version, Objects.requireNonNull(row.json), row.writtenAtEpochMillis);
+		return keyArgs(key, key.keyBytes(), row.version, Objects.requireNonNull(row.json), row.writtenAtEpochMillis);
 	}
 
 	/** Returns the SQL parameters that match a key's row only if it is unchanged. */
@@ -717,23 +636,6 @@ public final class JdbcStateTable extends StateTable {
 		List<Object> all = new ArrayList<>(first);
 		all.addAll(second);
 		return all;
-	}
-
-	/**
-	 * A row of a page.
-	 *
-	 * @param entry is {@code null} if the row is too large for a page
-	 */
-	private record PagedRow(String hash, Map.@Nullable Entry<String, StateRow> entry) {
-	}
-
-	/**
-	 * One page of the results of a query.
-	 *
-	 * @param nextAfterHash the key hash after which the next page begins, or {@code null}
-	 * if this is the last page
-	 */
-	private record Page<T>(List<T> rows, @Nullable String nextAfterHash) {
 	}
 
 }

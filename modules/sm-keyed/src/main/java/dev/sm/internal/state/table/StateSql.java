@@ -1,6 +1,12 @@
 package dev.sm.internal.state.table;
 
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+
 import dev.sm.internal.jdbc.Dialect;
+import dev.sm.internal.keyed.sql.Unnest;
 import dev.sm.internal.state.key.KeyLocks;
 import org.jspecify.annotations.Nullable;
 
@@ -12,9 +18,6 @@ import static dev.sm.internal.jdbc.Statements.repeat;
  * the product-specific SQL. Immutable.
  */
 abstract class StateSql {
-
-	/** The maximum number of rows in one page of a query. */
-	static final int PAGE_ROWS = 200;
 
 	private static final int LOCK_TIMEOUT_SECONDS = (int) KeyLocks.TIMEOUT.toSeconds();
 
@@ -37,13 +40,20 @@ abstract class StateSql {
 			left join %s on service = ? and state = ? and key_hash = ?""";
 
 	/**
+	 * Like {@link #READ_ROW}, for several keys. It leaves out the values that are large.
+	 */
+	private static final String READ_ROWS = """
+			select version, case when octet_length(entry_value) <= %s then entry_value end, written_at, %s,
+			  service, state, key_hash from (select 1 as one) always_one left join %s""";
+
+	/**
 	 * The insert that {@link Dialect#upsert} turns into an upsert of the row's version.
 	 */
 	private static final String LOCK_ROW = "insert into %s (service, state, key_hash, entry_key, version) values (?, ?, ?, ?, ?)";
 
 	private static final String INSERT_ROW = """
 			insert into %s (service, state, key_hash, entry_key, version, entry_value, written_at)
-			select %s where 1 = 1 %s""";
+			select %s where %s""";
 
 	/**
 	 * Updates the row of a key only if its version, write time and value are unchanged.
@@ -60,6 +70,8 @@ abstract class StateSql {
 			delete from %s where service = ? and state = ? and key_hash = ?
 			  and version = ? and written_at = ? and %s = ? %s""";
 
+	private static final String KEY = "(service = ? and state = ? and key_hash = ?)";
+
 	private static final String DELETE_ROWS = "delete from %s where (%s) and version - ? %s and %s";
 
 	private static final String FENCE_CHECK = "(select count(*) from (select %s from %s where (%s) %s) e) = %s";
@@ -73,7 +85,7 @@ abstract class StateSql {
 			from %1$s
 			where service = ? and state = ? and key_hash > ? order by key_hash limit %2$s""";
 
-	private static final String IS_SMALL = "octet_length(entry_key) + coalesce(octet_length(entry_value), 0) <= 65536";
+	private static final String IS_SMALL = "octet_length(entry_key) + coalesce(octet_length(entry_value), 0) <= ";
 
 	private static final String LARGE_ROW = """
 			select version, entry_value, written_at, entry_key from %s where service = ? and state = ? and key_hash = ?""";
@@ -101,16 +113,32 @@ abstract class StateSql {
 	}
 
 	/** Returns the statements for a database, given the qualified names of the tables. */
-	static StateSql of(Dialect dialect, String table, String epochTable) {
-		return switch (dialect) {
+	static StateSql of(Connection connection, String table, String epochTable) throws SQLException {
+		return switch (Dialect.of(connection)) {
 			case POSTGRESQL -> new ForPostgreSql(table, epochTable);
-			case MYSQL -> new ForMySql(table, epochTable);
+			case MYSQL -> new ForMySql(table, epochTable, Dialect.isMariaDb(connection));
 			case H2, OTHER -> new ForH2(table, epochTable);
 		};
 	}
 
 	String readRow() {
 		return this.readRow;
+	}
+
+	/** Maps the first three columns of a query. */
+	static StateRow mapRow(ResultSet result) throws SQLException {
+		return new StateRow(result.getLong(1), result.getBytes(2), result.getLong(3));
+	}
+
+	/** Returns a query for the rows with some primary keys, and adds its parameters. */
+	String readRows(List<List<Object>> keys, List<Object> parameters) {
+		return READ_ROWS.formatted(Sharing.MAX_ROW_BYTES, this.dialect.serverIsReadOnly(), rowsOf(keys, parameters));
+	}
+
+	/** Returns the right side of a join that finds the rows with some primary keys. */
+	String rowsOf(List<List<Object>> keys, List<Object> parameters) {
+		keys.forEach(parameters::addAll);
+		return this.table + " on " + repeat(KEY, keys.size(), " or ");
 	}
 
 	String lockRow() {
@@ -129,7 +157,11 @@ abstract class StateSql {
 	 * @param condition further SQL for the where clause, beginning with "and", or empty
 	 */
 	String insertRow(String condition) {
-		return INSERT_ROW.formatted(this.table, newRow(), condition);
+		return INSERT_ROW.formatted(this.table, newRow(), "1 = 1 " + condition);
+	}
+
+	String insertRowsWhere(int rows) {
+		return INSERT_ROW.formatted(this.table, "* from " + valuesTable(rows), "");
 	}
 
 	/** Returns the select list and the source of {@link #INSERT_ROW}. */
@@ -161,7 +193,7 @@ abstract class StateSql {
 	abstract String upsertRows(int rows, String fenceCheck);
 
 	String deleteRows(int rows, String fenceCheck) {
-		String keys = repeat("(service = ? and state = ? and key_hash = ?)", rows, " or ");
+		String keys = repeat(KEY, rows, " or ");
 		return DELETE_ROWS.formatted(this.table, keys, STORED_NOT_NEWER, fenceCheck);
 	}
 
@@ -185,16 +217,16 @@ abstract class StateSql {
 		return "shard";
 	}
 
-	String pageOfRows(int rows) {
-		return PAGE_OF_ROWS.formatted(this.table, rows, IS_SMALL);
+	String pageOfRows(int rows, int maxRowBytes) {
+		return PAGE_OF_ROWS.formatted(this.table, rows, IS_SMALL + maxRowBytes);
 	}
 
 	String largeRow() {
 		return LARGE_ROW.formatted(this.table);
 	}
 
-	String pageOfExpiredKeys() {
-		return PAGE_OF_EXPIRED_KEYS.formatted(this.table, PAGE_ROWS);
+	String pageOfExpiredKeys(int rows) {
+		return PAGE_OF_EXPIRED_KEYS.formatted(this.table, rows);
 	}
 
 	String deleteExpiredRow() {
@@ -233,6 +265,13 @@ abstract class StateSql {
 
 		ForPostgreSql(String table, String epochTable) {
 			super(Dialect.POSTGRESQL, table, epochTable);
+		}
+
+		/** The subquery is lateral, so that stale statistics cannot cause a scan. */
+		@Override
+		String rowsOf(List<List<Object>> keys, List<Object> parameters) {
+			return "(" + Unnest.of(keys, parameters) + " k (a, b, c) cross join lateral (select * from " + this.table
+					+ " where service = a and state = b and key_hash = c offset 0) found) on true";
 		}
 
 		@Override
@@ -280,8 +319,11 @@ abstract class StateSql {
 				  written_at = if(version - values(version) %4$s, values(written_at), written_at),
 				  version = if(version - values(version) %4$s, values(version), version)""";
 
-		ForMySql(String table, String epochTable) {
+		private final boolean mariaDb;
+
+		ForMySql(String table, String epochTable, boolean mariaDb) {
 			super(Dialect.MYSQL, table, epochTable);
+			this.mariaDb = mariaDb;
 		}
 
 		@Override
@@ -296,14 +338,18 @@ abstract class StateSql {
 		}
 
 		/**
-		 * The first query returns no row, and gives the columns the types of the table.
-		 * In a server-side prepared statement, MySQL would otherwise make each of them a
-		 * varchar, and cut a value after 64 KB without an error.
+		 * On MySQL, the first query returns no row, and gives the columns the types of
+		 * the table. In a server-side prepared statement, MySQL would otherwise make each
+		 * of them a varchar, and cut a value after 64 KB without an error. MariaDB takes
+		 * the types from the values, and would put a table with blob columns on the disk.
 		 */
 		@Override
 		String valuesTable(int rows) {
-			return "(select service a, state b, key_hash c, entry_key d, version e, entry_value f, written_at g from "
-					+ this.table + " where false" + " union all select ?, ?, ?, ?, ?, ?, ?".repeat(rows) + ") v";
+			String first = this.mariaDb ? "? a, ? b, ? c, ? d, ? e, ? f, ? g"
+					: "service a, state b, key_hash c, entry_key d, version e, entry_value f, written_at g from "
+							+ this.table + " where false";
+			return "(select " + first + " union all select ?, ?, ?, ?, ?, ?, ?".repeat(this.mariaDb ? rows - 1 : rows)
+					+ ") v";
 		}
 
 	}

@@ -1,6 +1,5 @@
 package dev.sm.internal.state.table;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -52,13 +51,9 @@ public abstract sealed class StateTable permits JdbcStateTable, InMemoryStateTab
 			if (current.json == null) {
 				Limits.requireKey(key.key(), () -> "A key of state '" + key.state() + "'");
 			}
-			packets().requireFits(() -> "A value of state '" + key.state() + "'", keyBytes(key), next.json);
+			packets().requireFits(() -> "A value of state '" + key.state() + "'", key.keyBytes(), next.json);
 		}
 		return next;
-	}
-
-	static byte[] keyBytes(StateKey key) {
-		return key.key().getBytes(StandardCharsets.UTF_8);
 	}
 
 	/**

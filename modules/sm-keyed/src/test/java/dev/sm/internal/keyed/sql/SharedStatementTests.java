@@ -2,68 +2,143 @@ package dev.sm.internal.keyed.sql;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
-import org.junit.jupiter.api.AfterEach;
+import dev.sm.internal.fence.OtherThread;
+import dev.sm.internal.keyed.sql.StatementPermits.Permit;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.dao.QueryTimeoutException;
 import org.springframework.util.Assert;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 class SharedStatementTests {
 
-	private static final Duration TIMEOUT = Duration.ofSeconds(20);
+	private static final Duration NEVER = Duration.ofDays(1);
 
-	/** A statement with this row does not end before the test does. */
-	private static final int HANGING = -1;
+	private static final int MAX_BYTES = 10;
 
-	private static final int FAILING = -2;
+	private static final int FAILING = -1;
 
-	private final CompletableFuture<Void> testEnded = new CompletableFuture<>();
+	private final StatementPermits permits = new StatementPermits(1, NEVER);
 
 	private final List<List<Integer>> statements = new CopyOnWriteArrayList<>();
 
-	/** Writes even rows, and skips odd ones. */
-	private final SharedStatement<Integer> statement = new SharedStatement<>((rows) -> {
-		this.statements.add(rows);
-		if (rows.contains(HANGING)) {
-			this.testEnded.join();
-		}
-		Assert.state(!rows.contains(FAILING), "the connection is broken");
-		return rows.stream().filter((row) -> row % 2 == 0).collect(Collectors.toSet());
-	});
+	private SharedStatement<Integer, Integer> statement = doubling(NEVER);
 
-	@AfterEach
-	void endHangingStatement() {
-		this.testEnded.complete(null);
+	@Test
+	void rowRunsAloneWhileAPermitIsFree() {
+		assertThat(List.of(1, 2)).map((row) -> this.statement.execute(row, 0)).containsExactly(2, 4);
+		assertThat(this.statements).containsExactly(List.of(1), List.of(2));
 	}
 
 	@Test
-	void laterRowsAreBatchedAndGetTheirOwnResultsWhileAStatementHangs() {
-		writeInBackground(HANGING);
-		await().until(() -> !this.statements.isEmpty());
-		List<CompletableFuture<Boolean>> results = IntStream.range(0, 50).mapToObj(this::writeInBackground).toList();
-		for (int row = 0; row < results.size(); row++) {
-			assertThat(results.get(row)).succeedsWithin(TIMEOUT).isEqualTo(row % 2 == 0);
-		}
-		assertThat(this.statements).anyMatch((rows) -> rows.size() > 1);
-		assertThat(this.statements.stream().flatMap(List::stream)).hasSize(51).doesNotHaveDuplicates();
+	void rowsThatWaitForAPermitShareAStatementAndGetTheirOwnResults() {
+		assertThat(queue(0, 1, 2, 3)).map(SharedStatementTests::result).containsExactly(2, 4, 6);
+		assertThat(this.statements).containsExactly(List.of(1, 2, 3));
 	}
 
 	@Test
-	void failureIsRethrownUnwrappedAndDoesNotAffectTheNextGroup() {
-		assertThatIllegalStateException().isThrownBy(() -> this.statement.write(FAILING));
-		assertThat(this.statement.write(2)).isTrue();
+	void groupIsLimitedInBytes() {
+		queue(MAX_BYTES / 2, 1, 2, 3).forEach(SharedStatementTests::result);
+		assertThat(this.statements).containsExactly(List.of(1, 2), List.of(3));
 	}
 
-	private CompletableFuture<Boolean> writeInBackground(int row) {
-		return CompletableFuture.supplyAsync(() -> this.statement.write(row), (task) -> new Thread(task).start());
+	@Test
+	void groupIsLimitedInRows() {
+		queue(0, IntStream.rangeClosed(0, SharedStatement.MAX_ROWS).toArray()).forEach(SharedStatementTests::result);
+		assertThat(this.statements).map(List::size).containsExactly(SharedStatement.MAX_ROWS, 1);
+	}
+
+	/** Such a row would get a result that is older than the row itself, or none. */
+	@Test
+	void rowDoesNotJoinAStatementThatHasBegun() {
+		List<Future<Integer>> late = new CopyOnWriteArrayList<>();
+		this.statement = new SharedStatement<>(this.permits, MAX_BYTES, (rows) -> {
+			int size = rows.size();
+			this.statements.add(List.copyOf(rows));
+			if (rows.contains(1)) {
+				late.add(OtherThread.startWaiting(() -> this.statement.execute(2, 0)));
+			}
+			return (row) -> size;
+		});
+		this.statement.execute(1, 0);
+		result(late.getFirst());
+		assertThat(this.statements).containsExactly(List.of(1), List.of(2));
+	}
+
+	@Test
+	void failureReachesItsWholeGroupUnwrappedAndNotTheNextOne() {
+		assertThat(queue(0, 1, FAILING)).allSatisfy((row) -> assertThat(row).failsWithin(OtherThread.TIMEOUT)
+			.withThrowableThat()
+			.withCauseInstanceOf(IllegalStateException.class));
+		assertThat(this.statement.execute(2, 0)).isEqualTo(4);
+	}
+
+	@Test
+	void interruptedThreadsGetTheirResultsAndStayInterrupted() {
+		List<Future<Boolean>> interrupted;
+		try (Permit _ = this.permits.acquire(1)) {
+			interrupted = IntStream.of(1, 2).mapToObj((row) -> OtherThread.startWaiting(() -> {
+				Thread.currentThread().interrupt();
+				return this.statement.execute(row, 0) == 2 * row && Thread.interrupted();
+			})).toList();
+		}
+		assertThat(interrupted).map(SharedStatementTests::result).containsOnly(true);
+	}
+
+	@Test
+	void waitForALeaderThatHangsEnds() {
+		this.statement = doubling(Duration.ofMillis(10));
+		try (Permit _ = this.permits.acquire(1)) {
+			assertThat(OtherThread.startWaiting(() -> this.statement.execute(1, 0))).isNotDone();
+			OtherThread.run(() -> assertThatExceptionOfType(QueryTimeoutException.class)
+				.isThrownBy(() -> this.statement.execute(2, 0)));
+		}
+	}
+
+	@Test
+	void statementThatHangsLosesItsPermitOnce() {
+		StatementPermits impatient = new StatementPermits(1, Duration.ofMillis(1));
+		Permit hanging = impatient.acquire(1);
+		OtherThread.run(() -> impatient.acquire(1).close());
+		hanging.close();
+		assertThat(impatient.available()).isOne();
+	}
+
+	@Test
+	void largeStatementTakesUpToHalfOfThePermits() {
+		StatementPermits eight = new StatementPermits(8, NEVER);
+		assertThat(List.of(1, 6, 200)).map((rows) -> {
+			try (Permit _ = eight.acquire(rows)) {
+				return 8 - eight.available();
+			}
+		}).containsExactly(1, 2, 4);
+	}
+
+	private SharedStatement<Integer, Integer> doubling(Duration timeout) {
+		return new SharedStatement<>(this.permits, MAX_BYTES, timeout, (rows) -> {
+			this.statements.add(rows);
+			Assert.state(!rows.contains(FAILING), "the connection is broken");
+			return (row) -> 2 * row;
+		});
+	}
+
+	/** Adds rows while the only permit is taken. */
+	private List<Future<Integer>> queue(long bytes, int... rows) {
+		try (Permit _ = this.permits.acquire(1)) {
+			return IntStream.of(rows)
+				.mapToObj((row) -> OtherThread.startWaiting(() -> this.statement.execute(row, bytes)))
+				.toList();
+		}
+	}
+
+	private static <T> T result(Future<T> row) {
+		return assertThat(row).succeedsWithin(OtherThread.TIMEOUT).actual();
 	}
 
 }

@@ -77,6 +77,21 @@ class WriteThroughTests {
 	}
 
 	@Test
+	void rowThatTheNextOwnerHasChangedIsReportedAsTheLossOfTheShard() {
+		this.owner.fence.raise(new LosableShard("0", 2), List::of);
+		correctBySql();
+		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(() -> this.texts.update("key", (a) -> "b"));
+	}
+
+	@Test
+	void updateRestoresADeletedEpochRow() {
+		this.database.admin.update("delete from durable_shard_epoch");
+		this.texts.update("key", (a) -> "b");
+		assertStored("b", 0);
+		assertThat(this.database.stepsOf(() -> this.texts.update("key", (b) -> "c"))).containsExactly(Step.WRITE);
+	}
+
+	@Test
 	void formerOwnerCommitsNeitherValueNorMessage() {
 		this.owner.fence.raise(new LosableShard("0", 2), List::of);
 		assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(this::appendAndSend);

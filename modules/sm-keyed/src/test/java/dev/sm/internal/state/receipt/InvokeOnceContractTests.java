@@ -99,10 +99,10 @@ class InvokeOnceContractTests {
 	}
 
 	@Nested
-	class H2AsPostgreSql extends OnTestDatabase {
+	class H2AsMySql extends OnTestDatabase {
 
-		H2AsPostgreSql() {
-			super(new TestDatabase(Dialect.POSTGRESQL, Owner.SCHEMA));
+		H2AsMySql() {
+			super(new TestDatabase(Dialect.MYSQL, Owner.SCHEMA));
 		}
 
 	}

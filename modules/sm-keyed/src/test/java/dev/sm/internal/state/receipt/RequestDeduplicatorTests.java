@@ -27,7 +27,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /** Requests with ids that overlap, or meet a fault between two of their steps. */
 class RequestDeduplicatorTests {
 
-	private final TestDatabase database = new TestDatabase(Dialect.POSTGRESQL, Owner.SCHEMA);
+	private final TestDatabase database = new TestDatabase(Dialect.MYSQL, Owner.SCHEMA);
 
 	private final Owner owner = new Owner(this.database.pool(), 1, Owner.LARGE_CACHE);
 
@@ -58,8 +58,9 @@ class RequestDeduplicatorTests {
 	}
 
 	@Test
-	void newRequestTakesOneLookupAndOneWrite() {
-		assertThat(this.database.stepsOf(() -> book(this.balances, "a", 1))).containsExactly(Step.READ, Step.WRITE);
+	void newRequestTakesOneLookupAndOneCommit() {
+		assertThat(this.database.stepsOf(() -> book(this.balances, "a", 1))).containsExactly(Step.READ, Step.WRITE,
+				Step.WRITE, Step.COMMIT);
 	}
 
 	/** With other hashes, an upgrade would book retries again, or refuse them. */
@@ -70,12 +71,15 @@ class RequestDeduplicatorTests {
 	}
 
 	@Test
-	void citusGetsTheValueAndTheReceiptInSeparateStatements() {
-		this.database.admin.update("insert into pg_extension values ('citus')");
-		KeyedState<Long> onCitus = new Owner(this.database.pool(), 2, 0).durable("balances", Long.class);
-		List<String> statements = this.database.recordStatements();
-		assertThat(book(onCitus, "a", 1)).isEqualTo(101);
-		assertThat(statements).anyMatch((sql) -> sql.matches("insert into \\S+receipt .*"));
+	void citusGetsStatementsThatEachHaveOneTableAndOneKey() throws SQLException {
+		try (TestDatabase citus = new TestDatabase(Dialect.POSTGRESQL, Owner.SCHEMA)) {
+			citus.admin.update("insert into pg_extension values ('citus')");
+			KeyedState<Long> onCitus = new Owner(citus, 1, 0).durable("balances", Long.class);
+			List<String> statements = citus.recordStatements();
+			assertThat(book(onCitus, "a", 1)).isEqualTo(1);
+			assertThat(statements).anyMatch((sql) -> sql.matches("insert into \\S+receipt .*"))
+				.anyMatch((sql) -> sql.endsWith("where request_hash in (?) and key_hash = ?"));
+		}
 	}
 
 	@Test
@@ -113,7 +117,7 @@ class RequestDeduplicatorTests {
 
 	@Test
 	void requestWhoseCommitIsNotAcknowledgedGetsItsAnswer() {
-		this.database.loseAnswerToNext(Step.WRITE);
+		this.database.loseAnswerToNext(Step.COMMIT);
 		assertThat(book(this.balances, "a", 1)).isEqualTo(101);
 	}
 
@@ -190,7 +194,7 @@ class RequestDeduplicatorTests {
 	@Test
 	void cleanupKeepsAReceiptThatHasReplacedAnExpiredOne() {
 		this.owner.advance(Owner.RETENTION);
-		this.database.beforeNext("delete from", (sql) -> {
+		this.database.beforeNext("delete m from", (sql) -> {
 			this.database.admin.update("delete from durable_receipt");
 			OtherThread.run(() -> book(this.balances, "deposit", 100));
 		});
@@ -202,7 +206,7 @@ class RequestDeduplicatorTests {
 	@Test
 	void cleanupStopsIfAnotherInstanceHasAlreadyDeletedThePage() {
 		this.owner.advance(Owner.RETENTION);
-		this.database.beforeNext("delete from",
+		this.database.beforeNext("delete m from",
 				(sql) -> this.database.admin.update("update durable_receipt set request_hash = 'of the next page'"));
 		this.owner.runPeriodicTasks();
 		assertThat(this.database.admin.queryForList("select request_hash from durable_receipt")).hasSize(1);

@@ -6,6 +6,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import dev.sm.internal.fence.TestDatabase;
@@ -18,7 +20,6 @@ import dev.sm.internal.state.Owner;
 import dev.sm.internal.state.key.StateKey;
 import dev.sm.internal.state.receipt.Receipt;
 import dev.sm.internal.state.table.StateTable.Change;
-import dev.sm.shard.ShardNotHeldException;
 import dev.sm.state.KeyedState;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
@@ -27,7 +28,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** The conditions and locks in the SQL of keyed states, for each database product. */
@@ -49,8 +49,8 @@ class JdbcStateTableTests {
 				"written_at = written_at - 1", "entry_value = stringtoutf8('corrected')" })
 		void rowThatDiffersInOneColumnIsNeitherUpdatedNorDeleted(String correction) {
 			this.database.admin.update("update durable_keyed_state set " + correction);
-			assertThat(this.table.replaceAndCommit(KEY, this.stored, row("stale"), List.of(), this.shard)).isFalse();
-			assertThat(this.table.replaceAndCommit(KEY, this.stored, StateRow.ABSENT, List.of(), this.shard)).isFalse();
+			assertThat(this.table.replaceAndCommit(KEY, this.stored, row("stale"), this.shard)).isFalse();
+			assertThat(this.table.replaceAndCommit(KEY, this.stored, StateRow.ABSENT, this.shard)).isFalse();
 		}
 
 		@Test
@@ -69,6 +69,26 @@ class JdbcStateTableTests {
 				.containsExactly(Step.READ, Step.READ);
 			this.database.admin.update("delete from durable_keyed_state");
 			assertThat(rows).isExhausted();
+		}
+
+		@Test
+		void pagesOfSmallRowsGrow() {
+			writeMany(1000, "small");
+			assertThat(this.database
+				.stepsOf(() -> assertThat(this.table.scan("orders", "many").map(Map.Entry::getKey)).hasSize(1000)
+					.doesNotHaveDuplicates()))
+				.hasSize(2);
+		}
+
+		@Test
+		void pagesOfLargerRowsStaySmall() {
+			writeMany(450, "x".repeat(20_000));
+			assertThat(this.database.stepsOf(() -> assertThat(this.table.scan("orders", "many")).hasSize(450)))
+				.hasSize(3);
+		}
+
+		private void writeMany(int count, String value) {
+			IntStream.range(0, count).forEach((key) -> write(new StateKey("orders", "many", "k" + key), row(value)));
 		}
 
 		@Test
@@ -155,14 +175,7 @@ class JdbcStateTableTests {
 		void nothingIsWrittenIfTheShardIsLostWhileItsEpochRowIsRestored() {
 			deleteEpochs();
 			this.database.afterNext(Step.READ, this.shard::lose);
-			assertNotHeld(() -> this.table.replaceAndCommit(KEY, this.stored, row("late"), List.of(), this.shard));
-		}
-
-		@Test
-		void secondAttemptOfAnUpdateIsFencedToo() {
-			deleteEpochs();
-			this.database.afterNext(Step.WRITE, this::takeOverAfterOneMoreCheck);
-			assertThat(this.table.replaceAndCommit(KEY, this.stored, row("late"), List.of(), this.shard)).isFalse();
+			assertNotWritten(() -> write(KEY, row("late")));
 		}
 
 		@Test
@@ -199,7 +212,7 @@ class JdbcStateTableTests {
 		void writesCommitOnAPoolWithoutAutoCommit() {
 			this.database.pool().setAutoCommit(false);
 			JdbcStateTable pooled = tableOf(new Owner(this.database.pool(), 1, 0));
-			pooled.replaceAndCommit(KEY, this.stored, row("committed"), List.of(), this.shard);
+			pooled.replaceAndCommit(KEY, this.stored, row("committed"), this.shard);
 			pooled.write(List.of(new Change(OTHER_KEY, this.shard, row("committed"))));
 			assertThat(List.of(KEY, OTHER_KEY)).map(this::text).containsOnly("committed");
 		}
@@ -266,10 +279,10 @@ class JdbcStateTableTests {
 		@Test
 		void receiptsThatDoNotFitIntoOnePacketGetAStatementEach() {
 			List<Receipt> receipts = Stream.of("a", "b")
-				.map((id) -> new Receipt(id, id, new byte[TestDatabase.MAX_PACKET_BYTES / 3], 0))
+				.map((id) -> new Receipt(id, id, id, new byte[TestDatabase.MAX_PACKET_BYTES / 3], 0))
 				.toList();
-			assertThat(this.database.stepsOf(() -> this.table.insertReceipts(KEY, receipts)))
-				.containsExactly(Step.WRITE, Step.WRITE);
+			assertThat(this.database.stepsOf(() -> this.table.insertReceipts(receipts))).containsExactly(Step.WRITE,
+					Step.WRITE);
 		}
 
 		@Test
@@ -339,10 +352,9 @@ class JdbcStateTableTests {
 		@Test
 		void formerOwnerNeitherInsertsNorUpdatesNorDeletes() {
 			takeOver();
-			assertNotHeld(
-					() -> this.table.replaceAndCommit(OTHER_KEY, StateRow.ABSENT, row("late"), List.of(), this.shard));
-			assertNotHeld(() -> this.table.replaceAndCommit(KEY, this.stored, row("late"), List.of(), this.shard));
-			assertNotHeld(() -> this.table.replaceAndCommit(KEY, this.stored, StateRow.ABSENT, List.of(), this.shard));
+			assertNotWritten(() -> this.table.replaceAndCommit(OTHER_KEY, StateRow.ABSENT, row("late"), this.shard));
+			assertNotWritten(() -> this.table.replaceAndCommit(KEY, this.stored, row("late"), this.shard));
+			assertNotWritten(() -> this.table.replaceAndCommit(KEY, this.stored, StateRow.ABSENT, this.shard));
 		}
 
 		@Test
@@ -358,8 +370,8 @@ class JdbcStateTableTests {
 
 		@Test
 		void updateWaitsForATakeoverThatIsUnderWayAndThenFails() {
-			this.database.beforeNext(Step.COMMIT, () -> this.database.startBlocked(() -> assertNotHeld(
-					() -> this.table.replaceAndCommit(KEY, this.stored, row("late"), List.of(), this.shard))));
+			this.database.beforeNext(Step.COMMIT, () -> this.database.startBlocked(() -> assertNotWritten(
+					() -> this.table.replaceAndCommit(KEY, this.stored, row("late"), this.shard))));
 			takeOver();
 			this.database.finishBlocked();
 		}
@@ -378,8 +390,8 @@ class JdbcStateTableTests {
 			this.owner.fence.raise(new LosableShard("0", 2), List::of);
 		}
 
-		final void assertNotHeld(Runnable write) {
-			assertThatExceptionOfType(ShardNotHeldException.class).isThrownBy(write::run);
+		final void assertNotWritten(BooleanSupplier write) {
+			assertThat(write.getAsBoolean()).isFalse();
 			assertThat(text(KEY)).isEqualTo("stored");
 		}
 
