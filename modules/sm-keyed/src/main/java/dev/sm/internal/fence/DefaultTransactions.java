@@ -228,11 +228,14 @@ public final class DefaultTransactions {
 	 * Runs sm's own statements in a new internal transaction, which the next owner of any
 	 * of some shards can end. The statements must check the fence. The calling thread
 	 * must not be in a transaction.
+	 * @param timeoutSeconds applies to the statements of a {@code JdbcTemplate}; -1 for
+	 * none
 	 */
-	public void inInternalTransaction(List<Shard> shards, Consumer<TransactionStatus> statements) {
+	public void inInternalTransaction(List<Shard> shards, int timeoutSeconds, Consumer<TransactionStatus> statements) {
 		TransactionTemplate template = new TransactionTemplate(
 				Objects.requireNonNull(this.internalTransactions.getTransactionManager()));
 		template.setName(MARKED_BY_WORK);
+		template.setTimeout(timeoutSeconds);
 		template.executeWithoutResult((status) -> {
 			Objects.requireNonNull(current()).markAll(shards);
 			statements.accept(status);

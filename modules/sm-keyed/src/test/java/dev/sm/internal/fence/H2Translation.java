@@ -74,8 +74,6 @@ final class H2Translation {
 	private static String translateCatalogQueries(String sql) {
 		return sql.replace("version()", "h2version()")
 			.replace("@@max_allowed_packet", Integer.toString(TestDatabase.MAX_PACKET_BYTES))
-			.replace("@@innodb_lock_wait_timeout", "50")
-			.replace("set session innodb", "set @innodb")
 			.replace("= any ((select ?::text[])::text[])", "= any (?)")
 			.replaceAll("current_setting\\('\\w+'\\)", "''")
 			.replaceAll("set_config\\(.*?\\)", "'ignored'")

@@ -92,7 +92,7 @@ class OrphanedTransactionReaperTests {
 
 	private Consumer<Runnable> sharedBy(Shard... shards) {
 		return (work) -> this.former.fenced.fence.transactions()
-			.inInternalTransaction(List.of(shards), (status) -> work.run());
+			.inInternalTransaction(List.of(shards), -1, (status) -> work.run());
 	}
 
 	@Test

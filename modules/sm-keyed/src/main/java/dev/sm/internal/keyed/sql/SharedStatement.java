@@ -42,9 +42,6 @@ public final class SharedStatement<R, T extends @Nullable Object> {
 	/** The group to which new rows are added, if any. Guarded by this. */
 	private @Nullable Group open;
 
-	/** The size of the last group, which is the estimate for the next one. */
-	private volatile int expectedRows;
-
 	/**
 	 * Creates a shared statement.
 	 * @param maxBytes the limit for the rows of a group together
@@ -78,19 +75,24 @@ public final class SharedStatement<R, T extends @Nullable Object> {
 			group.bytes += bytes;
 			this.open = group;
 		}
-		if (leads) {
-			// An interrupt of this thread would otherwise fail the whole group.
-			InterruptScope.deferDuring(() -> group.results.completeAsync(() -> run(group), Runnable::run));
+		this.permits.addCallers(1);
+		try {
+			if (leads) {
+				// An interrupt of this thread would otherwise fail the whole group.
+				InterruptScope.deferDuring(() -> group.results.completeAsync(() -> run(group), Runnable::run));
+			}
+			return await(group.results).apply(row);
 		}
-		return await(group.results).apply(row);
+		finally {
+			this.permits.addCallers(-1);
+		}
 	}
 
 	private Function<R, T> run(Group group) {
-		try (Permit _ = this.permits.acquire(this.expectedRows)) {
+		try (Permit _ = this.permits.acquire()) {
 			synchronized (this) {
 				group.closed = true;
 			}
-			this.expectedRows = group.rows.size();
 			return this.statement.apply(group.rows);
 		}
 	}

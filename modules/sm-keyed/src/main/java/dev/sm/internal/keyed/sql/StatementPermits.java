@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Limits how many {@linkplain SharedStatement shared statements} run concurrently. The
@@ -19,36 +20,63 @@ public final class StatementPermits {
 	 */
 	private static final Duration MAX_WAIT = Duration.ofMillis(100);
 
-	/** A statement takes one permit for so many rows. */
-	private static final int ROWS_PER_PERMIT = 3;
+	/**
+	 * So many statements may run concurrently under any load. The semaphore has this many
+	 * units for each permit.
+	 */
+	private static final int MIN_STATEMENTS = 3;
 
-	private final Semaphore available;
+	/** Up to so many callers for each permit, a statement takes only one permit. */
+	private static final int CALLERS_PER_PERMIT = 2;
 
-	private final int maxPerStatement;
+	private final int count;
 
 	private final Duration maxWait;
 
+	private final Semaphore available;
+
 	private final Set<Permit> taken = ConcurrentHashMap.newKeySet();
+
+	/** The threads that are running a statement or waiting for one. */
+	private final AtomicInteger callers;
 
 	public StatementPermits(int count) {
 		this(count, MAX_WAIT);
 	}
 
 	public StatementPermits(int count, Duration maxWait) {
+		this(count, maxWait, new AtomicInteger());
+	}
+
+	private StatementPermits(int count, Duration maxWait, AtomicInteger callers) {
+		this.count = count;
 		this.maxWait = maxWait;
-		this.available = new Semaphore(count, true);
-		this.maxPerStatement = Math.max(1, count / 2);
+		this.available = new Semaphore(MIN_STATEMENTS * count, true);
+		this.callers = callers;
 	}
 
 	/**
-	 * Waits until a statement may run. A statement with many rows takes up to half of all
-	 * permits, because under load, a few large statements cost less than many small ones.
-	 * An interrupt ends the wait, and stays set.
+	 * Returns as many permits again, for statements that must not wait for those of this
+	 * object. Both count their callers together.
 	 */
-	Permit acquire(int expectedRows) {
-		int count = Math.clamp(expectedRows / ROWS_PER_PERMIT, 1, this.maxPerStatement);
+	public StatementPermits sibling() {
+		return new StatementPermits(this.count, this.maxWait, this.callers);
+	}
+
+	void addCallers(int difference) {
+		this.callers.addAndGet(difference);
+	}
+
+	/**
+	 * Waits until a statement may run. The more callers there are, the more it takes, up
+	 * to a third of all permits, because a few large statements cost less than many small
+	 * ones. An interrupt ends the wait, and stays set.
+	 */
+	Permit acquire() {
+		int units = MIN_STATEMENTS * this.callers.get() / (CALLERS_PER_PERMIT * this.count);
+		int weight = Math.max(MIN_STATEMENTS, Math.min(units, this.count));
 		try {
-			while (!this.available.tryAcquire(count, this.maxWait.toMillis(), TimeUnit.MILLISECONDS)) {
+			while (!this.available.tryAcquire(weight, this.maxWait.toMillis(), TimeUnit.MILLISECONDS)) {
 				this.taken.forEach(Permit::close);
 			}
 		}
@@ -56,28 +84,28 @@ public final class StatementPermits {
 			Thread.currentThread().interrupt();
 			return new Permit(0);
 		}
-		Permit permit = new Permit(count);
+		Permit permit = new Permit(weight);
 		this.taken.add(permit);
 		return permit;
 	}
 
 	int available() {
-		return this.available.availablePermits();
+		return this.available.availablePermits() / MIN_STATEMENTS;
 	}
 
 	/** What one statement has taken. Only the first call of {@link #close} returns it. */
 	final class Permit implements AutoCloseable {
 
-		private final int count;
+		private final int weight;
 
-		private Permit(int count) {
-			this.count = count;
+		private Permit(int weight) {
+			this.weight = weight;
 		}
 
 		@Override
 		public void close() {
 			if (StatementPermits.this.taken.remove(this)) {
-				StatementPermits.this.available.release(this.count);
+				StatementPermits.this.available.release(this.weight);
 			}
 		}
 

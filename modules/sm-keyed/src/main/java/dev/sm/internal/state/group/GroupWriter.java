@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Set;
 
 import dev.sm.internal.state.table.JdbcStateTable;
-import dev.sm.internal.state.table.Sharing;
 import org.jspecify.annotations.Nullable;
 
 /** Commits the writes of several keys together, in one database product. Thread-safe. */
@@ -13,9 +12,10 @@ interface GroupWriter {
 	/** Returns {@code null} if keys cannot share a statement in the table's database. */
 	static @Nullable GroupWriter of(JdbcStateTable table) {
 		return switch (table.sharing()) {
-			case Sharing.PostgreSql _ -> new PostgreSqlGroupWriter(table);
-			case Sharing.MySql mySql -> new MySqlGroupWriter(table, mySql);
-			case Sharing.None _ -> null;
+			case POSTGRESQL -> new PostgreSqlGroupWriter(table);
+			case MYSQL -> new MySqlGroupWriter(table, false);
+			case MARIADB -> new MySqlGroupWriter(table, true);
+			case NONE -> null;
 		};
 	}
 

@@ -2,7 +2,6 @@ package dev.sm.internal.state.group;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -18,12 +17,11 @@ import dev.sm.internal.jdbc.Dialect;
 import dev.sm.internal.jdbc.Statements;
 import dev.sm.internal.message.Outbox;
 import dev.sm.internal.state.group.KeyWrite.Kind;
+import dev.sm.internal.state.key.KeyLocks;
 import dev.sm.internal.state.table.JdbcStateTable;
-import dev.sm.internal.state.table.Sharing;
 import dev.sm.internal.state.table.StateRow;
+import dev.sm.shard.Shard;
 import org.jspecify.annotations.Nullable;
-
-import org.springframework.jdbc.core.ConnectionCallback;
 
 import static dev.sm.internal.jdbc.Statements.repeat;
 
@@ -57,57 +55,63 @@ final class MySqlGroupWriter implements GroupWriter {
 
 	private static final String DELETE = "delete m from %s m force index (primary) where (%s) and ";
 
-	private static final String LIMIT_LOCK_WAIT = "set session innodb_lock_wait_timeout = ";
+	/**
+	 * Limits the wait of an insert, which cannot skip a lock. Otherwise a locked timer,
+	 * an uncommitted row or a gap lock would block the whole group.
+	 */
+	private static final int TIMEOUT_SECONDS = 1;
 
-	/** The shortest wait for a lock that MySQL supports. */
-	private static final int LOCK_WAIT_SECONDS = 1;
+	private static final String LIMIT_LOCK_WAIT_MARIADB = "/*M! set statement innodb_lock_wait_timeout = "
+			+ TIMEOUT_SECONDS + " for */ ";
 
 	private final JdbcStateTable table;
 
-	private final Sharing.MySql server;
+	private final boolean mariaDb;
 
-	MySqlGroupWriter(JdbcStateTable table, Sharing.MySql server) {
+	MySqlGroupWriter(JdbcStateTable table, boolean mariaDb) {
 		this.table = table;
-		this.server = server;
+		this.mariaDb = mariaDb;
 	}
 
 	@Override
 	public Object queueOf(KeyWrite member) {
-		return member.write.hasOnlyItsRow() ? member.kind : "transaction";
+		return needsTransaction(member) ? "transaction" : member.kind;
+	}
+
+	/**
+	 * MySQL cannot limit the lock wait of one statement. A timeout of the driver can be
+	 * reported although the statement has succeeded, so it is safe only in a transaction.
+	 */
+	private boolean needsTransaction(KeyWrite member) {
+		return !member.write.hasOnlyItsRow() || (member.kind == Kind.INSERT && !this.mariaDb);
 	}
 
 	@Override
 	public Set<KeyWrite> write(List<KeyWrite> writes) {
-		boolean written = writes.getFirst().write.hasOnlyItsRow() ? writeInStatement(writes)
-				: writeInTransaction(writes);
+		boolean written = needsTransaction(writes.getFirst()) ? writeInTransaction(writes) : this.table
+			.autoCommitted(GroupRejectedException.ifRejected((connection) -> writeRows(connection, writes, 0)));
 		return written ? Set.copyOf(writes) : Set.of();
 	}
 
-	private boolean writeInStatement(List<KeyWrite> writes) {
-		ConnectionCallback<Boolean> statement = GroupRejectedException
-			.ifRejected((connection) -> writeRows(connection, writes));
-		return this.table.autoCommitted(withShortLockWait(writes, statement));
-	}
-
 	private boolean writeInTransaction(List<KeyWrite> writes) {
-		ConnectionCallback<Boolean> statements = (connection) -> writeAll(connection, writes);
+		List<Shard> shards = writes.stream().map((member) -> member.shard).toList();
+		int timeoutSeconds = (writes.size() > 1) ? TIMEOUT_SECONDS : (int) KeyLocks.TIMEOUT.toSeconds();
 		AtomicBoolean written = new AtomicBoolean();
 		AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
 		try {
-			this.table.fence()
-				.transactions()
-				.inInternalTransaction(writes.stream().map((member) -> member.shard).toList(), (status) -> {
-					try {
-						written.set(this.table.inCurrentTransaction(withShortLockWait(writes, statements)));
-					}
-					catch (RuntimeException ex) {
-						failure.set(ex);
-						throw ex;
-					}
-					if (!written.get()) {
-						status.setRollbackOnly();
-					}
-				});
+			this.table.fence().transactions().inInternalTransaction(shards, timeoutSeconds, (status) -> {
+				try {
+					written.set(this.table
+						.inCurrentTransaction((connection) -> writeAll(connection, writes, timeoutSeconds)));
+				}
+				catch (RuntimeException ex) {
+					failure.set(ex);
+					throw ex;
+				}
+				if (!written.get()) {
+					status.setRollbackOnly();
+				}
+			});
 		}
 		catch (RuntimeException ex) {
 			// After a failure before the commit, nothing is stored, even if the rollback
@@ -119,14 +123,14 @@ final class MySqlGroupWriter implements GroupWriter {
 		return written.get();
 	}
 
-	private boolean writeAll(Connection connection, List<KeyWrite> writes) throws SQLException {
+	private boolean writeAll(Connection connection, List<KeyWrite> writes, int timeoutSeconds) throws SQLException {
 		Map<Kind, List<KeyWrite>> byKind = writes.stream()
 			.collect(Collectors.groupingBy((member) -> member.kind, () -> new EnumMap<>(Kind.class),
 					Collectors.toList()));
 		for (List<KeyWrite> sameKind : byKind.values()) {
 			// Guarantee S5: messages and receipts are inserted only with their
 			// row.
-			if (!writeRows(connection, sameKind)) {
+			if (!writeRows(connection, sameKind, timeoutSeconds)) {
 				return false;
 			}
 		}
@@ -138,41 +142,15 @@ final class MySqlGroupWriter implements GroupWriter {
 	}
 
 	/**
-	 * Limits the waits of inserts, which cannot skip a lock. Otherwise a locked timer, an
-	 * uncommitted row or a gap lock would block the whole group. This takes two round
-	 * trips, which receipts do not need, because only a former owner can hold a lock that
-	 * they would wait for.
+	 * Writes rows of one kind, and returns false if it has written none of them.
+	 * @param timeoutSeconds that of the transaction, or 0 without one
 	 */
-	private ConnectionCallback<Boolean> withShortLockWait(List<KeyWrite> writes, ConnectionCallback<Boolean> work) {
-		if (writes.size() == 1 || writes.stream()
-			.allMatch((member) -> member.kind != Kind.INSERT && member.write.outbox().isEmpty())) {
-			return work;
-		}
-		return (connection) -> {
-			limitLockWait(connection, LOCK_WAIT_SECONDS);
-			try {
-				return work.doInConnection(connection);
-			}
-			finally {
-				if (!connection.isClosed()) {
-					limitLockWait(connection, this.server.lockWaitSeconds());
-				}
-			}
-		};
-	}
-
-	private static void limitLockWait(Connection connection, long seconds) throws SQLException {
-		try (Statement statement = connection.createStatement()) {
-			statement.execute(LIMIT_LOCK_WAIT + seconds);
-		}
-	}
-
-	/** Writes rows of one kind, and returns false if it has written none of them. */
-	private boolean writeRows(Connection connection, List<KeyWrite> writes) throws SQLException {
+	private boolean writeRows(Connection connection, List<KeyWrite> writes, int timeoutSeconds) throws SQLException {
 		List<Object> parameters = new ArrayList<>();
 		Kind kind = writes.getFirst().kind;
 		String sql = switch (kind) {
-			case INSERT -> insert(writes, parameters) + isFenced(writes, parameters);
+			case INSERT -> ((timeoutSeconds == 0) ? LIMIT_LOCK_WAIT_MARIADB : "") + insert(writes, parameters)
+					+ isFenced(writes, parameters);
 			case UPDATE -> Dialect.MYSQL.upsert(insert(writes, parameters) + isUnchanged(writes, parameters), "",
 					"version", "entry_value", "written_at");
 			case DELETE -> delete(writes, parameters) + isUnchanged(writes, parameters);
@@ -180,7 +158,7 @@ final class MySqlGroupWriter implements GroupWriter {
 		};
 		return (kind == Kind.NO_ROW)
 				? !Statements.query(connection, 0, sql, parameters, (row, number) -> true).isEmpty()
-				: Statements.execute(connection, 0, sql, parameters) > 0;
+				: Statements.execute(connection, (kind == Kind.INSERT) ? timeoutSeconds : 0, sql, parameters) > 0;
 	}
 
 	/** Returns an insert up to its condition. */
@@ -205,7 +183,7 @@ final class MySqlGroupWriter implements GroupWriter {
 		List<EpochTable.Row> epochs = writes.stream().map((member) -> member.epoch).distinct().toList();
 		epochs.forEach((row) -> Collections.addAll(parameters, row.service(), row.shard(), row.epoch()));
 		return allLocked(this.table.epochTableName(), EPOCH, epochs.size(),
-				this.server.mariaDb() ? "lock in share mode" : "for share");
+				this.mariaDb ? "lock in share mode" : "for share");
 	}
 
 	/** Returns a condition that includes {@link #isFenced}. */

@@ -90,8 +90,8 @@ public final class JdbcStateTable extends StateTable {
 
 	private final Sharing sharing;
 
-	/** Limits the shared reads and writes to 80% of the connection pool. */
-	private final StatementPermits permits;
+	/** Limits the shared writes to 80% of the connection pool. */
+	private final StatementPermits writePermits;
 
 	private final SharedReads sharedReads;
 
@@ -137,8 +137,10 @@ public final class JdbcStateTable extends StateTable {
 			throw new IllegalStateException("The database for keyed states failed: " + ex.getMessage(), ex);
 		}
 		this.storedNames = new StoredNames(fence, schema);
-		this.permits = new StatementPermits(Math.max(1, ApplicationPool.size(this.dataSource).orElse(10) * 8 / 10));
-		this.sharedReads = new SharedReads(this, this.sql, monitor, this.permits);
+		this.writePermits = new StatementPermits(
+				Math.max(1, ApplicationPool.size(this.dataSource).orElse(10) * 8 / 10));
+		// Reads have permits of their own, so that they do not wait for commits.
+		this.sharedReads = new SharedReads(this, this.sql, monitor, this.writePermits.sibling());
 		this.pages = new StatePages(this.jdbc, this.sql);
 	}
 
@@ -175,8 +177,8 @@ public final class JdbcStateTable extends StateTable {
 		return this.sharing;
 	}
 
-	public StatementPermits permits() {
-		return this.permits;
+	public StatementPermits writePermits() {
+		return this.writePermits;
 	}
 
 	/** Returns an insert of several whole rows, up to its condition. */

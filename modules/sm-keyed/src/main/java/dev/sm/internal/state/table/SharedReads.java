@@ -57,7 +57,7 @@ final class SharedReads {
 	 * transaction must see its own writes and its snapshot.
 	 */
 	boolean isAllowed() {
-		return !(this.table.sharing() instanceof Sharing.None) && !JpaSessions.threadMayHoldConnection()
+		return this.table.sharing() != Sharing.NONE && !JpaSessions.threadMayHoldConnection()
 				&& !this.table.fence().transactions().hasTransaction();
 	}
 

@@ -82,7 +82,7 @@ class SharedStatementTests {
 	@Test
 	void interruptedThreadsGetTheirResultsAndStayInterrupted() {
 		List<Future<Boolean>> interrupted;
-		try (Permit _ = this.permits.acquire(1)) {
+		try (Permit _ = this.permits.acquire()) {
 			interrupted = IntStream.of(1, 2).mapToObj((row) -> OtherThread.startWaiting(() -> {
 				Thread.currentThread().interrupt();
 				return this.statement.execute(row, 0) == 2 * row && Thread.interrupted();
@@ -94,7 +94,7 @@ class SharedStatementTests {
 	@Test
 	void waitForALeaderThatHangsEnds() {
 		this.statement = doubling(Duration.ofMillis(10));
-		try (Permit _ = this.permits.acquire(1)) {
+		try (Permit _ = this.permits.acquire()) {
 			assertThat(OtherThread.startWaiting(() -> this.statement.execute(1, 0))).isNotDone();
 			OtherThread.run(() -> assertThatExceptionOfType(QueryTimeoutException.class)
 				.isThrownBy(() -> this.statement.execute(2, 0)));
@@ -104,20 +104,31 @@ class SharedStatementTests {
 	@Test
 	void statementThatHangsLosesItsPermitOnce() {
 		StatementPermits impatient = new StatementPermits(1, Duration.ofMillis(1));
-		Permit hanging = impatient.acquire(1);
-		OtherThread.run(() -> impatient.acquire(1).close());
+		Permit hanging = impatient.acquire();
+		OtherThread.run(() -> impatient.acquire().close());
 		hanging.close();
 		assertThat(impatient.available()).isOne();
 	}
 
 	@Test
-	void largeStatementTakesUpToHalfOfThePermits() {
-		StatementPermits eight = new StatementPermits(8, NEVER);
-		assertThat(List.of(1, 6, 200)).map((rows) -> {
-			try (Permit _ = eight.acquire(rows)) {
+	void statementTakesUpToAThirdOfThePermitsIfThereAreManyCallers() {
+		assertThat(List.of(16, 32, 200)).map((callers) -> {
+			StatementPermits eight = new StatementPermits(8, NEVER);
+			eight.sibling().addCallers(callers);
+			try (Permit _ = eight.acquire()) {
 				return 8 - eight.available();
 			}
-		}).containsExactly(1, 2, 4);
+		}).containsExactly(1, 2, 3);
+	}
+
+	@Test
+	void callersThatHaveReturnedDoNotCount() {
+		StatementPermits eight = new StatementPermits(8, NEVER);
+		SharedStatement<Integer, Integer> counting = new SharedStatement<>(eight, 0, (rows) -> {
+			int available = eight.available();
+			return (row) -> available;
+		});
+		assertThat(IntStream.range(0, 50).map((row) -> counting.execute(row, 0))).containsOnly(7);
 	}
 
 	private SharedStatement<Integer, Integer> doubling(Duration timeout) {
@@ -130,7 +141,7 @@ class SharedStatementTests {
 
 	/** Adds rows while the only permit is taken. */
 	private List<Future<Integer>> queue(long bytes, int... rows) {
-		try (Permit _ = this.permits.acquire(1)) {
+		try (Permit _ = this.permits.acquire()) {
 			return IntStream.of(rows)
 				.mapToObj((row) -> OtherThread.startWaiting(() -> this.statement.execute(row, bytes)))
 				.toList();

@@ -3,6 +3,7 @@ package dev.sm.internal.state.group;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -31,8 +32,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import org.springframework.dao.DataAccessException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
@@ -86,22 +85,13 @@ class GroupWriterContractTests {
 		}
 
 		@Test
-		void failureToRestoreTheLockTimeoutDoesNotRejectACommittedGroup() {
-			List<KeyWrite> writes = plainPair(Kind.INSERT);
-			this.database.afterNext(Step.WRITE, () -> this.database.beforeNext("set session", (sql) -> {
-				throw new SQLException("the setting is denied", "42000");
-			}));
-			assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> this.writer.write(writes));
-		}
-
-		@ParameterizedTest
-		@ValueSource(booleans = { false, true })
-		void newRowsAndTimersAreWrittenWithAShortLockTimeout(boolean timers) {
-			List<KeyWrite> writes = timers ? loadedPair(Kind.UPDATE) : plainPair(Kind.INSERT);
-			List<String> statements = this.database.recordStatements();
+		void timersAreWrittenWithAShortTimeout() {
+			List<KeyWrite> writes = loadedPair(Kind.UPDATE);
+			List<Integer> seconds = new ArrayList<>();
+			this.database.beforeNext("timer_name", (sql) -> seconds
+				.add(this.owner.fence.transactions().current().remainingSeconds(Duration.ofHours(1))));
 			this.writer.write(writes);
-			assertThat(statements).startsWith("set session innodb_lock_wait_timeout = 1")
-				.endsWith("set session innodb_lock_wait_timeout = 50");
+			assertThat(seconds).containsExactly(1);
 		}
 
 	}

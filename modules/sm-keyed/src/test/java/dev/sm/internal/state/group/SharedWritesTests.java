@@ -150,7 +150,7 @@ class SharedWritesTests extends GroupTestSupport {
 	void keysShareNothingIfReplicasRepeatTheStatements() {
 		this.database.setBinlogFormat("STATEMENT");
 		assertThat(new JdbcStateTable(this.owner.fence, this.owner.monitor, Owner.SCHEMA).sharing())
-			.isEqualTo(new Sharing.None());
+			.isEqualTo(Sharing.NONE);
 	}
 
 	private void failGroup(SQLException failure) {
