@@ -27,8 +27,13 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@code Lifecycle} that is not running, after its {@code afterPropertiesSet()} if it has
  * one. It stops and closes these objects when the shard leaves, before it calls the
  * {@link OnShardDrop} method, or immediately if one of them fails. So each shard needs
- * objects of its own. An executor's tasks are interrupted, and then awaited. A singleton
- * bean is only started and stopped.
+ * objects of its own. A singleton bean is only started and stopped.
+ * <p>
+ * The tasks of an {@code ExecutorService}, a {@code ThreadPoolTaskExecutor} or a
+ * {@code ThreadPoolTaskScheduler} are interrupted, and then awaited. Spring's two are not
+ * interrupted if they are set to wait for their tasks on shutdown. A
+ * {@code SimpleAsyncTaskExecutor} or a {@code SimpleAsyncTaskScheduler} is rejected,
+ * because sm cannot tell whether its tasks have ended.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -18,7 +18,6 @@ import org.springframework.core.MethodIntrospector;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
-import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
@@ -120,10 +119,8 @@ final class HandlerMethods {
 			throw invalid(method, event + " must return " + event.expectedReturn() + " (was "
 					+ method.getReturnType().getSimpleName() + ")" + advice);
 		}
-		if (method.getReturnType() == SimpleAsyncTaskExecutor.class) {
-			throw invalid(method,
-					"must not return a SimpleAsyncTaskExecutor, whose tasks would continue when the shard "
-							+ "leaves. Return an ExecutorService, such as Executors.newVirtualThreadPerTaskExecutor()");
+		if (ShardResources.leavesTasksRunning(method.getReturnType())) {
+			throw invalid(method, ShardResources.TASKS_LEFT_RUNNING);
 		}
 		return callable;
 	}

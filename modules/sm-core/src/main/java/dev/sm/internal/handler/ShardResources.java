@@ -24,7 +24,7 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.util.Assert;
@@ -35,6 +35,11 @@ import org.springframework.util.Assert;
  * Thread-safe for different shards.
  */
 final class ShardResources {
+
+	/** The end of the error for a type that {@link #leavesTasksRunning}. */
+	static final String TASKS_LEFT_RUNNING = "must not return a SimpleAsyncTaskExecutor or a SimpleAsyncTaskScheduler, "
+			+ "whose tasks could continue when the shard leaves. Return an ExecutorService, such as "
+			+ "Executors.newVirtualThreadPerTaskExecutor(), or a ThreadPoolTaskScheduler";
 
 	private static final Logger logger = LoggerFactory.getLogger(ShardHandler.class);
 
@@ -48,6 +53,15 @@ final class ShardResources {
 
 	static boolean accepts(Class<?> type) {
 		return Collection.class.isAssignableFrom(type) || isResource(type);
+	}
+
+	/**
+	 * Whether closing a resource can silently leave its tasks running. Spring's simple
+	 * executors do not track them by default, do not tell whether they do, and do not
+	 * report a task that has outlasted their termination timeout.
+	 */
+	static boolean leavesTasksRunning(Class<?> type) {
+		return SimpleAsyncTaskExecutor.class.isAssignableFrom(type);
 	}
 
 	private static boolean isResource(Class<?> type) {
@@ -72,6 +86,7 @@ final class ShardResources {
 				Assert.state(isResource(resource.getClass()),
 						() -> "@OnShardAdd must return objects that can be stopped or closed (had a "
 								+ resource.getClass().getName() + ")");
+				Assert.state(!leavesTasksRunning(resource.getClass()), "@OnShardAdd " + TASKS_LEFT_RUNNING);
 				if (ManagedShard.of(shard).isValid() && resource instanceof Lifecycle lifecycle
 						&& !lifecycle.isRunning()) {
 					start(lifecycle);
@@ -101,10 +116,6 @@ final class ShardResources {
 		for (int i = resources.size() - 1; i >= 0; i--) {
 			Object resource = resources.get(i);
 			boolean bean = isBean(resource);
-			if (!bean && resource instanceof SimpleAsyncTaskScheduler scheduler) {
-				// its close() interrupts a task, and only its stop() waits for one
-				attempt(resource, shard, scheduler);
-			}
 			// Spring's executors interrupt their tasks in destroy(), and not in stop()
 			if (bean || threadPool(resource) == null) {
 				attempt(resource, shard, () -> stop(resource));

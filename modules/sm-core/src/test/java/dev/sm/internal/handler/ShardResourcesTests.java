@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.context.Lifecycle;
@@ -141,7 +142,7 @@ class ShardResourcesTests {
 		executor.initialize();
 		ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
 		scheduler.initialize();
-		return Stream.of(Executors.newSingleThreadExecutor(), executor, scheduler, new SimpleAsyncTaskScheduler());
+		return Stream.of(Executors.newSingleThreadExecutor(), executor, scheduler);
 	}
 
 	@ParameterizedTest(autoCloseArguments = false)
@@ -203,8 +204,17 @@ class ShardResourcesTests {
 	}
 
 	@Test
-	void executorThatDoesNotTrackItsTasksFailsTheStartup() {
-		try (var untracked = new AnnotationConfigApplicationContext(UntrackedHandler.class)) {
+	void addFailsIfItsCollectionHasAnExecutorWhoseTasksCouldContinue() {
+		SimpleAsyncTaskExecutor executor = new SimpleAsyncTaskExecutor();
+		assertThatExceptionOfType(IllegalStateException.class).isThrownBy(() -> add(SHARD, executor))
+			.withMessageContaining("must not return a SimpleAsyncTaskExecutor");
+		assertThat(executor.isActive()).isFalse();
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { SimpleExecutorHandler.class, SimpleSchedulerHandler.class })
+	void executorWhoseTasksCouldContinueFailsTheStartup(Class<?> handler) {
+		try (var untracked = new AnnotationConfigApplicationContext(handler)) {
 			assertThatExceptionOfType(StartFailureException.class)
 				.isThrownBy(() -> ShardHandlers.of(untracked.getBeanFactory(), "orders"))
 				.withMessageContaining("must not return a SimpleAsyncTaskExecutor");
@@ -230,7 +240,17 @@ class ShardResourcesTests {
 	}
 
 	@ShardHandler
-	static class UntrackedHandler {
+	static class SimpleSchedulerHandler {
+
+		@OnShardAdd
+		SimpleAsyncTaskScheduler add() {
+			return new SimpleAsyncTaskScheduler();
+		}
+
+	}
+
+	@ShardHandler
+	static class SimpleExecutorHandler {
 
 		@OnShardAdd
 		SimpleAsyncTaskExecutor add() {
