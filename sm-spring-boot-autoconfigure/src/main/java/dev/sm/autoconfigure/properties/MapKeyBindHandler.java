@@ -67,7 +67,8 @@ final class MapKeyBindHandler extends AbstractBindHandler {
 		if (error instanceof ConverterNotFoundException
 				&& (this.maps.contains(name) || this.maps.contains(name.getParent()))) {
 			throw new StartFailureException("'" + name + "' has a text as its value, but needs properties below it.",
-					"Give each entry a name and properties of its own, as in 'nodes.a.url=redis://host:6379'.");
+					"Remove that value, and give each entry a name and properties of its own, as in '"
+							+ (this.maps.contains(name) ? name + ".<name>" : name) + ".<property>'.");
 		}
 		return super.onFailure(name, target, context, error);
 	}

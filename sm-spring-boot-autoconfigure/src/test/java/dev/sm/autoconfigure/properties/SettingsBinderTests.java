@@ -138,6 +138,16 @@ class SettingsBinderTests {
 			.withMessageNotContaining("s3cret");
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "sm.messages.inboxes, sm.messages.inboxes.<name>", "sm.cache.pools.p, sm.cache.pools.p" })
+	void adviceForATextInPlaceOfPropertiesNamesThatMap(String name, String parent) {
+		this.environment.setProperty(name, "text");
+		assertThatExceptionOfType(BindException.class).isThrownBy(this::bind)
+			.havingRootCause()
+			.isInstanceOfSatisfying(StartFailureException.class,
+					(ex) -> assertThat(ex.getAction()).contains("'" + parent + ".<property>'"));
+	}
+
 	@Test
 	void numbersMayBeNames() throws IOException {
 		addFile(POOL + "nodes: { '0': { url: 'memory:' }, 1: { url: 'memory:' } }");
