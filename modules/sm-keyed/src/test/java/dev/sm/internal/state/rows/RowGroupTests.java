@@ -1,5 +1,6 @@
 package dev.sm.internal.state.rows;
 
+import java.lang.ref.WeakReference;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -87,6 +88,16 @@ class RowGroupTests extends RowsTestSupport {
 			throw new SQLException("a deferred constraint is violated", "23505");
 		});
 		assertThat(outcomes(concurrently(() -> add(1), () -> add(1)))).containsExactlyInAnyOrder(1L, 2L);
+	}
+
+	@Test
+	void rowTakesNoMemoryAfterItsGroupHasEnded() {
+		WeakReference<Balance> written = new WeakReference<>(this.balances.update("1", (old) -> new Balance(1)));
+		OtherThread.waitUntil(() -> {
+			System.gc();
+			return written.get() == null;
+		});
+		assertThat(credits(1)).isOne();
 	}
 
 	@Test
