@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -86,7 +87,7 @@ final class RowMapping<V> {
 					"Use an int or a long as the version.");
 		}
 		ReflectionUtils.makeAccessible(accessor);
-		return new Component(accessor, column, version);
+		return new Component(accessor, type, column, version);
 	}
 
 	/** Returns the columns to select, each preceded by a comma, for {@link #read}. */
@@ -109,19 +110,18 @@ final class RowMapping<V> {
 	}
 
 	boolean raisesVersion(String column) {
-		return this.components.stream()
-			.anyMatch((each) -> each.version() && each.column().name().equalsIgnoreCase(column));
+		return componentOf(column).filter(Component::version).isPresent();
 	}
 
 	/**
 	 * Returns the type of a column's component, boxed, or {@code null} if it has none.
 	 */
 	@Nullable Class<?> componentType(String column) {
-		return this.components.stream()
-			.filter((each) -> each.column().name().equalsIgnoreCase(column))
-			.map((each) -> ClassUtils.resolvePrimitiveIfNecessary(each.accessor().getReturnType()))
-			.findFirst()
-			.orElse(null);
+		return componentOf(column).map(Component::type).orElse(null);
+	}
+
+	private Optional<Component> componentOf(String column) {
+		return this.components.stream().filter((each) -> each.column().name().equalsIgnoreCase(column)).findFirst();
 	}
 
 	/**
@@ -162,7 +162,7 @@ final class RowMapping<V> {
 		return changed;
 	}
 
-	private record Component(Method accessor, Column column, boolean version) {
+	private record Component(Method accessor, Class<?> type, Column column, boolean version) {
 
 		@Nullable Object of(Object value) {
 			return ReflectionUtils.invokeMethod(this.accessor, value);
@@ -170,8 +170,7 @@ final class RowMapping<V> {
 
 		Number nextVersion(Object value) {
 			long version = (of(value) instanceof Number number) ? number.longValue() : 0;
-			return NumberUtils.convertNumberToTargetClass(version + 1,
-					ClassUtils.resolvePrimitiveIfNecessary(this.accessor.getReturnType()).asSubclass(Number.class));
+			return NumberUtils.convertNumberToTargetClass(version + 1, this.type.asSubclass(Number.class));
 		}
 
 	}
