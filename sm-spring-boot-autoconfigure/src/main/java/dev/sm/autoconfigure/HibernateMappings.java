@@ -1,6 +1,5 @@
 package dev.sm.autoconfigure;
 
-import java.time.Instant;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,18 +42,21 @@ final class HibernateMappings {
 	/**
 	 * A table of an entity, and the column of its version if it has one. The names have
 	 * no quotes.
+	 *
+	 * @param hidesRows whether the entity has a restriction or a soft delete
 	 */
-	record EntityTable(String entity, String table, @Nullable String versionColumn, List<ConvertedColumn> converted) {
+	record EntityTable(String entity, String table, @Nullable String versionColumn, boolean hidesRows,
+			List<ConvertedColumn> converted) {
 	}
 
 	/**
 	 * A column whose value Hibernate converts in a way that JDBC does not.
 	 *
 	 * @param type the type of the entity's attribute, boxed
-	 * @param storedType the type that JDBC reads and writes correctly
 	 * @param cause what the application has configured
+	 * @param action what to do about a component that expects the converted value
 	 */
-	record ConvertedColumn(String name, Class<?> type, Class<?> storedType, String cause) {
+	record ConvertedColumn(String name, Class<?> type, String cause, String action) {
 	}
 
 	/** Loaded only if Hibernate is on the class path. */
@@ -74,8 +76,9 @@ final class HibernateMappings {
 			factories(context)
 				.forEach((sessions) -> sessions.getMappingMetamodel().forEachEntityDescriptor((entity) -> {
 					String version = entity.isVersioned() ? unquote(entity.getVersionColumnName()) : null;
+					boolean hidesRows = entity.hasWhereRestrictions() || entity.getSoftDeleteMapping() != null;
 					for (String table : entity.getPropertySpaces()) {
-						tables.add(new EntityTable(entity.getEntityName(), unquote(table), version,
+						tables.add(new EntityTable(entity.getEntityName(), unquote(table), version, hidesRows,
 								convertedColumns(entity, table, sessions)));
 					}
 				}));
@@ -85,6 +88,7 @@ final class HibernateMappings {
 		private static List<ConvertedColumn> convertedColumns(EntityPersister entity, String table,
 				SessionFactoryImplementor sessions) {
 			TimeZone zone = sessions.getSessionFactoryOptions().getJdbcTimeZone();
+			// The rules are the same for all names of a zone, such as UTC and Etc/UTC.
 			boolean shiftsTimes = zone != null && !zone.hasSameRules(TimeZone.getDefault());
 			List<ConvertedColumn> columns = new ArrayList<>();
 			entity.forEachSelectable((index, column) -> {
@@ -98,14 +102,24 @@ final class HibernateMappings {
 				Class<?> type = column.getJdbcMapping().getMappedJavaType().getJavaTypeClass();
 				BasicValueConverter<?, ?> converter = column.getJdbcMapping().getValueConverter();
 				if (converter != null) {
-					columns.add(new ConvertedColumn(name, type, converter.getRelationalJavaType().getJavaTypeClass(),
-							"a converter or @EnumeratedValue"));
+					columns.add(new ConvertedColumn(name, type, "a converter or @EnumeratedValue",
+							actionForConverter(type, converter.getRelationalJavaType().getJavaTypeClass())));
 				}
 				else if (shiftsTimes && type == LocalDateTime.class) {
-					columns.add(new ConvertedColumn(name, type, Instant.class, "'hibernate.jdbc.time_zone'"));
+					columns.add(new ConvertedColumn(name, type, "'hibernate.jdbc.time_zone'",
+							"Run the JVM in the zone of that property, with -Duser.timezone. If that zone is UTC, "
+									+ "you can give the component the type Instant instead."));
 				}
 			});
 			return columns;
+		}
+
+		private static String actionForConverter(Class<?> type, Class<?> storedType) {
+			// A component can be neither a character nor an array.
+			Class<?> usable = (storedType == Character.class) ? String.class : storedType;
+			return (usable == type || usable.isArray()) ? "Remove that component from the record."
+					: "Give that component the type " + usable.getSimpleName()
+							+ ", and convert it in your change, or remove it from the record.";
 		}
 
 		private static String unquote(String name) {

@@ -10,6 +10,7 @@ import dev.sm.internal.state.rows.RowRegistry;
 
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationContext;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Checks that the declared rows fit their tables and the JPA entities of those. It waits
@@ -17,12 +18,13 @@ import org.springframework.context.ApplicationContext;
  */
 final class RowsCheck implements SmartInitializingSingleton {
 
-	private final ApplicationContext context;
+	/** Lazy, because an application without rows need not wait for Hibernate. */
+	private final SingletonSupplier<List<EntityTable>> entityTables;
 
 	private final RowRegistry registry;
 
 	RowsCheck(ApplicationContext context, RowRegistry registry) {
-		this.context = context;
+		this.entityTables = SingletonSupplier.of(() -> HibernateMappings.entityTables(context));
 		this.registry = registry;
 	}
 
@@ -32,7 +34,7 @@ final class RowsCheck implements SmartInitializingSingleton {
 	}
 
 	private void check(DeclaredRows<?> rows) {
-		List<EntityTable> entities = HibernateMappings.entityTables(this.context)
+		List<EntityTable> entities = this.entityTables.obtain()
 			.stream()
 			.filter((each) -> isSameTable(each.table(), rows.declaration().table()))
 			.toList();
@@ -41,6 +43,14 @@ final class RowsCheck implements SmartInitializingSingleton {
 		}
 		rows.checkTable();
 		for (EntityTable each : entities) {
+			if (each.hidesRows()) {
+				throw rows.declaration()
+					.mistake(
+							"the entity " + each.entity()
+									+ " hides rows with @SQLRestriction or @SoftDelete, and sm would still update them",
+							"Update that table with JPA or SQL. Alternatively, replace the annotation with a condition in your queries, "
+									+ "add its column to the record, and check that in your change.");
+			}
 			if (each.versionColumn() != null && !rows.raisesVersion(each.versionColumn())) {
 				throw rows.declaration()
 					.mistake(
@@ -61,12 +71,8 @@ final class RowsCheck implements SmartInitializingSingleton {
 		Class<?> type = rows.componentType(column.name());
 		if (type != null && (type.isEnum() || type == column.type())) {
 			throw rows.declaration()
-				.mistake(
-						"the entity " + entity.entity() + " maps its column '" + column.name() + "' with "
-								+ column.cause() + ", which sm does not apply",
-						(type == column.storedType()) ? "Remove that component from the record."
-								: "Give that component the type " + column.storedType().getSimpleName()
-										+ ", and convert it in your change, or remove it from the record.");
+				.mistake("the entity " + entity.entity() + " maps its column '" + column.name() + "' with "
+						+ column.cause() + ", which sm does not apply", column.action());
 		}
 	}
 

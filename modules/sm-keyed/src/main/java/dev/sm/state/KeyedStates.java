@@ -147,9 +147,13 @@ public interface KeyedStates {
 	 * or a date or time of {@code java.time}. A whole number with {@code @Version}, of
 	 * Jakarta Persistence or Spring Data, is raised with each change.
 	 * <p>
-	 * The application fails to start if the table or a column is missing, if the key
-	 * column is not unique, or if a JPA entity of the table has a version that the record
-	 * lacks. These checks run after Flyway and Liquibase.
+	 * The application fails to start if the table or a column is missing, or if the key
+	 * column is not unique. It also fails if a JPA entity of the table has a version that
+	 * the record lacks, hides rows with {@code @SQLRestriction} or {@code @SoftDelete},
+	 * or converts a value that a component would read unconverted. The last applies to an
+	 * {@code AttributeConverter}, to {@code @EnumeratedValue}, and to a
+	 * {@code LocalDateTime} that {@code hibernate.jdbc.time_zone} shifts. These checks
+	 * run after Flyway and Liquibase.
 	 * @param <V> the type of the record
 	 * @param table the name of the table, without quotes, and with its schema if needed.
 	 * Stored request ids belong to this name and that of the key column

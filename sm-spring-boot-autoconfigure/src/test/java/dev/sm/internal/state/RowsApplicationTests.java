@@ -1,7 +1,6 @@
 package dev.sm.internal.state;
 
 import java.time.DayOfWeek;
-import java.time.Instant;
 import java.time.LocalDateTime;
 import java.util.Map;
 import java.util.UUID;
@@ -29,6 +28,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.OptimisticLockException;
 import jakarta.persistence.Table;
 import jakarta.persistence.Version;
+import org.hibernate.annotations.SQLRestriction;
 import org.hibernate.type.YesNoConverter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,6 +79,13 @@ class RowsApplicationTests {
 				.withMessageContaining("column 'used' with 'hibernate.jdbc.time_zone'");
 			assertThat(states.rows("public.card", "id", AsStored.class)).isNotNull();
 		});
+	}
+
+	@Test
+	void entityThatHidesRowsFailsTheStartup() {
+		this.runner.withBean(Restricted.class)
+			.run((context) -> assertThat(context).getFailure()
+				.hasMessageContaining(Voucher.class.getName() + " hides rows with @SQLRestriction"));
 	}
 
 	@Test
@@ -149,7 +156,8 @@ class RowsApplicationTests {
 			LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
 			factory.setDataSource(dataSource);
 			factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-			factory.setManagedTypes(PersistenceManagedTypes.of(Account.class.getName(), Card.class.getName()));
+			factory.setManagedTypes(
+					PersistenceManagedTypes.of(Account.class.getName(), Card.class.getName(), Voucher.class.getName()));
 			// No machine has this time zone.
 			factory
 				.setJpaPropertyMap(Map.of("hibernate.hbm2ddl.auto", "create", "hibernate.jdbc.time_zone", "GMT+01:23"));
@@ -203,6 +211,22 @@ class RowsApplicationTests {
 
 	}
 
+	@Entity
+	@Table(name = "voucher")
+	@SQLRestriction("deleted = false")
+	static class Voucher {
+
+		@Id
+		long id;
+
+		long credits;
+
+		long revision;
+
+		boolean deleted;
+
+	}
+
 	enum Status {
 
 		ACTIVE(1), BLOCKED(2);
@@ -225,7 +249,7 @@ class RowsApplicationTests {
 	record WithTime(LocalDateTime used) {
 	}
 
-	record AsStored(int status, String active, Instant used, DayOfWeek payday) {
+	record AsStored(int status, String active, DayOfWeek payday) {
 	}
 
 	record Balance(long credits, @org.springframework.data.annotation.Version long revision) {
@@ -262,6 +286,14 @@ class RowsApplicationTests {
 
 		Unversioned(KeyedStates states) {
 			states.rows("public.account", "id", Credits.class);
+		}
+
+	}
+
+	static class Restricted {
+
+		Restricted(KeyedStates states) {
+			states.rows("voucher", "id", Credits.class);
 		}
 
 	}
