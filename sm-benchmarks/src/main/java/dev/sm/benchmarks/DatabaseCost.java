@@ -1,6 +1,5 @@
 package dev.sm.benchmarks;
 
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,14 +39,13 @@ public final class DatabaseCost {
 
 	private static final Duration WINDOW = Duration.ofSeconds(30);
 
-	private final PostgreSqlProxy proxy;
+	private final DatabaseProxy proxy;
 
 	private final String url;
 
 	private DatabaseCost(String url) throws Exception {
-		URI server = URI.create(url.substring("jdbc:".length()));
-		this.proxy = new PostgreSqlProxy(server.getHost(), server.getPort());
-		this.url = url.replace("//" + server.getAuthority(), "//127.0.0.1:" + this.proxy.port()) + "&sslmode=disable";
+		this.proxy = new DatabaseProxy(url);
+		this.url = this.proxy.url();
 	}
 
 	public static void main(String[] args) throws Exception {

@@ -4,9 +4,11 @@ import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -16,12 +18,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 import dev.sm.internal.concurrent.Threads;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Proxy that counts the statements of PostgreSQL's clients, and delays them as a distant
- * server would. It reads their messages, so they must not use TLS.
+ * Proxy that delays the requests to a PostgreSQL or a MariaDB as a distant server would.
+ * For PostgreSQL, it also counts the statements.
  */
-public final class PostgreSqlProxy {
+public final class DatabaseProxy {
+
+	private static final int BUFFER_BYTES = 128 * 1024;
 
 	private final ServerSocket listener = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
 
@@ -32,16 +37,23 @@ public final class PostgreSqlProxy {
 
 	private final AtomicLong pings = new AtomicLong();
 
+	private final String url;
+
 	private volatile Duration roundTrip = Duration.ZERO;
 
-	public PostgreSqlProxy(String host, int port) throws IOException {
+	public DatabaseProxy(String directUrl) throws IOException {
+		URI address = URI.create(directUrl.substring("jdbc:".length()));
+		boolean postgreSql = address.getScheme().equals("postgresql");
+		// the proxy reads PostgreSQL's messages, so they must not be encrypted
+		this.url = directUrl.replace(address.getAuthority(), "127.0.0.1:" + this.listener.getLocalPort())
+				+ (postgreSql ? "&sslmode=disable&gssEncMode=disable" : "");
 		this.threads.submit((Callable<?>) () -> {
 			while (true) {
 				Socket client = this.listener.accept();
-				Socket server = new Socket(host, port);
+				Socket server = new Socket(address.getHost(), address.getPort());
 				client.setTcpNoDelay(true);
 				server.setTcpNoDelay(true);
-				this.threads.submit(() -> forward(client, server));
+				this.threads.submit(() -> postgreSql ? forwardMessages(client, server) : forwardBytes(client, server));
 				this.threads.submit(() -> {
 					try (client) {
 						return server.getInputStream().transferTo(client.getOutputStream());
@@ -51,7 +63,25 @@ public final class PostgreSqlProxy {
 		});
 	}
 
-	private Void forward(Socket client, Socket server) throws IOException {
+	/** All bytes that have arrived by the end of a delay count as one request. */
+	private @Nullable Void forwardBytes(Socket client, Socket server) throws IOException {
+		InputStream in = client.getInputStream();
+		byte[] buffer = new byte[BUFFER_BYTES];
+		try (server) {
+			boolean continues = false;
+			for (int length = in.read(buffer); length > 0; length = in.read(buffer)) {
+				if (!continues) {
+					delay();
+				}
+				// asked before the write, because a new request may follow the response
+				continues = in.available() > 0;
+				server.getOutputStream().write(buffer, 0, length);
+			}
+			return null;
+		}
+	}
+
+	private Void forwardMessages(Socket client, Socket server) throws IOException {
 		ByteArrayOutputStream request = new ByteArrayOutputStream();
 		DataInputStream in = new DataInputStream(new BufferedInputStream(client.getInputStream()));
 		boolean empty = false;
@@ -87,8 +117,9 @@ public final class PostgreSqlProxy {
 		}
 	}
 
-	public int port() {
-		return this.listener.getLocalPort();
+	/** Returns the JDBC URL that leads through this proxy. */
+	public String url() {
+		return this.url;
 	}
 
 	public void setRoundTrip(Duration roundTrip) {
