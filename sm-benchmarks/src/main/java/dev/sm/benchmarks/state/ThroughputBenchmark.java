@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -18,6 +17,7 @@ import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
 
+import dev.sm.benchmarks.state.Comparison.Case;
 import dev.sm.benchmarks.state.ThroughputApplication.Entries;
 import dev.sm.benchmarks.state.ThroughputApplication.Peer;
 import dev.sm.benchmarks.state.ThroughputApplication.WithRows;
@@ -49,12 +49,6 @@ public final class ThroughputBenchmark {
 	private static final int CALLERS = 64;
 
 	private static final int KEYS = 10_000;
-
-	private static final Duration WARM_UP = Duration.ofSeconds(20);
-
-	private static final int TURNS = 3;
-
-	private static final Duration TURN = Duration.ofMillis(1200);
 
 	private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -188,20 +182,13 @@ public final class ThroughputBenchmark {
 
 	private void run(ApplicationArguments arguments) throws IOException {
 		try (this.owner; this.other) {
-			List<String> names = arguments.getNonOptionArgs();
-			List<String> known = cases().stream().map(Case::name).toList();
-			Assert.isTrue(known.containsAll(names), () -> "The cases are " + known);
-			List<Case> cases = cases().stream()
-				.filter((each) -> names.isEmpty() || names.contains(each.name()))
-				.toList();
+			Comparison comparison = new Comparison(cases(), arguments.getNonOptionArgs());
 			this.owner.getBean(Peer.class).scheduler.start();
 			createCounters();
-			warmUp(cases);
+			comparison.warmUp();
 			String conditions = "%s, a pool of 10, %d callers"
 				.formatted(this.distant.slowDown(this.owner.getBean(JdbcTemplate.class)), CALLERS);
-			System.out.printf("%s%n%-15s %-42s %8s %8s %7s %6s%n", conditions, "case", "operations a second", "sm",
-					"peer", "ratio", "goal");
-			List<ThroughputChart.Bar> bars = cases.stream().map(this::measure).toList();
+			List<ThroughputChart.Bar> bars = comparison.measure(conditions);
 			this.owner.getBean(Peer.class).scheduler.stop();
 			for (String file : Objects.requireNonNullElse(arguments.getOptionValues("chart"), List.<String>of())) {
 				Files.writeString(Path.of(file), ThroughputChart.draw(conditions, bars));
@@ -221,31 +208,6 @@ public final class ThroughputBenchmark {
 		this.jdbc.execute("vacuum analyze counter");
 	}
 
-	/** The database is still near, so the JIT sees many operations in a short time. */
-	private void warmUp(List<Case> cases) {
-		for (long begun = System.nanoTime(); System.nanoTime() - begun < WARM_UP.toNanos();) {
-			for (Case each : cases) {
-				each.sm().getAsDouble();
-				each.peer().getAsDouble();
-			}
-		}
-	}
-
-	/** The first turn does not count. */
-	private ThroughputChart.Bar measure(Case each) {
-		List<Double> sm = new ArrayList<>();
-		List<Double> peer = new ArrayList<>();
-		for (int turn = 0; turn <= TURNS; turn++) {
-			sm.add(each.sm().getAsDouble());
-			peer.add(each.peer().getAsDouble());
-		}
-		ThroughputChart.Bar bar = new ThroughputChart.Bar(each.group(), each.label(), median(sm.subList(1, sm.size())),
-				median(peer.subList(1, peer.size())));
-		System.out.printf("%-15s %-42s %,8.0f %,8.0f %7.2f %6s%s%n", each.name(), each.label(), bar.sm(), bar.peer(),
-				bar.ratio(), (each.goal() > 0) ? each.goal() : "", (bar.ratio() < each.goal()) ? "  missed" : "");
-		return bar;
-	}
-
 	private DoubleSupplier hot(Consumer<String> operation, Effect effect) {
 		return calls(CALLERS, 1, operation, effect);
 	}
@@ -254,17 +216,8 @@ public final class ThroughputBenchmark {
 	private DoubleSupplier calls(int callers, int keys, Consumer<String> operation, Effect effect) {
 		return () -> {
 			clear();
-			return rate(effect, () -> {
-				AtomicLong count = new AtomicLong();
-				long begun = System.nanoTime();
-				Fleet.inParallel(callers, (caller) -> {
-					while (System.nanoTime() - begun < TURN.toNanos()) {
-						operation.accept("key-" + ThreadLocalRandom.current().nextInt(keys));
-						count.incrementAndGet();
-					}
-				}).join();
-				return count.get();
-			});
+			return rate(effect, () -> Callers.repeat(callers, Integer.MAX_VALUE,
+					(number) -> operation.accept("key-" + ThreadLocalRandom.current().nextInt(keys))));
 		};
 	}
 
@@ -351,10 +304,6 @@ public final class ThroughputBenchmark {
 		return Objects.requireNonNull(this.jdbc.queryForObject(query, Long.class));
 	}
 
-	private static double median(List<Double> values) {
-		return values.stream().sorted().toList().get(values.size() / 2);
-	}
-
 	private static ConfigurableApplicationContext start(String url, boolean owns) {
 		return SpringApplication.run(ThroughputApplication.class, "--spring.main.web-application-type=none",
 				"--spring.application.name=throughput", "--spring.datasource.url=" + url,
@@ -383,14 +332,6 @@ public final class ThroughputBenchmark {
 		/** A counter is one higher, and one more timer waits. */
 		TIMER
 
-	}
-
-	/**
-	 * @param goal the least ratio that sm should reach, or 0 for none
-	 * @param sm runs a turn with sm, and returns its operations a second
-	 * @param peer does the same without sm
-	 */
-	private record Case(String name, String group, String label, double goal, DoubleSupplier sm, DoubleSupplier peer) {
 	}
 
 }
