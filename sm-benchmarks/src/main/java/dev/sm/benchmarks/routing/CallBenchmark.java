@@ -3,10 +3,13 @@ package dev.sm.benchmarks.routing;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -42,13 +45,16 @@ import org.springframework.web.client.RestClient;
  * and with a {@code RestClient} request to a controller on Tomcat, which has no TLS. All
  * send the same record there and back as JSON, between the same two processes, and take
  * turns. A keyed call to the caller's own instance is measured too. Only keyed calls
- * carry a logged-in user.
+ * carry a logged-in user. A keyed call and a request also send 100 kB of bytes there and
+ * back.
  */
 final class CallBenchmark {
 
 	private static final String USER = "ada";
 
 	private static final int THREADS = 16;
+
+	private static final int FILE_BYTES = 100_000;
 
 	private static final int WARM_UP = 6;
 
@@ -104,8 +110,18 @@ final class CallBenchmark {
 		clients.put("sm, TLS", client(remote, keyed));
 		clients.put("Pekko ask, TLS",
 				client(remote, pekko.connect(settings.getRequiredProperty("peer.pekko", Integer.class))));
-		clients.put("RestClient, no TLS", client(remote, rest(settings.getRequiredProperty("peer.web", URI.class))));
+		RestClient rest = restClient();
+		URI server = settings.getRequiredProperty("peer.web", URI.class);
+		clients.put("RestClient, no TLS",
+				client(remote, post(rest, server.resolve("/orders"), MediaType.APPLICATION_JSON, Order.class)));
 		clients.put("sm, local", client(orders(router, true), keyed));
+		clients.put("sm, 100 kB", fileClient(remote, (customer, file) -> {
+			SecurityContextHolder.getContext().setAuthentication(user);
+			return orders.echoFile(customer, file);
+		}));
+		UnaryOperator<byte[]> upload = post(rest, server.resolve("/files"), MediaType.APPLICATION_OCTET_STREAM,
+				byte[].class);
+		clients.put("RestClient, 100 kB", fileClient(remote, (customer, file) -> upload.apply(file)));
 		compare(clients, Duration.ofMillis(settings.getRequiredProperty("turn", Long.class)));
 	}
 
@@ -145,21 +161,27 @@ final class CallBenchmark {
 		};
 	}
 
+	private static Way.Client fileClient(List<Order> orders, BiFunction<String, byte[], byte[]> echo) {
+		byte[] file = new byte[FILE_BYTES];
+		new Random(1).nextBytes(file);
+		return (number) -> Assert.state(
+				Arrays.equals(file, echo.apply(orders.get(number % orders.size()).customer(), file)),
+				"The bytes did not come back");
+	}
+
 	/** With Apache's client, which Spring Boot prefers if it is there. */
-	private static UnaryOperator<Order> rest(URI server) {
-		RestClient client = RestClient.builder()
+	private static RestClient restClient() {
+		return RestClient.builder()
 			.requestFactory(new HttpComponentsClientHttpRequestFactory(HttpClients.custom()
 				.setConnectionManager(
 						PoolingHttpClientConnectionManagerBuilder.create().setMaxConnPerRoute(THREADS).build())
 				.build()))
 			.build();
-		URI uri = server.resolve("/orders");
-		return (order) -> Objects.requireNonNull(client.post()
-			.uri(uri)
-			.contentType(MediaType.APPLICATION_JSON)
-			.body(order)
-			.retrieve()
-			.body(Order.class));
+	}
+
+	private static <T> UnaryOperator<T> post(RestClient client, URI uri, MediaType contentType, Class<T> type) {
+		return (body) -> Objects
+			.requireNonNull(client.post().uri(uri).contentType(contentType).body(body).retrieve().body(type));
 	}
 
 	record Order(String customer, String item, int quantity) {
@@ -174,6 +196,10 @@ final class CallBenchmark {
 			Assert.state(USER.equals(SecurityContextHolder.getContext().getAuthentication().getName()),
 					"The user has not arrived");
 			return order;
+		}
+
+		byte[] echoFile(@ShardKey String customer, byte[] file) {
+			return file;
 		}
 
 	}
@@ -199,6 +225,11 @@ final class CallBenchmark {
 				ex.printStackTrace(System.out);
 				System.exit(1);
 			}
+		}
+
+		@PostMapping("/files")
+		byte[] echoFile(@RequestBody byte[] file) {
+			return file;
 		}
 
 		@PostMapping("/orders")
