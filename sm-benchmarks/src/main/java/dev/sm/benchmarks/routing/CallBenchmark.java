@@ -89,7 +89,8 @@ final class CallBenchmark {
 				"--sm.coordination.type=jdbc", "--sm.jdbc.initialize-schema=always", "--sm.peers.port=0"));
 		arguments.addAll(List.of(more));
 		return Jvm.of(Application.class, (library) -> !library.matches(UNUSED_LIBRARIES))
-			.with("-Xms512m", "-Xmx512m")
+			// Pekko's transport uses Agrona, which needs that package
+			.with("-Xms512m", "-Xmx512m", "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED")
 			.command(arguments);
 	}
 
