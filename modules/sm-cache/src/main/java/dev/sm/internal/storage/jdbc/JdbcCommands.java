@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
@@ -53,11 +54,17 @@ final class JdbcCommands {
 			leases.awaitWriters(lease);
 			return rollBack(session, true);
 		}
-		if (!(command.writes() ? leases.hold(lease) : leases.isValid(lease))) {
+		KeyValueStatements statements = new KeyValueStatements(session, this.node, null);
+		if (!command.writes()) {
+			return rollBack(session, leases.isValid(lease) ? statements.execute(command) : null);
+		}
+		try {
+			leases.hold(lease);
+			return write(session, statements, call);
+		}
+		catch (JdbcSession.MissingRowException ex) {
 			return rollBack(session, null);
 		}
-		KeyValueStatements statements = new KeyValueStatements(session, this.node, null);
-		return command.writes() ? write(session, statements, call) : rollBack(session, statements.execute(command));
 	}
 
 	private static @Nullable Object rollBack(JdbcSession session, @Nullable Object result) throws SQLException {
@@ -99,7 +106,12 @@ final class JdbcCommands {
 	private @Nullable List<byte @Nullable []> get(JdbcSession session, byte[] lease, List<byte[]> keys)
 			throws SQLException {
 		Map<ByteBuffer, byte[]> found = new HashMap<>();
-		for (List<byte[]> chunk : ParameterBatches.padded(Entries.storable(keys))) {
+		for (Iterator<List<byte[]>> chunks = ParameterBatches.padded(Entries.storable(keys)).iterator(); chunks
+			.hasNext();) {
+			List<byte[]> chunk = chunks.next();
+			if (!chunks.hasNext()) {
+				session.rollBackAfterNext();
+			}
 			List<Object> parameters = new ArrayList<>(chunk);
 			parameters.add(lease);
 			List<Boolean> rows = session.query(READ_WITH_LEASE.formatted(placeholders(chunk.size())), (row) -> {

@@ -40,6 +40,11 @@ final class JdbcSession {
 
 	private boolean committing;
 
+	/** The query of {@link #require} that has not been sent yet. */
+	private @Nullable Requirement unsent;
+
+	private boolean nextIsLast;
+
 	/**
 	 * @param opening the statements that each transaction begins with
 	 */
@@ -93,6 +98,40 @@ final class JdbcSession {
 		return !query(sql, (row) -> row.getInt(1), parameters).isEmpty();
 	}
 
+	/**
+	 * Runs a query that must find a row, or else the transaction must be rolled back. On
+	 * PostgreSQL, the query is sent in front of the next statement.
+	 * @throws MissingRowException if it finds no row. On PostgreSQL, the next statement
+	 * or the commit throws that instead
+	 */
+	void require(String sql, Object parameter) throws SQLException {
+		this.unsent = new Requirement(sql, parameter);
+		if (!joinsStatements()) {
+			checkUnsent();
+		}
+	}
+
+	private void checkUnsent() throws SQLException {
+		Requirement requirement = this.unsent;
+		this.unsent = null;
+		if (requirement != null && !exists(requirement.sql(), requirement.parameter())) {
+			throw new MissingRowException();
+		}
+	}
+
+	/**
+	 * Announces that only a {@link #rollback} follows the next statement. On PostgreSQL,
+	 * both are sent together. Its driver sends no second rollback.
+	 */
+	void rollBackAfterNext() {
+		this.nextIsLast = joinsStatements();
+	}
+
+	/** The drivers of MySQL and MariaDB prepare only one statement at a time. */
+	private boolean joinsStatements() {
+		return this.dialect == Dialect.POSTGRESQL;
+	}
+
 	int update(String sql, @Nullable Object... parameters) throws SQLException {
 		return update(sql, Arrays.<@Nullable Object>asList(parameters));
 	}
@@ -121,12 +160,30 @@ final class JdbcSession {
 	private <T> T execute(String sql, Collection<? extends @Nullable Object> parameters,
 			PreparedStatementCallback<T> result) throws SQLException {
 		List<String> statements = new ArrayList<>(this.inTransaction ? List.of() : this.opening);
+		int openingCount = statements.size();
+		List<@Nullable Object> values = new ArrayList<>(parameters);
+		Requirement requirement = this.unsent;
+		if (requirement != null) {
+			statements.add(this.schema.named(requirement.sql()));
+			values.addFirst(requirement.parameter());
+		}
 		statements.add(this.schema.named(sql.replace("{now}", currentTimeExpression())));
-		this.inTransaction = true;
+		if (this.nextIsLast) {
+			statements.add("rollback");
+		}
+		this.inTransaction = !this.nextIsLast;
+		this.nextIsLast = false;
+		this.unsent = null;
 		try (PreparedStatement statement = this.connection.prepareStatement(String.join("; ", statements))) {
-			bind(statement, parameters);
+			bind(statement, values);
 			statement.execute();
-			for (int skipped = 1; skipped < statements.size(); skipped++) {
+			for (int skipped = 0; skipped < openingCount; skipped++) {
+				statement.getMoreResults();
+			}
+			if (requirement != null) {
+				if (!statement.getResultSet().next()) {
+					throw new MissingRowException();
+				}
 				statement.getMoreResults();
 			}
 			return result.doInPreparedStatement(statement);
@@ -139,6 +196,7 @@ final class JdbcSession {
 	}
 
 	void commit() throws SQLException {
+		checkUnsent();
 		this.committing = true;
 		this.inTransaction = false;
 		this.connection.commit();
@@ -161,6 +219,15 @@ final class JdbcSession {
 			}
 			index++;
 		}
+	}
+
+	private record Requirement(String sql, Object parameter) {
+	}
+
+	/** Thrown if the query of {@link #require} has found no row. */
+	@SuppressWarnings("serial")
+	static final class MissingRowException extends SQLException {
+
 	}
 
 	/** Function that reads a row. */

@@ -39,11 +39,11 @@ final class WriterLeases {
 	}
 
 	/**
-	 * Returns whether a lease is valid, and locks it so that it stays valid until the
-	 * commit.
+	 * {@linkplain JdbcSession#require Requires} that a lease is valid, and locks it so
+	 * that it stays valid until the commit.
 	 */
-	boolean hold(byte[] lease) throws SQLException {
-		return this.session.exists(FIND.formatted(this.session.dialect().forShare()), lease);
+	void hold(byte[] lease) throws SQLException {
+		this.session.require(FIND.formatted(this.session.dialect().forShare()), lease);
 	}
 
 	/** Waits for all transactions that hold a lease. */
